@@ -14,7 +14,7 @@ import { keyOf, toySignatures } from "../support/toy-signatures.ts";
 import { tokenOf, TrialAgent } from "../support/trial-agent.ts";
 import { TrialFleet } from "../support/trial-fleet.ts";
 import { Workshop } from "./spanner.ts";
-import { hexOfBytes } from "../../src/programs/admin-api/stacks-verbs.ts";
+import { hexOfBytes } from "../../src/programs/admin-api/words.ts";
 import { encodePolicy } from "../../src/core/policy/codec.ts";
 import { motd as someFile, released } from "../support/authors.ts";
 

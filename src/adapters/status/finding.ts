@@ -1,19 +1,9 @@
 /** The result of one check, as `doctor`, `status`, log, metrics and the pages show it (CK-1). */
 import type { Refusal } from "../../core/kernel/refusal.ts";
+import type { Json } from "./json.ts";
+import type { findingSchema } from "./status-json.ts";
 
-export type Finding = {
-  readonly check: string;
-  readonly result: "ok" | "warning" | "failed";
-  /** The state in a few words. The log has a line when it changes, so it holds no figure that moves. */
-  readonly title?: string;
-  /** Holds moments and no ages, so that it stays the same while nothing happens. */
-  readonly says: string;
-  readonly next: string;
-  /** The key of the bolt that it is about. */
-  readonly bolt?: string;
-  /** How many are affected; the log has a line when they become more. */
-  readonly count?: number;
-};
+export type Finding = Json<typeof findingSchema>;
 
 /** The best first. */
 export const results: readonly Finding["result"][] = ["ok", "warning", "failed"];

@@ -1,163 +1,182 @@
-/**
- * A status as it leaves the process: in REST answers, with `-o json`, and from vigosim. Written out apart from the
- * types of bolts, whose names and words may change; src/programs/admin-api/answer-json.ts says more.
- */
-import type { DuplicateJson } from "../wording/duplicate-text.ts";
-import type { Finding } from "./finding.ts";
-import type { PairJson } from "./pair-json.ts";
+/** The JSON of a status, in REST answers, with `-o json`, and from vigosim. */
+import { z } from "zod";
+import { duplicateSchema } from "./envoy-json.ts";
+import { refusalSchema, strings, type Json } from "./json.ts";
+import { pairSchema } from "./pair-json.ts";
 
-export type StatusJson = {
-  readonly mode: "standalone" | "spanner";
-  readonly phase:
-    "standalone" | "unadmitted" | "founding" | "joining" | "member" | "orphaned" | "leaving" | "left" | "removed";
-  readonly phaseWhy: string;
-  /** Of the server that answers; left out by older and by simulated ones. */
-  readonly version?: string;
-  readonly self: string | null;
-  readonly name: string;
-  readonly spannerId: string;
-  readonly genesis: string | null;
-  /** First 16 bytes of the roster digest, as 32 hex digits; null without a roster. */
-  readonly digest: string | null;
-  readonly rows: number;
-  readonly isolated: boolean;
-  /** Whether any peer is heard by multicast; null when it is switched off or there is no peer. */
-  readonly multicastWorks: boolean | null;
-  readonly bolts: readonly BoltJson[];
-  readonly contested: readonly {
-    readonly winner: string;
-    readonly winnerPattern: string;
-    readonly loser: string;
-    readonly loserPattern: string;
-    readonly witness: string;
-  }[];
-  readonly alarms: readonly (
-    | { readonly kind: "twin-rows"; readonly origin: string; readonly rows: readonly string[] }
-    | { readonly kind: "fork"; readonly origin: string; readonly heads: readonly string[] }
-    | { readonly kind: "many-rows"; readonly rows: number }
-  )[];
-  readonly undone: readonly {
-    readonly row: string;
-    readonly by: string;
-    /** Both in words. */
-    readonly says: string;
-  }[];
-  readonly openInvites: number;
-  /** What agents are given here; null before anything was published. */
-  readonly policy: PolicyJson | null;
-  readonly licence: {
-    readonly nodes: number;
-    /** null: never. */
-    readonly expiresMs: number | null;
-    /** Beside those that are expected. */
-    readonly counted: number;
-    readonly stage: "within" | "warning" | "grace" | "blocked";
-    /** One sentence. */
-    readonly why: string;
-    /** When the next stage takes new envoys away, or did; null without a countdown. */
-    readonly blockedAtMs: number | null;
-  };
-  /** Why its disk takes no more writes; null while it does. */
-  readonly storeFailed: "full" | "read-only" | "fsync" | "stopped" | null;
-  /** Bolts of the same spanner_id but another genesis that were heard: the genesis tag, and where from. */
-  readonly foreign: readonly { readonly tag: string; readonly from: string }[];
-  /** Left out unless server.yaml names a standby or a primary. */
-  readonly pair?: PairJson;
-  /** By the key of each bolt that has one, its standby; left out without any. */
-  readonly standbys?: Readonly<Record<string, string>>;
-  /** By the key of each dead bolt, how many of its envoys others serve by now; left out without any. */
-  readonly adopted?: Readonly<Record<string, number>>;
-  /** The first envoys of all bolts whose key two machines use; left out without any. */
-  readonly duplicates?: readonly ({ readonly envoy: string; readonly hostname: string } & DuplicateJson)[];
-  /** The first hostnames of the machines that wait at this bolt to be admitted; left out without any. */
-  readonly unconfirmed?: readonly string[];
-  /** The results of its checks; left out by earlier releases and by the simulator. */
-  readonly findings?: readonly Finding[];
-  /** How often the server has read its files again since its start, and why it refused them the last time. */
-  readonly reloads?: {
-    readonly count: number;
-    readonly refusal: {
-      readonly code: string;
-      readonly message: string;
-      readonly value?: string;
-      readonly next?: string;
-    } | null;
-  };
-  /** Envoys between two bolts, which no bolt counts; left out without any. */
-  readonly moving?: number;
-  /** What has happened and what helps; left out unless this server has lost its database. */
-  readonly lostDatabase?: { readonly code: string; readonly message: string; readonly next?: string };
-};
+const phase = z.enum([
+  "standalone",
+  "unadmitted",
+  "founding",
+  "joining",
+  "member",
+  "orphaned",
+  "leaving",
+  "left",
+  "removed",
+]);
 
-export type BoltJson = {
-  readonly id: string;
-  readonly name: string;
-  readonly order: number;
-  readonly patterns: readonly string[];
-  readonly marks: readonly (
-    | "this bolt"
-    | "stale"
-    | "link down"
-    | "stopping"
-    | "contested"
-    | "forked"
-    | "duplicate"
-    | "draining"
-    | "leaving"
-    | "orphaned"
-    | "isolated"
-    | "never heard"
-    | "disk failed"
-    | "fenced"
-  )[];
-  readonly counters: {
-    readonly envoys: number;
-    readonly converged: number;
-    readonly degraded: number;
-    readonly failed: number;
-    readonly noData: number;
-    readonly changed: number;
-    readonly diverged: number;
-    readonly offline: number;
-  };
-  /** Age of the newest beacon held; null when none was ever held (and 0 of this bolt itself). */
-  readonly ageMs: number | null;
-  /** Age of the envoys' rows that are held of it; null when none are (and 0 of this bolt itself). */
-  readonly rowsAgeMs: number | null;
-  readonly staleAfterMs: number;
-  readonly intervalMs: number | null;
-  readonly heardBy: "multicast" | "stream" | "relay" | "none";
-  /** Whether a stream to it is open; null of this bolt itself. */
-  readonly linkUp: boolean | null;
-  /** Its clock less ours when its newest beacon came, including the time on the way; null when unknown. */
-  readonly skewMs: number | null;
-  readonly version: string | null;
-  readonly addresses: { readonly grpc: readonly string[]; readonly api: readonly string[] };
-  /** The roster digest its newest beacon told (32 hex digits). */
-  readonly digest: string | null;
-  readonly incarnation: number | null;
-};
+const mark = z.enum([
+  "this bolt",
+  "stale",
+  "link down",
+  "stopping",
+  "contested",
+  "forked",
+  "duplicate",
+  "draining",
+  "leaving",
+  "orphaned",
+  "isolated",
+  "never heard",
+  "disk failed",
+  "fenced",
+]);
 
-/** The policy that a bolt gives its agents. */
-export type PolicyJson = {
-  readonly version: number;
-  /** Null on a server that shares its fleet with nobody. */
-  readonly row: string | null;
-  /** SHA-256 of its bytes. */
-  readonly tree: string;
-};
+export const addressesSchema = z.object({ grpc: strings, api: strings });
+
+export const boltSchema = z
+  .object({
+    id: z.string(),
+    name: z.string(),
+    order: z.number(),
+    patterns: strings,
+    marks: z.array(mark),
+    counters: z.object({
+      envoys: z.number(),
+      converged: z.number(),
+      degraded: z.number(),
+      failed: z.number(),
+      noData: z.number(),
+      changed: z.number(),
+      diverged: z.number(),
+      offline: z.number(),
+    }),
+    ageMs: z.number().nullable().describe("The age of its newest beacon; null without one, 0 for this bolt."),
+    rowsAgeMs: z.number().nullable().describe("The age of the copy of its fleet; null without one, 0 for this bolt."),
+    staleAfterMs: z.number(),
+    intervalMs: z.number().nullable(),
+    heardBy: z.enum(["multicast", "stream", "relay", "none"]),
+    linkUp: z.boolean().nullable().describe("Whether a stream to it is open; null for this bolt."),
+    skewMs: z.number().nullable().describe("Its clock less ours at its newest beacon, transit time included."),
+    version: z.string().nullable(),
+    addresses: addressesSchema,
+    digest: z.string().nullable().describe("The roster digest in its newest beacon, 32 hex digits."),
+    incarnation: z.number().nullable(),
+  })
+  .meta({ id: "Bolt" });
+export type BoltJson = Json<typeof boltSchema>;
+
+export const policySchema = z
+  .object({
+    version: z.number(),
+    row: z.string().nullable().describe("Null on a standalone server."),
+    tree: z.string().describe("SHA-256 of its bytes."),
+  })
+  .meta({ id: "Policy", description: "The policy that a bolt gives its agents." });
+export type PolicyJson = Json<typeof policySchema>;
+
+export const findingSchema = z
+  .object({
+    check: z.string(),
+    result: z.enum(["ok", "warning", "failed"]),
+    // The log has a line whenever the title changes, so it must hold no figure that moves.
+    title: z.string().exactOptional().describe("The state in a few words."),
+    // It has moments and no ages, so that it stays the same while nothing happens.
+    says: z.string(),
+    next: z.string(),
+    bolt: z.string().exactOptional().describe("The key of the bolt that it is about."),
+    count: z.number().exactOptional().describe("How many are affected; the log has a line when they become more."),
+  })
+  .meta({ id: "Finding", description: "The result of one check." });
+
+/** The part of a license report that a status has too. */
+export const licenseUseSchema = z.object({
+  nodes: z.number(),
+  expiresMs: z.number().nullable().describe("Null: never."),
+  counted: z.number().describe("Envoys that count against the license, without the expected ones."),
+  stage: z.enum(["within", "warning", "grace", "blocked"]),
+  why: z.string().describe("One sentence."),
+  blockedAtMs: z.number().nullable().describe("From when new envoys are refused; null without a countdown."),
+});
+
+const contestSchema = z.object({
+  winner: z.string(),
+  winnerPattern: z.string(),
+  loser: z.string(),
+  loserPattern: z.string(),
+  witness: z.string(),
+});
+
+const alarmSchema = z.discriminatedUnion("kind", [
+  z.object({ kind: z.literal("twin-rows"), origin: z.string(), rows: strings }),
+  z.object({ kind: z.literal("fork"), origin: z.string(), heads: strings }),
+  z.object({ kind: z.literal("many-rows"), rows: z.number() }),
+]);
+
+export const statusSchema = z
+  .object({
+    mode: z.enum(["standalone", "spanner"]),
+    phase,
+    phaseWhy: z.string(),
+    version: z.string().exactOptional().describe("The server's version; older and simulated servers leave it out."),
+    self: z.string().nullable(),
+    name: z.string(),
+    spannerId: z.string(),
+    genesis: z.string().nullable(),
+    digest: z.string().nullable().describe("The first 32 hex digits of the roster digest; null without a roster."),
+    rows: z.number(),
+    isolated: z.boolean(),
+    multicastWorks: z.boolean().nullable().describe("Whether beacons arrive by multicast; null if off, or no peer."),
+    bolts: z.array(boltSchema),
+    contested: z.array(contestSchema),
+    alarms: z.array(alarmSchema),
+    undone: z.array(z.object({ row: z.string(), by: z.string(), says: z.string().describe("Both rows in words.") })),
+    openInvites: z.number(),
+    policy: policySchema.nullable().describe("Null before anything was published."),
+    licence: licenseUseSchema,
+    storeFailed: z
+      .enum(["full", "read-only", "fsync", "stopped"])
+      .nullable()
+      .describe("Why its disk takes no more writes; null while it does."),
+    foreign: z
+      .array(z.object({ tag: z.string(), from: z.string() }))
+      .describe("Bolts with the same spanner_id but another genesis: the tag of the genesis, and the source address."),
+    pair: pairSchema.exactOptional().describe("Left out unless server.yaml names a standby or a primary."),
+    standbys: z.record(z.string(), z.string()).exactOptional().describe("By the key of a bolt, its standby."),
+    adopted: z
+      .record(z.string(), z.number())
+      .exactOptional()
+      .describe("By the key of each dead bolt, how many of its envoys others serve."),
+    duplicates: z
+      .array(z.object({ envoy: z.string(), hostname: z.string(), ...duplicateSchema.shape }))
+      .exactOptional()
+      .describe("The first envoys of all bolts whose key two machines use."),
+    unconfirmed: strings.exactOptional().describe("The first hostnames of machines that wait here to be admitted."),
+    findings: z.array(findingSchema).exactOptional().describe("Older and simulated servers leave them out."),
+    reloads: z
+      .object({ count: z.number(), refusal: refusalSchema.nullable() })
+      .exactOptional()
+      .describe("How often the server has reloaded its files since its start, and why it refused them the last time."),
+    moving: z.number().exactOptional().describe("Envoys between two bolts, which no bolt counts."),
+    lostDatabase: refusalSchema.exactOptional().describe("Left out unless this server has lost its database."),
+  })
+  .meta({ id: "Status" });
+export type StatusJson = Json<typeof statusSchema>;
 
 /** One bolt as another one sees it. */
-export type SightingJson = Pick<BoltJson, "id" | "marks" | "ageMs" | "heardBy" | "linkUp">;
+export const sightingSchema = boltSchema.pick({ id: true, marks: true, ageMs: true, heardBy: true, linkUp: true });
+export type SightingJson = Json<typeof sightingSchema>;
 
-/** The spanner as another bolt sees it. */
-export type SightJson = {
-  readonly phase: StatusJson["phase"];
-  readonly digest: string | null;
-  readonly rows: number;
-  readonly isolated: boolean;
-  readonly policy: PolicyJson | null;
-  /** The highest level of policies that it reads. */
-  readonly level: number;
-  readonly bolts: readonly SightingJson[];
-};
+export const sightSchema = z
+  .object({
+    phase,
+    digest: z.string().nullable(),
+    rows: z.number(),
+    isolated: z.boolean(),
+    policy: policySchema.nullable(),
+    level: z.number().describe("The highest level of policies that it reads."),
+    bolts: z.array(sightingSchema),
+  })
+  .meta({ id: "Sight", description: "The spanner as another bolt sees it." });
+export type SightJson = Json<typeof sightSchema>;

@@ -1,61 +1,9 @@
 /** Envoys as table rows, with lines below the table for the sources of an answer. */
+import type { EnvoyJson, SourceJson } from "../status/envoy-json.ts";
 import { ageText, countText, shortId } from "../wording/amount-text.ts";
 import type { Tone } from "./colors.ts";
 import type { Column, HeadingLine } from "./listing.ts";
-import type { DuplicateJson } from "../wording/duplicate-text.ts";
 import { ageColumn } from "./moments.ts";
-
-/** An envoy as it leaves the process, written out as a status is. */
-export type EnvoyJson = {
-  readonly envoy: string;
-  readonly hostname: string;
-  readonly bolt: string;
-  readonly boltName: string;
-  readonly status: "no-data" | "converged" | "degraded" | "failed";
-  readonly drift: "none" | "changed" | "diverged";
-  readonly reachability: "online" | "offline";
-  readonly misplaced: boolean;
-  readonly placedBy: "route" | "operator" | "drain";
-  readonly fence: number;
-  readonly generation: number;
-  readonly policyVersion: number;
-  readonly fingerprint: string;
-  readonly lastRun: number;
-  readonly lastRunMs: number;
-  /** Left out unless two machines use its key. */
-  readonly duplicate?: DuplicateJson;
-  /** Left out unless it is on its way to `bolt`. `sinceMs`: null when no running bolt remembers it. */
-  readonly moving?: { readonly from: string; readonly fromName: string; readonly sinceMs: number | null };
-  readonly agent: {
-    /** Null: it told none, or none that can be a version. */
-    readonly version: string | null;
-    readonly level: number;
-    /** It cannot read its policy and keeps the one before; left out where it can. */
-    readonly isTooOld?: boolean;
-    /** The pin of the list of authors and the release that it holds; left out without any. */
-    readonly authors?: string;
-  } | null;
-};
-
-export type EnvoyPageJson = {
-  readonly envoys: readonly EnvoyJson[];
-  /** By key, the last check-in in ms since 1970, of those whose own bolt was asked; left out without any. */
-  readonly lastSeen?: Readonly<Record<string, number>>;
-  /** For the next page; null after the last. */
-  readonly next: string | null;
-};
-
-/** The source of an answer's rows, for one bolt. */
-export type SourceJson = {
-  readonly bolt: string;
-  readonly name: string;
-  readonly source: "live" | "cache" | "missing";
-  /** How old the rows are; null when there are none. */
-  readonly ageMs: number | null;
-  readonly stand: { readonly incarnation: number; readonly version: number } | null;
-  /** Why it is not live, where it was asked. */
-  readonly why: string | null;
-};
 
 /** For an unknown agent version: its bolt did not answer, or is too old to report it. */
 const notKnown = "?";

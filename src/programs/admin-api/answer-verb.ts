@@ -1,51 +1,55 @@
-/** Answers one verb: the same for a REST request and for a question that a page follows. */
+/**
+ * Answers one verb, the same for a REST request and for a live query of a page: checks the role, writes the journal,
+ * carries the verb out, and hides what the caller may not see.
+ */
+import { Refused } from "../../adapters/os/refused.ts";
 import { quotesPolicy } from "../../adapters/status/finding.ts";
-import type { Refusal } from "../../core/kernel/refusal.ts";
+import { done, refused, type Refusal } from "../../core/kernel/refusal.ts";
+import { rangeRefusal } from "../../core/pattern/number-range.ts";
 import { allows, roleRefusal, type Role } from "../../core/protocol/access.ts";
-import { drawSecret, type AccessTokens } from "./access/access-tokens.ts";
-import { answerJson, refusedJson, type AnswerJson } from "./answer-json.ts";
-import { answerAuthVerb, isAuthVerb } from "./auth-verbs.ts";
-import type { BootstrapOptions } from "./bootstrap/bootstrap-routes.ts";
-import { installCommand } from "./bootstrap/bootstrap-script.ts";
-import { buildRequest, type RequestTools } from "./build-request.ts";
+import type { AdminRequest } from "../../core/protocol/admin.ts";
+import type { Order } from "../../core/protocol/journal.ts";
+import { drawSecret } from "./access/access-tokens.ts";
 import type { Caller } from "./access/caller.ts";
-import { eventsOnly, isJournaled, orderOf, pastedSecretRefusal, recordOrder, type AskBolt } from "./journaling.ts";
+import { unauthorized } from "./access/guard.ts";
 import { withWhatItMade } from "./access/made-with.ts";
 import type { Makers } from "./access/makers.ts";
-import { verbs, type VerbName } from "./verbs.ts";
-import { answerWebVerb, isWebVerb, type WebParts } from "./web-verbs.ts";
-import { answerFileVerb, isFileVerb } from "./stacks-verbs.ts";
-import type { Order } from "../../core/protocol/journal.ts";
-import { unauthorized } from "./access/guard.ts";
+import type { BootstrapOptions } from "./bootstrap/bootstrap-routes.ts";
+import { installCommand } from "./bootstrap/bootstrap-script.ts";
+import { eventsOnly, isJournaled, orderOf, pastedSecretRefusal, recordOrder } from "./journaling.ts";
+import { refusedJson } from "./refusal-json.ts";
+import type { RequestTools, ServerParts } from "./server-parts.ts";
+import type { BoltVerb, ServerVerb, Verb, Warned } from "./verb.ts";
+import { onlyNamed, unfilteredJson, verbs, type AnswerJson, type VerbName } from "./verbs.ts";
 
-export interface Answerer extends RequestTools {
-  readonly ask: AskBolt;
-  readonly tokens: AccessTokens;
+export interface Answerer extends ServerParts {
   readonly makers: Makers;
-  readonly web: WebParts;
   readonly bootstrap: BootstrapOptions;
+  /** Gets a field that was left out of an answer of this kind, because its schema does not name it. */
+  readonly onUnnamed: (kind: string, field: string) => void;
 }
 
 interface Asked {
   readonly name: VerbName;
   readonly answerer: Answerer;
   readonly caller: Caller;
-  /** Undefined: it gets no entry. */
+  /** Undefined if the verb gets no journal entry. */
   readonly order: Order | undefined;
 }
 
-/** Their effects can share no commit with their entries, and wait for them (JO-12). Each has a dry run. */
-const besideDatabase: ReadonlySet<VerbName> = new Set([
-  "auth-token-create",
-  "auth-token-revoke",
-  "auth-token-rotate",
-  "config-pull",
-  "config-upload",
-  "web-sessions-end",
-]);
-
-/** `input`: as the schema of the verb gives it; only what the path holds when the role is not enough. */
+/** `input` has passed the verb's schema. Only when the caller's role is too low may it be the bare path parameters. */
 export async function answerVerb(
+  name: VerbName,
+  input: object,
+  answerer: Answerer,
+  caller: Caller,
+): Promise<AnswerJson> {
+  const answer = await answerWithOrigins(name, input, answerer, caller);
+  return onlyNamed(answer, (field) => answerer.onUnnamed(answer.answer, field));
+}
+
+/** Adds what only journals know: who made the listed invites and tokens, or what a revoked token has made. */
+async function answerWithOrigins(
   name: VerbName,
   input: object,
   answerer: Answerer,
@@ -72,13 +76,14 @@ async function answerAlone(name: VerbName, input: object, answerer: Answerer, ca
   const asked = { name, answerer, caller, order };
   const refusal = forbidden ?? pastedSecretRefusal(name, input, answerer.tokens);
   if (refusal !== null) return recorded(asked, refusedJson(refusal));
-  return order !== undefined && besideDatabase.has(name) ? recordFirst(asked, input) : carryOut(asked, input);
+  return order !== undefined && verbs[name].journal === "first" ? recordFirst(asked, input) : carryOut(asked, input);
 }
 
-/** The entry is that of a dry run. If the order itself is refused after all, a second one says so. */
+/** Records a dry run, and then carries the order out. If that is refused after all, a second entry says so. */
 async function recordFirst(asked: Asked, given: object): Promise<AnswerJson> {
   const unrecorded = { ...asked, order: undefined };
-  const input = isAuthVerb(asked.name) ? { ...given, secret: drawSecret() } : given;
+  // Both runs get the same secret, so that the entry names the id of the access token that will be issued.
+  const input = { ...given, secret: drawSecret() };
   const planned = await recorded(asked, await carryOut(unrecorded, { ...input, dryRun: true }));
   if (planned.answer === "refused") return planned;
   // Its token may have been revoked while the entry was written.
@@ -94,14 +99,13 @@ async function recorded({ answerer, order }: Asked, answer: AnswerJson): Promise
 async function carryOut(asked: Asked, input: object): Promise<AnswerJson> {
   const { name, answerer, caller, order } = asked;
   const { actor } = caller;
-  if (isAuthVerb(name)) return recorded(asked, answerAuthVerb(name, input, answerer.tokens, caller));
-  if (isFileVerb(name)) return recorded(asked, await answerFileVerb(name, input, answerer));
-  if (isWebVerb(name)) return recorded(asked, answerWebVerb(name, input, answerer.web, caller));
+  const verb: Verb = verbs[name];
+  if ("answer" in verb) return recorded(asked, await answerItself(verb, input, asked));
   const ordersHidden = name === "events" ? roleRefusal(actor.role, verbs["audit-log"].role) : null;
   if (ordersHidden !== null && "kind" in input && input.kind === "order") return refusedJson(ordersHidden);
-  const built = await buildRequest(name, ordersHidden === null ? input : { ...input, kind: "event" }, answerer);
+  const built = await buildRequest(verb, ordersHidden === null ? input : { ...input, kind: "event" }, answerer);
   if (!built.ok) return recorded(asked, refusedJson(built.refusal));
-  const answer = visibleTo(actor.role, answerJson(await answerer.ask(actor.name, built.value, order)));
+  const answer = visibleTo(actor.role, unfilteredJson(await answerer.ask(actor.name, built.value, order)));
   const { url, tlsPin } = answerer.bootstrap;
   if (answer.answer === "voucher") return { ...answer, install: installCommand(url(), tlsPin()) };
   const { warnings = [] } = built;
@@ -109,13 +113,41 @@ async function carryOut(asked: Asked, input: object): Promise<AnswerJson> {
   return ordersHidden !== null && answer.answer === "journal" ? eventsOnly(answer) : answer;
 }
 
+async function answerItself(verb: ServerVerb, input: object, { answerer, caller }: Asked): Promise<AnswerJson> {
+  try {
+    // `serverVerb` has checked the answer against the verb's output, which the type of any verb has forgotten.
+    return (await verb.answer(input, answerer, caller)) as AnswerJson;
+  } catch (caught) {
+    if (caught instanceof Refused) return refusedJson(caught.refusal);
+    throw caught;
+  }
+}
+
+/** The request to the bolt for a checked input, or a refusal. */
+export async function buildRequest(verb: BoltVerb, input: object, tools: RequestTools): Promise<Warned<AdminRequest>> {
+  const request = await verb.request(input, tools);
+  const built = "ok" in request ? request : done(request);
+  const refusal = built.ok ? rangeRefusal(patternsIn(built.value)) : null;
+  return refusal === null ? built : refused(refusal);
+}
+
+/** The patterns that an operator typed for this request. */
+function patternsIn(request: AdminRequest): readonly string[] {
+  if (request.type === "token-create") return [request.pattern];
+  if (request.type === "invite") return request.bound?.patterns ?? [];
+  if (request.type === "push") return request.choice.type === "pattern" ? [request.choice.pattern] : [];
+  const isFiltered = request.type === "envoys" || request.type === "envoy-counts";
+  return isFiltered && request.filter.hostname !== null ? [request.filter.hostname] : [];
+}
+
+/** What the journal entry says of an answer: its refusal, or a detail. */
 function outcomeOf(answer: AnswerJson): Pick<Refusal, "code" | "message"> | string {
   if (answer.answer === "refused") return answer.refusal;
   if (answer.answer === "uploaded") return `file ${answer.digest}`;
   return answer.answer === "auth-token" || answer.answer === "auth-token-revoked" ? `token:${answer.info.id}` : "";
 }
 
-/** Lists that every viewer gets quote what machines and policies say; that is for those who may read runs (AC-2). */
+/** Some answers to viewers quote machines and policies. Those quotes are only for roles that may read runs (AC-2). */
 function visibleTo(role: Role, answer: AnswerJson): AnswerJson {
   const needed = verbs["run-show"].role;
   if (allows(role, needed)) return answer;

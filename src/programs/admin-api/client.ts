@@ -10,9 +10,11 @@ import { connect as connectTls, type TLSSocket } from "node:tls";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { connectByName } from "../../adapters/os/first-connection.ts";
 import { connectionErrorText } from "../../adapters/os/connection-error.ts";
-import type { AnswerJson } from "./answer-json.ts";
+import { fillPath, queryOf } from "./verb-address.ts";
+import { routes } from "./gen/routes.ts";
 import { connectLocally, userHeader } from "./http/local-socket.ts";
-import { verbs, type VerbInput, type VerbName } from "./verbs.ts";
+import type { AnswerJson, VerbAnswer, VerbInput, VerbName } from "./verbs.ts";
+import type { RefusedJson } from "./verbs/refusal.ts";
 
 /** The trusted server: a pin (SHA-256 of the public key, hex), or a CA in PEM. */
 export type Trust = { readonly pin: string } | { readonly caPem: string };
@@ -69,14 +71,18 @@ export class AdminClient {
     this.#options = options;
   }
 
-  /** The answer, also a refusal. Rejects with `ClientRefused`: UNREACHABLE, PIN_MISMATCH, TIMEOUT, ANSWER_LOST. */
-  async ask<Name extends VerbName>(name: Name, input: VerbInput<Name>): Promise<AnswerJson> {
-    const { method, path, rest } = routeOf(name, input as Readonly<Record<string, unknown>>);
+  /**
+   * The verb's answer or the server's refusal. The answer is not validated, because an older or newer server may send
+   * fewer or more fields. Rejects with `ClientRefused`: UNREACHABLE, PIN_MISMATCH, TIMEOUT, ANSWER_LOST.
+   */
+  async ask<Name extends VerbName>(name: Name, input: VerbInput<Name>): Promise<VerbAnswer<Name> | RefusedJson> {
+    const { method, onlyReads } = routes[name];
+    const { path, rest } = fillPath(name, input);
     const query = method === "GET" ? queryOf(rest) : "";
     const body = method === "GET" ? null : JSON.stringify(rest);
-    const isOrder = method !== "GET" && rest["dryRun"] !== true;
+    const isOrder = !onlyReads && rest["dryRun"] !== true;
     const text = await this.#send(method, `/api/v1${path}${query}`, body, isOrder, read);
-    return answerIn(text);
+    return answerIn(text) as VerbAnswer<Name> | RefusedJson;
   }
 
   /** A plain page, such as /healthz. */
@@ -180,26 +186,6 @@ function pinOf(socket: TLSSocket): string {
   const { raw } = socket.getPeerCertificate();
   const key = new X509Certificate(raw).publicKey.export({ format: "der", type: "spki" });
   return createHash("sha256").update(key).digest("hex");
-}
-
-function routeOf(
-  name: VerbName,
-  input: Readonly<Record<string, unknown>>,
-): { readonly method: string; readonly path: string; readonly rest: Readonly<Record<string, unknown>> } {
-  const { method, path } = verbs[name];
-  const rest = { ...input };
-  const filled = path.replace(/\{(\w+)\}/gu, (_whole, part: string) => {
-    const value = rest[part];
-    delete rest[part];
-    return encodeURIComponent(String(value));
-  });
-  return { method, path: filled, rest };
-}
-
-function queryOf(rest: Readonly<Record<string, unknown>>): string {
-  const entries = Object.entries(rest).filter(([, value]) => value !== null && value !== undefined);
-  const query = new URLSearchParams(entries.map(([key, value]): [string, string] => [key, String(value)])).toString();
-  return query === "" ? "" : `?${query}`;
 }
 
 function answerIn(text: string): AnswerJson {

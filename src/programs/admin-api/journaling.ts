@@ -1,23 +1,20 @@
-/** What the API has written to the journal, without secrets, and what of a journal a role sees (JO-2, JO-3). */
+/** Writes orders to the journal without their secrets, and hides entries from roles that are too low (JO-2, JO-3). */
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { secondUs } from "../../core/kernel/time.ts";
 import { hiddenText } from "../../core/policy/secrets.ts";
 import type { Actor } from "../../core/protocol/access.ts";
-import type { AdminAnswer, AdminRequest } from "../../core/protocol/admin.ts";
 import type { Order } from "../../core/protocol/journal.ts";
 import { orderInput } from "../../core/protocol/relayed-orders.ts";
 import type { AccessTokens } from "./access/access-tokens.ts";
-import type { EntriesJson } from "./journal-json.ts";
+import type { AskBolt } from "./server-parts.ts";
+import type { EntriesJson } from "./verbs/journal.ts";
 import { verbs, type VerbName } from "./verbs.ts";
-
-/** Asks the bolt, which writes an entry for a request that comes with an order. */
-export type AskBolt = (user: string, request: AdminRequest, order?: Order) => Promise<AdminAnswer>;
 
 /** Inputs that their schemas have turned into microseconds. */
 const spans: ReadonlySet<string> = new Set(["ttl", "grace"]);
 /** Tokens and invites, wherever they were pasted. */
 const secretText = /vigo[a-z_]{0,16}\d*[-_](?=[\w-]*(?:[A-Z]|[\da-f]{32}))[\w-]{32,}/gu;
-/** Whole ones; no label of a hostname is so long. */
+/** A complete token or invite; no label of a hostname is so long. */
 const wholeSecret = /vigo(?:_|t?1-)[\w-]{64}/u;
 
 export function orderOf(name: VerbName, input: object, actor: Actor, tokens: AccessTokens): Order {
@@ -43,9 +40,9 @@ function withoutSecrets(text: string): string {
   return text.replace(secretText, hiddenText).replace(/\/\/[^/@]{1,300}@/gu, `//${hiddenText}@`);
 }
 
-/** No questions and dry runs, but for a file, which may be secret, and a dry run that runs checks on a machine. */
+/** Orders get an entry. Questions and dry runs get none, except a dry run that runs checks on a machine (`on`). */
 export function isJournaled(name: VerbName, input: { readonly dryRun?: unknown; readonly on?: unknown }): boolean {
-  if (name === "config-file") return true;
+  if (verbs[name].journal === "always") return true;
   return verbs[name].method !== "GET" && (input.dryRun !== true || input.on !== undefined);
 }
 
@@ -65,7 +62,7 @@ export async function recordOrder(
 /** Events that quote a policy, or name callers. */
 const guarded = /^(?:policy-refused|file-|dry-run|entries-skipped)/u;
 
-/** For roles that may not read the audit log. Hashes would confirm a guess at what is left out. */
+/** A page for roles that may not read the audit log. It has no hashes, which would confirm a guess at what is hidden. */
 export function eventsOnly(answer: EntriesJson): EntriesJson {
   const events = answer.entries.filter(({ kind }) => kind === "event");
   const entries = events.map((entry) => {

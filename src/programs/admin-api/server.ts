@@ -3,23 +3,24 @@
  * everything but join and health needs a credential and a role (AM-1 to AM-4, AC-1).
  */
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
+import { Bug } from "../../core/kernel/assert.ts";
 import { allows, roleRefusal, type Role } from "../../core/protocol/access.ts";
 import { frameBytesMax } from "../../core/wire/frame.ts";
-import type { AccessTokens } from "./access/access-tokens.ts";
-import { refusedJson, type AnswerJson } from "./answer-json.ts";
+import { refusedJson } from "./refusal-json.ts";
 import { addBootstrap, type BootstrapOptions } from "./bootstrap/bootstrap-routes.ts";
 import { addBackup, type BackupSource } from "./http/backup-route.ts";
-import type { RequestTools } from "./build-request.ts";
+import type { ServerParts } from "./server-parts.ts";
 import type { Caller } from "./access/caller.ts";
 import { Guard, unauthorized, type Credentials } from "./access/guard.ts";
-import { isJournaled, orderOf, recordOrder, type AskBolt } from "./journaling.ts";
+import { isJournaled, orderOf, recordOrder } from "./journaling.ts";
 import { listenLocally } from "./http/local-socket.ts";
 import { createApp, listen, vouchFor, type Listening, type TlsPair } from "./http/https-app.ts";
 import { broken, httpStatusOf } from "./http/http-errors.ts";
-import { verbs, type VerbName } from "./verbs.ts";
-import { answerVerb } from "./answer-verb.ts";
+import { verbNames, verbs, type AnswerJson, type VerbName } from "./verbs.ts";
+import { answerVerb, type Answerer } from "./answer-verb.ts";
 import { Makers } from "./access/makers.ts";
-import { describeRoutes, verbSchema } from "./verb-schema.ts";
+import { describeRoutes } from "./openapi.ts";
+import { verbSchema } from "./verb-schema.ts";
 import type { WebFiles } from "./web-files.ts";
 import { addLive, type LivePages } from "./web/web-live.ts";
 import { readQuestion } from "./web/question-address.ts";
@@ -29,13 +30,11 @@ import { isPageOrder, planHeader } from "./web/page-orders.ts";
 import { WebPlans, type PageRequest } from "./web/web-plans.ts";
 
 /** The parts behind the routes. */
-export interface AdminServerOptions extends RequestTools {
+export interface AdminServerOptions extends ServerParts {
   readonly host: string;
   /** 0: any free one. */
   readonly port: number;
   readonly tls: TlsPair;
-  readonly tokens: AccessTokens;
-  readonly ask: AskBolt;
   /** Answers a frame of a bolt that wants to join; rejects when the server is stopping. */
   readonly join: (frame: Uint8Array, source: string) => Promise<Uint8Array>;
   readonly ready: () => { readonly ready: boolean; readonly why: string };
@@ -53,12 +52,11 @@ export interface AdminServerOptions extends RequestTools {
   readonly version: string;
 }
 
-interface Guarded extends AdminServerOptions {
+interface Guarded extends AdminServerOptions, Pick<Answerer, "makers" | "onUnnamed"> {
   readonly guard: Guard;
   readonly hosts: WebHosts;
   readonly live: LivePages[];
   readonly plans: WebPlans;
-  readonly makers: Makers;
 }
 
 export interface AdminServer extends Listening {
@@ -81,14 +79,22 @@ export async function openAdminServer(options: AdminServerOptions): Promise<Admi
   const hosts = new WebHosts(options.tls.cert);
   const guard = new Guard({ ...options, sessions: options.web.sessions, hosts });
   const plans = new WebPlans(() => options.web.sessions.nowMs());
-  const guarded = { ...options, guard, hosts, live, plans, makers: new Makers(options.ask) };
+  const guarded = {
+    ...options,
+    guard,
+    hosts,
+    live,
+    plans,
+    makers: new Makers(options.ask),
+    onUnnamed: reportOnce(options),
+  };
   addJoin(app, options);
   addBootstrap(app, options.bootstrap, (reply, status, refusal) => reply.status(status).send(refusedJson(refusal)));
   const { place } = options.web;
   const opens = place.at === "api" ? "both" : "token";
   addOpen(app, guarded, opens);
   if (options.backup !== undefined) addBackup(app, options.backup, guarded);
-  for (const name of Object.keys(verbs) as VerbName[]) addVerb(app, name, guarded, isForPages(name) ? opens : "token");
+  for (const name of verbNames) addVerb(app, name, guarded, isForPages(name) ? opens : "token");
   const pagesMax = Math.ceil(options.connectionsMax / 4);
   if (place.at === "api") addPages(app, guarded, place.files, pagesMax);
   else addSigns(app, options.web);
@@ -120,10 +126,20 @@ export async function openAdminServer(options: AdminServerOptions): Promise<Admi
   };
 }
 
+/** A field without a schema is a bug, but no reason to fail the request or to fill the log. */
+function reportOnce({ onBroken }: AdminServerOptions): Answerer["onUnnamed"] {
+  const reported = new Set<string>();
+  return (kind, field) => {
+    const message = `the field ${field} was left out of the answer ${kind}, whose schema does not name it`;
+    if (!reported.has(message)) onBroken(new Bug(message));
+    reported.add(message);
+  };
+}
+
 /** The pages at an address of their own, with the routes of the API that they ask, for sessions alone (AM-22). */
 async function openPages(options: Guarded, files: WebFiles, at: Parameters<typeof listen>[1]): Promise<Listening> {
   const app = createApp(options);
-  const questions = (Object.keys(verbs) as VerbName[]).filter(isForPages);
+  const questions = verbNames.filter(isForPages);
   for (const name of questions) addVerb(app, name, options, "session");
   // The other half is for loading pages: a browser whose connection is closed unread is told nothing.
   addPages(app, options, files, Math.ceil(at.connectionsMax / 2));

@@ -1,219 +1,110 @@
 /**
- * The REST verbs for operators: each with route, role and input. Server, client, CLI and the OpenAPI document use
- * this table.
+ * All verbs of the REST API, joined from the files of their features, and the JSON of their answers. This file builds
+ * every schema: clients import it with `import type` only, and take the routes from gen/routes.ts.
  */
-import { z } from "zod";
-import { duration } from "../../adapters/yaml/amounts.ts";
-import { enrollmentTokenLimits } from "../../core/protocol/enrollment-tokens.ts";
-import { authInputs, authVerbs } from "./auth-verbs.ts";
-import { envoyInputs, envoyVerbs } from "./envoy-verbs.ts";
-import { configInputs, configVerbs } from "./config-verbs.ts";
-import { journalInputs, journalVerbs } from "./journal-verbs.ts";
-import { placementInputs, placementVerbs } from "./placement-verbs.ts";
-import { copyInputs, copyVerbs } from "./copy-verbs.ts";
-import { pushInputs, pushVerbs } from "./push-verbs.ts";
-import { upgradeInputs, upgradeVerbs } from "./upgrade-verbs.ts";
-import { webInputs, webVerbs } from "./web-verbs.ts";
-import { keyInputs, keyVerbs } from "./key-verbs.ts";
-import { bolt, cut, dryRun, hex, key, rowId, type Verb } from "./words.ts";
-import { stacksInputs, stacksVerbs } from "./stacks-verbs.ts";
+import type { z } from "zod";
+import type { Json } from "../../adapters/status/json.ts";
+import type { AdminAnswer } from "../../core/protocol/admin.ts";
+import { fieldNamesOf, keepNamed, type FieldNames, type Misfit } from "./named-fields.ts";
+import { refusedJson } from "./refusal-json.ts";
+import { answersOf, type CoreAnswer, type Verb } from "./verb.ts";
+import { accessVerbs } from "./verbs/access.ts";
+import { authorVerbs } from "./verbs/authors.ts";
+import { enrollmentVerbs } from "./verbs/enrollment.ts";
+import { envoyVerbs } from "./verbs/envoys.ts";
+import { journalVerbs } from "./verbs/journal.ts";
+import { licenseVerbs } from "./verbs/license.ts";
+import { memberVerbs } from "./verbs/members.ts";
+import { placementVerbs } from "./verbs/placement.ts";
+import { policyVerbs } from "./verbs/policy.ts";
+import { pushVerbs } from "./verbs/push.ts";
+import { recoveryVerbs } from "./verbs/recovery.ts";
+import { refusedSchema, type RefusedJson } from "./verbs/refusal.ts";
+import { runVerbs } from "./verbs/runs.ts";
+import { standbyVerbs } from "./verbs/standby.ts";
+import { statusVerbs } from "./verbs/status.ts";
+import { upgradeVerbs } from "./verbs/upgrades.ts";
 
-const invite = z.string().min(1).max(64).describe("An invite: its id or the beginning of it.");
-
-/** Inputs by verb. Path parameters and body are one object. */
-export const inputs = {
-  identity: z.strictObject({}),
-  status: z.strictObject({}),
-  views: z.strictObject({}),
-  verify: z.strictObject({}),
-  init: z.strictObject({
-    recoveryKey: key.optional().describe("Its public half; without it the server makes one."),
-    dryRun,
-  }),
-  "bolt-show": z.strictObject({ bolt }),
-  invite: z.strictObject({
-    ttl: duration({ min: "1m", max: "30d" }).prefault("24h").describe("How long it may be used."),
-    bound: z
-      .strictObject({
-        key: key.describe("The joiner's key, from vigocli spanner identity."),
-        name: z.string().min(1).max(63).describe("The joiner's name."),
-        patterns: z.array(z.string().max(253)).max(64).describe("The joiner's patterns."),
-      })
-      .nullable()
-      .default(null)
-      .describe("Binds the invite to one key; null: whoever carries it."),
-    dryRun,
-  }),
-  "invite-list": z.strictObject({}),
-  "invite-show": z.strictObject({ invite }),
-  "invite-revoke": z.strictObject({ invite, dryRun }),
-  join: z.strictObject({
-    code: z.string().max(16_384).describe("The invite, as vigocli spanner bolt invite printed it."),
-    from: z.array(z.string().max(300)).max(16).default([]).describe("URLs of members; those in the invite by default."),
-    allowAddress: z.boolean().default(false).describe("Also asks link-local addresses."),
-    dryRun,
-  }),
-  leave: z.strictObject({
-    successor: z
-      .strictObject({ key, consent: hex(64).describe("From spanner consent on the successor.") })
-      .nullable()
-      .default(null),
-    dryRun,
-  }),
-  consent: z.strictObject({ genesis: rowId, leaver: key }),
-  remove: z.strictObject({
-    bolt,
-    cut,
-    recoverySeed: hex(32)
-      .nullable()
-      .default(null)
-      .describe("The recovery key itself; a draft of the removal spares sending it."),
-    dryRun,
-  }),
-  repoint: z.strictObject({ bolt, address: z.string().max(300).describe("host:port of its gRPC port."), dryRun }),
-  "route-explain": z.strictObject({ hostname: z.string().max(1_000) }),
-  "token-create": z.strictObject({
-    pattern: z.string().min(1).max(253).describe("A hostname, or a pattern of hostnames, that may enroll with it."),
-    count: z.number().int().min(1).max(100_000).default(1).describe("How many agents it lets in at each owner."),
-    ttl: duration(enrollmentTokenLimits.lifetime).prefault("24h").describe("How long it may be used."),
-    dryRun,
-  }),
-  "token-list": z.strictObject({}),
-  expected: z.strictObject({}),
-  "token-revoke": z.strictObject({
-    token: z.string().min(1).max(64).describe("A token: its id or the beginning of it."),
-    terms: z
-      .strictObject({
-        id: hex(32).describe("SHA-256 of the signed bytes."),
-        issuer: key.describe("The bolt that made it."),
-        pattern: z.string().min(1).max(253),
-        count: z.number().int().min(1).max(100_000),
-        expiresMs: z.number().int().min(0),
-      })
-      .nullable()
-      .default(null)
-      .describe("What the text of the token says; then it is withdrawn also while the bolt that made it is away."),
-    dryRun,
-  }),
-  licence: z.strictObject({}),
-  evidence: z.strictObject({
-    bolt: z.string().max(253).nullable().default(null),
-    limit: z.coerce.number().int().min(1).max(1_000).default(100),
-  }),
-  ...authInputs,
-  ...envoyInputs,
-  ...placementInputs,
-  ...journalInputs,
-  ...copyInputs,
-  ...pushInputs,
-  ...upgradeInputs,
-  ...keyInputs,
-  ...configInputs,
-  ...stacksInputs,
-  ...webInputs,
-} as const;
-
-export type VerbName = keyof typeof inputs;
-/** The input as a client sends it. */
-export type VerbInput<Name extends VerbName> = z.input<(typeof inputs)[Name]>;
-/** The input after the checks, with defaults. */
-export type ParsedInput<Name extends VerbName> = z.output<(typeof inputs)[Name]>;
-
-/** Routes by verb. GET reads; POST changes something. */
-export const verbs: { readonly [Name in VerbName]: Verb } = {
-  identity: { method: "GET", path: "/spanner/identity", role: "viewer", about: "This server's key, name and pins." },
-  status: { method: "GET", path: "/spanner/status", role: "viewer", about: "What this bolt knows of its spanner." },
-  views: { method: "GET", path: "/spanner/views", role: "viewer", about: "The status of every reachable bolt." },
-  verify: {
-    method: "GET",
-    path: "/spanner/verify",
-    role: "viewer",
-    about: "Compares the rosters of all reachable bolts.",
-  },
-  init: { method: "POST", path: "/spanner/init", role: "owner", about: "Founds a spanner." },
-  "bolt-show": { method: "GET", path: "/spanner/bolts/{bolt}", role: "viewer", about: "One bolt as seen from here." },
-  invite: {
-    method: "POST",
-    path: "/spanner/invites",
-    role: "owner",
-    about: "Mints an invite; the answer holds its text.",
-  },
-  "invite-list": { method: "GET", path: "/spanner/invites", role: "owner", about: "All invites known here." },
-  "invite-show": { method: "GET", path: "/spanner/invites/{invite}", role: "owner", about: "One invite." },
-  "invite-revoke": {
-    method: "POST",
-    path: "/spanner/invites/{invite}/revoke",
-    role: "owner",
-    about: "Withdraws an invite.",
-  },
-  join: {
-    method: "POST",
-    path: "/spanner/join",
-    secretInputs: ["code"],
-    role: "owner",
-    about: "Joins a spanner with an invite.",
-  },
-  leave: { method: "POST", path: "/spanner/leave", role: "owner", about: "Leaves the spanner for good." },
-  consent: { method: "POST", path: "/spanner/consent", role: "owner", about: "Consents to succeed a leaver." },
-  remove: {
-    method: "POST",
-    path: "/spanner/bolts/{bolt}/remove",
-    secretInputs: ["recoverySeed"],
-    role: "owner",
-    about: "Removes a bolt for good.",
-  },
-  repoint: {
-    method: "POST",
-    path: "/spanner/bolts/{bolt}/repoint",
-    role: "owner",
-    about: "Notes another address of a bolt here.",
-  },
-  "route-explain": {
-    method: "GET",
-    path: "/spanner/routes/{hostname}",
-    role: "viewer",
-    about: "Who owns a hostname, and why.",
-  },
-  "token-create": {
-    method: "POST",
-    path: "/envoys/tokens",
-    role: "enroller",
-    about: "Lets agents enroll; the answer holds the text.",
-  },
-  "token-list": {
-    method: "GET",
-    path: "/envoys/tokens",
-    role: "enroller",
-    about: "Tokens that agents can enroll with, of all bolts.",
-  },
-  expected: {
-    method: "GET",
-    path: "/envoys/expected",
-    role: "viewer",
-    about: "Who enrolled and has not checked in, at any bolt.",
-  },
-  "token-revoke": {
-    method: "POST",
-    path: "/envoys/tokens/{token}/revoke",
-    role: "enroller",
-    about: "Withdraws a token for agents.",
-  },
-  licence: {
-    method: "GET",
-    path: "/license",
-    role: "viewer",
-    about: "What counts against the license of this bolt, by bolt.",
-  },
-  evidence: { method: "GET", path: "/spanner/evidence", role: "viewer", about: "Oddities this bolt kept." },
-  ...authVerbs,
+const declared = {
+  ...statusVerbs,
+  ...memberVerbs,
+  ...recoveryVerbs,
+  ...standbyVerbs,
+  ...enrollmentVerbs,
   ...envoyVerbs,
+  ...runVerbs,
   ...placementVerbs,
-  ...journalVerbs,
-  ...copyVerbs,
   ...pushVerbs,
   ...upgradeVerbs,
-  ...keyVerbs,
-  ...configVerbs,
-  ...stacksVerbs,
-  ...webVerbs,
+  ...policyVerbs,
+  ...authorVerbs,
+  ...licenseVerbs,
+  ...journalVerbs,
+  ...accessVerbs,
 };
+type Declared = typeof declared;
+
+export type VerbName = keyof Declared;
+/** The input of a verb as a client sends it. */
+export type VerbInput<Name extends VerbName> = z.input<Declared[Name]["input"]>;
+/** The answer of a verb that was not refused. */
+export type VerbAnswer<Name extends VerbName> = { [One in VerbName]: Json<Declared[One]["output"]> }[Name];
+/** Any answer. `refused` comes with an HTTP status above 399, everything else with 200. */
+export type AnswerJson = VerbAnswer<VerbName> | RefusedJson;
+
+type Without<Value, Field extends string> = Value extends unknown ? Omit<Value, Field> : never;
+
+/** Why the core's answer to a verb does not fit the verb's output; `never` if it fits. */
+type MisfitOf<Name extends VerbName> =
+  | Misfit<CoreAnswer<"refused">["row"], RefusedJson["row"]>
+  | (Declared[Name] extends { request: unknown; json?: (answer: never) => infer Fields }
+      ? Misfit<Without<Fields, "type">, Without<VerbAnswer<Name>, "answer">>
+      : never);
+
+/**
+ * If this line does not compile, an answer of the core and the output of its verb differ, and the error names the verb
+ * and the field. Add the field to the output, or take it out in the verb's `json` if it is internal.
+ */
+export const verbs = declared satisfies {
+  readonly [Name in VerbName]: [MisfitOf<Name>] extends [never] ? Verb : MisfitOf<Name>;
+};
+
+// The cast is needed because Object.keys forgets the type of the keys.
+export const verbNames = Object.keys(verbs) as readonly VerbName[];
+
+const allVerbs: readonly Verb[] = Object.values(verbs);
+
+/** By the kind of an answer, the names of its fields. Verbs that answer with one kind share one schema. */
+const fieldNames = new Map<string, FieldNames>(
+  [...allVerbs.flatMap(answersOf), refusedSchema].map((schema) => [schema.shape.answer.value, fieldNamesOf(schema)]),
+);
+
+/** By the type of a core's answer, its kind and shape in JSON, where those differ. */
+const reshaped = new Map(
+  allVerbs.flatMap((verb) => {
+    if (!("request" in verb) || (verb.from ?? verb.json) === undefined) return [];
+    return answersOf(verb).map(
+      ({ shape }) => [verb.from ?? shape.answer.value, [shape.answer.value, verb.json]] as const,
+    );
+  }),
+);
+
+/** A core's answer in the shape of its JSON, with `answer` first. It still has to pass `onlyNamed`. */
+export function unfilteredJson(answer: AdminAnswer): AnswerJson {
+  const [kind, json] = reshaped.get(answer.type) ?? [answer.type];
+  const fields = answer.type === "refused" ? { ...refusedJson(answer.refusal), row: answer.row } : json?.(answer);
+  const { type: _, ...rest }: { readonly type?: string } = fields ?? answer;
+  // The check of `verbs` proves this for each verb, but for bytes, which `onlyNamed` turns into hex.
+  return { answer: kind, ...rest } as AnswerJson;
+}
+
+/** An answer as it may leave the server. `onUnnamed` gets each field that was left out because no schema names it. */
+export function onlyNamed(answer: AnswerJson, onUnnamed: (field: string) => void): AnswerJson {
+  const names: FieldNames = fieldNames.get(answer.answer) ?? new Map([["answer", new Map()]]);
+  return keepNamed(answer, names, onUnnamed) as AnswerJson;
+}
+
+/** The JSON of a core's answer. */
+export function answerJson(answer: AdminAnswer, onUnnamed: (field: string) => void = () => undefined): AnswerJson {
+  return onlyNamed(unfilteredJson(answer), onUnnamed);
+}

@@ -1,5 +1,5 @@
 /** Asks this bolt over the same REST API as vigocli, by the session of this browser. */
-import type { AnswerJson } from "../admin-api/answer-json.ts";
+import type { AnswerJson } from "../admin-api/verbs.ts";
 import { printable } from "./printable.ts";
 import { planHeader, type PageSession } from "../admin-api/web/page-orders.ts";
 

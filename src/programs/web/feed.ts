@@ -2,7 +2,7 @@
  * One socket for all of the page: the server tells what changed in the answers that are followed. A hidden page has
  * none. Without one, because there is no connection or a proxy lets none through, `live` asks by itself.
  */
-import type { AnswerJson } from "../admin-api/answer-json.ts";
+import type { AnswerJson } from "../admin-api/verbs.ts";
 import { aged, applyChange, type Change, type Json } from "../admin-api/web/changes.ts";
 
 type News =

@@ -4,7 +4,7 @@
  */
 import type { JSX, RefObject } from "preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
-import type { EnvoyJson } from "../../adapters/terminal/envoy-listing.ts";
+import type { EnvoyJson } from "../../adapters/status/envoy-json.ts";
 import type { Shape } from "../../adapters/status/bolt-state.ts";
 import { ask, type Answer, type Query } from "./ask.ts";
 import { Axes, linkOf } from "./counters.tsx";

@@ -8,10 +8,10 @@
 import { shortId } from "../../../adapters/wording/amount-text.ts";
 import type { BoltJson, StatusJson } from "../../../adapters/status/status-json.ts";
 import { enrollmentTokenLimits } from "../../../core/protocol/enrollment-tokens.ts";
-import type { AccessTokenJson, MadeJson } from "../access-json.ts";
+import type { AccessTokenJson, MadeJson } from "../verbs/access.ts";
+import { answerJson, type AnswerJson } from "../verbs.ts";
+import type { AskBolt } from "../server-parts.ts";
 import type { AccessTokens } from "./access-tokens.ts";
-import { answerJson, type AnswerJson } from "../answer-json.ts";
-import type { AskBolt } from "../journaling.ts";
 import { Lineage, issuingVerbs, spanMsOf, type OrderEntry } from "./lineage.ts";
 import { doneOrders, hasFirstEntry, inTurns, madeIdOf, statusOf } from "./makers.ts";
 

@@ -4,8 +4,8 @@
  */
 import { journalLimits, type JournalListRequest } from "../../../core/protocol/journal.ts";
 import type { StatusJson } from "../../../adapters/status/status-json.ts";
-import { answerJson, type AnswerJson } from "../answer-json.ts";
-import type { AskBolt } from "../journaling.ts";
+import { answerJson, type AnswerJson } from "../verbs.ts";
+import type { AskBolt } from "../server-parts.ts";
 import type { OrderEntry } from "./lineage.ts";
 
 /** Well within what a bolt takes of questions at once. */

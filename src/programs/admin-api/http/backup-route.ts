@@ -4,12 +4,13 @@ import type { FastifyInstance, FastifyReply } from "fastify";
 import { Refused } from "../../../adapters/os/refused.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
 import { roleRefusal } from "../../../core/protocol/access.ts";
-import { refusedJson } from "../answer-json.ts";
+import { refusedJson } from "../refusal-json.ts";
+import { recordOrder } from "../journaling.ts";
+import type { AskBolt } from "../server-parts.ts";
 import type { Caller } from "../access/caller.ts";
 import { unauthorized, type Guard } from "../access/guard.ts";
 import { httpStatusOf } from "./http-errors.ts";
 import { vouchFor } from "./https-app.ts";
-import { recordOrder, type AskBolt } from "../journaling.ts";
 
 /** Gives the archive; throws `Refused`. */
 export type BackupSource = () => AsyncGenerator<Uint8Array>;

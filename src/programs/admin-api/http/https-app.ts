@@ -4,7 +4,7 @@ import type { Socket } from "node:net";
 import type { z } from "zod";
 import { ConnectionSlots, endsOf } from "../../../adapters/os/connection-slots.ts";
 import { withMomentTexts } from "../../../adapters/terminal/moments.ts";
-import { refusedJson } from "../answer-json.ts";
+import { refusedJson } from "../refusal-json.ts";
 import { headerKiBMax, nothingHere, sendError, sendUnreadable, challenge } from "./http-errors.ts";
 import { InputRefused, validateInput } from "../verb-schema.ts";
 

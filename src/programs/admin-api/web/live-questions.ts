@@ -3,7 +3,7 @@
  * them together cost at most a 25th of the server's time: the more one costs, the more rarely it is asked (AM-18).
  */
 import { performance, type EventLoopUtilization } from "node:perf_hooks";
-import type { AnswerJson } from "../answer-json.ts";
+import type { AnswerJson } from "../verbs.ts";
 import { changeBetween, type Json } from "./changes.ts";
 
 /** One answer, with what changed since those before it. */

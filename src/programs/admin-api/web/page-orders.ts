@@ -1,6 +1,5 @@
 /** The orders that pages may give. Server and pages read this table; roles and routes are in the table of verbs. */
 import type { Role } from "../../../core/protocol/access.ts";
-import type { AnswerJson } from "../answer-json.ts";
 import type { VerbName } from "../verbs.ts";
 
 /** `recent`: within `recentSignInMs`. `new`: after its preview; such an order cannot be undone (OR-4). */
@@ -11,33 +10,34 @@ export const recentSignInMs = 5 * 60_000;
 /** Names a preview, and then the order that carries it out. */
 export const planHeader = "vigo-plan";
 
+/** By verb, how fresh the sign-in has to be. */
 export const pageOrders = {
-  "envoys-push": { answer: "pushed", signIn: "any" },
-  "bolt-push": { answer: "pushed", signIn: "any" },
-  reassign: { answer: "reassigned", signIn: "any" },
-  drain: { answer: "drain", signIn: "any" },
-  "drain-pause": { answer: "drain", signIn: "any" },
-  "drain-resume": { answer: "drain", signIn: "any" },
-  "drain-cancel": { answer: "drain", signIn: "any" },
-  activate: { answer: "drain", signIn: "any" },
-  rebalance: { answer: "rebalance", signIn: "any" },
-  "rebalance-stop": { answer: "rebalance", signIn: "any" },
-  return: { answer: "returned", signIn: "recent" },
-  "config-rollback": { answer: "published", signIn: "recent" },
-  invite: { answer: "invited", signIn: "recent" },
-  "token-create": { answer: "voucher", signIn: "recent" },
-  "auth-token-create": { answer: "auth-token", signIn: "recent" },
-  "web-sessions-end": { answer: "web-sessions-ended", signIn: "recent" },
-  "invite-revoke": { answer: "revoked", signIn: "new" },
-  "token-revoke": { answer: "voucher-revoked", signIn: "new" },
-  "auth-token-revoke": { answer: "auth-token-revoked", signIn: "new" },
-  "auth-token-rotate": { answer: "auth-token", signIn: "new" },
-  "envoy-remove": { answer: "taken-out", signIn: "new" },
-  "envoy-replace": { answer: "taken-out", signIn: "new" },
-  takeover: { answer: "fenced", signIn: "new" },
-  promote: { answer: "promoted", signIn: "new" },
-  remove: { answer: "removed", signIn: "new" },
-} as const satisfies { readonly [Name in VerbName]?: { answer: AnswerJson["answer"]; signIn: SignIn } };
+  "envoys-push": "any",
+  "bolt-push": "any",
+  reassign: "any",
+  drain: "any",
+  "drain-pause": "any",
+  "drain-resume": "any",
+  "drain-cancel": "any",
+  activate: "any",
+  rebalance: "any",
+  "rebalance-stop": "any",
+  return: "recent",
+  "config-rollback": "recent",
+  invite: "recent",
+  "token-create": "recent",
+  "auth-token-create": "recent",
+  "web-sessions-end": "recent",
+  "invite-revoke": "new",
+  "token-revoke": "new",
+  "auth-token-revoke": "new",
+  "auth-token-rotate": "new",
+  "envoy-remove": "new",
+  "envoy-replace": "new",
+  takeover: "new",
+  promote: "new",
+  remove: "new",
+} as const satisfies { readonly [Name in VerbName]?: SignIn };
 
 export type PageOrder = keyof typeof pageOrders;
 

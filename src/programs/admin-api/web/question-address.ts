@@ -3,7 +3,7 @@ import { parse } from "node:querystring";
 import { refused, type Outcome } from "../../../core/kernel/refusal.ts";
 import { nothingHere, unreadable } from "../http/http-errors.ts";
 import { inputPart, validateInput } from "../verb-schema.ts";
-import { verbs, type VerbName } from "../verbs.ts";
+import { verbNames, verbs, type VerbName } from "../verbs.ts";
 
 export interface Question {
   readonly name: VerbName;
@@ -11,7 +11,7 @@ export interface Question {
 }
 
 /** Verbs that only read; fixed paths first, as a router finds them. */
-const routes = (Object.keys(verbs) as VerbName[])
+const routes = verbNames
   .filter((name) => verbs[name].method === "GET")
   .map((name) => {
     const { path } = verbs[name];

@@ -12,7 +12,7 @@ import { WebSocketServer, type WebSocket } from "ws";
 import { z } from "zod";
 import { invariant } from "../../../core/kernel/assert.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
-import type { AnswerJson } from "../answer-json.ts";
+import type { AnswerJson } from "../verbs.ts";
 import type { Caller } from "../access/caller.ts";
 import { refuseSocket } from "../http/http-errors.ts";
 import { vouchFor } from "../http/https-app.ts";

@@ -5,11 +5,11 @@
  *                                                                    '--else--> PLAN_CHANGED
  */
 import type { Refusal } from "../../../core/kernel/refusal.ts";
-import type { AnswerJson, RefusalJson } from "../answer-json.ts";
+import type { AnswerJson, VerbName } from "../verbs.ts";
+import type { RefusalJson } from "../../../adapters/status/json.ts";
 import { hashOf, type Caller } from "../access/caller.ts";
 import { unauthorized } from "../access/guard.ts";
 import { pageOrders, recentSignInMs, type PageOrder } from "./page-orders.ts";
-import type { VerbName } from "../verbs.ts";
 
 /** `each`: of one user; the oldest gives way. */
 export const planLimits = { keptMs: 15 * 60_000, each: 200 } as const;
@@ -61,7 +61,7 @@ export class WebPlans {
     if (plan?.order !== order) return refuse(request, noPlan);
     if (plan.answer !== undefined) return plan.user === user ? plan.answer : refuse(request, noPlan);
     const ageMax = { any: Infinity, recent: recentSignInMs, new: Math.min(recentSignInMs, atMs - plan.atMs) };
-    if (atMs - (caller.signedInAtMs ?? 0) >= ageMax[pageOrders[name].signIn]) return refuse(request, signInAgain);
+    if (atMs - (caller.signedInAtMs ?? 0) >= ageMax[pageOrders[name]]) return refuse(request, signInAgain);
     const carry = (): Promise<AnswerJson> => carryOut(request, plan);
     const answer = (this.#turns.get(name) ?? Promise.resolve()).then(carry, carry);
     this.#turns.set(name, answer);

@@ -11,14 +11,14 @@ import type { Refusal } from "../../../core/kernel/refusal.ts";
 import { roleRefusal } from "../../../core/protocol/access.ts";
 import type { Order } from "../../../core/protocol/journal.ts";
 import type { AccessTokens } from "../access/access-tokens.ts";
-import { refusedJson } from "../answer-json.ts";
+import { refusedJson } from "../refusal-json.ts";
+import { verbs } from "../verbs.ts";
+import type { WebParts } from "../server-parts.ts";
 import type { Caller } from "../access/caller.ts";
 import { nothingHere } from "../http/http-errors.ts";
 import type { WebFile, WebFiles } from "../web-files.ts";
 import { webSessionLimits, type WebSessions } from "./web-sessions.ts";
 import { isPageOrder, type PageSession } from "./page-orders.ts";
-import { verbs } from "../verbs.ts";
-import type { WebParts } from "../web-verbs.ts";
 
 export interface WebOptions extends WebParts {
   /** What the sign-in page says of this server. */

@@ -1,7 +1,7 @@
 /** Orders about envoys: apply the policy now, reassign, replace, remove. */
 import type { JSX } from "preact";
 import { countText } from "../../../adapters/wording/amount-text.ts";
-import type { EnvoyJson } from "../../../adapters/terminal/envoy-listing.ts";
+import type { EnvoyJson } from "../../../adapters/status/envoy-json.ts";
 import { pushLimits } from "../../../core/protocol/push.ts";
 import { ask, type Answer, type Query } from "../ask.ts";
 import { commandFor, optionText } from "../command.ts";

@@ -1,6 +1,6 @@
 /** Which URLs an operator may have asked for admission. */
 import { expect, test } from "vitest";
-import { joinUrlRefusal } from "../../../../src/programs/admin-api/build-request.ts";
+import { joinUrlRefusal } from "../../../../src/programs/admin-api/verbs/members.ts";
 
 test("AM-8 T9 https alone, without user and password", () => {
   const refused = ["http://a:1", "https://me:pw@a:1", "https://me@a:1", "file:///etc/passwd", "unix:/run/x", "a:1", ""];

@@ -2,11 +2,10 @@
 import { expect, test } from "vitest";
 import { required } from "../../../../../src/core/kernel/assert.ts";
 import { enrollmentTokenLimits } from "../../../../../src/core/protocol/enrollment-tokens.ts";
-import type { AnswerJson } from "../../../../../src/programs/admin-api/answer-json.ts";
+import { inputs, type AnswerJson, type VerbName } from "../../../../../src/programs/admin-api/verbs.ts";
+import type { AskBolt } from "../../../../../src/programs/admin-api/server-parts.ts";
 import { answerVerb, type Answerer } from "../../../../../src/programs/admin-api/answer-verb.ts";
-import type { AskBolt } from "../../../../../src/programs/admin-api/journaling.ts";
 import { Makers } from "../../../../../src/programs/admin-api/access/makers.ts";
-import { inputs, type VerbName } from "../../../../../src/programs/admin-api/verbs.ts";
 import { answerOf } from "../../../../../src/programs/cli/session.ts";
 import { Bench } from "../../../../support/bench.ts";
 import { runAt } from "../../../../support/cli-world.ts";

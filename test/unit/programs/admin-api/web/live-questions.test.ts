@@ -1,6 +1,6 @@
 /** Which questions of pages are asked, and when, without a socket. */
 import { expect, test } from "vitest";
-import type { AnswerJson } from "../../../../../src/programs/admin-api/answer-json.ts";
+import type { AnswerJson } from "../../../../../src/programs/admin-api/verbs.ts";
 import { LiveQuestions } from "../../../../../src/programs/admin-api/web/live-questions.ts";
 
 const answer: AnswerJson = { answer: "license-fingerprint", fingerprint: "ab" };

@@ -1,0 +1,71 @@
+/** The JSON of envoys, in REST answers, with `-o json`, and from vigosim. */
+import { z } from "zod";
+import type { Json } from "./json.ts";
+
+export const runStatusSchema = z.enum(["no-data", "converged", "degraded", "failed"]);
+export const placedBySchema = z.enum(["route", "operator", "drain"]);
+
+export const duplicateSchema = z.object({
+  addresses: z.array(z.string()).describe("host:port of each machine, as their bolt saw them."),
+  seenMs: z.number().describe("When they last took the connection from each other."),
+});
+
+const agentSchema = z.object({
+  version: z.string().nullable().describe("Null if the agent reported no valid version."),
+  level: z.number(),
+  isTooOld: z.boolean().exactOptional().describe("It cannot read its policy and keeps the one before."),
+  authors: z.string().exactOptional().describe("The pin of the list of authors and of the release that it has."),
+});
+
+export const envoySchema = z
+  .object({
+    envoy: z.string(),
+    hostname: z.string(),
+    bolt: z.string(),
+    boltName: z.string(),
+    status: runStatusSchema,
+    drift: z.enum(["none", "changed", "diverged"]),
+    reachability: z.enum(["online", "offline"]),
+    misplaced: z.boolean(),
+    placedBy: placedBySchema,
+    fence: z.number(),
+    generation: z.number(),
+    policyVersion: z.number(),
+    fingerprint: z.string(),
+    lastRun: z.number(),
+    lastRunMs: z.number(),
+    duplicate: duplicateSchema.exactOptional().describe("Left out unless two machines use its key."),
+    moving: z
+      .object({
+        from: z.string(),
+        fromName: z.string(),
+        sinceMs: z.number().nullable().describe("Null if no running bolt remembers it."),
+      })
+      .exactOptional()
+      .describe("Left out unless the envoy is on its way to `bolt`."),
+    agent: agentSchema.nullable(),
+  })
+  .meta({ id: "Envoy" });
+export type EnvoyJson = Json<typeof envoySchema>;
+
+export const envoyPageSchema = z.object({
+  envoys: z.array(envoySchema),
+  lastSeen: z
+    .record(z.string(), z.number())
+    .exactOptional()
+    .describe("By key, the last check-in in ms since 1970, of the envoys whose own bolt was asked."),
+  next: z.string().nullable().describe("The cursor of the next page; null after the last."),
+});
+export type EnvoyPageJson = Json<typeof envoyPageSchema>;
+
+export const sourceSchema = z
+  .object({
+    bolt: z.string(),
+    name: z.string(),
+    source: z.enum(["live", "cache", "missing"]),
+    ageMs: z.number().nullable().describe("How old the rows are; null if there are none."),
+    stand: z.object({ incarnation: z.number(), version: z.number() }).nullable().describe("The version of the rows."),
+    why: z.string().nullable().describe("Why the rows are not live, if the bolt was asked."),
+  })
+  .meta({ id: "Source", description: "Where the rows of one bolt in an answer come from." });
+export type SourceJson = Json<typeof sourceSchema>;

@@ -1,0 +1,90 @@
+/**
+ * The OpenAPI document (AM-7). @fastify/swagger describes the routes and their inputs; this file adds the answers of the
+ * verbs as components, with their shared parts as components of their own.
+ */
+import swagger from "@fastify/swagger";
+import type { FastifyInstance } from "fastify";
+import { jsonSchemaTransform } from "fastify-type-provider-zod";
+import { z } from "zod";
+import { textFieldOf } from "../../adapters/terminal/moments.ts";
+import { answersOf, type AnswerSchema, type Verb } from "./verb.ts";
+import { verbs } from "./verbs.ts";
+import { refusedSchema } from "./verbs/refusal.ts";
+
+const components = "#/components/schemas/";
+
+/** Call it before adding routes: `app.swagger()` describes the later ones, OpenAPI 3.1. */
+export async function describeRoutes(app: FastifyInstance, version: string): Promise<void> {
+  await app.register(swagger, {
+    openapi: {
+      openapi: "3.1.0",
+      info: { title: "Vigo Spanner", version },
+      components: { securitySchemes: { token: { type: "http", scheme: "bearer" } } },
+      security: [{ token: [] }],
+    },
+    transform: jsonSchemaTransform,
+    // It runs when the document is first asked for, so the start of the server does not pay for it.
+    transformObject: (made) => ("openapiObject" in made ? withAnswers(made.openapiObject) : made.swaggerObject),
+  });
+}
+
+interface Document {
+  readonly paths?: Readonly<Record<string, Readonly<Partial<Record<"get" | "post", object>>> | undefined>>;
+  readonly components?: object;
+}
+
+function withAnswers<Given extends Document>(document: Given): Given {
+  const refusal = jsonResponse("A refusal with its code.", [refusedSchema]);
+  const paths = { ...document.paths };
+  const add = (path: string, method: "get" | "post", fields: object): void => {
+    paths[path] = { ...paths[path], [method]: { ...paths[path]?.[method], ...fields } };
+  };
+  for (const verb of Object.values<Verb>(verbs)) {
+    const responses = { 200: jsonResponse("The answer.", answersOf(verb)), default: refusal };
+    add(`/api/v1${verb.path}`, verb.method === "GET" ? "get" : "post", { responses });
+  }
+  add("/api/v1/join", "post", {
+    requestBody: {
+      required: true,
+      ...frame("A Frame of spanner.proto with the proof of an invite, as a joining server sends it."),
+    },
+    responses: {
+      200: frame("A Frame of spanner.proto: a page of the admission, or the refusal of the invite."),
+      default: refusal,
+    },
+  });
+  return { ...document, paths, components: { ...document.components, schemas: answerComponents() } };
+}
+
+function frame(description: string): object {
+  return { description, content: { "application/octet-stream": { schema: { type: "string", format: "binary" } } } };
+}
+
+function jsonResponse(description: string, answers: readonly AnswerSchema[]): object {
+  const oneOf = answers.map((answer) => ({ $ref: components + componentName(answer) }));
+  return { description, content: { "application/json": { schema: oneOf.length === 1 ? oneOf[0] : { oneOf } } } };
+}
+
+/** `RunFailuresAnswer` for the kind `run-failures`. */
+function componentName({ shape }: AnswerSchema): string {
+  return `${shape.answer.value.replace(/(?:^|-)(\w)/gu, (_whole, letter: string) => letter.toUpperCase())}Answer`;
+}
+
+/** Every answer, and every part that has an `id`. */
+function answerComponents(): object {
+  const answers = [...Object.values<Verb>(verbs).flatMap(answersOf), refusedSchema];
+  const all = z.object(Object.fromEntries(answers.map((answer) => [componentName(answer), answer])));
+  // Described as an input, an object allows further fields, so that a generated client accepts a newer server.
+  const { properties, $defs } = z.toJSONSchema(all, {
+    io: "input",
+    override: ({ jsonSchema }) => addMomentTexts(jsonSchema),
+  });
+  return JSON.parse(JSON.stringify({ ...properties, ...$defs }).replaceAll('"#/$defs/', `"${components}`)) as object;
+}
+
+/** The server sends each moment in RFC 3339 too, beside its milliseconds (CL-28). */
+function addMomentTexts({ properties }: z.core.JSONSchema.BaseSchema): void {
+  if (properties === undefined) return;
+  for (const beside of Object.keys(properties).flatMap((field) => textFieldOf(field) ?? []))
+    properties[beside] ??= { anyOf: [{ type: "string", format: "date-time" }, { type: "null" }] };
+}

@@ -1,0 +1,50 @@
+/** The parts of a running server that verbs use. src/programs/server provides them. */
+import type { FileReader, FolderChanges } from "../../adapters/config/stacks-pull.ts";
+import type { SignatureScheme } from "../../core/driver/keys.ts";
+import type { Outcome, Refusal } from "../../core/kernel/refusal.ts";
+import type { Policy } from "../../core/policy/policy.ts";
+import type { AdminAnswer, AdminRequest } from "../../core/protocol/admin.ts";
+import type { Order } from "../../core/protocol/journal.ts";
+import type { AccessTokens } from "./access/access-tokens.ts";
+import type { Warned } from "./verb.ts";
+import type { WebFiles } from "./web-files.ts";
+import type { WebSessions } from "./web/web-sessions.ts";
+
+/** Asks the bolt, which writes a journal entry for a request that comes with an order. */
+export type AskBolt = (user: string, request: AdminRequest, order?: Order) => Promise<AdminAnswer>;
+
+export interface PolicyFiles {
+  /** Reads from the file store, or from stacks/. */
+  readonly read: FileReader;
+  /** Stores a file for a coming publish, and gives its digest. */
+  readonly upload: (bytes: Uint8Array) => Promise<Outcome<string>>;
+  readonly pull: (policy: Policy, dryRun: boolean) => Promise<Outcome<FolderChanges>>;
+}
+
+/** What a verb may use to build its request. */
+export interface RequestTools {
+  readonly ask: AskBolt;
+  readonly signatures: SignatureScheme;
+  /** The bytes of the policy in this server's stacks/, or its problems. */
+  readonly readStacks: () => Promise<Warned<Uint8Array>>;
+  readonly policyFiles: PolicyFiles;
+}
+
+/** Where the pages are served: beside the REST API, at an address of their own, or nowhere. */
+export type WebPlace =
+  { readonly at: "api" | "apart"; readonly files: WebFiles } | { readonly at: "off"; readonly why: Refusal };
+
+export interface WebParts {
+  readonly place: WebPlace;
+  /** Where browsers find the pages, unless they are off. */
+  readonly url: () => string;
+  readonly sessions: WebSessions;
+  /** The fingerprint that licenses for this machine are bound to; null without a machine id. */
+  readonly fingerprint: () => string | null;
+}
+
+/** What a verb may use when the server answers it without the bolt. */
+export interface ServerParts extends RequestTools {
+  readonly tokens: AccessTokens;
+  readonly web: WebParts;
+}

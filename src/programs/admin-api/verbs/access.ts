@@ -1,0 +1,205 @@
+/** The verbs about who may use this server: the caller, access tokens, and browsers. The bolt has no part in them. */
+import { z } from "zod";
+import { strings, type Json } from "../../../adapters/status/json.ts";
+import { duration } from "../../../adapters/yaml/amounts.ts";
+import { toMs, type Micros } from "../../../core/kernel/time.ts";
+import { roles } from "../../../core/protocol/access.ts";
+import { refusedJson } from "../refusal-json.ts";
+import { answer, serverVerb } from "../verb.ts";
+import { webSessionLimits } from "../web/web-sessions.ts";
+import { tokenLifetime, tokenName } from "../words.ts";
+import { dryRun, maybe, noInput } from "./fields.ts";
+
+const role = z.enum(roles);
+
+export const actorSchema = z.object({ name: z.string(), role, address: z.string(), credential: z.string() });
+
+export const accessTokenSchema = z
+  .object({
+    name: z.string(),
+    id: z.string().describe("Identifies its current text, and is no secret. Empty in a dry run."),
+    role,
+    state: z.enum(["active", "expired", "revoked"]),
+    createdMs: z.number().nullable().describe("When it was created or last rotated; null for the admin token."),
+    createdBy: z.string().nullable(),
+    expiresMs: z.number().nullable().describe("Null: never."),
+    graceUntilMs: z.number().nullable().describe("Until then its text from before the last rotation counts too."),
+    lastUsedMs: z.number().nullable(),
+    lastUsedFrom: z.string().nullable(),
+  })
+  .meta({ id: "AccessToken" });
+export type AccessTokenJson = Json<typeof accessTokenSchema>;
+
+export const madeSchema = z
+  .object({
+    kind: z.enum(["access-token", "invite", "envoy-token"]),
+    id: z.string(),
+    name: z.string().describe("An access token's name, an envoy token's pattern, or the server an invite is bound to."),
+    createdBy: z.string().nullable(),
+    boltName: z.string().describe("Where it was made."),
+    state: z.enum(["valid", "revoked"]).describe("After this order; in a dry run, as it would be."),
+    why: z.string().nullable().describe("Why `cascade` leaves it valid."),
+    next: z.string().nullable().describe("How to revoke it, if it is valid."),
+  })
+  .meta({ id: "Made", description: "An invite or token that goes back to a revoked token, and was valid until then." });
+export type MadeJson = Json<typeof madeSchema>;
+
+export const webSessionSchema = z
+  .object({
+    id: z.string().describe("It is no secret."),
+    name: z.string().exactOptional().describe("The token that it signed in with; servers without roles leave it out."),
+    role: role.exactOptional(),
+    source: z.string(),
+    browser: z.string(),
+    ageMs: z.number(),
+    idleMs: z.number(),
+  })
+  .meta({ id: "WebSession", description: "A browser that is signed in." });
+export type WebSessionJson = Json<typeof webSessionSchema>;
+
+const issuedSchema = answer("auth-token", {
+  info: accessTokenSchema,
+  token: z.string().nullable().describe("Its text, which is shown this once; null in a dry run."),
+  dryRun: z.boolean(),
+});
+
+const name = z.string().regex(tokenName.form, tokenName.rule);
+const known = name.describe("A token: its name or its id.");
+const ttl = duration(tokenLifetime).nullable();
+
+export const accessVerbs = {
+  whoami: serverVerb({
+    route: "GET /auth/whoami",
+    role: "metrics",
+    about: "Name and role of the caller.",
+    input: noInput,
+    output: answer("whoami", {
+      ...actorSchema.shape,
+      expiresMs: z.number().nullable(),
+      signInAgeMs: z.number().nullable().describe("How long ago the caller signed in, if it is a browser."),
+    }),
+    answer: (_input, _parts, { actor, expiresMs, signInAgeMs }) => ({
+      answer: "whoami",
+      ...actor,
+      expiresMs,
+      signInAgeMs,
+    }),
+  }),
+  "auth-token-create": serverVerb({
+    route: "POST /auth/tokens",
+    role: "owner",
+    about: "Makes a token for this server; the answer holds its text.",
+    input: z.strictObject({
+      name: name.describe("Who or what will use it."),
+      role,
+      ttl: ttl.prefault(tokenLifetime.usual).describe("How long it may be used; null: without end."),
+      dryRun,
+    }),
+    journal: "first",
+    output: issuedSchema,
+    answer: (input, { tokens }, { actor }) => {
+      const issued = tokens.create({ ...input, by: actor.name, ttlMs: input.ttl === null ? null : wholeMs(input.ttl) });
+      return { answer: "auth-token", ...issued, dryRun: input.dryRun };
+    },
+  }),
+  "auth-token-list": serverVerb({
+    route: "GET /auth/tokens",
+    role: "owner",
+    about: "The tokens of this server.",
+    input: noInput,
+    output: answer("auth-tokens", { tokens: z.array(accessTokenSchema) }),
+    answer: (_input, { tokens }) => ({ answer: "auth-tokens", tokens: tokens.list() }),
+  }),
+  "auth-token-revoke": serverVerb({
+    route: "POST /auth/tokens/{name}/revoke",
+    role: "owner",
+    about: "Ends a token, signs its browsers out, and names or revokes what was made with it.",
+    input: z.strictObject({
+      name: known,
+      cascade: z.boolean().default(false).describe("Also revokes the invites and tokens that were made with it here."),
+      dryRun,
+    }),
+    journal: "first",
+    // access/made-with.ts fills in the lists afterwards. Servers of earlier releases leave the optional ones out.
+    output: answer("auth-token-revoked", {
+      info: accessTokenSchema,
+      created: strings.describe("Access tokens that were made with it, also through others, and are still active."),
+      made: z.array(madeSchema).exactOptional().describe("All access tokens, invites and envoy tokens made with it."),
+      admitted: strings.exactOptional().describe("The names of the members that joined by its invites."),
+      gaps: strings.exactOptional().describe("Why `made` may lack something, in sentences."),
+      dryRun: z.boolean(),
+    }),
+    answer: (input, { tokens }) => ({
+      answer: "auth-token-revoked",
+      info: tokens.revoke(input),
+      created: [],
+      dryRun: input.dryRun,
+    }),
+  }),
+  "auth-token-rotate": serverVerb({
+    route: "POST /auth/tokens/{name}/rotate",
+    role: "owner",
+    about: "Gives a token another text, which the answer holds.",
+    input: z.strictObject({
+      name: known,
+      ttl: ttl.optional().describe("How long from now on; null: without end; left out: as long as the last time."),
+      grace: duration({ max: "7d" }).prefault("0s").describe("How long the old text still counts."),
+      dryRun,
+    }),
+    journal: "first",
+    output: issuedSchema,
+    answer: (input, { tokens }, { actor }) => {
+      const ttlMs = input.ttl === null || input.ttl === undefined ? input.ttl : wholeMs(input.ttl);
+      const issued = tokens.rotate({ ...input, by: actor.name, ttlMs, graceMs: wholeMs(input.grace) });
+      return { answer: "auth-token", ...issued, dryRun: input.dryRun };
+    },
+  }),
+  "web-link": serverVerb({
+    route: "POST /web/links",
+    role: "viewer",
+    about: "A link that signs one browser in, within a minute.",
+    input: noInput,
+    output: answer("web-link", { url: z.string(), goodForS: z.number() }),
+    answer: (_input, { web }, caller) => {
+      if (web.place.at === "off") return refusedJson(web.place.why);
+      // With a link a session could outlive its end, and pass for a new sign-in.
+      if (caller.signInAgeMs !== null)
+        return refusedJson({
+          code: "FORBIDDEN",
+          message: "A browser cannot sign another one in.",
+          next: "vigocli web",
+        });
+      const url = `${web.url()}/sign-in#${web.sessions.makeCode(caller)}`;
+      return { answer: "web-link", url, goodForS: webSessionLimits.codeMs / 1_000 };
+    },
+  }),
+  "web-sessions": serverVerb({
+    route: "GET /web/sessions",
+    role: "owner",
+    about: "Browsers that are signed in here.",
+    input: noInput,
+    output: answer("web-sessions", { sessions: z.array(webSessionSchema) }),
+    answer: (_input, { web }) => ({ answer: "web-sessions", sessions: web.sessions.list() }),
+  }),
+  "web-sessions-end": serverVerb({
+    route: "POST /web/sessions/end",
+    role: "owner",
+    about: "Signs browsers out.",
+    input: z.strictObject({ session: maybe(z.string().min(1).max(64)).describe("Its id; null: all of them."), dryRun }),
+    journal: "first",
+    output: answer("web-sessions-ended", { sessions: z.array(webSessionSchema), dryRun: z.boolean() }),
+    answer: ({ session, dryRun }, { web }) => {
+      const sessions = web.sessions.list().filter(({ id }) => session === null || id === session);
+      if (session !== null && sessions.length === 0) {
+        const message = "There is no such session.";
+        return refusedJson({ code: "SESSION_UNKNOWN", message, value: session, next: "vigocli web sessions" });
+      }
+      if (!dryRun) web.sessions.end(session);
+      return { answer: "web-sessions-ended", sessions, dryRun };
+    },
+  }),
+};
+
+function wholeMs(span: Micros): number {
+  return Math.ceil(toMs(span));
+}

@@ -1,0 +1,115 @@
+/** The verbs for authors, who sign policies on their own machines and send them here with their files, as hex. */
+import { z } from "zod";
+import { parsePin, pinInvalid } from "../../../core/authors/release.ts";
+import { dryRunLimits } from "../../../core/fleet-model/dry-run.ts";
+import { Malformed } from "../../../core/kernel/bytes.ts";
+import { sha256Hex } from "../../../core/kernel/digest.ts";
+import { done, refused } from "../../../core/kernel/refusal.ts";
+import { decodeSigning } from "../../../core/policy/codec.ts";
+import { policyLimits } from "../../../core/policy/policy.ts";
+import { authorsOff } from "../../../core/protocol/policy.ts";
+import { policyInvalid } from "../../../core/rooms/policy/refusals.ts";
+import { refusedJson } from "../refusal-json.ts";
+import { answer, serverVerb, verb } from "../verb.ts";
+import { bytesOfHex } from "../words.ts";
+import { dryRun, noInput } from "./fields.ts";
+import { after, hasAuthors, leaveBehind, message, on, publishedSchema, push, targetOf } from "./policy.ts";
+
+const authorsSchema = answer("authors", { isOn: z.boolean(), signing: z.string().nullable() });
+
+/** Only `bodyBytes` limits its length, because a complaint of the schema would quote the policy. */
+const policy = z.string().describe("The encoded policy with its signatures, as hex.");
+const bodyBytes = 2 * policyLimits.bytes + 16_384;
+
+export const authorVerbs = {
+  authors: verb({
+    route: "GET /authors",
+    role: "viewer",
+    about: "The lists of authors and the live release.",
+    input: noInput,
+    output: authorsSchema,
+    request: () => ({ type: "authors" }),
+  }),
+  "authors-init": verb({
+    route: "POST /authors/init",
+    role: "owner",
+    about: "Turns authors on.",
+    input: z.strictObject({ policy, message, dryRun, after }),
+    secretInputs: ["policy"],
+    bodyBytes,
+    output: publishedSchema,
+    request: ({ policy, message: comment, ...rest }) => ({
+      type: "config-publish",
+      policy: bytesOfHex(policy),
+      comment,
+      sent: "first",
+      ...rest,
+    }),
+  }),
+  "authors-reset": verb({
+    route: "POST /authors/reset",
+    role: "owner",
+    about: "Makes this bolt follow another list of authors.",
+    input: z.strictObject({ pin: z.string().max(100).describe("As vigocli authors shows it."), dryRun }),
+    output: authorsSchema,
+    request: (input) => {
+      const pin = parsePin(input.pin);
+      return pin === null ? refused(pinInvalid(input.pin)) : { type: "authors-reset", pin, dryRun: input.dryRun };
+    },
+  }),
+  "config-upload": serverVerb({
+    route: "POST /config/files",
+    role: "publisher",
+    about: "Stores a file for a signed policy that will follow.",
+    input: z.strictObject({ bytes: z.string().describe("The file, as hex.") }),
+    secretInputs: ["bytes"],
+    journal: "first",
+    bodyBytes,
+    output: answer("uploaded", { digest: z.string() }),
+    answer: async (input, parts) => {
+      if (!(await hasAuthors(parts))) return refusedJson(authorsOff);
+      const bytes = bytesOfHex(input.bytes);
+      // Callers cannot ask for a dry run; the server makes one for the journal entry.
+      const stored = "dryRun" in input ? done(sha256Hex(bytes)) : await parts.policyFiles.upload(bytes);
+      return stored.ok ? { answer: "uploaded" as const, digest: stored.value } : refusedJson(stored.refusal);
+    },
+  }),
+  "config-release": verb({
+    route: "POST /config/release",
+    role: "publisher",
+    about: "Publishes or proposes a signed policy.",
+    input: z.strictObject({
+      policy,
+      message,
+      dryRun,
+      leaveBehind,
+      on,
+      after,
+      onSigning: z
+        .string()
+        .max(2 * dryRunLimits.signingBytes)
+        .optional()
+        .describe("What authors have signed for `on`, as hex."),
+      isProposal: z.boolean().default(false).describe("It may lack signatures, and then waits for them."),
+      stacks: z
+        .enum(["checked", "forced"])
+        .optional()
+        .describe("It comes from a folder; forced: as `force` of a publish."),
+      rollback: z
+        .strictObject({ to: z.int().positive().describe("The number of the version that it repeats."), push })
+        .optional()
+        .describe("It is a rollback."),
+    }),
+    secretInputs: ["policy", "onSigning"],
+    bodyBytes,
+    output: publishedSchema,
+    request: async ({ policy, message: comment, on: machine, onSigning: signed, isProposal, ...rest }, tools) => {
+      const target = await targetOf(machine, rest.dryRun, tools);
+      if (!target.ok) return target;
+      const onSigning = signed === undefined ? undefined : decodeSigning(bytesOfHex(signed));
+      if (onSigning instanceof Malformed) return refused(policyInvalid("the signatures of the dry run cannot be read"));
+      const sent = isProposal ? "proposal" : "release";
+      return { type: "config-publish", policy: bytesOfHex(policy), comment, sent, onSigning, ...rest, ...target.value };
+    },
+  }),
+};

@@ -1,0 +1,163 @@
+/** The verbs that let machines in and take them out. In JSON an enrollment token is named `voucher`. */
+import { z } from "zod";
+import { strings } from "../../../adapters/status/json.ts";
+import { duration } from "../../../adapters/yaml/amounts.ts";
+import { enrollmentTokenId } from "../../../core/fleet-model/statement.ts";
+import { toMs } from "../../../core/kernel/time.ts";
+import { enrollmentTokenLimits } from "../../../core/protocol/enrollment-tokens.ts";
+import { encodeToken } from "../../../core/wire/token-text.ts";
+import { answer, verb } from "../verb.ts";
+import { createdBy, dryRun, envoy, hex, key, maybe, noInput } from "./fields.ts";
+
+export const voucherSchema = z
+  .object({
+    id: z.string().describe("SHA-256 of its bytes, 64 hex digits."),
+    issuer: z.string(),
+    issuerName: z.string(),
+    pattern: z.string(),
+    count: z.number(),
+    expiresMs: z.number(),
+  })
+  .meta({ id: "Voucher", description: "A token that agents enroll with, without its text." });
+
+const doorSchema = z.object({
+  bolt: z.string(),
+  addresses: strings.describe("host:port for agents, in the order to try."),
+  tlsPin: z.string().describe("SHA-256 of the public key of its TLS certificate, as hex; empty if unknown."),
+});
+
+const envoyAtBolt = z.object({ envoy: z.string(), hostname: z.string(), bolt: z.string(), boltName: z.string() });
+const more = z.boolean().describe("There are others than those listed.");
+const missing = strings.describe("The names of the bolts that did not answer.");
+
+const takenOutSchema = answer("taken-out", {
+  bolt: z.string(),
+  name: z.string(),
+  missing: strings,
+  envoy: z.string(),
+  hostname: z.string(),
+  kind: z.enum(["remove", "replace"]),
+  dryRun: z.boolean(),
+});
+
+export const enrollmentVerbs = {
+  "token-create": verb({
+    route: "POST /envoys/tokens",
+    role: "enroller",
+    about: "Lets agents enroll; the answer holds the text.",
+    input: z.strictObject({
+      pattern: z.string().min(1).max(253).describe("A hostname, or a pattern of hostnames, that may enroll with it."),
+      count: z.number().int().min(1).max(100_000).default(1).describe("How many agents it lets in at each owner."),
+      ttl: duration(enrollmentTokenLimits.lifetime).prefault("24h").describe("How long it may be used."),
+      dryRun,
+    }),
+    output: answer("voucher", {
+      voucher: voucherSchema.omit({ issuer: true, issuerName: true }).nullable(),
+      doors: z.array(doorSchema).describe("The bolts that agents may present it to."),
+      token: z.string().nullable().describe("The text that agents enroll with."),
+      install: z.string().exactOptional().describe("The bootstrap line of this server, up to the token."),
+      dryRun: z.boolean(),
+    }),
+    request: ({ pattern, count, ttl, dryRun }) => ({ type: "token-create", pattern, count, ttlMs: toMs(ttl), dryRun }),
+    from: "token-created",
+    json: ({ token, endpoints: doors, dryRun }) => {
+      if (token === null) return { doors, dryRun, voucher: null, token: null };
+      const { pattern, count, expiresMs } = token.message;
+      const voucher = { id: enrollmentTokenId(token), pattern, count, expiresMs };
+      return { doors, dryRun, voucher, token: encodeToken({ token, endpoints: doors }) };
+    },
+  }),
+  "token-list": verb({
+    route: "GET /envoys/tokens",
+    role: "enroller",
+    about: "Tokens that agents can enroll with, of all bolts.",
+    input: noInput,
+    output: answer("vouchers", {
+      vouchers: z.array(
+        voucherSchema.extend({ used: z.number().nullable(), madeMs: z.number(), isRevoked: z.boolean(), createdBy }),
+      ),
+      more,
+      missing,
+    }),
+    request: () => ({ type: "token-list" }),
+    from: "token-list",
+    json: ({ tokens, more, missing }) => ({ vouchers: tokens, more, missing }),
+  }),
+  "token-revoke": verb({
+    route: "POST /envoys/tokens/{token}/revoke",
+    role: "enroller",
+    about: "Withdraws a token for agents.",
+    input: z.strictObject({
+      token: z.string().min(1).max(64).describe("A token: its id or the beginning of it."),
+      terms: maybe(
+        z.strictObject({
+          id: hex(32).describe("SHA-256 of the signed bytes."),
+          issuer: key.describe("The bolt that made it."),
+          pattern: z.string().min(1).max(253),
+          count: z.number().int().min(1).max(100_000),
+          expiresMs: z.number().int().min(0),
+        }),
+      ).describe("What the text of the token says; then it is withdrawn also while the bolt that made it is away."),
+      dryRun,
+    }),
+    output: answer("voucher-revoked", { voucher: voucherSchema, dryRun: z.boolean() }),
+    request: (input) => ({ type: "token-revoke", ...input }),
+    from: "token-revoked",
+    json: ({ token, dryRun }) => ({ voucher: token, dryRun }),
+  }),
+  "token-envoys": verb({
+    route: "GET /envoys/tokens/{token}/envoys",
+    role: "enroller",
+    about: "The envoys that came by a token.",
+    input: z.strictObject({
+      token: z.string().regex(/^[0-9a-f]{8,64}$/u, "This is the id of a token, or eight or more digits that begin it."),
+      after: hex(32).optional().describe("`next` of the page before."),
+    }),
+    output: answer("token-envoys", {
+      envoys: z.array(envoyAtBolt).describe("Each with the bolt that let it in."),
+      next: z.string().nullable().describe("`after` for the next page; null after the last."),
+      missing,
+    }),
+    request: ({ token, after = "" }) => ({ type: "token-envoys", token, after }),
+  }),
+  expected: verb({
+    route: "GET /envoys/expected",
+    role: "viewer",
+    about: "The envoys that enrolled at any bolt and have not checked in.",
+    input: noInput,
+    output: answer("expected", {
+      envoys: z.array(envoyAtBolt.extend({ why: z.enum(["enrolled", "moved", "unconfirmed"]) })),
+      more,
+      missing,
+    }),
+    request: () => ({ type: "expected" }),
+  }),
+  "envoy-admit": verb({
+    route: "POST /envoys/{envoy}/admit",
+    role: "enroller",
+    about: "Lets in a machine of a removed bolt that is missing from that bolt's last known fleet.",
+    input: z.strictObject({
+      envoy,
+      hostname: z.string().max(253).optional().describe("Only under this hostname."),
+      dryRun,
+    }),
+    output: answer("envoy-admitted", { envoy: z.string(), hostname: z.string(), dryRun: z.boolean() }),
+    request: (input) => ({ type: "envoy-admit", ...input }),
+  }),
+  "envoy-remove": verb({
+    route: "POST /envoys/{envoy}/remove",
+    role: "owner",
+    about: "Takes an envoy out of the fleet.",
+    input: z.strictObject({ envoy, dryRun }),
+    output: takenOutSchema,
+    request: (input) => ({ type: "take-out", kind: "remove", ...input }),
+  }),
+  "envoy-replace": verb({
+    route: "POST /envoys/{envoy}/replace",
+    role: "owner",
+    about: "Takes an envoy out so that another key may come under its hostname, with the same token too.",
+    input: z.strictObject({ envoy, dryRun }),
+    output: takenOutSchema,
+    request: (input) => ({ type: "take-out", kind: "replace", ...input }),
+  }),
+};

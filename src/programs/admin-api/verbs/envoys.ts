@@ -1,0 +1,109 @@
+/** The verbs that list, count and show the envoys of all bolts. */
+import { z } from "zod";
+import { envoyPageSchema, envoySchema } from "../../../adapters/status/envoy-json.ts";
+import { duration } from "../../../adapters/yaml/amounts.ts";
+import { toMs } from "../../../core/kernel/time.ts";
+import type { AdminRequest } from "../../../core/protocol/admin.ts";
+import { envoyPageMax, type ReadPreference } from "../../../core/protocol/envoys.ts";
+import { answer, verb } from "../verb.ts";
+import { envoyWords } from "../words.ts";
+import { bolt, cursor, envoy, maybe, sources, withSources } from "./fields.ts";
+
+const yesNo = z.enum(["true", "false"]);
+
+/** The sources that the caller accepts. */
+const readPreference = {
+  source: maybe(z.enum(["local", "fanout"])).describe("From this bolt's copies, or by asking every bolt."),
+  maxAge: maybe(duration({ min: "0s", max: "30d" })).describe("Cached data up to this age is used."),
+  require: maybe(z.literal("fresh")).describe("Asks every bolt whose copy is stale."),
+};
+
+const filters = {
+  bolt: maybe(bolt).describe("Only the envoys of this bolt: its name, its key, or the beginning of either."),
+  hostname: maybe(z.string().min(1).max(253)).describe("A hostname or a pattern."),
+  status: maybe(z.enum(envoyWords.status)),
+  drift: maybe(z.enum(envoyWords.drift)),
+  reachability: maybe(z.enum(envoyWords.reachability)),
+  misplaced: maybe(yesNo).describe("Served by another bolt than routing gives it to."),
+  policy: maybe(z.coerce.number().int().min(0)).describe("The version of the policy it ran last."),
+};
+const at = maybe(z.string().max(60_000)).describe("The versions to look at: the vector of another answer.");
+const countsInput = z.strictObject({ ...filters, at });
+
+const fleetSources = {
+  ...sources,
+  vector: z.string().describe("The versions of the fleets that were read; given as `at`, they give the same envoys."),
+};
+
+export const envoyVerbs = {
+  envoys: verb({
+    route: "GET /envoys",
+    role: "viewer",
+    about: "A page of the envoys of all bolts.",
+    input: z.strictObject({
+      ...filters,
+      sort: z.enum(envoyWords.sort).default("hostname"),
+      falling: yesNo.default("false"),
+      cursor,
+      offset: maybe(z.coerce.number().int().min(0).max(Number.MAX_SAFE_INTEGER)).describe(
+        "The row of the list that the page begins with, from 0, in this bolt's copies; not with a cursor.",
+      ),
+      limit: z.coerce.number().int().min(1).max(envoyPageMax).default(envoyPageMax),
+      at,
+      ...readPreference,
+    }),
+    output: answer("envoys", { ...envoyPageSchema.shape, ...fleetSources }),
+    request: (input) => {
+      const { sort, falling, cursor, offset, limit } = input;
+      const order = { sort, descending: falling === "true", cursor, offset, limit };
+      return { type: "envoys", ...choiceOf(input), ...order, readPreference: readPreferenceOf(input) };
+    },
+    json: ({ agents, ...page }) =>
+      withSources({ ...page, envoys: page.envoys.map((one) => ({ ...one, agent: agents?.get(one.envoy) ?? null })) }),
+  }),
+  "envoy-counts": verb({
+    route: "GET /envoys/counts",
+    role: "viewer",
+    about:
+      "How many envoys match, by this bolt's copies. The counts of status, drift and reachability ignore their own filter.",
+    input: countsInput,
+    output: answer("envoy-counts", {
+      total: z.number().describe("With all filters."),
+      status: z.object({ "no-data": z.number(), converged: z.number(), degraded: z.number(), failed: z.number() }),
+      drift: z.object({ none: z.number(), changed: z.number(), diverged: z.number() }),
+      reachability: z.object({ online: z.number(), offline: z.number() }),
+      ...fleetSources,
+    }),
+    request: (input) => ({ type: "envoy-counts", ...choiceOf(input) }),
+    json: (counts) => withSources(counts),
+  }),
+  "envoy-show": verb({
+    route: "GET /envoys/{envoy}",
+    role: "viewer",
+    about: "One envoy, wherever it is served.",
+    input: z.strictObject({ envoy, ...readPreference }),
+    output: answer("envoy", {
+      envoy: envoySchema,
+      voucher: z.string().nullable().describe("The id of the token it enrolled with; null if it came another way."),
+      seenMs: z.number().nullable().describe("When its bolt last heard it; null if not since that bolt's start."),
+      ...fleetSources,
+    }),
+    request: (input) => ({ type: "envoy-show", envoy: input.envoy, readPreference: readPreferenceOf(input) }),
+    json: ({ agent, token, ...found }) =>
+      withSources({ ...found, envoy: { ...found.envoy, agent: agent ?? null }, voucher: token }),
+  }),
+};
+
+function choiceOf(input: z.output<typeof countsInput>): Omit<Extract<AdminRequest, { type: "envoy-counts" }>, "type"> {
+  const { hostname, status, drift, reachability, policy: policyVersion } = input;
+  const misplaced = input.misplaced === null ? null : input.misplaced === "true";
+  return {
+    bolt: input.bolt,
+    filter: { hostname, status, drift, reachability, policyVersion, misplaced },
+    at: input.at,
+  };
+}
+
+function readPreferenceOf({ source, maxAge, require }: z.output<z.ZodObject<typeof readPreference>>): ReadPreference {
+  return { source, maxAgeMs: maxAge === null ? null : toMs(maxAge), fresh: require === "fresh" };
+}

@@ -1,0 +1,138 @@
+/** The verbs that read the journals of all bolts: the orders that were given, and the events that bolts noticed. */
+import { z } from "zod";
+import { strings, type Json } from "../../../adapters/status/json.ts";
+import type { AdminRequest } from "../../../core/protocol/admin.ts";
+import { journalLimits } from "../../../core/protocol/journal.ts";
+import { answer, verb, type CoreAnswer } from "../verb.ts";
+import { actorSchema } from "./access.ts";
+import { bolt, cursor, maybe, moment, sourceJson, sources } from "./fields.ts";
+
+const kind = z.enum(["order", "event"]);
+
+export const entrySchema = z
+  .object({
+    id: z.string().describe("The beginning of the bolt's key, and `seq`."),
+    bolt: z.string(),
+    boltName: z.string(),
+    seq: z.number(),
+    wallMs: z.number(),
+    time: z.string().describe("RFC 3339."),
+    kind,
+    verb: z.string(),
+    actor: actorSchema.nullable(),
+    via: z.string().nullable().describe("The bolt that relayed the order."),
+    viaName: z.string().nullable(),
+    input: z.record(z.string(), z.string()),
+    result: z.string().nullable().describe("`done`, `partial`, or the code of a refusal; null for an event."),
+    row: z.string().nullable(),
+    about: z.string().nullable().describe("The bolt that an event is about."),
+    aboutName: z.string().nullable(),
+    detail: z.string(),
+    previous: z.string(),
+    hash: z.string().describe("SHA-256 of `text`."),
+    text: z.string().describe("The entry as it is stored."),
+  })
+  .meta({ id: "Entry" });
+export type EntryJson = Json<typeof entrySchema>;
+
+const breakSchema = z.object({
+  fault: z.enum(["shortened", "rewritten", "gap", "damaged"]),
+  seq: z.number(),
+  wallMs: z.number(),
+  witness: z.string().nullable(),
+});
+
+export const verdictSchema = z
+  .object({
+    bolt: z.string(),
+    name: z.string(),
+    state: z.enum(["intact", "broken", "none", "missing"]),
+    why: z.string().nullable(),
+    entries: z.number(),
+    head: z.object({ seq: z.number(), hash: z.string() }).nullable(),
+    witnesses: z.array(z.object({ name: z.string(), seq: z.number() })),
+    breaks: z.array(breakSchema),
+  })
+  .meta({ id: "Verdict", description: "Whether the chain of one bolt's journal is intact." });
+export type VerdictJson = Json<typeof verdictSchema>;
+
+const entriesSchema = answer("journal", {
+  entries: z.array(entrySchema),
+  next: z.string().nullable(),
+  follow: z.string(),
+  ...sources,
+  withoutJournal: strings,
+});
+export type EntriesJson = Json<typeof entriesSchema>;
+
+const word = maybe(z.string().min(1).max(128));
+
+const eventsInput = z.strictObject({
+  bolt: maybe(bolt),
+  kind: maybe(kind).describe("What was ordered, or what bolts noticed."),
+  verb: word.describe("Only this verb or event, such as drain."),
+  sinceMs: maybe(moment).describe("At this moment or later, in ms since 1970."),
+  beforeMs: maybe(moment).describe("Before this moment."),
+  order: z.enum(["newest", "oldest"]).default("newest").describe("Which entries come first."),
+  cursor: cursor.describe("`next` of an answer; with order oldest also `follow`."),
+  limit: z.coerce.number().int().min(1).max(journalLimits.page).default(100),
+});
+
+const auditInput = eventsInput.extend({
+  actor: word.describe("Only orders given under this name."),
+  result: word.describe("Only orders that ended so: done, partial, or the code of a refusal."),
+});
+
+export const journalVerbs = {
+  events: verb({
+    route: "GET /events",
+    role: "viewer",
+    about: "What all bolts noticed; for owners, orders too.",
+    input: eventsInput,
+    output: entriesSchema,
+    request: (input) => listRequest({ ...input, actor: null, result: null }),
+    from: "journal-entries",
+    json: entriesJson,
+  }),
+  "audit-log": verb({
+    route: "GET /audit",
+    role: "owner",
+    about: "The journals of all bolts: who ordered what.",
+    input: auditInput,
+    output: entriesSchema,
+    request: listRequest,
+    from: "journal-entries",
+    json: entriesJson,
+  }),
+  "audit-verify": verb({
+    route: "GET /audit/verify",
+    role: "owner",
+    about: "Reads all journals and checks their chains.",
+    input: z.strictObject({
+      bolt: maybe(bolt),
+      sinceMs: maybe(moment).describe("Ignores breaks from before this moment."),
+    }),
+    output: answer("journal-verified", {
+      intact: z.boolean(),
+      complete: z.boolean(),
+      journals: z.array(verdictSchema),
+    }),
+    request: (input) => ({ type: "journal-verify", ...input }),
+    json: ({ intact, complete, journals }) => ({ intact, complete, journals }),
+  }),
+};
+
+function listRequest({ order, ...filter }: z.output<typeof auditInput>): AdminRequest {
+  return { type: "journal-list", ...filter, isForward: order === "oldest" };
+}
+
+function entriesJson(page: CoreAnswer<"journal-entries">): Omit<EntriesJson, "answer"> {
+  const { next, follow, complete, withoutJournal } = page;
+  const entries = page.entries.map((entry) => ({
+    id: `${entry.bolt.slice(0, 12)}:${entry.seq}`,
+    time: new Date(entry.wallMs).toISOString(),
+    ...entry,
+    input: Object.fromEntries(entry.input),
+  }));
+  return { entries, next, follow, complete, bolts: page.bolts.map(sourceJson), withoutJournal };
+}

@@ -1,0 +1,371 @@
+/** The verbs that publish the fleet's policy from stacks/, show its versions, and fetch them back. */
+import { z } from "zod";
+import { strings, type Json } from "../../../adapters/status/json.ts";
+import { policySchema } from "../../../adapters/status/status-json.ts";
+import { Bug } from "../../../core/kernel/assert.ts";
+import { Malformed } from "../../../core/kernel/bytes.ts";
+import { done, refused, type Outcome } from "../../../core/kernel/refusal.ts";
+import { policyDigest } from "../../../core/policy/live.ts";
+import type { AdminRequest } from "../../../core/protocol/admin.ts";
+import { authorNeeded, nothingPublished, versionNotHere, type DryRunTarget } from "../../../core/protocol/policy.ts";
+import { validPolicy } from "../../../core/rooms/policy/policy-cache.ts";
+import { versionUnreadable } from "../../../core/rooms/policy/refusals.ts";
+import { rowLimits } from "../../../core/roster/row.ts";
+import type { RequestTools } from "../server-parts.ts";
+import { answer, serverVerb, verb } from "../verb.ts";
+import { hexOfBytes } from "../words.ts";
+import { askedBolt, dryRun, noInput } from "./fields.ts";
+
+export const changeSchema = z
+  .object({
+    what: z.enum(["added", "removed", "changed"]),
+    of: z.enum(["line", "crate", "resource", "file", "rendering"]),
+    name: z.string().describe("A pattern, the name of a crate, `crate: resource`, or a path below stacks/."),
+  })
+  .meta({ id: "Change", description: "One difference between two versions of the policy." });
+export type ChangeJson = Json<typeof changeSchema>;
+
+const rollbackSchema = z.object({
+  to: z.number().describe("The version that the rollback goes back to."),
+  push: z.boolean().describe("Whether the machines that it changes are pushed."),
+});
+
+export const signaturesSchema = z.object({
+  state: z
+    .enum(["signed", "unsigned", "waiting", "closed", "beside", "foreign"])
+    .describe(
+      "`waiting`: a proposal. `closed`: a proposal that was published or overtaken. `beside`, `foreign`: signed under a list of authors that this bolt does not follow.",
+    ),
+  by: strings,
+  missing: z.number().describe("How many more authors have to sign, at least."),
+});
+
+export const versionSchema = z
+  .object({
+    row: z.string().nullable().describe("Null on a standalone server."),
+    author: z.string().nullable(),
+    authorName: z.string().nullable(),
+    version: z.number(),
+    tree: z.string(),
+    comment: z.string(),
+    wallMs: z.number(),
+    rollback: rollbackSchema.exactOptional(),
+    isLive: z.boolean().describe("It is the last of the versions that this bolt accepts and may serve."),
+    isHeld: z.boolean().describe("Its bytes and files are here, so one can go back to it."),
+    refusedFor: z.string().nullable().describe("Why no bolt may serve it; null if one may, or it was not read here."),
+    lacks: z
+      .object({
+        files: z.number(),
+        first: z.string(),
+        why: z.string().nullable().describe("Why the first is missing; null while it is being fetched."),
+      })
+      .exactOptional()
+      .describe("Only for the live version, when some of its files are not here."),
+    signatures: signaturesSchema.exactOptional().describe("Only if it is held here, and there are or were authors."),
+  })
+  .meta({ id: "Version", description: "One published version of the policy." });
+export type VersionJson = Json<typeof versionSchema>;
+
+const undoneSchema = z.object({
+  version: z.number(),
+  bolt: z.string(),
+  comment: z.string(),
+  withdrew: z
+    .object({ version: z.number(), by: z.string().nullable(), changes: strings, more: z.number() })
+    .exactOptional()
+    .describe("For a rollback: the version that it withdrew, the person if known, and the changes that would return."),
+  isAfterBackup: z.boolean().exactOptional().describe("It came after the backup that this server was restored from."),
+});
+
+export const previewSchema = z
+  .object({
+    after: z.string().describe("The digest of the policy that it was compared with; empty without one."),
+    texts: z
+      .array(
+        changeSchema.extend({
+          before: z.string(),
+          after: z.string(),
+          isPrivate: z.boolean().exactOptional().describe("A file whose lines are not to be shown."),
+        }),
+      )
+      .describe("Without secrets; a file is given by its digest and size."),
+    elsewhere: undoneSchema.nullable().describe("A version that the publish would undo, so it needs a pull or force."),
+    lacking: strings.describe("The digests of its files that the bolt does not have."),
+  })
+  .meta({ id: "Preview" });
+export type PreviewJson = Json<typeof previewSchema>;
+
+export const machineDryRunSchema = z
+  .object({
+    envoy: z.string(),
+    hostname: z.string(),
+    bolt: z.string(),
+    isMatched: z.boolean().describe("Whether a line of the policy is for this machine."),
+    counts: z.object({
+      ok: z.number(),
+      changed: z.number(),
+      unknown: z.number().describe("Resources that depend on something that only a run shows."),
+      failed: z.number(),
+      skipped: z.number(),
+    }),
+    outcomes: z
+      .array(
+        z.object({ id: z.string(), result: z.enum(["changed", "unknown", "failed", "skipped"]), detail: z.string() }),
+      )
+      .describe("All that are not ok, in the order of the run, but for `more` of them."),
+    more: z.number(),
+    error: z.string().nullable().describe("Why not all resources were looked at."),
+  })
+  .meta({ id: "MachineDryRun", description: "What a policy would do on one machine, as its agent finds." });
+export type MachineDryRunJson = Json<typeof machineDryRunSchema>;
+
+const leavingSchema = z
+  .object({
+    count: z.number().describe("How many different resources leave."),
+    machines: z.number(),
+    resources: z
+      .array(z.object({ resource: z.string(), machines: z.number(), removeWith: z.string() }))
+      .describe("The 200 that most machines have, each with the line of a crate that would remove it."),
+  })
+  .meta({ id: "Leaving" });
+
+const behindSchema = z.object({
+  bolts: strings,
+  machines: strings,
+  unheard: strings.exactOptional().describe("Machines not heard since the start of their bolt, so perhaps too old."),
+  more: z.boolean(),
+  unknown: strings.describe("The bolts that did not answer."),
+});
+
+export const publishedSchema = answer("published", {
+  version: z.number(),
+  row: z.string().nullable(),
+  tree: z.string(),
+  isNew: z.boolean(),
+  unseen: z.number().nullable().describe("A version that is live and not here yet, so it was not compared with."),
+  dryRun: z.boolean(),
+  warnings: strings.exactOptional().describe("What may be a mistake in the files, each with its place."),
+  on: machineDryRunSchema.exactOptional().describe("Only in a dry run that names a machine."),
+  preview: previewSchema.exactOptional().describe("Only in a dry run."),
+  rollback: rollbackSchema.exactOptional(),
+  changes: z.array(changeSchema),
+  more: z.number(),
+  displaced: z
+    .array(z.number())
+    .exactOptional()
+    .describe("Versions whose files give way to those of this one, so that one cannot go back to them."),
+  leaving: z
+    .object({
+      stays: leavingSchema.describe("Resources that stay on the machines."),
+      jobs: leavingSchema.describe("Cron jobs, which go after an hour."),
+      uncounted: strings.describe("Bolts whose machines are not known here."),
+    })
+    .exactOptional()
+    .describe("What leaves the policy of machines; left out if nothing does."),
+  behind: behindSchema
+    .exactOptional()
+    .describe("The bolts and machines that are too old to read the policy, and keep the one before."),
+});
+
+export const digest = z.string().regex(/^[0-9a-f]{64}$/u, "A digest has 64 hex digits.");
+export const message = z
+  .string()
+  .max(rowLimits.commentBytes)
+  .refine((text) => Buffer.byteLength(text) <= rowLimits.commentBytes, `At most ${rowLimits.commentBytes} bytes.`)
+  .default("")
+  .describe("What the history says of it.");
+export const leaveBehind = z
+  .boolean()
+  .default(false)
+  .describe("Publish although bolts are too old to read it: they and their machines keep the policy before.");
+export const on = z
+  .string()
+  .min(1)
+  .max(253)
+  .optional()
+  .describe("With dryRun: hostname or key of a machine whose agent is asked what it would change there.");
+export const after = z
+  .string()
+  .max(64)
+  .optional()
+  .describe("`preview.after` of a dry run; refused when another version has come since.");
+export const push = z.boolean().default(true).describe("Ask the machines that it changes to apply it now.");
+
+const version = z.string().min(1).max(64).describe("Its number, or the beginning of its row.");
+const tree = z
+  .string()
+  .regex(/^[0-9a-f]{8,64}$/u, "A digest has 8 to 64 hex digits.")
+  .optional()
+  .describe("The digest from a dry run, or its beginning; another policy is refused with PLAN_CHANGED.");
+const force = z
+  .boolean()
+  .default(false)
+  .describe("Publish although that undoes a rollback, or a version that stacks/ of this server does not know.");
+
+const pullInput = z.strictObject({
+  version: version.optional(),
+  filled: digest.optional().describe("The caller has filled a folder of its own from the policy with this digest."),
+  dryRun,
+});
+
+export const policyVerbs = {
+  "config-publish": verb({
+    route: "POST /config/publish",
+    role: "publisher",
+    about: "Publishes what stacks/ of this server says.",
+    input: z.strictObject({ message, dryRun, leaveBehind, on, tree, after, force }),
+    output: publishedSchema,
+    request: async ({ message: comment, on: machine, force, ...rest }, tools) => {
+      const target = await targetOf(machine, rest.dryRun, tools);
+      if (!target.ok) return target;
+      const read = await tools.readStacks();
+      if (!read.ok) return (await hasAuthors(tools)) ? refused(authorNeeded) : read;
+      const stacks = force ? "forced" : "checked";
+      const request = {
+        type: "config-publish",
+        policy: read.value,
+        comment,
+        stacks,
+        ...rest,
+        ...target.value,
+      } as const;
+      return { ...done(request), warnings: read.warnings };
+    },
+  }),
+  "config-rollback": verb({
+    route: "POST /config/rollback",
+    role: "publisher",
+    about: "Publishes an old version again, and pushes the machines that it changes.",
+    input: z.strictObject({ version, message, dryRun, leaveBehind, on, tree, after, push }),
+    output: publishedSchema,
+    request: async ({ message: comment, on: machine, ...rest }, tools) => {
+      const target = await targetOf(machine, rest.dryRun, tools);
+      return target.ok ? { type: "config-rollback", comment, ...rest, ...target.value } : target;
+    },
+  }),
+  "config-history": verb({
+    route: "GET /config/history",
+    role: "viewer",
+    about: "The versions that were published.",
+    input: noInput,
+    output: answer("policy-history", { versions: z.array(versionSchema), older: z.number() }),
+    request: () => ({ type: "config-history" }),
+  }),
+  "config-diff": verb({
+    route: "GET /config/history/{version}",
+    role: "publisher",
+    about: "What a version changed, by name.",
+    input: z.strictObject({ version }),
+    output: answer("policy-changes", {
+      version: versionSchema,
+      before: z.number().nullable().describe("The version that it was compared with; null for the first one."),
+      changes: z.array(changeSchema),
+      more: z.number(),
+    }),
+    request: (input) => ({ type: "config-diff", ...input }),
+  }),
+  "config-status": verb({
+    route: "GET /config/status",
+    role: "viewer",
+    about: "The version that each bolt serves.",
+    input: noInput,
+    output: answer("policy-status", {
+      live: policySchema.nullable().describe("The live version by this bolt; null before anything was published."),
+      bolts: z.array(z.object({ ...askedBolt, serves: policySchema.nullable() })),
+      complete: z.boolean(),
+    }),
+    request: () => ({ type: "config-status" }),
+  }),
+  "config-export": verb({
+    // It hands out secrets. As a POST it is journaled, and pages cannot ask for it.
+    route: "POST /config/export",
+    role: "publisher",
+    about: "The bytes of a version, secrets included; the live one by default.",
+    input: z.strictObject({ version: version.optional() }),
+    output: answer("policy-export", {
+      version: z.number(),
+      bytes: z.string().nullable().describe("As hex; null if nothing is served."),
+      unseen: z.number().nullable().describe("A later version that is not here yet."),
+    }),
+    request: (input) => ({ type: "config-export", version: input.version ?? null }),
+  }),
+  "config-file": serverVerb({
+    route: "GET /config/files/{digest}",
+    role: "publisher",
+    about: "A file that a policy names.",
+    input: z.strictObject({
+      digest,
+      path: z.string().max(4_096).default("").describe("Where it is in stacks/, if it is not published."),
+    }),
+    // The file may be secret.
+    journal: "always",
+    output: answer("policy-file", { bytes: z.string().nullable().describe("As hex; null if this bolt lacks it.") }),
+    answer: async (input, { policyFiles }) => {
+      const bytes = await policyFiles.read(input);
+      return { answer: "policy-file" as const, bytes: bytes && hexOfBytes(bytes) };
+    },
+  }),
+  "config-pull": verb({
+    route: "POST /config/pull",
+    role: "publisher",
+    about: "Fills stacks/ of this server from a version.",
+    input: pullInput,
+    journal: "first",
+    output: answer("pulled", {
+      version: z.number(),
+      tree: z.string(),
+      isLive: z.boolean(),
+      folder: z.string(),
+      written: strings,
+      removed: strings,
+      keptIn: z.string().nullable().describe("The folder with the replaced and removed files; null without any."),
+      dryRun: z.boolean(),
+    }),
+    request: pull,
+  }),
+};
+
+/** Fills the folder, and builds the request by which the bolt notes which version the folder is based on. */
+async function pull(input: z.output<typeof pullInput>, tools: RequestTools): Promise<Outcome<AdminRequest>> {
+  const found = await tools.ask("local admin", { type: "config-export", version: input.version ?? null });
+  if (found.type === "refused") return refused(found.refusal);
+  if (found.type !== "policy-export") throw new Bug(`an export was answered with ${found.type}`);
+  if (found.unseen !== null) return refused(versionNotHere(found.unseen));
+  if (found.bytes === null) return refused(nothingPublished);
+  const read = validPolicy(found.bytes);
+  if (read instanceof Malformed) return refused(versionUnreadable(found.version, read.message));
+  if (read.sources.length === 0) return refused(nothingPublished);
+  const untouched = { folder: "", written: [], removed: [], keptIn: null, dryRun: input.dryRun };
+  const changes = input.filled === undefined ? await tools.policyFiles.pull(read, input.dryRun) : done(untouched);
+  if (!changes.ok) return changes;
+  const report = { ...changes.value, version: found.version, tree: input.filled ?? policyDigest(found.bytes) };
+  return done({ type: "config-pull", report, wantsLive: input.version === undefined });
+}
+
+export async function hasAuthors({ ask }: RequestTools): Promise<boolean> {
+  const found = await ask("local admin", { type: "authors" });
+  return found.type === "authors" && found.isOn;
+}
+
+/** Finds the machine of a dry run, at whichever bolt it is. */
+export async function targetOf(
+  value: string | undefined,
+  isDry: boolean,
+  { ask }: RequestTools,
+): Promise<Outcome<{ readonly on?: DryRunTarget }>> {
+  if (value === undefined) return done({});
+  if (!isDry) {
+    const why = "A machine is named in a dry run only: a policy is published to all machines or to none.";
+    return refused({ code: "REQUEST_INVALID", message: why, value, next: "the same request with dryRun" });
+  }
+  const located = await ask("local admin", { type: "where", envoy: value });
+  if (located.type === "refused") return refused(located.refusal);
+  if (located.type !== "where") throw new Bug(`where was answered with ${located.type}`);
+  const { found, missing } = located.where;
+  const next = "vigocli envoys list";
+  if (found?.state === "removed")
+    return refused({ code: "ENVOY_REMOVED", message: "An operator removed this envoy from the fleet.", value, next });
+  if (found !== null) return done({ on: { envoy: found.envoy, hostname: found.hostname, bolt: found.bolt } });
+  const others = missing.length === 0 ? "" : `, unless one that did not answer: ${missing.join(", ")}`;
+  return refused({ code: "ENVOY_UNKNOWN", message: `No bolt has an envoy of this name or key${others}.`, value, next });
+}
