@@ -1,5 +1,5 @@
 /** What expectations may know of a run at one moment. Simulated and real runs both offer it. */
-import type { EnvoyJson } from "../../src/adapters/terminal/envoy-listing.ts";
+import type { EnvoyJson } from "../../src/adapters/status/envoy-json.ts";
 import type { BoltJson, StatusJson } from "../../src/adapters/status/status-json.ts";
 import type { BoltId, RowId } from "../../src/core/kernel/id.ts";
 import type { copyStates } from "../check/copies.ts";

@@ -4,7 +4,7 @@ import { appendFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { loadBinding } from "../../src/adapters/sqlite/binding.ts";
-import type { EntryJson } from "../../src/programs/admin-api/journal-json.ts";
+import type { EntryJson } from "../../src/programs/admin-api/verbs/journal.ts";
 import { expectAnswer, foundTrial, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { Workshop } from "../released/spanner.ts";
 import { patienceMs } from "../support/patience.ts";

@@ -8,7 +8,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
-import type { EnvoyJson } from "../../src/adapters/terminal/envoy-listing.ts";
+import type { EnvoyJson } from "../../src/adapters/status/envoy-json.ts";
 import type { StatusJson } from "../../src/adapters/status/status-json.ts";
 import { required } from "../../src/core/kernel/assert.ts";
 import { foundSpanner, runOn, Site, startOn } from "../support/namespace-site.ts";

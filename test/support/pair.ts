@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished } from "vitest";
 import { runsOfEnvoyMax } from "../../src/adapters/store/stored-runs.ts";
 import type { StatusJson } from "../../src/adapters/status/status-json.ts";
-import type { AnswerJson } from "../../src/programs/admin-api/answer-json.ts";
+import type { AnswerJson } from "../../src/programs/admin-api/verbs.ts";
 import { writeTrialStacks } from "../../src/programs/trial/trial-policy.ts";
 import { eventually, expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { MemoryAgent } from "./memory-agent.ts";

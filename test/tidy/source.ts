@@ -58,7 +58,7 @@ export function loadTestConfig(): Source {
 
 /** Whether a file is written by a generator, so that its looks are not ours. */
 export function isGenerated(path: string): boolean {
-  return path.startsWith("src/core/wire/gen/");
+  return path.includes("/gen/");
 }
 
 /** The syntax tree of a source, parsed once. */

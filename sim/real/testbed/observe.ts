@@ -1,12 +1,12 @@
 /** A real run as expectations see it: what its servers answered at the last look, and what its agents' disks hold. */
-import type { EnvoyJson } from "../../../src/adapters/terminal/envoy-listing.ts";
+import type { EnvoyJson } from "../../../src/adapters/status/envoy-json.ts";
+import type { InviteJson } from "../../../src/programs/admin-api/verbs/members.ts";
 import type { StatusJson } from "../../../src/adapters/status/status-json.ts";
 import { Bug } from "../../../src/core/kernel/assert.ts";
 import { Malformed } from "../../../src/core/kernel/bytes.ts";
 import { fromHex } from "../../../src/core/kernel/hex.ts";
 import { decodePolicy } from "../../../src/core/policy/codec.ts";
 import { runPageMax } from "../../../src/core/protocol/durable.ts";
-import type { InviteJson } from "../../../src/programs/admin-api/report-json.ts";
 import type { State } from "../../scenario/expectation-forms.ts";
 import { stateOf } from "../../scenario/expectations.ts";
 import type { Scenario } from "../../scenario/grammar.ts";

@@ -8,7 +8,7 @@ import { sha256Hex } from "../../core/kernel/digest.ts";
 import { done, refused, type Outcome } from "../../core/kernel/refusal.ts";
 import { fileLimits } from "../../core/policy/file-source.ts";
 import { sourcesNotStored } from "../../core/rooms/policy/refusals.ts";
-import type { PolicyFiles } from "../admin-api/stacks-verbs.ts";
+import type { PolicyFiles } from "../admin-api/server-parts.ts";
 import { fileStoreFolder, spareBytes, uploadsFolder } from "./file-store.ts";
 import { stacksFolder } from "./stacks.ts";
 

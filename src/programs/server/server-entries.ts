@@ -1,7 +1,7 @@
 /** Entries of the journal about what the server does and sees outside of its bolt (JO-3). Nothing waits for them. */
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import type { EntryDraft, Order } from "../../core/protocol/journal.ts";
-import type { AskBolt } from "../admin-api/journaling.ts";
+import type { AskBolt } from "../admin-api/server-parts.ts";
 
 interface Server {
   readonly ask: AskBolt;

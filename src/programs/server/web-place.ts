@@ -3,7 +3,7 @@ import type { ServerConfig } from "../../adapters/config/server-config.ts";
 import type { Log } from "../../adapters/os/log.ts";
 import { readWebFiles } from "../admin-api/web-files.ts";
 import { pagesOff } from "../admin-api/web/web-routes.ts";
-import type { WebPlace } from "../admin-api/web-verbs.ts";
+import type { WebPlace } from "../admin-api/server-parts.ts";
 
 /** `readFiles` throws the system's error. */
 export function webPlaceOf(

@@ -2,7 +2,7 @@
 import type { FastifyReply } from "fastify";
 import type { Socket } from "node:net";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
-import { refusedJson } from "../answer-json.ts";
+import { refusedJson } from "../refusal-json.ts";
 
 /** The next step in refusals of requests. */
 export const apiDescription = "every request is described at /api/v1/openapi.json";
