@@ -6,7 +6,7 @@ import { inputs, type AnswerJson, type VerbName } from "../../../../../src/progr
 import type { AskBolt } from "../../../../../src/programs/admin-api/server-parts.ts";
 import { answerVerb, type Answerer } from "../../../../../src/programs/admin-api/answer-verb.ts";
 import { Makers } from "../../../../../src/programs/admin-api/access/makers.ts";
-import { answerOf } from "../../../../../src/programs/cli/session.ts";
+import { fieldsOf } from "../../../../../src/programs/cli/session.ts";
 import { Bench } from "../../../../support/bench.ts";
 import { runAt } from "../../../../support/cli-world.ts";
 import { accessTokens } from "../../../../support/web-options.ts";
@@ -29,7 +29,7 @@ function serverOf(bench: Bench, name: string, bolt = bench.bolt(name)) {
     return answer;
   };
   const revoke = async (input: object = {}, by = "admin") =>
-    answerOf(await order(by, "auth-token-revoke", { name: "alice", ...input }), "auth-token-revoked");
+    fieldsOf("auth-token-revoke", await order(by, "auth-token-revoke", { name: "alice", ...input }));
   return {
     bolt,
     order,
@@ -73,7 +73,7 @@ test("AC-4 a revocation names all that the token made, and --cascade revokes tha
   expect(await east.made()).toEqual([]);
   for (const list of ["spanner invite", "envoys token"])
     expect((await east.cli(`${list} list --filter state=open --no-headers`)).out).toMatch(/^.* admin\n$/u);
-  const { entries } = answerOf(await east.order("admin", "audit-log", { actor: "admin", limit: 6 }), "journal");
+  const { entries } = fieldsOf("audit-log", await east.order("admin", "audit-log", { actor: "admin", limit: 6 }));
   expect(entries.map(({ verb }) => verb)).toEqual(expect.arrayContaining(["invite-revoke", "token-revoke"]));
 });
 
@@ -91,7 +91,7 @@ test("AC-4 the lists of every bolt say who made an invite or envoy token, and st
 test("AC-4 a token is in the line for as long as a text that the line drew opens it", async () => {
   const { bench, east } = await spanner();
   for (const name of ["rotated", "graceful", "reused"]) await east.owner("alice", name);
-  const { info } = answerOf(await east.owner("admin", "taken"), "auth-token");
+  const { info } = fieldsOf("auth-token-create", await east.owner("admin", "taken"));
   const names = ["rotated", "reused", "taken"];
   for (const name of names) await east.envoyToken(name, `${name}-before`);
   await east.order("admin", "auth-token-rotate", { name: "rotated" });
@@ -119,7 +119,7 @@ test("AC-4 what the name has at another bolt is named and left, and a bolt that 
   const { bench, east, west } = await spanner();
   await west.owner("admin", "alice");
   await west.envoyToken("alice", "kept");
-  const { voucher } = answerOf(await west.envoyToken("alice", "gone"), "voucher");
+  const { voucher } = fieldsOf("token-create", await west.envoyToken("alice", "gone"));
   await east.order("admin", "token-revoke", { token: voucher?.id });
   bench.run(1_000);
   expect(await east.made({ cascade: true })).toEqual(["valid alice at west", "valid kept at west"]);
