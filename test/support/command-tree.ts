@@ -21,7 +21,11 @@ function below(command: Command, path: string): CommandAt[] {
 }
 
 /** Values that get past the checks of vigocli, by the name of an argument or option; all others are "1". */
-const samples: Readonly<Record<string, string>> = { genesis: "9e".repeat(32), leaver: "ea".repeat(32) };
+const samples: Readonly<Record<string, string>> = {
+  genesis: "9e".repeat(32),
+  leaver: "ea".repeat(32),
+  address: "west-1:1530",
+};
 /** What a command needs although its usage does not say so. */
 const extras: Readonly<Record<string, string>> = {
   "spanner bolt join": "--code x",

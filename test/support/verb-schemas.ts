@@ -40,9 +40,7 @@ function expectSchema(name: string, text: string): void {
   expect(error === undefined ? "" : `${name}: ${z.prettifyError(error)}\n${text}`).toBe("");
 }
 
-const agentStatus = z.fromJSONSchema(
-  JSON.parse(readFileSync(join(folder, "vigo.schema.json"), "utf8")) as JsonSchema,
-);
+const agentStatus = z.fromJSONSchema(JSON.parse(readFileSync(join(folder, "vigo.schema.json"), "utf8")) as JsonSchema);
 
 /** Reads what `vigo status -o json` printed, if it is as the schema says (AG-15). */
 export function readAgentStatus(text: string): AgentStatus {

@@ -3,9 +3,8 @@ import { homedir, hostname } from "node:os";
 import { setTimeout } from "node:timers/promises";
 import { connectByName } from "../../adapters/os/first-connection.ts";
 import { workingFolder } from "../../adapters/os/working-folder.ts";
-import type { AnswerJson } from "../admin-api/answer-json.ts";
+import type { AnswerJson, VerbInput, VerbName } from "../admin-api/verbs.ts";
 import { AdminClient, type Target } from "../admin-api/client.ts";
-import type { VerbInput, VerbName } from "../admin-api/verbs.ts";
 
 const interrupted = new AbortController();
 

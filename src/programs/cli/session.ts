@@ -17,9 +17,9 @@ import { parseDuration } from "../../adapters/yaml/units.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { sanitizeForTerminal } from "../../core/kernel/text.ts";
 import { toMs } from "../../core/kernel/time.ts";
-import type { AnswerJson, RefusalJson } from "../admin-api/answer-json.ts";
+import type { AnswerJson, VerbAnswer, VerbInput, VerbName } from "../admin-api/verbs.ts";
+import type { RefusalJson } from "../../adapters/status/json.ts";
 import { ClientRefused } from "../admin-api/client.ts";
-import type { VerbAnswer, VerbInput, VerbName } from "../admin-api/verbs.ts";
 import type { Ask, CliHost } from "./host.ts";
 import { chosenServer, targetOf } from "./target.ts";
 import { routes } from "../admin-api/gen/routes.ts";
@@ -165,7 +165,7 @@ export function fieldsOf<Name extends VerbName>(verb: Name, json: AnswerJson): A
   const { answer, ...fields } = json;
   const expected: readonly string[] = routes[verb].answers;
   // Beyond the kind of its answer, the server is trusted to keep to the verb's schema.
-  if (expected.includes(answer)) return fields as Answer<Name>;
+  if (expected.includes(answer)) return fields as unknown as Answer<Name>;
   const message = `The server gave an unexpected answer (${expected.join(" or ")}).`;
   throw new Refused({ code: "ANSWER_INVALID", message, value: String(answer) });
 }

@@ -6,8 +6,8 @@ import { admittedText, madeText } from "../../../adapters/wording/made-text.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
 import { wallText } from "../../../core/kernel/time.ts";
 import { roles, type Role } from "../../../core/protocol/access.ts";
-import type { AccessTokenJson, MadeJson } from "../../admin-api/access-json.ts";
-import { tokenLifetime, tokenName } from "../../admin-api/auth-verbs.ts";
+import type { AccessTokenJson, MadeJson } from "../../admin-api/verbs/access.ts";
+import { tokenLifetime, tokenName } from "../../admin-api/words.ts";
 import { ageColumn, endColumn } from "../../../adapters/terminal/moments.ts";
 import {
   asMutation,

@@ -13,7 +13,7 @@ import { quoted } from "../../../core/kernel/text.ts";
 import { changedTexts } from "../../../core/policy/changed-texts.ts";
 import { encodePolicy } from "../../../core/policy/codec.ts";
 import { versionNotHere } from "../../../core/protocol/policy.ts";
-import { hexOfBytes } from "../../admin-api/stacks-verbs.ts";
+import { hexOfBytes } from "../../admin-api/words.ts";
 import { diffText, serverReader } from "../policy/policy-diff.ts";
 import { showPublished, reaches, type Published, type PublishOptions } from "../policy/publish-output.ts";
 import { refusalIn, type Session } from "../session.ts";

@@ -19,7 +19,7 @@ import type { Signing } from "../../../core/policy/signing.ts";
 import { authorsOff } from "../../../core/protocol/policy.ts";
 import { validPolicy } from "../../../core/rooms/policy/policy-cache.ts";
 import { versionUnreadable } from "../../../core/rooms/policy/refusals.ts";
-import { bytesOfHex } from "../../admin-api/stacks-verbs.ts";
+import { bytesOfHex } from "../../admin-api/words.ts";
 import { localConfig } from "../server/local-server.ts";
 import type { Published } from "../policy/publish-output.ts";
 import { refusalIn, type Session } from "../session.ts";

@@ -1,5 +1,5 @@
 /** Counts the machines of the fleet by whether they check signatures, and by which list of authors they follow. */
-import type { EnvoyJson } from "../../../adapters/terminal/envoy-listing.ts";
+import type { EnvoyJson } from "../../../adapters/status/envoy-json.ts";
 import { parsePin } from "../../../core/authors/release.ts";
 import type { Standing } from "../../../core/authors/standing.ts";
 import { signedLevel, signingLimits } from "../../../core/policy/signing.ts";

@@ -25,7 +25,7 @@ import type { Policy } from "../../../core/policy/policy.ts";
 import { planChanged } from "../../../core/protocol/policy.ts";
 import { sourceChanged } from "../../../core/rooms/policy/refusals.ts";
 import type { Rollback } from "../../../core/roster/row.ts";
-import { hexOfBytes } from "../../admin-api/stacks-verbs.ts";
+import { hexOfBytes } from "../../admin-api/words.ts";
 import { serverReader } from "../policy/policy-diff.ts";
 import {
   askWithNewer,

@@ -7,7 +7,7 @@ import { Refused } from "../../../adapters/os/refused.ts";
 import { pinText } from "../../../core/authors/release.ts";
 import { relationOf } from "../../../core/authors/standing.ts";
 import { encodePolicy } from "../../../core/policy/codec.ts";
-import { hexOfBytes } from "../../admin-api/stacks-verbs.ts";
+import { hexOfBytes } from "../../admin-api/words.ts";
 import { reaches, showPublished, type PublishOptions } from "../policy/publish-output.ts";
 import type { Session } from "../session.ts";
 import { draftOf, dutiesOf, missingSignatures, noAuthor, signersFor } from "./draft.ts";

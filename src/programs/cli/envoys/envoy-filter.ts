@@ -1,6 +1,6 @@
 /** Selects envoys: the options that filter them, the inputs that those turn into, and fetching all that match. */
 import { Option, type Command } from "commander";
-import type { EnvoyJson } from "../../../adapters/terminal/envoy-listing.ts";
+import type { EnvoyJson } from "../../../adapters/status/envoy-json.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
 import { envoyWords } from "../../admin-api/words.ts";
 import { envoyPageMax } from "../../../core/protocol/envoys.ts";

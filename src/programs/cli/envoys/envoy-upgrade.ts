@@ -2,7 +2,7 @@
 import type { Command } from "commander";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { countText } from "../../../adapters/wording/amount-text.ts";
-import type { EnvoyJson } from "../../../adapters/terminal/envoy-listing.ts";
+import type { EnvoyJson } from "../../../adapters/status/envoy-json.ts";
 import type { Column } from "../../../adapters/terminal/listing.ts";
 import { whyNotUpgradable } from "../../../core/fleet-model/upgrade.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";

@@ -3,7 +3,7 @@ import { Option, type Command } from "commander";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { jsonLine } from "../../../adapters/terminal/output-formats.ts";
 import { refusalText } from "../../../adapters/terminal/refusal-text.ts";
-import type { EntryJson } from "../../admin-api/journal-json.ts";
+import type { EntryJson } from "../../admin-api/verbs/journal.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
 import { attach, attachList, attachLongRunning, isTemporary, missingIn, unanswered, withExample } from "../actions.ts";
 import type { CliHost } from "../host.ts";

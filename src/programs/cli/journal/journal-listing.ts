@@ -4,7 +4,7 @@ import type { Column } from "../../../adapters/terminal/listing.ts";
 import { ageColumn } from "../../../adapters/terminal/moments.ts";
 import { escapeUnsafe } from "../../../core/kernel/text.ts";
 import { wallText } from "../../../core/kernel/time.ts";
-import type { EntryJson, VerdictJson } from "../../admin-api/journal-json.ts";
+import type { EntryJson, VerdictJson } from "../../admin-api/verbs/journal.ts";
 
 function inputText({ input }: EntryJson): string {
   const word = (text: string): string => (/[\s"]/u.test(text) ? JSON.stringify(text) : text);

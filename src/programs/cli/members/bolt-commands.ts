@@ -30,7 +30,7 @@ import { askStatus } from "./status.ts";
 import type { CliHost } from "../host.ts";
 import { noteShortName } from "./short-name.ts";
 import { nameOf } from "../../../adapters/status/trouble-text.ts";
-import type { InviteJson } from "../../admin-api/report-json.ts";
+import type { InviteJson } from "../../admin-api/verbs/members.ts";
 import { joinAgain } from "./join-again.ts";
 import { repeated } from "../option-values.ts";
 import { addBoltPush } from "../runs/push-commands.ts";

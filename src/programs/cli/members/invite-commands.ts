@@ -4,7 +4,7 @@ import { Refused } from "../../../adapters/os/refused.ts";
 import { shortId } from "../../../adapters/wording/amount-text.ts";
 import type { Column, HeadingLine } from "../../../adapters/terminal/listing.ts";
 import { wallText } from "../../../core/kernel/time.ts";
-import type { InviteJson } from "../../admin-api/report-json.ts";
+import type { InviteJson } from "../../admin-api/verbs/members.ts";
 import { endColumn } from "../../../adapters/terminal/moments.ts";
 import {
   asMutation,

@@ -4,7 +4,7 @@ import { countText } from "../../../adapters/wording/amount-text.ts";
 import { countsText, outcomeText } from "../../../adapters/wording/dry-run-text.ts";
 import { dryRunLimits } from "../../../core/fleet-model/dry-run.ts";
 import { sanitizeForTerminal } from "../../../core/kernel/text.ts";
-import type { MachineDryRunJson } from "../../admin-api/report-json.ts";
+import type { MachineDryRunJson } from "../../admin-api/verbs/policy.ts";
 import { badUsage, type Session } from "../session.ts";
 
 /** Checks that --on comes with --dry-run, and extends the timeout by the time that the machine may take. */

@@ -7,7 +7,7 @@ import { escapeUnsafe } from "../../../core/kernel/text.ts";
 import type { ChangedText } from "../../../core/policy/changed-texts.ts";
 import { hidePrivateKeys, holdsPrivateKey } from "../../../core/policy/private-keys.ts";
 import { resourceLimits } from "../../../core/policy/resource.ts";
-import { bytesOfHex } from "../../admin-api/stacks-verbs.ts";
+import { bytesOfHex } from "../../admin-api/words.ts";
 import type { Session } from "../session.ts";
 
 /** With more changed lines than this, both texts are shown whole instead of a diff. */

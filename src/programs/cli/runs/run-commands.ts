@@ -2,11 +2,11 @@
 import { Option, type Command } from "commander";
 import { shortId } from "../../../adapters/wording/amount-text.ts";
 import { countLine, sourceLines, statusTone } from "../../../adapters/terminal/envoy-listing.ts";
-import type { Column, HeadingLine } from "../../../adapters/terminal/listing.ts";
-import { wallText } from "../../../core/kernel/time.ts";
-import type { RunJson } from "../../admin-api/report-json.ts";
+import type { RunJson } from "../../admin-api/verbs/runs.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
 import { envoyWords } from "../../admin-api/words.ts";
+import type { Column, HeadingLine } from "../../../adapters/terminal/listing.ts";
+import { wallText } from "../../../core/kernel/time.ts";
 import { ageColumn } from "../../../adapters/terminal/moments.ts";
 import { attachList, attachShow, missingIn, unanswered, withExample } from "../actions.ts";
 import type { CliHost } from "../host.ts";

@@ -28,8 +28,9 @@ import { parseAuthority } from "../../../core/rooms/license/authority.ts";
 import { checkLicense } from "../../../core/rooms/license/license-checks.ts";
 import { licenseLimitBytes, type License } from "../../../core/rooms/license/terms.ts";
 import { machineFingerprint, type MachineFingerprint } from "../../../core/rooms/license/machine.ts";
-import { refusalJson, type RefusalJson } from "../../admin-api/answer-json.ts";
-import type { LicenseJson } from "../../admin-api/report-json.ts";
+import { refusalJson } from "../../admin-api/refusal-json.ts";
+import type { RefusalJson } from "../../../adapters/status/json.ts";
+import type { LicenseJson } from "../../admin-api/verbs/license.ts";
 import {
   asMutation,
   attach,

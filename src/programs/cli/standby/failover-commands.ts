@@ -6,7 +6,7 @@ import { boltIn, primaryLines } from "../../../adapters/status/pair-text.ts";
 import type { BoltJson } from "../../../adapters/status/status-json.ts";
 import { nameOf } from "../../../adapters/status/trouble-text.ts";
 import { drainLimits } from "../../../core/protocol/moves.ts";
-import type { MovesJson } from "../../admin-api/report-json.ts";
+import type { MovesJson } from "../../admin-api/verbs/placement.ts";
 import {
   asMutation,
   attach,

@@ -1,6 +1,6 @@
 /** Draining and reassigning from the command line: the plan, what is followed, and how it ends. */
 import { expect, test } from "vitest";
-import type { AnswerJson } from "../../../../src/programs/admin-api/answer-json.ts";
+import type { AnswerJson } from "../../../../src/programs/admin-api/verbs.ts";
 import type { EnvoyId } from "../../../../src/core/kernel/id.ts";
 import type { Hostname } from "../../../../src/core/pattern/hostname.ts";
 import type { MoveReport } from "../../../../src/core/protocol/moves.ts";

@@ -25,9 +25,8 @@ import {
   envoysAnswer,
   type Answers,
 } from "../../../support/cli-world.ts";
-import type { AnswerJson } from "../../../../src/programs/admin-api/answer-json.ts";
-import { answerAuthVerb, authInputs, isAuthVerb } from "../../../../src/programs/admin-api/auth-verbs.ts";
-import type { VerbName } from "../../../../src/programs/admin-api/verbs.ts";
+import { verbs, type AnswerJson, type VerbName } from "../../../../src/programs/admin-api/verbs.ts";
+import type { ServerParts } from "../../../../src/programs/admin-api/server-parts.ts";
 import { authorityKey, signedFile } from "../../../support/licenses.ts";
 import { serverFolder } from "../../../support/server-folder.ts";
 import { accessTokens } from "../../../support/web-options.ts";
@@ -36,11 +35,11 @@ const hostname = "web-1.east.example.com" as Hostname;
 
 const answers: Answers = (verb, input) => {
   expect((input as { dryRun?: boolean }).dryRun ?? true).toBe(true);
-  if (isAuthVerb(verb)) {
+  if (verb === "auth-token-create" || verb === "auth-token-revoke" || verb === "auth-token-rotate") {
     const tokens = accessTokens("an-admin-token");
     if (verb !== "auth-token-create")
       tokens.create({ name: "alice", role: "viewer", by: "", ttlMs: null, dryRun: false });
-    return answerAuthVerb(verb, authInputs[verb].parse(input), tokens, tokens.local(null));
+    return verbs[verb].answer(verbs[verb].input.parse(input), { tokens } as ServerParts, tokens.local(null));
   }
   switch (verb) {
     case "init":

@@ -1,7 +1,7 @@
 /** `envoys list` and `envoys show` in their forms, with answers that the test decides. */
 import { expect, test } from "vitest";
-import type { AnswerJson } from "../../../../src/programs/admin-api/answer-json.ts";
-import type { EnvoyJson } from "../../../../src/adapters/terminal/envoy-listing.ts";
+import type { AnswerJson } from "../../../../src/programs/admin-api/verbs.ts";
+import type { EnvoyJson } from "../../../../src/adapters/status/envoy-json.ts";
 import { enrollmentTokenId } from "../../../../src/core/fleet-model/statement.ts";
 import { signerOf } from "../../../../src/core/driver/keys.ts";
 import type { RowId } from "../../../../src/core/kernel/id.ts";
@@ -40,6 +40,12 @@ function envoys(over: Partial<Extract<AdminAnswer, { type: "envoys" }>> = {}): A
     next: null,
   };
   return json({ type: "envoys", ...list, complete: true, vector: "ea:7.9", bolts: [live], ...over });
+}
+
+/** Answers with this list, and expects no further envoys. */
+function listing(over: Parameters<typeof envoys>[0]): Answers {
+  return (verb) =>
+    verb === "expected" ? json({ type: "expected", envoys: [], more: false, missing: [] }) : envoys(over);
 }
 
 test("QU-10 envoys count shows the total and each axis, and sends the filters of a list", async () => {
@@ -86,7 +92,7 @@ test("QU-12 runs failures shows resources with their number of envoys, and says 
 
 test("QU-7 QU-15 envoys are rows with status, drift, reachability and where they are served", async () => {
   const lastSeen = { [envoyReport(1).envoy]: Date.UTC(2026, 2, 1, 21) };
-  const { code, out, err } = await runAt("envoys list", () => envoys({ lastSeen }));
+  const { code, out, err } = await runAt("envoys list", listing({ lastSeen }));
   expect([code, err]).toEqual([0, ""]);
   expect(out).toMatch(/^HOSTNAME[^]*\n\nshown: +2 envoys\n$/u);
   expect(out).toMatch(/HOSTNAME +BOLT +STATUS +DRIFT +REACHABILITY +LAST RUN +LAST SEEN +REMARK/u);
@@ -139,7 +145,7 @@ test("QU-7 a part that is not live is named with its age, and one that is not go
   expect(partial.code).toBe(3);
   expect(partial.out).toMatch(/^cache: +west-1, 95 s old \(unreachable\)$/mu);
   expect(partial.err).toMatch(/^ANSWERS_MISSING: .*"west-1"/u);
-  const cached = await runAt("envoys list", () => envoys({ bolts: [live, old] }));
+  const cached = await runAt("envoys list", listing({ bolts: [live, old] }));
   expect([cached.code, cached.err]).toEqual([0, ""]);
   expect(cached.out).toContain("95 s old");
 });

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { required } from "../../../../src/core/kernel/assert.ts";
 import { chainEntry, entryOf } from "../../../../src/core/protocol/journal-chain.ts";
 import { emptyHead } from "../../../../src/core/protocol/journal.ts";
-import type { AnswerJson } from "../../../../src/programs/admin-api/answer-json.ts";
+import type { AnswerJson } from "../../../../src/programs/admin-api/verbs.ts";
 import { ClientRefused } from "../../../../src/programs/admin-api/client.ts";
 import { east, json, runAt } from "../../../support/cli-world.ts";
 

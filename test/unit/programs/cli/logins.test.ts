@@ -88,6 +88,6 @@ test("CL-25 logins are listed without tokens, and after a logout no other become
 test("CL-6 a server's answer does not choose what a login saves", async () => {
   const host = await laptop();
   const target = { server: "https://other.test:8443", trust: { pin: "00" }, token: "other" };
-  await run(`login a.test ${credentials}`, () => ({ ...identity, target }), host);
+  await run(`login a.test ${credentials}`, () => Object.assign({ target }, identity), host);
   expect((await run("logins -o name", undefined, host)).out).toBe("https://a.test:8443\n");
 });

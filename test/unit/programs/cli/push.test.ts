@@ -1,6 +1,6 @@
 /** vigocli envoys push, force-push, spanner bolt push. */
 import { expect, test } from "vitest";
-import type { AnswerJson } from "../../../../src/programs/admin-api/answer-json.ts";
+import type { AnswerJson } from "../../../../src/programs/admin-api/verbs.ts";
 import { runAt as run } from "../../../support/cli-world.ts";
 
 type Pushed = Extract<AnswerJson, { answer: "pushed" }>;

@@ -1,6 +1,6 @@
 /** `envoys remove` with filters, with answers that the test decides. Now is 2026-03-02. */
 import { expect, test } from "vitest";
-import type { AnswerJson } from "../../../../src/programs/admin-api/answer-json.ts";
+import type { AnswerJson } from "../../../../src/programs/admin-api/verbs.ts";
 import type { EnvoyReport } from "../../../../src/core/protocol/envoys.ts";
 import { Refused } from "../../../../src/adapters/os/refused.ts";
 import { ClientRefused } from "../../../../src/programs/admin-api/client.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { ClientRefused } from "../../../../src/programs/admin-api/client.ts";
 import { apiDescription } from "../../../../src/programs/admin-api/http/http-errors.ts";
-import type { AnswerJson } from "../../../../src/programs/admin-api/answer-json.ts";
+import type { AnswerJson } from "../../../../src/programs/admin-api/verbs.ts";
 import {
   east,
   genesis,

@@ -1,6 +1,6 @@
 /** `spanner status` in its forms, and lists of bolts. */
 import { expect, test } from "vitest";
-import type { AnswerJson } from "../../../../src/programs/admin-api/answer-json.ts";
+import type { AnswerJson } from "../../../../src/programs/admin-api/verbs.ts";
 import type { PeerView } from "../../../../src/core/protocol/status.ts";
 import {
   boltReport,

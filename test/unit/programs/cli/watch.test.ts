@@ -4,7 +4,17 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { ClientRefused } from "../../../../src/programs/admin-api/client.ts";
 import { routes } from "../../../../src/programs/admin-api/gen/routes.ts";
-import { boltReport, east, json, run, runAt, standingBy, statusAnswer, west, type Answers } from "../../../support/cli-world.ts";
+import {
+  boltReport,
+  east,
+  json,
+  run,
+  runAt,
+  standingBy,
+  statusAnswer,
+  west,
+  type Answers,
+} from "../../../support/cli-world.ts";
 import { commandsOf, sampleLines } from "../../../support/command-tree.ts";
 import { sampleAnswer } from "../../../support/sample-answer.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
@@ -28,7 +38,8 @@ const lines = [
 /** These begin something long and follow it themselves, with --watch too (CL-15). */
 const followed = /^spanner (?:bolt drain|rebalance) /u;
 /** These have no dry run, but do more than look: they sign, make a file or a link, or write for a program. */
-const makers = /^(?:spanner consent|backup create|backup verify|web link|license fingerprint|audit export|completion)\b/u;
+const makers =
+  /^(?:spanner consent|backup create|backup verify|web link|license fingerprint|audit export|completion)\b/u;
 
 const isDeed = (line: string): boolean => line.includes("--dry-run") || makers.test(line);
 const deeds = lines.filter((line) => isDeed(line) && !followed.test(line));
