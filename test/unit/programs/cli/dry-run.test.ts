@@ -35,7 +35,12 @@ const hostname = "web-1.east.example.com" as Hostname;
 
 const answers: Answers = (verb, input) => {
   expect((input as { dryRun?: boolean }).dryRun ?? true).toBe(true);
-  if (verb === "auth-token-create" || verb === "auth-token-revoke" || verb === "auth-token-rotate") {
+  if (
+    verb === "whoami" ||
+    verb === "auth-token-create" ||
+    verb === "auth-token-revoke" ||
+    verb === "auth-token-rotate"
+  ) {
     const tokens = accessTokens("an-admin-token");
     if (verb !== "auth-token-create")
       tokens.create({ name: "alice", role: "viewer", by: "", ttlMs: null, dryRun: false });
@@ -149,6 +154,7 @@ function ofEnvoys(verb: VerbName): AnswerJson {
 function ofPolicy(verb: VerbName): AnswerJson {
   switch (verb) {
     case "authors":
+    case "authors-reset":
       return json({ type: "authors", isOn: false, signing: null });
     case "config-pull": {
       const changes = { folder: "/stacks", written: ["envoys.vgo"], removed: [], keptIn: null, dryRun: true };
