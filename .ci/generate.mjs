@@ -16,8 +16,6 @@ const schemas = [
   { file: "configcrate.schema.json", module: "../src/adapters/config/stacks-schema.ts", make: "crateJsonSchema" },
   { file: "envoys.schema.json", module: "../src/adapters/config/stacks-schema.ts", make: "envoysJsonSchema" },
   { file: "scenario.schema.json", module: "../sim/scenario/grammar.ts", make: "scenarioJsonSchema" },
-  { file: "vigocli.schema.json", module: "./type-schema.mjs", make: "vigocliJsonSchema" },
-  { file: "vigo.schema.json", module: "./type-schema.mjs", make: "vigoJsonSchema" },
 ];
 
 const protoDir = join(root, "src", "core", "wire");
@@ -26,6 +24,9 @@ const isCheck = process.argv.includes("--check");
 const protos = existsSync(protoDir) ? readdirSync(protoDir).filter((name) => name.endsWith(".proto")) : [];
 
 for (const schema of schemas) await putSchema(schema);
+const outputs = await tsImport("../src/packaging/generate/output-schemas.ts", import.meta.url);
+putDoc("schemas", "vigocli.schema.json", outputs.vigocliSchemaText(root));
+putDoc("schemas", "vigo.schema.json", outputs.vigoSchemaText(root));
 const { referencePages } = await tsImport("./reference.mjs", import.meta.url);
 for (const [file, text] of Object.entries(referencePages())) putDoc("reference", file, text);
 if (protos.length > 0) {
