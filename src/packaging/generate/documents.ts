@@ -2,12 +2,9 @@
 import { scenarioJsonSchema } from "../../../sim/scenario/grammar.ts";
 import { serverJsonSchema } from "../../adapters/config/schema.ts";
 import { crateJsonSchema, envoysJsonSchema } from "../../adapters/config/stacks-schema.ts";
+import { vigocliSchemaText, vigoSchemaText } from "./output-schemas.ts";
 
 const script = (name: string): Promise<unknown> => import(new URL(`../../../.ci/${name}.mjs`, import.meta.url).href);
-const { vigocliJsonSchema, vigoJsonSchema } = (await script("type-schema")) as Record<
-  "vigocliJsonSchema" | "vigoJsonSchema",
-  () => object
->;
 const { referencePages } = (await script("reference")) as { referencePages: () => Record<string, string> };
 
 /** Their texts, by their paths in the checkout. */
@@ -17,10 +14,11 @@ export function documents(): Map<string, string> {
     configcrate: crateJsonSchema(),
     envoys: envoysJsonSchema(),
     scenario: scenarioJsonSchema(),
-    vigocli: vigocliJsonSchema(),
-    vigo: vigoJsonSchema(),
   };
-  const files = new Map<string, string>();
+  const files = new Map([
+    ["docs/schemas/vigocli.schema.json", vigocliSchemaText(process.cwd())],
+    ["docs/schemas/vigo.schema.json", vigoSchemaText(process.cwd())],
+  ]);
   for (const [name, schema] of Object.entries(schemas)) {
     files.set(`docs/schemas/${name}.schema.json`, `${JSON.stringify(schema, null, 2)}\n`);
   }
