@@ -1,7 +1,7 @@
 /**
  * A status report as rows and heading lines. People look here first, so it says what to do about problems.
  */
-import { ageText, countText, shortId } from "../wording/amount-text.ts";
+import { ageText, countText, shortId, skewText } from "../wording/amount-text.ts";
 import { boltState } from "../status/bolt-state.ts";
 import type { Tone } from "./colors.ts";
 import type { Column, HeadingLine, Listing } from "./listing.ts";
@@ -134,12 +134,6 @@ function toneOf({ marks }: BoltJson): Tone {
 
 function connectionText({ heardBy, marks }: BoltJson): string {
   return marks.includes("this bolt") ? "-" : heardBy;
-}
-
-/** A clock's difference to ours, with its sign. */
-export function skewText(skewMs: number | null): string {
-  if (skewMs === null) return "-";
-  return `${skewMs < 0 ? "-" : "+"}${ageText(Math.abs(skewMs))}`;
 }
 
 function headingOf(status: StatusJson, isWide: boolean): readonly HeadingLine[] {

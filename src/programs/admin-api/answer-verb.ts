@@ -18,8 +18,8 @@ import type { BootstrapOptions } from "./bootstrap/bootstrap-routes.ts";
 import { installCommand } from "./bootstrap/bootstrap-script.ts";
 import { eventsOnly, isJournaled, orderOf, pastedSecretRefusal, recordOrder } from "./journaling.ts";
 import { refusedJson } from "./refusal-json.ts";
-import type { RequestTools, ServerParts } from "./server-parts.ts";
-import type { BoltVerb, ServerVerb, Verb, Warned } from "./verb.ts";
+import type { RequestTools, ServerParts, Warned } from "./server-parts.ts";
+import type { BoltVerb, ServerVerb, Verb } from "./verb.ts";
 import { onlyNamed, unfilteredJson, verbs, type AnswerJson, type VerbName } from "./verbs.ts";
 
 export interface Answerer extends ServerParts {

@@ -5,11 +5,10 @@
  */
 import { z } from "zod";
 import type { Json } from "../../adapters/status/json.ts";
-import type { Outcome } from "../../core/kernel/refusal.ts";
 import type { Role } from "../../core/protocol/access.ts";
 import type { AdminAnswer, AdminRequest } from "../../core/protocol/admin.ts";
 import type { Caller } from "./access/caller.ts";
-import type { RequestTools, ServerParts } from "./server-parts.ts";
+import type { RequestTools, ServerParts, Warned } from "./server-parts.ts";
 import type { RefusedJson } from "./verbs/refusal.ts";
 
 /** The schema of an answer. Its field `answer` names its kind. */
@@ -55,9 +54,6 @@ interface Route {
 
 /** The answer of the core that has this type. */
 export type CoreAnswer<Type> = Extract<AdminAnswer, { readonly type: Type }>;
-
-/** An outcome with warnings about the files that it was made from. The bolt never sees them; the answer has them. */
-export type Warned<T> = Outcome<T> & { readonly warnings?: readonly string[] | undefined };
 
 type Awaitable<T> = T | Promise<T>;
 

@@ -2,7 +2,8 @@
 import type { JSX } from "preact";
 import { admittedText, madeText } from "../../adapters/wording/made-text.ts";
 import { roles, type Role } from "../../core/protocol/access.ts";
-import { ask, type Answer } from "./ask.ts";
+import type { VerbAnswer } from "../admin-api/verbs.ts";
+import { ask } from "./ask.ts";
 import { commandFor, optionText } from "./command.ts";
 import { live } from "./live.ts";
 import { Action } from "./orders/action.tsx";
@@ -13,11 +14,11 @@ import { session } from "./session.ts";
 import { status } from "./shell.tsx";
 import { Section, Table, type Column } from "./table.tsx";
 
-type Token = Answer<"auth-tokens">["tokens"][number];
-type Browser = Answer<"web-sessions">["sessions"][number];
+type Token = VerbAnswer<"auth-token-list">["tokens"][number];
+type Browser = VerbAnswer<"web-sessions">["sessions"][number];
 
-const tokens = live(() => ask("auth-tokens", "/auth/tokens"));
-const browsers = live(() => ask("web-sessions", "/web/sessions"));
+const tokens = live(() => ask("auth-token-list", {}));
+const browsers = live(() => ask("web-sessions", {}));
 
 const rights: Readonly<Record<Role, string>> = {
   metrics: "Reads metrics, and nothing else.",
@@ -93,7 +94,7 @@ const browserColumns: readonly Column<Browser>[] = [
   ["Actions", (browser) => <Action order={end(browser)} />, "end"],
 ];
 
-function issued({ info, token }: Answer<"auth-token">): JSX.Element {
+function issued({ info, token }: VerbAnswer<"auth-token-create">): JSX.Element {
   return (
     <ShownOnce kind="text" text={token ?? ""}>
       The token of <b>{info.name}</b>:
@@ -171,7 +172,7 @@ function revoke({ name, state, createdMs }: Token): Order<"auth-token-revoke"> {
   };
 }
 
-function Made({ made = [], admitted = [], gaps = [], dryRun }: Answer<"auth-token-revoked">): JSX.Element {
+function Made({ made = [], admitted = [], gaps = [], dryRun }: VerbAnswer<"auth-token-revoke">): JSX.Element {
   const textsOf = (wanted: string): string[] =>
     made
       .filter(({ state }) => state === wanted)

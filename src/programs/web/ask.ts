@@ -1,22 +1,24 @@
 /** Asks this bolt over the same REST API as vigocli, by the session of this browser. */
-import type { AnswerJson } from "../admin-api/verbs.ts";
+import { fillPath, queryOf } from "../admin-api/verb-address.ts";
+import type { AnswerJson, VerbAnswer, VerbInput, VerbName } from "../admin-api/verbs.ts";
+import type { RefusedJson } from "../admin-api/verbs/refusal.ts";
+import { planHeader, type PageOrder, type PageSession } from "../admin-api/web/page-orders.ts";
 import { printable } from "./printable.ts";
-import { planHeader, type PageSession } from "../admin-api/web/page-orders.ts";
 
-export type Answer<Kind extends AnswerJson["answer"]> = Extract<AnswerJson, { readonly answer: Kind }>;
-export type Query = Readonly<Record<string, string | number | null>>;
+/** The fields of a verb's input, with any values: many come from the page's URL, and the server checks them. */
+export type Query<Name extends VerbName> = { readonly [Field in keyof VerbInput<Name>]: string | number | null };
 
-/** What no page of another site can send without the server's leave (T39). */
+/** A page of another site cannot send this header without the server's permission (T39). */
 const headers = { "vigo-page": "1" };
 
-/** A refusal of the server, as its answer tells it. */
+/** A refusal in an answer of the server. */
 export class RefusedByServer extends Error {
   override readonly name = "RefusedByServer";
   readonly code: string;
   readonly next: string | undefined;
   readonly retryAfterS: number | undefined;
 
-  constructor({ refusal }: Answer<"refused">) {
+  constructor({ refusal }: RefusedJson) {
     super(refusal.message);
     this.code = refusal.code;
     this.next = refusal.next;
@@ -24,12 +26,12 @@ export class RefusedByServer extends Error {
   }
 }
 
-/** Answers in place of a request, by its path and query. */
+/** Answers a question by its path and query, without an HTTP request. */
 type Answerer = (address: string) => Promise<AnswerJson>;
 
 let answerer: Answerer | null = null;
 
-/** What the question asks before it waits for anything is answered by `by`. */
+/** Runs `question`, and lets `by` answer each `ask` that it makes before its first `await`. */
 export function askBy<Value>(by: Answerer, question: () => Promise<Value>): Promise<Value> {
   answerer = by;
   try {
@@ -40,51 +42,39 @@ export function askBy<Value>(by: Answerer, question: () => Promise<Value>): Prom
 }
 
 /** Rejects with `RefusedByServer`, or with a TypeError when the server cannot be reached. */
-export async function ask<Kind extends AnswerJson["answer"]>(
-  _kind: Kind,
-  path: string,
-  query: Query = {},
-): Promise<Answer<Kind>> {
-  const given = Object.entries(query).filter(([, value]) => value !== null && value !== "");
-  const text = new URLSearchParams(given.map(([name, value]) => [name, String(value)])).toString();
-  const address = `${path}${text === "" ? "" : `?${text}`}`;
+export async function ask<Name extends VerbName>(name: Name, query: Query<Name>): Promise<VerbAnswer<Name>> {
+  const { path, rest } = fillPath(name, query);
+  const address = path + queryOf(Object.fromEntries(Object.entries(rest).filter(([, value]) => value !== "")));
   if (answerer !== null) return accepted(await answerer(address));
   return signedInAnswer(await fetch(`/api/v1${address}`, { headers }));
 }
 
 export async function askSession(): Promise<PageSession> {
-  const response = await fetch("/api/v1/web/session", { headers });
-  return (await signedInAnswer(response)) as unknown as PageSession;
+  return signedInAnswer(await fetch("/api/v1/web/session", { headers }));
 }
 
 /** The page sends an order again when it has no answer after this time. */
 const orderTimeoutMs = 30_000;
 
-/** An order or its dry run. Parts of the path in braces are taken from the input. Rejects as `ask` does. */
-export async function post<Kind extends AnswerJson["answer"]>(
-  path: string,
-  input: object,
-  plan: string,
-): Promise<Answer<Kind>> {
-  const fields = new Map<string, unknown>(Object.entries(input));
-  const address = path.replace(/\{(\w+)\}/gu, (_whole, name: string) => {
-    const part = encodeURIComponent(String(fields.get(name)));
-    fields.delete(name);
-    return part;
-  });
-  const response = await fetch(`/api/v1${address}`, {
+/** Sends an order or its dry run. Rejects as `ask` does. */
+export async function post<Name extends PageOrder>(name: Name, input: object, plan: string): Promise<VerbAnswer<Name>> {
+  const { path, rest } = fillPath(name, input);
+  const response = await fetch(`/api/v1${path}`, {
     method: "POST",
-    body: JSON.stringify(Object.fromEntries(fields)),
+    body: JSON.stringify(rest),
     headers: { ...headers, "content-type": "application/json", [planHeader]: plan },
-    // With the policy of the page some browsers would hide the origin.
+    // Under the page's own referrer policy some browsers would hide the origin.
     referrerPolicy: "origin",
     signal: AbortSignal.timeout(orderTimeoutMs),
   });
   return answerIn(response);
 }
 
-/** An open dialog stays: it may show a token for the only time, or an order whose end is not known. */
-function signedInAnswer<Kind extends AnswerJson["answer"]>(response: Response): Promise<Answer<Kind>> {
+/**
+ * Goes to the sign-in page when the session has ended, unless the dialog of an order is open: that may show a token for
+ * the only time, or an order whose outcome is not known.
+ */
+function signedInAnswer<Answer>(response: Response): Promise<Answer> {
   const leaves = response.status === 401 && document.querySelector("dialog[open] .order") === null;
   return leaves ? signInAgain() : answerIn(response);
 }
@@ -111,14 +101,14 @@ export async function signOut(): Promise<void> {
   location.assign("/sign-in");
 }
 
-async function answerIn<Kind extends AnswerJson["answer"]>(response: Response): Promise<Answer<Kind>> {
+async function answerIn<Answer>(response: Response): Promise<Answer> {
   return accepted((await response.json()) as AnswerJson);
 }
 
-function accepted<Kind extends AnswerJson["answer"]>(given: AnswerJson): Answer<Kind> {
+function accepted<Answer>(given: AnswerJson): Answer {
   const answer = printable(given);
   if (answer.answer === "refused") throw new RefusedByServer(answer);
-  return answer as Answer<Kind>;
+  return answer as Answer;
 }
 
 /** Never resolves: the page is about to be left. */

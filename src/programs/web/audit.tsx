@@ -2,7 +2,8 @@
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { countText, shortId } from "../../adapters/wording/amount-text.ts";
-import { ask, type Answer } from "./ask.ts";
+import type { VerbAnswer } from "../admin-api/verbs.ts";
+import { ask } from "./ask.ts";
 import { optionText } from "./command.ts";
 import { linkOf } from "./counters.tsx";
 import { boltName } from "./orders/moves.tsx";
@@ -12,7 +13,7 @@ import { Table, type Column } from "./table.tsx";
 import { useLive } from "./use-live.ts";
 import { follow, show, view } from "./view.ts";
 
-type Entry = Answer<"journal">["entries"][number];
+type Entry = VerbAnswer<"audit-log">["entries"][number];
 
 const filters = [
   ["actor", "Who", "any name"],
@@ -27,7 +28,7 @@ export function Audit(): JSX.Element {
   const since = chosen("since");
   const sinceMs = useMemo(() => momentOf(since), [since]);
   const query = { actor: chosen("actor"), verb: chosen("verb"), cursor: chosen("cursor"), sinceMs };
-  const log = useLive(() => ask("journal", "/audit", query), JSON.stringify(query));
+  const log = useLive(() => ask("audit-log", query), JSON.stringify(query));
   const current = log.value.value;
   const options = filters.map(([name]) => optionText(name, printable(chosen(name))));
   const page = (cursor: string | null, text: string): JSX.Element => (
@@ -80,7 +81,7 @@ function choose(name: string, text: string): void {
   show(new URLSearchParams(text === "" ? others : [...others, [name, text]]));
 }
 
-function Basis({ of: { bolts, withoutJournal } }: { of: Answer<"journal"> }): JSX.Element {
+function Basis({ of: { bolts, withoutJournal } }: { of: VerbAnswer<"audit-log"> }): JSX.Element {
   const silent = bolts.filter(({ source }) => source === "missing").map(({ name }) => name);
   return (
     <>

@@ -1,7 +1,7 @@
 /** `/spanner/bolts/{key}`: how well are its envoys, and which are not? */
 import type { JSX } from "preact";
-import { skewText } from "../../adapters/terminal/status-listing.ts";
 import { boltState } from "../../adapters/status/bolt-state.ts";
+import { skewText } from "../../adapters/wording/amount-text.ts";
 import { commandFor } from "./command.ts";
 import { Loading } from "./loading.tsx";
 import { Age, Facts, Head, State } from "./parts.tsx";

@@ -2,7 +2,8 @@
 import type { JSX } from "preact";
 import { ageText } from "../../adapters/wording/amount-text.ts";
 import { boltState } from "../../adapters/status/bolt-state.ts";
-import { ask, type Answer } from "./ask.ts";
+import type { VerbAnswer } from "../admin-api/verbs.ts";
+import { ask } from "./ask.ts";
 import { live, type Live } from "./live.ts";
 import { Age, State, Trouble, Waiting } from "./parts.tsx";
 
@@ -10,13 +11,13 @@ const everyMs = 10_000;
 /** Above so many a table of all pairs says nothing any more. */
 const tableMax = 20;
 
-type Views = Answer<"all-views">;
+type Views = VerbAnswer<"views">;
 type View = Views["views"][number];
 
 let asked: Live<Views> | undefined;
 
 export function Connectivity(): JSX.Element {
-  const views = (asked ??= live(() => ask("all-views", "/spanner/views"), everyMs));
+  const views = (asked ??= live(() => ask("views", {}), everyMs));
   const current = views.value.value;
   return (
     <section class="part" id="sight">

@@ -2,7 +2,7 @@
 import type { JSX } from "preact";
 import type { Shape } from "../../adapters/status/bolt-state.ts";
 import type { BoltJson } from "../../adapters/status/status-json.ts";
-import type { Answer } from "./ask.ts";
+import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { Definitions, Mix, State, countOf } from "./parts.tsx";
 import { follow, view } from "./view.ts";
 
@@ -24,7 +24,7 @@ export function sumOf(all: readonly Counters[]): Counters {
 }
 
 /** Envoys by state on each axis: those of a filter, or the totals of bolts. */
-export type Counts = Pick<Answer<"envoy-counts">, "status" | "drift" | "reachability">;
+export type Counts = Pick<VerbAnswer<"envoy-counts">, "status" | "drift" | "reachability">;
 
 /** The same breakdown from the totals that bolts report of themselves. */
 export function countsOf(counters: Counters): Counts {

@@ -17,11 +17,11 @@ import { status } from "./shell.tsx";
 import { Table } from "./table.tsx";
 import { useLive } from "./use-live.ts";
 
-const license = live(() => ask("licence", "/license"));
+const license = live(() => ask("licence", {}));
 
 export function Drain({ bolt }: { bolt: BoltJson }): JSX.Element {
   const { name } = bolt;
-  const drain = useLive(() => ask("drain", `${boltPath(bolt)}/drain`), bolt.id);
+  const drain = useLive(() => ask("drain-status", { bolt: bolt.id }), bolt.id);
   const title = (
     <span>
       <a href="/spanner">Bolts</a> / <a href={boltPath(bolt)}>{name}</a> / Drain

@@ -1,7 +1,8 @@
 /** `/enrollment?state=open`: who may still join? */
 import type { JSX } from "preact";
 import { shortId } from "../../adapters/wording/amount-text.ts";
-import { ask, type Answer } from "./ask.ts";
+import type { VerbAnswer } from "../admin-api/verbs.ts";
+import { ask } from "./ask.ts";
 import { commandFor } from "./command.ts";
 import { live } from "./live.ts";
 import { Action } from "./orders/action.tsx";
@@ -12,12 +13,12 @@ import { apart, elsewhere, status } from "./shell.tsx";
 import { Section, Silent, Table, type Column } from "./table.tsx";
 import { follow, view } from "./view.ts";
 
-type Invite = Answer<"invites">["invites"][number];
-type Token = Answer<"vouchers">["vouchers"][number];
+type Invite = VerbAnswer<"invite-list">["invites"][number];
+type Token = VerbAnswer<"token-list">["vouchers"][number];
 
-const invites = live(() => ask("invites", "/spanner/invites"));
-const tokens = live(() => ask("vouchers", "/envoys/tokens"));
-const expected = live(() => ask("expected", "/envoys/expected"));
+const invites = live(() => ask("invite-list", {}));
+const tokens = live(() => ask("token-list", {}));
+const expected = live(() => ask("expected", {}));
 
 export function Enrollment(): JSX.Element {
   const showsAll = view.value.get("state") !== "open";

@@ -3,7 +3,8 @@ import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { countText } from "../../adapters/wording/amount-text.ts";
 import type { Shape } from "../../adapters/status/bolt-state.ts";
-import { ask, type Answer } from "./ask.ts";
+import type { VerbAnswer } from "../admin-api/verbs.ts";
+import { ask } from "./ask.ts";
 import { commandFor } from "./command.ts";
 import { live, type Live } from "./live.ts";
 import { Age, Cli, Facts, Head, Mix, State, Trouble, Waiting, momentText } from "./parts.tsx";
@@ -13,15 +14,14 @@ import { EnvoyActions } from "./orders/envoy-orders.tsx";
 
 const historyRows = 20;
 
-type Envoy = Answer<"envoy">;
-type Run = Answer<"run">["run"];
+type Envoy = VerbAnswer<"envoy-show">;
+type Run = VerbAnswer<"run-show">["run"];
 
 export function EnvoyPage({ id }: { id: string }): JSX.Element {
   const chosen = new URLSearchParams(location.search).get("run");
-  const path = `/envoys/${encodeURIComponent(id)}`;
-  const envoy = useMemo(() => live(() => ask("envoy", path)), [path]);
-  const run = useMemo(() => live(() => ask("run", `${path}/run`, { number: chosen })), [path, chosen]);
-  const runs = useMemo(() => live(() => ask("runs", "/runs", { envoy: id, limit: historyRows })), [id]);
+  const envoy = useMemo(() => live(() => ask("envoy-show", { envoy: id })), [id]);
+  const run = useMemo(() => live(() => ask("run-show", { envoy: id, number: chosen })), [id, chosen]);
+  const runs = useMemo(() => live(() => ask("runs", { envoy: id, limit: historyRows })), [id]);
   const current = envoy.value.value;
   if (current === null) {
     const cli = commandFor("vigocli envoys show", id);
@@ -108,7 +108,7 @@ function Unreachable({ keeper }: { keeper: string }): JSX.Element {
   return <p class="muted">The runs are on {keeper}, which does not respond.</p>;
 }
 
-function LastRun({ of, keeper }: { of: Live<Answer<"run">>; keeper: string }): JSX.Element {
+function LastRun({ of, keeper }: { of: Live<VerbAnswer<"run-show">>; keeper: string }): JSX.Element {
   const current = of.value.value;
   if (current === null && of.trouble.value?.refusal?.code === "ANSWERS_MISSING") return <Unreachable keeper={keeper} />;
   return (
@@ -187,7 +187,7 @@ function RunReport({ run }: { run: Run }): JSX.Element {
   );
 }
 
-function History(props: { runs: Live<Answer<"runs">>; at: number; keeper: string }): JSX.Element {
+function History(props: { runs: Live<VerbAnswer<"runs">>; at: number; keeper: string }): JSX.Element {
   const { runs, at, keeper } = props;
   const current = runs.value.value;
   const isKeeperMissing = current?.bolts.some(({ name, source }) => name === keeper && source === "missing") === true;

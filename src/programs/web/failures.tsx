@@ -10,7 +10,7 @@ const everyMs = 10_000;
 const rows = 5;
 
 export function Failures(): JSX.Element | null {
-  const answer = useMemo(() => live(() => ask("run-failures", "/runs/failures"), everyMs), []);
+  const answer = useMemo(() => live(() => ask("run-failures", {}), everyMs), []);
   const current = answer.value.value;
   if (current !== null && current.failures.length === 0) return null;
   const missing = (current?.bolts ?? []).filter(({ source }) => source === "missing").map(({ name }) => name);

@@ -3,12 +3,13 @@ import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import type { Shape } from "../../adapters/status/bolt-state.ts";
 import { timeAdvice, timeWarning } from "../../adapters/wording/license-time.ts";
-import { ask, type Answer } from "./ask.ts";
+import type { VerbAnswer } from "../admin-api/verbs.ts";
+import { ask } from "./ask.ts";
 import { boltPath } from "./attention.ts";
 import { live, type Live } from "./live.ts";
 import { Age, Cli, Facts, Head, State, Trouble, Waiting, countOf, momentText } from "./parts.tsx";
 
-type License = Answer<"licence">["licence"];
+type License = VerbAnswer<"licence">["licence"];
 
 const stages: Readonly<Record<License["stage"], readonly [word: string, shape: Shape]>> = {
   within: ["within the limit", "good"],
@@ -18,7 +19,7 @@ const stages: Readonly<Record<License["stage"], readonly [word: string, shape: S
 };
 
 export function LicensePage(): JSX.Element {
-  const license = useMemo(() => live(async () => (await ask("licence", "/license")).licence), []);
+  const license = useMemo(() => live(async () => (await ask("licence", {})).licence), []);
   const current = license.value.value;
   const [word, shape] = current === null ? ["", "none" as const] : stages[current.stage];
   return (
@@ -119,7 +120,7 @@ function ByBolt({ license }: { license: Live<License> }): JSX.Element {
 
 /** What the authority that issues licenses asks for. */
 function Renewal(): JSX.Element {
-  const fingerprint = useMemo(() => live(() => ask("license-fingerprint", "/license/fingerprint"), 600_000), []);
+  const fingerprint = useMemo(() => live(() => ask("license-fingerprint", {}), 600_000), []);
   const current = fingerprint.value.value;
   return (
     <section class="part">

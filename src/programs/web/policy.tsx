@@ -3,7 +3,8 @@ import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { countText } from "../../adapters/wording/amount-text.ts";
 import type { Shape } from "../../adapters/status/bolt-state.ts";
-import { ask, type Answer } from "./ask.ts";
+import type { VerbAnswer } from "../admin-api/verbs.ts";
+import { ask } from "./ask.ts";
 import { boltPath } from "./attention.ts";
 import { commandFor, optionText } from "./command.ts";
 import { live, type Live } from "./live.ts";
@@ -17,13 +18,13 @@ const statusEveryMs = 10_000;
 /** What a version changed does not change. */
 const changesEveryMs = 60_000;
 
-type Serving = Answer<"policy-status">;
-type Version = Answer<"policy-history">["versions"][number];
-type Changes = Answer<"policy-changes">;
+type Serving = VerbAnswer<"config-status">;
+type Version = VerbAnswer<"config-history">["versions"][number];
+type Changes = VerbAnswer<"config-diff">;
 
 export function Policy(): JSX.Element {
-  const serving = useMemo(() => live(() => ask("policy-status", "/config/status"), statusEveryMs), []);
-  const history = useMemo(() => live(() => ask("policy-history", "/config/history")), []);
+  const serving = useMemo(() => live(() => ask("config-status", {}), statusEveryMs), []);
+  const history = useMemo(() => live(() => ask("config-history", {})), []);
   const current = serving.value.value;
   const versions = history.value.value?.versions ?? null;
   const chosen = printable(new URLSearchParams(location.search).get("version")) ?? chosenIn(versions ?? []);
@@ -136,8 +137,7 @@ function ByBolt({ serving }: { serving: Live<Serving> }): JSX.Element {
 }
 
 function Chosen({ version }: { version: string }): JSX.Element {
-  const path = `/config/history/${encodeURIComponent(version)}`;
-  const changes = useMemo(() => live(() => ask("policy-changes", path), changesEveryMs), [path]);
+  const changes = useMemo(() => live(() => ask("config-diff", { version }), changesEveryMs), [version]);
   const current = changes.value.value;
   return (
     <section class="part">
@@ -194,7 +194,7 @@ function rollBack({ version: number, row, isLive, isHeld }: Version): Order<"con
   };
 }
 
-function RollbackPreview({ of }: { of: Answer<"published"> }): JSX.Element {
+function RollbackPreview({ of }: { of: VerbAnswer<"config-rollback"> }): JSX.Element {
   const stays = of.leaving?.stays.resources ?? [];
   const behind = of.behind?.machines ?? [];
   return (
@@ -272,7 +272,7 @@ function ChangeTable({ of: { changes, more } }: { of: Pick<Changes, "changes" | 
   );
 }
 
-function History(props: { history: Live<Answer<"policy-history">>; chosen: string | null }): JSX.Element {
+function History(props: { history: Live<VerbAnswer<"config-history">>; chosen: string | null }): JSX.Element {
   const { history, chosen } = props;
   const current = history.value.value;
   return (

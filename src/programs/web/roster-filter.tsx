@@ -22,7 +22,7 @@ export function listCommand(chosen: URLSearchParams, bolt: string | null): strin
 const filters = ["status", "drift", "reachability", "misplaced", "policy", "bolt"] as const;
 
 /** The envoys that the URL asks for, as the REST API takes them; `bolt`: of the page, whatever the URL says. */
-export function filterOf(chosen: URLSearchParams, bolt: string | null): Query {
+export function filterOf(chosen: URLSearchParams, bolt: string | null): Query<"envoy-counts"> {
   const text = (chosen.get("q") ?? "").trim().toLowerCase();
   const hostname = text === "" || /[*?]/u.test(text) ? text : `*${text}*`;
   const others = Object.fromEntries(filters.map((name) => [name, chosen.get(name)]));

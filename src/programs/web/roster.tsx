@@ -6,7 +6,8 @@ import type { JSX, RefObject } from "preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { EnvoyJson } from "../../adapters/status/envoy-json.ts";
 import type { Shape } from "../../adapters/status/bolt-state.ts";
-import { ask, type Answer, type Query } from "./ask.ts";
+import type { VerbAnswer } from "../admin-api/verbs.ts";
+import { ask, type Query } from "./ask.ts";
 import { Axes, linkOf } from "./counters.tsx";
 import { useLive } from "./use-live.ts";
 import type { Live } from "./live.ts";
@@ -20,9 +21,9 @@ import { Empty, filterOf, Search } from "./roster-filter.tsx";
 export function Roster({ bolt, label }: { bolt: string | null; label: string }): JSX.Element {
   const chosen = view.value;
   const filter = filterOf(chosen, bolt);
-  const counts = useLive(() => ask("envoy-counts", "/envoys/counts", filter), JSON.stringify(filter));
+  const counts = useLive(() => ask("envoy-counts", filter), JSON.stringify(filter));
   const body = useRef<HTMLTableSectionElement>(null);
-  const last = useRef<Answer<"envoy-counts"> | null>(null);
+  const last = useRef<VerbAnswer<"envoy-counts"> | null>(null);
   const [place, setPlace] = useState(() => placeAt(-rowsAround, usualRowHeight));
   const sort = chosen.get("sort") ?? "hostname";
   // Questions are answered in the order in which they are first looked at, and rows are wanted before their number.
@@ -115,7 +116,7 @@ function Rows({ seen, about, body, place, total, label, withBolt, chosen }: Rows
   );
 }
 
-type Envoys = Answer<"envoys">;
+type Envoys = VerbAnswer<"envoys">;
 type OrderedEnvoys = Ordered<Envoys, Live<Envoys>["trouble"]["value"]>;
 /** `key`: each list numbers its envoys from 0, so an envoy keeps its element, and the next list reuses them all. */
 type Seen = ReadonlyMap<number, { readonly envoy: EnvoyJson; readonly key: number }>;
@@ -127,13 +128,17 @@ interface Place {
 }
 
 /** The rows around the first one that is shown, kept up to date, and those that were looked at before, by place. */
-function useSeen(filter: Query, sort: string, { first, last }: Place): { seen: Seen; about: OrderedEnvoys } {
+function useSeen(
+  filter: Query<"envoy-counts">,
+  sort: string,
+  { first, last }: Place,
+): { seen: Seen; about: OrderedEnvoys } {
   const held = useRef({ list: "", answer: null as Envoys | null, rows: new Map() as Seen }).current;
   const keys = useRef(new Map<string, number>()).current;
   const offset = Math.max(0, Math.floor((first - (askedRows - shownRows) / 2) / 50) * 50);
   const by = { sort: sort.replace(/^-/u, ""), falling: String(sort.startsWith("-")) };
   const query = { ...filter, ...by, limit: last < firstRows ? firstRows : askedRows, offset };
-  const page = useLive(() => ask("envoys", "/envoys", query), JSON.stringify(query));
+  const page = useLive(() => ask("envoys", query), JSON.stringify(query));
   const about = useMemo(() => order(page, "envoys", ({ envoy }: EnvoyJson) => envoy), [page]);
   const answer = about.value.value;
   if (answer !== null && answer !== held.answer) {

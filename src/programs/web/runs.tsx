@@ -3,7 +3,8 @@ import type { JSX } from "preact";
 import { countText } from "../../adapters/wording/amount-text.ts";
 import { parseDuration } from "../../adapters/yaml/units.ts";
 import { toMs } from "../../core/kernel/time.ts";
-import { ask, type Answer } from "./ask.ts";
+import type { VerbAnswer } from "../admin-api/verbs.ts";
+import { ask } from "./ask.ts";
 import { optionText } from "./command.ts";
 import { linkOf } from "./counters.tsx";
 import { live } from "./live.ts";
@@ -22,7 +23,7 @@ const chosen = new URLSearchParams(location.search);
 const runs = live(() => {
   const ago = parseDuration(chosen.get("since") ?? "");
   const thisMinuteMs = Math.floor(Date.now() / 60_000) * 60_000;
-  return ask("runs", "/runs", {
+  return ask("runs", {
     limit: pageRows,
     status: chosen.get("status"),
     cursor: chosen.get("cursor"),
@@ -75,7 +76,7 @@ export function RunLink({ run }: { run: string }): JSX.Element {
   );
 }
 
-function Basis({ bolts }: { bolts: Answer<"runs">["bolts"] }): JSX.Element {
+function Basis({ bolts }: { bolts: VerbAnswer<"runs">["bolts"] }): JSX.Element {
   const missing = bolts.filter(({ source }) => source === "missing").map(({ name }) => name);
   const all = countText(bolts.length, "bolt");
   const asked = missing.length === 0 ? all : `${bolts.length - missing.length} of ${all}`;
@@ -143,7 +144,7 @@ function Empty(): JSX.Element {
   );
 }
 
-function Table({ runs: shown }: { runs: Answer<"runs">["runs"] }): JSX.Element {
+function Table({ runs: shown }: { runs: VerbAnswer<"runs">["runs"] }): JSX.Element {
   return (
     <table aria-label="Runs">
       <thead>

@@ -22,7 +22,7 @@ const pages = [
 ] as const;
 
 /** The status of this bolt, which nearly every page needs; asked once for all of them. */
-export const status = live(async () => (await ask("status", "/spanner/status")).status);
+export const status = live(async () => (await ask("status", {})).status);
 
 export function Shell({ children }: { children: ComponentChildren }): JSX.Element {
   const current = status.value.value;

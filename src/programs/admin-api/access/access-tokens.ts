@@ -11,7 +11,7 @@ import { replaceAdminToken } from "../../../adapters/os/admin-token.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
 import type { Role } from "../../../core/protocol/access.ts";
-import type { AccessTokenJson } from "../verbs/access.ts";
+import type { AccessTokenJson } from "./access-json.ts";
 import { hashOf, type Caller } from "./caller.ts";
 import { loadTokenFile, saveTokenFile, type StoredToken, type TokenFile } from "./token-file.ts";
 

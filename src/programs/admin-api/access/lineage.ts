@@ -3,7 +3,7 @@
  * text that such an order drew, by making or rotating a token. A token that somebody else rotates, or makes anew under
  * the same name, leaves the line from then on; what it made before stays in it.
  */
-import type { AccessTokenJson } from "../verbs/access.ts";
+import type { AccessTokenJson } from "./access-json.ts";
 import type { EntryJson } from "../verbs/journal.ts";
 
 export const issuingVerbs = ["auth-token-create", "auth-token-rotate"] as const;

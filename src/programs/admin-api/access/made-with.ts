@@ -8,7 +8,7 @@
 import { shortId } from "../../../adapters/wording/amount-text.ts";
 import type { BoltJson, StatusJson } from "../../../adapters/status/status-json.ts";
 import { enrollmentTokenLimits } from "../../../core/protocol/enrollment-tokens.ts";
-import type { AccessTokenJson, MadeJson } from "../verbs/access.ts";
+import type { AccessTokenJson, MadeJson } from "./access-json.ts";
 import { answerJson, type AnswerJson } from "../verbs.ts";
 import type { AskBolt } from "../server-parts.ts";
 import type { AccessTokens } from "./access-tokens.ts";

@@ -1,61 +1,15 @@
 /** The verbs about who may use this server: the caller, access tokens, and browsers. The bolt has no part in them. */
 import { z } from "zod";
-import { strings, type Json } from "../../../adapters/status/json.ts";
+import { strings } from "../../../adapters/status/json.ts";
 import { duration } from "../../../adapters/yaml/amounts.ts";
 import { toMs, type Micros } from "../../../core/kernel/time.ts";
 import { roles } from "../../../core/protocol/access.ts";
+import { accessTokenSchema, actorSchema, madeSchema, webSessionSchema } from "../access/access-json.ts";
 import { refusedJson } from "../refusal-json.ts";
 import { answer, serverVerb } from "../verb.ts";
 import { webSessionLimits } from "../web/web-sessions.ts";
 import { tokenLifetime, tokenName } from "../words.ts";
 import { dryRun, maybe, noInput } from "./fields.ts";
-
-const role = z.enum(roles);
-
-export const actorSchema = z.object({ name: z.string(), role, address: z.string(), credential: z.string() });
-
-export const accessTokenSchema = z
-  .object({
-    name: z.string(),
-    id: z.string().describe("Identifies its current text, and is no secret. Empty in a dry run."),
-    role,
-    state: z.enum(["active", "expired", "revoked"]),
-    createdMs: z.number().nullable().describe("When it was created or last rotated; null for the admin token."),
-    createdBy: z.string().nullable(),
-    expiresMs: z.number().nullable().describe("Null: never."),
-    graceUntilMs: z.number().nullable().describe("Until then its text from before the last rotation counts too."),
-    lastUsedMs: z.number().nullable(),
-    lastUsedFrom: z.string().nullable(),
-  })
-  .meta({ id: "AccessToken" });
-export type AccessTokenJson = Json<typeof accessTokenSchema>;
-
-export const madeSchema = z
-  .object({
-    kind: z.enum(["access-token", "invite", "envoy-token"]),
-    id: z.string(),
-    name: z.string().describe("An access token's name, an envoy token's pattern, or the server an invite is bound to."),
-    createdBy: z.string().nullable(),
-    boltName: z.string().describe("Where it was made."),
-    state: z.enum(["valid", "revoked"]).describe("After this order; in a dry run, as it would be."),
-    why: z.string().nullable().describe("Why `cascade` leaves it valid."),
-    next: z.string().nullable().describe("How to revoke it, if it is valid."),
-  })
-  .meta({ id: "Made", description: "An invite or token that goes back to a revoked token, and was valid until then." });
-export type MadeJson = Json<typeof madeSchema>;
-
-export const webSessionSchema = z
-  .object({
-    id: z.string().describe("It is no secret."),
-    name: z.string().exactOptional().describe("The token that it signed in with; servers without roles leave it out."),
-    role: role.exactOptional(),
-    source: z.string(),
-    browser: z.string(),
-    ageMs: z.number(),
-    idleMs: z.number(),
-  })
-  .meta({ id: "WebSession", description: "A browser that is signed in." });
-export type WebSessionJson = Json<typeof webSessionSchema>;
 
 const issuedSchema = answer("auth-token", {
   info: accessTokenSchema,
@@ -91,7 +45,7 @@ export const accessVerbs = {
     about: "Makes a token for this server; the answer holds its text.",
     input: z.strictObject({
       name: name.describe("Who or what will use it."),
-      role,
+      role: z.enum(roles),
       ttl: ttl.prefault(tokenLifetime.usual).describe("How long it may be used; null: without end."),
       dryRun,
     }),

@@ -3,8 +3,8 @@ import { z } from "zod";
 import { strings, type Json } from "../../../adapters/status/json.ts";
 import type { AdminRequest } from "../../../core/protocol/admin.ts";
 import { journalLimits } from "../../../core/protocol/journal.ts";
+import { actorSchema } from "../access/access-json.ts";
 import { answer, verb, type CoreAnswer } from "../verb.ts";
-import { actorSchema } from "./access.ts";
 import { bolt, cursor, maybe, moment, sourceJson, sources } from "./fields.ts";
 
 const kind = z.enum(["order", "event"]);

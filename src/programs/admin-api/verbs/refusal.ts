@@ -2,7 +2,6 @@
 import { z } from "zod";
 import { refusalSchema, strings, type Json } from "../../../adapters/status/json.ts";
 import { addressesSchema } from "../../../adapters/status/status-json.ts";
-import { answer } from "../verb.ts";
 
 const claimed = { name: z.string(), patterns: strings, addresses: addressesSchema };
 
@@ -66,7 +65,8 @@ const rowSchema = z
   })
   .meta({ id: "Row", description: "A signed row of the roster: what it says, and its bytes as hex." });
 
-export const refusedSchema = answer("refused", {
+export const refusedSchema = z.object({
+  answer: z.literal("refused"),
   refusal: refusalSchema,
   row: rowSchema.nullable().describe("The row that decided."),
 });

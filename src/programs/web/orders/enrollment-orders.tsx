@@ -3,7 +3,8 @@ import type { JSX } from "preact";
 import { useRef } from "preact/hooks";
 import { countText } from "../../../adapters/wording/amount-text.ts";
 import { quoted } from "../../../core/kernel/text.ts";
-import { ask, type Answer } from "../ask.ts";
+import type { VerbAnswer } from "../../admin-api/verbs.ts";
+import { ask } from "../ask.ts";
 import { boltPath } from "../attention.ts";
 import { commandFor, optionText } from "../command.ts";
 import { Cli, State, Trouble } from "../parts.tsx";
@@ -46,12 +47,13 @@ export const addMachine: Order<"token-create"> = {
 /** Of more envoys than these with matching names, the new ones are only counted. */
 const comparedMax = 200;
 
-function NewMachines({ token: { id, pattern } }: { token: NonNullable<Answer<"voucher">["voucher"]> }): JSX.Element {
-  const found = useLive(
-    () => ask("envoys", "/envoys", { hostname: pattern, limit: comparedMax, source: "fanout" }),
-    id,
-  );
-  const tokens = useLive(() => ask("vouchers", "/envoys/tokens"), id);
+function NewMachines({
+  token: { id, pattern },
+}: {
+  token: NonNullable<VerbAnswer<"token-create">["voucher"]>;
+}): JSX.Element {
+  const found = useLive(() => ask("envoys", { hostname: pattern, limit: comparedMax, source: "fanout" }), id);
+  const tokens = useLive(() => ask("token-list", {}), id);
   const before = useRef<ReadonlySet<string> | null>(null);
   const envoys = found.value.value?.envoys;
   if (envoys !== undefined) before.current ??= new Set(envoys.map(({ envoy }) => envoy));
@@ -100,7 +102,7 @@ export const addBolt: Order<"invite"> = {
 };
 
 function NewBolt({ invite }: { invite: string }): JSX.Element {
-  const found = useLive(() => ask("invites", `/spanner/invites/${invite}`), invite);
+  const found = useLive(() => ask("invite-show", { invite }), invite);
   const id = found.value.value?.invites[0]?.admitted ?? null;
   if (id === null) return <State shape="none">Waiting for the server…</State>;
   return (

@@ -3,7 +3,8 @@ import type { JSX } from "preact";
 import { countText } from "../../../adapters/wording/amount-text.ts";
 import type { EnvoyJson } from "../../../adapters/status/envoy-json.ts";
 import { pushLimits } from "../../../core/protocol/push.ts";
-import { ask, type Answer, type Query } from "../ask.ts";
+import type { VerbAnswer } from "../../admin-api/verbs.ts";
+import { ask, type Query } from "../ask.ts";
 import { commandFor, optionText } from "../command.ts";
 import { Silent } from "../table.tsx";
 import { Action } from "./action.tsx";
@@ -14,16 +15,16 @@ const namedMax = 10;
 
 const pushing = {
   label: "Apply policy",
-  preview: (answer: Answer<"pushed">) => <Pushed of={answer} />,
-  objection: (answer: Answer<"pushed">) => (totalOf(answer) === 0 ? "No envoy matches." : null),
-  done: (answer: Answer<"pushed">) => <Pushed of={answer} />,
+  preview: (answer: VerbAnswer<"envoys-push">) => <Pushed of={answer} />,
+  objection: (answer: VerbAnswer<"envoys-push">) => (totalOf(answer) === 0 ? "No envoy matches." : null),
+  done: (answer: VerbAnswer<"envoys-push">) => <Pushed of={answer} />,
 };
 
-function totalOf({ report: { counts } }: Answer<"pushed">): number {
+function totalOf({ report: { counts } }: VerbAnswer<"envoys-push">): number {
   return counts.delivered + counts.queued + counts.unreachable;
 }
 
-function Pushed({ of }: { of: Answer<"pushed"> }): JSX.Element {
+function Pushed({ of }: { of: VerbAnswer<"envoys-push"> }): JSX.Element {
   const { counts, envoys } = of.report;
   const total = totalOf(of);
   const named = envoys.slice(0, namedMax).map(({ hostname }) => hostname);
@@ -51,7 +52,7 @@ export function PushShown({
   total,
   listCommand,
 }: {
-  filter: Query;
+  filter: Query<"envoy-counts">;
   total: number;
   listCommand: string;
 }): JSX.Element {
@@ -72,7 +73,7 @@ export function PushShown({
     verb: "envoys-push",
     off: total > pushLimits.names ? `At most ${pushLimits.names} with these filters` : off,
     input: async () => {
-      const { envoys } = await ask("envoys", "/envoys", { ...filter, limit: pushLimits.names });
+      const { envoys } = await ask("envoys", { ...filter, limit: pushLimits.names });
       return { names: envoys.map(({ envoy }) => envoy) };
     },
     command: () => `${listCommand} -o name | xargs vigocli envoys push`,

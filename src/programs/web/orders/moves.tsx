@@ -2,7 +2,8 @@
 import type { JSX } from "preact";
 import { countText } from "../../../adapters/wording/amount-text.ts";
 import { drainLimits } from "../../../core/protocol/moves.ts";
-import { ask, type Answer } from "../ask.ts";
+import type { VerbAnswer } from "../../admin-api/verbs.ts";
+import { ask } from "../ask.ts";
 import { countOf, Trouble } from "../parts.tsx";
 import { status } from "../shell.tsx";
 import { Silent, Table } from "../table.tsx";
@@ -10,7 +11,7 @@ import { useLive } from "../use-live.ts";
 import { Action } from "./action.tsx";
 import type { Field, Order } from "./use-order.ts";
 
-export type Moves = Answer<"drain">["report"];
+export type Moves = VerbAnswer<"drain">["report"];
 
 export function boltName(id: string): string {
   return status.value.value?.bolts.find((bolt) => bolt.id === id)?.name ?? id;
@@ -75,11 +76,11 @@ export function Delayed({ of }: { of: readonly Moves[] }): JSX.Element {
   );
 }
 
-function leftOf({ bolts }: Answer<"rebalance">, count: "left" | "underway" = "left"): number {
+function leftOf({ bolts }: VerbAnswer<"rebalance">, count: "left" | "underway" = "left"): number {
   return bolts.reduce((sum, { report }) => sum + (report?.[count] ?? 0), 0);
 }
 
-function Misplaced({ of }: { of: Answer<"rebalance"> }): JSX.Element {
+function Misplaced({ of }: { of: VerbAnswer<"rebalance"> }): JSX.Element {
   const reports = of.bolts.flatMap(({ report }) => report ?? []);
   return (
     <>
@@ -94,7 +95,7 @@ function Misplaced({ of }: { of: Answer<"rebalance"> }): JSX.Element {
 }
 
 function RebalanceProgress(): JSX.Element {
-  const progress = useLive(() => ask("rebalance", "/spanner/rebalance"), "");
+  const progress = useLive(() => ask("rebalance-status", {}), "");
   const current = progress.value.value;
   return (
     <>

@@ -27,7 +27,7 @@ export function OrderForm<Verb extends PageOrder>({ order, onClose }: FormProps<
   const [stage, confirm] = useSending(verb, again);
   if (stage.is === "done" || stage.is === "unknown") return <Ended order={order} stage={stage} onClose={onClose} />;
   const isEditing = stage.is === "editing";
-  const isFinal = pageOrders[verb].signIn === "new";
+  const isFinal = pageOrders[verb] === "new";
   const wantsProof = isEditing && (isFinal || stage.wantsSignIn === true);
   const objection = preview === undefined ? null : (order.objection?.(preview.answer) ?? null);
   const isConfirmed = (!isFinal || value("typed") === subject) && (!wantsProof || value("proof") !== "");

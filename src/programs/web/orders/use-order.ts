@@ -6,13 +6,11 @@
  */
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import type { PageOrder, pageOrders } from "../../admin-api/web/page-orders.ts";
-import type { VerbInput } from "../../admin-api/verbs.ts";
-import { post, RefusedByServer, signIn, type Answer } from "../ask.ts";
+import type { PageOrder } from "../../admin-api/web/page-orders.ts";
+import type { VerbAnswer, VerbInput } from "../../admin-api/verbs.ts";
+import { post, RefusedByServer, signIn } from "../ask.ts";
 import { askAllAgain, pause } from "../live.ts";
-import { session } from "../session.ts";
 
-export type AnswerTo<Verb extends PageOrder> = Answer<(typeof pageOrders)[Verb]["answer"]>;
 /** What stands in the field of this name. */
 export type Values = (name: string) => string;
 
@@ -39,10 +37,10 @@ export interface Order<Verb extends PageOrder> {
   readonly fields?: readonly Field[];
   readonly input: (value: Values) => VerbInput<Verb> | Promise<VerbInput<Verb>>;
   readonly command: (value: Values) => string;
-  readonly preview: (answer: AnswerTo<Verb>, value: Values) => ComponentChildren;
+  readonly preview: (answer: VerbAnswer<Verb>, value: Values) => ComponentChildren;
   /** Why this preview cannot be confirmed. */
-  readonly objection?: (answer: AnswerTo<Verb>) => string | null;
-  readonly done: (answer: AnswerTo<Verb>) => ComponentChildren;
+  readonly objection?: (answer: VerbAnswer<Verb>) => string | null;
+  readonly done: (answer: VerbAnswer<Verb>) => ComponentChildren;
   /** Where to go afterwards, when the subject of this page is gone. */
   readonly leadsTo?: string;
 }
@@ -50,7 +48,7 @@ export interface Order<Verb extends PageOrder> {
 export interface Preview<Verb extends PageOrder> {
   readonly plan: string;
   readonly input: object;
-  readonly answer: AnswerTo<Verb>;
+  readonly answer: VerbAnswer<Verb>;
 }
 
 /** A refusal, or no answer. */
@@ -61,14 +59,10 @@ export type Stage<Verb extends PageOrder> =
   | { readonly is: "sending" | "lost" }
   /** The server that was asked again does not know the order any more. */
   | { readonly is: "unknown" }
-  | { readonly is: "done"; readonly answer: AnswerTo<Verb> };
+  | { readonly is: "done"; readonly answer: VerbAnswer<Verb> };
 
 const typingMs = 250;
 const retryMs = 2_000;
-
-function send<Verb extends PageOrder>(verb: Verb, input: object, plan: string): Promise<AnswerTo<Verb>> {
-  return post(session.value.value?.orders[verb].path ?? "", input, plan);
-}
 
 function failureOf(caught: unknown): Failure {
   return caught instanceof RefusedByServer ? caught : "unreachable";
@@ -88,7 +82,7 @@ export function usePreview<Verb extends PageOrder>(
       try {
         const plan = crypto.randomUUID();
         const input = await order.input(value);
-        const answer = await send(order.verb, { ...input, dryRun: true }, plan);
+        const answer = await post(order.verb, { ...input, dryRun: true }, plan);
         if (isCurrent) setLast({ key, preview: { plan, input, answer } });
       } catch (caught) {
         if (isCurrent) setLast({ key, failure: failureOf(caught) });
@@ -114,7 +108,7 @@ export function useSending<Verb extends PageOrder>(
   const deliver = async ({ input, plan }: Preview<Verb>): Promise<Stage<Verb>> => {
     for (let wasLost = false; isShown.current; wasLost = true) {
       try {
-        return { is: "done", answer: await send(verb, input, plan) };
+        return { is: "done", answer: await post(verb, input, plan) };
       } catch (failure) {
         if (failure instanceof RefusedByServer) {
           if (wasLost && ["UNAUTHORISED", "PLAN_UNKNOWN"].includes(failure.code)) break;

@@ -10,7 +10,7 @@ import { join } from "node:path";
 import { connect, type TLSSocket } from "node:tls";
 import { AdminClient } from "../../../../src/programs/admin-api/client.ts";
 import { openAdminServer, type AdminServer } from "../../../../src/programs/admin-api/server.ts";
-import { inputs, verbs, type VerbName } from "../../../../src/programs/admin-api/verbs.ts";
+import { verbs, type VerbName } from "../../../../src/programs/admin-api/verbs.ts";
 import { wrongTokenLimits } from "../../../../src/programs/admin-api/access/wrong-tokens.ts";
 import { boxSecret } from "../../../../src/core/driver/keys.ts";
 import { createStandInSignatures } from "../../../../src/adapters/crypto/stand-in.ts";
@@ -225,6 +225,14 @@ test("AM-6 T60 the invite's text opens to its bundle; the recovery key is shown 
   expect(await client().ask("init", { dryRun: true })).toMatchObject({ recoverySeed: null });
 });
 
+test("an order whose answer has an internal field succeeds without that field, and the bug is reported once", async () => {
+  const left = { type: "left", row: null, dryRun: false, seed: "secret" } as const;
+  const { client, broken } = await serve(() => left);
+  for (let times = 0; times < 2; times++)
+    expect(await client().ask("leave", {})).toEqual({ answer: "left", row: null, dryRun: false });
+  expect(broken.map(String)).toEqual([expect.stringContaining("the field seed was left out of the answer left")]);
+});
+
 interface Described {
   readonly operationId?: string;
   readonly summary?: string;
@@ -234,9 +242,11 @@ interface Described {
   readonly responses: Readonly<Record<string, object>>;
 }
 
-test("AM-7 the OpenAPI document names every verb, with path, parameters, body and the form of a refusal", async () => {
+test("AM-7 the OpenAPI document names every verb, with path, parameters, body, answer and the form of a refusal", async () => {
   const { client } = await serve(refuseAll);
-  const { openapi, paths } = JSON.parse(await client().get("/api/v1/openapi.json")) as {
+  const text = await client().get("/api/v1/openapi.json");
+  const { openapi, paths, components } = JSON.parse(text) as {
+    readonly components: { readonly schemas: Readonly<Record<string, object>> };
     readonly openapi: string;
     readonly paths: Readonly<Record<string, Readonly<Record<string, Described>>>>;
   };
@@ -245,14 +255,27 @@ test("AM-7 the OpenAPI document names every verb, with path, parameters, body an
     const { method, path, about } = verbs[name];
     const route = paths[`/api/v1${path}`]?.[method.toLowerCase()];
     expect(route).toMatchObject({ operationId: name, summary: about });
-    const fields = Object.keys(inputs[name].shape);
+    const fields = Object.keys(verbs[name].input.shape);
     const told = (route?.parameters ?? []).map((one) => one.name);
     expect(told.sort()).toEqual(fields.filter((one) => method === "GET" || path.includes(`{${one}}`)).sort());
     for (const one of route?.parameters ?? []) expect(one.required).toBe(one.in === "path");
-    expect(JSON.stringify(route?.responses["default"])).toContain("What to do next.");
+    expect(JSON.stringify(route?.responses["default"])).toContain("#/components/schemas/RefusedAnswer");
+    expect(JSON.stringify(route?.responses["200"])).toMatch(/#\/components\/schemas\/\w+Answer/u);
   }
+  const { schemas } = components;
+  expect(JSON.stringify(schemas["Refusal"])).toContain("What to do next.");
+  expect(schemas["EnvoysAnswer"]).toMatchObject({
+    properties: { envoys: { items: { $ref: "#/components/schemas/Envoy" } } },
+  });
+  expect(schemas["Envoy"]).toMatchObject({ properties: { lastRunMs: { type: "number" }, lastRunAt: {} } });
+  const targets = [...text.matchAll(/"\$ref":"([^"]*)"/gu)].map(([, target]) => target);
+  expect(
+    Object.keys(schemas)
+      .map((name) => `#/components/schemas/${name}`)
+      .sort(),
+  ).toEqual([...new Set(targets)].sort());
   const body = paths["/api/v1/spanner/bolts/{bolt}/remove"]?.["post"]?.requestBody;
-  expect(Object.keys(inputs.remove.shape).filter((one) => JSON.stringify(body).includes(`"${one}"`))).toEqual([
+  expect(Object.keys(verbs.remove.input.shape).filter((one) => JSON.stringify(body).includes(`"${one}"`))).toEqual([
     "cut",
     "recoverySeed",
     "dryRun",

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { required } from "../../../../../src/core/kernel/assert.ts";
 import { enrollmentTokenLimits } from "../../../../../src/core/protocol/enrollment-tokens.ts";
-import { inputs, type AnswerJson, type VerbName } from "../../../../../src/programs/admin-api/verbs.ts";
+import { verbs, type AnswerJson, type VerbName } from "../../../../../src/programs/admin-api/verbs.ts";
 import type { AskBolt } from "../../../../../src/programs/admin-api/server-parts.ts";
 import { answerVerb, type Answerer } from "../../../../../src/programs/admin-api/answer-verb.ts";
 import { Makers } from "../../../../../src/programs/admin-api/access/makers.ts";
@@ -24,7 +24,7 @@ function serverOf(bench: Bench, name: string, bolt = bench.bolt(name)) {
   const answerer = { ask, tokens, makers: new Makers(ask), bootstrap } as Answerer;
   const order = async (by: string, verb: VerbName, input: unknown = {}): Promise<AnswerJson> => {
     const caller = required(tokens.use(texts.get(by) ?? "", "10.0.0.7"), `${by} opens nothing`);
-    const answer = await answerVerb(verb, inputs[verb].parse(input), answerer, caller);
+    const answer = await answerVerb(verb, verbs[verb].input.parse(input), answerer, caller);
     if (answer.answer === "auth-token") texts.set(answer.info.name, answer.token ?? "");
     return answer;
   };

@@ -1,0 +1,51 @@
+/** The JSON of callers, access tokens and browser sessions. */
+import { z } from "zod";
+import type { Json } from "../../../adapters/status/json.ts";
+import { roles } from "../../../core/protocol/access.ts";
+
+const role = z.enum(roles);
+
+export const actorSchema = z.object({ name: z.string(), role, address: z.string(), credential: z.string() });
+
+export const accessTokenSchema = z
+  .object({
+    name: z.string(),
+    id: z.string().describe("Identifies its current text, and is no secret. Empty in a dry run."),
+    role,
+    state: z.enum(["active", "expired", "revoked"]),
+    createdMs: z.number().nullable().describe("When it was created or last rotated; null for the admin token."),
+    createdBy: z.string().nullable(),
+    expiresMs: z.number().nullable().describe("Null: never."),
+    graceUntilMs: z.number().nullable().describe("Until then its text from before the last rotation counts too."),
+    lastUsedMs: z.number().nullable(),
+    lastUsedFrom: z.string().nullable(),
+  })
+  .meta({ id: "AccessToken" });
+export type AccessTokenJson = Json<typeof accessTokenSchema>;
+
+export const madeSchema = z
+  .object({
+    kind: z.enum(["access-token", "invite", "envoy-token"]),
+    id: z.string(),
+    name: z.string().describe("An access token's name, an envoy token's pattern, or the server an invite is bound to."),
+    createdBy: z.string().nullable(),
+    boltName: z.string().describe("Where it was made."),
+    state: z.enum(["valid", "revoked"]).describe("After this order; in a dry run, as it would be."),
+    why: z.string().nullable().describe("Why `cascade` leaves it valid."),
+    next: z.string().nullable().describe("How to revoke it, if it is valid."),
+  })
+  .meta({ id: "Made", description: "An invite or token that goes back to a revoked token, and was valid until then." });
+export type MadeJson = Json<typeof madeSchema>;
+
+export const webSessionSchema = z
+  .object({
+    id: z.string().describe("It is no secret."),
+    name: z.string().exactOptional().describe("The token that it signed in with; servers without roles leave it out."),
+    role: role.exactOptional(),
+    source: z.string(),
+    browser: z.string(),
+    ageMs: z.number(),
+    idleMs: z.number(),
+  })
+  .meta({ id: "WebSession", description: "A browser that is signed in." });
+export type WebSessionJson = Json<typeof webSessionSchema>;
