@@ -16,6 +16,12 @@ export function ageText(ageMs: number | null): string {
   return `${Math.floor(age / unitMs)} ${unit}`;
 }
 
+/** A clock's difference to ours, with its sign. */
+export function skewText(skewMs: number | null): string {
+  if (skewMs === null) return "-";
+  return `${skewMs < 0 ? "-" : "+"}${ageText(Math.abs(skewMs))}`;
+}
+
 /** `1 row`, `2 rows`: a count with its word. */
 export function countText(count: number, word: string): string {
   return `${count} ${word}${count === 1 ? "" : "s"}`;

@@ -2,7 +2,7 @@
 import { Worker } from "node:worker_threads";
 import { join } from "node:path";
 import { done, refused, type Refusal } from "../../core/kernel/refusal.ts";
-import type { Warned } from "../admin-api/verb.ts";
+import type { Warned } from "../admin-api/server-parts.ts";
 
 /** The folder below the data directory where operators edit the policy. */
 export const stacksFolder = "stacks";

@@ -12,7 +12,7 @@ import { decodeText, notUtf8 } from "../../../../src/adapters/input/text.ts";
 import { rangeSlip } from "../../../../src/core/pattern/number-range.ts";
 import { buildRequest } from "../../../../src/programs/admin-api/answer-verb.ts";
 import type { RequestTools } from "../../../../src/programs/admin-api/server-parts.ts";
-import { inputs } from "../../../../src/programs/admin-api/verbs.ts";
+import { verbs } from "../../../../src/programs/admin-api/verbs.ts";
 import { run, runAt, boltReport, statusReport } from "../../../support/cli-world.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 import { runChecks } from "../../../../src/adapters/checks/checks.ts";
@@ -81,8 +81,10 @@ test("IN-3 stacks and requests refuse a range, and sets of characters pass", asy
   const pattern = "web[01-12]";
   expect(await validate(`- match: "${pattern}"\n`, "envoys.vgo")).toContain("web0[1-9] and web1[0-2]");
   for (const name of ["token-create", "envoys-push", "envoys", "envoy-counts"] as const) {
-    const input = inputs[name].parse("pattern" in inputs[name].shape ? { pattern } : { hostname: pattern });
-    expect(await buildRequest(name, input, {} as RequestTools)).toMatchObject({ refusal: { code: "PATTERN_INVALID" } });
+    const input = verbs[name].input.parse("pattern" in verbs[name].input.shape ? { pattern } : { hostname: pattern });
+    expect(await buildRequest(verbs[name], input, {} as RequestTools)).toMatchObject({
+      refusal: { code: "PATTERN_INVALID" },
+    });
   }
 });
 
