@@ -6,7 +6,7 @@ import { admittedText, madeText } from "../../../adapters/wording/made-text.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
 import { wallText } from "../../../core/kernel/time.ts";
 import { roles, type Role } from "../../../core/protocol/access.ts";
-import type { AccessTokenJson, MadeJson } from "../../admin-api/verbs/access.ts";
+import type { AccessTokenJson, MadeJson } from "../../admin-api/access/access-json.ts";
 import { tokenLifetime, tokenName } from "../../admin-api/words.ts";
 import { ageColumn, endColumn } from "../../../adapters/terminal/moments.ts";
 import {

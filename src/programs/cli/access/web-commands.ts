@@ -2,7 +2,7 @@
 import type { Command } from "commander";
 import { ageText, countText } from "../../../adapters/wording/amount-text.ts";
 import type { Column } from "../../../adapters/terminal/listing.ts";
-import type { WebSessionJson } from "../../admin-api/verbs/access.ts";
+import type { WebSessionJson } from "../../admin-api/access/access-json.ts";
 import {
   asMutation,
   attach,

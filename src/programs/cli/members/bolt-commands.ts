@@ -1,7 +1,7 @@
 /** `spanner bolt`: list, show, invite, join, remove, repoint. */
 import { resolve } from "node:path";
 import type { Command } from "commander";
-import { ageText, shortId } from "../../../adapters/wording/amount-text.ts";
+import { ageText, shortId, skewText } from "../../../adapters/wording/amount-text.ts";
 import { wallText } from "../../../core/kernel/time.ts";
 import type { BoltJson } from "../../../adapters/status/status-json.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
@@ -25,7 +25,7 @@ import { addBoltRuns } from "../runs/run-commands.ts";
 import { boundedInput, fileInput } from "../bounded-input.ts";
 import { addBoltEnvoys } from "../envoys/envoy-commands.ts";
 import { badUsage, type Answer, type Session } from "../session.ts";
-import { boltColumns, counterText, skewText, statusText } from "../../../adapters/terminal/status-listing.ts";
+import { boltColumns, counterText, statusText } from "../../../adapters/terminal/status-listing.ts";
 import { askStatus } from "./status.ts";
 import type { CliHost } from "../host.ts";
 import { noteShortName } from "./short-name.ts";
