@@ -119,15 +119,9 @@ function keepToAscii(path: string): void {
   writeFileSync(path, readFileSync(path, "utf8").replace(/[\u0080-\uffff]/g, escaped));
 }
 
-/**
- * Lets esbuild drop what a program does not use and would build at every start: zod's messages in fifty languages, and
- * the schemas of the verbs, of which clients need only the routes.
- */
-function droppable(text: string): string {
-  return text
-    .replace('import { z } from "zod"', 'import * as z from "zod"')
-    .replace(/^(export const \w*[iI]nputs = )(\{\n(?: .*\n)+\});$/gm, "$1/* @__PURE__ */ (() => ($2))();")
-    .replace(/^((?:export )?const \w+ = )(z\b.*(?:\n {4}\..*)*\));$/gm, "$1/* @__PURE__ */ (() => ($2))();");
+/** Through a namespace esbuild sees which parts of zod are used, and drops its messages in fifty languages. */
+function withZodNamespace(text: string): string {
+  return text.replace('import { z } from "zod"', 'import * as z from "zod"');
 }
 
 /** A source that looks for a file beside itself finds it in .build/run where it would have been in .build. */
@@ -136,7 +130,7 @@ function keepPlaces(buildDir: string): Plugin {
     name: "keep-places",
     setup(plugin) {
       plugin.onLoad({ filter: /[\\/]\.build[\\/](src|sim|transports)[\\/].*\.js$/ }, async ({ path }) => {
-        const text = droppable(await readFile(path, "utf8"));
+        const text = withZodNamespace(await readFile(path, "utf8"));
         const place = JSON.stringify(`$1${relative(buildDir, path)}`);
         return { contents: text.replaceAll("import.meta.url", `import.meta.url.replace(/(.*\\/run\\/).*/, ${place})`) };
       });

@@ -1,7 +1,7 @@
 /**
  * `npm run generate`: writes the files that are generated and committed. These are docs/schemas and docs/reference,
- * from the declarations in the source, and src/core/wire/gen, from the .proto files. With --check it writes nothing, and
- * fails when a committed file differs from what it would write.
+ * from the declarations in the source, the routes of the verbs, and src/core/wire/gen, from the .proto files. With
+ * --check it writes nothing, and fails when a committed file differs from what it would write.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -11,7 +11,14 @@ const isCheck = process.argv.includes("--check");
 
 // The code for protobuf comes first, and the rest is imported only then, because the rest imports that code.
 put(protobufFiles(), protobufFolder);
+await putRoutes();
 await putDocuments();
+
+/** The documents load vigocli, which imports the routes. */
+async function putRoutes(): Promise<void> {
+  const { routesSource } = await import("../../programs/admin-api/routes-source.ts");
+  put(new Map([["src/programs/admin-api/gen/routes.ts", routesSource()]]));
+}
 
 async function putDocuments(): Promise<void> {
   const { documents } = await import("./documents.ts");
