@@ -34,7 +34,7 @@ export const shapesByUrgency: readonly Shape[] = ["fail", "warn", "gone", "moves
 
 type SeenBolt = SightingJson & Partial<Pick<BoltJson, "counters">>;
 
-/** Its drain has left it no envoy. */
+/** Whether a bolt is draining and has no envoy left. */
 export function isDrained({ marks, ageMs, counters }: SeenBolt): boolean {
   return marks.includes("draining") && ageMs !== null && counters?.envoys === 0;
 }

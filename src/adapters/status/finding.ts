@@ -8,7 +8,7 @@ export type Finding = Json<typeof findingSchema>;
 /** The best first. */
 export const results: readonly Finding["result"][] = ["ok", "warning", "failed"];
 
-/** Has a server read server.yaml, TLS files and licenses again. */
+/** Makes a server read server.yaml, TLS files and licenses again. */
 export const reloadCommand = "vigocli license update (or SIGHUP)";
 
 export function ok(check: string, says: string): Finding {
@@ -20,13 +20,13 @@ export function failedBy(check: string, { code, message, value, next }: Refusal,
   return { check, result: "failed", title, says: `${code}: ${message}${about}`, next: next ?? "" };
 }
 
-/** Those that need a person, the worst first. */
+/** The findings that need a person, the worst first. */
 export function problemsOf(findings: readonly Finding[]): Finding[] {
   const problems = findings.filter(({ result }) => result !== "ok");
   return problems.sort((a, b) => results.indexOf(b.result) - results.indexOf(a.result));
 }
 
-/** Whether it may name crates and paths, which viewers are not told (AC-2). */
+/** Whether a finding may name crates and paths, which viewers must not see (AC-2). */
 export function quotesPolicy({ check, result }: Pick<Finding, "check" | "result">): boolean {
   return check === "policy" && result === "failed";
 }

@@ -3,7 +3,7 @@ import { assertNever } from "../../core/kernel/assert.ts";
 import { countText, shortId } from "../wording/amount-text.ts";
 import type { BoltJson, StatusJson } from "./status-json.ts";
 
-/** Declared dead, and silent: others adopt its envoys. */
+/** Whether a bolt was declared dead and is silent, so that others adopt its envoys. */
 export function isDead({ marks }: Pick<BoltJson, "marks">): boolean {
   return marks.includes("fenced") && marks.includes("stale");
 }
@@ -12,9 +12,9 @@ export function isDead({ marks }: Pick<BoltJson, "marks">): boolean {
 export function diskText(failure: NonNullable<StatusJson["storeFailed"]>): string {
   switch (failure) {
     case "full":
-      return "full: nothing more is kept, what is there is still told";
+      return "full: nothing more is kept, but stored data can still be read";
     case "read-only":
-      return "read-only: nothing more is kept, what is there is still told";
+      return "read-only: nothing more is kept, but stored data can still be read";
     case "fsync":
       return "failed: the last writes may be lost, and nothing more is kept";
     case "stopped":

@@ -25,7 +25,7 @@ const rowColumns: readonly Column<EnvoyJson>[] = [
   { name: "LEVEL", wide: true, of: ({ agent }) => (agent ? String(agent.level) : notKnown) },
 ];
 
-/** `lastSeen`: by key. Scripts count columns, so only the table for people has LAST SEEN among the others. */
+/** `lastSeen` is by key. Scripts count columns, so only the table for people has LAST SEEN in the middle. */
 export function envoyColumns(
   lastSeen: Readonly<Record<string, number>>,
   isForPeople: boolean,

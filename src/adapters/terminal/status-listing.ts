@@ -53,7 +53,7 @@ export function statusListing(status: StatusJson): Listing<BoltJson> {
 
 const widthMax = 100;
 const countColumns = ["CONVERGED", "DEGRADED", "FAILED"];
-/** Left to `-o wide` in this order while the table is too wide. */
+/** While the table is too wide, these columns are left to `-o wide`, in this order. */
 const spareColumns = ["CONNECTION", "KEY", "LAST SEEN"];
 
 /** The counts of each bolt without `-o wide`, in 100 columns (CK-11). */
@@ -105,7 +105,7 @@ function releasedStatus({ marks, linkUp, ageMs }: SightingJson): string {
   return [...self, ...(others.length > 0 ? others : [isKnown ? "fresh" : "unknown"])].join(", ");
 }
 
-/** Of a bolt without a heartbeat and without a last known fleet no count is known (FT-11). */
+/** No count is known for a bolt without a heartbeat and without a last known fleet (FT-11). */
 export function counterText({ ageMs, counters }: BoltJson, name: keyof Counters): string {
   return ageMs === null ? "?" : String(counters[name]);
 }
@@ -191,7 +191,7 @@ function fencedText(name: string, envoys: number, adopted: number | undefined): 
 
 type Counters = BoltJson["counters"];
 
-/** All bolts' counters together, as old as each of them is. */
+/** The counters of all bolts added up, however old each is. */
 function totalOf(all: readonly Counters[]): Counters {
   const total: { -readonly [Name in keyof Counters]: number } = { ...noEnvoys };
   for (const one of all) for (const name of Object.keys(total) as (keyof Counters)[]) total[name] += one[name];

@@ -31,7 +31,7 @@ export interface TlsTarget {
 export interface SocketTarget {
   readonly socket: string;
   readonly user: string | null;
-  /** For when nobody listens there: a crash leaves the file behind, and older servers do not know it. */
+  /** Used when nobody listens at the socket: a crash leaves the file behind, and older servers have no socket. */
   readonly otherwise: () => TlsTarget;
 }
 

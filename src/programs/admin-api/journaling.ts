@@ -62,7 +62,7 @@ export async function recordOrder(
 /** Events that quote a policy, or name callers. */
 const guarded = /^(?:policy-refused|file-|dry-run|entries-skipped)/u;
 
-/** A page for roles that may not read the audit log. It has no hashes, which would confirm a guess at what is hidden. */
+/** A page for roles that may not read the audit log. Hashes would confirm a guess at what is hidden. */
 export function eventsOnly(answer: EntriesJson): EntriesJson {
   const events = answer.entries.filter(({ kind }) => kind === "event");
   const entries = events.map((entry) => {

@@ -58,7 +58,7 @@ type Paths<Value> = Value extends Scalar
     ? Paths<Item>
     : { [Key in keyof Value & string]: `.${Key}` | `.${Key}${Paths<Value[Key]>}` }[keyof Value & string];
 
-/** `never` if `keepNamed` makes `Json` of `Value` and drops nothing; otherwise the reasons, for the compiler to show. */
+/** `never` if `keepNamed` makes `Json` of `Value` and drops nothing; else the reasons, for the compiler to show. */
 export type Misfit<Value, Json> =
   | `the schema does not name ${Exclude<Paths<WithHex<Value>>, Paths<Json>>}`
   | ([WithHex<Value>] extends [Json] ? never : "a field is missing, or has another type than in the schema");

@@ -1,6 +1,6 @@
 /**
- * The OpenAPI document (AM-7). @fastify/swagger describes the routes and their inputs; this file adds the answers of the
- * verbs as components, with their shared parts as components of their own.
+ * The OpenAPI document (AM-7). @fastify/swagger describes the routes and their inputs; this file adds the answers of
+ * the verbs as components, with their shared parts as components of their own.
  */
 import swagger from "@fastify/swagger";
 import type { FastifyInstance } from "fastify";

@@ -11,7 +11,7 @@ export function routesSource(): string {
     const answers = answersOf(verbs[name]).map(({ shape }) => shape.answer.value);
     return `  "${name}": ${JSON.stringify({ method, path, role, answers, onlyReads: method === "GET" })},\n`;
   });
-  return `/** The routes of the verbs. \`npm run generate\` writes this file from the declarations in ../verbs: do not edit it. */
+  return `/** The routes of the verbs. \`npm run generate\` writes this file from ../verbs: do not edit it. */
 export const routes = {
 ${lines.join("")}} as const;
 `;

@@ -141,7 +141,7 @@ async function openPages(options: Guarded, files: WebFiles, at: Parameters<typeo
   const app = createApp(options);
   const questions = verbNames.filter(isForPages);
   for (const name of questions) addVerb(app, name, options, "session");
-  // The other half is for loading pages: a browser whose connection is closed unread is told nothing.
+  // The other half is for loading pages: a browser whose connection is closed unread gets no explanation.
   addPages(app, options, files, Math.ceil(at.connectionsMax / 2));
   return listen(app, at);
 }
@@ -236,7 +236,7 @@ function addVerb(app: FastifyInstance, name: VerbName, options: Guarded, opens: 
       else if (allows(caller.actor.role, role)) callers.set(request, caller);
       else await sendJson(reply, await answerVerb(name, request.params as object, options, caller));
     },
-    // The body is left out: nothing says which part of one that does not fit is a secret.
+    // The body stays out of the journal: in an invalid one, any part could be a secret.
     onError: async (request, _reply, { statusCode = 500 }) => {
       const actor = method === "GET" ? undefined : callers.get(request)?.actor;
       const refusal = statusCode < 500 ? { code: "REQUEST_INVALID", message: "The input was not valid." } : broken;
@@ -266,7 +266,7 @@ function addVerb(app: FastifyInstance, name: VerbName, options: Guarded, opens: 
 async function answerQuestion(address: string, options: Guarded, caller: Caller): Promise<AnswerJson> {
   const question = readQuestion(address);
   if (!question.ok) return refusedJson(question.refusal);
-  // Not for the journal: the server repeats it every second, in the name of any page of that role.
+  // This refusal is not journaled: the server repeats it every second, in the name of any page of that role.
   const forbidden = roleRefusal(caller.actor.role, verbs[question.value.name].role);
   if (forbidden !== null) return refusedJson(forbidden);
   if (isJournaled(question.value.name, {}))
@@ -278,7 +278,7 @@ async function answerQuestion(address: string, options: Guarded, caller: Caller)
   try {
     const answer = await answerVerb(question.value.name, question.value.input, options, caller);
     if (answer.answer !== "envoys") return answer;
-    // Every check-in would be a change to send.
+    // With `lastSeen`, every check-in would be a change to send.
     const { lastSeen: _, ...steady } = answer;
     return steady;
   } catch (caught) {

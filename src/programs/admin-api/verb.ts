@@ -37,8 +37,8 @@ interface Declaration<Input, Output, Field = string> {
   /** Fields of the input whose values stay out of the journal (JO-2). */
   readonly secretInputs?: readonly Field[];
   /**
-   * By default an order gets a journal entry, and a GET does not. `always`: a GET gets one too. `first`: the effect lies
-   * outside the database and cannot share a commit with its entry, so it waits for the entry of its dry run (JO-12).
+   * By default an order gets a journal entry, and a GET does not. `always`: a GET gets one too. `first`: the effect
+   * is outside the database and cannot share a commit with its entry, so it waits for the entry of its dry run (JO-12).
    */
   readonly journal?: "always" | "first";
   /** The largest body, where that is more than usual. */

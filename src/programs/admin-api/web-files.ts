@@ -11,9 +11,9 @@ export interface WebFile {
 }
 
 export interface WebFiles {
-  /** Every page is this document; its address says what it shows. */
+  /** The HTML of every page; the browser's address decides what it shows. */
   readonly page: WebFile;
-  /** By name; a name holds the hash of what the file says. */
+  /** By file name, which contains a hash of the content. */
   readonly assets: ReadonlyMap<string, WebFile>;
 }
 

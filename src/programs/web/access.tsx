@@ -1,4 +1,4 @@
-/** `/access`: who may give orders at this server, and who is signed in? */
+/** The page `/access`: the access tokens of this server, and the browsers that are signed in. */
 import type { JSX } from "preact";
 import { admittedText, madeText } from "../../adapters/wording/made-text.ts";
 import { roles, type Role } from "../../core/protocol/access.ts";
@@ -141,7 +141,7 @@ const cascadeField: Field = {
   ],
 };
 
-/** Of a token that is revoked already, only what it made is left to revoke. */
+/** For a token that is already revoked, the order only revokes what it made. */
 function revoke({ name, state, createdMs }: Token): Order<"auth-token-revoke"> {
   const isRevoked = state === "revoked";
   const cascade = (value: Values): boolean => isRevoked || value("cascade") === "yes";

@@ -1,4 +1,4 @@
-/** What of a status needs a person: the worst first, each with why and what to do. */
+/** The notices in a status that need a person: the worst first, each with its cause and what to do. */
 import { shapesByUrgency, type Shape } from "../../adapters/status/bolt-state.ts";
 import type { Finding } from "../../adapters/status/finding.ts";
 import type { BoltJson, StatusJson } from "../../adapters/status/status-json.ts";
@@ -25,7 +25,7 @@ export function boltPath({ id }: Pick<BoltJson, "id">): string {
   return `/spanner/bolts/${id}`;
 }
 
-/** By check. */
+/** By the name of a check, the link of its notice. */
 type Links = Readonly<Record<string, Notice["link"]>>;
 
 const fixedLinks: Links = {
@@ -36,7 +36,7 @@ const fixedLinks: Links = {
 };
 const shapes: Readonly<Record<Finding["result"], Shape>> = { failed: "fail", warning: "warn", ok: "moves" };
 
-/** One that is ok has a title while something is under way, such as a drain. */
+/** A finding that is ok has a title only while something is under way, such as a drain. */
 function findingNotice({ check, result, title, says, next, bolt }: Finding, links: Links): readonly Notice[] {
   if (result === "ok" && title === undefined) return [];
   const link = bolt === undefined ? (links[check] ?? null) : { to: boltPath({ id: bolt }), text: "View bolt" };

@@ -1,4 +1,4 @@
-/** `/audit?actor=&verb=&since=`: who did that? */
+/** The page `/audit?actor=&verb=&since=`: the audit log, which shows who gave which order. */
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { countText, shortId } from "../../adapters/wording/amount-text.ts";

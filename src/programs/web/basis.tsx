@@ -1,4 +1,4 @@
-/** What the numbers of a page rest on: whose data is old, and who has not reported. */
+/** Says what the numbers of a page are based on: which bolts' data is old, and which have not reported. */
 import type { JSX } from "preact";
 import type { StatusJson } from "../../adapters/status/status-json.ts";
 import { Age } from "./parts.tsx";

@@ -1,4 +1,4 @@
-/** `/spanner/bolts/{key}`: how well are its envoys, and which are not? */
+/** The page `/spanner/bolts/{key}`: one bolt, and the state of its envoys. */
 import type { JSX } from "preact";
 import { boltState } from "../../adapters/status/bolt-state.ts";
 import { skewText } from "../../adapters/wording/amount-text.ts";

@@ -1,4 +1,4 @@
-/** `/spanner`: who serves the fleet, and what is known of each. */
+/** The page `/spanner`: the bolts that serve the fleet, and what is known of each. */
 import type { JSX } from "preact";
 import { countText } from "../../adapters/wording/amount-text.ts";
 import { boltState } from "../../adapters/status/bolt-state.ts";
@@ -56,7 +56,7 @@ export function Bolts(): JSX.Element {
   );
 }
 
-/** A server that shares its fleet with nobody, and could. */
+/** The view of a standalone server, which could found or join a spanner. */
 function Outside({ status }: { status: StatusJson }): JSX.Element {
   const { name, phase, lostDatabase } = status;
   if (lostDatabase !== undefined) return <Notices notices={noticesOf(status)} />;

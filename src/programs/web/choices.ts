@@ -1,4 +1,4 @@
-/** What a reader chose for this browser. Without storage, as in some private windows, it lasts as long as the page. */
+/** The reader's settings in this browser. Without storage, as in some private windows, they end with the page. */
 const chosen = new Map<string, string>();
 
 export function readChoice(name: string): string | null {
@@ -14,6 +14,6 @@ export function keepChoice(name: string, value: string): void {
   try {
     localStorage.setItem(name, value);
   } catch {
-    // Kept above.
+    // The choice is still kept in memory.
   }
 }

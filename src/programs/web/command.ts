@@ -1,7 +1,7 @@
-/** Commands to copy and paste: what an address or an agent says stays one word of them, whatever it says. */
+/** Builds commands to copy and paste. Text from a URL or an agent is quoted, so it always stays one word. */
 import { quoted } from "../../core/kernel/text.ts";
 
-/** `command` about `subject`, which is its last word, and no option even where it begins like one. */
+/** `command` with `subject` as its last word, which is never read as an option. */
 export function commandFor(command: string, subject: string): string {
   return `${command}${subject.startsWith("-") ? " --" : ""} ${quoted(subject)}`;
 }

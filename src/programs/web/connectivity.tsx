@@ -1,4 +1,4 @@
-/** Which bolt reaches which: is it that bolt, or the network? Asks all bolts, so not often. */
+/** Shows which bolt reaches which, to tell a failed bolt from a failed network. It asks all bolts, so not often. */
 import type { JSX } from "preact";
 import { ageText } from "../../adapters/wording/amount-text.ts";
 import { boltState } from "../../adapters/status/bolt-state.ts";
@@ -8,7 +8,7 @@ import { live, type Live } from "./live.ts";
 import { Age, State, Trouble, Waiting } from "./parts.tsx";
 
 const everyMs = 10_000;
-/** Above so many a table of all pairs says nothing any more. */
+/** With more bolts than this, a table of all pairs is too large to read. */
 const tableMax = 20;
 
 type Views = VerbAnswer<"views">;

@@ -8,7 +8,7 @@ import { follow, view } from "./view.ts";
 
 export type Counters = BoltJson["counters"];
 
-/** All of them together, as old as each is. */
+/** The counters of all bolts added up, however old each is. */
 export function sumOf(all: readonly Counters[]): Counters {
   const add = (field: keyof Counters): number => all.reduce((sum, one) => sum + one[field], 0);
   return {

@@ -1,4 +1,4 @@
-/** `/spanner/bolts/{key}/drain`: where would they go, and then how far is it? */
+/** The page `/spanner/bolts/{key}/drain`: the preview of a drain, and then its progress. */
 import type { JSX } from "preact";
 import { ageText, countText } from "../../adapters/wording/amount-text.ts";
 import { boltState } from "../../adapters/status/bolt-state.ts";

@@ -1,4 +1,4 @@
-/** `/enrollment?state=open`: who may still join? */
+/** The page `/enrollment?state=open`: invites, enrollment tokens, and machines that are expected. */
 import type { JSX } from "preact";
 import { shortId } from "../../adapters/wording/amount-text.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";

@@ -1,4 +1,4 @@
-/** `/envoys/{key}`: what is wrong with it, and since when? */
+/** The page `/envoys/{key}`: one envoy, its last run, and the runs before. */
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { countText } from "../../adapters/wording/amount-text.ts";

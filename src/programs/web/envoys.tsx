@@ -1,4 +1,4 @@
-/** `/envoys`: where is that machine? */
+/** The page `/envoys`, which lists and finds the machines of all bolts. */
 import type { JSX } from "preact";
 import { Basis } from "./basis.tsx";
 import { sumOf } from "./counters.tsx";

@@ -1,4 +1,4 @@
-/** Which resources fail now, on the most envoys first: one cause or many? Asks all bolts, so not often. */
+/** Lists the resources that fail now, those on most envoys first. It asks all bolts, so not often. */
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { countText } from "../../adapters/wording/amount-text.ts";

@@ -1,6 +1,6 @@
 /**
- * One socket for all of the page: the server tells what changed in the answers that are followed. A hidden page has
- * none. Without one, because there is no connection or a proxy lets none through, `live` asks by itself.
+ * The page's one WebSocket, over which the server sends the changes of the answers that the page follows. A hidden page
+ * has none. Without a socket, because there is no connection or a proxy blocks it, live.ts polls instead.
  */
 import type { AnswerJson } from "../admin-api/verbs.ts";
 import { aged, applyChange, type Change, type Json } from "../admin-api/web/changes.ts";
@@ -12,11 +12,11 @@ type News =
 
 /** An answer that is kept up to date. */
 export interface Followed {
-  /** The newest. Before the first it stays open for good: `onNews` tells when to ask again. */
+  /** The newest answer. Before the first one the promise never resolves; `onNews` says when to call again. */
   readonly answer: () => Promise<AnswerJson>;
-  /** When it was true, as `performance.now` tells time. */
+  /** When the answer was last known to be true, by `performance.now`. */
   readonly atMs: () => number;
-  /** Has it asked anew. */
+  /** Makes the server ask the question again. */
   readonly hurry: () => void;
   readonly leave: () => void;
 }
@@ -29,7 +29,7 @@ interface Held {
   atMs: number;
 }
 
-/** The server tells something every five seconds. */
+/** The server sends something every five seconds. */
 const silenceMs = 20_000;
 const openingMs = 5_000;
 const longestWaitMs = 30_000;
@@ -115,7 +115,7 @@ export class Feed {
     this.#renew(news.of, nowMs);
   }
 
-  /** What is held was still true at that time. */
+  /** Notes that the stored answer was still true at that time. */
   #renew(id: number, atMs: number): void {
     const held = this.#held.get(id);
     if (held === undefined || held.value === null) return;

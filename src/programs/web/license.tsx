@@ -1,4 +1,4 @@
-/** `/license`: may more machines come? */
+/** The page `/license`: what counts against the license, and whether more machines may enroll. */
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import type { Shape } from "../../adapters/status/bolt-state.ts";
@@ -118,7 +118,7 @@ function ByBolt({ license }: { license: Live<License> }): JSX.Element {
   );
 }
 
-/** What the authority that issues licenses asks for. */
+/** The fingerprint of this server, which the authority needs to issue a license. */
 function Renewal(): JSX.Element {
   const fingerprint = useMemo(() => live(() => ask("license-fingerprint", {}), 600_000), []);
   const current = fingerprint.value.value;

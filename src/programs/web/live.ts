@@ -1,22 +1,22 @@
 /**
- * Answers that are kept up to date: the server tells what changed. While it cannot, they are asked again a few seconds
- * after each came, and later and later while the server cannot be reached; nothing is asked while the page is hidden.
- * What came last stays, with its age.
+ * Answers that are kept up to date: the server sends their changes through feed.ts. While it cannot, they are polled
+ * every few seconds, and ever more rarely while the server cannot be reached. A hidden page asks nothing. The last
+ * answer stays, with its age.
  */
 import { signal, type ReadonlySignal } from "@preact/signals";
 import { RefusedByServer, askBy } from "./ask.ts";
 import { Feed, type Followed } from "./feed.ts";
 
 export interface Live<Value> {
-  /** Null before the first answer. Asking begins with the first look at it. */
+  /** Null before the first answer. Asking begins when it is first read. */
   readonly value: ReadonlySignal<Value | null>;
-  /** When the last answer came, as `now` tells time. */
+  /** When the last answer came, by the clock `now`. */
   readonly atMs: ReadonlySignal<number>;
   /** Why there is no newer one; null while answers come. */
   readonly trouble: ReadonlySignal<Trouble | null>;
   /** Asks now. */
   readonly again: () => void;
-  /** Nobody looks at it any more: asks no more. */
+  /** Stops asking, once nothing shows the answer. */
   readonly leave: () => void;
 }
 
@@ -44,7 +44,7 @@ export function live<Value>(question: () => Promise<Value>, pauseMs: number | nu
 
 const looked = new Set<Live<unknown>>();
 
-/** After an order. */
+/** Refreshes every live answer, as is needed after an order. */
 export function askAllAgain(): void {
   looked.forEach((one) => one.again());
 }

@@ -1,4 +1,4 @@
-/** A page before the first status of its server came: its title and what stays when the server does not answer. */
+/** A page until the first status has come. It stays when the server does not answer. */
 import type { JSX } from "preact";
 import { Head, Waiting } from "./parts.tsx";
 import { status } from "./shell.tsx";

@@ -9,7 +9,7 @@ interface Source<Value, Trouble> {
 }
 
 export interface Ordered<Value, Trouble> extends Source<Value, Trouble> {
-  /** Rows that stand elsewhere than the newest answer has them; `again` sorts. */
+  /** How many rows are not where the newest answer has them; `again` sorts. */
   readonly movedRows: ReadonlySignal<number>;
 }
 
@@ -43,7 +43,7 @@ export function order<Field extends string, Row, Value extends Readonly<Record<F
   return { value, atMs: source.atMs, trouble: source.trouble, again, movedRows };
 }
 
-/** Those that were shown as they stood; each new one behind the one that it follows now. */
+/** The rows that were shown keep their order; each new row goes behind the one that it follows in `now`. */
 function keptOrder(shown: readonly string[], now: readonly string[]): readonly string[] {
   const there = new Set(now);
   const order = shown.filter((key) => there.has(key));

@@ -1,4 +1,4 @@
-/** `/`: is anything wrong? */
+/** The page `/`, which shows whether anything is wrong. */
 import type { JSX } from "preact";
 import { noticesOf, type Notice } from "./attention.ts";
 import { Axes, countsOf, sumOf } from "./counters.tsx";

@@ -11,7 +11,7 @@ export function State({ shape, children }: { shape: Shape; children: ComponentCh
   return <span class={`state ${shape}`}>{children}</span>;
 }
 
-/** An age that goes on: `ageMs` old when the answer came at `atMs`. */
+/** An age that keeps counting: it was `ageMs` when the answer came at `atMs`. */
 export function Age({ ageMs, atMs }: { ageMs: number; atMs: number }): JSX.Element {
   const age = ageMs + Math.max(0, now.value - atMs);
   return <>{age < 1_000 ? "< 1 s" : ageText(age)}</>;
@@ -22,7 +22,7 @@ export interface Share {
   readonly count: number;
 }
 
-/** Parts of a whole as a bar; none that is there is too thin to see. */
+/** Parts of a whole as a bar. A part that is not empty is always wide enough to see. */
 export function Mix({ parts }: { parts: readonly Share[] }): JSX.Element {
   return (
     <span class="mix" aria-hidden="true">
@@ -43,7 +43,7 @@ export function ShareBar({ parts, of, scale }: { parts: readonly Share[]; of: nu
   );
 }
 
-/** The same in a terminal; or, of kind `text`, something else to copy. */
+/** The command that shows the same in a terminal; with kind `text`, something else to copy. */
 export function Cli({ children, kind = "" }: { children: string; kind?: "text" | "" }): JSX.Element {
   const [label, setLabel] = useState("Copy");
   const copy = async (event: TargetedMouseEvent<HTMLButtonElement>): Promise<void> => {
@@ -67,7 +67,7 @@ export function Cli({ children, kind = "" }: { children: string; kind?: "text" |
   );
 }
 
-/** Head of a page: what it is, what it rests on, and the same in a terminal. */
+/** The head of a page: its title, what its data is based on, and the command for a terminal. */
 export function Head(props: {
   title: ComponentChildren;
   basis: ComponentChildren;
@@ -87,7 +87,7 @@ export function Head(props: {
   );
 }
 
-/** Why what is shown does not go on, and how old it is; nothing while it does. */
+/** Says why the data is no longer updated, and how old it is. Shows nothing while updates come. */
 export function Trouble({ about }: { about: Omit<Live<unknown>, "leave"> }): JSX.Element | null {
   const trouble = about.trouble.value;
   if (trouble === null) return null;
@@ -115,7 +115,7 @@ export function Trouble({ about }: { about: Omit<Live<unknown>, "leave"> }): JSX
   );
 }
 
-/** `14:31:27`, of a moment that `now` told. */
+/** `14:31:27`, for a moment by the clock `now`. */
 function clockText(atMs: number): string {
   return wallText(Date.now() - (performance.now() - atMs)).slice(11, 19);
 }

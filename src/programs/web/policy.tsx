@@ -1,4 +1,4 @@
-/** `/policy?version=47`: what runs where, and what changed? */
+/** The page `/policy?version=47`: the version that each bolt serves, the history, and what a version changed. */
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { countText } from "../../adapters/wording/amount-text.ts";
@@ -53,7 +53,7 @@ export function Policy(): JSX.Element {
   );
 }
 
-/** The live version is shown first, else the newest. Two may have one number; a row is of one alone. */
+/** The live version is shown first, else the newest. Two versions may share a number, but never a row. */
 function chosenIn(versions: readonly Version[]): string | null {
   const found = versions.find(({ isLive }) => isLive) ?? versions.at(-1);
   return found === undefined ? null : nameOf(found, versions);

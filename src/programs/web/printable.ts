@@ -1,4 +1,4 @@
-/** Text of others as it may stand on a page (T41). */
+/** Makes text from machines and other users safe to show on a page (T41). */
 import { escapeUnsafe, isPrintable } from "../../core/kernel/text.ts";
 
 /**

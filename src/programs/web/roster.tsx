@@ -17,7 +17,7 @@ import { status as boltStatus } from "./shell.tsx";
 import { follow, view } from "./view.ts";
 import { Empty, filterOf, Search } from "./roster-filter.tsx";
 
-/** `bolt`: of this one alone. */
+/** With `bolt`, only the envoys of that bolt are listed. */
 export function Roster({ bolt, label }: { bolt: string | null; label: string }): JSX.Element {
   const chosen = view.value;
   const filter = filterOf(chosen, bolt);
@@ -157,7 +157,7 @@ function useSeen(
   return { seen: held.rows, about };
 }
 
-/** The rows to show when so many are above the window, in steps, so that not every pixel draws anew. */
+/** The rows to show when `above` rows are scrolled out. It moves in steps, so that not every pixel redraws. */
 function placeAt(above: number, rowHeight: number): Place {
   const top = Math.max(-rowsAround, Math.round(above / rowsStep) * rowsStep);
   const first = Math.max(0, top - rowsAround);
@@ -190,7 +190,7 @@ function useScrolled(
   }, [total]);
 }
 
-/** Stands for rows above or below. */
+/** Empty space in place of the rows above or below. */
 function Space({ height }: { height: number }): JSX.Element {
   return (
     <tr class="space" aria-hidden="true">
@@ -262,7 +262,7 @@ export function EnvoyState({ of }: { of: string }): JSX.Element {
   return shape === undefined ? <>{word}</> : <State shape={shape}>{word}</State>;
 }
 
-/** `envoy`: undefined until it has come. */
+/** `envoy` is undefined until its row has been loaded. */
 function Row(props: { place: number; envoy: EnvoyJson | undefined; withBolt: boolean }): JSX.Element {
   const { place, envoy, withBolt } = props;
   if (envoy === undefined) {

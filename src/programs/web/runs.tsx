@@ -1,4 +1,4 @@
-/** `/runs`: what happened lately? Runs are kept by the bolts that took them, so all of them are asked. */
+/** The page `/runs`: the latest runs. Each bolt stores the runs that were reported to it, so all bolts are asked. */
 import type { JSX } from "preact";
 import { countText } from "../../adapters/wording/amount-text.ts";
 import { parseDuration } from "../../adapters/yaml/units.ts";

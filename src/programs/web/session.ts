@@ -4,7 +4,7 @@ import type { PageOrder } from "../admin-api/web/page-orders.ts";
 import { askSession } from "./ask.ts";
 import { live } from "./live.ts";
 
-/** It changes only with a new sign-in, perhaps in another tab. */
+/** The session changes only with a new sign-in, perhaps in another tab. */
 export const session = live(askSession, 60_000);
 
 /** Why this user may not give an order; null when they may, empty while that is not known. */

@@ -1,4 +1,4 @@
-/** The frame of every page: the pages, the server one looks from, theme, and trouble of the server as a whole. */
+/** The frame of every page: navigation, the choice of server, the theme, and banners about the server as a whole. */
 import type { ComponentChildren, JSX } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { StatusJson } from "../../adapters/status/status-json.ts";
@@ -61,13 +61,13 @@ export function Shell({ children }: { children: ComponentChildren }): JSX.Elemen
 interface Elsewhere {
   readonly id: string;
   readonly name: string;
-  /** Of this page. */
+  /** The address of this page at that bolt. */
   readonly url: URL;
 }
 
 /**
- * This page on other bolts, those heard last at the end. Known is only where their API is, which leads to their pages;
- * a browser may have no way there, so links open apart from what is shown here.
+ * Links to this page on the other bolts, the longest silent last. Only the address of their API is known,
+ * which leads to their pages. A browser may not reach it, so the links do not replace this page.
  */
 export function elsewhere(status: StatusJson): readonly Elsewhere[] {
   const found = status.bolts.flatMap(({ id, name, marks, addresses, ageMs }) => {
@@ -181,7 +181,7 @@ const diskTexts: Readonly<Record<NonNullable<StatusJson["storeFailed"]>, readonl
   stopped: ["is closed", "Restart vigosrv."],
 };
 
-/** Trouble of the server itself, which makes every page less true. */
+/** Problems of the server itself, which make every page less reliable. */
 function Banners({ status: current }: { status: StatusJson }): JSX.Element {
   const { name, isolated, storeFailed, licence: license } = current;
   const [disk, next] = storeFailed === null ? ["", ""] : diskTexts[storeFailed];

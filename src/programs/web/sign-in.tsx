@@ -1,4 +1,4 @@
-/** `/sign-in`: is this the right server, and may I look? A link of `vigocli web` carries a code behind the #. */
+/** The page `/sign-in`, which identifies the server and takes a token. A link of `vigocli web` has a code after #. */
 import type { JSX, TargetedSubmitEvent } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { RefusedByServer, signIn } from "./ask.ts";
@@ -17,7 +17,7 @@ export function SignIn(): JSX.Element {
   const [server, setServer] = useState<Server | null>(null);
   const [wrong, setWrong] = useState<string | null>(null);
   const [isBusy, setBusy] = useState(false);
-  /** Of the next try, as `now` tells time; 0: at once. */
+  /** The time of the next try, by the clock `now`; 0: at once. */
   const [nextAtMs, setNextAt] = useState(0);
   const waitS = nextAtMs === 0 ? 0 : Math.max(0, Math.ceil((nextAtMs - now.value) / 1_000));
   const enter = async (proof: Parameters<typeof signIn>[0]): Promise<void> => {
@@ -38,7 +38,7 @@ export function SignIn(): JSX.Element {
     void fetch("/api/v1/web/server").then(async (response) => setServer(printable((await response.json()) as Server)));
     const code = location.hash.slice(1);
     if (code === "") return;
-    // The code is good once, and no business of whoever looks at the history.
+    // The code works once, and must not stay in the browser's history.
     history.replaceState(null, "", location.pathname + location.search);
     void enter({ code });
   }, []);

@@ -1,4 +1,4 @@
-/** What a page shows, as its URL tells it. A link that changes nothing but that needs no new document. */
+/** The query of the page's URL, which decides what it shows. A link that changes only the query loads no document. */
 import type { TargetedMouseEvent } from "preact";
 import { signal } from "@preact/signals";
 
@@ -6,7 +6,7 @@ import { signal } from "@preact/signals";
 export const view = signal(new URLSearchParams(location.search));
 addEventListener("popstate", () => (view.value = new URLSearchParams(location.search)));
 
-/** Shows this instead, at the same place of the history: for text while it is typed. */
+/** Replaces the query without a new entry in the history, for text while it is typed. */
 export function show(next: URLSearchParams): void {
   const query = next.toString();
   history.replaceState(null, "", `${location.pathname}${query === "" ? "" : `?${query}`}`);

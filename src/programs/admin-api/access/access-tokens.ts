@@ -16,7 +16,7 @@ import { hashOf, type Caller } from "./caller.ts";
 import { loadTokenFile, saveTokenFile, type StoredToken, type TokenFile } from "./token-file.ts";
 
 export const accessTokensMax = 1_000;
-/** A use is written when the last write is older than this, and at a stop: a scrape is not worth a sync. */
+/** A use is written when the last write is older than this, and at a stop: a metrics scrape is not worth a sync. */
 const saveUseEveryMs = 60_000;
 const adminName = "admin";
 const localName = "local";
@@ -35,7 +35,7 @@ interface Change {
   /** The name of the actor. */
   readonly by: string;
   readonly dryRun: boolean;
-  /** From `drawSecret`, so that a dry run tells the id that the token will have. */
+  /** From `drawSecret`, so that a dry run reports the id that the token will have. */
   readonly secret?: string | undefined;
 }
 
@@ -60,7 +60,7 @@ export class AccessTokens {
     this.#adminHash = hashOf(adminToken);
   }
 
-  /** Who has this token, which counts as used then; null when it opens nothing. */
+  /** The caller who has this token, or null if it is not valid. The token counts as used. */
   use(text: string, address: string): Caller | null {
     const hash = hashOf(text);
     const named = this.#openedBy(hash);
@@ -80,7 +80,7 @@ export class AccessTokens {
     };
   }
 
-  /** Who reaches the local socket could read the admin token, so its browsers are signed out with that token. */
+  /** A caller at the local socket could read the admin token, so its browsers are signed out with that token. */
   local(user: string | null): Caller {
     const hash = this.#adminHash;
     const name = user === null ? localName : `${localName}:${user}`;
@@ -259,7 +259,7 @@ function nameTaken(value: string): Refusal {
   return { code: "AUTH_TOKEN_EXISTS", message: "This name is in use at this server.", value, next };
 }
 
-/** It would take the revocation that is meant for the token of that id, or pass for the admin token. */
+/** Such a name could catch a revocation meant for the token with that id, or pass for the admin token. */
 function nameLikeId(value: string): Refusal {
   const message = "Ten hex digits are the id of a token, so they cannot be a name.";
   return { code: "REQUEST_INVALID", message, value, next: "choose another name" };

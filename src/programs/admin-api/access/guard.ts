@@ -8,7 +8,7 @@ import { callerOfPage, type WebHosts } from "../web/web-routes.ts";
 import type { WebSessions } from "../web/web-sessions.ts";
 import { WrongTokens } from "./wrong-tokens.ts";
 
-/** What counts at one address. */
+/** The credentials that a route accepts. */
 export type Credentials = "token" | "session" | "both";
 
 export interface GuardOptions {
@@ -18,7 +18,7 @@ export interface GuardOptions {
   readonly onWrongToken: (source: string) => void;
 }
 
-/** The same whatever was wrong (AM-12). */
+/** The refusal is the same whatever was wrong (AM-12). */
 export const unauthorized: Refusal = {
   code: "UNAUTHORISED",
   message: "This needs a token that this server made, and that is neither expired nor revoked.",
@@ -33,11 +33,11 @@ export class Guard {
     this.#options = options;
   }
 
-  /** Null: nobody. A token that is shown decides, also at the local socket and beside a cookie. */
+  /** The caller, or null. A token in the request decides, also at the local socket and beside a cookie. */
   async identify(request: FastifyRequest, reply: FastifyReply, opens: Credentials): Promise<Caller | null> {
     const { tokens, sessions, hosts } = this.#options;
     const { authorization, [userHeader]: user } = request.headers;
-    // A request without any token is no guess.
+    // A request without any token does not count as a wrong guess.
     if (authorization === undefined) {
       if (request.ip === localAddress) return tokens.local(userName(user));
       return opens === "token" ? null : callerOfPage(request, sessions, hosts);

@@ -1,7 +1,7 @@
 /**
- * Which orders at one server go back to one access token (AC-4): those given under its name, and those given with a
- * text that such an order drew, by making or rotating a token. A token that somebody else rotates, or makes anew under
- * the same name, leaves the line from then on; what it made before stays in it.
+ * Finds the orders at one server that go back to one access token, called its line (AC-4). These are the orders given
+ * under its name, and those given with a token that such an order created or rotated. A token that somebody else
+ * rotates, or creates anew under the same name, leaves the line from then on; what it made before stays in the line.
  */
 import type { AccessTokenJson } from "./access-json.ts";
 import type { EntryJson } from "../verbs/journal.ts";
@@ -21,7 +21,7 @@ export class Lineage {
   /** Until when a name counts as in the line. It decides for browsers, and for texts older than the journal. */
   readonly #untilMs = new Map<string, number>();
 
-  /** `entries`: orders that were done. `tokens`: today's, which tell the makers that the journal has forgotten. */
+  /** `entries`: orders that were done. `tokens`: the current ones, which name makers that the journal has forgotten. */
   constructor(root: string, entries: readonly OrderEntry[], tokens: readonly AccessTokenJson[]) {
     this.#root = root;
     const ordered = entries.toSorted((a, b) => a.seq - b.seq);

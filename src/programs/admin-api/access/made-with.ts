@@ -84,7 +84,7 @@ export async function withWhatItMade(revoked: Revoked, revocation: Revocation): 
   };
 }
 
-/** They end first, and the journal is read again after that, so that it has all that they made. */
+/** Access tokens are revoked first. The journal is then read again, so that it has all that they made. */
 async function accessTokensHere(search: Search): Promise<{ made: MadeJson[]; entries: OrderEntry[] | null }> {
   const { ask, tokens, root, here, cascade, dryRun } = search;
   const made = new Map<string, MadeJson>();
@@ -121,12 +121,12 @@ async function journalOf(bolt: BoltJson, { ask, root }: Search): Promise<Journal
   return entries && { bolt, entries, line: new Lineage(root, entries, []) };
 }
 
-/** The open invites and envoy tokens of the line. */
+/** The open invites and envoy tokens that go back to the revoked token. */
 async function enrollmentOf({ bolt, entries, line }: Journal, lists: Lists, search: Search): Promise<MadeJson[]> {
   const invites = new Map(lists.invites?.map((one) => [one.id, one]));
   const listed = new Map(lists.envoyTokens?.vouchers.map((one) => [one.id, one]));
   const revocations = entries.filter(({ verb }) => verb === "token-revoke");
-  // A list has only the newest tokens of each bolt. Of an older one, a dry run tells whether its bolt still has it.
+  // A list has only the newest tokens of each bolt. For an older one, a dry run shows whether its bolt still has it.
   const isUnlistedOpen = async (id: string, entry: OrderEntry): Promise<boolean> => {
     if (lists.envoyTokens?.more === false || hasExpired(entry, search)) return false;
     const later = revocations.flatMap(({ seq, input }) => (seq > entry.seq ? (input["token"] ?? []) : []));
@@ -148,7 +148,7 @@ async function enrollmentOf({ bolt, entries, line }: Journal, lists: Lists, sear
   return found.flat();
 }
 
-/** Of the access tokens of another bolt, only its journal tells. */
+/** The access tokens of another bolt are known only from its journal. */
 async function madeElsewhere(journal: Journal, lists: Lists, search: Search): Promise<MadeJson[]> {
   const { bolt, entries, line } = journal;
   const inLine = new Set(line.orders);
@@ -202,7 +202,7 @@ function admittedBy(journals: readonly Journal[], { invites }: Lists, status: St
   return status?.bolts.flatMap(({ id, name }) => (keys.has(id) ? [name] : [])) ?? [];
 }
 
-/** What is valid at this server without an entry: it is older than the journal, or than its oldest entry. */
+/** Sentences about what is valid here but has no entry, because it is older than the journal or its oldest entry. */
 function gapsOf(
   { bolt, entries }: Journal,
   lists: Lists,

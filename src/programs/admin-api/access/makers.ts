@@ -1,6 +1,6 @@
 /**
- * Who made an invite or an envoy token. Neither says so itself: the entry of its order does, in the journal of the bolt
- * that made it, also where that bolt runs an earlier release (AC-4).
+ * Finds who made an invite or an envoy token. Neither records that itself, but the entry of its order does, in the
+ * journal of the bolt that made it, also where that bolt runs an earlier release (AC-4).
  */
 import { journalLimits, type JournalListRequest } from "../../../core/protocol/journal.ts";
 import type { StatusJson } from "../../../adapters/status/status-json.ts";
@@ -8,7 +8,7 @@ import { answerJson, type AnswerJson } from "../verbs.ts";
 import type { AskBolt } from "../server-parts.ts";
 import type { OrderEntry } from "./lineage.ts";
 
-/** Well within what a bolt takes of questions at once. */
+/** Well below the number of questions that a bolt accepts at once. */
 const questionsMax = 16;
 /** An entry that was not found may have been on its way to the disk. */
 const askAgainMs = 60_000;

@@ -14,7 +14,7 @@ export interface AgentFile {
   /** Hex. */
   readonly sha256: string;
   readonly size: number;
-  /** Fewer bytes at the end of the file. Rejects when the file is gone. */
+  /** Gives fewer bytes at the end of the file. Rejects when the file is gone. */
   readonly read: (at: number, length: number) => Promise<Uint8Array>;
 }
 
@@ -27,7 +27,7 @@ export function routeOf(kind: AgentKind): string {
   return kind === "script" ? "/bootstrap/agent.tgz" : `/bootstrap/vigo-${kind}.tgz`;
 }
 
-/** Among the files of a release. */
+/** The name of an agent's archive among the files of a release. */
 export function agentFileName(version: string, kind: AgentKind): string {
   return `vigo-${version}-${kind}.tgz`;
 }

@@ -35,7 +35,7 @@ export class Downloads {
     this.#limits = limits;
   }
 
-  /** For requests that came together, or waited for the same hash, and would else be answered in one turn. */
+  /** Spreads requests over turns of the event loop when they came together or waited for the same hash. */
   nextTurn(): Promise<unknown> {
     return (this.#lastTurn = this.#lastTurn.then(() => setImmediate()));
   }

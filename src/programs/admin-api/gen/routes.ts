@@ -1,4 +1,4 @@
-/** The routes of the verbs. `npm run generate` writes this file from the declarations in ../verbs: do not edit it. */
+/** The routes of the verbs. `npm run generate` writes this file from ../verbs: do not edit it. */
 export const routes = {
   "identity": {"method":"GET","path":"/spanner/identity","role":"viewer","answers":["identity"],"onlyReads":true},
   "status": {"method":"GET","path":"/spanner/status","role":"viewer","answers":["status"],"onlyReads":true},

@@ -41,7 +41,7 @@ export function addBackup(app: FastifyInstance, source: BackupSource, { guard, a
       isBusy = true;
       const release = vouchFor(request.socket);
       try {
-        // Before a key leaves, and so that the backup holds its own entry.
+        // The entry is written before any key leaves, and so that the backup contains it.
         await recordOrder(ask, order);
         await send(source(), reply, caller);
         return undefined;

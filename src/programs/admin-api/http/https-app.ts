@@ -57,7 +57,7 @@ export function createApp(options: {
     if (error instanceof InputRefused) return reply.status(400).send(refusedJson(error.refusal));
     return sendError(error, reply, options.onBroken);
   });
-  // Answers are of one moment and one reader; what may be kept, such as files of the pages, says so itself (AM-23).
+  // Answers must not be cached. Routes whose answers may be, such as the files of the pages, say so themselves (AM-23).
   app.addHook("onRequest", async (_request, reply) => {
     void reply.headers({ "cache-control": "no-store", "x-content-type-options": "nosniff" });
     await Promise.resolve();
@@ -102,7 +102,7 @@ export async function listen(
 /** By the TLS socket, which is all that a route sees of a connection. */
 const vouchers = new WeakMap<Socket, () => () => void>();
 
-/** A known caller is served on this connection, so it gives way to no other; returns what ends that (AC-10). */
+/** Keeps the connection of a known caller from being closed for another, until the result is called (AC-10). */
 export function vouchFor(socket: Socket): () => void {
   return vouchers.get(socket)?.() ?? (() => undefined);
 }

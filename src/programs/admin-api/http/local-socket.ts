@@ -10,12 +10,12 @@ import { basename, dirname, join } from "node:path";
 import { makeFolder, secretFileMode, secretFolderMode } from "../../../adapters/os/files.ts";
 import { headerKiBMax } from "./http-errors.ts";
 
-/** Stands for the IP address of its connections. */
+/** Takes the place of an IP address for connections to the socket. */
 export const localAddress = "local";
-/** The caller's own word for who it is; it gives no rights. */
+/** In this header the caller names itself; it gives no rights. */
 export const userHeader = "vigo-user";
 
-/** The system cuts longer addresses short without a word. */
+/** The system silently truncates longer addresses. */
 const addressBytesMax = 100;
 const closeMs = 1_000;
 
@@ -23,12 +23,12 @@ export function localSocketPath(dataDir: string): string {
   return join(dataDir, "run", "admin.sock");
 }
 
-/** Null for what is no plain name of a user. */
+/** Null if the text is no plain name of a user. */
 export function userName(text: unknown): string | null {
   return typeof text === "string" && /^[\w.@-]{1,32}$/u.test(text) ? text : null;
 }
 
-/** Resolves with what closes it. The data directory must be locked: a socket that is there is taken for a dead one. */
+/** Resolves with a function that closes it. Lock the data directory first: an existing socket is taken for dead. */
 export async function listenLocally(path: string, answer: RequestListener): Promise<() => Promise<void>> {
   makeFolder(dirname(path), secretFolderMode);
   const { folder, address } = openAddress(path);

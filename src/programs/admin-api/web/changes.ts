@@ -1,6 +1,6 @@
 /**
- * What changed between two answers in JSON, and an answer with its changes applied. Ages that only went on are no
- * change: who holds an answer lets them go on by itself (`aged`).
+ * What changed between two answers in JSON, and an answer with its changes applied. Ages that only grew with time are
+ * no change: the page advances them by itself (`aged`).
  */
 
 export type Json = null | boolean | number | string | readonly Json[] | JsonObject;
@@ -9,7 +9,7 @@ export interface JsonObject {
 }
 
 export type Change =
-  /** Another value. */
+  /** The value is replaced. */
   | { readonly to: Json }
   /** Changes of an object by field, and fields that are gone. */
   | { readonly fields: Readonly<Record<string, Change>>; readonly gone?: readonly string[] }
@@ -57,7 +57,7 @@ export function applyChange(value: Json, change: Change): Json {
   });
 }
 
-/** The value with its ages gone on; what holds none stays the same object. An age of 0 is now, and stays. */
+/** The value with its ages advanced. A part without ages stays the same object. An age of 0 means now, and stays 0. */
 export function aged<Value extends Json>(value: Value, byMs: number): Value {
   return agedField(value, byMs, "") as Value;
 }
@@ -129,7 +129,7 @@ function placesOf(rows: readonly Json[]): ReadonlyMap<string, number> | null {
   return places;
 }
 
-/** What names a row in all versions of its list: a run, an envoy, or a bolt or another thing with an id. */
+/** The key that identifies a row in all versions of its list: of a run, an envoy, or anything with an id. */
 function keyOf(row: Json): string | null {
   if (!isObject(row)) return null;
   const { envoy, number, id, bolt } = row;

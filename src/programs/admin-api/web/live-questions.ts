@@ -33,29 +33,29 @@ export class LiveAnswer {
   }
 }
 
-/** Is told the newest answer each time after asking, also when it is the same. */
+/** Gets the newest answer each time the question was asked, also when it is the same. */
 export type Follower = (answer: LiveAnswer) => void;
 
 interface Followed {
   readonly followers: Set<Follower>;
   answer: LiveAnswer | null;
   askedMs: number;
-  /** Null while it is asked. */
+  /** Null while the question is being asked. */
   timer: NodeJS.Timeout | null;
 }
 
 const soonestMs = 1_000;
-/** What waits for other bolts is asked again after 20 times as long, but no later than this for that reason. */
+/** A slow question is repeated after 20 times its duration, but slowness alone delays it no longer than this. */
 const patienceMs = 5_000;
 const latestMs = 60_000;
-/** A new question waits for the answer to the new one before it, but no longer than this. */
+/** New questions take turns; one waits no longer than this for the answer to the one before. */
 const turnMs = 200;
 const shareOfTime = 1 / 25;
 
 export class LiveQuestions {
   readonly #ask: (address: string) => Promise<AnswerJson>;
   readonly #questions = new Map<string, Followed>();
-  /** New ones that have not been asked, by their addresses. */
+  /** The addresses of new questions that have not been asked yet. */
   readonly #waiting = new Set<string>();
   #turn: NodeJS.Timeout | null = null;
   #rested = performance.eventLoopUtilization();
@@ -65,7 +65,7 @@ export class LiveQuestions {
     this.#ask = ask;
   }
 
-  /** Tells the answer as soon as there is a fresh one, and goes on until `leave`. */
+  /** Calls the follower as soon as there is a fresh answer, and with each later one until `leave`. */
   follow(address: string, follower: Follower): void {
     const known = this.#questions.get(address);
     if (known !== undefined) {
@@ -126,10 +126,10 @@ export class LiveQuestions {
     const value = (await this.#ask(address)) as Json;
     question.askedMs = performance.now();
     const answer = new LiveAnswer(value, question.askedMs);
-    // The older one stays when only time went on, so that small steps add up to a change.
+    // The older answer stays when only time has passed, so that small steps add up to a change.
     if (question.answer === null || answer.changeSince(question.answer) !== "null") question.answer = answer;
     for (const follower of question.followers) follower(question.answer);
-    // Who is told may leave, too.
+    // A follower may have left while it was called.
     if (question.followers.size === 0) return;
     const costMs = this.#costSince(begun, usual);
     const waitedMs = Math.min(patienceMs, 20 * (question.askedMs - fromMs));

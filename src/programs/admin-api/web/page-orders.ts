@@ -1,13 +1,13 @@
-/** The orders that pages may give. Server and pages read this table; roles and routes are in the table of verbs. */
+/** The orders that pages may give. Both the server and the pages read this table. */
 import type { Role } from "../../../core/protocol/access.ts";
 import type { VerbName } from "../verbs.ts";
 
-/** `recent`: within `recentSignInMs`. `new`: after its preview; such an order cannot be undone (OR-4). */
+/** `recent`: within `recentSignInMs`. `new`: after the preview, for an order that cannot be undone (OR-4). */
 type SignIn = "any" | "recent" | "new";
 
 export const recentSignInMs = 5 * 60_000;
 
-/** Names a preview, and then the order that carries it out. */
+/** This header carries the id that ties an order to its preview. */
 export const planHeader = "vigo-plan";
 
 /** By verb, how fresh the sign-in has to be. */
@@ -45,12 +45,12 @@ export function isPageOrder(name: string): name is PageOrder {
   return Object.hasOwn(pageOrders, name);
 }
 
-/** What a page is told of its session. */
+/** What a page learns about its session. */
 export interface PageSession {
   readonly name: string;
   readonly role: Role;
   readonly credential: string;
   readonly orders: Readonly<Record<PageOrder, { readonly path: string; readonly role: Role }>>;
-  /** Installs the agent from this server; a token follows. */
+  /** The command that installs the agent from this server, up to the token. */
   readonly install: string;
 }

@@ -1,4 +1,4 @@
-/** Finds what an address of the REST API asks, for questions that come another way than as a request. */
+/** Finds the verb and input of a REST address, for the live queries that pages send over their socket. */
 import { parse } from "node:querystring";
 import { refused, type Outcome } from "../../../core/kernel/refusal.ts";
 import { nothingHere, unreadable } from "../http/http-errors.ts";
@@ -26,7 +26,7 @@ const routes = verbNames
   })
   .sort((a, b) => Number(b.isFixed) - Number(a.isFixed));
 
-/** `address`: path and query below /api/v1. It is judged as the route judges it (AM-2). */
+/** `address`: path and query below /api/v1. It is validated as its route would validate it (AM-2). */
 export function readQuestion(address: string): Outcome<Question> {
   const [path = ""] = address.split("?", 1);
   for (const { name, pattern, params, rest } of routes) {

@@ -21,14 +21,14 @@ import { LiveQuestions, type Follower, type LiveAnswer } from "./live-questions.
 export const liveLimits = {
   questions: 16,
   messageBytes: 8_192,
-  /** A page that has not taken as much as this yet is sent no further answer. */
+  /** While more than this waits to be sent to a page, it gets no further answer. */
   waitingBytes: 262_144,
-  /** Of changes, to each page. */
+  /** The rate of changes sent to each page. */
   bytesPerS: 10_000,
   beatMs: 5_000,
 } as const;
 
-/** Reasons for closing, as browsers are told them. */
+/** The reasons for closing a socket that browsers receive. */
 export const liveEnds = { sessionEnded: 4_401, misused: 1_008, stopping: 1_001 } as const;
 
 export interface LiveOptions {
@@ -55,7 +55,7 @@ export interface LivePages {
   end(): void;
 }
 
-/** Takes the upgrades of this server. */
+/** Serves the WebSocket upgrades of this server. */
 export function addLive(server: Server, options: LiveOptions): LivePages {
   const pages = new Set<LivePage>();
   const questions = new LiveQuestions((key) => {
@@ -82,7 +82,7 @@ export function addLive(server: Server, options: LiveOptions): LivePages {
       opened.on("close", () => pages.delete(page));
     });
   });
-  // A process that could not listen ends, although nobody stops this.
+  // The timer must not keep a process alive that could not listen.
   const beat = setInterval(() => pages.forEach((page) => page.beat()), liveLimits.beatMs).unref();
   const end = (): void => {
     clearInterval(beat);
@@ -107,12 +107,12 @@ const statuses: Readonly<Record<string, string>> = {
 };
 
 interface FollowedQuestion {
-  /** With whom it is for in front, see `questionKey`. */
+  /** The address, prefixed with whom the answer is for; see `questionKey`. */
   readonly address: string;
   readonly follower: Follower;
-  /** What the page holds. */
+  /** The answer that the page has. */
   sent: LiveAnswer | null;
-  /** Before this it is sent no change. */
+  /** No change is sent before this moment. */
   restUntilMs: number;
 }
 
@@ -133,7 +133,7 @@ class LivePage {
     socket.on("close", () => this.#leaveAll());
   }
 
-  /** Tells the page how old its answers are, and gives it up when it has not reacted to the beat before. */
+  /** Reports to the page how old its answers are, and closes the socket if the page ignored the previous beat. */
   beat(): void {
     if (!this.#isHeard) return this.#socket.terminate();
     if (!this.caller.isValid()) return this.end(liveEnds.sessionEnded);
@@ -155,7 +155,7 @@ class LivePage {
   }
 
   #take(data: Buffer): void {
-    // What was on its way when the socket was closed for a reason.
+    // Messages that were on their way when the socket was closed are ignored.
     if (this.#socket.readyState !== this.#socket.OPEN) return;
     const said = readMessage(data);
     if (said === null) return this.end(liveEnds.misused);
@@ -176,7 +176,7 @@ class LivePage {
     this.#questions.follow(address, follower);
   }
 
-  /** What a slow reader is not sent now is part of the next change. */
+  /** Sends an answer or its change. Whatever a slow reader is not sent now becomes part of the next change. */
   #tell(of: number, question: FollowedQuestion, answer: LiveAnswer): void {
     if (!this.caller.isValid()) return this.end(liveEnds.sessionEnded);
     const { sent } = question;

@@ -11,13 +11,13 @@ import { hashOf, type Caller } from "../access/caller.ts";
 import { unauthorized } from "../access/guard.ts";
 import { pageOrders, recentSignInMs, type PageOrder } from "./page-orders.ts";
 
-/** `each`: of one user; the oldest gives way. */
+/** `each`: the plans kept for one user; the oldest is dropped first. */
 export const planLimits = { keptMs: 15 * 60_000, each: 200 } as const;
 
 export interface PageRequest {
   readonly name: PageOrder;
   readonly input: { readonly dryRun?: boolean; readonly bolt?: string };
-  /** Drawn by the page. */
+  /** The id of the plan, which the page draws at random. */
   readonly plan: string;
   readonly caller: Caller;
   readonly ask: (name: VerbName, input: object) => Promise<AnswerJson>;
@@ -101,13 +101,13 @@ async function preview({ name, input, ask }: PageRequest): Promise<{ answer: Ans
   return { answer, effect: hashOf(JSON.stringify(effect)) };
 }
 
-/** Not how many go there: in a large fleet that changes all the time. */
+/** The targets of the moves, without their numbers of envoys: in a large fleet those change all the time. */
 function targetsOf(answer: AnswerJson): readonly string[] {
   const moves = answer.answer === "rebalance" ? answer.bolts : answer.answer === "drain" ? [answer] : [];
   return [...new Set(moves.flatMap(({ report }) => report?.plan.map(({ to }) => `${report.bolt} ${to}`) ?? []))].sort();
 }
 
-/** What of a preview a person has agreed to, beside the input. */
+/** The part of a preview that a person agrees to, beside the input. */
 function effectOf(answer: AnswerJson): unknown {
   if (answer.answer === "published") return [answer.version, answer.tree, answer.changes];
   if (answer.answer === "pushed") return Object.values(answer.report.counts).reduce((sum, count) => sum + count);

@@ -99,9 +99,9 @@ export class WebHosts {
   }
 }
 
-/** Who sends a request from a page of this server that holds a session. */
+/** The caller of a request that comes from a signed-in page of this server; otherwise null. */
 export function callerOfPage(request: FastifyRequest, sessions: WebSessions, hosts: WebHosts): Caller | null {
-  // Browsers name the origin of all that is no GET.
+  // Browsers send the origin with every request but a GET.
   const lacksOrigin = request.method !== "GET" && request.headers.origin === undefined;
   if (lacksOrigin || originRefusal(request, hosts) !== null) return null;
   const secret = secretIn(request, sessions);
@@ -125,7 +125,7 @@ export function addWebRoutes(app: FastifyInstance, routes: Routes): void {
   addSessionRoutes(app, routes);
 }
 
-/** Where there are no pages, their paths say where they are; browsers go there (AM-22). */
+/** At an address without pages, the paths of pages lead browsers to the address that has them (AM-22). */
 export function addSigns(app: FastifyInstance, { place, url }: Pick<WebOptions, "place" | "url">): void {
   for (const path of pages) {
     app.get(path, { schema: hidden }, (request, reply) => {
@@ -137,7 +137,7 @@ export function addSigns(app: FastifyInstance, { place, url }: Pick<WebOptions, 
   }
 }
 
-/** Why there is no page anywhere where server.yaml says so. */
+/** The refusal when server.yaml turns the pages off. */
 export const pagesOff: Refusal = {
   code: "PAGES_OFF",
   message: "This server shows no pages.",
@@ -207,7 +207,7 @@ export function admitSocket(
   return (secret === null ? null : sessions.use(secret, socket.remoteAddress ?? "")) ?? tokenWrong;
 }
 
-/** Why no page of this server made this request: another host, another origin, or no header of a page (T39). */
+/** Why this request cannot be from a page of this server: another host or origin, or no page header (T39). */
 function originRefusal({ headers, host }: FastifyRequest, hosts: WebHosts): Refusal | null {
   if (!hosts.isOwn(host)) return hostRefusal(host);
   return isOwnOrigin(headers, host) && headers["vigo-page"] === "1" ? null : foreignPage(headers);

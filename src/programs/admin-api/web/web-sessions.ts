@@ -19,9 +19,9 @@ export const webSessionLimits = {
 } as const;
 
 export interface WebSession {
-  /** Names it in lists; opens nothing. */
+  /** Identifies the session in lists, and is no secret. */
   readonly id: string;
-  /** Of whoever signed in. */
+  /** The name of the token that signed in. */
   readonly name: string;
   readonly role: Role;
   /** The address it was begun from. */
@@ -74,7 +74,7 @@ export class WebSessions {
     return secret;
   }
 
-  /** Who has the session of this secret, which counts as used then; null when it opens none. */
+  /** The caller who has the session with this secret, or null. The session counts as used. */
   use(secret: string, address: string): Caller | null {
     const hash = hashOf(secret);
     const session = this.#sessions.get(hash);
@@ -118,7 +118,7 @@ export class WebSessions {
     return code;
   }
 
-  /** Who asked for the code, if it is good; it is not any more then. */
+  /** Uses up a code, and gives the caller who asked for it; null if the code is not valid. */
   spendCode(code: string): Caller | null {
     this.#forget();
     const by = this.#codes.get(hashOf(code))?.by;
@@ -138,7 +138,7 @@ export class WebSessions {
   }
 }
 
-/** Whoever has the most loses the one that was used longest ago, so a viewer signs no owner out. */
+/** The user with the most entries loses the least recently used one, so a viewer cannot sign an owner out. */
 function makeRoom(grants: Map<string, Grant>, max: number): void {
   if (grants.size < max) return;
   const counts = new Map<string, number>();

@@ -1,4 +1,4 @@
-/** The button of an order, and the one dialog, which stays when the row of that button goes. */
+/** The button of an order, and the page's one dialog, which stays open when the row of that button disappears. */
 import { signal } from "@preact/signals";
 import type { JSX } from "preact";
 import { useId, useLayoutEffect, useRef } from "preact/hooks";
@@ -23,7 +23,7 @@ export function Action<Verb extends PageOrder>({ order }: { order: Order<Verb> }
   return <ActionButton verb={verb} label={label} off={off} onClick={() => (opened.value = <Dialog order={order} />)} />;
 }
 
-/** What cannot be done stays in sight, with the reason (OR-6). */
+/** The button of an order that cannot be given stays visible, with the reason (OR-6). */
 export function ActionButton(props: {
   verb: PageOrder;
   label: string;

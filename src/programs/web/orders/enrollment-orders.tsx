@@ -44,7 +44,7 @@ export const addMachine: Order<"token-create"> = {
   ),
 };
 
-/** Of more envoys than these with matching names, the new ones are only counted. */
+/** With more matching envoys than this, the new ones are only counted. */
 const comparedMax = 200;
 
 function NewMachines({

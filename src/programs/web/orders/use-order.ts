@@ -11,7 +11,7 @@ import type { VerbAnswer, VerbInput } from "../../admin-api/verbs.ts";
 import { post, RefusedByServer, signIn } from "../ask.ts";
 import { askAllAgain, pause } from "../live.ts";
 
-/** What stands in the field of this name. */
+/** Gives the value of the field with this name. */
 export type Values = (name: string) => string;
 
 export interface Field {
@@ -20,7 +20,7 @@ export interface Field {
   readonly initial?: string;
   readonly hint?: string;
   readonly isOptional?: true;
-  /** Of a whole number from 1. */
+  /** The largest value, if the field takes a whole number from 1. */
   readonly max?: number;
   /** The first is chosen unless there is an initial one. */
   readonly choices?: readonly (readonly [value: string, text: string])[];
@@ -28,9 +28,9 @@ export interface Field {
 
 export interface Order<Verb extends PageOrder> {
   readonly verb: Verb;
-  /** On its buttons. */
+  /** The text of its buttons. */
   readonly label: string;
-  /** What it is about; typed by whoever confirms what cannot be undone. */
+  /** The name of what it is about. The user types it to confirm an order that cannot be undone. */
   readonly subject?: string;
   /** Why it cannot be given now. */
   readonly off?: string | null;

@@ -100,8 +100,11 @@ function loadedWith(path: string, loaded = new Set<string>()): ReadonlySet<strin
   return loaded;
 }
 
-test.each(["src/programs/cli/main.ts", "src/programs/web/main.tsx"])("%s starts without zod", (main) => {
-  expect(loadedWith("src/programs/admin-api/verbs.ts")).toContain("zod");
-  expect(loadedWith(main)).toContain("src/programs/admin-api/gen/routes.ts");
-  expect(loadedWith(main)).not.toContain("zod");
+test("vigocli builds no schema of a verb at its start, and the pages have no zod at all", () => {
+  const ofAllSchemas = ["src/adapters/status/json.ts", "src/programs/admin-api/verb.ts"];
+  expect([...loadedWith("src/programs/admin-api/verbs.ts")]).toEqual(expect.arrayContaining([...ofAllSchemas, "zod"]));
+  const cli = loadedWith("src/programs/cli/main.ts");
+  expect(cli).toContain("src/programs/admin-api/gen/routes.ts");
+  expect(ofAllSchemas.filter((file) => cli.has(file))).toEqual([]);
+  expect(loadedWith("src/programs/web/main.tsx")).not.toContain("zod");
 });
