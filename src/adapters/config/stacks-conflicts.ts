@@ -3,7 +3,7 @@
  * other in every run. What only the machine knows, such as where links lead, is found by the run.
  */
 import { isAbsent, mergePair } from "../../core/policy/merge.ts";
-import type { LineResource, Resource } from "../../core/policy/resource.ts";
+import { keyOf, kindOf, type LineResource, type Resource } from "../../core/policy/resource.ts";
 import { neededBy, subjectKey } from "../../core/policy/subject.ts";
 import { beginsWith } from "../os/line-beginning.ts";
 import type { Complaint, Path, Problem } from "../yaml/problem.ts";
@@ -19,12 +19,12 @@ export interface Declaration {
 /** Declarations, indexed by what they are about. */
 export class Declarations {
   readonly #byId = new Map<string, Declaration[]>();
-  /** All but lines, by subject. */
+  /** All declarations but lines, by `subjectKey`. */
   readonly #whole = new Map<string, Declaration[]>();
   /** Lines by their file, and those of them that take other lines away. */
   readonly #lines = new Map<string, Declaration[]>();
   readonly #removers = new Map<string, Declaration[]>();
-  /** For each folder and account, one that needs it. */
+  /** For each folder and account, one declaration that needs it. */
   readonly #needing = new Map<string, Declaration>();
   /** Files of ssh to which the policy adds a section: the same words may be meant inside and outside of it. */
   readonly #sectioned: ReadonlySet<string>;
@@ -46,7 +46,7 @@ export class Declarations {
     for (const needed of neededBy(resource)) this.#needing.set(needed, one);
   }
 
-  /** The first conflict of a declaration with those here, told with both places. */
+  /** The first conflict of a declaration with those added so far. The problem names both places. */
   conflictWith(one: Declaration): Problem | null {
     for (const [other, why] of this.#reasons(one)) {
       if (why === null) continue;
@@ -81,7 +81,7 @@ export class Declarations {
   }
 }
 
-/** The files of ssh in which one of these begins a section. */
+/** The ssh configuration files to which one of these declarations adds a `Match` or `Host` line. */
 export function sectionedFiles(all: readonly Declaration[]): ReadonlySet<string> {
   const beginsSection = ({ resource }: Declaration): boolean =>
     resource.kind === "line" && resource.path.startsWith("/etc/ssh/") && /^\s*(match|host)\s/iu.test(resource.line);
@@ -95,7 +95,7 @@ const undoing =
 function sameSubject(first: Resource, second: Resource): string | null {
   if (first.kind === second.kind) {
     const merged = mergePair(first, second);
-    return merged.ok ? null : `they differ in \`${keyOf(merged.field)}\`; make them agree, or keep one`;
+    return merged.ok ? null : `they differ in \`${keyOf(first, merged.field)}\`; make them agree, or keep one`;
   }
   if (isAbsent(first) && isAbsent(second)) return null;
   const [line, whole] = first.kind === "line" ? [first, second] : [second, first];
@@ -105,13 +105,13 @@ function sameSubject(first: Resource, second: Resource): string | null {
   return `both say what is at ${subjectKey(first)}, and one would undo or block the other in every run; keep one`;
 }
 
-/** Why this resource does not do for one that needs its subject; null where it does. */
+/** Why this resource conflicts with another that needs its subject as a folder or account; null if it does not. */
 function asNeeded(resource: Resource): string | null {
   if (resource.kind === "user" || resource.kind === "group")
     return isAbsent(resource)
       ? `one needs ${subjectKey(resource)} and the other wants it to be absent; keep one`
       : null;
-  if (!isAbsent(resource) && (resource.kind === "directory" || resource.kind === "symlink")) return null;
+  if (!isAbsent(resource) && kindOf(resource).isFolder === true) return null;
   const wanted = isAbsent(resource) && resource.kind !== "line" ? "absent" : "a file";
   return `one needs ${subjectKey(resource)} as a folder and the other wants it to be ${wanted}; keep one`;
 }
@@ -128,18 +128,6 @@ function removes(one: LineResource, other: LineResource, isSectioned: boolean): 
   const isSamePart = after === other.after && before === other.before && section === other.section;
   if (one.ensure === "present") return isReplaced && isSamePart && !isSectioned && one.line !== other.line;
   return (isReplaced || one.line === other.line) && (isSamePart || (after ?? before ?? section) === undefined);
-}
-
-const keys: Readonly<Record<string, string>> = {
-  timeoutS: "timeout",
-  command: "run",
-  values: "variables",
-  notations: "variables",
-};
-
-/** A field as it is called in a crate. */
-function keyOf(field: string): string {
-  return keys[field] ?? field.replace(/[A-Z]/gu, (capital) => `_${capital.toLowerCase()}`);
 }
 
 /** Adds a value to the list of its key. */

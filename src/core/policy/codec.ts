@@ -2,9 +2,11 @@
  * The bytes of catalogs and policies: one encoding for each value, so that a digest names one policy and a fingerprint
  * one catalog. Decoding never throws and accepts only what encoding would have written (PO-1).
  */
+import { required } from "../kernel/assert.ts";
 import { decodeWhole, decoding, Malformed, readOrThrow, Writer, equalBytes, Reader } from "../kernel/bytes.ts";
 import { fromEnvelope, intoEnvelope, isBareEnvelope, isEnvelope, bytesOf, latin1Of } from "./envelope.ts";
 import { listOf, record, textOf, type Codec } from "./fields.ts";
+import { growingCodec, type Layout } from "./later-fields.ts";
 import {
   composedLevel,
   policyLimits,
@@ -14,10 +16,11 @@ import {
   type SourceFile,
   type Variables,
 } from "./policy.ts";
-import { resource } from "./resource-codec.ts";
-import { resourceLimits, type Resource } from "./resource.ts";
+import { resourceLimits } from "./resource-limits.ts";
+import { kinds, type Resource } from "./resource.ts";
 import { signedLevel, signingCodec, signingLimits, type Signing } from "./signing.ts";
 import { secretsLevel } from "./secrets.ts";
+import type { Kind } from "./kinds/kind.ts";
 
 const { textBytes } = resourceLimits;
 const text = textOf(textBytes);
@@ -26,6 +29,8 @@ const variable: Codec<Variables[number]> = {
   read: (from) => [from.text(textBytes), from.text(textBytes)],
 };
 const variables = listOf(variable, policyLimits.variables);
+// A later field may be a list of texts, which can be longer than any content.
+const resource = growingCodec<Resource>(kinds.map(layoutOf), policyLimits.catalogBytes);
 const resources = listOf(resource, resourceLimits.resources);
 const crate = record<Crate>({ name: text, variables, resources });
 const line = record<PolicyLine>({ match: text, crates: listOf(text, policyLimits.crates), variables });
@@ -35,6 +40,22 @@ const policy = record<Omit<Policy, "minLevel" | "signing">>({
   crates: listOf(crate, policyLimits.crates),
   sources: listOf(source, policyLimits.sources),
 });
+
+function layoutOf({ name, number, level, fields, positional = [] }: Kind<Resource>): Layout {
+  const later = [...fields.values()].filter((field) => !positional.includes(field.name));
+  return {
+    kind: name,
+    number,
+    positional: positional.map((field) => required(fields.get(field), "a positional field is not declared")),
+    later: later.map((field) => ({
+      name: field.name,
+      codec: field.codec,
+      number: required(field.number, `the field ${field.name} of the kind ${name} has no number`),
+      level: Math.max(level, field.level ?? level),
+      isRequired: field.isAlwaysStored,
+    })),
+  };
+}
 
 /** The level that an agent needs for these resources: the highest of all kinds and fields in them (SK-4). */
 export function levelOf(catalog: readonly Resource[]): number {
@@ -51,7 +72,7 @@ export function policyLevel({
   return crates.reduce((highest, one) => Math.max(highest, levelOf(one.resources)), least);
 }
 
-/** Only its level tells of a secret that no resource uses. */
+/** Goes by the level, which is the only trace of a secret that no resource uses. */
 export function hasSecrets(value: Policy): boolean {
   return policyLevel(unsigned(value)) >= secretsLevel;
 }
@@ -92,14 +113,14 @@ function decodeUnsigned(bytes: Uint8Array): Policy | Malformed {
   });
 }
 
-/** A signed policy is an envelope around the bytes that it has without signatures. These come first. */
+/** A signed policy is an envelope with the signatures first, and then the bytes of the unsigned policy. */
 function intoSigned(signing: Uint8Array, body: Uint8Array): Uint8Array {
   const envelope = intoEnvelope(body, signedLevel);
   const sources = envelope.sources.toSpliced(1, 0, { path: "signing", text: latin1Of(signing) });
   return encode(policy, { ...envelope, sources });
 }
 
-/** What stands before the text of the signatures. */
+/** The bytes with which every signed policy begins. */
 const signedStart = intoSigned(new Uint8Array(0), new Uint8Array(0)).slice(
   0,
   -1 - encode(source, { path: "body", text: "" }).length,
@@ -114,7 +135,7 @@ function readSigning(from: Reader): Signing {
   return readOrThrow(decodeSigning(bytesOf(from.text(policyLimits.bytes))));
 }
 
-/** Without decoding the policy; null when it has none that can be read. */
+/** Reads the signatures without decoding the policy; null if there are none, or they are malformed. */
 export function signingIn(bytes: Uint8Array): Signing | null {
   const signing = isSigned(bytes) ? decoding(() => readSigning(new Reader(bytes))) : null;
   return signing instanceof Malformed ? null : signing;

@@ -2,10 +2,10 @@
  * Finds out whether a publish from a folder would bring back what a rollback has withdrawn, and who gave that order
  * (PO-30). One version is compared in a step, so check-ins go on in between.
  *
- *   asked --a version may be a rollback of an earlier release--> the own journal tells --> as below
+ *   asked --a version may be a rollback that older software did not mark--> the own journal is read --> as below
  *         --for each withdrawn version--> it and the rollback are loaded, and files that were edited since are read
  *             --nothing returns--> the publish goes on
- *             --a change returns--> the journal of its bolt names the person --> ditto
+ *             --a change returns--> the journal of its bolt names the person --> the publish gets that finding
  */
 import { required } from "../../kernel/assert.ts";
 import { Malformed } from "../../kernel/bytes.ts";
@@ -27,34 +27,46 @@ import { elsewhereOf } from "./stacks-base.ts";
 import type { PolicyContext, PolicyRoom, PublishRequest, WithdrawnCheck } from "./state.ts";
 
 const nameTimeout = ofMs(2_000);
-/** Changes that a refusal names. */
+/** The most changes that a refusal names. */
 const namedMax = 20;
 
-/** What a check waits for; null when a bolt has not replied. */
+/** The load or the reply that a check has waited for; null when a bolt has not replied. */
 export type CheckInput = LoadPage | PeerReply | FileOutcome | null;
 
-/** False when the publish has to wait; `onCheckStep` gives its request back. */
-export function checkWithdrawn(
+/** After each step a check either waits for a load or a reply, or it is over. */
+type Progress = "waiting" | "over";
+
+/** Whether a publish has yet to be compared with withdrawn versions. */
+export function needsWithdrawnCheck(room: PolicyRoom, tree: string, request: PublishRequest, world: World): boolean {
+  if (request.stacks !== "checked") return false;
+  const versions = recentVersions(room, world);
+  if (versions.at(-1)?.tree === tree || request.checked?.at === momentOf(room, world)) return false;
+  return firstRepeat(versions, world) !== undefined || withdrawalsIn(versions).length > 0;
+}
+
+/** Puts the publish aside; `onCheckStep` returns its request when the check is over. */
+export function startWithdrawnCheck(
   room: PolicyRoom,
   call: CallId,
   tree: string,
   request: PublishRequest,
   ctx: PolicyContext,
-): boolean {
-  if (request.stacks !== "checked") return true;
+): void {
   const versions = recentVersions(room, ctx.world);
-  if (versions.at(-1)?.tree === tree || request.checked?.at === momentOf(room, ctx.world)) return true;
-  const [suspect] = versions.filter((one) => earlierTwin(one, versions, ctx.world) !== undefined);
+  const suspect = firstRepeat(versions, ctx.world);
   const left = withdrawalsIn(versions);
-  if (suspect === undefined && left.length === 0) return true;
   const check = { request, tree, at: momentOf(room, ctx.world), left, policies: [], unread: [], read: [], found: null };
   room.withdrawnChecks.set(call, check);
   if (suspect === undefined) loadNext(call, check, ctx);
   else ctx.load(entriesSince(suspect, fieldText("verb", "config-rollback")), { type: "withdrawn", call });
-  return false;
 }
 
-/** What the check found, unless another version has come since. */
+/** The oldest version that may be a rollback although it is not marked as one. */
+function firstRepeat(versions: readonly PolicyVersion[], world: World): PolicyVersion | undefined {
+  return versions.find((one) => earlierTwin(one, versions, world) !== undefined);
+}
+
+/** The withdrawn changes that this publish would bring back; null also when another version came after the check. */
 export function returningOf(room: PolicyRoom, { checked }: PublishRequest, world: World): Elsewhere | null {
   return checked?.at === momentOf(room, world) ? checked.found : null;
 }
@@ -64,7 +76,10 @@ function momentOf(room: PolicyRoom, world: World): string {
   return `${newest?.version} ${newest?.row} ${world.policy?.digest}`;
 }
 
-/** The version that an own one repeats: by a publish, or by a rollback with a message at an earlier release. */
+/**
+ * The earlier version with the same bytes as `one`, if this bolt published `one` and it is not known as a rollback.
+ * Older software did not mark a rollback that was given a comment, so only the journal can tell it from a publish.
+ */
 function earlierTwin(one: PolicyVersion, versions: readonly PolicyVersion[], world: World): PolicyVersion | undefined {
   if (targetOf(one) !== undefined || !isOwn(one, world)) return undefined;
   return versions.findLast(({ version, tree }) => version < one.version && tree === one.tree);
@@ -80,13 +95,13 @@ function entriesSince({ wallMs }: PolicyVersion, piece: string): JournalQuery {
   return { type: "journal", isForward: true, ...span, containing, limit: keptPolicies };
 }
 
-/** A version and the entry of its order are made in one step. */
+/** The journal entry of the order that made a version. Both are made in one step, so they have the same time. */
 function entryFor(version: PolicyVersion, page: CheckInput): JournalEntry | undefined {
   const entries = page?.type === "journal" ? page.records.flatMap((record) => entryOf(record) ?? []) : [];
   return entries.find(({ wallMs, detail }) => wallMs === Math.floor(version.wallMs) && detail.endsWith(version.tree));
 }
 
-/** Takes what was loaded or replied. Returns the request of a publish that can go on. */
+/** Takes what was loaded or replied. Returns the request of the publish when the check is over, and null before. */
 export function onCheckStep(
   room: PolicyRoom,
   call: CallId,
@@ -94,28 +109,28 @@ export function onCheckStep(
   ctx: PolicyContext,
 ): PublishRequest | null {
   const check = required(room.withdrawnChecks.get(call), "a withdrawn version was loaded for no publish");
-  const isOver = check.found === null ? compareNext(room, call, check, page, ctx) : takeName(check, page);
-  if (!isOver) return null;
+  const progress = check.found === null ? compareNext(room, call, check, page, ctx) : takeName(check, page);
+  if (progress === "waiting") return null;
   room.withdrawnChecks.delete(call);
   return { ...check.request, checked: { at: check.at, found: check.found } };
 }
 
-function takeName(check: WithdrawnCheck, page: CheckInput): true {
+function takeName(check: WithdrawnCheck, page: CheckInput): Progress {
   const { rollback } = required(check.left.at(-1), "a person was asked for without a rollback");
   const by = entryFor(rollback, page)?.actor?.name;
   if (by !== undefined && check.found?.withdrew !== undefined)
     check.found = { ...check.found, withdrew: { ...check.found.withdrew, by } };
-  return true;
+  return "over";
 }
 
-/** True when there is nothing more to wait for. */
+/** Takes a file, a policy or a page of the journal, and compares once all that one withdrawal needs is loaded. */
 function compareNext(
   room: PolicyRoom,
   call: CallId,
   check: WithdrawnCheck,
   page: CheckInput,
   ctx: PolicyContext,
-): boolean {
+): Progress {
   const file = check.unread.pop();
   if (file !== undefined) {
     if (page?.type === "done" && page.bytes !== undefined) check.read.push({ digest: file.digest, bytes: page.bytes });
@@ -132,15 +147,15 @@ function compareNext(
   return changes.length === 0 ? goOn(call, check, ctx) : askName(call, check, changes, ctx);
 }
 
-/** Leaves a withdrawn version of which nothing returns, or which this bolt cannot read. */
-function goOn(call: CallId, check: WithdrawnCheck, ctx: PolicyContext): boolean {
+/** Goes on to the next withdrawal, because nothing of this one returns or this bolt cannot read it. */
+function goOn(call: CallId, check: WithdrawnCheck, ctx: PolicyContext): Progress {
   check.left.pop();
   check.policies = [];
   check.read = [];
   return loadNext(call, check, ctx);
 }
 
-/** With the rollbacks that only the journal knows as such. */
+/** Marks those versions as rollbacks that only the journal shows to be such. */
 function withJournaled(versions: readonly PolicyVersion[], page: CheckInput, world: World): PolicyVersion[] {
   return versions.map((one) => {
     const twin = earlierTwin(one, versions, world);
@@ -149,14 +164,14 @@ function withJournaled(versions: readonly PolicyVersion[], page: CheckInput, wor
   });
 }
 
-function loadNext(call: CallId, { left, policies, unread }: WithdrawnCheck, ctx: PolicyContext): boolean {
+function loadNext(call: CallId, { left, policies, unread }: WithdrawnCheck, ctx: PolicyContext): Progress {
   const next = left.at(-1);
   const file = unread.at(-1);
-  if (next === undefined) return true;
+  if (next === undefined) return "over";
   const { tree: digest } = policies.length === 0 ? next.rollback : next.version;
   if (file !== undefined) ctx.file({ type: "read-source", file }, { type: "file", step: "compared", call });
   else ctx.load({ type: "policy", digest, from: 0, limit: policyLimits.bytes }, { type: "withdrawn", call });
-  return false;
+  return "waiting";
 }
 
 function comparedIn(room: PolicyRoom, check: WithdrawnCheck, world: World): Compared | null {
@@ -171,10 +186,10 @@ function comparedIn(room: PolicyRoom, check: WithdrawnCheck, world: World): Comp
   return { kept, withdrawn, next, live: live?.policy ?? null };
 }
 
-function askName(call: CallId, check: WithdrawnCheck, changes: readonly string[], ctx: PolicyContext): boolean {
+function askName(call: CallId, check: WithdrawnCheck, changes: readonly string[], ctx: PolicyContext): Progress {
   const { world } = ctx;
   const { version, rollback } = required(check.left.at(-1), "a change returns without a withdrawal");
-  // The id of a line holds its text.
+  // The id of a line contains its text, which may be a private key.
   const named = {
     changes: changes.slice(0, namedMax).map(hidePrivateKeys),
     more: Math.max(0, changes.length - namedMax),
@@ -184,6 +199,6 @@ function askName(call: CallId, check: WithdrawnCheck, changes: readonly string[]
   const { author } = rollback;
   if (author === null || author === world.self) ctx.load(query, { type: "withdrawn", call });
   else if (world.links.has(author)) ctx.call({ bolt: author }, query, nameTimeout, { type: "withdrawn", call });
-  else return true;
-  return false;
+  else return "over";
+  return "waiting";
 }

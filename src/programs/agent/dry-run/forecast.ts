@@ -6,9 +6,9 @@
  *                                                                                               --yes-> unknown
  */
 import { escapeUnsafe } from "../../../core/kernel/text.ts";
-import type { Resource } from "../../../core/policy/resource.ts";
+import { pathOrName, type Resource } from "../../../core/policy/resource.ts";
 import type { Verdict } from "../apply-report.ts";
-import { checkResource, subjectOf } from "../resources/check-resource.ts";
+import { checkResource } from "../resources/behaviors.ts";
 import { ok, type CheckResult, type EntryChange, type ResourceContext } from "../resources/context.ts";
 import { MissingFolder } from "../resources/files/file-tree.ts";
 import { parentRights } from "../resources/files/parent-folders.ts";
@@ -29,7 +29,10 @@ export class Forecast {
   readonly #doubts: Doubts;
   readonly #packages = new PlannedPackages();
   readonly #refreshes: PendingRefreshes;
-  /** Resources that are notified only if an unknown one changes, each with that one. */
+  /**
+   * The resources that are notified only if a resource with an unknown result changes, each with the id of that
+   * notifier.
+   */
   readonly #perhapsNotified = new Map<string, string>();
   readonly #isRemote: boolean;
 
@@ -42,7 +45,7 @@ export class Forecast {
     this.#isRemote = isRemote;
   }
 
-  /** Takes a change as made that no resource makes. */
+  /** Plans a change that the run makes outside of any resource. */
   assume(change: EntryChange): void {
     this.#tree.plan(change, null);
   }
@@ -55,7 +58,7 @@ export class Forecast {
     } catch (caught) {
       if (caught instanceof Unforeseeable) return this.#unknown(id, resource, caught.message, null);
       if (caught instanceof StillRunning) return { result: "skipped", detail: caught.message };
-      const refusal = refusalOf(subjectOf(resource), caught);
+      const refusal = refusalOf(pathOrName(resource), caught);
       const detail = refusalLine(refusal, true);
       const doubt = this.#doubts.ofFailure(resource, refusal.code);
       return doubt === null ? { result: "failed", detail } : this.#unknown(id, resource, doubt, detail);
@@ -91,7 +94,10 @@ export class Forecast {
     return { result: "changed", detail };
   }
 
-  /** A missing folder that something earlier may make is taken as made, so that the rest can be shown. */
+  /**
+   * Checks a resource. If an earlier one may create a missing folder, that folder is assumed, so that the rest can be
+   * shown.
+   */
   async #check(resource: Resource, isRefreshed: boolean): Promise<CheckResult> {
     if (resource.kind === "package" && resource.hold !== true && this.#packages.isSettled(resource)) return ok;
     for (const assumed = new Set<string>(); ;) {
