@@ -38,7 +38,7 @@ export interface LicenseTerms {
   readonly machine: MachineFingerprint | null;
 }
 
-/** A parsed license; unchecked before `judgeLicense`. */
+/** A parsed license. Nothing in it may be trusted before `checkLicense`. */
 export interface License extends LicenseTerms {
   /** The public key of the alleged signer, 64 hex digits. */
   readonly authority: string;
@@ -58,7 +58,7 @@ const magic = "vigo-licence-1";
 const domain = "vigo.licence.1";
 const fields = ["id", "customer", "tier", "nodes", "issued", "expires", "machine", "authority"];
 
-/** The fault of terms as one sentence; undefined when an authority may sign them. */
+/** What is wrong with the terms, as one sentence; undefined if an authority may sign them. */
 export function termsFault(terms: LicenseTerms): string | undefined {
   const { id, customer, tier, nodes, issuedMs, expiresMs } = terms;
   if (!/^[a-z0-9-]{1,64}$/.test(id)) return "The id of a license has 1 to 64 of a-z, 0-9 and -.";
@@ -84,9 +84,9 @@ export function licenseFile(terms: LicenseTerms, authority: Uint8Array, signatur
 /** Parses a license file; `LICENSE_CORRUPT` for any text that `licenseFile` would not write. Never throws. */
 export function parseLicense(file: Uint8Array): Outcome<License> {
   if (file.length > licenseLimitBytes)
-    return corrupt(`it has ${file.length} bytes, at most ${licenseLimitBytes} belong`);
+    return corrupt(`it has ${file.length} bytes, and the limit is ${licenseLimitBytes}`);
   const text = decodeUtf8(file);
-  if (text === undefined) return corrupt("it is no text");
+  if (text === undefined) return corrupt("it is not text");
   const [first, ...lines] = text.split("\n");
   if (first !== magic) return corrupt(`its first line is not ${magic}`, first);
   const values: string[] = [];
@@ -101,7 +101,7 @@ export function parseLicense(file: Uint8Array): Outcome<License> {
   return parseValues(values, file, text);
 }
 
-/** Parses a license as mail clients and editors leave it; `file` of the result is as it was issued (IN-8). */
+/** Parses a license that a mail client or editor may have reformatted. The result has the original `file` (IN-8). */
 export function parsePastedLicense(text: string): Outcome<License> {
   const exact = parseLicense(encodeUtf8(text));
   if (exact.ok) return exact;
@@ -127,9 +127,9 @@ function parseValues(values: readonly string[], file: Uint8Array, text: string):
   const known = tiers.find((one) => one === tier);
   if (known === undefined) return corrupt("its tier is not known to this version", tier);
   const bound = machine === "any" ? null : parseMachineFingerprint(machine);
-  if (bound === undefined) return corrupt("its machine is no fingerprint", machine);
-  if (!/^[0-9a-f]{64}$/.test(authority)) return corrupt("its authority is no public key", authority);
-  if (!/^[0-9a-f]{128}$/.test(signature)) return corrupt("its signature has not 64 bytes", signature);
+  if (bound === undefined) return corrupt("its machine field is not a fingerprint", machine);
+  if (!/^[0-9a-f]{64}$/.test(authority)) return corrupt("its authority field is not a public key", authority);
+  if (!/^[0-9a-f]{128}$/.test(signature)) return corrupt("its signature is not 128 hex digits", signature);
   const terms: LicenseTerms = {
     id,
     customer,
@@ -167,7 +167,7 @@ function isMoment(ms: number): boolean {
 }
 
 function corrupt(why: string, value?: string): ReturnType<typeof refused> {
-  const message = `The license file is damaged or none: ${why.replace(/\.$/, "")}.`;
+  const message = `The file is damaged or is not a license: ${why.replace(/\.$/, "")}.`;
   const next = "Copy the file again, byte for byte, as the authority made it.";
   const shown = value === undefined ? {} : { value: sanitizeForTerminal(value, 100) };
   return refused({ code: "LICENSE_CORRUPT", message, next, ...shown });
