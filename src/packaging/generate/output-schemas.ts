@@ -94,6 +94,8 @@ function schemaOf(type: ts.Type, checker: ts.TypeChecker): Schema {
 function unionOf(types: readonly ts.Type[], checker: ts.TypeChecker): Schema {
   const schemas = types.filter((one) => !(one.flags & ts.TypeFlags.Undefined)).map((one) => schemaOf(one, checker));
   const literals = schemas.flatMap(({ const: value }) => (typeof value === "boolean" ? [] : (value ?? [])));
+  // The codes of refusals are an open set, because another release may send any.
+  if (literals.includes("a code of another release")) return { type: "string" };
   const booleans = schemas.filter((one) => typeof one.const === "boolean");
   const anyOf = [
     ...(literals.length > 0 ? [{ enum: literals }] : []),
