@@ -1,4 +1,7 @@
-/** Attaches actions to commands: every action gets a session, and mutations get --dry-run and --yes. */
+/**
+ * What all commands share: attaching an action to a command, the options and the report of a mutation, the refusal for
+ * bolts that did not answer, and --watch.
+ */
 import type { Command } from "commander";
 import { errorOf } from "../../core/kernel/errors/catalog.ts";
 import { Refused } from "../../adapters/os/refused.ts";
@@ -7,10 +10,10 @@ import type { HeadingLine, Listing } from "../../adapters/terminal/listing.ts";
 import { redrawOn, writeOnChange } from "../../adapters/terminal/redraw.ts";
 import { refusalText } from "../../adapters/terminal/refusal-text.ts";
 import type { Refusal, RefusalCode } from "../../core/kernel/refusal.ts";
-import type { AnswerJson } from "../admin-api/answer-json.ts";
 import { ClientRefused } from "../admin-api/client.ts";
 import type { CliHost } from "./host.ts";
-import { Session, badUsage } from "./session.ts";
+import { badUsage, Session, type Answer } from "./session.ts";
+import type { VerbName } from "../admin-api/verbs.ts";
 
 /** Gets the session, the options of its own command, and its arguments. */
 export type Action<Options> = (session: Session, options: Options, args: readonly string[]) => Promise<void> | void;
@@ -93,7 +96,9 @@ export function withExample(command: Command, ...lines: readonly string[]): Comm
   return command.addHelpText("after", `\nExample:\n${lines.map((line) => `  ${line}`).join("\n")}`);
 }
 
-/** A line of facts that few people need: for `-o wide`, and for scripts, which count the lines of `--no-headers`. */
+/**
+ * Returns a rarely needed line only for `-o wide`, and for `--no-headers`, where scripts rely on the number of lines.
+ */
 export function wideOnly({ format, options }: Session, line: HeadingLine): readonly HeadingLine[] {
   return format === "wide" || !options.headers ? [line] : [];
 }
@@ -107,14 +112,14 @@ export interface MutationReport {
   /** The sentence once it is done. */
   readonly done: string;
   /** One line each, for tables. */
-  readonly facts: readonly (readonly [label: string, text: string])[];
+  readonly facts: readonly HeadingLine[];
   /** The JSON value, without the two fields that are added here. */
   readonly json: object;
   /** For `-o name`. */
   readonly name: string;
 }
 
-/** The outcome on stdout, and its sentence on stderr. */
+/** Prints the facts of a mutation on stdout, and the sentence about it on stderr. */
 export function showOutcome(session: Session, { isDryRun, would, done, facts, json, name }: MutationReport): void {
   const more = dryRunFields(isDryRun, would);
   session.showFacts([...dryRunLine(more), ...facts], { ...json, ...more }, name);
@@ -122,15 +127,21 @@ export function showOutcome(session: Session, { isDryRun, would, done, facts, js
 }
 
 /** The fields that mark a dry run in JSON and YAML; `would` is null after a real change. */
-export function dryRunFields(
-  isDryRun: boolean,
-  would: string,
-): { readonly dryRun: boolean; readonly would: string | null } {
+export interface DryRunFields {
+  readonly dryRun: boolean;
+  readonly would: string | null;
+}
+
+/** The JSON of a mutation that prints these fields of a verb's answer. */
+export type Mutation<Name extends VerbName, Field extends keyof Answer<Name>> = Pick<Answer<Name>, Field> &
+  DryRunFields;
+
+export function dryRunFields(isDryRun: boolean, would: string): DryRunFields {
   return { dryRun: isDryRun, would: isDryRun ? would : null };
 }
 
 /** The first heading line of a dry run; none after a real change. */
-export function dryRunLine({ dryRun, would }: Partial<ReturnType<typeof dryRunFields>>): readonly HeadingLine[] {
+export function dryRunLine({ dryRun, would }: Partial<DryRunFields>): readonly HeadingLine[] {
   return dryRun === true ? [["dry run", `would ${would ?? ""}`]] : [];
 }
 
@@ -147,17 +158,15 @@ export function dryRunNote(would: string): string {
 
 /* Answers that lack the part of a bolt. */
 
-type EnvoysJson = Extract<AnswerJson, { answer: "envoys" }>;
-
-/** Bolts that did not answer; without such, those whose copy is too old. */
-export function missingIn({ complete, bolts }: Pick<EnvoysJson, "complete" | "bolts">): readonly string[] {
+/** The bolts that make an answer incomplete: those that did not answer, or else those whose cached data is too old. */
+export function missingIn({ complete, bolts }: Pick<Answer<"envoys">, "complete" | "bolts">): readonly string[] {
   if (complete) return [];
   const others = bolts.filter(({ source }) => source !== "live");
   const silent = others.filter(({ source, why }) => source === "missing" || why !== null);
   return (silent.length > 0 ? silent : others).map(({ name }) => name);
 }
 
-/** Some parts of an answer are missing: exit 3. */
+/** The refusal that ends a command with exit code 3, after it has printed an incomplete answer. */
 export function unanswered(names: readonly string[]): Refused {
   const message = `${names.length} of the bolts did not answer, so rows may be missing or out of date.`;
   return new Refused({ code: "ANSWERS_MISSING", message, value: names.join(", "), next: "vigocli doctor" });
@@ -192,8 +201,8 @@ export async function watch(
   read: () => Promise<void> | void,
   { isShown, isOver }: Until = { isShown: true, isOver: () => false },
 ): Promise<"over" | "timed out" | "interrupted"> {
-  const { host, format, paint } = session;
-  const isRedrawn = isShown && host.outIsTerminal && (format === "table" || format === "wide");
+  const { host, isTable, paint } = session;
+  const isRedrawn = isShown && host.outIsTerminal && isTable;
   const show = isRedrawn ? await redrawOn({ write: host.out, size: host.outSize }) : writeOnChange(host.out);
   const untilMs = session.hasTimeout ? host.nowMs() + session.timeoutMs : Infinity;
   let printedCode = "";
@@ -229,8 +238,8 @@ async function frameOf(session: Session, read: () => Promise<void> | void, isFir
   } catch (caught) {
     if (!(caught instanceof Refused || caught instanceof ClientRefused)) throw caught;
     const { refusal } = caught;
-    const isAway = caught instanceof ClientRefused && refusal.code !== "PIN_MISMATCH";
-    if (text === "" && !isAway && (isFirst || !isTemporary(refusal.code))) throw caught;
+    const isServerAway = caught instanceof ClientRefused && refusal.code !== "PIN_MISMATCH";
+    if (text === "" && !isServerAway && (isFirst || !isTemporary(refusal.code))) throw caught;
     return { text, changeKey: `${changeKey}${refusal.code}`, refusal };
   }
 }

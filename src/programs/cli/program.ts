@@ -7,7 +7,7 @@ import { errorOf } from "../../core/kernel/errors/catalog.ts";
 import { ClientRefused } from "../admin-api/client.ts";
 import { apiDescription } from "../admin-api/http/http-errors.ts";
 import { exitCodes, type ExitCode } from "../../core/kernel/errors/exit-codes.ts";
-import { refusalJson } from "../../adapters/terminal/output-formats.ts";
+import { refusalJson, type ErrorJson } from "../../adapters/terminal/output-formats.ts";
 import { refusalText } from "../../adapters/terminal/refusal-text.ts";
 import { usageMessage } from "../../adapters/terminal/usage-text.ts";
 import { sanitizeForTerminal } from "../../core/kernel/text.ts";
@@ -25,7 +25,7 @@ import { addDoctor } from "./server/doctor.ts";
 import { addEnvoyCommands } from "./envoys/envoy-commands.ts";
 import { addEvidence } from "./members/evidence.ts";
 import { addJournalCommands } from "./journal/journal-commands.ts";
-import { addInviteCommands, addMemberCommands } from "./members/member-commands.ts";
+import { addMemberCommands } from "./members/member-commands.ts";
 import { addLicenseCommands } from "./server/license-commands.ts";
 import { addLoginCommands } from "./access/login-commands.ts";
 import { addLogin } from "./access/login.ts";
@@ -38,8 +38,21 @@ import { addWebCommands } from "./access/web-commands.ts";
 import type { CliHost } from "./host.ts";
 import { commandIn, helpLayout, writtenOut } from "./help.ts";
 import { addAuthorsCommands } from "./authors/commands.ts";
+import { repeated } from "./option-values.ts";
+import { addInviteCommands } from "./members/invite-commands.ts";
 
-/** The whole tree. Completion reads all of it, and is left out where `typed` names another command. */
+/**
+ * Each file with commands exports an interface of this name, with the type of each command's `-o json`. These make up
+ * docs/schemas/vigocli.schema.json, against which the tests check all output (CL-17). `error` is any command's refusal.
+ */
+export interface Outputs {
+  readonly error: ErrorJson;
+}
+
+/**
+ * Builds the tree of commands. Setting up completion walks the whole tree, so that is skipped when `typed` names
+ * another command.
+ */
 export function buildProgram(host: CliHost, typed: readonly string[] = []): Command {
   const root = new Command("vigocli")
     .description(
@@ -92,7 +105,6 @@ Exit codes: 0 done, 1 failed, 2 bad usage or input, 3 partial (some bolts did no
             4 refused by role, policy or license, 5 timed out, 6 conflict (nothing changed)`;
 
 function addGlobalOptions(root: Command): void {
-  const collect = (value: string, before: readonly string[]): readonly string[] => [...before, value];
   root
     .option("--server <url>", "the bolt to ask, HOST[:PORT]; else VIGO_SERVER, the local one, the last login")
     .option("--config <file>", "server.yaml of the local server; else VIGO_CONFIG_FILE, else ./server.yaml")
@@ -101,7 +113,7 @@ function addGlobalOptions(root: Command): void {
     .option("-o, --output <form>", "table, wide, json, jsonl, yaml or name", "table")
     .option("--no-headers", "rows without headers, for scripts")
     .option("--sort-by <field>", "order rows by a column, -FIELD for falling order")
-    .option("--filter <field=value>", "only rows with this value; may be repeated", collect, [])
+    .option("--filter <field=value>", "only rows with this value; may be repeated", repeated, [])
     .option("--watch", "repeat every second until interrupted, for commands that only read", false)
     .option("--quiet", "no notes on stderr, only errors", false)
     .option("--color <when>", "auto, always or never", "auto");
@@ -115,33 +127,37 @@ export async function runCli(typed: readonly string[], host: CliHost): Promise<E
     await program.parseAsync([...args], { from: "user" });
     return exitCodes.done;
   } catch (caught) {
-    return ended(caught, args, program, host);
+    return exitCodeAfter(caught, args, program, host);
   }
 }
 
-function ended(caught: unknown, args: readonly string[], program: Command, host: CliHost): ExitCode {
+function exitCodeAfter(caught: unknown, args: readonly string[], program: Command, host: CliHost): ExitCode {
   if (caught instanceof CommanderError) {
     // --help, or a group without a command: the help is printed already.
     if (caught.exitCode === 0) return exitCodes.done;
     if (caught.code === "commander.help") return exitCodes.badUsage;
-    tell(usageRefusal(caught, args, program), args, host);
+    printRefusal(usageRefusal(caught, args, program), args, host);
     return exitCodes.badUsage;
   }
   if (!(caught instanceof Refused || caught instanceof ClientRefused)) throw caught;
   // In a terminal the help of the command is more useful than the API description.
   const isOfInput = caught.refusal.next === apiDescription;
-  tell(isOfInput ? { ...caught.refusal, next: helpOf(commandIn(args, program).command) } : caught.refusal, args, host);
+  printRefusal(
+    isOfInput ? { ...caught.refusal, next: helpOf(commandIn(args, program).command) } : caught.refusal,
+    args,
+    host,
+  );
   const isTimeout = caught instanceof ClientRefused && caught.isTimeout;
   return isTimeout ? exitCodes.timedOut : errorOf(caught.refusal.code).exit;
 }
 
-function tell(refusal: Refusal, args: readonly string[], host: CliHost): void {
+function printRefusal(refusal: Refusal, args: readonly string[], host: CliHost): void {
   if (wantsJson(args)) return host.err(refusalJson(refusal));
   for (const line of refusal.details ?? []) host.err(`${sanitizeForTerminal(line)}\n`);
   host.err(refusalText(refusal));
 }
 
-/** From the raw arguments, because usage errors happen before options are parsed. */
+/** Reads the raw arguments, because usage errors happen before options are parsed. */
 function wantsJson(args: readonly string[]): boolean {
   return args.some((word, at) => {
     const before = args[at - 1];
@@ -164,7 +180,7 @@ function usageRefusal(caught: CommanderError, args: readonly string[], program: 
   };
 }
 
-/** At any depth. */
+/** The commands with this name anywhere below the group. */
 function commandsNamed(word: string, group: Command): Command[] {
   return group.commands.flatMap((one) => (one.name() === word ? [one] : commandsNamed(word, one)));
 }

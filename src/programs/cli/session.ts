@@ -11,21 +11,24 @@ import {
   yamlText,
   type OutputFormat,
 } from "../../adapters/terminal/output-formats.ts";
-import { select, type Listing } from "../../adapters/terminal/listing.ts";
+import { select, type HeadingLine, type Listing } from "../../adapters/terminal/listing.ts";
 import { textWithoutAges } from "../../adapters/terminal/redraw.ts";
 import { parseDuration } from "../../adapters/yaml/units.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { sanitizeForTerminal } from "../../core/kernel/text.ts";
 import { toMs } from "../../core/kernel/time.ts";
-import type { AnswerJson, RefusalJson } from "../admin-api/answer-json.ts";
+import type { AnswerJson, VerbAnswer, VerbInput, VerbName } from "../admin-api/verbs.ts";
+import type { RefusalJson } from "../../adapters/status/json.ts";
 import { ClientRefused } from "../admin-api/client.ts";
-import type { VerbInput, VerbName } from "../admin-api/verbs.ts";
 import type { Ask, CliHost } from "./host.ts";
 import { chosenServer, targetOf } from "./target.ts";
+import { routes } from "../admin-api/gen/routes.ts";
 
 /** The options that every command takes, as typed. */
 export interface GlobalOptions {
-  /** In a session also that of VIGO_SERVER or the default login; undefined: the local one. */
+  /**
+   * In `Session.options` this may also come from VIGO_SERVER or the default login. Undefined means the local server.
+   */
   readonly server?: string | undefined;
   readonly config?: string;
   readonly dataDir?: string;
@@ -40,15 +43,21 @@ export interface GlobalOptions {
   readonly yes?: boolean;
 }
 
+/** What the server answers to a verb, without the field `answer` that names its kind. */
+export type Answer<Name extends VerbName> = WithoutKind<VerbAnswer<Name>>;
+type WithoutKind<Json> = Json extends unknown ? Omit<Json, "answer"> : never;
+
 /** Gets the output; `changeKey` differs when the output has changed. */
 export type Sink = (text: string, changeKey: string) => void;
 
 export class Session {
   readonly host: CliHost;
   readonly options: GlobalOptions;
-  /** What --server itself says. */
+  /** The value of --server alone, without VIGO_SERVER or the default login. */
   readonly namedServer: string | undefined;
   readonly format: OutputFormat;
+  /** Whether the format is one for people: `table` or `wide`. */
+  readonly isTable: boolean;
   readonly paint: Paint;
   /** A command may raise it before its first request. */
   timeoutMs: number;
@@ -63,6 +72,7 @@ export class Session {
     this.namedServer = typed.server;
     this.options = { ...typed, server: chosenServer(typed, host) };
     this.format = formatOf(this.options.output);
+    this.isTable = this.format === "table" || this.format === "wide";
     const facts = { isTerminal: host.outIsTerminal, environment: host.environment };
     this.paint = paintFor(colorOf(this.options.color), facts);
     this.timeoutMs = timeoutOf(this.options.timeout);
@@ -70,11 +80,9 @@ export class Session {
   }
 
   /** Sends a request to the server; a refusal in the answer is thrown. */
-  async ask<Name extends VerbName>(verb: Name, input: VerbInput<Name>): Promise<AnswerJson> {
+  async ask<Name extends VerbName>(verb: Name, input: VerbInput<Name>): Promise<Answer<Name>> {
     this.#ask ??= this.host.connect(targetOf(this.options, this.host), this.timeoutMs);
-    const answer = await this.#ask(verb, input);
-    if (answer.answer === "refused") throw refusedBy(answer.refusal);
-    return answer;
+    return fieldsOf(verb, await this.#ask(verb, input));
   }
 
   /** Redirects the output for --watch, and drops notes; null: back to stdout. */
@@ -82,7 +90,7 @@ export class Session {
     this.#sink = sink;
   }
 
-  /** Prints rows in the output format; those that continue earlier ones have no headers. */
+  /** Filters, sorts and prints rows. `hasHeaders` is false for rows that continue an earlier table. */
   show<Row>(listing: Listing<Row>, hasHeaders = true): void {
     const { sortBy, filter } = this.options;
     const headers = hasHeaders && this.options.headers;
@@ -99,11 +107,11 @@ export class Session {
   }
 
   /** Prints one object: its facts as lines, or `json` as JSON or YAML; `-o name` prints `name` alone. */
-  showFacts(facts: readonly (readonly [label: string, text: string])[], json: unknown, name: string): void {
+  showFacts(facts: readonly HeadingLine[], json: unknown, name: string): void {
     this.#put(this.#factsText(facts, json, name), textWithoutAges(json));
   }
 
-  #factsText(facts: readonly (readonly [label: string, text: string])[], json: unknown, name: string): string {
+  #factsText(facts: readonly HeadingLine[], json: unknown, name: string): string {
     if (this.format === "name") return name === "" ? "" : `${sanitizeForTerminal(name)}\n`;
     if (this.format === "json" || this.format === "yaml") return (this.format === "json" ? jsonText : yamlText)(json);
     if (!this.options.headers && this.format !== "jsonl")
@@ -125,7 +133,7 @@ export class Session {
     if (!this.options.quiet && this.#sink === null) this.host.err(`${sanitizeForTerminal(text)}\n`);
   }
 
-  /** Prints a problem to stderr. */
+  /** Prints a problem to stderr, even with --quiet. */
   complain(text: string): void {
     if (this.#sink === null) this.host.err(`${text}\n`);
     else this.#sink(`${text}\n`, text);
@@ -151,24 +159,25 @@ export class Session {
   }
 }
 
+/** The fields of the verb's answer. Throws `Refused` for a refusal, and ANSWER_INVALID for the answer to another verb. */
+export function fieldsOf<Name extends VerbName>(verb: Name, json: AnswerJson): Answer<Name> {
+  if (json.answer === "refused") throw refusedBy(json.refusal);
+  const { answer, ...fields } = json;
+  const expected: readonly string[] = routes[verb].answers;
+  // Beyond the kind of its answer, the server is trusted to keep to the verb's schema.
+  if (expected.includes(answer)) return fields as unknown as Answer<Name>;
+  const message = `The server gave an unexpected answer (${expected.join(" or ")}).`;
+  throw new Refused({ code: "ANSWER_INVALID", message, value: String(answer) });
+}
+
 /** The server's refusal as an error. */
-export function refusedBy({ code, message, value, next, retryAfterS, details }: RefusalJson): Refused {
+function refusedBy({ code, message, value, next, retryAfterS, details }: RefusalJson): Refused {
   const refusal: { -readonly [Field in keyof Refusal]: Refusal[Field] } = { code, message };
   if (value !== undefined) refusal.value = value;
   if (next !== undefined) refusal.next = next;
   if (retryAfterS !== undefined) refusal.retryAfterS = retryAfterS;
   if (details !== undefined) refusal.details = details;
   return new Refused(refusal);
-}
-
-/** The answer with the type of the verb. Throws `Refused` (ANSWER_INVALID) for any other answer. */
-export function answerOf<Kind extends AnswerJson["answer"]>(
-  answer: AnswerJson,
-  kind: Kind,
-): Extract<AnswerJson, { answer: Kind }> {
-  if (answer.answer === kind) return answer as Extract<AnswerJson, { answer: Kind }>;
-  const message = `The server gave an unexpected answer (${kind}).`;
-  throw new Refused({ code: "ANSWER_INVALID", message, value: String(answer.answer) });
 }
 
 function formatOf(text: string): OutputFormat {

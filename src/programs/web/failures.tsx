@@ -1,4 +1,4 @@
-/** Which resources fail now, on the most envoys first: one cause or many? Asks all bolts, so not often. */
+/** Lists the resources that fail now, those on most envoys first. It asks all bolts, so not often. */
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { countText } from "../../adapters/wording/amount-text.ts";
@@ -10,7 +10,7 @@ const everyMs = 10_000;
 const rows = 5;
 
 export function Failures(): JSX.Element | null {
-  const answer = useMemo(() => live(() => ask("run-failures", "/runs/failures"), everyMs), []);
+  const answer = useMemo(() => live(() => ask("run-failures", {}), everyMs), []);
   const current = answer.value.value;
   if (current !== null && current.failures.length === 0) return null;
   const missing = (current?.bolts ?? []).filter(({ source }) => source === "missing").map(({ name }) => name);

@@ -1,14 +1,13 @@
 /** `auth`: who the caller is to a server, and the tokens that people and programs use at it (AC-3 to AC-7). */
 import { Option, type Command } from "commander";
 import { Refused } from "../../../adapters/os/refused.ts";
-import type { Column } from "../../../adapters/terminal/listing.ts";
+import type { Column, HeadingLine } from "../../../adapters/terminal/listing.ts";
 import { admittedText, madeText } from "../../../adapters/wording/made-text.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
 import { wallText } from "../../../core/kernel/time.ts";
 import { roles, type Role } from "../../../core/protocol/access.ts";
-import type { AccessTokenJson, MadeJson } from "../../admin-api/access-json.ts";
-import type { AnswerJson } from "../../admin-api/answer-json.ts";
-import { tokenLifetime, tokenName } from "../../admin-api/auth-verbs.ts";
+import type { AccessTokenJson, MadeJson } from "../../admin-api/access/access-json.ts";
+import { tokenLifetime, tokenName } from "../../admin-api/words.ts";
 import { ageColumn, endColumn } from "../../../adapters/terminal/moments.ts";
 import {
   asMutation,
@@ -18,12 +17,21 @@ import {
   dryRunFields,
   showOutcome,
   withExample,
+  type Mutation,
   type MutationOptions,
 } from "../actions.ts";
 import type { CliHost } from "../host.ts";
-import { openSecretOutput } from "./login.ts";
 import { loginFor, loginPath, storeLogin } from "./logins.ts";
-import { answerOf, type Session } from "../session.ts";
+import type { Answer, Session } from "../session.ts";
+import { askForSecret } from "./secret-output.ts";
+
+export interface Outputs {
+  readonly "auth whoami": Omit<Answer<"whoami">, "signInAgeMs">;
+  readonly "auth token create": Mutation<"auth-token-create", "info" | "token">;
+  readonly "auth token list": Answer<"auth-token-list">["tokens"];
+  readonly "auth token revoke": Mutation<"auth-token-revoke", "info" | "created" | "made" | "admitted" | "gaps">;
+  readonly "auth token rotate": Mutation<"auth-token-create", "info" | "token">;
+}
 
 interface IssueOptions extends MutationOptions {
   readonly ttl?: string;
@@ -47,7 +55,7 @@ export function addAuthCommands(root: Command, host: CliHost): void {
   withExample(auth, "vigocli auth whoami", "vigocli auth token create alice --role operator --out alice.token");
   const whoami = auth.command("whoami").description("Your name and role at the server.");
   attachShow(withExample(whoami, "vigocli auth whoami"), host, async (session) => {
-    const { name, role, address, credential, expiresMs } = answerOf(await session.ask("whoami", {}), "whoami");
+    const { name, role, address, credential, expiresMs } = await session.ask("whoami", {});
     const facts = { name, role, address, credential };
     session.showFacts(Object.entries({ ...facts, expires: endText(expiresMs) }), { ...facts, expiresMs }, name);
   });
@@ -56,7 +64,7 @@ export function addAuthCommands(root: Command, host: CliHost): void {
   addCreate(group, host);
   const list = group.command("list").description("The tokens of this server, without their text.");
   attachList(withExample(list, "vigocli auth token list --filter state=active"), host, async (session) => {
-    const { tokens } = answerOf(await session.ask("auth-token-list", {}), "auth-tokens");
+    const { tokens } = await session.ask("auth-token-list", {});
     session.show({ rows: tokens, columns, nameOf: ({ name }) => name, json: (rows) => rows });
   });
   addRevoke(group, host);
@@ -114,7 +122,7 @@ function addRevoke(group: Command, host: CliHost): void {
     await session.confirm(`Revoke the token ${name}${also} for good?`, dryRun);
     // Servers of earlier releases refuse a field that they do not know.
     const input = cascade ? { name, cascade, dryRun } : { name, dryRun };
-    const revoked = answerOf(await session.ask("auth-token-revoke", input), "auth-token-revoked");
+    const revoked = await session.ask("auth-token-revoke", input);
     const { info, created, made, admitted, gaps } = revoked;
     showOutcome(session, {
       isDryRun: dryRun,
@@ -130,7 +138,7 @@ function addRevoke(group: Command, host: CliHost): void {
   });
 }
 
-function madeLines(revoked: Extract<AnswerJson, { answer: "auth-token-revoked" }>): string[] {
+function madeLines(revoked: Answer<"auth-token-revoke">): string[] {
   const { info, created, made, admitted = [], gaps = [], dryRun } = revoked;
   if (made === undefined) {
     const named = created.length === 0 ? [] : [`These were made with it and stay valid: ${created.join(", ")}.`];
@@ -174,7 +182,7 @@ function addRotate(group: Command, host: CliHost): void {
     await session.confirm(`Replace the text of the token ${input.name}?`, input.dryRun);
     const { server } = session.options;
     const login = server === undefined ? undefined : loginFor(host, server);
-    const own = login === undefined ? null : answerOf(await session.ask("whoami", {}), "whoami").name;
+    const own = login === undefined ? null : (await session.ask("whoami", {})).name;
     const would = `give the token ${input.name} a new text`;
     const { info, token } = await issue(session, options, would, () => session.ask("auth-token-rotate", input));
     if (token === null) return;
@@ -186,35 +194,29 @@ function addRotate(group: Command, host: CliHost): void {
   });
 }
 
-/** Asks for the text of a token and puts it where it is wanted. */
+/** Requests the secret text of a token, and writes it to the file of --out or to stdout. */
 async function issue(
   session: Session,
-  { out, dryRun }: IssueOptions,
+  options: IssueOptions,
   would: string,
-  ask: () => Promise<AnswerJson>,
-): Promise<Extract<AnswerJson, { answer: "auth-token" }>> {
-  const file = out === undefined || dryRun ? null : openSecretOutput(out, session.host);
-  const answer = await ask().catch((caught: unknown) => {
-    file?.discard();
-    throw caught;
-  });
-  const issued = answerOf(answer, "auth-token");
+  ask: () => Promise<Answer<"auth-token-create">>,
+): Promise<Answer<"auth-token-create">> {
+  const { answer: issued, shown, keptIn } = await askForSecret(session, options, ask, ({ token }) => token);
   const { info, token } = issued;
   if (token === null) {
     showOutcome(session, { isDryRun: true, would, done: "", facts: factsOf(info), json: { info, token }, name: "" });
     return issued;
   }
-  const isKept = file?.write(token) === true;
-  if (session.format !== "table" && session.format !== "wide") {
-    const shown = isKept ? null : token;
+  if (!session.isTable)
     session.showFacts([], { info, token: shown, ...dryRunFields(false, would) }, shown ?? info.name);
-  } else if (!isKept) session.host.out(`${token}\n`);
   session.note(`Token ${info.name}: role ${info.role}, for this server alone, expires ${endText(info.expiresMs)}.`);
-  session.note(isKept ? `It is in ${file.path}.` : "Hand it over like a password; it is not shown again.");
+  session.note(keptIn === null ? "Hand it over like a password; it is not shown again." : `It is in ${keptIn}.`);
   return issued;
 }
 
-/** A wrong one is not sent and not repeated: it may be the text of a token. */
+/**
+ * The name in the arguments. An invalid one is neither sent nor printed, because it may be the secret text of a token.
+ */
 function nameIn([name = ""]: readonly string[]): string {
   if (tokenName.form.test(name)) return name;
   throw new Refused({ code: "BAD_USAGE", message: tokenName.rule, next: "vigocli auth token list" });
@@ -224,7 +226,7 @@ function ttlOf({ ttl }: IssueOptions): { readonly ttl?: string | null } {
   return ttl === undefined ? {} : { ttl: ttl === "never" ? null : ttl };
 }
 
-function factsOf({ name, role, expiresMs }: AccessTokenJson): readonly (readonly [string, string])[] {
+function factsOf({ name, role, expiresMs }: AccessTokenJson): readonly HeadingLine[] {
   return Object.entries({ name, role, expires: endText(expiresMs) });
 }
 

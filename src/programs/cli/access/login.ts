@@ -1,18 +1,20 @@
 /** `login`: saves pin or CA and token of a remote server, after one successful request with them (CL-6). */
 import type { Command } from "commander";
-import { closeSync, constants, fsyncSync, openSync, rmSync, writeSync } from "node:fs";
-import { dirname, resolve } from "node:path";
-import { loadText, secretFileMode, syncFolder } from "../../../adapters/os/files.ts";
-import { Refused, storageRefusal, systemCode } from "../../../adapters/os/refused.ts";
-import { quoted } from "../../../core/kernel/text.ts";
+import { resolve } from "node:path";
+import { Refused } from "../../../adapters/os/refused.ts";
 import { ClientRefused, type TlsTarget, type Trust } from "../../admin-api/client.ts";
 import { unquoted } from "../../../core/kernel/pasted-text.ts";
-import { asMutation, attach, showOutcome, withExample, type MutationOptions } from "../actions.ts";
+import { asMutation, attach, showOutcome, withExample, type DryRunFields, type MutationOptions } from "../actions.ts";
 import type { CliHost } from "../host.ts";
 import { serverArgument } from "./login-commands.ts";
 import { loginFor, loginPath, serverUrls, setDefaultServer, storeLogin } from "./logins.ts";
-import { answerOf, badUsage, refusedBy, type Session } from "../session.ts";
+import { badUsage, fieldsOf, type Session } from "../session.ts";
 import { chosenServer } from "../target.ts";
+import { fileInput } from "../bounded-input.ts";
+
+export interface Outputs {
+  readonly login: { readonly server: string; readonly name: string; readonly key: string | null } & DryRunFields;
+}
 
 interface LoginOptions extends MutationOptions {
   readonly pin?: string;
@@ -53,7 +55,7 @@ export function addLogin(root: Command, host: CliHost): void {
   });
 }
 
-/** What is not given is taken from the login that is there. */
+/** The URLs to try, each with trust and token. Options that were left out are taken from the saved login. */
 function targetsOf(typed: string, options: LoginOptions, host: CliHost): readonly TlsTarget[] {
   const { pin, caFile, tokenFile } = options;
   const urls = serverUrls(typed);
@@ -72,7 +74,7 @@ function tokenIn(file: string, host: CliHost): string {
   throw new Refused({ code: "TOKEN_INVALID", message: "The file does not hold a token.", value: file, next });
 }
 
-/** When none answers, rejects as the first one did. */
+/** Tries the targets in turn. If none answers, rejects with the error of the first. */
 async function firstAnswering(
   targets: readonly TlsTarget[],
   { host, timeoutMs }: Session,
@@ -81,10 +83,10 @@ async function firstAnswering(
   for (const target of targets) {
     try {
       const answer = await host.connect(target, timeoutMs)("identity", {});
-      if (answer.answer !== "refused") return { target, ...answerOf(answer, "identity") };
-      // The token is good, though its role may not ask even this.
-      if (answer.refusal.code === "FORBIDDEN") return { target, name: "", key: null };
-      throw refusedBy(answer.refusal);
+      // The token is valid, although its role may not ask for the identity.
+      if (answer.answer === "refused" && answer.refusal.code === "FORBIDDEN") return { target, name: "", key: null };
+      const { name, key } = fieldsOf("identity", answer);
+      return { target, name, key };
     } catch (caught) {
       if (!(caught instanceof ClientRefused)) throw caught;
       failure ??= caught;
@@ -99,7 +101,7 @@ function trustOf({ pin, caFile }: LoginOptions, host: CliHost): Trust {
     throw badUsage("A login needs --pin or --ca-file, and not both.", pin ?? "login", next);
   }
   if (caFile !== undefined) return { caPem: fileText(caFile, host) };
-  // As curl takes it, and the line of bootstrap shows it.
+  // This is the form of curl's --pinnedpubkey, which the command line for installing an agent shows.
   const base64 = /^sha256\/\/([A-Za-z0-9+/]{43}=?)$/u.exec(pin ?? "")?.[1];
   if (base64 !== undefined) return { pin: Buffer.from(base64, "base64").toString("hex") };
   const digits = (pin ?? "").replaceAll(":", "").toLowerCase();
@@ -107,7 +109,9 @@ function trustOf({ pin, caFile }: LoginOptions, host: CliHost): Trust {
   throw badUsage("A pin has 64 hex digits.", pin ?? "", "vigocli spanner identity, on that server");
 }
 
-/** A token that an operator chose may have a quote at one end. */
+/**
+ * Strips quotes around a pasted token. A quote at only one end stays, because an operator may have chosen such a token.
+ */
 function bareToken(text: string): string {
   const whole = text.trim();
   const bare = unquoted(text);
@@ -115,66 +119,5 @@ function bareToken(text: string): string {
 }
 
 function fileText(file: string, host: CliHost): string {
-  const path = resolve(host.workingFolder, file);
-  const text = loadText(path, 256 * 1_024);
-  if (text !== undefined) return text;
-  throw new Refused({
-    code: "FILE_MISSING",
-    message: "There is no such file.",
-    value: path,
-    next: "vigocli login --help",
-  });
-}
-
-/*
- * A new file for a secret that is shown only once. It is created before the secret, so that an unwritable path is found
- * while nothing is lost yet.
- */
-
-export interface SecretOutput {
-  /** Absolute. */
-  readonly path: string;
-  /** Writes one line and syncs it; false when the disk failed. */
-  write(line: string): boolean;
-  /** Removes the file again. */
-  discard(): void;
-}
-
-/** Makes the file, mode 0600. Throws `Refused`: FILE_EXISTS and the codes of storage. */
-export function openSecretOutput(file: string, { workingFolder }: Pick<CliHost, "workingFolder">): SecretOutput {
-  const path = resolve(workingFolder, file);
-  const flags = constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL | constants.O_NOFOLLOW;
-  let descriptor: number;
-  try {
-    descriptor = openSync(path, flags, secretFileMode);
-  } catch (caught) {
-    if (systemCode(caught) === "ENOENT") {
-      const missing = "The folder of this file does not exist.";
-      const next = `mkdir -p ${quoted(dirname(path))}`;
-      throw new Refused({ code: "FILE_MISSING", message: missing, value: path, next }, caught);
-    }
-    if (systemCode(caught) !== "EEXIST") throw storageRefusal(path, caught);
-    const message = "The file is there already, and is not written over.";
-    throw new Refused({ code: "FILE_EXISTS", message, value: path, next: "name another file" }, caught);
-  }
-  return {
-    path,
-    write: (line) => {
-      try {
-        const bytes = Buffer.from(`${line}\n`);
-        let at = 0;
-        while (at < bytes.length) at += writeSync(descriptor, bytes, at);
-        fsyncSync(descriptor);
-        closeSync(descriptor);
-        syncFolder(dirname(path));
-        return true;
-      } catch {
-        return false; // the caller still has the secret and shows it
-      }
-    },
-    discard: () => {
-      closeSync(descriptor);
-      rmSync(path, { force: true });
-    },
-  };
+  return fileInput(resolve(host.workingFolder, file), 256 * 1_024, "vigocli login --help");
 }

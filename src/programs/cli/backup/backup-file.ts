@@ -10,6 +10,7 @@ import { asRefusal, Refused, systemCode } from "../../../adapters/os/refused.ts"
 import { wallText } from "../../../core/kernel/time.ts";
 import { boundedInput } from "../bounded-input.ts";
 import { badUsage, refusalIn, type Session } from "../session.ts";
+import type { HeadingLine } from "../../../adapters/terminal/listing.ts";
 
 export interface PassphraseOptions {
   readonly passphraseFile?: string;
@@ -18,7 +19,7 @@ export interface PassphraseOptions {
 const lengthMin = 12;
 const inputBytesMax = 4_096;
 
-/** A new passphrase is typed twice, and must not be short. */
+/** Reads the passphrase from its file or the terminal. A new one must not be short, and is typed twice. */
 export async function readPassphrase(
   session: Session,
   { passphraseFile: file }: PassphraseOptions,
@@ -85,7 +86,7 @@ export function openBackup(path: string, passphrase: Passphrase): Promise<Archiv
 
 export const openFolderMode = 0o755;
 
-/** Makes it if need be, and locks it. What root adds there goes to its owner in the end. */
+/** Creates the data directory if needed, and locks it. On release, root hands the files that it added to the owner. */
 export function takeDataDir(dataDir: string): DataDirLock {
   // The server's user has to pass the folders and read lock and server.yaml, whatever the umask of root.
   process.umask(0o022);
@@ -104,7 +105,7 @@ export function takeDataDir(dataDir: string): DataDirLock {
 
 const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
-/** Removes the path after the work, also when a signal ends it: it may hold keys. */
+/** Runs the work and then removes the path, even when a signal ends the process, because it may contain keys. */
 export async function withScratch<T>(path: string, work: () => Promise<T>): Promise<T> {
   const clear = (): void => {
     for (const signal of signals) process.off(signal, end);
@@ -132,15 +133,13 @@ export interface BackupJson extends Contents {
   readonly createdMs: number;
 }
 
-export type Facts = readonly (readonly [label: string, text: string])[];
-
 /** Describes a backup, and warns of what it lacks. */
 export function reportOf(
   session: Session,
   file: string,
   { name, spannerId, version, createdMs, config }: Manifest,
   contents: Contents,
-): { readonly facts: Facts; readonly json: BackupJson } {
+): { readonly facts: readonly HeadingLine[]; readonly json: BackupJson } {
   for (const path of contents.omitted) session.note(`Warning: ${path} was left out: not a plain, readable file.`);
   if (!readServerConfig(config, "server.yaml", { hostname: "localhost", folder: "/" }).ok)
     session.note("Warning: the server.yaml in this backup is not valid; a restore needs another, and --keep-config.");

@@ -3,7 +3,7 @@ import type { RefusalCode } from "../../../core/kernel/refusal.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { isKeyBeginning } from "../../../core/fleet-model/record.ts";
 import { parseHostname } from "../../../core/pattern/hostname.ts";
-import { answerOf, type Session } from "../session.ts";
+import type { Session } from "../session.ts";
 
 /** For help texts. */
 export const envoyNames = "its hostname, its short name such as web1, or its key (ten digits are enough)";
@@ -11,17 +11,17 @@ export const envoyNames = "its hostname, its short name such as web1, or its key
 const namedMax = 5;
 const unknownCodes: ReadonlySet<RefusalCode> = new Set(["ENVOY_UNKNOWN", "RUN_UNKNOWN", "ANSWERS_MISSING"]);
 
-/** Whether hostnames can begin with the text. */
+/** Whether a valid hostname can begin with the text. */
 function isNameBeginning(text: string): boolean {
   return parseHostname(`${text}x`).ok;
 }
 
-/** Asks about an envoy as it was named; if there is none, about the one whose hostname begins so. */
-export async function askByName<Answer>(
+/** Asks about the envoy of this name. If there is none, asks about the only envoy whose hostname begins with it. */
+export async function askByName<Result>(
   session: Session,
   text: string,
-  ask: (envoy: string) => Promise<Answer>,
-): Promise<Answer> {
+  ask: (envoy: string) => Promise<Result>,
+): Promise<Result> {
   try {
     return await ask(text);
   } catch (caught) {
@@ -34,7 +34,7 @@ export async function askByName<Answer>(
 
 /** Throws `Refused` when no bolt that answers has this hostname or key on record. */
 export async function requireKnown(session: Session, envoy: string): Promise<void> {
-  const { found, missing } = answerOf(await session.ask("where", { envoy }), "where").where;
+  const { found, missing } = (await session.ask("where", { envoy })).where;
   if (found !== null) return;
   const parsed = parseHostname(envoy);
   const why = parsed.ok || isKeyBeginning(envoy.slice(1)) ? "" : ` ${parsed.refusal.message}`;
@@ -45,8 +45,9 @@ export async function requireKnown(session: Session, envoy: string): Promise<voi
 }
 
 /**
- * The name to put into an order. Only the first one or two labels, whole, stand for a hostname here, and only when no
- * bolt's envoys are unknown: an order for web1 must never hit web10, nor the web1 of another site.
+ * Expands a short name for a command that changes something. This is stricter than `askByName`: the text has to be the
+ * first one or two whole labels of a hostname, and the envoys of every bolt have to be known. An order for web1 must
+ * never hit web10, nor the web1 of another site.
  */
 export async function nameForOrder(session: Session, text: string): Promise<string> {
   if (text.split(".").length > 2 || !parseHostname(text).ok) return text;
@@ -60,11 +61,11 @@ export async function nameForOrder(session: Session, text: string): Promise<stri
   if (hostnames.length === 0 || (await recordOf(session, text)) !== null) return text;
   const hostname = theOnly(hostnames, text);
   if (unknownAt.length === 0) return hostname;
-  const message = `${unknownAt.join(", ")} did not answer and may have another envoy so named; nothing was changed.`;
+  const message = `${unknownAt.join(", ")} did not answer and may have another envoy of that name; nothing was changed.`;
   throw new Refused({ code: "ENVOY_AMBIGUOUS", message, value: text, next: `the same command with ${hostname}` });
 }
 
-/** Whole labels come first: web1 is web1.example.com, though web10.example.com begins so too. */
+/** Whole labels are tried first: web1 means web1.example.com, although web10.example.com has that prefix too. */
 async function beginningWith(session: Session, text: string): Promise<string | null> {
   for (const beginning of [`${text}.`, text].filter(isNameBeginning)) {
     const { hostnames } = await search(session, beginning);
@@ -75,19 +76,18 @@ async function beginningWith(session: Session, text: string): Promise<string | n
 }
 
 async function recordOf(session: Session, envoy: string): Promise<"present" | "removed" | null> {
-  const { found } = answerOf(await session.ask("where", { envoy }), "where").where;
+  const { found } = (await session.ask("where", { envoy })).where;
   return found === null ? null : found.is === "removed" ? "removed" : "present";
 }
 
-/** The first hostnames that begin so, served or expected, and the bolts whose envoys are not known. */
+/** The first few served or expected hostnames with this prefix, and the bolts whose envoys are unknown. */
 async function search(session: Session, text: string): Promise<{ hostnames: string[]; unknownAt: string[] }> {
   const beginning = text.toLowerCase();
-  const [page, expected] = await Promise.all([
+  const [{ envoys, bolts }, expected] = await Promise.all([
     session.ask("envoys", { hostname: `${beginning}*`, source: "fanout", limit: namedMax + 1 }),
     session.ask("expected", {}),
   ]);
-  const { envoys, bolts } = answerOf(page, "envoys");
-  const all = [...envoys, ...answerOf(expected, "expected").envoys].map(({ hostname }) => hostname);
+  const all = [...envoys, ...expected.envoys].map(({ hostname }) => hostname);
   return {
     hostnames: [...new Set(all)].filter((hostname) => hostname.startsWith(beginning)),
     unknownAt: bolts.filter(({ source }) => source === "missing").map(({ name }) => name),

@@ -1,6 +1,6 @@
 /**
- * `join --again`: a member that has lost its database asks the others for the member list. It needs no invite, which a
- * full pair or a primary that waits for its standby could not mint: its key is the proof (AD-29).
+ * `join --again`: a member that has lost its database asks the others for the member list. Its key is the proof, so it
+ * needs no invite (AD-29). That matters because a full pair, or a primary that waits for its standby, cannot mint one.
  */
 import type { RefusalCode } from "../../../core/kernel/refusal.ts";
 import { loadMemberMark, type MemberMark } from "../../../adapters/config/member-mark.ts";
@@ -8,16 +8,15 @@ import { Refused } from "../../../adapters/os/refused.ts";
 import { fromHex } from "../../../core/kernel/hex.ts";
 import { pairId } from "../../../core/roster/pairs.ts";
 import { encodeBundle } from "../../../core/wire/bundle.ts";
-import type { AnswerJson } from "../../admin-api/answer-json.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
 import { localConfig } from "../server/local-server.ts";
 import { makeRecoveryKey } from "./recovery-key.ts";
-import { refusalIn, type Session } from "../session.ts";
+import { refusalIn, type Answer, type Session } from "../session.ts";
 import { askStatus } from "./status.ts";
 
 type Member = MemberMark["others"][number];
 
-/** Refusals after which the next member may still say yes; one of an earlier release answers ALREADY_MEMBER. */
+/** Refusals after which the next member may still accept. A member of an earlier release answers ALREADY_MEMBER. */
 const ofOneMember = new Set<RefusalCode>([
   "TOKEN_UNCERTAIN",
   "TOKEN_UNVERIFIABLE",
@@ -31,7 +30,7 @@ const ofOneMember = new Set<RefusalCode>([
 ]);
 
 /** Asks the members that this server remembers in turn, or those of `from`. Throws `Refused`. */
-export async function joinAgain(session: Session, input: Omit<VerbInput<"join">, "code">): Promise<AnswerJson> {
+export async function joinAgain(session: Session, input: Omit<VerbInput<"join">, "code">): Promise<Answer<"join">> {
   const mark = loadMemberMark(localConfig(session.options, session.host).dataDir);
   const { lostDatabase, phase, mode, spannerId } = await askStatus(session);
   if (mark === null || lostDatabase === undefined) {
@@ -40,7 +39,7 @@ export async function joinAgain(session: Session, input: Omit<VerbInput<"join">,
   }
   if (mark.was === "alone") throw new Refused(lostDatabase);
   const hasFrom = (input.from ?? []).length > 0;
-  // Without addresses the invite pins nobody, as for any member that --from names.
+  // An invite without addresses has no TLS pin to check, so it works for any member that --from names.
   const anybody: Member = { key: mark.key, api: [], pin: mark.genesis };
   let first = null;
   for (const member of hasFrom || mark.others.length === 0 ? [anybody] : mark.others) {
@@ -60,7 +59,7 @@ export async function joinAgain(session: Session, input: Omit<VerbInput<"join">,
   throw new Refused({ code: first?.code ?? "NO_ADDRESS", message, next });
 }
 
-/** It names the founding row in the place of a MINT, and a key that nobody has published. */
+/** Makes up an invite for asking this member. It names the GENESIS row in place of a MINT row, and has a random key. */
 function inviteTo({ key: minter, api: addresses, pin }: Member, { genesis }: MemberMark, spannerId: string): string {
   const { id: tokenKey, seed } = makeRecoveryKey();
   const bundle = { genesis, spannerId, mint: genesis, minter, tokenKey, expiresMs: 0, pin, addresses };

@@ -5,11 +5,15 @@ import type { Column } from "../../../adapters/terminal/listing.ts";
 import { compareText } from "../../../core/kernel/collections.ts";
 import type { SightingJson, SightJson, StatusJson } from "../../../adapters/status/status-json.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
-import { attachList, withExample } from "../actions.ts";
-import { answerOf, badUsage, type Session } from "../session.ts";
+import { attachList, unanswered, withExample } from "../actions.ts";
+import { badUsage, type Answer, type Session } from "../session.ts";
 import { boltState } from "../../../adapters/status/bolt-state.ts";
 import { statusListing } from "../../../adapters/terminal/status-listing.ts";
 import type { CliHost } from "../host.ts";
+
+export interface Outputs {
+  readonly "spanner status": StatusJson | Answer<"views"> | Answer<"verify">;
+}
 
 interface StatusOptions {
   readonly allViews: boolean;
@@ -39,13 +43,13 @@ export function addStatus(spanner: Command, host: CliHost): void {
   });
 }
 
-/** This bolt's report. */
+/** Fetches the status of the bolt that the session talks to. */
 export async function askStatus(session: Session): Promise<StatusJson> {
-  return answerOf(await session.ask("status", {}), "status").status;
+  return (await session.ask("status", {})).status;
 }
 
 async function showViews(session: Session): Promise<void> {
-  const { views: answered, names, complete } = answerOf(await session.ask("views", {}), "all-views");
+  const { views: answered, names, complete } = await session.ask("views", {});
   type View = (typeof answered)[number];
   const seen = new Set<string>(answered.flatMap(({ sight }) => sight?.bolts ?? []).map(({ id }) => id));
   // Rows and columns keep the order of the roster, not that of the answers.
@@ -87,7 +91,7 @@ function remark(bolt: SightingJson): string {
 }
 
 async function showVerified(session: Session): Promise<void> {
-  const verified = answerOf(await session.ask("verify", {}), "verify");
+  const verified = await session.ask("verify", {});
   const { equal, complete, firstDifference } = verified;
   const digests = verified.digests.toSorted((a, b) => compareText(a.name, b.name) || compareText(a.bolt, b.bolt));
   type Digest = (typeof digests)[number];
@@ -120,9 +124,4 @@ function differing(first: Difference | null): Refused {
   const where = `held by ${heldBy.join(", ")}, missing at ${missingAt.join(", ")}`;
   const message = `The member lists differ first in a row (${says}) ${where}.`;
   return new Refused({ code, message, value: row, next });
-}
-
-function unanswered(names: readonly string[]): Refused {
-  const message = `${names.length} of the bolts did not answer.`;
-  return new Refused({ code: "ANSWERS_MISSING", message, value: names.join(", "), next: "vigocli doctor" });
 }

@@ -12,9 +12,35 @@ import { attachShow, withExample } from "../actions.ts";
 import { configSources, localConfig, requireLocalServer } from "../server/local-server.ts";
 import type { CliHost } from "../host.ts";
 import type { Session } from "../session.ts";
-import type { VerbOutputs } from "../verb-outputs.ts";
 import { addPolicyCommands } from "./policy-commands.ts";
 import { patternProblems } from "./pattern-problems.ts";
+
+export interface Outputs {
+  readonly "config validate": {
+    readonly file: string;
+    readonly files: readonly string[];
+    readonly valid: boolean;
+    /** What may be a mistake in the policy, each with its place. Left out when there is nothing. */
+    readonly warnings?: readonly string[];
+    readonly problems: readonly {
+      /** Stable upper-case code, the same for all problems of one kind of file. */
+      readonly code: string;
+      readonly file: string;
+      /** The key, such as `spanner.patterns[2]`; empty for the file as a whole. */
+      readonly path: string;
+      /** One sentence. */
+      readonly message: string;
+      /** The offending value on one line, escaped and shortened. */
+      readonly value?: string | undefined;
+      /** What may stand there. */
+      readonly allowed?: string | undefined;
+      /** The known word that is nearest. */
+      readonly meant?: string | undefined;
+      readonly line: number;
+      readonly column: number;
+    }[];
+  };
+}
 
 export function addConfigCommands(root: Command, host: CliHost): void {
   const group = root.command("config").description("Configuration of servers, and the policy of the fleet.");
@@ -33,7 +59,7 @@ export function addConfigCommands(root: Command, host: CliHost): void {
     "vigocli config validate ./stacks",
   );
   attachShow(validate, host, async (session, _options, [path]) => {
-    // Files that are named belong to no server, so a default one is not in the way.
+    // A named file belongs to no particular server, so a default login to a remote one does not matter.
     if (path === undefined || session.namedServer !== undefined) requireLocalServer(session.options, host);
     const stacks = path === undefined ? null : stacksAt(path, host);
     if (stacks !== null)
@@ -110,7 +136,7 @@ function showValidation(session: Session, validations: readonly Validation[]): v
   const [first] = validations;
   const file = (validations.find((one) => one.problems.length > 0) ?? first)?.shown ?? "";
   const valid = problems.length === 0;
-  const json: VerbOutputs["config validate"] = {
+  const json: Outputs["config validate"] = {
     file,
     files: validations.map(({ shown }) => shown),
     valid,
@@ -119,7 +145,7 @@ function showValidation(session: Session, validations: readonly Validation[]): v
     }),
     ...(warnings.length === 0 ? {} : { warnings }),
   };
-  const isText = session.format === "table" || session.format === "wide" || session.format === "name";
+  const isText = session.isTable || session.format === "name";
   if (!isText || valid)
     session.showFacts(
       validations.map(({ shown, says }) => [shown, says] as const),
@@ -136,7 +162,7 @@ function isFolder(path: string): boolean {
   return existsSync(path) && statSync(path).isDirectory();
 }
 
-/** As the package leaves stacks/, on a server that has no policy yet. */
+/** The Debian package installs an empty stacks/, which is no mistake on a server that has no policy yet. */
 function isEmptyFolder(path: string): boolean {
   return isFolder(path) && namesIn(path).length === 0;
 }

@@ -1,7 +1,9 @@
-/** `config publish`, `propose` and `rollback`: from the server's stacks/, or with authors signed on this machine. */
+/**
+ * `config publish`, `propose` and `rollback`. Without authors, the server publishes its own stacks/. With authors, the
+ * policy is read and signed on this machine (../authors/publish.ts).
+ */
 import type { Command } from "commander";
 import { authorNeeded } from "../../../core/protocol/policy.ts";
-import type { AnswerJson } from "../../admin-api/answer-json.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
 import { attach, withExample } from "../actions.ts";
 import { remembered, remoteServer } from "../authors/memory.ts";
@@ -9,18 +11,26 @@ import type { CliHost } from "../host.ts";
 import { prepareOn } from "./machine-dry-run.ts";
 import { serverReader } from "./policy-diff.ts";
 import {
-  asSigning,
   askWithNewer,
+  asSigning,
   confirmPublish,
   reaches,
   showDryRun,
   showPublished,
+  type Published,
+  type PublishedJson,
   type PublishOptions,
 } from "./publish-output.ts";
-import { answerOf, badUsage, refusalIn, type Session } from "../session.ts";
+import { badUsage, refusalIn, type Session } from "../session.ts";
 import { nameForOrder } from "../envoys/envoy-names.ts";
 
-type AskPublish = (input: Omit<VerbInput<"config-rollback">, "version" | "push">) => Promise<AnswerJson>;
+export interface Outputs {
+  readonly "config publish": PublishedJson;
+  readonly "config propose": PublishedJson;
+  readonly "config rollback": PublishedJson;
+}
+
+type AskPublish = (input: Omit<VerbInput<"config-rollback">, "version" | "push">) => Promise<Published>;
 
 const signing = () => import("../authors/publish.ts");
 const overOthers = "although that undoes a rollback, or a version that stacks/ does not know";
@@ -45,7 +55,7 @@ export function addPublishCommands(group: Command, host: CliHost): void {
     const ask: AskPublish = (input) =>
       askWithNewer(force, (more) => session.ask("config-publish", { ...input, ...more }));
     const isUnsigned = await publishUnsigned(session, options, ask).catch((caught: unknown) => {
-      // No correction on this machine would help.
+      // The refusal is about the server's folder, so editing one on this machine would not help.
       if (refusalIn(caught).code === "STACKS_BEHIND") noteServersFolder(session);
       throw caught;
     });
@@ -87,7 +97,7 @@ function asPublish(command: Command): Command {
     .option("--leave-behind", "publish although bolts are too old to read it; they keep the policy before", false);
 }
 
-/** What a server may take to check large stacks. */
+/** The time that a server may need to check a large stacks/. */
 const checkingMs = 180_000;
 
 async function prepare(session: Session, options: PublishOptions): Promise<PublishOptions> {
@@ -100,7 +110,10 @@ async function prepare(session: Session, options: PublishOptions): Promise<Publi
   return options.on === undefined ? options : { ...options, on: await nameForOrder(session, options.on) };
 }
 
-/** False when it is for authors to sign. Servers of earlier releases are asked nothing that they do not know. */
+/**
+ * Publishes without signatures. Returns false, with nothing published, if authors have to sign. It asks about authors
+ * only if vigocli remembers some, because servers of earlier releases do not know that request.
+ */
 async function publishUnsigned(session: Session, options: PublishOptions, ask: AskPublish): Promise<boolean> {
   if (options.stacks !== undefined || options.key.length > 0) return false;
   const { askAuthors } = await import("../authors/live.ts");
@@ -114,16 +127,16 @@ async function publishUnsigned(session: Session, options: PublishOptions, ask: A
   }
 }
 
-/** What is confirmed is what is published (PO-25). */
+/** The publish carries the digest from its dry run, so that only what the user confirmed is published (PO-25). */
 async function publishWithPreview(session: Session, options: PublishOptions, ask: AskPublish): Promise<void> {
   const { message, dryRun, leaveBehind, on, tree } = options;
   const input = { message, on, tree, ...(leaveBehind === true ? { leaveBehind } : {}) };
   let shown = {};
   if (dryRun || session.options.yes !== true) {
-    const planned = answerOf(await ask({ ...input, dryRun: true }), "published");
+    const planned = await ask({ ...input, dryRun: true });
     if (dryRun) return showDryRun(session, planned, serverReader(session));
     await confirmPublish(session, planned, serverReader(session), "Publish");
     if (planned.preview !== undefined) shown = { tree: planned.tree, after: planned.preview.after };
   }
-  showPublished(session, answerOf(await ask({ ...input, ...shown, dryRun: false }), "published"));
+  showPublished(session, await ask({ ...input, ...shown, dryRun: false }));
 }

@@ -2,16 +2,19 @@
 import type { Command } from "commander";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { nothingPublished, versionNotHere } from "../../../core/protocol/policy.ts";
-import type { AnswerJson } from "../../admin-api/answer-json.ts";
-import { asMutation, attach, showOutcome, withExample, type MutationOptions } from "../actions.ts";
+import { asMutation, attach, showOutcome, withExample, type DryRunFields, type MutationOptions } from "../actions.ts";
 import type { CliHost } from "../host.ts";
 import { serverReader } from "./policy-diff.ts";
-import { answerOf, type Session } from "../session.ts";
+import type { Answer, Session } from "../session.ts";
+
+export interface Outputs {
+  readonly "config pull": Pulled & DryRunFields;
+}
 
 interface PullOptions extends MutationOptions {
   readonly stacks?: string;
 }
-type Pulled = Omit<Extract<AnswerJson, { answer: "pulled" }>, "answer">;
+type Pulled = Answer<"config-pull">;
 
 export function addPull(group: Command, host: CliHost): void {
   const command = asMutation(group.command("pull"))
@@ -24,8 +27,7 @@ export function addPull(group: Command, host: CliHost): void {
     const { isOn } = await askAuthors(session);
     const own = isOn || stacks !== undefined ? ownStacks(session, stacks) : null;
     if (own !== null && !own.isServers) return show(session, await pullHere(session, own.folder, version, dryRun));
-    const { answer: _answer, ...pulled } = answerOf(await session.ask("config-pull", { version, dryRun }), "pulled");
-    show(session, pulled);
+    show(session, await session.ask("config-pull", { version, dryRun }));
   });
 }
 
@@ -38,7 +40,8 @@ async function pullHere(session: Session, folder: string, named: string | undefi
   if (policy.sources.length === 0) throw new Refused(nothingPublished);
   const changes = await fillStacks(folder, policy, serverReader(session), dryRun);
   const isLive = tree === live.tree;
-  // Without authors a publish reads the server's own folder, which is as old as before.
+  // With authors, the bolt is told that a pull has happened. Without them it is not: a publish then reads the server's
+  // own folder, which this pull did not update.
   if (isLive && !dryRun && live.standing?.isOn === true) await session.ask("config-pull", { filled: tree });
   return { ...changes, version, tree, isLive };
 }

@@ -22,11 +22,17 @@ import { loadTokenFile } from "../../admin-api/access/token-file.ts";
 import { attachList, withExample } from "../actions.ts";
 import { readLicenses } from "./license-commands.ts";
 import { localConfig, localPin, configSources } from "./local-server.ts";
-import { answerOf, refusalIn, type Session } from "../session.ts";
+import { refusalIn, type Session } from "../session.ts";
 import { askStatus } from "../members/status.ts";
-import type { VerbOutputs } from "../verb-outputs.ts";
 import type { CliHost } from "../host.ts";
 import { inspectStacks } from "../../../adapters/config/stacks-writers.ts";
+
+export interface Outputs {
+  readonly doctor: {
+    readonly healthy: boolean;
+    readonly findings: readonly Finding[];
+  };
+}
 
 const columns: readonly Column<Finding>[] = [
   { name: "CHECK", of: ({ check }) => checkName(check), released: { name: "CHECK", of: ({ check }) => check } },
@@ -56,7 +62,7 @@ export function addDoctor(root: Command, host: CliHost): void {
       rows: findings,
       columns,
       nameOf: ({ check }) => check,
-      json: (rows): VerbOutputs["doctor"] => ({ healthy, findings: rows }),
+      json: (rows): Outputs["doctor"] => ({ healthy, findings: rows }),
       changeKey: findings.map(({ check, result }) => `${check} ${result}`).join(", "),
     });
     if (healthy) return;
@@ -78,30 +84,30 @@ async function allFindings(session: Session): Promise<Finding[]> {
     const { withDatabaseFindings } = await import("./stopped-database.ts");
     return [...local, ...(await withDatabaseFindings(stopped, config))];
   }
-  const told = status.findings ?? (await checkOldServer(session, status, config));
-  const toldOf = (check: string): Finding | undefined => told.find((one) => one.check === check);
-  // What the server runs with goes before its files, unless they would not start it again.
+  const reported = status.findings ?? (await checkOldServer(session, status, config));
+  const reportedFor = (check: string): Finding | undefined => reported.find((one) => one.check === check);
+  // The server's own finding wins over that about its files, unless the files would keep it from starting again.
   const merged = local.map((one) => {
-    const other = toldOf(one.check);
+    const other = reportedFor(one.check);
     return other === undefined || (one.result === "failed" && other.result === "ok") ? one : other;
   });
   const peers = status.mode === "spanner" ? status.bolts.filter(({ marks }) => !marks.includes("this bolt")) : [];
-  const clocks = peers.map(clockFinding).filter(({ check }) => toldOf(check) === undefined);
+  const clocks = peers.map(clockFinding).filter(({ check }) => reportedFor(check) === undefined);
   const ports = await Promise.all(
-    peers.filter(({ name }) => toldOf(`peer ${name}`) === undefined).map((peer) => peerFinding(peer, host)),
+    peers.filter(({ name }) => reportedFor(`peer ${name}`) === undefined).map((peer) => peerFinding(peer, host)),
   );
-  const rest = told.filter(({ check }) => local.every((one) => one.check !== check));
+  const rest = reported.filter(({ check }) => local.every((one) => one.check !== check));
   const at = rest.findIndex(({ check }) => check === "roster") + 1;
   const all = [...merged, ok("server", `${status.name} answers`), ...rest.toSpliced(at, 0, ...clocks, ...ports)];
-  // The checks of each release keep their places in JSON, so later ones stand behind them, in this order (RL-2).
+  // Checks keep the positions in JSON that they were released with, so newer ones go last, in this order (RL-2).
   const later = ["stacks", "convergence"];
   return all.sort((a, b) => later.indexOf(a.check) - later.indexOf(b.check));
 }
 
 /** A server of an earlier release makes no findings itself. */
 async function checkOldServer(session: Session, status: StatusJson, config: ServerConfig | null): Promise<Finding[]> {
-  const { licence: time } = answerOf(await session.ask("licence", {}), "licence");
-  const { versions } = answerOf(await session.ask("config-history", {}), "policy-history");
+  const { licence: time } = await session.ask("licence", {});
+  const { versions } = await session.ask("config-history", {});
   return runChecks(status, { time, versions, dataDir: config?.dataDir });
 }
 
@@ -190,12 +196,15 @@ async function portFinding({ apiListen }: ServerConfig, host: CliHost): Promise<
   };
 }
 
-/** Of a clock with which the server finds no fault. */
+/** The finding for a peer's clock that the server reports no problem with. */
 function clockFinding({ name, skewMs }: BoltJson): Finding {
   return ok(`clock of ${name}`, skewMs === null ? "not known yet" : `differs by ${ageText(Math.abs(skewMs))}`);
 }
 
-/** Of a peer with which the server finds no fault: it may have dialed out itself, while nobody gets in. */
+/**
+ * Dials a peer that the server reports no problem with. The peer may have opened the link itself, while its own port is
+ * closed.
+ */
 async function peerFinding(peer: BoltJson, host: CliHost): Promise<Finding> {
   const check = `peer ${peer.name}`;
   const addresses = peer.addresses.grpc;

@@ -7,13 +7,27 @@ import { boltIn, primaryLines } from "../../../adapters/status/pair-text.ts";
 import type { BoltJson } from "../../../adapters/status/status-json.ts";
 import { nameOf } from "../../../adapters/status/trouble-text.ts";
 import { drainLimits } from "../../../core/protocol/moves.ts";
-import type { AnswerJson } from "../../admin-api/answer-json.ts";
-import type { MovesJson } from "../../admin-api/report-json.ts";
-import { asMutation, attach, showOutcome, withExample, type MutationOptions } from "../actions.ts";
+import type { MovesJson } from "../../admin-api/verbs/placement.ts";
+import {
+  asMutation,
+  attach,
+  showOutcome,
+  withExample,
+  type DryRunFields,
+  type Mutation,
+  type MutationOptions,
+} from "../actions.ts";
 import type { CliHost } from "../host.ts";
 import { askPair, awaitBriefly, inPairWords, pauseMs, triesMax, type PairStatus } from "./pair-session.ts";
-import { rateOf } from "../placement/rate.ts";
-import { answerOf, badUsage, refusalIn, type Session } from "../session.ts";
+import { badUsage, refusalIn, type Answer, type Session } from "../session.ts";
+import { rateOf } from "../option-values.ts";
+import type { PrimaryJson } from "../../../adapters/status/pair-json.ts";
+
+export interface Outputs {
+  readonly "server promote": Mutation<"promote", "target" | "row"> & { readonly primary: PrimaryJson | null };
+  readonly "peer switchover": { readonly bolt: string } & DryRunFields;
+  readonly "peer return": { readonly bolt: string } & DryRunFields;
+}
 
 interface PromoteOptions extends MutationOptions {
   readonly withoutCopy: boolean;
@@ -23,7 +37,7 @@ interface MoveOptions extends MutationOptions {
   readonly rate: number;
 }
 
-const passingCodes: ReadonlySet<RefusalCode> = new Set(["NOT_DEAD", "BUSY", "UNREACHABLE"]);
+const temporaryCodes: ReadonlySet<RefusalCode> = new Set(["NOT_DEAD", "BUSY", "UNREACHABLE"]);
 
 export function addFailoverCommands(root: Command, peer: Command, host: CliHost): void {
   const server = root.command("server").description("The role of this server.");
@@ -52,7 +66,7 @@ export function addFailoverCommands(root: Command, peer: Command, host: CliHost)
 async function promote(session: Session, options: PromoteOptions, [bolt]: readonly string[]): Promise<void> {
   const { withoutCopy, dryRun } = options;
   const check = { bolt: bolt ?? null, withoutCopy, dryRun: true };
-  const checked = answerOf(await askPatiently(session, () => session.ask("promote", check)), "promoted");
+  const checked = await askPatiently(session, () => session.ask("promote", check));
   const status = await askPair(session);
   const { target } = checked;
   const name = nameOf(status, target);
@@ -64,7 +78,7 @@ async function promote(session: Session, options: PromoteOptions, [bolt]: readon
     session.note(`Should ${name} be alive, the machines that reach it stay with it.`);
   }
   await session.confirm(`Take over from ${name}?`, !isAsked, `This moves all machines of ${name}`);
-  const { row } = dryRun ? checked : answerOf(await session.ask("promote", { bolt: target, withoutCopy }), "promoted");
+  const { row } = dryRun ? checked : await session.ask("promote", { bolt: target, withoutCopy });
   showOutcome(session, {
     isDryRun: dryRun,
     would: row === null ? `take over from ${name}` : `go on serving in place of ${name}`,
@@ -75,14 +89,14 @@ async function promote(session: Session, options: PromoteOptions, [bolt]: readon
   });
 }
 
-/** Right after a power cut or a start the answer is "not yet". */
-async function askPatiently(session: Session, ask: () => Promise<AnswerJson>): Promise<AnswerJson> {
+/** Repeats a request for some seconds while it is refused for now, as it is right after a power cut or a start. */
+async function askPatiently<Result>(session: Session, ask: () => Promise<Result>): Promise<Result> {
   for (let tries = 1; ; tries++) {
     try {
       return await ask();
     } catch (caught) {
       const { code, retryAfterS } = refusalIn(caught);
-      const mayPass = passingCodes.has(code) && retryAfterS !== undefined && tries < triesMax;
+      const mayPass = temporaryCodes.has(code) && retryAfterS !== undefined && tries < triesMax;
       if (!mayPass || !(await session.host.pause(pauseMs))) throw caught;
     }
   }
@@ -111,11 +125,9 @@ async function switchOver(session: Session, { rate, dryRun }: MoveOptions, [text
   const to = status.standbys?.[bolt];
   if (to === undefined)
     throw new Refused({ code: "NOT_STANDBY", message: `Nobody stands by for ${name}.`, next: "vigocli peer status" });
-  const { left } = answerOf(await session.ask("drain", { bolt, to, rate, dryRun }), "drain").report;
+  const { left } = (await session.ask("drain", { bolt, to, rate, dryRun })).report;
   const moves = `${countText(left, "machine")} from ${name} to ${nameOf(status, to)}`;
-  const ask = async (): Promise<readonly MovesJson[]> => [
-    answerOf(await session.ask("drain-status", { bolt }), "drain").report,
-  ];
+  const ask = async (): Promise<readonly MovesJson[]> => [(await session.ask("drain-status", { bolt })).report];
   if (!dryRun) await awaitMoves(session, ask);
   showOutcome(session, {
     isDryRun: dryRun,
@@ -140,8 +152,7 @@ async function bringBack(session: Session, { rate, dryRun }: MoveOptions, [text]
   if (marks.includes("draining")) await session.ask("activate", { bolt, dryRun });
   if (!dryRun) {
     await awaitAgreement(session);
-    const reportsOf = (answer: AnswerJson): readonly MovesJson[] => {
-      const { bolts } = answerOf(answer, "rebalance");
+    const reportsOf = ({ bolts }: Answer<"rebalance">): readonly MovesJson[] => {
       const needed = bolts.filter((one) => one.bolt === bolt || one.bolt === status.standbys?.[bolt]);
       const missing = needed.flatMap((one) => (one.report === null ? [one.name] : []));
       if (missing.length > 0)
@@ -165,19 +176,28 @@ async function bringBack(session: Session, { rate, dryRun }: MoveOptions, [text]
   });
 }
 
-/** A primary that has just started may not know that it was fenced, nor its standby that this has ended. */
+/**
+ * Waits until the member lists of the servers are equal. A primary that has just started may not know yet that it was
+ * fenced, and its standby may not know that the fence was lifted.
+ */
 async function awaitAgreement(session: Session): Promise<void> {
-  await awaitBriefly(session, async () => answerOf(await session.ask("verify", {}), "verify").equal);
+  await awaitBriefly(session, async () => (await session.ask("verify", {})).equal);
 }
 
-/** Machines that are off never arrive, so this waits only while there is progress within --timeout. */
+/**
+ * Waits until all machines have moved. Those that are off never arrive, so it gives up after --timeout without
+ * progress.
+ */
 async function awaitMoves(session: Session, ask: () => Promise<readonly MovesJson[]>): Promise<void> {
   const { host, timeoutMs } = session;
-  for (let [least, untilMs] = [Infinity, 0]; ;) {
+  let least = Infinity;
+  let untilMs = 0;
+  for (;;) {
     const reports = await ask();
     const open = reports.reduce((sum, { left, underway }) => sum + left + underway, 0);
     if (open === 0) return;
-    if (open < least) [least, untilMs] = [open, host.nowMs() + timeoutMs];
+    if (open < least) untilMs = host.nowMs() + timeoutMs;
+    least = Math.min(least, open);
     if (host.nowMs() < untilMs && (await host.pause(pauseMs))) continue;
     const named = reports.flatMap(({ stragglers }) => stragglers).slice(0, 5);
     throw new Refused({
