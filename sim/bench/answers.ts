@@ -1,6 +1,6 @@
 /**
- * The cost of copied fleets: memory of 500,000 rows of 100 bolts, the first page of all envoys, bytes of changes, and
- * checking rows against their root.
+ * Measures what a bolt pays for its copies of the other bolts' fleets: the memory for 500,000 rows of 100 bolts, the
+ * time to list them, the bytes of their changes, and the time to check rows against the root of their tree.
  */
 import { required } from "../../src/core/kernel/assert.ts";
 import { Malformed } from "../../src/core/kernel/bytes.ts";
@@ -26,51 +26,53 @@ import { mergePages } from "../../src/core/rooms/query/merging.ts";
 import { groupingOf, nextStep, pageAt, type Counted } from "../../src/core/rooms/query/offset-search.ts";
 import { continueTally, countsOf } from "../../src/core/rooms/query/row-tally.ts";
 import { encodeFrame } from "../../src/core/wire/frames.ts";
-import { medianOf, type Figure, type NowMs } from "./figure.ts";
+import { medianOf, quantileOf, repeated, timed, type Report } from "./figure.ts";
 
 const bolts = 100;
 const rowsOfBolt = 5_000;
-const pages = 200;
-const repeats = 7;
 const routing = Roster.create().routing();
+/** The interval of the exchanges between bolts. */
 const roundS = 30;
 
-export function benchAnswers(nowMs: NowMs, rssBytes: () => number): readonly Figure[] {
-  const before = rssBytes();
+type Fleets = ReadonlyMap<BoltId, FleetTree>;
+
+export function benchAnswers(report: Report, { pages, runs }: { pages: number; runs: number }): void {
+  const beforeBytes = process.memoryUsage.rss();
   const fleets = new Map<BoltId, FleetTree>();
   for (let bolt = 0; bolt < bolts; bolt++) {
-    const rows = Array.from({ length: rowsOfBolt }, (_, number) => rowOf(bolt * rowsOfBolt + number, 1));
+    const rows = repeated(rowsOfBolt, (number) => rowOf(bolt * rowsOfBolt + number, 1));
     fleets.set(keyOf(`bolt ${bolt}`) as BoltId, FleetTree.of(rows));
   }
-  const mb = (rssBytes() - before) / 1_000_000;
+  report("fleet_500k_rows_mb", (process.memoryUsage.rss() - beforeBytes) / 1_000_000, "MB");
+  const medianMs = (work: () => unknown): number => medianOf(repeated(runs, () => timed(work)));
+  const pageMs = (filter: EnvoyFilter): number[] =>
+    repeated(pages, () => timed(() => makePage(fleets, { ...firstPage, filter })));
+  report("list_first_page_ms_p99", quantileOf(pageMs(allEnvoys), 0.99), "ms");
+  // A filter that matches nothing scans all rows.
+  report("list_rare_page_ms_p99", quantileOf(pageMs({ ...allEnvoys, status: "failed" }), 0.99), "ms");
+  report(
+    "list_counts_ms",
+    medianMs(() => countByState(fleets)),
+    "ms",
+  );
+  report(
+    "list_offset_ms",
+    medianMs(() => makeMiddlePage(fleets, "hostname")),
+    "ms",
+  );
+  report(
+    "list_offset_by_run_ms",
+    medianMs(() => makeMiddlePage(fleets, "last-run")),
+    "ms",
+  );
   const delta = exchangeBytes(1, 30_000, 300);
+  report("delta_bytes_1pct_30k", delta.asked + delta.given, "B");
+  // Of the 10,000 rows of each other bolt, ten change between two exchanges.
   const round = exchangeBytes(bolts - 1, 10_000, 10);
-  return [
-    { name: "fleet_500k_rows_mb", value: mb, unit: "MB" },
-    { name: "list_first_page_ms_p99", value: pageMs(fleets, allEnvoys, nowMs), unit: "ms" },
-    { name: "list_rare_page_ms_p99", value: pageMs(fleets, { ...allEnvoys, status: "failed" }, nowMs), unit: "ms" },
-    { name: "list_counts_ms", value: countsMs(fleets, nowMs), unit: "ms" },
-    { name: "list_offset_ms", value: offsetMs(fleets, "hostname", nowMs), unit: "ms" },
-    { name: "list_offset_by_run_ms", value: offsetMs(fleets, "last-run", nowMs), unit: "ms" },
-    { name: "delta_bytes_1pct_30k", value: delta.asked + delta.given, unit: "B" },
-    // A hundred bolts of 10,000: in 30 s, the interval of one exchange, ten rows of each change.
-    { name: "fleet_bytes_per_s_1m_1pct_5min", value: round.given / roundS, unit: "B/s" },
-    { name: "fleet_questions_per_s_1m_1pct_5min", value: round.asked / roundS, unit: "B/s" },
-    { name: "fleet_rows_10k_ms", value: checkedMs(10_000, nowMs), unit: "ms" },
-    { name: "fleet_root_1pct_30k_ms", value: rootMs(30_000, nowMs), unit: "ms" },
-  ];
-}
-
-/** The time for an operator's page of envoys from the copies; a filter without matches scans all rows. */
-function pageMs(fleets: ReadonlyMap<BoltId, FleetTree>, filter: EnvoyFilter, nowMs: NowMs): number {
-  const took: number[] = [];
-  for (let page = 0; page < pages; page++) {
-    const start = nowMs();
-    makePage(fleets, { ...firstPage, filter });
-    took.push(nowMs() - start);
-  }
-  took.sort((a, b) => a - b);
-  return required(took[Math.floor(pages * 0.99) - 1], "no pages were timed");
+  report("fleet_bytes_per_s_1m_1pct_5min", round.given / roundS, "B/s");
+  report("fleet_questions_per_s_1m_1pct_5min", round.asked / roundS, "B/s");
+  report("fleet_rows_10k_ms", medianMs(checkOfRows(10_000)), "ms");
+  report("fleet_root_1pct_30k_ms", rootMs(30_000, runs), "ms");
 }
 
 const firstPage: EnvoyQuery = {
@@ -82,7 +84,7 @@ const firstPage: EnvoyQuery = {
   at: null,
 };
 
-function makePage(fleets: ReadonlyMap<BoltId, FleetTree>, query: EnvoyQuery): void {
+function makePage(fleets: Fleets, query: EnvoyQuery): void {
   const parts = new Map<BoltId, EnvoyPage>();
   for (const [bolt, tree] of fleets) {
     const matcher = rowMatcher(query.filter, bolt, routing);
@@ -91,11 +93,8 @@ function makePage(fleets: ReadonlyMap<BoltId, FleetTree>, query: EnvoyQuery): vo
   JSON.stringify(mergePages(parts, query).rows);
 }
 
-/** The rows of all fleets counted for a request. */
-function countRows(
-  fleets: ReadonlyMap<BoltId, FleetTree>,
-  request: Parameters<typeof groupingOf>[0],
-): readonly Counted[] {
+/** Counts the rows of each fleet in the groups that the request asks for. */
+function countRows(fleets: Fleets, request: Parameters<typeof groupingOf>[0]): readonly Counted[] {
   const { filter, ...grouping } = groupingOf(request);
   return [...fleets].map(([bolt, tree]) => {
     const matcher = rowMatcher(filter, bolt, routing);
@@ -105,30 +104,15 @@ function countRows(
   });
 }
 
-/** The time to count all envoys by their states. */
-function countsMs(fleets: ReadonlyMap<BoltId, FleetTree>, nowMs: NowMs): number {
-  const took = Array.from({ length: repeats }, () => {
-    const start = nowMs();
-    const counted = countRows(fleets, { type: "counts", filter: allEnvoys });
-    countsOf(
-      counted.map(({ counts }) => counts),
-      allEnvoys,
-    );
-    return nowMs() - start;
-  });
-  return medianOf(took);
+function countByState(fleets: Fleets): void {
+  const counted = countRows(fleets, { type: "counts", filter: allEnvoys }).map(({ counts }) => counts);
+  countsOf(counted, allEnvoys);
 }
 
-/** The time for the page that begins in the middle of all envoys. */
-function offsetMs(fleets: ReadonlyMap<BoltId, FleetTree>, sort: EnvoySort, nowMs: NowMs): number {
-  const took = Array.from({ length: repeats }, () => {
-    const start = nowMs();
-    let request = pageAt({ ...firstPage, sort }, (bolts * rowsOfBolt) / 2);
-    while (request.type === "offset") request = nextStep(request, countRows(fleets, request));
-    if (request.type === "page") makePage(fleets, request.query);
-    return nowMs() - start;
-  });
-  return medianOf(took);
+function makeMiddlePage(fleets: Fleets, sort: EnvoySort): void {
+  let request = pageAt({ ...firstPage, sort }, (bolts * rowsOfBolt) / 2);
+  while (request.type === "offset") request = nextStep(request, countRows(fleets, request));
+  if (request.type === "page") makePage(fleets, request.query);
 }
 
 /** The bytes of request and reply in one exchange about fleets with `changed` changed rows each. */
@@ -137,8 +121,8 @@ function exchangeBytes(
   size: number,
   changed: number,
 ): { readonly asked: number; readonly given: number } {
-  const tree = FleetTree.of(Array.from({ length: size }, (_, number) => rowOf(number, 1)));
-  const patches = Array.from({ length: changed }, (_, step) => {
+  const tree = FleetTree.of(repeated(size, (number) => rowOf(number, 1)));
+  const patches = repeated(changed, (step) => {
     const at = Math.floor((step * size) / changed);
     const before = required(tree.rowAt(at), "a row of the tree is missing");
     const { lastRun, lastRunMs } = before;
@@ -152,7 +136,7 @@ function exchangeBytes(
   const part = { type: "changes", proof: null, rows: [], patches, removed: [], next: null } as const;
   const held = fleetVersion(1);
   const requested = fleetVersion(2);
-  const requests = Array.from({ length: fleets }, (_, at) => {
+  const requests = repeated(fleets, (at) => {
     return { author: keyOf(`bolt ${at}`) as BoltId, held, requested, after: null };
   });
   const parts = requests.map(() => part);
@@ -166,13 +150,11 @@ function fleetVersion(version: number): FleetVersion {
   return { incarnation: 1_000_000, version };
 }
 
-/** The time to decode chunks of rows and to check them against the author's root. */
-function checkedMs(size: number, nowMs: NowMs): number {
-  const tree = FleetTree.of(Array.from({ length: size }, (_, number) => rowOf(number, 1)));
+/** Returns the work of decoding the chunks of `size` rows and checking them against their author's root. */
+function checkOfRows(size: number): () => void {
+  const tree = FleetTree.of(repeated(size, (number) => rowOf(number, 1)));
   const chunks = tree.chunks.map(({ rows }) => encodeRows(rows));
-  const took: number[] = [];
-  for (let repeat = 0; repeat < repeats; repeat++) {
-    const start = nowMs();
+  return () => {
     let count = 0;
     const digests = chunks.map((bytes) => {
       const rows = decodeRows(bytes, chunkRowsMax);
@@ -180,25 +162,23 @@ function checkedMs(size: number, nowMs: NowMs): number {
       count += rows.length;
       return chunkDigest(rows);
     });
-    if (rootOf(count, digests) !== tree.root()) throw new Error("another root");
-    took.push(nowMs() - start);
-  }
-  return medianOf(took);
+    if (rootOf(count, digests) !== tree.root()) throw new Error("the decoded rows have another root");
+  };
 }
 
 /** The time to compute the root for a beacon after one row in a hundred has changed. */
-function rootMs(size: number, nowMs: NowMs): number {
-  const rows = Array.from({ length: size }, (_, number) => rowOf(number, 1));
+function rootMs(size: number, runs: number): number {
+  const rows = repeated(size, (number) => rowOf(number, 1));
   const tree = FleetTree.of(rows);
   tree.root();
-  const took: number[] = [];
-  for (let repeat = 0; repeat < repeats; repeat++) {
-    const changed = rows.filter((_, number) => number % 100 === repeat);
-    const start = nowMs();
-    tree.with(changed.map((before, at) => ({ before, after: rowOf(at * 100 + repeat, 2 + repeat) }))).root();
-    took.push(nowMs() - start);
-  }
-  return medianOf(took);
+  const tookMs = repeated(runs, (run) => {
+    const first = run % 100;
+    const changed = rows.filter((_, number) => number % 100 === first);
+    return timed(() =>
+      tree.with(changed.map((before, at) => ({ before, after: rowOf(at * 100 + first, 2 + run) }))).root(),
+    );
+  });
+  return medianOf(tookMs);
 }
 
 function rowOf(number: number, lastRun: number): FleetRow {

@@ -1,14 +1,11 @@
-/**
- * The speed of owner look-ups and overlap checks, in tables of ten thousand patterns of several shapes. The two gates
- * take the worst shape.
- */
-import type { Figure } from "./figure.ts";
+/** Measures owner look-ups and overlap checks, in tables of 10,000 patterns of several shapes. */
 import type { Outcome } from "../../src/core/kernel/refusal.ts";
 import { parsePattern, type Pattern } from "../../src/core/pattern/glob.ts";
 import { parseHostname, type Hostname } from "../../src/core/pattern/hostname.ts";
 import { buildTable, type PatternTable } from "../../src/core/pattern/table.ts";
+import { timed, type Report } from "./figure.ts";
 
-/** A table of one shape, with names to look up (some matched late or by nobody) and patterns that overlap nothing. */
+/** A table of one shape, with names to look up, some of which have no owner, and patterns that overlap nothing. */
 export interface PatternWorkload {
   readonly shape: string;
   readonly table: PatternTable<number>;
@@ -24,7 +21,7 @@ interface Shape {
   readonly shape: string;
   readonly entry: (n: number) => string;
   readonly hostname: (n: number) => string;
-  readonly strangers: readonly string[];
+  readonly unrelated: readonly string[];
 }
 
 const shapes: readonly Shape[] = [
@@ -32,37 +29,37 @@ const shapes: readonly Shape[] = [
     shape: "domains",
     entry: (n) => `*.site${n}.example.com`,
     hostname: (n) => `web7.rack3.site${n}.example.com`,
-    strangers: ["*.elsewhere.example.com", "*[a-f].example.net"],
+    unrelated: ["*.elsewhere.example.com", "*[a-f].example.net"],
   },
   {
     shape: "prefixes",
     entry: (n) => `host${n}-*.east.example.com`,
     hostname: (n) => `host${n}-a.east.example.com`,
-    strangers: ["web*.east.example.com", "[a-g]*.east.example.com"],
+    unrelated: ["web*.east.example.com", "[a-g]*.east.example.com"],
   },
   {
     shape: "middles",
     entry: (n) => `*-svc${n}-*.corp`,
     hostname: (n) => `eu-svc${n}-blue.corp`,
-    strangers: ["*-svc[a-f]-*.com", "[a-f]*.[a-b]orp.net"],
+    unrelated: ["*-svc[a-f]-*.com", "[a-f]*.[a-b]orp.net"],
   },
   {
     shape: "names",
     entry: (n) => `node${n}.example.com`,
     hostname: (n) => `node${n}.example.com`,
-    strangers: ["node[a-z]*.example.com", "*[a-z]*.*.example.com"],
+    unrelated: ["node[a-z]*.example.com", "*[a-z]*.*.example.com"],
   },
   {
     shape: "classes",
     entry: (n) => `web[0-9]${n}?.dc[1-4].example.com`,
     hostname: (n) => `web7${n}a.dc3.example.com`,
-    strangers: ["web[a-f]*.example.com", "*[0-9].dc[5-9].example.com"],
+    unrelated: ["web[a-f]*.example.com", "*[0-9].dc[5-9].example.com"],
   },
 ];
 
 /** The workloads, one for each shape of pattern. */
 export function patternWorkloads(): PatternWorkload[] {
-  return shapes.map(({ shape, entry, hostname, strangers: unrelated }) => {
+  return shapes.map(({ shape, entry, hostname, unrelated }) => {
     const entries = Array.from({ length: tableSize }, (_, n) => ({ pattern: valid(parsePattern(entry(n))), owner: n }));
     const hostnames = Array.from({ length: 500 }, (_, n) => {
       const known = hostname((n * 7_919) % tableSize);
@@ -82,34 +79,21 @@ function valid<T>(outcome: Outcome<T>): T {
   return outcome.value;
 }
 
-/** The gates `owner_lookup_us` and `overlap_10k_ms`, then the same for each shape and the time to build. */
-export function benchPatterns(nowMs: () => number): Figure[] {
-  const figures: Figure[] = [];
-  let slowestLookUpUs = 0;
-  let slowestOverlapMs = 0;
-  for (const workload of patternWorkloads()) {
-    const builtMs = timed(nowMs, () => buildIndexes(workload));
-    const lookUpUs = (timed(nowMs, () => lookUpMany(workload)) * 1_000) / lookUps;
-    const overlapMs = timed(nowMs, () => overlapMany(workload)) / (overlapRounds * workload.unrelated.length);
-    slowestLookUpUs = Math.max(slowestLookUpUs, lookUpUs);
-    slowestOverlapMs = Math.max(slowestOverlapMs, overlapMs);
-    figures.push(
-      { name: `owner_lookup_${workload.shape}_us`, value: lookUpUs, unit: "us" },
-      { name: `overlap_10k_${workload.shape}_ms`, value: overlapMs, unit: "ms" },
-      { name: `pattern_index_10k_${workload.shape}_ms`, value: builtMs, unit: "ms" },
-    );
+/** Reports the slowest shape first, because the targets apply to it, and then each shape. */
+export function benchPatterns(report: Report): void {
+  const results = patternWorkloads().map((workload) => ({
+    shape: workload.shape,
+    indexMs: timed(() => buildIndexes(workload)),
+    lookUpUs: (timed(() => lookUpMany(workload)) * 1_000) / lookUps,
+    overlapMs: timed(() => overlapMany(workload)) / (overlapRounds * workload.unrelated.length),
+  }));
+  report("owner_lookup_us", Math.max(...results.map(({ lookUpUs }) => lookUpUs)), "us");
+  report("overlap_10k_ms", Math.max(...results.map(({ overlapMs }) => overlapMs)), "ms");
+  for (const { shape, indexMs, lookUpUs, overlapMs } of results) {
+    report(`owner_lookup_${shape}_us`, lookUpUs, "us");
+    report(`overlap_10k_${shape}_ms`, overlapMs, "ms");
+    report(`pattern_index_10k_${shape}_ms`, indexMs, "ms");
   }
-  return [
-    { name: "owner_lookup_us", value: slowestLookUpUs, unit: "us" },
-    { name: "overlap_10k_ms", value: slowestOverlapMs, unit: "ms" },
-    ...figures,
-  ];
-}
-
-function timed(nowMs: () => number, run: () => void): number {
-  const startMs = nowMs();
-  run();
-  return nowMs() - startMs;
 }
 
 /** Builds both indexes, which a table does at its first use. */

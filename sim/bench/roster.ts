@@ -1,8 +1,7 @@
 /**
- * The speed of merging, viewing and comparing a roster of 10,000 verified rows: 16 bolts that claim in turn, as a fleet
- * does over years. Rows have stand-in signatures, and those of Ed25519 to measure signature checks.
+ * Measures merging, viewing and comparing a roster of 10,000 verified rows, in which 16 bolts claim patterns in turn as
+ * they would over years. The rows have stand-in signatures, except where the check of Ed25519 is measured.
  */
-import type { Figure } from "./figure.ts";
 import { required } from "../../src/core/kernel/assert.ts";
 import { Malformed } from "../../src/core/kernel/bytes.ts";
 import type { BoltId } from "../../src/core/kernel/id.ts";
@@ -18,13 +17,13 @@ import { joinClaimBytes, joinDomain } from "../../src/core/roster/row-codec.ts";
 import { inDomain } from "../../src/core/kernel/digest.ts";
 import type { Signer } from "../../src/core/wire/signatures.ts";
 import { checkRow, signRow } from "../../src/core/wire/rows.ts";
+import { medianOf, repeated, timed, type Report } from "./figure.ts";
 
 const rowCount = 10_000;
 const boltCount = 16;
-const repeats = 7;
 
-/** Measures with the caller's clock; each figure is the median of several runs. */
-export function benchRoster(nowMs: () => number): readonly Figure[] {
+/** Each figure is the median of `runs` runs. */
+export function benchRoster(report: Report, { runs }: { runs: number }): void {
   const rows = manyRows(createStandInSignatures(1));
   const shuffled = shuffle(rows);
   const full = rosterOf(rows);
@@ -32,51 +31,39 @@ export function benchRoster(nowMs: () => number): readonly Figure[] {
   const request = { vector: vectorOf(behind), digest: behind.digest() };
   full.digest();
   const ed25519 = createEd25519(null);
-  const strange = manyRows(ed25519).map(({ bytes, signature }) => ({ payload: bytes, signature }));
+  const unverified = manyRows(ed25519).map(({ bytes, signature }) => ({ payload: bytes, signature }));
   const check = (): void => {
-    for (const signed of strange) if (checkRow(signed, ed25519) instanceof Malformed) throw new Error("a bad row");
+    for (const signed of unverified) if (checkRow(signed, ed25519) instanceof Malformed) throw new Error("a bad row");
   };
-  return [
-    { name: "check_10k_signatures_ms", value: median(nowMs, check), unit: "ms" },
-    { name: "merge_10k_ms", value: median(nowMs, () => rosterOf(rows)), unit: "ms" },
-    { name: "merge_10k_shuffled_ms", value: median(nowMs, () => rosterOf(shuffled)), unit: "ms" },
-    {
-      name: "view_10k_ms",
-      value: median(
-        nowMs,
-        (roster) => roster.view(),
-        () => rosterOf(rows),
-      ),
-      unit: "ms",
-    },
-    {
-      name: "reconcile_10k_ms",
-      value: median(nowMs, () => answerReconcile(full, request, exchangeLimits.pageBytes)),
-      unit: "ms",
-    },
-  ];
+  const medianMs = (work: () => unknown): number => medianOf(repeated(runs, () => timed(work)));
+  report("check_10k_signatures_ms", medianMs(check), "ms");
+  report(
+    "merge_10k_ms",
+    medianMs(() => rosterOf(rows)),
+    "ms",
+  );
+  report(
+    "merge_10k_shuffled_ms",
+    medianMs(() => rosterOf(shuffled)),
+    "ms",
+  );
+  // A roster keeps its view, so each run needs a new roster.
+  const viewMs = repeated(runs, () => {
+    const roster = rosterOf(rows);
+    return timed(() => roster.view());
+  });
+  report("view_10k_ms", medianOf(viewMs), "ms");
+  report(
+    "reconcile_10k_ms",
+    medianMs(() => answerReconcile(full, request, exchangeLimits.pageBytes)),
+    "ms",
+  );
 }
 
 function rosterOf(rows: readonly SignedRow[]): Roster {
   const roster = Roster.create();
   roster.merge(rows);
   return roster;
-}
-
-function median(
-  nowMs: () => number,
-  run: (roster: Roster) => unknown,
-  prepare: () => Roster = () => Roster.create(),
-): number {
-  const taken: number[] = [];
-  for (let at = 0; at < repeats; at++) {
-    const roster = prepare();
-    const begin = nowMs();
-    run(roster);
-    taken.push(nowMs() - begin);
-  }
-  taken.sort((a, b) => a - b);
-  return required(taken[Math.floor(repeats / 2)], "no runs were timed");
 }
 
 function shuffle(rows: readonly SignedRow[]): readonly SignedRow[] {
@@ -87,7 +74,7 @@ function shuffle(rows: readonly SignedRow[]): readonly SignedRow[] {
     .map(({ row }) => row);
 }
 
-/** Heads are made by hand: each row names its author's last and the last of all. */
+/** The headers are made by hand: each row names the last row of its author, and the last row of all. */
 function manyRows(signatures: SignatureScheme): readonly SignedRow[] {
   const signers = Array.from({ length: boltCount + 1 }, (_, at) =>
     signerOf(signatures, signatures.generate(new Uint8Array(32).fill(at + 1))),

@@ -1,53 +1,90 @@
-/** The speed of whole simulated spanners over real time: real bolts, default intervals, oracles on. */
+/** Measures whole simulated spanners: real bolts and agents at their default intervals, with the oracles on. */
+import { required } from "../../src/core/kernel/assert.ts";
+import { secondUs } from "../../src/core/kernel/time.ts";
+import type { Scenario } from "../scenario/grammar.ts";
 import { loadScenario } from "../scenario/load.ts";
-import { play } from "../scenario/play.ts";
-import { medianOf, type Figure, type NowMs } from "./figure.ts";
+import { play, type PlayOptions, type Verdict } from "../scenario/play.ts";
+import { medianOf, repeated, timed, type Report } from "./figure.ts";
 
-const runs = 3;
-const bolts = Array.from({ length: 8 }, (_, at) => `b${at + 1}`);
-
-interface World {
-  /** The envoys of each bolt. */
-  readonly envoys: number;
-  readonly hours: number;
-  readonly isReal: boolean;
-}
-
-function scenarioText({ envoys, hours }: World): string {
-  const enrollments = bolts.map(
-    (name) => `  - {at: 60s, do: enrol, on: ${name}, envoys: ${envoys}, hostname: "web{n}.${name}.example.com"}`,
+/** Simulated time divided by real time, for eight bolts: idle, with 800 agents, and with encoding and Ed25519. */
+export function benchWorlds(report: Report, { hours, runs }: { hours: number; runs: number }): void {
+  const speedup = (scenario: Scenario, options: Partial<PlayOptions> = {}): number => {
+    const ratios = repeated(runs, () => {
+      const startedMs = performance.now();
+      return playThrough(scenario, options).simulatedMs / (performance.now() - startedMs);
+    });
+    return medianOf(ratios);
+  };
+  const enrollments = boltNames(8).map(
+    (name) => `{at: 60s, do: enrol, on: ${name}, envoys: 100, hostname: "web{n}.${name}.example.com"}`,
   );
-  return [
-    "name: bench",
-    `bolts: {count: ${bolts.length}}`,
-    "steps:",
-    "  - {at: 0s, do: found, on: b1}",
-    `  - {at: 1s, do: admit, by: b1, bolts: [${bolts.slice(1).join(", ")}]}`,
-    ...(envoys === 0 ? [] : enrollments),
-    `settle: ${hours}h`,
-    "",
-  ].join("\n");
+  report("eight_bolts_speedup", speedup(spanner(8, `${hours}h`)), "x");
+  report("eight_bolts_800_speedup", speedup(spanner(8, `${hours}h`, enrollments)), "x");
+  report("real_crypto_speedup", speedup(spanner(8, "1h"), { inBytes: true, realCrypto: true }), "x");
 }
 
-/** Simulated time divided by real time. */
-function speedup(nowMs: NowMs, world: World): number {
-  const loaded = loadScenario(scenarioText(world), "bench");
-  if (!loaded.ok) throw new Error("the bench's own scenario is wrong");
-  const options = { seed: 1, inBytes: world.isReal, realCrypto: world.isReal, keepRecords: 0 };
-  const ratios = Array.from({ length: runs }, () => {
-    const startedMs = nowMs();
-    const verdict = play(loaded.scenario, options);
-    if (!verdict.ok) throw new Error(`the bench's run failed: ${verdict.violations[0]?.text ?? ""}`);
-    return verdict.simulatedMs / (nowMs() - startedMs);
+/**
+ * The same ratio for seven bolts with 35,000 envoys. It is taken after founding and enrollment, as the median of
+ * several spans of simulated time, so that other load on the machine counts less.
+ */
+export function benchFleet(report: Report, { spans }: { spans: number }): void {
+  const firstSpanMin = 60;
+  const spanMin = 20;
+  // One step enrolls them in turn, so that no bolt gets more requests at once than it accepts.
+  const on = boltNames(7).join(", ");
+  const enrollment = `{at: 60s, do: enrol, on: [${on}], envoys: 5000, hostname: "web{n}.{name}.example.com"}`;
+  const served = "{finally: {that: every envoy served}}";
+  const marks: { readonly atUs: number; readonly ms: number }[] = [];
+  playThrough(spanner(7, `${firstSpanMin + spans * spanMin}m`, [enrollment], [served]), {
+    onCheck: (atUs) => {
+      if (atUs >= (firstSpanMin + marks.length * spanMin) * 60 * secondUs) marks.push({ atUs, ms: performance.now() });
+    },
   });
-  return medianOf(ratios);
+  const speeds = marks.slice(1).map(({ atUs, ms }, at) => {
+    const before = required(marks[at], "a span has no beginning");
+    return (atUs - before.atUs) / 1_000 / (ms - before.ms);
+  });
+  report("seven_bolts_35k_speedup", medianOf(speeds), "x");
 }
 
-export function benchWorlds(nowMs: NowMs): Figure[] {
-  const speedOf = (world: World): number => speedup(nowMs, world);
-  return [
-    { name: "eight_bolts_speedup", value: speedOf({ envoys: 0, hours: 24, isReal: false }), unit: "x" },
-    { name: "eight_bolts_800_speedup", value: speedOf({ envoys: 100, hours: 24, isReal: false }), unit: "x" },
-    { name: "real_crypto_speedup", value: speedOf({ envoys: 0, hours: 1, isReal: true }), unit: "x" },
-  ];
+/** Shows whether the scenario of a hundred bolts and half a million envoys fits into a machine. */
+export function benchHundred(report: Report, scenario: Scenario): void {
+  report("hundred_bolts_500k_s", timed(() => playThrough(scenario)) / 1_000, "s to enroll and serve 15 min");
+  report("hundred_bolts_rss_mb", process.memoryUsage.rss() / 1_048_576, "MiB");
+}
+
+/** The traffic of each of 100 idle bolts: the difference between a long and a short run, which begin alike. */
+export function benchGossip(report: Report, { minutes }: { minutes: number }): void {
+  const bolts = 100;
+  const settleMin = 5;
+  const short = playThrough(spanner(bolts, `${settleMin}m`), { inBytes: true }).run.world.multicast;
+  const long = playThrough(spanner(bolts, `${settleMin + minutes}m`), { inBytes: true }).run.world.multicast;
+  const boltSeconds = minutes * 60 * bolts;
+  report("idle_sent_100_bolts", (long.sentBytes - short.sentBytes) / boltSeconds, "B/s");
+  report("idle_received_100_bolts", (long.receivedBytes - short.receivedBytes) / boltSeconds, "B/s");
+}
+
+/** A scenario in which b1 founds a spanner and admits all others. Further steps and expectations are YAML. */
+function spanner(bolts: number, settle: string, steps: string[] = [], expectations: string[] = []): Scenario {
+  const admission = `{at: 1s, do: admit, by: b1, bolts: [${boltNames(bolts).slice(1).join(", ")}]}`;
+  const text = `
+name: bench
+bolts: {count: ${bolts}}
+steps: [${["{at: 0s, do: found, on: b1}", admission, ...steps].join(", ")}]
+expect: [${expectations.join(", ")}]
+settle: ${settle}
+`;
+  const loaded = loadScenario(text, "bench");
+  if (!loaded.ok) throw new Error(`the scenario is invalid: ${loaded.problems[0]?.message ?? ""}`);
+  return loaded.scenario;
+}
+
+function boltNames(count: number): string[] {
+  return repeated(count, (at) => `b${at + 1}`);
+}
+
+function playThrough(scenario: Scenario, options: Partial<PlayOptions> = {}): Verdict {
+  const verdict = play(scenario, { seed: 1, inBytes: false, realCrypto: false, keepRecords: 0, ...options });
+  if (!verdict.ok) throw new Error(`the scenario failed: ${verdict.violations[0]?.text ?? ""}`);
+  return verdict;
 }

@@ -1,4 +1,4 @@
-/** Scenario files on disk: named one by one, or all below a folder. */
+/** Reads scenario files that are named one by one, or that lie below a folder. */
 import { existsSync, lstatSync, readdirSync, readFileSync, statSync, type Stats } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -22,14 +22,18 @@ export interface OpenedScenarios {
   readonly problems: readonly Problem[];
 }
 
-/** More than any scenario needs; the grammar has a limit of its own. */
+/** This is more than any scenario needs; the grammar has a limit of its own. */
 const fileBytesMax = 4 * 1_048_576;
 
-/** The folder of the shipped scenarios, for sources and compiled programs alike. */
-export function shippedFolder(): string {
+/** The top of the checkout or of the installed package, for sources and compiled programs alike. */
+export function topFolder(): string {
   let folder = dirname(fileURLToPath(import.meta.url));
   while (!existsSync(join(folder, "scenarios")) && dirname(folder) !== folder) folder = dirname(folder);
-  return join(folder, "scenarios");
+  return folder;
+}
+
+export function shippedFolder(): string {
+  return join(topFolder(), "scenarios");
 }
 
 /** A scenario that ships, by its path in their folder. */
@@ -45,7 +49,7 @@ export function openScenarios(paths: readonly string[], check?: ScenarioCheck): 
   for (const file of paths.flatMap((path) => below(path, problems))) {
     const { text, badLine } = decodeText(readFileSync(file));
     const loaded = loadScenario(text, file, check);
-    // In a comment such bytes do no harm.
+    // Bytes that are not UTF-8 do no harm in a comment.
     const isGarbled = badLine !== null && JSON.stringify(loaded).includes(undecoded);
     if (isGarbled) refused(file, notUtf8, problems, badLine);
     else if (loaded.ok) files.push({ file, scenario: loaded.scenario, warnings: loaded.warnings });
@@ -54,7 +58,7 @@ export function openScenarios(paths: readonly string[], check?: ScenarioCheck): 
   return { files, problems };
 }
 
-/** Lines about what is played as written, and was probably not meant. */
+/** Warnings about things that are played as written, but were probably not meant. */
 export function warningsOf(opened: ScenarioFile): string[] {
   const placed = (opened.warnings ?? []).map(
     ({ file, line, column, message }) => `Warning: ${file}:${line}:${column}: ${message}`,
@@ -62,7 +66,7 @@ export function warningsOf(opened: ScenarioFile): string[] {
   return [...placed, ...rangeWarnings(opened)];
 }
 
-/** Lines about patterns with a range of numbers; the scenario is played as written, as a server would run (IN-9). */
+/** Warns of patterns that look like a range of numbers. They are played as written, as on a real server (IN-9). */
 function rangeWarnings({ file, scenario: { bolts } }: ScenarioFile): string[] {
   return [bolts, ...Object.values(bolts.each)].flatMap(({ patterns = [] }) =>
     patterns

@@ -1,4 +1,4 @@
-/** Plays random scenarios on the build of one mutant, in a thread of its own, until an oracle finds it (MU-3). */
+/** Plays random scenarios on a mutant, which is a build with one planted bug, until an oracle finds the bug (MU-3). */
 import { Worker } from "node:worker_threads";
 import type { Topic } from "../fuzz/generated-scenario.ts";
 import { buildMutant } from "../mutants/build.ts";
@@ -6,8 +6,7 @@ import type { Mutant } from "../mutants/catalog.ts";
 import type { Interval } from "./option-values.ts";
 import type { WorkerStart } from "./play-all.ts";
 import { playOrder, type PlayOrder, type PlayResult } from "./play-order.ts";
-import { playingThread } from "./thread-limits.ts";
-import { askThread, hangMs } from "./threads.ts";
+import { askThread, hangMs, playingThread } from "./threads.ts";
 
 /** One mutant as `vigosim mutants -o json` prints it. */
 export interface MutantReport {
@@ -15,7 +14,7 @@ export interface MutantReport {
   readonly area: string;
   readonly bug: string;
   readonly about: Topic;
-  /** `broken`: it does not compile, throws or hangs, which says nothing about the oracles. */
+  /** A mutant is `broken` if it does not compile, throws or hangs. That says nothing about the oracles. */
   readonly result: "killed" | "survived" | "broken";
   readonly seeds_played: number;
   readonly seeds_to_kill: number | null;

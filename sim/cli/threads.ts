@@ -1,23 +1,31 @@
 /** A pool of threads that work off orders; the results come in the order of the requests. */
 import { once } from "node:events";
-import { parentPort, Worker } from "node:worker_threads";
+import { parentPort, Worker, type ResourceLimits } from "node:worker_threads";
 import { required } from "../../src/core/kernel/assert.ts";
 import { errorCode } from "./failures.ts";
-import { playingThread } from "./thread-limits.ts";
 
+/**
+ * A thread that plays gets a young generation four times as large as V8's own choice: a check-in leaves little behind,
+ * but events that wait for minutes are copied each time it is full. The young generation is three semi-spaces.
+ */
+export const semiSpaceMb = 64;
+export const playingThread: ResourceLimits = { maxYoungGenerationSizeMb: 3 * semiSpaceMb };
 /** The largest number of results that wait in memory for an earlier one. */
 const aheadMax = 1_000;
 /** A run takes less than a second, and its shrinking a minute. */
 export const hangMs = 600_000;
 const ticks = 10;
 
-/** An order that hung, or ran out of memory. Its thread is of no more use. */
+/** An order that hung, or ran out of memory. Its thread cannot be used again. */
 export class LostOrder extends Error {}
 
-/** With it, a lost order gets a result, and a new thread takes the next. */
-interface Rescue<Order, Result> {
+/** Keeps the pool going when an order is lost: the order gets a result, and a new thread takes the next. */
+interface Supervision<Order, Result> {
+  /** An order that takes longer counts as lost. */
   readonly afterMs: number;
   readonly resultOf: (order: Order, why: string) => Result;
+  /** Sees each result of a thread as it arrives, before the next order is taken. */
+  readonly onResult?: ((result: Result) => void) | undefined;
 }
 
 /** Starts up to `jobs` threads of a program that calls `serveOrders`, each with `start` as its data. */
@@ -26,7 +34,7 @@ export async function* inThreads<Order, Result>(
   start: unknown,
   orders: Iterator<Order>,
   jobs: number,
-  rescue?: Rescue<Order, Result>,
+  supervision?: Supervision<Order, Result>,
 ): AsyncGenerator<Result> {
   const workers = new Set<Worker>();
   const results: Promise<Result>[] = [];
@@ -47,14 +55,15 @@ export async function* inThreads<Order, Result>(
   };
   const work = async (worker: Worker, order: Order): Promise<Result> => {
     try {
-      const result = (await askThread(worker, order, rescue?.afterMs)) as Result;
+      const result = (await askThread(worker, order, supervision?.afterMs)) as Result;
+      supervision?.onResult?.(result);
       idle.push(worker);
       return result;
     } catch (caught) {
-      if (rescue === undefined || !(caught instanceof LostOrder)) throw caught;
+      if (supervision === undefined || !(caught instanceof LostOrder)) throw caught;
       await worker.terminate();
       workers.delete(worker);
-      return rescue.resultOf(order, caught.message);
+      return supervision.resultOf(order, caught.message);
     } finally {
       dispatch();
     }
@@ -71,7 +80,7 @@ export async function* inThreads<Order, Result>(
   }
 }
 
-/** The result of one order. The limit is counted in ticks, so that a process that was suspended does not pass it. */
+/** Sends one order and awaits its result. The limit is counted in ticks, so that time in suspension does not count. */
 export async function askThread(worker: Worker, order: unknown, limitMs?: number): Promise<unknown> {
   const end = new AbortController();
   let left = ticks;
@@ -93,7 +102,7 @@ export async function askThread(worker: Worker, order: unknown, limitMs?: number
   }
 }
 
-/** The other end, in the thread. What `work` throws ends the thread, and `askThread` throws it. */
+/** Answers orders inside a thread. An exception of `work` ends the thread, and `askThread` throws it again. */
 export function serveOrders(work: (order: never) => unknown): void {
   const port = required(parentPort, "a worker runs outside a worker thread");
   port.on("message", (order: unknown) => {

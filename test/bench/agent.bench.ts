@@ -1,27 +1,22 @@
 /**
- * The agent beside CFEngine and Puppet: each keeps 950 files with content and mode, and finds nothing to change. Whole
- * processes run in turn, with the bare environment of a service; vigo also asks a real server. Then the memory of the
- * agent that stays. As root, on a machine for trials; the first line keeps Debian from starting the services of both:
- *
- *   systemctl mask cfengine3 cf-execd cf-serverd cf-monitord puppet
- *   apt-get install --no-install-recommends cfengine3 puppet-agent
- *   node .ci/ready.mjs && npx tsx test/bench/agent.bench.ts [turns] [runs of the agent that stays]
+ * Compares the agent with CFEngine and Puppet: each keeps the content and mode of 950 files, and finds nothing to
+ * change. Whole processes run in turn, with the bare environment of a service; vigo also asks a real server. Then the
+ * memory of a resident agent is measured. docs/BENCH.md says how to install the other two.
  */
 import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync, mkdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { createInterface } from "node:readline";
-import { required } from "../../src/core/kernel/assert.ts";
-import { expectAnswer, foundTrial, freePort, prepareTrial } from "../../src/programs/trial/trial.ts";
-import { cli, programs } from "../support/run-program.ts";
+import { medianOf, repeated, type Report } from "../../sim/bench/figure.ts";
+import { atExit, foundedServer, scratchFolder, tokenText, usageOf, writeText } from "../../sim/real/bench/setup.ts";
+import type { TrialServer } from "../../src/programs/trial/trial.ts";
+import { cli } from "../support/run-program.ts";
 
 type Words = readonly [string, ...string[]];
 
-const [turns = 7, residentRuns = 60] = process.argv.slice(2).map(Number);
-const folder = mkdtempSync(join(tmpdir(), "vigo-bench-"));
-const files = Array.from({ length: 950 }, (_, at) => ({
+const folder = scratchFolder();
+const files = repeated(950, (at) => ({
   path: join(folder, "files", `${at}.conf`),
   content: `setting_${at} = value ${at}\n`,
 }));
@@ -31,48 +26,31 @@ const env = {
   HOME: folder,
   LANG: "C.UTF-8",
 };
-const servers = await prepareTrial({
-  folder,
-  names: ["east"],
-  interval: "10s",
-  multicast: "off",
-  checkin: "1s",
-  multicastPort: await freePort(),
-});
-const server = required(servers[0], "a server");
 
-try {
-  const peers = {
-    "cf-agent installed": cfengine("installed"),
-    "cf-agent -f": cfengine("given"),
-    "cf-agent edit_line": cfengine("edited"),
-    "puppet apply": puppet(),
+export async function bench(report: Report, { turns, runs }: { turns: number; runs: number }): Promise<void> {
+  const others = {
+    cfengine_installed: cfengine("installed"),
+    cfengine_given: cfengine("given"),
+    cfengine_edited: cfengine("edited"),
+    puppet: puppet(),
   };
   mkdirSync(join(folder, "files"));
-  await publish();
-  const agents = Object.entries({ "vigo of /bootstrap": await bootstrapped(), "vigo of npm": packaged() });
+  const server = await foundedServer({ interval: "10s", checkin: "1s" });
+  await publish(server);
+  const agents = Object.entries({ vigo_bootstrap: await bootstrapped(server), vigo_npm: packaged() });
   const own = agents.map(([name, vigo]): [string, Words] => [name, [vigo, "run", "--once", ...state]]);
-  const times = timesInTurn([...Object.entries(peers), ...own]);
-  for (const [name, ms] of times) {
-    const shares = Object.keys(peers).map((peer) => `${(ms / (times.get(peer) ?? 0)).toFixed(3)} of ${peer}`);
-    process.stdout.write(`${name.padEnd(20)}${ms.toFixed(0).padStart(6)} ms  ${shares.join(", ")}\n`);
+  const times = timesInTurn([...Object.entries(others), ...own], turns);
+  for (const [name, ms] of times) report(`${name}_cpu_ms`, ms, "ms");
+  for (const [name, vigo] of agents) {
+    for (const other of Object.keys(others))
+      report(`${name}_of_${other}`, (times.get(name) ?? NaN) / (times.get(other) ?? NaN), "x");
+    await reportResident(report, name, vigo, runs);
   }
-  for (const [name, vigo] of agents) process.stdout.write(`${name.padEnd(20)}${await residentMemory(vigo)}\n`);
-} finally {
-  await server.end("SIGKILL");
-  rmSync(folder, { recursive: true, force: true });
-}
-
-function write(path: string, text: string): string {
-  mkdirSync(dirname(path), { recursive: true });
-  writeFileSync(path, text);
-  return path;
 }
 
 function installed(program: string): string {
   const path = spawnSync("sh", ["-c", `command -v ${program}`], { env, encoding: "utf8" }).stdout.trim();
-  if (path === "")
-    throw new Error(`${program} is missing; the head of test/bench/agent.bench.ts says how to install it`);
+  if (path === "") throw new Error(`${program} is missing; docs/BENCH.md says how to install it`);
   return path;
 }
 
@@ -93,14 +71,14 @@ function cfengine(how: "installed" | "given" | "edited"): Words {
     "}",
   ];
   const work = join(folder, `cfengine-${how}`);
-  const file = write(how === "installed" ? join(work, "inputs", "promises.cf") : `${work}.cf`, policy.join("\n"));
+  const file = writeText(how === "installed" ? join(work, "inputs", "promises.cf") : `${work}.cf`, policy.join("\n"));
   for (const name of ["bin", "inputs"]) mkdirSync(join(work, name), { recursive: true });
   symlinkSync(installed("cf-promises"), join(work, "bin", "cf-promises"));
   const agent = [installed("cf-agent"), "--no-lock", ...(how === "installed" ? [] : ["-f", file])];
   return ["unshare", "--net", "env", `CFENGINE_TEST_OVERRIDE_WORKDIR=${work}`, ...agent];
 }
 
-/** Without the facts for which it would call the metadata services of clouds; only it sees that setting. */
+/** Puppet runs without a network, and without the facts of clouds. An overlay hides that setting from others. */
 function puppet(): Words {
   const resources = files.map(({ path, content }) => `file { '${path}': content => '${content}', mode => '0644' }\n`);
   const work = join(folder, "puppet");
@@ -108,38 +86,34 @@ function puppet(): Words {
     (name) => `--${name}dir=${join(work, name)}`,
   );
   const clouds = ["ec2_metadata", "ec2_userdata", "az_metadata", "gce", "cloud"];
-  write(join(work, "etc", "facter", "facter.conf"), JSON.stringify({ facts: { blocklist: clouds } }));
+  writeText(join(work, "etc", "facter", "facter.conf"), JSON.stringify({ facts: { blocklist: clouds } }));
   const withSettings = [
     "sh",
     "-c",
     'mount -t overlay -o "lowerdir=$0:/etc" overlay /etc && exec "$@"',
     join(work, "etc"),
   ];
-  const manifest = write(join(work, "files.pp"), resources.join(""));
+  const manifest = writeText(join(work, "files.pp"), resources.join(""));
   return ["unshare", "--net", "--mount", ...withSettings, installed("puppet"), "apply", ...folders, manifest];
 }
 
-async function publish(): Promise<void> {
-  server.start([], programs.vigosrv);
-  await server.ready();
-  await foundTrial(servers);
+async function publish(server: TrialServer): Promise<void> {
   const resources = files.map(({ path, content }) => ({ file: path, content, mode: "0644" }));
-  write(join(server.dataDir, "stacks", "envoys.vgo"), '- {match: "*", crates: [files]}\n');
-  write(join(server.dataDir, "stacks", "configcrates", "files.vgo"), JSON.stringify({ resources }));
+  writeText(join(server.dataDir, "stacks", "envoys.vgo"), '- {match: "*", crates: [files]}\n');
+  writeText(join(server.dataDir, "stacks", "configcrates", "files.vgo"), JSON.stringify({ resources }));
   const { code, err } = await cli(server, ["config", "publish", "--yes"]);
   if (code !== 0) throw new Error(err);
 }
 
-/** Installs and enrolls below the folder; returns the program. */
-async function bootstrapped(): Promise<string> {
+/** Installs and enrolls the agent below the folder, with the bootstrap script. Returns the program. */
+async function bootstrapped(server: TrialServer): Promise<string> {
   const hostname = "bench.east.example.com";
-  const { token } = expectAnswer(await server.ask("token-create", { pattern: hostname, count: 1 }), "voucher");
-  const options = ["--root", folder, ...state, "--hostname", hostname, "--token", token ?? ""];
+  const options = ["--root", folder, ...state, "--hostname", hostname, "--token", await tokenText(server, hostname, 1)];
   execFileSync("sh", ["-s", "--", ...options], { env, input: await server.client().get("/bootstrap") });
   return join(folder, "opt", "vigo", "bin", "vigo");
 }
 
-/** The files of the package, outside of a checkout; returns the program. */
+/** Copies the files of the npm package out of the checkout. Returns the program. */
 function packaged(): string {
   for (const path of ["package.json", ".build/run", "src/programs/bin"]) {
     cpSync(join(import.meta.dirname, "..", "..", path), join(folder, "package", path), { recursive: true });
@@ -147,8 +121,8 @@ function packaged(): string {
   return join(folder, "package", "src", "programs", "bin", "vigo.mjs");
 }
 
-/** Median processor time of each, ms. Each shows first that it keeps the files, and afterwards that it touches none. */
-function timesInTurn(runners: readonly (readonly [string, Words])[]): ReadonlyMap<string, number> {
+/** The median processor time of each runner in ms. Each must first mend drift, and afterwards touch no file. */
+function timesInTurn(runners: readonly (readonly [string, Words])[], turns: number): ReadonlyMap<string, number> {
   for (const [name, words] of runners) {
     for (const { path } of [...files.slice(0, 1), ...files.slice(-1)]) writeFileSync(path, "drifted");
     processorMs(words);
@@ -157,10 +131,9 @@ function timesInTurn(runners: readonly (readonly [string, Words])[]): ReadonlyMa
   }
   const stamps = (): string => files.map(({ path }) => statSync(path).ctimeMs).join();
   const before = stamps();
-  const all = Array.from({ length: turns }, () => runners.map(([, words]) => processorMs(words)));
+  const all = repeated(turns, () => runners.map(([, words]) => processorMs(words)));
   if (stamps() !== before) throw new Error("a file was changed");
-  const median = (at: number): number => all.map((turn) => turn[at] ?? 0).sort((a, b) => a - b)[turns >> 1] ?? 0;
-  return new Map(runners.map(([name], at) => [name, median(at)]));
+  return new Map(runners.map(([name], at) => [name, medianOf(all.map((turn) => turn[at] ?? NaN))]));
 }
 
 /** User and system time of a program with all its threads and children. */
@@ -171,16 +144,17 @@ function processorMs(words: Words): number {
   return stderr.split(" ").reduce((sum, seconds) => sum + Number(seconds) * 1_000, 0);
 }
 
-async function residentMemory(vigo: string): Promise<string> {
+async function reportResident(report: Report, name: string, vigo: string, residentRuns: number): Promise<void> {
   const agent = spawn(vigo, ["run", "--log-format", "json", ...state], { env, stdio: ["ignore", "ignore", "pipe"] });
+  atExit(() => agent.kill("SIGKILL"));
   const ended = once(agent, "exit");
   let runs = 0;
   for await (const line of createInterface(agent.stderr))
     if (line.includes('"applied') && ++runs >= residentRuns) break;
-  const status = readFileSync(`/proc/${agent.pid}/status`, "utf8");
+  const { rssKb, filesKb, peakKb } = usageOf(agent);
   agent.kill();
   await ended;
-  const mib = (name: string): string =>
-    (Number(new RegExp(`${name}:\\s*(\\d+)`, "u").exec(status)?.[1]) / 1_024).toFixed(1);
-  return `${mib("VmRSS")} MiB resident after ${runs} runs (${mib("RssFile")} are files), ${mib("VmHWM")} at most`;
+  report(`${name}_rss_mb`, rssKb / 1_024, `MiB after ${runs} runs`);
+  report(`${name}_rss_files_mb`, filesKb / 1_024, "MiB");
+  report(`${name}_peak_mb`, peakKb / 1_024, "MiB");
 }

@@ -1,16 +1,16 @@
 /**
- * Prints what a standby costs its primary: a commit with the replication log against one without (at most 1.4 times),
- * and check-ins during a seed against those before it (less than 20 % fewer), with two real servers. Both sides of a
- * comparison take turns. Run: node .ci/ready.mjs && npx tsx test/bench/copy.bench.ts [rounds] [folder]
+ * Measures what a standby costs its primary: a commit with the replication log against one without, and, with two real
+ * servers, the check-ins during a seed against those before it. The two sides of a comparison take turns.
  */
 import { randomBytes } from "node:crypto";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { medianOf, repeated, type Report } from "../../sim/bench/figure.ts";
+import { prepareServers, restart, scratchFolder } from "../../sim/real/bench/setup.ts";
 import { monotonicUs, wallMs } from "../../src/adapters/os/clock.ts";
 import { CopyingStore } from "../../src/core/driver/copying-store.ts";
 import type { StorePort } from "../../src/core/driver/ports.ts";
+import { required } from "../../src/core/kernel/assert.ts";
 import type { Write } from "../../src/core/protocol/durable.ts";
 import { noPeers } from "../../src/core/protocol/pair.ts";
 import { foundTrial } from "../../src/programs/trial/trial.ts";
@@ -19,20 +19,18 @@ import { MemoryAgent } from "../support/memory-agent.ts";
 import { setPeers, statusOf, until } from "../support/pair.ts";
 import { openDatabaseAt } from "../support/store-disks.ts";
 import { tokenOf } from "../support/trial-agent.ts";
-import { TrialFleet } from "../support/trial-fleet.ts";
 
+/** Two measurements in turn: without the standby's work, and with it. */
+type Pair<T> = Readonly<Record<"without" | "within", T>>;
 type Took = Readonly<Record<"wall" | "processor", number>>;
 
-const rounds = Number(process.argv[2] ?? 7);
-const folder = mkdtempSync(join(process.argv[3] ?? tmpdir(), "vigo-bench-"));
-const envoys = Array.from({ length: 500 }, (_, at) => runWrite(`web${at}`, runOf(1), wallMs()));
+const folder = scratchFolder();
+const envoys = repeated(500, (at) => runWrite(`web${at}`, runOf(1), wallMs()));
 let lastRun = 0;
 
-try {
-  for (const underWay of [1, 16]) await benchCommits(underWay);
-  await benchSeed();
-} finally {
-  rmSync(folder, { recursive: true, force: true });
+export async function bench(report: Report, { rounds }: { rounds: number }): Promise<void> {
+  for (const underWay of [1, 16]) await benchCommits(report, rounds, underWay);
+  await benchSeed(report, rounds);
 }
 
 function runOfEach(): Write[] {
@@ -40,19 +38,19 @@ function runOfEach(): Write[] {
   return envoys.map((write) => ({ ...write, run, health: { ...write.health, lastNumber: lastRun } }));
 }
 
-async function benchCommits(underWay: number): Promise<void> {
+async function benchCommits(report: Report, rounds: number, underWay: number): Promise<void> {
   const plain = await openDatabaseAt(join(folder, `plain-${underWay}.db`));
   const logged = await openDatabaseAt(join(folder, `logged-${underWay}.db`));
   const ports = { store: logged.store, clock: { now: monotonicUs, wallMs }, randomBytes };
   const acknowledge = (): void => copying.release(copying.head?.number ?? 0, false);
   const copying = new CopyingStore(ports, logged.saved, { ...noPeers, standby: "two" }, acknowledge);
-  const pairs: [Took, Took][] = [];
+  const pairs: Pair<Took>[] = [];
   for (let round = 0; round < 3 * rounds; round++)
-    pairs.push([await commitUs(plain.store, underWay), await commitUs(copying, underWay)]);
+    pairs.push({ without: await commitUs(plain.store, underWay), within: await commitUs(copying, underWay) });
   await Promise.all([plain.close(), logged.close()]);
   for (const clock of ["wall", "processor"] as const) {
-    const figures = pairs.map(([without, within]) => [without[clock], within[clock]] as const);
-    print(`${clock} µs for the commit of a run, ${underWay} at once, without and with the log`, figures);
+    const figures = pairs.map(({ without, within }) => ({ without: without[clock], within: within[clock] }));
+    reportPairs(report, `log_${underWay}_at_once_${clock}`, figures, "us");
   }
 }
 
@@ -68,50 +66,40 @@ async function commitUs(store: Pick<StorePort, "commit">, underWay: number): Pro
   return { wall: (monotonicUs() - beganUs) / envoys.length, processor: (user + system) / envoys.length };
 }
 
-async function benchSeed(): Promise<void> {
-  const fleet = await TrialFleet.prepare({
-    names: ["one", "two"],
-    folder,
-    multicast: "off",
-    interval: "5s",
-    checkin: "1h",
-  });
-  const primary = fleet.server("one");
-  const agents = [] as MemoryAgent[];
+async function benchSeed(report: Report, rounds: number): Promise<void> {
+  const servers = await prepareServers({ names: ["one", "two"], interval: "5s" });
+  const [primary] = servers;
   const state = async (): Promise<string | undefined> => (await statusOf(primary)).pair?.sending?.state;
   const whole = (): Promise<void> => until("the copy is whole", async () => (await state()) === "following");
-  try {
-    setPeers(fleet.server("two"), "standby_of: [one]");
-    await fleet.start();
-    await foundTrial(fleet.servers);
-    await primary.end();
-    const { store, close } = await openDatabaseAt(join(primary.dataDir, "db", "vigo.db"));
-    for (let runs = 0; runs < 40; runs++) store.commit(runOfEach(), () => undefined);
-    await close();
-    setPeers(primary, "standby: two");
-    await fleet.start("one");
+  setPeers(required(servers[1], "there is no standby"), "standby_of: [one]");
+  await Promise.all(servers.map(restart));
+  await foundTrial(servers);
+  await primary.end();
+  const { store, close } = await openDatabaseAt(join(primary.dataDir, "db", "vigo.db"));
+  for (let runs = 0; runs < 40; runs++) store.commit(runOfEach(), () => undefined);
+  await close();
+  setPeers(primary, "standby: two");
+  await restart(primary);
+  await whole();
+  const token = await tokenOf(primary, "*", 8);
+  const agents = repeated(8, (at) => new MemoryAgent(`db${at}.one.example.com`, token));
+  for (const agent of agents) agent.start();
+  await until("all are served", () => agents.every(({ served }) => served.length > 0));
+  await checkInsPerSecond(agents);
+  const pairs: Pair<number>[] = [];
+  const seedsMs: number[] = [];
+  for (let round = 0; round < rounds; round++) {
+    const without = await checkInsPerSecond(agents);
+    const beganMs = performance.now();
+    await primary.ask("peer-reseed", {});
+    await sleep(1_000);
+    pairs.push({ without, within: await checkInsPerSecond(agents) });
+    if ((await state()) !== "seeding") throw new Error("the seed ended before the measurement");
     await whole();
-    const token = await tokenOf(primary, "*", 8);
-    agents.push(...Array.from({ length: 8 }, (_, at) => new MemoryAgent(`db${at}.one.example.com`, token)));
-    for (const agent of agents) agent.start();
-    await until("all are served", () => agents.every(({ served }) => served.length > 0));
-    await checkInsPerSecond(agents);
-    const pairs: [number, number][] = [];
-    for (let round = 0; round < rounds; round++) {
-      const before = await checkInsPerSecond(agents);
-      const beganMs = performance.now();
-      await primary.ask("peer-reseed", {});
-      await sleep(1_000);
-      pairs.push([before, await checkInsPerSecond(agents)]);
-      if ((await state()) !== "seeding") throw new Error("the seed ended before the measurement");
-      await whole();
-      console.log(`a seed of 20,000 runs: ${((performance.now() - beganMs) / 1_000).toFixed(1)} s`);
-    }
-    print("check-ins a second, before a seed and during it", pairs);
-  } finally {
-    for (const agent of agents) agent.stop();
-    await fleet.end();
+    seedsMs.push(performance.now() - beganMs);
   }
+  report("seed_20k_runs_s", medianOf(seedsMs) / 1_000, "s");
+  reportPairs(report, "seed_checkins", pairs, "1/s");
 }
 
 async function checkInsPerSecond(agents: readonly MemoryAgent[]): Promise<number> {
@@ -124,11 +112,21 @@ async function checkInsPerSecond(agents: readonly MemoryAgent[]): Promise<number
   return count / 2;
 }
 
-function print(what: string, pairs: readonly (readonly [number, number])[]): void {
-  const median = (of: (pair: readonly [number, number]) => number): number =>
-    pairs.map(of).sort((a, b) => a - b)[pairs.length >> 1] ?? 0;
-  const without = median(([a]) => a);
-  const within = median(([, b]) => b);
-  const ratio = median(([a, b]) => b / a);
-  console.log(`${what}: ${without.toFixed(0)}, ${within.toFixed(0)}; ${ratio.toFixed(2)} times`);
+function reportPairs(report: Report, name: string, pairs: readonly Pair<number>[], unit: string): void {
+  const median = (of: (pair: Pair<number>) => number): number => medianOf(pairs.map(of));
+  report(
+    `${name}_without`,
+    median(({ without }) => without),
+    unit,
+  );
+  report(
+    `${name}_with`,
+    median(({ within }) => within),
+    unit,
+  );
+  report(
+    `${name}_ratio`,
+    median(({ without, within }) => within / without),
+    "x",
+  );
 }

@@ -1,156 +1,115 @@
 /**
- * The pages of a large spanner: three servers whose databases hold 500,000 envoys, 100,000 of them at the one that is
- * looked at, and a thousand agents that check in there meanwhile. Prints how long answers and a real browser take.
+ * Measures how long REST answers and a real browser take in a spanner of three servers. The browser looks at the first,
+ * which has `envoys` envoys and a thousand agents that check in meanwhile. The other two have `others` envoys each.
  *
- *   npx tsx test/bench/pages.bench.ts [envoys at the first] [at each other] [folder]
- *
- * Filling the databases takes minutes; in a folder that is named they are kept for the next time.
+ * Filling the databases takes minutes. If VIGO_BENCH_FOLDER names a folder, they are kept there for the next time.
  */
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { chromium, type Browser, type Page } from "playwright-core";
-import { LoadAgent } from "../../sim/real/load-agent.ts";
-import { eachOf, usageOf } from "../../sim/real/loaded-server.ts";
-import { createEd25519 } from "../../src/adapters/crypto/ed25519.ts";
+import { quantileOf, repeated, type Report } from "../../sim/bench/figure.ts";
 import {
-  TrialServer,
-  eventually,
-  expectAnswer,
-  foundTrial,
-  freePort,
-  prepareTrial,
-} from "../../src/programs/trial/trial.ts";
-import { decodeToken } from "../../src/core/wire/token-text.ts";
-import { fillStore } from "../support/filled-store.ts";
-import { cli, programs } from "../support/run-program.ts";
+  enrollAll,
+  enrollmentToken,
+  prepareServers,
+  restart,
+  scratchFolder,
+  usageOf,
+} from "../../sim/real/bench/setup.ts";
+import { required } from "../../src/core/kernel/assert.ts";
+import { TrialServer, eventually, expectAnswer, foundTrial } from "../../src/programs/trial/trial.ts";
+import { fillStore, type Filled } from "../support/filled-store.ts";
+import { cli } from "../support/run-program.ts";
 
-const [ownCount = 100_000, otherCount = 200_000] = process.argv.slice(2, 4).map(Number);
-const keptFolder = process.argv[4];
+interface Sizes {
+  readonly envoys: number;
+  readonly others: number;
+  /** How long the server's load is watched, without open pages and with them. */
+  readonly seconds: number;
+}
+
 const agentCount = 1_000;
 const consoles = 10;
-const watchedMs = 60_000;
-/** Between two clicks, and between two keys. */
+/** The pauses between two clicks, and between two keys. */
 const readingMs = 1_000;
 const typingMs = 150;
-/** Runs in the page: the time until the first frame in which something holds has been drawn. */
+/** A function for the page. It gives the time until the first frame in which a condition holds has been drawn. */
 const untilText = `(holds) => new Promise((resolve) => {
   const begin = performance.now();
   const look = () => holds() ? setTimeout(() => resolve(performance.now() - begin)) : requestAnimationFrame(look);
   look();
 })`;
-const folder = keptFolder ?? mkdtempSync(join(tmpdir(), "vigo-pages-"));
-const filledFile = join(folder, "filled.json");
-const servers = existsSync(filledFile)
-  ? keptServers()
-  : await prepareTrial({
-      folder,
-      names: ["east", "west", "north"],
-      interval: "2s",
-      multicast: "on",
-      checkin: "1h",
-      multicastPort: await freePort(),
-      nodes: 1_000_000,
-    });
 
-try {
-  if (!existsSync(filledFile)) await fill();
-  await start();
-  await measure(servers[0] as TrialServer);
-} finally {
-  await Promise.all(servers.map((server) => server.end("SIGKILL")));
-  if (keptFolder === undefined) rmSync(folder, { recursive: true, force: true });
+export async function bench(report: Report, sizes: Sizes): Promise<void> {
+  const servers = await filledServers(process.env["VIGO_BENCH_FOLDER"] ?? scratchFolder(), sizes);
+  await Promise.all(servers.map(restart));
+  const east = required(servers[0], "there is no server");
+  const all = sizes.envoys + sizes.others * (servers.length - 1);
+  await waitForCopies(east, all);
+  await startAgents(east);
+  const browser = await chromium.launch({ executablePath: "/usr/bin/chromium", args: ["--no-sandbox"] });
+  await measureAnswers(report, east, Math.floor(all / 2));
+  await measurePage(report, await signedIn(browser, east));
+  await measureConsoles(report, browser, east, sizes.seconds * 1_000);
+  await browser.close();
 }
 
-function keptServers(): TrialServer[] {
-  const kept = JSON.parse(readFileSync(filledFile, "utf8")) as TrialServer[];
-  return kept.map((one) => new TrialServer(one.name, one.folder, { api: one.apiPort, grpc: one.grpcPort }));
-}
-
-async function fill(): Promise<void> {
-  await start();
-  await foundTrial(servers);
-  const [east] = servers;
-  const { status } = expectAnswer(await (east as TrialServer).ask("status", {}), "status");
-  await Promise.all(servers.map((server) => server.end()));
-  for (const [at, server] of servers.entries()) {
-    const bolt = status.bolts.find(({ name }) => name === server.name);
-    if (bolt === undefined || status.genesis === null) throw new Error(`${server.name} is not a member`);
-    const filled = { dataDir: server.dataDir, genesis: status.genesis, bolt: bolt.id, name: server.name };
-    await fillStore(filled as Parameters<typeof fillStore>[0], at === 0 ? ownCount : otherCount, Date.now());
+/** The stopped servers of a spanner with filled databases: those that the folder has kept, or new ones. */
+async function filledServers(folder: string, { envoys, others }: Sizes): Promise<TrialServer[]> {
+  const keptFile = join(folder, "filled.json");
+  if (existsSync(keptFile)) {
+    const kept = JSON.parse(readFileSync(keptFile, "utf8")) as TrialServer[];
+    return kept.map((one) => new TrialServer(one.name, one.folder, { api: one.apiPort, grpc: one.grpcPort }));
   }
-  writeFileSync(filledFile, JSON.stringify(servers));
+  const names = ["east", "west", "north"];
+  const servers = await prepareServers({ folder, names, interval: "2s", multicast: "on", nodes: 1_000_000 });
+  await Promise.all(servers.map(restart));
+  await foundTrial(servers);
+  const { status } = expectAnswer(await servers[0].ask("status", {}), "status");
+  await Promise.all(servers.map((server) => server.end()));
+  for (const [at, { name, dataDir }] of servers.entries()) {
+    const bolt = required(
+      status.bolts.find((one) => one.name === name),
+      `${name} is not a member`,
+    ).id;
+    await fillStore({ dataDir, genesis: status.genesis, bolt, name } as Filled, at === 0 ? envoys : others, Date.now());
+  }
+  writeFileSync(keptFile, JSON.stringify(servers));
+  return servers;
 }
 
-async function start(): Promise<void> {
-  for (const server of servers) server.start([], programs.vigosrv);
-  await Promise.all(servers.map((server) => server.ready()));
-}
-
-function print(name: string, value: number, unit: string): void {
-  process.stdout.write(`${name.padEnd(52)} ${value.toFixed(value < 10 ? 1 : 0)} ${unit}\n`);
-}
-
-/** Waits until this server holds a copy of every fleet. */
-async function copied(east: TrialServer): Promise<void> {
-  const all = ownCount + otherCount * (servers.length - 1);
+async function waitForCopies(east: TrialServer, envoys: number): Promise<void> {
   const isWhole = async (): Promise<boolean> => {
     const { total, complete } = expectAnswer(await east.ask("envoy-counts", {}), "envoy-counts");
-    return complete && total >= all;
+    return complete && total >= envoys;
   };
   await eventually(isWhole, 900_000, () => "the copies of the other fleets did not come", 1_000);
 }
 
-/** Agents that check in at the server, each once a minute, until `stop`. */
-async function agentsAt(east: TrialServer): Promise<() => void> {
-  const made = expectAnswer(await east.ask("token-create", { pattern: "*", count: agentCount }), "voucher");
-  const token = decodeToken(made.token ?? "", createEd25519());
-  if (!token.ok) throw new Error(token.refusal.message);
-  const agents: LoadAgent[] = [];
+/** Enrolls agents that check in once a minute from now on. */
+async function startAgents(east: TrialServer): Promise<void> {
   const { total } = expectAnswer(await east.ask("envoy-counts", {}), "envoy-counts");
-  const numbers = Array.from({ length: agentCount }, (_, number) => total + number);
-  await eachOf(numbers, 16, async (number) => {
-    agents.push(await LoadAgent.enroll(number, east, token.value.token));
-  });
+  const numbers = repeated(agentCount, (number) => total + number);
+  const agents = await enrollAll(east, await enrollmentToken(east, agentCount), numbers);
   let next = 0;
-  const timer = setInterval(() => void agents[next++ % agents.length]?.checkIn("stream"), 60_000 / agentCount);
-  return () => {
-    clearInterval(timer);
-    for (const agent of agents) agent.close();
-  };
+  setInterval(() => void agents[next++ % agents.length]?.checkIn("stream"), 60_000 / agentCount);
 }
 
-async function measure(east: TrialServer): Promise<void> {
-  await copied(east);
-  const stop = await agentsAt(east);
-  const browser = await chromium.launch({ executablePath: "/usr/bin/chromium", args: ["--no-sandbox"] });
-  try {
-    await measureAnswers(east);
-    await measurePage(await signedIn(browser, east));
-    await measureConsoles(browser, east);
-  } finally {
-    await browser.close();
-    stop();
-  }
+function reportTimes(report: Report, name: string, times: readonly number[]): void {
+  report(`pages_${name}_ms_p50`, quantileOf(times, 0.5), "ms");
+  report(`pages_${name}_ms_p95`, quantileOf(times, 0.95), "ms");
 }
 
-/** The median and the 99th of a hundred of `times`, ms. */
-function printTimes(name: string, times: readonly number[]): void {
-  const sorted = [...times].sort((a, b) => a - b);
-  const at = (share: number): number => sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] ?? 0;
-  print(`${name}, median`, at(0.5), "ms");
-  print(`${name}, p95`, at(0.95), "ms");
-}
-
-async function measureAnswers(east: TrialServer): Promise<void> {
+async function measureAnswers(report: Report, east: TrialServer, offset: number): Promise<void> {
   const client = east.client();
   const questions = {
-    "first 100 envoys": () => client.ask("envoys", { limit: 100 }),
-    "counts of all": () => client.ask("envoy-counts", {}),
-    "counts of a hostname pattern": () => client.ask("envoy-counts", { hostname: "*web-77*" }),
-    "100 envoys from the middle": () => client.ask("envoys", { limit: 100, offset: 250_000 }),
-    "100 of them by status": () => client.ask("envoys", { limit: 100, offset: 250_000, sort: "status" }),
-    "100 of them by last run": () => client.ask("envoys", { limit: 100, offset: 250_000, sort: "last-run" }),
+    first_100: () => client.ask("envoys", { limit: 100 }),
+    counts: () => client.ask("envoy-counts", {}),
+    counts_by_pattern: () => client.ask("envoy-counts", { hostname: "*web-77*" }),
+    middle_100: () => client.ask("envoys", { limit: 100, offset }),
+    middle_by_status: () => client.ask("envoys", { limit: 100, offset, sort: "status" }),
+    middle_by_run: () => client.ask("envoys", { limit: 100, offset, sort: "last-run" }),
   };
   for (const [name, ask] of Object.entries(questions)) {
     const times: number[] = [];
@@ -160,7 +119,7 @@ async function measureAnswers(east: TrialServer): Promise<void> {
       if (answer.answer === "refused") throw new Error(JSON.stringify(answer));
       times.push(performance.now() - begin);
     }
-    printTimes(name, times);
+    reportTimes(report, name, times);
   }
 }
 
@@ -172,9 +131,9 @@ async function signedIn(browser: Browser, east: TrialServer): Promise<Page> {
   return page;
 }
 
-async function measurePage(page: Page): Promise<void> {
+async function measurePage(report: Report, page: Page): Promise<void> {
   const firstRows: number[] = [];
-  // By the clock of the page, which begins with the click, until the frame with the rows is drawn.
+  // The clock of the page begins with the click, and is read when the frame with the rows has been drawn.
   const hasRows = `() => document.querySelector(".roster tbody th a") !== null`;
   await page.addInitScript(`window.firstRows = (${untilText})(${hasRows}).then(() => performance.now())`);
   for (let round = 0; round < 10; round++) {
@@ -182,7 +141,7 @@ async function measurePage(page: Page): Promise<void> {
     firstRows.push(await page.evaluate<number>("window.firstRows"));
     await page.waitForTimeout(readingMs);
   }
-  printTimes("first rows after a click", firstRows);
+  reportTimes(report, "first_rows", firstRows);
   const filtered: number[] = [];
   for (let round = 0; round < 10; round++) {
     const text = `web-${70 + round}`;
@@ -200,7 +159,7 @@ async function measurePage(page: Page): Promise<void> {
     );
     await page.waitForTimeout(typingMs);
   }
-  printTimes("rows after a filter", filtered);
+  reportTimes(report, "filtered_rows", filtered);
   await page.goto(new URL("/envoys", page.url()).href);
   await page.locator(".roster tbody th a").first().waitFor();
   const frames = await page.evaluate<number[]>(`new Promise((resolve) => {
@@ -215,15 +174,15 @@ async function measurePage(page: Page): Promise<void> {
     };
     requestAnimationFrame(step);
   })`);
-  printTimes("a frame while scrolling", frames);
-  print("frames under 50 ms", (100 * frames.filter((ms) => Math.round(ms) < 50).length) / frames.length, "%");
+  reportTimes(report, "scrolling_frame", frames);
+  report("pages_frames_under_50_ms", (100 * frames.filter((ms) => Math.round(ms) < 50).length) / frames.length, "%");
 }
 
 /** Ten pages that stay open: what they cost the server, beyond what it costs without them. */
-async function measureConsoles(browser: Browser, east: TrialServer): Promise<void> {
+async function measureConsoles(report: Report, browser: Browser, east: TrialServer, watchedMs: number): Promise<void> {
   const spent = async (): Promise<number> => {
     const begin = usageOf(east).cpuMs;
-    await new Promise((resolve) => setTimeout(resolve, watchedMs));
+    await sleep(watchedMs);
     return (usageOf(east).cpuMs - begin) / watchedMs;
   };
   const before = await spent();
@@ -238,10 +197,10 @@ async function measureConsoles(browser: Browser, east: TrialServer): Promise<voi
       new URL(["/", "/spanner", "/envoys", "/envoys?status=failed", "/runs"][at % 5] ?? "/", page.url()).href,
     );
   }
-  await new Promise((resolve) => setTimeout(resolve, 5_000));
+  await sleep(5_000);
   bytes = 0;
   const during = await spent();
-  print("a core's share without consoles", 100 * before, "%");
-  print(`a core's share for ${consoles} open consoles`, 100 * (during - before), "%");
-  print("sent to each, uncompressed", (bytes * 1_000) / watchedMs / consoles, "B/s");
+  report("pages_none_open_cpu", 100 * before, "% of a core");
+  report(`pages_${consoles}_open_cpu`, 100 * (during - before), "% of a core");
+  report("pages_sent_to_each", (bytes * 1_000) / watchedMs / consoles, "B/s, uncompressed");
 }

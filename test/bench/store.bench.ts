@@ -1,67 +1,64 @@
 /**
- * Prints what the SQLite store does on this machine's disk: commits a second by how many wait at once, the time a loop
- * spends on a commit, and how long a start takes over 10,000 rows. Run: npx tsx test/bench/store.bench.ts [folder]
+ * Measures the SQLite store on the disk of TMPDIR: commits a second by how many wait at once, the time that the event
+ * loop spends on a commit, and how long a start with 10,000 rows takes.
  */
-import { mkdtempSync, rmSync, statSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { statSync } from "node:fs";
 import { join } from "node:path";
+import { quantileOf, type Report } from "../../sim/bench/figure.ts";
+import { scratchFolder } from "../../sim/real/bench/setup.ts";
 import type { SqliteStore } from "../../src/adapters/sqlite/store.ts";
 import { rowWrite, signatures, settingWrite, someRows } from "../support/durable-writes.ts";
 import { openDatabaseAt } from "../support/store-disks.ts";
 
-const folder = mkdtempSync(join(process.argv[2] ?? tmpdir(), "vigo-bench-"));
-const batches = 4_000;
 const rowCount = 10_000;
+const folder = scratchFolder();
 
-try {
-  for (const underWay of [1, 4, 16, 64, 256]) await benchCommits(underWay);
-  await benchLoad();
-} finally {
-  rmSync(folder, { recursive: true, force: true });
+export async function bench(report: Report, { commits }: { commits: number }): Promise<void> {
+  for (const underWay of [1, 4, 16, 64, 256]) await benchCommits(report, commits, underWay);
+  await benchLoad(report);
 }
 
-async function benchCommits(underWay: number): Promise<void> {
+async function benchCommits(report: Report, commits: number, underWay: number): Promise<void> {
   const tookMs: number[] = [];
   const opened = await openDatabaseAt(join(folder, `commits-${underWay}.db`), {
     onCommitted: (ms) => tookMs.push(ms),
   });
   const begin = performance.now();
-  const inLoopMs = await commitMany(opened, underWay);
+  const inLoopMs = await commitMany(opened, commits, underWay);
   const seconds = (performance.now() - begin) / 1_000;
   const { transactions } = opened.stats();
   await opened.close();
-  tookMs.sort((a, b) => a - b);
-  print(`commits, ${underWay} at once`, batches / seconds, "/s");
-  print(`  transactions, ${underWay} at once`, transactions / seconds, "/s");
-  print(`  latency p50, ${underWay} at once`, tookMs[Math.floor(batches / 2)] ?? 0, "ms");
-  print(`  latency p99, ${underWay} at once`, tookMs[Math.floor(batches * 0.99)] ?? 0, "ms");
-  print(`  loop time a commit, ${underWay} at once`, (inLoopMs / batches) * 1_000, "us");
+  report(`store_${underWay}_at_once_commits_per_s`, commits / seconds, "1/s");
+  report(`store_${underWay}_at_once_transactions_per_s`, transactions / seconds, "1/s");
+  report(`store_${underWay}_at_once_ms_p50`, quantileOf(tookMs, 0.5), "ms");
+  report(`store_${underWay}_at_once_ms_p99`, quantileOf(tookMs, 0.99), "ms");
+  report(`store_${underWay}_at_once_loop_us`, (inLoopMs / commits) * 1_000, "us");
 }
 
 /**
- * Keeps so many commits of one new setting of 300 bytes under way; the time spent in the calls themselves, ms. Each
- * must be new: SQLite writes nothing, and syncs nothing, where a value is overwritten by its equal.
+ * Commits settings of 300 bytes, `underWay` at a time, and returns the ms spent in the calls themselves. Each setting
+ * must be new: SQLite writes and syncs nothing where a value is overwritten by its equal.
  */
-function commitMany({ store }: SqliteStore, underWay: number): Promise<number> {
+function commitMany({ store }: SqliteStore, commits: number, underWay: number): Promise<number> {
   let asked = 0;
-  let told = 0;
+  let done = 0;
   let inLoopMs = 0;
   return new Promise((resolve) => {
     const next = (): void => {
       const begin = performance.now();
       store.commit([settingWrite(String(asked++), `${asked} ${"x".repeat(300)}`)], (failure) => {
         if (failure !== null) throw new Error(failure);
-        told++;
-        if (told === batches) resolve(inLoopMs);
-        else if (asked < batches) next();
+        done++;
+        if (done === commits) resolve(inLoopMs);
+        else if (asked < commits) next();
       });
       inLoopMs += performance.now() - begin;
     };
-    for (let at = 0; at < underWay; at++) next();
+    for (let at = 0; at < Math.min(underWay, commits); at++) next();
   });
 }
 
-async function benchLoad(): Promise<void> {
+async function benchLoad(report: Report): Promise<void> {
   const path = join(folder, "load.db");
   const opened = await openDatabaseAt(path);
   const rows = someRows(rowCount);
@@ -70,20 +67,12 @@ async function benchLoad(): Promise<void> {
     opened.store.commit(rows.slice(at, at + 100).map(rowWrite), () => undefined);
   }
   await opened.close();
-  print("write of 10,000 rows in batches of 100, and close", performance.now() - begin, "ms");
-  print("database of 10,000 rows", statSync(path).size / 1_048_576, "MiB");
-  for (let run = 0; run < 3; run++) {
+  report("store_write_10k_ms", performance.now() - begin, "ms");
+  report("store_10k_mb", statSync(path).size / 1_048_576, "MiB");
+  for (let run = 1; run <= 3; run++) {
     begin = performance.now();
     const again = await openDatabaseAt(path, { verifier: signatures });
-    print(
-      `open and load of ${again.saved.rows.length} rows, with the start of the thread`,
-      performance.now() - begin,
-      "ms",
-    );
+    report(`store_start_${run}_ms`, performance.now() - begin, `ms for ${again.saved.rows.length} rows`);
     await again.close();
   }
-}
-
-function print(name: string, value: number, unit: string): void {
-  console.log(`${name.padEnd(64)} ${value.toFixed(value < 100 ? 2 : 0).padStart(10)} ${unit}`);
 }

@@ -8,7 +8,7 @@ import { SwitchProcess } from "./switch-process.ts";
 export interface NetworkOptions {
   readonly hosts: number;
   readonly seed: number | string;
-  /** By host; multicast stays within a segment. */
+  /** The segment of each host. Multicast stays within a segment. */
   readonly segments?: readonly number[];
 }
 
@@ -45,7 +45,7 @@ export class Network {
     return new Network(process, (await process.ask("open", { ip: programPath("ip"), seed, hosts })) as string[]);
   }
 
-  /** That of its interface eth0. */
+  /** The address of the host's interface eth0. */
   address(host: number): string {
     return this.#host(host).address;
   }
@@ -61,7 +61,7 @@ export class Network {
     return (await this.#switch.ask("forward", { host, port })) as number;
   }
 
-  /** Takes over the conditions as they are now. */
+  /** Applies the present state of these link conditions to the switch. */
   async apply(conditions: Pick<LinkConditions, "link">): Promise<void> {
     const hosts = [...this.#hosts.keys()];
     await this.#switch.ask("apply", { states: hosts.map((from) => hosts.map((to) => conditions.link(from, to))) });

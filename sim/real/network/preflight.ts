@@ -1,4 +1,4 @@
-/** What a machine needs for a network of namespaces, checked before anything is made (RW-20). */
+/** Checks that this machine can run a network of namespaces, before anything is created (RW-20). */
 import { accessSync, constants } from "node:fs";
 import { delimiter, isAbsolute, join } from "node:path";
 import type { Refusal } from "../../../src/core/kernel/refusal.ts";
@@ -26,7 +26,7 @@ export function findProgram(name: string, system = thisSystem()): string | undef
   return system.programFolders.map((folder) => join(folder, name)).find((path) => allows(path, constants.X_OK));
 }
 
-/** Names all that is missing; null when nothing is. */
+/** Returns a refusal that names everything that is missing, or null. */
 export function networkRefusal(hosts: number, system = thisSystem()): Refusal | null {
   if (hosts > hostsMax) {
     const message = `A network of namespaces has at most ${hostsMax} hosts, and this one would have ${hosts}.`;

@@ -22,7 +22,7 @@ export class SwitchProcess {
       stderr = (stderr + text).slice(-stderrCharactersMax);
     });
     child.on("error", (error) => (stderr = error.message));
-    // The end of the process tells more than a broken pipe.
+    // A broken pipe is ignored, because the exit of the process explains more.
     child.stdin.on("error", () => undefined);
     createInterface(child.stdout).on("line", (line) => this.#waiting.shift()?.(line));
     this.#ended = new Promise((resolve) => {

@@ -1,4 +1,5 @@
-/** Check-ins at a fixed rate, each timed from when it was due, so that a stall shows in all that it delays. */
+/** Sends check-ins at a fixed rate. Each is timed from when it was due, so a stall shows in all that it delays. */
+import { setTimeout as sleep } from "node:timers/promises";
 import type { CheckInOutcome, LoadAgent } from "./load-agent.ts";
 
 const tickMs = 5;
@@ -22,7 +23,7 @@ export class Tally {
   }
 }
 
-/** `total`: how many in all; asked again and again, with the number sent so far. */
+/** `total` says how many check-ins to send in all. It is called at every tick, with the number sent so far. */
 export async function checkInSteadily(
   agents: readonly LoadAgent[],
   perS: number,
@@ -37,11 +38,12 @@ export async function checkInSteadily(
     free.push(agent);
   };
   for (let sent = 0; sent < total(sent);) {
-    await new Promise((resolve) => setTimeout(resolve, tickMs));
+    await sleep(tickMs);
     const dueCount = Math.min(total(sent), Math.floor(((performance.now() - beganAt) * perS) / 1_000));
     for (; sent < dueCount; sent++) {
       const agent = free.shift();
-      if (agent === undefined) break; // all wait for an answer: what is due is late, and told as late
+      // All agents are waiting for an answer. The check-ins that are due go later, and the delay counts.
+      if (agent === undefined) break;
       const asked = checkIn(agent, beganAt + (sent * 1_000) / perS);
       waiting.add(asked);
       void asked.then(() => waiting.delete(asked));

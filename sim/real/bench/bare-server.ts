@@ -1,6 +1,6 @@
 /**
- * The minimal grpc-js server for an agent: the methods of a bolt over TLS, each with a constant reply. The difference
- * to it is the bolt's own work for a check-in. Prints its port and the pin of its key; ends with its parent.
+ * A grpc-js server that offers a bolt's methods for agents over TLS, each with a constant reply. What a check-in costs
+ * beyond this is the bolt's own work. It prints its port and the pin of its key, and ends when its stdin is closed.
  */
 import { X509Certificate } from "node:crypto";
 import {
@@ -10,11 +10,11 @@ import {
   type ServerUnaryCall,
   type sendUnaryData,
 } from "@grpc/grpc-js";
-import { createEd25519 } from "../../src/adapters/crypto/ed25519.ts";
-import { envoyTlsOf } from "../../src/adapters/crypto/envoy-certificate.ts";
-import { encodeAgentReply } from "../../src/core/wire/agent-frames.ts";
-import { agentServiceDefinition } from "../../transports/grpc/agent-service.ts";
-import { pinOf } from "../../transports/grpc/certificate.ts";
+import { createEd25519 } from "../../../src/adapters/crypto/ed25519.ts";
+import { envoyTlsOf } from "../../../src/adapters/crypto/envoy-certificate.ts";
+import { encodeAgentReply } from "../../../src/core/wire/agent-frames.ts";
+import { agentServiceDefinition } from "../../../transports/grpc/agent-service.ts";
+import { pinOf } from "../../../transports/grpc/certificate.ts";
 
 const same = { type: "same", nextMs: 300_000, spreadMs: 10_000, fallback: null, wantsRun: false, push: 0 } as const;
 const reply = Buffer.from(encodeAgentReply(same));

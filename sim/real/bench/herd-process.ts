@@ -1,5 +1,5 @@
-/** A herd in a process of its own, with its own limit of open files. It ends with its parent. */
-import { collectForManyConnections } from "../../src/adapters/os/garbage-collector.ts";
+/** Runs a herd of agents in a process of its own, which has its own limit of open files and ends with its parent. */
+import { collectForManyConnections } from "../../../src/adapters/os/garbage-collector.ts";
 import { Herd, type HerdOptions, type LastAnswer } from "./herd.ts";
 
 collectForManyConnections();

@@ -1,25 +1,26 @@
 /**
- * Thousands of agents in one process, each with a key and the core and connection of `vigo`, but no disk or machine.
- * So when they ask, what they show and what they do after a refusal is as on real machines.
+ * A herd is thousands of agents in one process. Each has its own key and the core and connections of `vigo`, but no disk
+ * or machine, so the timing of its requests and its answers to refusals are those of a real agent.
  */
-import { createEd25519 } from "../../src/adapters/crypto/ed25519.ts";
-import { envoyTlsOf } from "../../src/adapters/crypto/envoy-certificate.ts";
-import { monotonicUs, wallMs } from "../../src/adapters/os/clock.ts";
-import { createLoggers } from "../../src/adapters/os/log.ts";
-import type { HeldPolicy, SavedEnrollment } from "../../src/core/agent/machine.ts";
-import type { AppliedRun } from "../../src/core/fleet-model/run.ts";
-import { signerOf, type KeyPair } from "../../src/core/driver/keys.ts";
-import { firstPlacement } from "../../src/core/fleet-model/placement.ts";
-import type { BoltEndpoint, SignedFallback, SignedReceipt } from "../../src/core/fleet-model/statement.ts";
-import { envoyIdOf, type RowId } from "../../src/core/kernel/id.ts";
-import { ofMs } from "../../src/core/kernel/time.ts";
-import type { Hostname } from "../../src/core/pattern/hostname.ts";
-import type { Signer } from "../../src/core/wire/signatures.ts";
-import { signAssignment, signReceipt } from "../../src/core/wire/statements.ts";
-import { AgentProcess, type BoltRequest, type BoltResponse } from "../../src/programs/agent/agent-process.ts";
-import { jitterSeedOf } from "../../src/programs/agent/state-dir.ts";
-import { AgentConnections } from "../../transports/grpc/agent-connections.ts";
-import { preparedTls, type ClientOptions } from "../../transports/grpc/client.ts";
+import { setTimeout as sleep } from "node:timers/promises";
+import { createEd25519 } from "../../../src/adapters/crypto/ed25519.ts";
+import { envoyTlsOf } from "../../../src/adapters/crypto/envoy-certificate.ts";
+import { monotonicUs, wallMs } from "../../../src/adapters/os/clock.ts";
+import { createLoggers } from "../../../src/adapters/os/log.ts";
+import type { HeldPolicy, SavedEnrollment } from "../../../src/core/agent/machine.ts";
+import type { AppliedRun } from "../../../src/core/fleet-model/run.ts";
+import { signerOf, type KeyPair } from "../../../src/core/driver/keys.ts";
+import { firstPlacement } from "../../../src/core/fleet-model/placement.ts";
+import type { BoltEndpoint, SignedFallback, SignedReceipt } from "../../../src/core/fleet-model/statement.ts";
+import { envoyIdOf, type RowId } from "../../../src/core/kernel/id.ts";
+import { ofMs } from "../../../src/core/kernel/time.ts";
+import type { Hostname } from "../../../src/core/pattern/hostname.ts";
+import type { Signer } from "../../../src/core/wire/signatures.ts";
+import { signAssignment, signReceipt } from "../../../src/core/wire/statements.ts";
+import { AgentProcess, type BoltRequest, type BoltResponse } from "../../../src/programs/agent/agent-process.ts";
+import { jitterSeedOf } from "../../../src/programs/agent/state-dir.ts";
+import { AgentConnections } from "../../../transports/grpc/agent-connections.ts";
+import { preparedTls, type ClientOptions } from "../../../transports/grpc/client.ts";
 
 export interface HerdOptions {
   readonly genesis: RowId;
@@ -27,7 +28,7 @@ export interface HerdOptions {
   /** The number of its first agent. */
   readonly from: number;
   readonly count: number;
-  /** Agents that keep their stream; later ones end when they are done. */
+  /** How many agents keep their stream open. Those that return later hang up when they are done. */
   readonly streamsMax: number;
 }
 
@@ -40,7 +41,7 @@ export interface LastAnswer {
 }
 
 export interface HerdResult {
-  /** Of each check-in, with the connection and its handshake where one was needed. */
+  /** The time of each check-in, including the connection and its handshake where one was needed. */
   readonly tookMs: number[];
   /** Requests that were told to wait, or refused. */
   refused: number;
@@ -54,14 +55,14 @@ interface Member {
   readonly signer: Signer;
   readonly saved: SavedEnrollment;
   readonly localAddress: string;
-  /** Read before the power cut: real agents do that on processors of their own. */
+  /** The certificate is parsed before the measurement, since real agents do that on processors of their own. */
   readonly tls: ClientOptions["tls"];
 }
 
 /** As in `vigo`. */
 const connectMs = 5_000;
 const agentsPerAddress = 250;
-/** After the spread, the time for those who had to ask again. */
+/** Extra time after the span of the return, for agents that had to ask again. */
 const graceMs = 20_000;
 const signatures = createEd25519();
 const log = createLoggers({ level: "error", format: "pretty" }).of("agent");
@@ -75,7 +76,7 @@ export class Herd {
   constructor(options: HerdOptions) {
     const { genesis, endpoint, from, count } = options;
     const { bolt, addresses, tlsPin } = endpoint;
-    // Stands for a bolt that handed them over: its signature costs the server the same as its own.
+    // This key plays a bolt that handed the envoys over. Its signature costs the server as much as any other.
     const issuer = signerOf(signatures, keyOf(-1));
     this.#options = options;
     this.#members = Array.from({ length: count }, (_, at) => {
@@ -94,12 +95,11 @@ export class Herd {
     return this.#members.map(({ saved }) => saved.receipt);
   }
 
-  /** Starts all at once; resolves when all are back, or should have been. They go on afterwards. */
+  /** Starts all agents at once. Resolves when all are back or their time is over; they keep running. */
   async start(last: LastAnswer): Promise<HerdResult> {
     const endMs = performance.now() + last.spreadMs + graceMs;
     for (const member of this.#members) this.#startOne(member, last);
-    while (this.#result.back < this.#members.length && performance.now() < endMs)
-      await new Promise((resolve) => setTimeout(resolve, 100));
+    while (this.#result.back < this.#members.length && performance.now() < endMs) await sleep(100);
     return this.#result;
   }
 
@@ -109,13 +109,13 @@ export class Herd {
   ): void {
     const result = this.#result;
     const { streamsMax } = this.#options;
-    let lines: AgentConnections | null = null;
+    let connections: AgentConnections | null = null;
     let isBack = false;
     let hangsUp = false;
     const applied = quietRun(policy);
     const send = async (request: BoltRequest): Promise<BoltResponse> => {
       const beganMs = performance.now();
-      lines ??= new AgentConnections({
+      connections ??= new AgentConnections({
         tls,
         proven: new Set([saved.receipt.message.placement.owner]),
         from: { localAddress },
@@ -123,7 +123,7 @@ export class Herd {
         onPush: ignore,
         onLost: () => agent.onLost(),
       });
-      const response = await lines.send(request);
+      const response = await connections.send(request);
       if (request.method === "CheckIn") result.tookMs.push(performance.now() - beganMs);
       if (!response.ok) result.lost++;
       return response;
@@ -143,11 +143,14 @@ export class Herd {
       verifier: signatures,
       onStep: (reply) => {
         if (reply?.type === "wait" || reply?.type === "refused") result.refused++;
-        if (reply?.type === "same" && !isBack) [isBack, hangsUp] = [true, ++result.back > streamsMax];
+        if (reply?.type === "same" && !isBack) {
+          isBack = true;
+          hangsUp = ++result.back > streamsMax;
+        }
         if (!hangsUp || !agent.isSettled()) return;
         // Its next check-in would need a second handshake, which an agent with a stream does not make.
         void agent.stop();
-        lines?.close();
+        connections?.close();
       },
       onApplied: ignore,
       onFailed: (caught) => {
@@ -165,7 +168,7 @@ export function keyOf(number: number): KeyPair {
   return signatures.generate(seed);
 }
 
-/** A run without changes: after one like it, it is not reported (EV-7). */
+/** A run without changes, which is not reported when the run before it was the same (EV-7). */
 function quietRun({ catalog, version }: HeldPolicy): AppliedRun {
   const result = { counts: { ok: 1, changed: 0, failed: 0, skipped: 0 }, outcomes: [], error: null };
   const applied = { fingerprint: catalog?.fingerprint ?? "", policyVersion: version };

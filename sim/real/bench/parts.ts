@@ -1,0 +1,170 @@
+/** All parts of `vigosim bench`, in the order in which they run. The code of a part is loaded only when it runs. */
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import type { Report } from "../../bench/figure.ts";
+import { shippedScenario, topFolder } from "../../cli/files.ts";
+
+export type Sizes = Readonly<Record<string, number>>;
+type Run<Given> = (report: Report, sizes: Given) => void | Promise<void>;
+
+export interface Part {
+  readonly name: string;
+  readonly measures: string;
+  /** The defaults, which `--size` replaces. */
+  readonly sizes: Sizes;
+  /**
+   * Decides how the process of the part is started:
+   * - `simulator`: with V8 tuned as for `vigosim run`
+   * - `playing`: also with the larger young generation of the threads that play scenarios
+   * - `real`: as Node comes
+   * - `checkout`: through tsx, because the part builds on test/support, which is not compiled or shipped
+   */
+  readonly kind: "simulator" | "playing" | "real" | "checkout";
+  /** Why a bare `vigosim bench` leaves the part out. */
+  readonly onlyNamed?: string;
+  /** The shipped scenario that the part plays, if that may need more memory than Node allows. */
+  readonly largeScenario?: string;
+  readonly run: Run<Sizes>;
+}
+
+const halfAMillion = "fleet/half-a-million-envoys.yaml";
+
+export const parts: readonly Part[] = [
+  part({
+    name: "loop",
+    measures: "events a second in the simulator's loop",
+    sizes: { runs: 5 },
+    kind: "simulator",
+    load: async () => (await import("../../bench/loop.ts")).benchLoop,
+  }),
+  part({
+    name: "pattern",
+    measures: "owner look-ups and overlap checks among 10,000 patterns",
+    sizes: {},
+    kind: "simulator",
+    load: async () => (await import("../../bench/pattern.ts")).benchPatterns,
+  }),
+  part({
+    name: "roster",
+    measures: "verifying, merging and comparing 10,000 roster rows",
+    sizes: { runs: 7 },
+    kind: "simulator",
+    load: async () => (await import("../../bench/roster.ts")).benchRoster,
+  }),
+  part({
+    name: "worlds",
+    measures: "the speed of eight simulated bolts",
+    sizes: { hours: 24, runs: 3 },
+    kind: "playing",
+    load: async () => (await import("../../bench/worlds.ts")).benchWorlds,
+  }),
+  part({
+    name: "fleet",
+    measures: "the speed of seven simulated bolts with 35,000 envoys",
+    sizes: { spans: 9 },
+    kind: "playing",
+    load: async () => (await import("../../bench/worlds.ts")).benchFleet,
+  }),
+  part({
+    name: "hundred",
+    measures: "time and memory for 100 simulated bolts with 500,000 envoys",
+    sizes: {},
+    kind: "simulator",
+    onlyNamed: "it takes half an hour, and more memory than Node allows by default",
+    largeScenario: halfAMillion,
+    load: async () => {
+      const { benchHundred } = await import("../../bench/worlds.ts");
+      return (report) => benchHundred(report, shippedScenario(halfAMillion));
+    },
+  }),
+  part({
+    name: "answers",
+    measures: "memory, listings and traffic for the copies of 500,000 envoys",
+    sizes: { pages: 200, runs: 7 },
+    kind: "simulator",
+    load: async () => (await import("../../bench/answers.ts")).benchAnswers,
+  }),
+  part({
+    name: "gossip",
+    measures: "the traffic of 100 idle simulated bolts",
+    sizes: { minutes: 10 },
+    kind: "simulator",
+    load: async () => (await import("../../bench/worlds.ts")).benchGossip,
+  }),
+  part({
+    name: "admission",
+    measures: "the time until a row has reached all real bolts, in a spanner of 16 and in a larger one",
+    sizes: { bolts: 64, rows: 100 },
+    kind: "real",
+    load: async () => (await import("./admission.ts")).benchAdmission,
+  }),
+  part({
+    name: "agents",
+    measures: "a real server's processor time for a check-in, and its memory for an agent",
+    sizes: { agents: 1_000 },
+    kind: "real",
+    load: async () => (await import("./agents.ts")).benchAgents,
+  }),
+  part({
+    name: "soak",
+    measures: "a real server under a steady rate of check-ins a second, and under overload",
+    sizes: { minutes: 1, rate: 1_000, agents: 1_000 },
+    kind: "real",
+    load: async () => (await import("./soak.ts")).benchSoak,
+  }),
+  part({
+    name: "bootstrap",
+    measures: "check-ins while many machines download the agent",
+    sizes: { machines: 200, rate: 300, megabytes: 44 },
+    kind: "real",
+    onlyNamed: "it needs curl",
+    load: async () => (await import("./bootstrap.ts")).benchBootstrap,
+  }),
+  part({
+    name: "power-cut",
+    measures: "the return of all agents of a real server after a power cut",
+    sizes: { agents: 30_000 },
+    kind: "real",
+    onlyNamed: "it takes more than ten minutes",
+    load: async () => (await import("./power-cut.ts")).benchPowerCut,
+  }),
+  part({
+    name: "policy-size",
+    measures: "the real programs with a policy of 1,000 resources, and with a multiple of it",
+    sizes: { times: 10 },
+    kind: "real",
+    onlyNamed: "it takes minutes",
+    load: async () => (await import("./policy-size.ts")).benchPolicySize,
+  }),
+  checkoutPart("checkin", "a bolt's own step for a check-in with nothing to do", { envoys: 5_000, rounds: 100 }),
+  checkoutPart("pattern-steps", "the single steps behind the figures of pattern", {}),
+  checkoutPart("store", "commits and starts of the SQLite store", { commits: 4_000 }),
+  checkoutPart("copy", "what a standby costs its primary", { rounds: 7 }),
+  checkoutPart(
+    "pages",
+    "the web pages of a large spanner",
+    { envoys: 100_000, others: 200_000, seconds: 60 },
+    "Chromium",
+  ),
+  checkoutPart("agent", "the agent beside CFEngine and Puppet", { turns: 7, runs: 60 }, "root, cf-agent and puppet"),
+];
+
+/** The source of a part of the kind `checkout`. */
+export function checkoutFile(name: string): string {
+  return join(topFolder(), "test", "bench", `${name}.bench.ts`);
+}
+
+/** Lets the compiler check that the part declares every size that its code reads. */
+function part<Given extends Sizes>(
+  declared: Omit<Part, "run"> & { readonly sizes: Given; readonly load: () => Promise<Run<NoInfer<Given>>> },
+): Part {
+  const sizes: Given = declared.sizes;
+  return { ...declared, run: async (report, given) => (await declared.load())(report, { ...sizes, ...given }) };
+}
+
+function checkoutPart(name: string, measures: string, sizes: Sizes, alsoNeeds?: string): Part {
+  const onlyNamed = `it needs a checkout${alsoNeeds === undefined ? "" : `, ${alsoNeeds}`}`;
+  const load = async (): Promise<Run<Sizes>> =>
+    ((await import(pathToFileURL(checkoutFile(name)).href)) as { readonly bench: Run<Sizes> }).bench;
+  return part({ name, measures, sizes, kind: "checkout", onlyNamed, load });
+}

@@ -1,0 +1,68 @@
+/** Measures the processor time and peak memory of the real programs with a policy of the usual size, and a multiple. */
+import { spawnSync } from "node:child_process";
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { eventually, expectAnswer } from "../../../src/programs/trial/trial.ts";
+import { repeated, type Report } from "../../bench/figure.ts";
+import { foundedServer, programFile, scratchFolder, tokenText, usageOf, writeText } from "./setup.ts";
+
+/** A module that makes its process write its resource usage to descriptor 3 when it exits. */
+const usageWriter = `data:text/javascript,import fs from "node:fs";
+  process.on("exit", () => fs.writeSync(3, JSON.stringify(process.resourceUsage())))`;
+
+export async function benchPolicySize(report: Report, sizes: { times: number }): Promise<void> {
+  for (const times of new Set([1, sizes.times])) await measure(report, times);
+}
+
+async function measure(report: Report, times: number): Promise<void> {
+  const server = await foundedServer({ interval: "60s", checkin: "5m" });
+  const reportStep = (step: string, cpuMs: number, peakKb: number): void => {
+    report(`policy_${times}k_${step}_cpu_s`, cpuMs / 1_000, "s");
+    report(`policy_${times}k_${step}_peak_mb`, peakKb / 1_024, "MiB");
+  };
+  const measureProgram = (step: string, program: "agent" | "cli", ...args: string[]): void => {
+    const { status, output } = spawnSync(process.execPath, ["--import", usageWriter, programFile(program), ...args], {
+      stdio: ["ignore", "ignore", "pipe", "pipe"],
+      encoding: "utf8",
+    });
+    if (status !== 0) throw new Error(`${step} failed: ${output[2]}`);
+    const { userCPUTime, systemCPUTime, maxRSS } = JSON.parse(output[3] ?? "") as NodeJS.ResourceUsage;
+    reportStep(step, (userCPUTime + systemCPUTime) / 1_000, maxRSS);
+  };
+  const measureServer = async (step: string, work: () => unknown): Promise<void> => {
+    const beforeMs = usageOf(server).cpuMs;
+    await work();
+    const isServed = (): Promise<boolean> => Promise.resolve(existsSync(join(server.dataDir, ".live")));
+    await eventually(isServed, 120_000, () => "the policy is not served");
+    const { cpuMs, peakKb } = usageOf(server);
+    reportStep(`server_${step}`, cpuMs - beforeMs, peakKb);
+  };
+  const stacks = join(server.dataDir, "stacks");
+  writeStacks(stacks, times);
+  const root = ["--root", scratchFolder()];
+  const token = await tokenText(server, hostOf(0), 1);
+  measureProgram("enroll", "agent", "enrol", ...root, "--hostname", hostOf(0), "--token", token);
+  measureProgram("validate", "cli", "config", "validate", stacks);
+  await measureServer("publish", async () => expectAnswer(await server.ask("config-publish", {}), "published"));
+  for (const step of ["first_run", "quiet_run"])
+    await measureServer(step, () => measureProgram(`agent_${step}`, "agent", "run", "--once", ...root));
+  await server.end();
+}
+
+/** Writes `times` crates of 1,000 resources, and for each 5,000 machines with a variable. Machine h0 gets all crates. */
+function writeStacks(folder: string, times: number): void {
+  const crates = repeated(times, (at) => `c${at}`);
+  for (const [number, name] of crates.entries()) {
+    const file = (at: number): string =>
+      `  - {file: /${name}/${name}-${at}.conf, content: "id = {{ id }}\\n", mode: "0644"}\n`;
+    const entry = (at: number): string =>
+      `- {match: ${hostOf(at)}, crates: [${at === 0 ? crates.join() : name}], variables: {id: ${at}}}\n`;
+    const resources = `resources:\n  - directory: /${name}\n${repeated(999, file).join("")}`;
+    writeText(join(folder, "configcrates", `${name}.vgo`), resources);
+    writeText(join(folder, "envoys.d", `${name}.vgo`), repeated(5_000, (at) => entry(number * 5_000 + at)).join(""));
+  }
+}
+
+function hostOf(number: number): string {
+  return `h${number}.east.example.com`;
+}

@@ -1,0 +1,38 @@
+/** How `vigosim bench` chooses and runs its parts. No figure is judged. */
+import { spawnSync, type SpawnSyncReturns } from "node:child_process";
+import { expect, test } from "vitest";
+import { programs } from "../support/run-program.ts";
+
+function bench(args: string, env = process.env): SpawnSyncReturns<string> {
+  return spawnSync(process.execPath, [programs.vigosim, "bench", ...args.split(" ")], { env, encoding: "utf8" });
+}
+
+test("a part that fails says so, the parts before and after it print, and the exit code is 1", () => {
+  const { status, stdout, stderr } = bench(
+    "loop power-cut checkin --size runs=1 --size agents=200001 --size envoys=10 -o json",
+  );
+  expect(stderr).toMatch(/^BENCH_FAILED: The part power-cut failed: it takes at most 200000 agents\. Next: .*\n$/u);
+  const figure = { value: expect.any(Number) as number, unit: expect.any(String) as string };
+  expect(JSON.parse(stdout)).toMatchObject({ loop_events_per_s: figure, checkin_step_second_cpu_us: figure });
+  expect(status).toBe(1);
+});
+
+test("a spanner of real bolts links up and is measured", () => {
+  const { status, stdout } = bench("admission --size bolts=3 --size rows=2");
+  expect([status, stdout]).toEqual([0, expect.stringMatching(/^admission_to_3_ms_p50 .* ms\nadmission_to_3_ms_p99 /u)]);
+});
+
+test("parts that take long or need more than the package run only when they are named", () => {
+  const { parts } = JSON.parse(bench("--list -o json").stdout) as { parts: { name: string; only_named: unknown }[] };
+  const usual = parts.filter((part) => part.only_named === null).map(({ name }) => name);
+  expect(usual.join(" ")).toBe("loop pattern roster worlds fleet answers gossip admission agents soak");
+});
+
+test.each([
+  ["loop --size bolts=3", "BAD_USAGE"],
+  ["loop --size runs=0", "BAD_USAGE"],
+  ["loop hundred", "SCENARIO_LARGE"],
+])("bench %s is refused before anything is measured", (args, code) => {
+  const { status, stdout, stderr } = bench(args, { ...process.env, NODE_OPTIONS: "--max-old-space-size=1024" });
+  expect([status, stdout, stderr.split(":")[0]]).toEqual([2, "", code]);
+});
