@@ -1,4 +1,6 @@
-/** Plays one seed of a campaign, perhaps once more with an aimed fault, and shrinks a failure of a new cause. */
+/** Plays the random scenario of one seed, perhaps again with an aimed fault, and shrinks a failure of a new cause. */
+import { required } from "../../src/core/kernel/assert.ts";
+import { reportOf, type RunReport } from "../cli/report.ts";
 import {
   generateScenario,
   loadGenerated,
@@ -19,51 +21,72 @@ export interface SeedOrder {
   readonly topic: Topic;
   readonly seed: number;
   readonly inBytes: boolean;
-  /** Null: no second run. */
+  readonly realCrypto?: boolean;
+  /** The coverage so far, by which a fault is aimed in a second run. Null when there is to be no second run. */
   readonly aimBy: Coverage | null;
+  /** Failures of these causes are not shrunk again. */
   readonly known: readonly Cause[];
 }
 
 export interface SeedResult {
+  /** The cells of the coverage table that the runs have met. */
   readonly cells: readonly string[];
   readonly wasAimed: boolean;
   readonly failure: Cause | null;
+  /** The last run of the whole scenario. */
+  readonly report: RunReport;
+  /** The run of the scenario in `failure`, if that was shrunk for this seed. */
+  readonly shrunk: RunReport | null;
+}
+
+/** What the thread lends to this file, which has no clock of its own. Neither changes how a scenario is played. */
+export interface SeedHost {
+  nowMs(): number;
+  /** Whether shrinking is to end with what it has. */
+  isStopped(): boolean;
 }
 
 interface Played {
   readonly moments: readonly Moment[];
-  readonly failure: Pick<Cause, "key" | "message"> | null;
+  readonly report: RunReport;
 }
 
-export async function playSeed(order: SeedOrder): Promise<SeedResult> {
+const timelessHost: SeedHost = { nowMs: () => 0, isStopped: () => false };
+
+export async function playSeed(order: SeedOrder, host = timelessHost): Promise<SeedResult> {
   const generated = generateScenario(order.topic, order.seed);
   const scenario = loadGenerated(generated);
-  const first = playOnce(scenario, order);
-  const cells = cellsMet(scenario, first.moments);
-  const aimed =
-    order.aimBy === null || first.failure !== null ? null : aim(generated, scenario, first.moments, order.aimBy);
-  if (aimed === null) return { cells, wasAimed: false, failure: await causeOf(generated, first, order) };
+  const { moments, report } = playOnce(scenario, order, host);
+  const cells = cellsMet(scenario, moments);
+  const aimed = order.aimBy === null || !report.ok ? null : aim(generated, scenario, moments, order.aimBy);
+  if (aimed === null) return { cells, wasAimed: false, ...(await judge(generated, report, order, host)) };
   const again = loadGenerated(aimed);
-  const second = playOnce(again, order);
+  const second = playOnce(again, order, host);
   cells.push(...cellsMet(again, second.moments));
-  return { cells, wasAimed: true, failure: await causeOf(aimed, second, order) };
+  return { cells, wasAimed: true, ...(await judge(aimed, second.report, order, host)) };
 }
 
-/** The result of a seed that took its thread with it; it cannot be shrunk. */
-export function lostSeed(order: SeedOrder, why: string): SeedResult {
-  const failure = { key: `lost: ${why}`, message: why };
-  return { cells: [], wasAimed: false, failure: newCause(failure, generateScenario(order.topic, order.seed)) };
+/** The result of a seed whose thread hung or ran out of memory. Such a scenario cannot be shrunk. */
+export function lostSeed({ topic, seed }: SeedOrder, why: string): SeedResult {
+  const generated = generateScenario(topic, seed);
+  const failure = newCause({ key: `lost: ${why}`, message: why }, generated);
+  return {
+    cells: [],
+    wasAimed: false,
+    failure,
+    report: abortedRun(loadGenerated(generated), seed, "lost", why),
+    shrunk: null,
+  };
 }
 
-function playOnce(scenario: Scenario, { seed, inBytes }: SeedOrder): Played {
+function playOnce(scenario: Scenario, { seed, inBytes, realCrypto = false }: SeedOrder, host: SeedHost): Played {
   const moments: Moment[] = [];
-  const failed = (found: { oracle: string; text: string } | undefined): Played["failure"] =>
-    found === undefined ? null : { key: failureKeyOf([found]) ?? "", message: `${found.oracle}: ${found.text}` };
+  const startedMs = host.nowMs();
   try {
-    const { violations } = play(scenario, {
+    const verdict = play(scenario, {
       seed,
       inBytes,
-      realCrypto: false,
+      realCrypto,
       keepRecords: 0,
       onRequest: (bolt, request, atUs) => {
         const phase = phaseOf(request);
@@ -74,25 +97,43 @@ function playOnce(scenario: Scenario, { seed, inBytes }: SeedOrder): Played {
         if (phase !== undefined) for (const bolt of pair) moments.push({ phase, bolt, atUs });
       },
     });
-    return { moments, failure: failed(violations[0]) };
+    return { moments, report: reportOf("", verdict, host.nowMs() - startedMs) };
   } catch (caught) {
-    // A finding like any other: a shard that ended here could never be resumed.
-    return { moments, failure: failed({ oracle: "exception", text: String(caught) }) };
+    // An exception is a finding like any other: a shard that ended here could never be resumed.
+    return { moments, report: abortedRun(scenario, seed, "exception", String(caught)) };
   }
 }
 
-async function causeOf(generated: GeneratedScenario, { failure }: Played, order: SeedOrder): Promise<Cause | null> {
-  if (failure === null) return null;
-  const known = findCause(order.known, failure.key, kindsOf(generated));
-  if (known !== undefined) return { ...known, ...onceIn(generated) };
-  let last = failure;
+/** The report of a run that reached no verdict. */
+function abortedRun({ name }: Scenario, seed: number, oracle: string, text: string): RunReport {
+  const violations = [{ oracle, atUs: 0, event: 0, bolt: "", text }];
+  return reportOf(
+    "",
+    { scenario: name, seed, ok: false, violations, refusals: [], events: 0, simulatedMs: 0, fingerprint: "" },
+    0,
+  );
+}
+
+/** Finds the cause of a failed run among the known ones, or else shrinks its scenario to a new cause. */
+async function judge(
+  generated: GeneratedScenario,
+  report: RunReport,
+  order: SeedOrder,
+  host: SeedHost,
+): Promise<Pick<SeedResult, "failure" | "report" | "shrunk">> {
+  const key = failureKeyOf(report.violations);
+  if (key === null) return { failure: null, report, shrunk: null };
+  const known = findCause(order.known, key, kindsOf(generated));
+  if (known !== undefined) return { failure: { ...known, ...onceIn(generated) }, report, shrunk: null };
+  let shrunk = report;
   const small = await shrink(generated, (smaller) => {
-    const scenario = loadShrunk(smaller);
-    const found = scenario === null ? null : playOnce(scenario, order).failure;
-    if (found?.key === failure.key) last = found;
-    return Promise.resolve(last === found);
+    const scenario = host.isStopped() ? null : loadShrunk(smaller);
+    const tried = scenario === null ? null : playOnce(scenario, order, host).report;
+    if (tried !== null && failureKeyOf(tried.violations) === key) shrunk = tried;
+    return Promise.resolve(shrunk === tried);
   });
-  return newCause(last, small);
+  const { oracle, text } = required(shrunk.violations[0], "a failed run has no violation");
+  return { failure: newCause({ key, message: `${oracle}: ${text}` }, small), report, shrunk };
 }
 
 function newCause(failure: Pick<Cause, "key" | "message">, generated: GeneratedScenario): Cause {

@@ -1,4 +1,4 @@
-/** `vigosim campaign`: plays one shard of many random scenarios, and goes on where it ended. */
+/** `vigosim campaign`: plays one shard, which is a part of a range of seeds, and resumes where it last ended. */
 import { existsSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
@@ -10,7 +10,7 @@ import { softwareVersion } from "../../src/core/kernel/software-version.ts";
 import { quoted } from "../../src/core/kernel/text.ts";
 import { findCause, mergeCauses } from "../campaign/causes.ts";
 import { addCoverage } from "../campaign/coverage.ts";
-import { lostSeed, type SeedOrder, type SeedResult } from "../campaign/play-seed.ts";
+import type { SeedOrder, SeedResult } from "../campaign/play-seed.ts";
 import { isAimed, newShard, optionsOf, seedsOf, shardsMax, topicOf, type Shard } from "../campaign/shard.ts";
 import { topics, type Topic } from "../fuzz/generated-scenario.ts";
 import { causeText } from "./campaign-text.ts";
@@ -18,10 +18,10 @@ import { refuse } from "./failures.ts";
 import { reportShards, withReportOptions, type ReportOptions } from "./merge-command.ts";
 import { interval, workers, type Interval } from "./option-values.ts";
 import { canWrite, unwrittenText, writePieces } from "./out-file.ts";
+import { playSeeds } from "./play-seeds.ts";
 import { withProgress } from "./progress.ts";
 import { readShard, shardPath, writeShard } from "./shard-files.ts";
-import { watchSignals } from "./signals.ts";
-import { hangMs, inThreads } from "./threads.ts";
+import { dieOfSignal, watchSignals } from "./signals.ts";
 
 interface CampaignOptions extends ReportOptions {
   readonly seeds: Interval;
@@ -44,7 +44,12 @@ export function addCampaign(root: Command): void {
     .addOption(
       new Option("--about <topics>", "topics that take turns").argParser(topicsOf).default(topics, topics.join(",")),
     )
-    .option("--aim-every <n>", "play every n-th seed again with a fault that runs seldom met; 0: none", everyOf, 10)
+    .option(
+      "--aim-every <n>",
+      "play every n-th seed again, with a fault aimed at a gap in the coverage; 0: never",
+      everyOf,
+      10,
+    )
     .option("--bytes", "encode, verify and decode on every hop", false)
     .option("--minutes <m>", "begin no seed after so long", minutesOf)
     .addOption(
@@ -62,18 +67,18 @@ async function campaign(options: CampaignOptions): Promise<void> {
   if ("code" in shard) return refuse(shard);
   const stop = watchSignals();
   const endMs = performance.now() + (options.minutes ?? Infinity) * 60_000;
-  const isOver = (): boolean => stop.signal !== null || performance.now() >= endMs;
-  // Saved at once, so that a campaign that starts beside it finds the place taken.
+  const isOver = (): boolean => stop.aborted || performance.now() >= endMs;
+  // The shard is saved at once, so that another campaign that starts in this folder is refused.
   const failure = save(shard, options.out) ?? (await playShard(shard, options, isOver));
   if (failure === null) reportShards([{ ...shard, folder: options.out }], options);
   else {
     process.stderr.write(failure);
     process.exitCode = 2;
   }
-  if (stop.signal !== null) process.kill(process.pid, stop.signal);
+  dieOfSignal(stop);
 }
 
-/** What the folder has of this shard, if anything. */
+/** The shard as the folder has saved it, or `asked` when it is new there. */
 function savedShard(asked: Shard, out: string): Shard | Refusal {
   const path = shardPath(out, asked);
   const saved = existsSync(path) ? readShard(path) : asked;
@@ -93,15 +98,14 @@ function save(shard: Shard, out: string): string | null {
 /** Returns the message of a failed save, or null. */
 async function playShard(shard: Shard, { out, jobs }: CampaignOptions, isOver: () => boolean): Promise<string | null> {
   const { first, end } = seedsOf(shard);
-  const program = new URL("./campaign-worker.js", import.meta.url);
-  const results = inThreads(program, null, orders(shard, isOver), jobs, { afterMs: hangMs, resultOf: lostSeed });
+  const results = playSeeds(orders(shard, isOver), { jobs });
   let countedMs = performance.now();
   let savedMs = performance.now();
   for await (const result of withProgress(results, end - first - shard.played, true)) {
     const nowMs = performance.now();
     shard.wall_ms += nowMs - countedMs;
     countedMs = nowMs;
-    enter(shard, result, out);
+    record(shard, result, out);
     if (nowMs - savedMs < saveEveryMs) continue;
     savedMs = nowMs;
     if (save(shard, out) !== null) break;
@@ -118,7 +122,7 @@ function* orders(shard: Shard, isOver: () => boolean): Generator<SeedOrder> {
   }
 }
 
-function enter(shard: Shard, { cells, wasAimed, failure }: SeedResult, out: string): void {
+function record(shard: Shard, { cells, wasAimed, failure }: SeedResult, out: string): void {
   shard.played++;
   if (wasAimed) shard.aimed++;
   if (!shard.versions.includes(softwareVersion)) shard.versions.push(softwareVersion);
@@ -127,7 +131,7 @@ function enter(shard: Shard, { cells, wasAimed, failure }: SeedResult, out: stri
     cells.map((cell) => [cell, 1]),
   );
   if (failure === null) return;
-  // Told at once, for the end may be hours away.
+  // A new cause is printed at once, because the end may be hours away.
   if (findCause(shard.causes, failure.key, failure.needs) === undefined) {
     const why = writePieces(join(out, failure.file), [failure.scenario]);
     process.stderr.write(why === null ? causeText(failure, out, shard.plan.bytes) : unwrittenText(why));

@@ -1,19 +1,19 @@
-/** What a campaign has found, for people and as a JUnit report. */
+/** Formats the findings of a campaign for people, and as a JUnit report. */
 import { join } from "node:path";
 import { quoted, sanitizeForTerminal } from "../../src/core/kernel/text.ts";
 import type { Cause } from "../campaign/causes.ts";
 import { cellOf, faultKinds, type Coverage } from "../campaign/coverage.ts";
 import { phases } from "../campaign/phases.ts";
 import type { Summary } from "../campaign/summary.ts";
-import { escaped } from "./junit.ts";
+import { junitText } from "./junit.ts";
 import { spanText } from "./report.ts";
 
 const unfinishedMax = 10;
 
 export function causeText(cause: Cause, folder: string, inBytes: boolean): string {
   const { message, count, runs, needs, file } = cause;
-  const told = runs.map(({ topic, seed, aimed }) => `${seed} (${topic}${aimed ? ", aimed" : ""})`);
-  const seeds = told.length > 0 ? told : cause.seeds;
+  const named = runs.map(({ topic, seed, aimed }) => `${seed} (${topic}${aimed ? ", aimed" : ""})`);
+  const seeds = named.length > 0 ? named : cause.seeds;
   return textOf([
     `FAIL  ${message}`,
     `      seeds: ${seeds.join(", ")}${count > seeds.length ? ` and ${count - seeds.length} more` : ""}`,
@@ -38,7 +38,7 @@ export function summaryText({ seeds, aimed, failed, wall_ms, causes, unfinished,
   ]);
 }
 
-/** Runs by fault kind and phase; a dash for never. */
+/** A table of the number of runs by fault kind and phase. A dash means none. */
 export function coverageText(coverage: Coverage): string {
   const width = Math.max(...faultKinds.map((kind) => kind.length));
   const row = (head: string, cell: (phase: (typeof phases)[number]) => string): string =>
@@ -49,21 +49,15 @@ export function coverageText(coverage: Coverage): string {
   ]);
 }
 
-/** One case for each cause, and one that all seeds were played. */
+/** The report has a failed case for each cause, and a case that says whether all seeds were played. */
 export function campaignJunit(summary: Summary): string {
   const { causes, unfinished } = summary;
-  const failure = (message: string, text: string): string =>
-    `<failure message="${escaped(message)}">${escaped(text)}</failure>`;
-  const testcase = (name: string, body: string): string =>
-    `  <testcase classname="campaign" name="${escaped(name)}">${body}</testcase>`;
-  const failures = causes.length + Math.min(unfinished.length, 1);
-  return [
-    '<?xml version="1.0" encoding="UTF-8"?>',
-    `<testsuite name="vigosim campaign" tests="${causes.length + 1}" failures="${failures}" errors="0">`,
-    testcase("all seeds are played", unfinished.length === 0 ? "" : failure("unfinished", summaryText(summary))),
-    ...causes.map(({ file, message, scenario }) => testcase(file, failure(message, scenario))),
-    "</testsuite>\n",
-  ].join("\n");
+  const failures = unfinished.length === 0 ? [] : [{ message: "unfinished", text: summaryText(summary) }];
+  const cases = [
+    { name: "all seeds are played", failures },
+    ...causes.map(({ file, message, scenario }) => ({ name: file, failures: [{ message, text: scenario }] })),
+  ];
+  return junitText({ name: "vigosim campaign", cases: cases.map((one) => ({ classname: "campaign", ...one })) });
 }
 
 function textOf(lines: readonly string[]): string {

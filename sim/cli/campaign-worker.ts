@@ -1,5 +1,10 @@
-/** A thread that plays seeds of a campaign. */
-import { playSeed } from "../campaign/play-seed.ts";
+/** A thread that plays the seeds of `playSeeds`. */
+import { workerData } from "node:worker_threads";
+import { playSeed, type SeedOrder } from "../campaign/play-seed.ts";
 import { serveOrders } from "./threads.ts";
 
-serveOrders(playSeed);
+/** Shared with the main thread, which sets it to 1 to cut shrinking short. */
+const stopFlag = workerData as Int32Array;
+const host = { nowMs: () => performance.now(), isStopped: () => Atomics.load(stopFlag, 0) === 1 };
+
+serveOrders((order: SeedOrder) => playSeed(order, host));

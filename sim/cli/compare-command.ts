@@ -1,4 +1,4 @@
-/** `vigosim compare`: plays a run in two unlike processes, or against a saved log, up to the first difference. */
+/** `vigosim compare`: plays a run in two different processes, or against a saved log, up to the first difference. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createReadStream, statSync } from "node:fs";
@@ -15,7 +15,7 @@ import { openScenarios } from "./files.ts";
 import { fittingFiles } from "./heap.ts";
 import { whole } from "./option-values.ts";
 import { unwrittenText, writeThrough } from "./out-file.ts";
-import type { RunMode } from "./run-mode.ts";
+import type { RunMode } from "./report.ts";
 
 interface CompareOptions extends RunMode {
   readonly seed?: number;
@@ -26,7 +26,7 @@ interface CompareOptions extends RunMode {
 type Run = Parameters<typeof play>;
 type Lines = AsyncGenerator<string, void>;
 
-/** What must have no say in a run. */
+/** The two processes differ in the seeds of V8, the time zone and the locale. None of these may influence a run. */
 const plainEngine = { seed: 1, env: { TZ: "UTC", LC_ALL: "C" } };
 const otherEngine = { seed: 4_711, env: { TZ: "Asia/Kathmandu", LC_ALL: "tr_TR.UTF-8" } };
 

@@ -4,11 +4,11 @@ import { setFlagsFromString } from "node:v8";
 /** Random scenarios take ever new paths through the code, so that large compiled units cost more than they save. */
 const playingAtRandom: ReadonlySet<string> = new Set(["fuzz", "campaign", "mutants"]);
 
-/** For code that is optimized from now on, in this process and its threads. */
+/** The flags apply to code that is optimized after this call, in this process and its threads. */
 export function tuneEngine(command: string): void {
   // Code that has inlined a short-lived class, such as `Writer`, would be dropped by collections that find none of it.
   setFlagsFromString("--retain-maps-for-n-gc=1000");
-  // Every core plays, so none is free to help with a collection.
+  // Every core plays scenarios, so none is free to help with garbage collection.
   if (playingAtRandom.has(command)) return setFlagsFromString("--no-parallel-scavenge");
   // A check-in goes through many small functions; without the calls between them a fleet runs nearly a tenth faster.
   setFlagsFromString("--max-inlined-bytecode-size=1000");

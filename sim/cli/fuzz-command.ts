@@ -2,40 +2,19 @@
  * `vigosim fuzz`: plays random scenarios, and writes a small scenario file for each new failure. On a signal it reports
  * its findings before it ends (SM-26): a failure may have taken all night.
  */
-import { join } from "node:path";
-import { performance } from "node:perf_hooks";
-import { setImmediate as nextTurn } from "node:timers/promises";
 import { Option, type Command } from "commander";
-import { jsonLine, jsonText } from "../../src/adapters/terminal/output-formats.ts";
-import {
-  generateScenario,
-  scenarioText,
-  loadGenerated,
-  loadShrunk,
-  topics,
-  type Topic,
-} from "../fuzz/generated-scenario.ts";
-import { shrink, failureKeyOf } from "../fuzz/shrink.ts";
-import { play } from "../scenario/play.ts";
-import { junitOf } from "./junit.ts";
-import { format, interval, whole, workers, type Interval, type OutputFormat } from "./option-values.ts";
-import { canWrite, unwrittenText, writePieces } from "./out-file.ts";
-import { playInThreads } from "./play-all.ts";
-import type { PlayOrder } from "./play-order.ts";
+import { topics } from "../fuzz/generated-scenario.ts";
+import { format, interval, whole, workers, type Interval } from "./option-values.ts";
+import { canWrite } from "./out-file.ts";
+import { fuzzRuns, type FuzzOrder } from "./play-seeds.ts";
 import { withProgress } from "./progress.ts";
-import { repeatCommand, linesOf, reportOf, summaryOf, type RunReport } from "./report.ts";
-import { watchSignals, type StopRequest } from "./signals.ts";
+import { linesOf } from "./report.ts";
+import { RunOutput, type OutputOptions } from "./run-output.ts";
+import { dieOfSignal, watchSignals } from "./signals.ts";
 
-interface FuzzOptions {
-  readonly about: Topic;
+interface FuzzOptions extends FuzzOrder, OutputOptions {
   readonly seed?: number;
   readonly seeds: Interval;
-  readonly out: string;
-  readonly junit?: string;
-  readonly bytes: boolean;
-  readonly realCrypto: boolean;
-  readonly jobs: number;
-  readonly output: OutputFormat;
 }
 
 export function addFuzz(root: Command): void {
@@ -56,9 +35,9 @@ export function addFuzz(root: Command): void {
     .addHelpText(
       "after",
       `
-A seed decides the whole scenario: who joins, leaves, dies and is cut off, and when. In the end nothing hinders anybody
-any more, so what the oracles find then is a fault of the bolts. Of a scenario that failed only what it takes to fail is
-kept, and written to a file for vigosim run. One that fails as an earlier one did is told by the file of that one.
+A seed decides the whole scenario: who joins, leaves, dies and is cut off, and when. Every fault ends before the
+scenario does, so whatever the oracles find then is a bug in the bolts. A scenario that fails is shrunk to the steps
+that it needs to fail, and written to a file for vigosim run. Later seeds that fail in the same way name that file.
 
 Topics:
   membership  servers join, leave, are removed, change their key, lose their disk or get an old one
@@ -81,53 +60,19 @@ async function fuzz(options: FuzzOptions): Promise<void> {
   if (!canWrite(options)) return;
   const stop = watchSignals();
   const [first, last] = options.seed === undefined ? options.seeds : [options.seed, options.seed];
-  const runs: RunReport[] = [];
-  /** The first run of each kind of failure. */
-  const known = new Map<string, RunReport>();
-  const results = playInThreads({ files: [], mode: options }, orders(options.about, [first, last], stop), options.jobs);
-  for await (const { report: played } of withProgress(results, last - first + 1)) {
-    const failure = failureKeyOf(played.violations);
-    const small =
-      failure === null ? played : (known.get(failure) ?? (await shrinkFailure(played.seed, failure, options, stop)));
-    if (failure !== null) known.set(failure, small);
-    const run = small.seed === played.seed ? small : { ...played, file: small.file };
-    runs.push(run);
-    // Random operators are refused all the time.
+  const output = new RunOutput(options);
+  for await (const { run, repeat } of withProgress(
+    fuzzRuns(options, seedsBetween(first, last), stop),
+    last - first + 1,
+  )) {
+    // Random operators are refused all the time, so only a failed run shows its refusals.
     const shown = run.ok ? { ...run, refusals: [], refusals_total: 0 } : run;
-    if (options.output === "text") process.stdout.write(`${linesOf(shown, repeatCommand(small, options))}\n`);
-    if (options.output === "jsonl") process.stdout.write(jsonLine(run));
+    output.add({ report: run, timeline: null }, linesOf(shown, repeat));
   }
-  if (options.output === "json") process.stdout.write(jsonText({ runs }));
-  if (options.output === "text") process.stdout.write(summaryOf(runs));
-  const why = options.junit === undefined ? null : writePieces(options.junit, [junitOf(runs)]);
-  if (why !== null) process.stderr.write(unwrittenText(why));
-  if (why !== null || runs.some(({ ok }) => !ok)) process.exitCode = 1;
-  if (stop.signal !== null) process.kill(process.pid, stop.signal);
+  output.finish();
+  dieOfSignal(stop);
 }
 
-/** The whole scenario of each seed; after a stop request no further run starts. */
-function* orders(about: Topic, [first, last]: Interval, stop: StopRequest): Generator<PlayOrder> {
-  for (let seed = first; seed <= last && stop.signal === null; seed++)
-    yield { file: about, seed, traceTo: null, timeline: "never" };
-}
-
-/** Shrinks a failed scenario until a stop request at the latest, writes it to a file and plays it. */
-async function shrinkFailure(
-  seed: number,
-  failure: string,
-  options: FuzzOptions,
-  stop: StopRequest,
-): Promise<RunReport> {
-  const mode = { seed, inBytes: options.bytes, realCrypto: options.realCrypto, keepRecords: 0 };
-  const generated = await shrink(generateScenario(options.about, seed), async (smaller) => {
-    await nextTurn();
-    const scenario = stop.signal === null ? loadShrunk(smaller) : null;
-    if (scenario === null) return false;
-    return play(scenario, mode).violations.some((violation) => failureKeyOf([violation]) === failure);
-  });
-  const file = join(options.out, `fuzz-${options.about}-${seed}.yaml`);
-  const why = writePieces(file, [scenarioText(generated)]);
-  if (why !== null) process.stderr.write(unwrittenText(why));
-  const startedMs = performance.now();
-  return reportOf(file, play(loadGenerated(generated), mode), performance.now() - startedMs);
+function* seedsBetween(first: number, last: number): Generator<number> {
+  for (let seed = first; seed <= last; seed++) yield seed;
 }

@@ -1,4 +1,4 @@
-/** Scenarios whose run takes more memory than this process may use (SM-25). */
+/** Recognizes and refuses scenarios that need more memory than this process may use (SM-25). */
 import { getHeapStatistics } from "node:v8";
 import { refusalText } from "../../src/adapters/terminal/refusal-text.ts";
 import type { Refusal } from "../../src/core/kernel/refusal.ts";
@@ -9,12 +9,12 @@ import type { ScenarioFile } from "./files.ts";
 
 const mebibyte = 1_048_576;
 
-/** The least that an agent takes; one that is served for long takes ten times as much. */
+/** The least memory that an agent needs. One that is served for long needs ten times as much. */
 const agentBytes = 1_500;
-/** From here on a run gets a thread, whose end for want of memory the process survives. */
+/** A run with this many agents gets a thread, so that the process survives if the run exhausts its memory. */
 const manyAgents = 50_000;
 
-/** Whether it may run out of memory, as far as its file tells. */
+/** Whether the scenario may run out of memory, judging by its number of agents. */
 export function isLarge(scenario: Scenario): boolean {
   const cloned = scenario.steps.filter((step) => "fault" in step && step.fault === "agent-clone").length;
   return agentCount(scenario) * (1 + cloned) >= manyAgents;
@@ -47,8 +47,8 @@ export function tooLarge(scenario: Scenario, command: string): Refusal | null {
 }
 
 /**
- * The scenarios that fit into memory. The others are refused on stderr; null when one of those was named itself and not
- * just its folder, or when none fits.
+ * Returns the scenarios that fit into memory, and refuses the others on stderr. Returns null when none fits, or when a
+ * refused file was named itself rather than through its folder.
  */
 export function fittingFiles(files: readonly ScenarioFile[], asked: readonly string[]): readonly ScenarioFile[] | null {
   const fitting = files.filter(({ file, scenario }) => {

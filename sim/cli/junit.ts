@@ -1,46 +1,93 @@
-/** Verdicts as a JUnit report: a suite a scenario, a case a seed. */
+/** Writes JUnit reports, the XML form of test results that CI systems read. */
 import type { RunReport } from "./report.ts";
 
-/** The report as XML, times in seconds. */
-export function junitOf(runs: readonly RunReport[]): string {
-  const names = [...new Set(runs.map(({ scenario }) => scenario))];
-  const suites = names.map((name) =>
-    suiteOf(
-      name,
-      runs.filter(({ scenario }) => scenario === name),
-    ),
+export interface JunitFailure {
+  readonly type?: string;
+  readonly message: string;
+  readonly text?: string;
+}
+
+export interface JunitCase {
+  readonly classname: string;
+  readonly name: string;
+  readonly seconds?: number;
+  /** A case without failures has passed. */
+  readonly failures: readonly JunitFailure[];
+}
+
+export interface JunitSuite {
+  readonly name: string;
+  readonly seconds?: number;
+  readonly cases: readonly JunitCase[];
+}
+
+export interface JunitSuites extends Omit<JunitSuite, "cases"> {
+  readonly suites: readonly JunitSuite[];
+}
+
+type Attributes = Readonly<Record<string, string | number | undefined>>;
+
+/** The whole file, whose root is one suite or a group of them. */
+export function junitText(root: JunitSuite | JunitSuites): string {
+  const lines = "cases" in root ? suiteLines(root) : groupLines(root);
+  return `<?xml version="1.0" encoding="UTF-8"?>\n${lines.join("\n")}\n`;
+}
+
+/** The report of played scenarios: a suite for each scenario, and a case for each seed. */
+export function junitOfRuns(runs: readonly RunReport[]): string {
+  const casesByScenario = new Map<string, JunitCase[]>();
+  for (const { scenario, file, seed, on, wall_ms, violations } of runs) {
+    const failures = violations.map(({ oracle, bolt, text }) => ({
+      type: oracle,
+      message: `${oracle}${bolt === "" ? "" : ` on ${bolt}`}: ${text}`,
+    }));
+    const name = `seed ${seed}${on === undefined ? "" : ` on ${on}`}`;
+    const cases = casesByScenario.get(scenario) ?? [];
+    cases.push({ classname: file, name, seconds: wall_ms / 1_000, failures });
+    casesByScenario.set(scenario, cases);
+  }
+  const suites = Array.from(casesByScenario, ([name, cases]) => ({ name, seconds: secondsOf(cases), cases }));
+  return junitText({ name: "vigosim", suites });
+}
+
+export function secondsOf(timed: readonly { readonly seconds?: number }[]): number {
+  return timed.reduce((sum, { seconds = 0 }) => sum + seconds, 0);
+}
+
+function groupLines({ suites, ...group }: JunitSuites): string[] {
+  const cases = suites.flatMap((suite) => suite.cases);
+  return element("testsuites", totalsOf({ ...group, cases }), suites.flatMap(suiteLines));
+}
+
+function suiteLines(suite: JunitSuite): string[] {
+  const cases = suite.cases.flatMap(({ classname, name, seconds, failures }) =>
+    element("testcase", { classname, name, time: seconds?.toFixed(3) }, failures.map(failureLine)),
   );
-  const failures = runs.filter(({ ok }) => !ok).length;
-  return [
-    '<?xml version="1.0" encoding="UTF-8"?>',
-    `<testsuites name="vigosim" tests="${runs.length}" failures="${failures}" errors="0">`,
-    ...suites,
-    "</testsuites>",
-    "",
-  ].join("\n");
+  return element("testsuite", totalsOf(suite), cases);
 }
 
-function suiteOf(name: string, runs: readonly RunReport[]): string {
-  const failures = runs.filter(({ ok }) => !ok).length;
-  const seconds = runs.reduce((sum, run) => sum + run.wall_ms, 0) / 1_000;
-  const counts = `tests="${runs.length}" failures="${failures}" errors="0"`;
-  const head = `name="${escaped(name)}" ${counts} time="${seconds.toFixed(3)}"`;
-  return [`  <testsuite ${head}>`, ...runs.map(caseOf), "  </testsuite>"].join("\n");
+function totalsOf({ name, seconds, cases }: JunitSuite): Attributes {
+  const failures = cases.filter((one) => one.failures.length > 0).length;
+  return { name, tests: cases.length, failures, errors: 0, time: seconds?.toFixed(3) };
 }
 
-function caseOf(run: RunReport): string {
-  const name = `seed ${run.seed}${run.on === undefined ? "" : ` on ${run.on}`}`;
-  const head = `classname="${escaped(run.file)}" name="${name}" time="${(run.wall_ms / 1_000).toFixed(3)}"`;
-  const failures = run.violations.map(({ oracle, bolt, text }) => {
-    const message = escaped(`${oracle}${bolt === "" ? "" : ` on ${bolt}`}: ${text}`);
-    return `      <failure type="${escaped(oracle)}" message="${message}"/>`;
-  });
-  const body = failures.length === 0 ? [] : failures;
-  return [`    <testcase ${head}>`, ...body, "    </testcase>"].join("\n");
+function failureLine({ type, message, text }: JunitFailure): string {
+  const start = `<failure${attributesText({ type, message })}`;
+  return text === undefined ? `${start}/>` : `${start}>${escaped(text)}</failure>`;
 }
 
-/** Text as XML has it, in an element or an attribute. */
-export function escaped(text: string): string {
+function element(tag: string, attributes: Attributes, children: readonly string[]): string[] {
+  return [`<${tag}${attributesText(attributes)}>`, ...children.map((line) => `  ${line}`), `</${tag}>`];
+}
+
+function attributesText(attributes: Attributes): string {
+  return Object.entries(attributes)
+    .map(([name, value]) => (value === undefined ? "" : ` ${name}="${escaped(String(value))}"`))
+    .join("");
+}
+
+/** Escapes text for an element or an attribute. Characters that XML does not allow become question marks. */
+function escaped(text: string): string {
   const harmless = text.replace(/[^\t\n\u0020-\ud7ff\ue000-\ufffd]/gu, "?");
   return harmless.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;").replaceAll('"', "&quot;");
 }

@@ -1,4 +1,4 @@
-/** `vigosim merge`: one report of many shards. A shard by itself ends with the same report. */
+/** `vigosim merge`: prints one report for many shards. `vigosim campaign` ends with the same report for its own. */
 import { dirname, join } from "node:path";
 import type { Command } from "commander";
 import { jsonLine, jsonText } from "../../src/adapters/terminal/output-formats.ts";
@@ -56,7 +56,7 @@ function merge(paths: readonly string[], options: ReportOptions): void {
       shards.push({ ...shard, folder: dirname(file) });
     }
   }
-  // Without a failure nothing is written there, and the results may lie where nobody can write.
+  // Without a failure nothing is written to --out, so shards can be merged where nobody may write.
   if (shards.every(({ causes }) => causes.length === 0) || canWrite(options)) reportShards(allShards(shards), options);
 }
 

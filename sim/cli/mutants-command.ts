@@ -1,5 +1,5 @@
 /** `vigosim mutants`: scores the oracles by how many random scenarios they need to find each planted bug. */
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { Option, type Command } from "commander";
 import { jsonLine, jsonText } from "../../src/adapters/terminal/output-formats.ts";
 import { problemText } from "../../src/adapters/yaml/problem.ts";
@@ -7,7 +7,7 @@ import { closestWord, quoted, sanitizeForTerminal } from "../../src/core/kernel/
 import { topics, type Topic } from "../fuzz/generated-scenario.ts";
 import { isCheckout } from "../mutants/build.ts";
 import { readCatalog, shippedCatalog, type Mutant } from "../mutants/catalog.ts";
-import { shippedFolder } from "./files.ts";
+import { topFolder } from "./files.ts";
 import { tryMutant, type MutantReport } from "./mutant-trial.ts";
 import { format, interval, workers, type Interval, type OutputFormat } from "./option-values.ts";
 
@@ -45,7 +45,7 @@ Examples:
 }
 
 async function mutants(names: readonly string[], options: MutantsOptions): Promise<void> {
-  const root = dirname(shippedFolder());
+  const root = topFolder();
   const chosen = choose(root, names, options);
   if (typeof chosen === "string") {
     process.stderr.write(`${chosen}\n`);

@@ -1,4 +1,4 @@
-/** Parsers of the options that `run` and `fuzz` share. */
+/** Parses the values of options that several commands share. */
 import { InvalidArgumentError } from "commander";
 import { parseDuration } from "../../src/adapters/yaml/units.ts";
 
@@ -38,7 +38,7 @@ export function format(text: string): OutputFormat {
   throw new InvalidArgumentError("Formats are text, json and jsonl.");
 }
 
-/** A time, µs. */
+/** Parses a duration into µs. */
 export function moment(text: string): number {
   const span = parseDuration(text);
   if (span === undefined) throw new InvalidArgumentError("A time is a number with a unit, such as 90s or 5m.");

@@ -1,5 +1,6 @@
-/** Output files of commands: tested before hours of work, with refusals in place of stack traces. */
-import { accessSync, closeSync, constants, mkdirSync, openSync, writeFileSync } from "node:fs";
+/** Writes the output files of commands. A failure comes back as a sentence, so that no stack trace is printed. */
+import { accessSync, closeSync, constants, existsSync, mkdirSync, openSync, statSync, writeFileSync } from "node:fs";
+import { dirname, resolve } from "node:path";
 import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
 import { errorCode } from "./failures.ts";
 
@@ -9,14 +10,24 @@ export function whyUnwritable(path: string): string | null {
 }
 
 /** Why no file can be created in the folder, or null. Creates a missing folder. */
-function whyNoFolder(path: string): string | null {
+export function whyNoFolder(path: string): string | null {
   return whyNot(() => {
-    mkdirSync(path, { recursive: true });
+    makeFolder(resolve(path));
     accessSync(path, constants.W_OK | constants.X_OK);
   });
 }
 
-/** Creates and tests the output folder before hours of work. */
+/** Creates one level at a time: Node's recursive mkdir never returns where a folder admits no entries, as /proc does. */
+function makeFolder(path: string): void {
+  if (!existsSync(dirname(path))) makeFolder(dirname(path));
+  try {
+    mkdirSync(path);
+  } catch (caught) {
+    if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) throw caught;
+  }
+}
+
+/** Creates the output folder and checks it, before hours of work depend on it. A failure makes the exit code 2. */
 export function canWrite({ out, junit }: { readonly out: string; readonly junit?: string }): boolean {
   const why = whyNoFolder(out) ?? (junit === undefined ? null : whyUnwritable(junit));
   if (why === null) return true;
@@ -32,7 +43,7 @@ export function writePieces(path: string, pieces: Iterable<string>): string | nu
   });
 }
 
-/** The same for pieces that `make` hands over as it goes. */
+/** Replaces the file with the pieces that `make` writes. Returns why it failed, or null. */
 export function writeThrough(path: string, make: (write: (piece: string) => void) => void): string | null {
   return whyNot(() => {
     const file = openSync(path, "w");

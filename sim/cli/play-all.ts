@@ -5,7 +5,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { ScenarioFile } from "./files.ts";
 import { isLarge } from "./heap.ts";
-import type { RunMode } from "./run-mode.ts";
+import type { RunMode } from "./report.ts";
 import { playOrder, type PlayOrder, type PlayResult } from "./play-order.ts";
 import { inThreads } from "./threads.ts";
 
@@ -23,7 +23,8 @@ export async function* playAll(
   jobs: number,
 ): AsyncGenerator<PlayResult> {
   if (jobs > 1 || files.some(({ scenario }) => isLarge(scenario))) {
-    yield* playInThreads({ files, mode }, orders, jobs);
+    const start: WorkerStart = { files, mode };
+    yield* inThreads<PlayOrder, PlayResult>(new URL("./play-worker.js", import.meta.url), start, orders, jobs);
     return;
   }
   for (let next = orders.next(); next.done !== true; next = orders.next()) {
@@ -31,13 +32,4 @@ export async function* playAll(
     // Lets the process notice a closed output pipe between two runs.
     await nextTurn();
   }
-}
-
-/** The same in threads that have room for garbage, also when there is only one. */
-export function playInThreads(
-  start: WorkerStart,
-  orders: Iterator<PlayOrder>,
-  jobs: number,
-): AsyncGenerator<PlayResult> {
-  return inThreads(new URL("./play-worker.js", import.meta.url), start, orders, jobs);
 }

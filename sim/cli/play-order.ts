@@ -1,4 +1,4 @@
-/** The request for a run as plain data, so that any thread can play it. */
+/** Plays one run. Its order and its result are plain data, so that they can pass between threads. */
 import { performance } from "node:perf_hooks";
 import { gzipSync } from "node:zlib";
 import { required } from "../../src/core/kernel/assert.ts";
@@ -7,12 +7,12 @@ import { recordHistory } from "../report/record-history.ts";
 import { timelineOf, type RunTimeline } from "../report/timeline.ts";
 import { play } from "../scenario/play.ts";
 import type { ScenarioFile } from "./files.ts";
-import type { RunMode } from "./run-mode.ts";
-import { reportOf, type RunReport } from "./report.ts";
+import { reportOf, type RunReport, type RunMode } from "./report.ts";
 import { writeTrace } from "./trace-text.ts";
 
-/** One run: a scenario by its place among the files or the topic of a random one, and a seed. */
+/** One run to be played. */
 export interface PlayOrder {
+  /** The index of a scenario file, or the topic of a random scenario. */
   readonly file: number | Topic;
   readonly seed: number;
   /** The file for its trace; null for none. */
@@ -32,7 +32,7 @@ export interface PlayResult {
 /** The largest number of trace records kept. */
 const recordsMax = 4_000_000;
 
-/** Plays it here and now. Throws when the simulator itself fails, naming the run. */
+/** Plays the run in this thread. If the simulator itself fails, the exception names the run. */
 export function playOrder(files: readonly ScenarioFile[], order: PlayOrder, mode: RunMode): PlayResult {
   const one =
     typeof order.file === "number"

@@ -1,7 +1,7 @@
-/** A progress bar on stderr for many runs, when stderr is a terminal that shows no line for each run. */
+/** Shows a progress bar on stderr, if that is a terminal on which no line appears for each run. */
 import { Presets, SingleBar } from "cli-progress";
 
-/** Passes the items on, and counts them. `isSilent`: the caller prints no line for each. */
+/** Passes the items on and counts them. A caller that prints no line for each item sets `isSilent`. */
 export async function* withProgress<Item>(
   items: AsyncIterable<Item>,
   count: number,

@@ -1,4 +1,4 @@
-/** `vigosim real`: its options. What plays lies in sim/real/testbed, which alone may touch sockets and disks. */
+/** The options of `vigosim real`. Playing needs sockets and disks, so that code is loaded from sim/real/testbed. */
 import { Option, type Command } from "commander";
 import { format, moment, whole, workers, type OutputFormat } from "./option-values.ts";
 import { realNetworks, type RealNetwork } from "./report.ts";
@@ -7,7 +7,7 @@ export interface RealOptions {
   readonly on?: RealNetwork;
   readonly seed?: number;
   readonly strict: boolean;
-  /** µs. */
+  /** In µs. */
   readonly grace: number;
   readonly check: boolean;
   readonly keep: boolean;

@@ -76,7 +76,7 @@ segment must begin with the state that the steps before it lead to.`,
     });
 }
 
-/** Null, and told, when the key does not open what is sealed. */
+/** Prints a refusal and returns null when the key does not decrypt the recorded policies. */
 function replayWith(lines: readonly string[], keyFile: string): ReplayResult | null {
   let isSealed = false;
   const unseal = (sealed: Uint8Array): Uint8Array => {
@@ -106,7 +106,7 @@ function reportMissing(path: string): void {
   process.exitCode = 2;
 }
 
-/** All lines, segment after segment; null when nothing is there. */
+/** The lines of all segments in order, or null when there is no recording. */
 function linesOf(path: string): string[] | null {
   const stat = statSync(path, { throwIfNoEntry: false });
   if (stat === undefined || !(stat.isDirectory() || stat.isFile())) return null;

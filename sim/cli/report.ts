@@ -1,7 +1,18 @@
-/** The result of a run as text and as JSON. */
+/** Formats the result of a run as text and as JSON. */
 import { sanitizeForTerminal, quoted } from "../../src/core/kernel/text.ts";
 import type { Verdict } from "../scenario/play.ts";
-import type { RunMode } from "./run-mode.ts";
+
+/** Options that all runs of a command share. */
+export interface RunMode {
+  /** Encode, verify and decode on every hop. */
+  readonly bytes: boolean;
+  /** Ed25519 instead of stand-in signatures. */
+  readonly realCrypto: boolean;
+  /** Refusals that no expectation asks for fail a run. */
+  readonly strict?: boolean;
+  /** A run ends at the first check after a violation. */
+  readonly failsFast?: boolean;
+}
 
 export const realNetworks = ["loopback", "netns"] as const;
 export type RealNetwork = (typeof realNetworks)[number];
@@ -11,7 +22,7 @@ export interface RunReport {
   readonly file: string;
   readonly scenario: string;
   readonly seed: number;
-  /** Where real processes played it; left out of a simulated run. */
+  /** The network on which real processes played it. A simulated run lacks this field. */
   readonly on?: RealNetwork;
   /** The data and logs of a real run, if they were kept. */
   readonly folder?: string;
@@ -22,7 +33,7 @@ export interface RunReport {
     readonly bolt: string;
     readonly text: string;
   }[];
-  /** The first refusals that no expectation asks for; in a failed run the others too. */
+  /** The first refusals that no expectation asks for. A failed run also lists the expected ones. */
   readonly refusals: readonly { readonly at_ms: number; readonly bolt: string; readonly text: string }[];
   readonly refusals_total: number;
   /** Why the oracles of the final state were off; left out when they were on. */

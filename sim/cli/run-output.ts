@@ -1,12 +1,11 @@
-/** What a command makes of its runs: lines as they come; at the end a summary, report files and the exit code. */
+/** Prints runs as they end. After the last it prints a summary, writes the report files and sets the exit code. */
 import { readFileSync } from "node:fs";
 import { jsonLine, jsonText } from "../../src/adapters/terminal/output-formats.ts";
 import { reportPage, type ReportedRun } from "../report/page.ts";
-import { junitOf } from "./junit.ts";
+import { junitOfRuns } from "./junit.ts";
 import type { OutputFormat } from "./option-values.ts";
 import { unwrittenText, whyUnwritable, writePieces } from "./out-file.ts";
-import { linesOf, repeatCommand, summaryOf } from "./report.ts";
-import type { RunMode } from "./run-mode.ts";
+import { linesOf, repeatCommand, summaryOf, type RunMode } from "./report.ts";
 
 export interface OutputOptions extends RunMode {
   readonly junit?: string;
@@ -30,13 +29,14 @@ export class RunOutput {
     return this.#timelines < timelinesMax;
   }
 
-  add(run: ReportedRun): void {
+  /** `text` replaces the usual lines of the text format. */
+  add(run: ReportedRun, text?: string): void {
     const { report } = run;
     const timeline = this.hasRoomForTimeline() ? run.timeline : null;
     if (timeline !== null) this.#timelines++;
     this.#runs.push({ ...run, timeline });
     const { output } = this.#options;
-    if (output === "text") process.stdout.write(`${linesOf(report, repeatCommand(report, this.#options))}\n`);
+    if (output === "text") process.stdout.write(`${text ?? linesOf(report, repeatCommand(report, this.#options))}\n`);
     if (output === "jsonl") process.stdout.write(jsonLine(report));
   }
 
@@ -45,7 +45,7 @@ export class RunOutput {
     const runs = this.#runs.map((run) => run.report);
     if (output === "json") process.stdout.write(jsonText({ runs }));
     if (output === "text") process.stdout.write(summaryOf(runs));
-    if (junit !== undefined) reportUnwritten(writePieces(junit, [junitOf(runs)]));
+    if (junit !== undefined) reportUnwritten(writePieces(junit, [junitOfRuns(runs)]));
     if (report !== undefined) {
       const viewer = readFileSync(new URL("../report/viewer.js", import.meta.url), "utf8");
       reportUnwritten(writePieces(report, [reportPage(this.#runs, this.#options, viewer)]));
@@ -54,7 +54,7 @@ export class RunOutput {
   }
 }
 
-/** Tests all output files before hours of work. */
+/** Checks that all output files can be written, before hours of work depend on it. */
 export function canWriteAll(paths: readonly (string | undefined)[]): boolean {
   for (const path of paths) {
     const why = path === undefined ? null : whyUnwritable(path);
@@ -66,7 +66,7 @@ export function canWriteAll(paths: readonly (string | undefined)[]): boolean {
   return true;
 }
 
-/** An unwritten report makes the exit code 1; the verdicts stand. */
+/** Says why a report was not written, if there is a reason, and makes the exit code 1. */
 export function reportUnwritten(why: string | null): void {
   if (why === null) return;
   process.stderr.write(unwrittenText(why));

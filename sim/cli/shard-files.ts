@@ -1,4 +1,4 @@
-/** Shards on disk: one file each, replaced whole, so that a process may die at any moment (CP-2). */
+/** Reads and writes shards. Each has one file, which is replaced whole, so a process may die at any moment (CP-2). */
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";
@@ -13,13 +13,13 @@ export function shardPath(folder: string, { plan, shard }: Shard): string {
   return join(folder, `shard-${shard}-of-${plan.shards}.json`);
 }
 
-/** A file that is named, or those of shards below a folder. */
+/** The path itself if it is a file, or else all shard files below it. */
 export function shardPaths(path: string): string[] {
   if (!statSync(path).isDirectory()) return [path];
   return readdirSync(path)
     .flatMap((name) => {
       const below = join(path, name);
-      // At the top of a volume, and for root alone.
+      // This folder lies at the top of a mounted volume, and only root may read it.
       if (name === "lost+found") return [];
       if (existsSync(below) && statSync(below).isDirectory()) return shardPaths(below);
       return /^shard-\d+-of-\d+\.json$/u.test(name) ? below : [];

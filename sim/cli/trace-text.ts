@@ -1,4 +1,4 @@
-/** A trace as JSON lines: one event a line, with its causal parent. */
+/** Writes the trace of a run as JSON lines, each with one event and the event that caused it. */
 import type { Verdict } from "../scenario/play.ts";
 import { kindNames } from "../world/kinds.ts";
 import { writePieces } from "./out-file.ts";
@@ -6,7 +6,7 @@ import { writePieces } from "./out-file.ts";
 /** Lines written at once. */
 const pieceLines = 10_000;
 
-/** Times in ms; `of` is the event it happened in or was caused by; null where no bolt or no peer is involved. */
+/** In each line, `of` is the event that contains or caused this one. `bolt` and `peer` are null where there is none. */
 export function* traceLines({ records, run }: Pick<Verdict, "records" | "run">): Generator<string> {
   const nameOf = (index: number): string | null => run.world.processes[index]?.name ?? null;
   for (const { timeUs, sequence, parent, kind, bolt, peer, operandA } of records) {

@@ -1,7 +1,6 @@
 /** The report that `vigosim run --report` writes: one HTML file that needs nothing else, and no network. */
 import { createHash } from "node:crypto";
-import { repeatCommand, spanText, type RunReport } from "../cli/report.ts";
-import type { RunMode } from "../cli/run-mode.ts";
+import { repeatCommand, spanText, type RunReport, type RunMode } from "../cli/report.ts";
 import { Markup, markup } from "./markup.ts";
 import { preciseText, spaceTime } from "./space-time.ts";
 import type { CauseChain, RunTimeline } from "./timeline.ts";

@@ -10,6 +10,7 @@ import { plantViolation } from "../support/planted-violation.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 
 const top = join(import.meta.dirname, "..", "..");
+const program = "node .build/run/sim/cli/nightly/main.js";
 
 /** This checkout as links, but for its tests, the built programs, and scripts that take their place for the top. */
 function checkout(): string {
@@ -81,7 +82,7 @@ test("TI-23 what fails is told with a line that has it again, kept, and in the J
   const folder = checkout();
   writeFileSync(join(folder, "test", "property", "planted.test.ts"), planted);
   plantViolation(folder);
-  const fuzz = "node .ci/fuzz.mjs --minutes 600 --out found --junit fuzz.xml";
+  const fuzz = `${program} --minutes 600 --out found --junit fuzz.xml`;
   const { code, out } = await run(folder, fuzz, [`FAIL  ${title}`, "FAIL  fuzz membership"]);
   expect([code, out]).toEqual([1, expect.stringMatching(/^1 passed, 2 failed: /mu)]);
   const kept = readdirSync(join(folder, "found")).sort();
@@ -105,7 +106,7 @@ test("TI-23 exit 0 when properties and scenarios were tried in the time given, a
   writeFileSync(join(folder, "test", "property", "planted.test.ts"), planted.replace("number < 1_000", "number >= 0"));
   // On a busy machine little time is none.
   for (let minutes = 0.15; ; minutes *= 2) {
-    const { code, out } = await run(folder, `node .ci/fuzz.mjs --minutes ${minutes}`);
+    const { code, out } = await run(folder, `${program} --minutes ${minutes}`);
     if (code === 1) expect(out).toContain("give it more minutes");
     else {
       expect([code, out]).toEqual([0, expect.stringMatching(/^\d passed, 0 failed: /mu)]);
@@ -117,7 +118,7 @@ test("TI-23 exit 0 when properties and scenarios were tried in the time given, a
 test.each(["--minutes 0", "--minutes 1e3", "--minuts 1", "--out package.json", "--out /proc/none", "--junit no/x.xml"])(
   "TI-23 exit 2 and one sentence for %s, before anything runs",
   async (options) => {
-    const { code, out } = await run(top, `node .ci/fuzz.mjs ${options}`);
+    const { code, out } = await run(top, `${program} ${options}`);
     expect([code, out]).toEqual([2, expect.stringMatching(/^fuzz: .+\n$/u)]);
   },
 );

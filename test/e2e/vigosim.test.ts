@@ -244,6 +244,7 @@ test("SM-23 random scenarios are judged like files, the same way in one thread a
   expect(runsOf(two).map(({ fingerprint }) => fingerprint)).toEqual(runsOf(one).map(({ fingerprint }) => fingerprint));
   const refused = await vigosim(["fuzz", "--seed", "1", "--out", join(root, "package.json")]);
   expect([refused.code, refused.stderr.split(":")[0]]).toEqual([2, "REPORT_UNWRITTEN"]);
+  expect((await vigosim(["fuzz", "--seed", "1", "--out", "/proc/none/below"])).code).toBe(2);
   expect((await vigosim(["fuzz", "--about", "weather"])).code).toBe(2);
 });
 

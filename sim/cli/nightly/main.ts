@@ -1,0 +1,168 @@
+/**
+ * `npm run fuzz` looks for failures with fresh seeds, for as long as it is given (TI-23). Half of the processors run the
+ * property tests over and over, and the others play random scenarios of every topic. Each failure is printed at once
+ * with a command that repeats it, and kept in a folder.
+ */
+import { spawn } from "node:child_process";
+import { randomInt } from "node:crypto";
+import { once } from "node:events";
+import { writeFileSync } from "node:fs";
+import { availableParallelism } from "node:os";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import type { Readable } from "node:stream";
+import { setTimeout as sleep } from "node:timers/promises";
+import { parseArgs } from "node:util";
+import { topics } from "../../fuzz/generated-scenario.ts";
+import { tuneEngine } from "../engine-flags.ts";
+import { topFolder } from "../files.ts";
+import { whyNoFolder, whyUnwritable } from "../out-file.ts";
+import { fuzzRuns } from "../play-seeds.ts";
+import { Findings, type PropertyResult } from "./findings.ts";
+
+const usage = "npm run fuzz -- [--minutes M] [--out DIR] [--junit FILE] [test file...]";
+const minutesMax = 20_000;
+const seedsEnd = 2 ** 31;
+/** When the time is over, vitest and the scenarios under way get so long to report. */
+const graceMs = { properties: 3_000, scenarios: 10_000 };
+/** So many of the last characters on vitest's stderr are kept. */
+const stderrMax = 4_000;
+
+interface Order {
+  readonly minutes: number;
+  readonly out: string;
+  readonly junit: string | undefined;
+  readonly files: readonly string[];
+}
+
+interface Search extends Order {
+  readonly findings: Findings;
+  readonly endMs: number;
+  /** Aborted at `endMs`, or earlier by a signal. */
+  readonly stop: AbortSignal;
+}
+
+const order = orderOf(process.argv.slice(2));
+if (typeof order === "string") {
+  process.stderr.write(`fuzz: ${order}\n`);
+  process.exitCode = 2;
+} else await fuzz(order);
+
+/** What was asked for, or the sentence that says why it cannot be done. */
+function orderOf(args: string[]): Order | string {
+  try {
+    const options = {
+      minutes: { type: "string", default: "5" },
+      out: { type: "string", default: join(".build", "fuzz") },
+      junit: { type: "string" },
+    } as const;
+    const { values, positionals } = parseArgs({ args, options, allowPositionals: true });
+    const { out, junit } = values;
+    const minutes = /^\d+(\.\d+)?$/u.test(values.minutes) ? Number(values.minutes) : 0;
+    if (minutes <= 0 || minutes > minutesMax) {
+      const given = JSON.stringify(values.minutes);
+      return `--minutes takes a number above 0, at most ${minutesMax}, such as 0.5; it was given ${given}.`;
+    }
+    const why = whyNoFolder(out) ?? (junit === undefined ? null : whyUnwritable(junit));
+    if (why !== null) return `Nothing can be written there: ${why}.`;
+    return { minutes, out, junit, files: positionals.length > 0 ? positionals : ["test/property"] };
+  } catch (error) {
+    if (!(error instanceof TypeError)) throw error;
+    return `${error.message.split(/\. |\n/u)[0]}; usage: ${usage}`;
+  }
+}
+
+async function fuzz(asked: Order): Promise<void> {
+  tuneEngine("fuzz");
+  const beganMs = Date.now();
+  const stop = new AbortController();
+  setTimeout(() => stop.abort(), asked.minutes * 60_000).unref();
+  for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => stop.abort(signal));
+  const findings = new Findings(asked.out);
+  const search = { ...asked, findings, endMs: beganMs + asked.minutes * 60_000, stop: stop.signal };
+  const threads = Math.max(1, Math.floor(availableParallelism() / 2));
+  const graceOver = once(stop.signal, "abort").then(() => sleep(graceMs.scenarios));
+  await Promise.all([
+    tryProperties(search, Math.max(1, availableParallelism() - threads)),
+    Promise.race([playScenarios(search, threads), graceOver]),
+  ]);
+  if (asked.junit !== undefined) writeFileSync(asked.junit, findings.junit());
+  const summary = `${findings.summary()}, ${((Date.now() - beganMs) / 1_000).toFixed(1)} s\n`;
+  // The exit also ends a thread whose scenario hangs.
+  process.stdout.write(summary, () => process.exit(findings.areGood ? 0 : 1));
+}
+
+/** Plays each topic for its share of the time, and at least one seed of it. */
+async function playScenarios({ findings, out, endMs, stop }: Search, jobs: number): Promise<void> {
+  for (const [at, about] of topics.entries()) {
+    const turnEndMs = Date.now() + (endMs - Date.now()) / (topics.length - at);
+    let seed = randomInt(seedsEnd / 2);
+    const seeds = function* (): Generator<number> {
+      do yield ++seed;
+      while (Date.now() < turnEndMs);
+    };
+    try {
+      for await (const run of fuzzRuns({ about, out, jobs, bytes: false, realCrypto: false }, seeds(), stop))
+        findings.addScenario(about, run);
+    } catch (error) {
+      const again = `npx vigosim fuzz --about ${about} --seeds ${Math.max(0, seed - 10 * jobs)}..${seed}`;
+      findings.addBroken("scenarios", about, `The simulator failed: ${String(error)}`, again);
+    }
+  }
+}
+
+/** Runs all property tests in rounds, each with a seed of its own. */
+async function tryProperties(search: Search, workers: number): Promise<void> {
+  const { findings, files, stop } = search;
+  while (!stop.aborted) {
+    const { results, code, stderr } = await runVitest(search, workers, randomInt(1, seedsEnd));
+    if (results > 0 || stop.aborted) continue;
+    const why = `vitest ended with ${code} and reported no property.\n${stderr}`;
+    return findings.addBroken("properties", "vitest", why, `npm test -- ${files.join(" ")}`);
+  }
+}
+
+/** Runs one round. The tests know the end of the time, so vitest is killed only after a signal or when it overruns. */
+async function runVitest(
+  { findings, files, endMs, stop }: Search,
+  workers: number,
+  seed: number,
+): Promise<{ results: number; code: number | null; stderr: string }> {
+  const cwd = topFolder();
+  const reporter = `--reporter=${join(cwd, "test", "support", "fuzz-reporter.ts")}`;
+  const args = ["node_modules/vitest/vitest.mjs", "run", "--project=fast", reporter, "--sequence.shuffle.files"];
+  const env = { ...process.env, VITEST_MAX_WORKERS: `${workers}`, PROPERTY_SEED: `${seed}`, PROPERTY_END: `${endMs}` };
+  // It gets a process group of its own, so that Ctrl-C reaches only this process.
+  const child = spawn(process.execPath, [...args, ...files], {
+    cwd,
+    env,
+    stdio: ["ignore", "ignore", "pipe", "pipe"],
+    detached: true,
+  });
+  const kill = (): void => {
+    const isSignal = typeof stop.reason === "string";
+    setTimeout(() => child.kill("SIGKILL"), isSignal ? 0 : graceMs.properties);
+  };
+  stop.addEventListener("abort", kill);
+  let stderr = "";
+  let results = 0;
+  child.stderr?.setEncoding("utf8").on("data", (text: string) => (stderr = (stderr + text).slice(-stderrMax)));
+  createInterface({ input: child.stdio[3] as Readable }).on("line", (line) => {
+    const result = resultOf(line);
+    if (result === null) return;
+    results++;
+    findings.addProperty(result, seed);
+  });
+  await once(child, "close");
+  stop.removeEventListener("abort", kill);
+  return { results, code: child.exitCode, stderr };
+}
+
+/** Null for a line that was cut off. */
+function resultOf(line: string): PropertyResult | null {
+  try {
+    return JSON.parse(line) as PropertyResult;
+  } catch {
+    return null;
+  }
+}
