@@ -14,15 +14,10 @@ export const mains: readonly string[] = [
   "src/programs/web/main.tsx",
   "src/packaging/main.ts",
   "src/packaging/single-launcher.ts",
-  "sim/real/bootstrap-bench.ts",
   "sim/main.ts",
   "sim/report/viewer/main.tsx",
-  "sim/real/admission-bench.ts",
-  "sim/real/agents-bench.ts",
-  "sim/real/soak-bench.ts",
-  "sim/real/bare-server.ts",
-  "sim/real/power-cut-bench.ts",
-  "sim/real/herd-process.ts",
+  "sim/cli/nightly/main.ts",
+  "test/support/fuzz-reporter.ts",
   "vitest.config.ts",
 ];
 
@@ -45,7 +40,7 @@ export function deadFindings(sources: readonly Source[], allowed: ReadonlyMap<st
   ];
 }
 
-/** Tests run in vitest, benchmarks by themselves. */
+/** Tests run in vitest, benchmarks in `vigosim bench`. */
 function isProgramOfTests(path: string): boolean {
   return path.endsWith(".test.ts") || path.endsWith(".bench.ts");
 }
