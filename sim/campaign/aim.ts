@@ -1,6 +1,6 @@
 /**
- * Adds one short fault to a scenario that was played, where the table of coverage is thinnest (CP-6). Up to that fault
- * the second run repeats the first, so it strikes in the very phase that it was aimed at.
+ * Aims a fault: adds one short fault to a scenario that was played, for the pair of fault kind and protocol phase that
+ * the fewest runs have met (CP-6). The second run repeats the first up to that fault, so it strikes in that very phase.
  */
 import { momentText, type EventInput } from "../fuzz/event-group.ts";
 import type { GeneratedScenario } from "../fuzz/generated-scenario.ts";
@@ -37,7 +37,7 @@ export function aim(
   return { ...generated, eventGroups: [...generated.eventGroups, [choice.timed]], isAimed: true };
 }
 
-/** The scenario stays fair (SM-23): the fault is over before the repairs, and overlaps no other of its machine. */
+/** The moments at which a fault is fair (SM-23): it ends before the repairs, and overlaps no other on its machine. */
 function freeMoments({ faultsMs }: GeneratedScenario, { steps }: Scenario, moments: readonly Moment[]): Moment[] {
   const ofMachines = steps.filter((event) => "fault" in event && "bolt" in event);
   return moments.filter(({ bolt, atUs }) => {

@@ -1,4 +1,7 @@
-/** Failures by cause: what the oracle says, and the kinds of steps and faults that it takes (CP-3). */
+/**
+ * Groups the failures of a campaign by cause. A cause is what the oracle says, together with the kinds of steps and
+ * faults that are needed to make it say so (CP-3).
+ */
 import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
 import type { GeneratedScenario } from "../fuzz/generated-scenario.ts";
@@ -15,9 +18,9 @@ export const causeSchema = z.object({
   file: z.string().regex(/^[a-z0-9-]{1,80}\.yaml$/u),
   scenario: z.string(),
   count: z.int().min(1),
-  /** The first of those that failed so. */
+  /** The first seeds that failed for this cause. */
   seeds: z.array(z.int()),
-  /** The same, with what else makes their scenario. Files of earlier builds lack it. */
+  /** Those seeds again, each with its topic and whether it was aimed. Shard files of earlier builds lack this. */
   runs: z.array(z.object({ topic: z.string(), seed: z.int(), aimed: z.boolean() })).default([]),
 });
 export type Cause = z.infer<typeof causeSchema>;
@@ -31,14 +34,14 @@ export function findCause(causes: readonly Cause[], key: string, kinds: readonly
   return causes.find((cause) => cause.key === key && cause.needs.every((kind) => kinds.includes(kind)));
 }
 
-/** Each cause once, with the simplest of its scenarios; the commonest first. */
+/** Lists each cause once, with the simplest of its scenarios, and the most frequent cause first. */
 export function mergeCauses(all: readonly Cause[]): Cause[] {
   const merged: Cause[] = [];
   for (const cause of all.toSorted((a, b) => a.needs.length - b.needs.length)) {
     const known = findCause(merged, cause.key, cause.needs);
     if (known === undefined) merged.push({ ...cause });
     else {
-      // Campaigns may overlap.
+      // Campaigns may overlap, and a run that both have played counts once.
       const again = cause.runs.filter((run) => known.runs.some((other) => isDeepStrictEqual(run, other)));
       const seeds = cause.seeds.filter((seed) => !again.some((run) => run.seed === seed));
       known.count += cause.count - again.length;

@@ -1,24 +1,24 @@
-/** The table of fault kind by protocol phase: in how many runs the two met (CP-5). */
+/** Counts in how many runs each kind of fault has met each phase of the protocol. Such a pair is a cell (CP-5). */
 import { endOfFault } from "../scenario/bounds.ts";
 import { faultForms, type Fault } from "../scenario/fault-forms.ts";
 import type { Scenario } from "../scenario/grammar.ts";
 import type { Moment, Phase } from "./phases.ts";
 
-/** Runs by cell; a cell that no run met is left out. */
+/** The number of runs in each cell. A cell that no run has met is left out. */
 export type Coverage = Record<string, number>;
 
 /** These only prepare or end other faults. */
 const harmless: ReadonlySet<string> = new Set(["keep-image", "agent-keep-image", "capture", "heal"]);
 export const faultKinds = faultForms.map(({ shape }) => shape.fault.value).filter((kind) => !harmless.has(kind));
 
-/** A request is at work for about so long: a few writes, and a call or two. */
+/** A bolt works on a request for about this long, which is a few writes and a call or two. */
 const atWorkUs = 20_000;
 
 export function cellOf(kind: string, phase: Phase): string {
   return `${kind}/${phase}`;
 }
 
-/** The cells that a run has met, by its faults and its moments. */
+/** The cells in which a fault of the scenario struck a bolt while that bolt was in the phase. */
 export function cellsMet({ steps }: Pick<Scenario, "steps">, moments: readonly Moment[]): string[] {
   const cells = new Set<string>();
   for (const event of steps) {
@@ -37,12 +37,12 @@ export function addCoverage(to: Coverage, cells: Iterable<readonly [cell: string
   for (const [cell, runs] of cells) to[cell] = (to[cell] ?? 0) + runs;
 }
 
-/** A fault of agents strikes nothing before the first is started. */
+/** A fault of agents strikes nothing before the first agent is started. */
 export function canStrike(fault: object, atUs: number, steps: Scenario["steps"]): boolean {
   return !("envoys" in fault) || steps.some((step) => "do" in step && step.do === "enrol" && step.at <= atUs);
 }
 
-/** Null for a fault that any bolt may feel. */
+/** The bolts that a fault strikes, or null when it may affect any. */
 function boltsOf(fault: Fault): readonly string[] | null {
   if ("bolt" in fault) return [fault.bolt];
   if ("bolts" in fault) return fault.bolts;

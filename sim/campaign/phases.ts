@@ -1,4 +1,4 @@
-/** The phases of the protocol, each known by the requests that begin it or carry it on. */
+/** Names the phases of the protocol, and recognizes each by the requests that begin or continue it. */
 import type { AnyRequest } from "../../src/core/bolt/machine.ts";
 import type { AgentRequest } from "../../src/core/fleet-model/agent.ts";
 import type { AdminRequest } from "../../src/core/protocol/admin.ts";
@@ -20,7 +20,7 @@ const requestsByPhase = {
   publish: ["config-publish", "config-rollback", "policy-page"],
   pull: ["fleet", "chunks"],
   promote: ["promote"],
-  // Known by what the standby writes: the requests for a copy do not reach a bolt's machine.
+  // These two are recognized by what the standby writes, since their requests do not reach a bolt's state machine.
   seed: [],
   copy: [],
 } as const satisfies Readonly<Record<string, readonly RequestType[]>>;
@@ -32,7 +32,7 @@ const phaseByRequest = new Map<RequestType, Phase>(
   phases.flatMap((phase) => requestsByPhase[phase].map((type) => [type, phase] as const)),
 );
 
-/** A bolt takes a request of a phase. */
+/** The time at which a bolt received a request of a phase. */
 export interface Moment {
   readonly phase: Phase;
   readonly bolt: string;

@@ -1,4 +1,4 @@
-/** A shard of a campaign: its seeds, and all that it has found so far, as it is kept in a file. */
+/** A shard is one part of a campaign's range of seeds. Its file has the plan and all that it has found so far. */
 import { z } from "zod";
 import { required } from "../../src/core/kernel/assert.ts";
 import { topics, type Topic } from "../fuzz/generated-scenario.ts";
@@ -20,13 +20,13 @@ export type Plan = z.infer<typeof planSchema>;
 export const shardSchema = z.object({
   format: z.literal(1),
   plan: planSchema,
-  /** From 1. */
+  /** The number of this shard, counted from 1. */
   shard: count.min(1),
-  /** So many of its seeds are done, from the first on. */
+  /** How many of its seeds are done, counted from the first. */
   played: count,
   aimed: count,
   wall_ms: z.number().min(0),
-  /** Of the builds that played them. */
+  /** The software versions that played them. */
   versions: z.array(z.string()),
   coverage: z.record(z.string(), count),
   causes: z.array(causeSchema),
@@ -37,7 +37,7 @@ export function newShard(plan: Plan, shard: number): Shard {
   return { format: 1, plan, shard, played: 0, aimed: 0, wall_ms: 0, versions: [], coverage: {}, causes: [] };
 }
 
-/** The seeds of a shard, from `first` and before `end` (CP-1). */
+/** The seeds of a shard: from `first` up to, but without, `end` (CP-1). */
 export function seedsOf({ plan, shard }: Pick<Shard, "plan" | "shard">): { first: number; end: number } {
   const [first, last] = plan.seeds;
   const after = (shards: number): number => first + Math.floor((shards * (last - first + 1)) / plan.shards);
@@ -48,7 +48,7 @@ export function topicOf(plan: Plan, seed: number): Topic {
   return required(plan.topics[seed % plan.topics.length], "a campaign has no topic");
 }
 
-/** Counted in rounds of topics, so that each topic has its share. */
+/** Whether the seed gets an aimed run. The seeds are counted in rounds of topics, so that each topic has its share. */
 export function isAimed(plan: Plan, seed: number): boolean {
   return plan.aim_every > 0 && Math.floor(seed / plan.topics.length) % plan.aim_every === 0;
 }

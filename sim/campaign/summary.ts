@@ -1,10 +1,10 @@
-/** The sum of shards, of one campaign or of several (CP-4). */
+/** Adds up the shards of one campaign or of several (CP-4). */
 import { topics } from "../fuzz/generated-scenario.ts";
 import { mergeCauses, type Cause } from "./causes.ts";
 import { addCoverage, type Coverage } from "./coverage.ts";
 import { newShard, optionsOf, seedsOf, topicOf, type Shard } from "./shard.ts";
 
-/** A shard with the folder in which it goes on. */
+/** A shard with the folder in which it can be resumed. */
 export type LocatedShard = Shard & { readonly folder: string };
 
 export interface Summary {
@@ -19,7 +19,7 @@ export interface Summary {
   readonly coverage: Coverage;
 }
 
-/** Every shard of the campaigns that these belong to: the furthest of its copies, or an empty one. */
+/** Lists every shard of these shards' campaigns: the copy that has played most, or an empty shard if none was found. */
 export function allShards(found: readonly LocatedShard[]): LocatedShard[] {
   const all = new Map<string, LocatedShard>();
   for (const one of found.toSorted((a, b) => a.played - b.played)) {
@@ -52,11 +52,11 @@ export function summaryOf(shards: readonly LocatedShard[]): Summary {
   };
 }
 
-/** Every list of topics begins again after so many seeds, since its length divides this. */
+/** Every list of topics starts over after this many seeds, because every possible length divides this number. */
 const round = topics.reduce((product, _, at) => product * (at + 1), 1);
 
 function distinctSeeds(shards: readonly Shard[]): number {
-  // By topic and place in the round, the first round that is not counted yet.
+  // For each topic and place in a round, this has the first round that is not counted yet.
   const reached = new Map<string, number>();
   let seeds = 0;
   for (const shard of shards.toSorted((a, b) => seedsOf(a).first - seedsOf(b).first)) {

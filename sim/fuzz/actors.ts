@@ -6,7 +6,7 @@ import { required } from "../../src/core/kernel/assert.ts";
 
 export interface Server {
   readonly name: string;
-  /** `gone`: removed or left for good; it gets no more faults. */
+  /** A server is `out` before it joins, and `gone` once it was removed or has left. Then it gets no more faults. */
   phase: "out" | "member" | "gone";
   /** The start of its phase. */
   sinceMs: number;
@@ -16,12 +16,12 @@ export interface Server {
 
 export class Actors {
   readonly servers: readonly Server[];
-  /** A member that stays one: operators use it for the repairs at the end. */
+  /** A member that is never removed, so that operators can use it for the repairs at the end. */
   readonly anchor: Server;
   /** The bolt expected to serve each hostname. */
   readonly envoys = new Map<string, string>();
 
-  /** By bolt, when its disk was last lost or put back. */
+  /** For each bolt, the last time that its disk was lost or restored from a backup. */
   readonly diskLostMs = new Map<string, number>();
 
   constructor(members: number, spares: number, anchor: number) {

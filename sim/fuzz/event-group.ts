@@ -1,6 +1,6 @@
 /**
- * Steps and faults of a random scenario that are fair only together, such as an emptied disk and the next admission.
- * Shrinking removes whole groups.
+ * The types that the generators of random scenarios share. An event is a step or a fault. A group holds events that
+ * make sense only together, such as the loss of a disk and the admission that repairs it; shrinking removes whole groups.
  */
 import type { z } from "zod";
 import { durationText } from "../../src/adapters/yaml/units.ts";
@@ -10,7 +10,7 @@ import type { Actors } from "./actors.ts";
 import type { ScenarioRandom } from "./scenario-random.ts";
 
 type WithoutMoment<Event> = Event extends unknown ? Omit<Event, "at"> : never;
-/** A step or fault as in a file, without its moment. */
+/** A step or fault as it is written in a scenario file, without its `at`. */
 export type EventInput = WithoutMoment<z.input<typeof eventSchema>>;
 
 export interface TimedEvent {
@@ -31,7 +31,7 @@ export interface GeneratorContext {
 /** Makes a group of events; null when there is no suitable actor. */
 export type EventGenerator = (context: GeneratorContext) => EventGroup | null;
 
-/** A moment as in a file. */
+/** Formats a time as it is written in a scenario file. */
 export function momentText(atMs: number): string {
   return durationText(ofMs(atMs));
 }

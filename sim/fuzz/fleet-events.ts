@@ -1,9 +1,9 @@
-/** Events of fleets: enrollments, hand-overs, removals, drains, takeovers, and failing agents. */
+/** Generates the events of the topic `fleet`: enrollments, hand-overs, removals, drains, takeovers, failing agents. */
 import type { Actors } from "./actors.ts";
 import type { ScenarioRandom } from "./scenario-random.ts";
 import { momentText, momentAfter, type EventInput, type EventGenerator, type TimedEvent } from "./event-group.ts";
 
-/** Repairs after the last fault: the return of fenced bolts, and the activation of drained ones. */
+/** How long after the last fault the operators let fenced bolts return, and activate drained ones. */
 const returnMs = 30_000;
 const activateMs = 60_000;
 
@@ -91,7 +91,7 @@ const pinned: EventGenerator = ({ actors, random, nowMs }) => {
   return [{ atMs: nowMs, event: { do: "pin", on, hostname, ...(random.percent(70) ? { to } : {}) } }];
 };
 
-const takenOut: EventGenerator = ({ actors, random, nowMs }) => {
+const envoyRemoval: EventGenerator = ({ actors, random, nowMs }) => {
   const envoy = random.pickAny([...actors.envoys.keys()]);
   if (envoy === undefined) return null;
   actors.envoys.delete(envoy);
@@ -101,7 +101,7 @@ const takenOut: EventGenerator = ({ actors, random, nowMs }) => {
 /** Agents that crash, lose answers or ignore redirects for a while. */
 const agentsFail: EventGenerator = (context) => {
   const { actors, random, nowMs } = context;
-  const envoys = someOf(actors, random);
+  const envoys = agentsPattern(actors, random);
   const endMs = momentAfter(context, 2_000, 90_000);
   if (endMs <= nowMs) return null;
   const until = momentText(endMs);
@@ -127,10 +127,10 @@ const agentsFail: EventGenerator = (context) => {
   return [{ atMs: nowMs, event: fault }];
 };
 
-/** Restored backups of agents' machines. */
-const agentsPutBack: EventGenerator = ({ actors, random, nowMs }) => {
+/** The machines of agents are restored from backups. */
+const agentsRestored: EventGenerator = ({ actors, random, nowMs }) => {
   if (nowMs < 90_000) return null;
-  const envoys = someOf(actors, random);
+  const envoys = agentsPattern(actors, random);
   const copy = `agents-at-${nowMs}`;
   return [
     { atMs: random.between(60_000, nowMs - 1_000), event: { fault: "agent-keep-image", envoys, as: copy } },
@@ -138,6 +138,7 @@ const agentsPutBack: EventGenerator = ({ actors, random, nowMs }) => {
   ];
 };
 
+/** A generator that is listed several times is picked more often. */
 export const fleetEvents: readonly EventGenerator[] = [
   handOver,
   handOver,
@@ -148,14 +149,14 @@ export const fleetEvents: readonly EventGenerator[] = [
   newEnvoys,
   rebalance,
   pinned,
-  takenOut,
+  envoyRemoval,
   agentsFail,
   agentsFail,
-  agentsPutBack,
+  agentsRestored,
 ];
 
 /** A hostname pattern for one agent, for those of one bolt, or for all. */
-function someOf(actors: Actors, random: ScenarioRandom): string {
+function agentsPattern(actors: Actors, random: ScenarioRandom): string {
   const one = random.pickAny([...actors.envoys.keys()]);
   const all = "*";
   const domain = `.${random.pick(actors.servers).name}.example.com`;

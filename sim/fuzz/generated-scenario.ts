@@ -1,6 +1,6 @@
 /**
- * A random scenario, generated from a seed: a spanner is founded, events follow, and at the end all faults are over. It
- * is fair (SM-23): any violation is a fault of the bolts and not of the scenario.
+ * Generates a random scenario from a seed: a spanner is founded, events follow, and at the end all faults are over.
+ * The scenario is fair (SM-23), which means that any violation in it is a bug in the bolts.
  */
 import { Document, visit } from "yaml";
 import { scenarioSchema, type Scenario } from "../scenario/grammar.ts";
@@ -37,13 +37,13 @@ export interface GeneratedScenario {
   readonly eventGroups: readonly EventGroup[];
   /** The time for faults: after the admissions, and before the repairs. */
   readonly faultsMs: readonly [begin: number, end: number];
-  /** A campaign has added a fault. */
+  /** Set when a campaign has added a fault. */
   readonly isAimed?: true;
 }
 
 const beginMs = 60_000;
 
-/** The scenario of a seed, always the same. */
+/** The same topic and seed always give the same scenario. */
 export function generateScenario(about: Topic, seed: number): GeneratedScenario {
   const random = new ScenarioRandom(seed);
   if (about === "standby") return { about, seed, ...standbyWorld(random) };
@@ -67,7 +67,7 @@ export function generateScenario(about: Topic, seed: number): GeneratedScenario 
   };
 }
 
-/** Some envoys for each member. */
+/** Enrolls one to three envoys at each member. */
 function enrollments({ servers, envoys: known }: Actors, random: ScenarioRandom): EventGroup[] {
   return servers
     .filter(({ phase }) => phase === "member")
@@ -117,7 +117,7 @@ function fileContent(generated: GeneratedScenario): object {
   };
 }
 
-/** The text of its scenario file, which has the same seed. */
+/** The text of a scenario file that plays the same run. */
 export function scenarioText(generated: GeneratedScenario): string {
   const { about, seed } = generated;
   const document = new Document(fileContent(generated));
@@ -132,13 +132,13 @@ export function scenarioText(generated: GeneratedScenario): string {
   return document.toString({ lineWidth: 0, flowCollectionPadding: false });
 }
 
-/** The scenario as its file is read; null when it names what no step makes, as a shrunk one may. */
+/** Loads it with all checks of a file. Null when it is invalid: shrinking may remove a step that another refers to. */
 export function loadShrunk(generated: GeneratedScenario): Scenario | null {
   const loaded = loadScenario(scenarioText(generated), "generated.yaml");
   return loaded.ok ? loaded.scenario : null;
 }
 
-/** The same scenario without the way through its text, which costs a tenth of a run. */
+/** Loads it without writing and parsing its text, which would cost a tenth of a run. */
 export function loadGenerated(generated: GeneratedScenario): Scenario {
   return scenarioSchema.parse(fileContent(generated));
 }

@@ -1,4 +1,4 @@
-/** Events of invites: several servers try one invite, which may be revoked, expired or void by then. */
+/** Generates the events of the topic `invites`: several servers use one invite, which may be revoked or expired. */
 import { momentAfter, type EventGenerator, type TimedEvent } from "./event-group.ts";
 
 const contested: EventGenerator = (context) => {

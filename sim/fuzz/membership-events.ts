@@ -1,14 +1,14 @@
-/** Events of membership: admissions, removals, departures, and lost or restored disks. */
+/** Generates the events of the topic `membership`: admissions, removals, departures, and lost or restored disks. */
 import type { Server } from "./actors.ts";
 import { momentAfter, type EventGenerator, type GeneratorContext, type TimedEvent } from "./event-group.ts";
 
-/** The name of the invite of a bolt that needs it again later. */
+/** The name under which a scenario keeps a bolt's invite, so that the bolt can join with it again. */
 export const inviteOf = (bolt: string): string => `for-${bolt}`;
 
-/** Repairs after the last fault: repeated joins, repeated removals, and the stop of bolts that left. */
+/** How long after the last fault the operators repeat joins, repeat removals, and stop the bolts that left. */
 const joinAgainMs = 10_000;
-const goneMs = 30_000;
-const offMs = 60_000;
+const removeAgainMs = 30_000;
+const switchOffMs = 60_000;
 
 const newcomer: EventGenerator = ({ actors, random, nowMs }) => {
   const server = random.pickAny(actors.servers.filter(({ phase }) => phase === "out"));
@@ -18,7 +18,7 @@ const newcomer: EventGenerator = ({ actors, random, nowMs }) => {
   return [{ atMs: nowMs, event: { do: "admit", bolts: server.name, by } }];
 };
 
-/** A removal, repeated at the end with the recovery key, because there may have been no elder. */
+/** A removal, repeated at the end with the recovery key, because no bolt may have been entitled to the first. */
 const removal: EventGenerator = (context) => {
   const { actors, random, nowMs, faultsEndMs } = context;
   const server = random.pickAny(actors.removable(nowMs));
@@ -28,7 +28,7 @@ const removal: EventGenerator = (context) => {
   server.phase = "gone";
   return [
     { atMs: nowMs, event: { do: "remove", on, bolt } },
-    { atMs: faultsEndMs + goneMs, event: { do: "remove", on: actors.anchor.name, bolt, recovery: true } },
+    { atMs: faultsEndMs + removeAgainMs, event: { do: "remove", on: actors.anchor.name, bolt, recovery: true } },
     ...switchedOff(server, momentAfter(context, 0, 60_000), context),
   ];
 };
@@ -44,7 +44,7 @@ const departure: EventGenerator = (context) => {
   return [
     { atMs: nowMs, event: { do: "drain", on, bolt } },
     { atMs: momentAfter(context, 1_000, 120_000), event: { do: "leave", bolt } },
-    { atMs: faultsEndMs + goneMs, event: { do: "leave", bolt } },
+    { atMs: faultsEndMs + removeAgainMs, event: { do: "leave", bolt } },
   ];
 };
 
@@ -61,13 +61,13 @@ const succession: EventGenerator = (context) => {
     { atMs: nowMs, event: { do: "leave", bolt: server.name, successor: heir.name } },
     { atMs: momentAfter(context, 1_000, 20_000), event: { do: "admit", bolts: heir.name, by } },
     { atMs: faultsEndMs + joinAgainMs, event: { do: "admit", bolts: heir.name, by } },
-    { atMs: faultsEndMs + goneMs, event: { do: "remove", on: by, bolt: server.name, recovery: true } },
-    ...switchedOff(server, faultsEndMs + offMs, context),
+    { atMs: faultsEndMs + removeAgainMs, event: { do: "remove", on: by, bolt: server.name, recovery: true } },
+    ...switchedOff(server, faultsEndMs + switchOffMs, context),
   ];
 };
 
 /** A lost disk: the bolt joins again with its key, and with its old invite or by a new one (AD-29). */
-const emptied: EventGenerator = (context) => {
+const diskWiped: EventGenerator = (context) => {
   const { actors, random, nowMs, faultsEndMs } = context;
   const server = random.pickAny(actors.removable(nowMs).filter(({ name, sinceMs }) => name !== "b1" && sinceMs === 0));
   if (server === undefined) return null;
@@ -81,27 +81,34 @@ const emptied: EventGenerator = (context) => {
   ];
 };
 
-/** A restored backup of any time since the admission, which may have been delayed by the inviting bolt. */
-const putBack: EventGenerator = ({ actors, random, nowMs }) => {
-  const inMs = ({ sinceMs }: Server): number => sinceMs + (sinceMs === 0 ? 20_000 : 120_000);
-  const server = random.pickAny(actors.idle(nowMs).filter((one) => inMs(one) + 10_000 < nowMs));
+/** A bolt is restored from a backup taken after its admission, which the inviting bolt may have delayed. */
+const restored: EventGenerator = ({ actors, random, nowMs }) => {
+  const admittedMs = ({ sinceMs }: Server): number => sinceMs + (sinceMs === 0 ? 20_000 : 120_000);
+  const server = random.pickAny(actors.idle(nowMs).filter((one) => admittedMs(one) + 10_000 < nowMs));
   if (server === undefined) return null;
   const { name: bolt } = server;
   const image = `${bolt}-at-${nowMs}`;
   return [
-    { atMs: random.between(inMs(server), nowMs - 1_000), event: { fault: "keep-image", bolt, as: image } },
+    { atMs: random.between(admittedMs(server), nowMs - 1_000), event: { fault: "keep-image", bolt, as: image } },
     { atMs: nowMs, event: { fault: "old-image", bolt, image } },
   ];
 };
 
-export const membershipEvents: readonly EventGenerator[] = [newcomer, removal, departure, succession, emptied, putBack];
+export const membershipEvents: readonly EventGenerator[] = [
+  newcomer,
+  removal,
+  departure,
+  succession,
+  diskWiped,
+  restored,
+];
 
 function join(server: Server, nowMs: number): void {
   server.phase = "member";
   server.sinceMs = nowMs;
 }
 
-/** Mostly a stop without an end; the other bolts get its envoys either way. */
+/** Usually stops the server for good. The other bolts get its envoys either way. */
 function switchedOff({ name: bolt }: Server, atMs: number, { random }: GeneratorContext): TimedEvent[] {
   return random.percent(30) ? [] : [{ atMs, event: { fault: random.pick(["stop", "power-cut"]), bolt } }];
 }

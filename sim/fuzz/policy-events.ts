@@ -1,4 +1,4 @@
-/** Events of policies: publications, edited machines, failing resources, and compared answers. */
+/** Generates the events of the topic `policy`: publications, edited machines, failing resources, compared answers. */
 import { momentText, momentAfter, type EventGenerator } from "./event-group.ts";
 
 const published: EventGenerator = ({ actors, random, nowMs }) => [

@@ -19,7 +19,7 @@ export class ScenarioRandom {
     return this.between(1, 100) <= times;
   }
 
-  /** One of the items, of which there has to be one. */
+  /** One of the items; throws when there are none. */
   pick<Item>(items: readonly Item[]): Item {
     return required(items[this.between(0, items.length - 1)], "there is nothing to pick from");
   }

@@ -2,7 +2,7 @@
 import type { Violation } from "../check/violation.ts";
 import type { GeneratedScenario } from "./generated-scenario.ts";
 
-/** The largest number of attempts; it ends earlier when no single group can be removed. */
+/** Shrinking ends after so many attempts, or earlier when no single group can be removed. */
 const triesMax = 400;
 
 /** The smallest scenario found that still `fails`. Removes whole groups of events, then unused servers. */
@@ -12,7 +12,7 @@ export async function shrink(
 ): Promise<GeneratedScenario> {
   let kept = generated;
   let tries = 0;
-  const goes = async (smaller: GeneratedScenario): Promise<boolean> => {
+  const keepIfFailing = async (smaller: GeneratedScenario): Promise<boolean> => {
     if (++tries > triesMax || !(await fails(smaller))) return false;
     kept = smaller;
     return true;
@@ -20,11 +20,11 @@ export async function shrink(
   for (let size = Math.ceil(generated.eventGroups.length / 2); ; size = Math.ceil(size / 2)) {
     const before = kept.eventGroups.length;
     for (let at = 0; at < kept.eventGroups.length;) {
-      if (!(await goes({ ...kept, eventGroups: kept.eventGroups.toSpliced(at, size) }))) at += size;
+      if (!(await keepIfFailing({ ...kept, eventGroups: kept.eventGroups.toSpliced(at, size) }))) at += size;
     }
     if (size <= 1 && kept.eventGroups.length === before) break;
   }
-  while (kept.servers > serversNamed(kept) && (await goes(withoutLast(kept))));
+  while (kept.servers > serversNamed(kept) && (await keepIfFailing(withoutLast(kept))));
   return kept;
 }
 

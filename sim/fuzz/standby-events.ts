@@ -1,4 +1,4 @@
-/** Events of a primary, b1, and its standby, b2: failovers, lost and restored disks, and writes around them. */
+/** Generates events for a primary, b1, and its standby, b2: failovers, lost and restored disks, and writes meanwhile. */
 import {
   momentAfter,
   momentText,
@@ -12,12 +12,12 @@ import { inviteOf } from "./membership-events.ts";
 
 const primary = "b1";
 const standby = "b2";
-/** By then the pair stands and its copy is whole. */
+/** By this time the pair is set up and the standby's copy is complete. */
 export const pairedMs = 8_000;
-/** Repairs after the last fault, once streams are open again. */
+/** How long after the last fault the operators repair, so that the streams are open again. */
 const repairMs = 25_000;
 
-/** Something that the primary has to write. */
+/** A step that makes the primary write to its database. */
 function write({ actors, random, nowMs }: GeneratorContext): EventInput {
   const envoy = random.pick([...actors.envoys.keys()]);
   return random.pick<EventInput>([
@@ -37,8 +37,8 @@ function writesAt(nowMs: number, context: GeneratorContext): TimedEvent[] {
   });
 }
 
-/** Books a machine for a fault and returns the end of that; null while it has another. */
-function book(bolt: string, context: GeneratorContext, leastMs: number, mostMs: number): number | null {
+/** Reserves a machine for a fault and returns when that ends. Null when it has another, or too little time is left. */
+function reserve(bolt: string, context: GeneratorContext, leastMs: number, mostMs: number): number | null {
   const server = context.actors.idle(context.nowMs).find(({ name }) => name === bolt);
   const endMs = momentAfter(context, leastMs, mostMs);
   if (server === undefined || endMs <= context.nowMs + 200) return null;
@@ -46,10 +46,10 @@ function book(bolt: string, context: GeneratorContext, leastMs: number, mostMs: 
   return endMs;
 }
 
-/** The primary dies or is cut off, the standby takes over, and machines with old and new hostnames want in. */
+/** The primary dies or is cut off, the standby takes over, and machines with old and new hostnames enroll. */
 const failover: EventGenerator = (context) => {
   const { actors, random, nowMs, faultsEndMs } = context;
-  const endMs = book(primary, context, 15_000, 45_000);
+  const endMs = reserve(primary, context, 15_000, 45_000);
   if (endMs === null) return null;
   const until = momentText(endMs);
   const promotedMs = momentAfter(context, 3_500, 8_000);
@@ -81,10 +81,10 @@ const switchover: EventGenerator = (context) => [
 ];
 
 /** A short fault of either side, in the middle of writes. */
-const stumble: EventGenerator = (context) => {
+const shortFault: EventGenerator = (context) => {
   const { random, nowMs } = context;
   const bolt = random.pick([primary, standby]);
-  const endMs = book(bolt, context, 300, random.pick([3_000, 15_000]));
+  const endMs = reserve(bolt, context, 300, random.pick([3_000, 15_000]));
   if (endMs === null) return null;
   const until = momentText(endMs);
   const event = random.pick<EventInput>([
@@ -104,7 +104,7 @@ const reseeded: EventGenerator = (context) => [
   ...writesAt(context.nowMs, context),
 ];
 
-/** The operator's answer to a copy that has what its primary lacks. */
+/** The operator reseeds both bolts, in case a copy has writes that its primary lacks. */
 function repairs({ faultsEndMs }: GeneratorContext): TimedEvent[] {
   return [primary, standby].map((on) => ({ atMs: faultsEndMs + repairMs, event: { do: "reseed", on } }));
 }
@@ -118,13 +118,14 @@ const resynced: EventGenerator = (context) => [
 ];
 
 /**
- * A backup comes back: of either database, or of the copy. With `sync: one` an operator is needed only for the last,
- * and for one from before a lost or restored disk, whose unacknowledged writes the copy has gone on without.
+ * Restores a backup of either bolt's database, or of the standby's copy. With `sync: one` an operator has to repair in
+ * two cases only: the copy was restored, or the backup is older than the last loss or restore of that disk. Such a
+ * backup may have unacknowledged writes that the copy went on without.
  */
-const putBack: EventGenerator = (context) => {
+const restored: EventGenerator = (context) => {
   const { random, nowMs } = context;
   const bolt = random.pick([primary, standby]);
-  if (book(bolt, context, 300, 300) === null) return null;
+  if (reserve(bolt, context, 300, 300) === null) return null;
   const fault = bolt === standby && random.percent(70) ? "copy-old-image" : "old-image";
   const image = `${bolt}-at-${nowMs}`;
   const keptMs = random.between(pairedMs, nowMs);
@@ -137,10 +138,10 @@ const putBack: EventGenerator = (context) => {
   ];
 };
 
-/** The primary starts from a backup while the standby is off. With `sync: none` it writes on, beside the copy. */
+/** The primary starts from a backup while the standby is off. With `sync: none` it writes on and diverges from the copy. */
 const forked: EventGenerator = (context) => {
   const { nowMs } = context;
-  const endMs = book(primary, context, 300, 300) === null ? null : book(standby, context, 8_000, 20_000);
+  const endMs = reserve(primary, context, 300, 300) === null ? null : reserve(standby, context, 8_000, 20_000);
   if (endMs === null) return null;
   const image = `fork-at-${nowMs}`;
   context.actors.diskLostMs.set(primary, nowMs + 150);
@@ -152,10 +153,13 @@ const forked: EventGenerator = (context) => {
   ];
 };
 
-/** The primary takes its database back from the copy. The standby joins again, which a waiting primary has to allow. */
+/**
+ * A primary that has lost its disk takes its database back from the copy. A standby that has lost its disk joins again,
+ * for which a primary that waits for it has to be set to `sync: none`.
+ */
 function diskLost(bolt: string, context: GeneratorContext): EventGroup | null {
   const { nowMs, faultsEndMs } = context;
-  const endMs = book(bolt, context, 300, 15_000);
+  const endMs = reserve(bolt, context, 300, 15_000);
   if (endMs === null) return null;
   context.actors.diskLostMs.set(bolt, nowMs);
   const lost: TimedEvent = { atMs: nowMs, event: { fault: "lose-disk", bolt, until: momentText(endMs) } };
@@ -185,18 +189,19 @@ function withRestart(generate: EventGenerator): EventGenerator {
 
 /** Only one side loses its disk in a scenario: a pair does not survive the loss of both. */
 export function standbyEvents(loser: string): readonly EventGenerator[] {
-  const [back, fork] = loser === standby ? [withRestart(putBack), withRestart(forked)] : [putBack, forked];
+  const restore = loser === standby ? withRestart(restored) : restored;
+  const fork = loser === standby ? withRestart(forked) : forked;
   return [
     failover,
     failover,
     failover,
-    stumble,
-    stumble,
-    stumble,
-    stumble,
-    back,
-    back,
-    back,
+    shortFault,
+    shortFault,
+    shortFault,
+    shortFault,
+    restore,
+    restore,
+    restore,
     switchover,
     reseeded,
     resynced,

@@ -1,4 +1,4 @@
-/** The random scenarios of the topic `standby`: a pair, perhaps a third bolt, few machines, and a dense minute. */
+/** Generates the scenarios of the topic `standby`: a pair, perhaps a third bolt, a few envoys, and a minute of events. */
 import { Actors } from "./actors.ts";
 import type { EventGroup } from "./event-group.ts";
 import { inviteOf } from "./membership-events.ts";
@@ -48,7 +48,8 @@ export function standbyWorld(random: ScenarioRandom): StandbyWorld {
     { atMs: 1_000, event: { do: "join", bolt: "b2", with: inviteOf("b2") } },
     ...(servers === 3 ? ([{ atMs: 2_000, event: { do: "admit", bolts: "b3", by: "b1" } }] as const) : []),
   ];
-  // A disk that fails twice rests a minute (SV-33), and its agents are told to wait half of one.
+  // The end has to wait out a disk that failed twice and is left alone for a minute (SV-33), and then its agents,
+  // which are told to wait half a minute.
   const setup = { each, steps, settle: "100s" };
   return { servers, members: servers, setup, eventGroups, faultsMs: [pairedMs, faultsEndMs] };
 }

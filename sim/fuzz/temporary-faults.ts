@@ -1,4 +1,4 @@
-/** Faults of networks and machines that end by themselves. */
+/** Generates faults of networks and machines that end by themselves. */
 import {
   momentText,
   momentAfter,
@@ -22,7 +22,7 @@ const split: EventGenerator = (context) => {
   return during(context, (until) => ({ fault: "partition", groups: [left, right], until }));
 };
 
-const alone: EventGenerator = (context) => {
+const isolation: EventGenerator = (context) => {
   const { name } = context.random.pick(context.actors.members());
   return during(context, (until) => ({ fault: "isolate", bolts: name, until }));
 };
@@ -39,12 +39,12 @@ const lossy: EventGenerator = (context) => {
   return during(context, (until) => ({ fault: "loss", share, until }));
 };
 
-const jump: EventGenerator = ({ actors, random, nowMs }) => {
+const clockJump: EventGenerator = ({ actors, random, nowMs }) => {
   const by = `${random.percent(50) ? "-" : ""}${random.pick(["5s", "10m", "1d"])}`;
   return [{ atMs: nowMs, event: { fault: "clock-jump", bolt: random.pick(actors.members()).name, by } }];
 };
 
-const dying = ["crash", "power-cut", "stop", "pause", "disk-full"] as const;
+const outageKinds = ["crash", "power-cut", "stop", "pause", "disk-full"] as const;
 
 /** A machine that is down for a while, in one of many ways. */
 const outage: EventGenerator = (context) => {
@@ -57,7 +57,7 @@ const outage: EventGenerator = (context) => {
   if (endMs <= nowMs) return null;
   server.busyUntilMs = endMs;
   const until = momentText(endMs);
-  if (!random.percent(25)) return [{ atMs: nowMs, event: { fault: random.pick(dying), bolt, until } }];
+  if (!random.percent(25)) return [{ atMs: nowMs, event: { fault: random.pick(outageKinds), bolt, until } }];
   return [{ atMs: nowMs, event: { fault: "crash-at-effect", bolt, number: random.between(0, 200), until } }];
 };
 
@@ -65,10 +65,10 @@ const outage: EventGenerator = (context) => {
 export const temporaryFaults: readonly EventGenerator[] = [
   split,
   split,
-  alone,
+  isolation,
   oneWay,
   lossy,
-  jump,
+  clockJump,
   outage,
   outage,
   outage,

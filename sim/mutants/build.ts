@@ -5,14 +5,14 @@ import { join } from "node:path";
 import type * as Esbuild from "esbuild";
 import type { Mutant } from "./catalog.ts";
 
-/** An installed package has neither sources nor a bundler. */
+/** Whether the folder has the sources and the bundler, both of which an installed package lacks. */
 export function isCheckout(root: string): boolean {
   return ["src/core", "node_modules/esbuild"].every((path) => existsSync(join(root, path)));
 }
 
 /** The text of a CommonJS script that begins at `entry`. Rejects when the mutant does not compile. */
 export async function buildMutant(root: string, entry: string, { sources }: Mutant): Promise<string> {
-  // It starts a native program beside its own files, so it cannot be joined into vigosim.
+  // esbuild starts a native program that lies beside its own files, so it cannot be bundled into vigosim.
   const { build } = createRequire(join(root, "package.json"))("esbuild") as typeof Esbuild;
   const plant: Esbuild.Plugin = {
     name: "plant",

@@ -7,7 +7,7 @@ import { readYaml } from "../../src/adapters/yaml/read-yaml.ts";
 import { topics, type Topic } from "../fuzz/generated-scenario.ts";
 import { name } from "../scenario/fields.ts";
 
-/** The catalog that ships, from the top of a checkout. */
+/** The path of the shipped catalog, relative to the top of a checkout. */
 export const shippedCatalog = "sim/mutants/catalog.yaml";
 
 const editSchema = z.strictObject({
@@ -19,7 +19,7 @@ const editSchema = z.strictObject({
 const entrySchema = editSchema.extend({
   bug: z.string().min(1).max(200),
   about: z.enum(topics),
-  /** Further edits, where a second check would hide the first. */
+  /** Further edits, for a bug that a second check in the code would otherwise hide. */
   and: z.array(editSchema).max(10).default([]),
 });
 
