@@ -26,7 +26,7 @@ import { mergePages } from "../../src/core/rooms/query/merging.ts";
 import { groupingOf, nextStep, pageAt, type Counted } from "../../src/core/rooms/query/offset-search.ts";
 import { continueTally, countsOf } from "../../src/core/rooms/query/row-tally.ts";
 import { encodeFrame } from "../../src/core/wire/frames.ts";
-import { medianOf, quantileOf, repeated, timed, type Report } from "./figure.ts";
+import { medianOf, medianTimer, quantileOf, repeated, timed, type Report } from "./figure.ts";
 
 const bolts = 100;
 const rowsOfBolt = 5_000;
@@ -44,34 +44,22 @@ export function benchAnswers(report: Report, { pages, runs }: { pages: number; r
     fleets.set(keyOf(`bolt ${bolt}`) as BoltId, FleetTree.of(rows));
   }
   report("fleet_500k_rows_mb", (process.memoryUsage.rss() - beforeBytes) / 1_000_000, "MB");
-  const medianMs = (work: () => unknown): number => medianOf(repeated(runs, () => timed(work)));
+  const reportTime = medianTimer(report, runs);
   const pageMs = (filter: EnvoyFilter): number[] =>
     repeated(pages, () => timed(() => makePage(fleets, { ...firstPage, filter })));
   report("list_first_page_ms_p99", quantileOf(pageMs(allEnvoys), 0.99), "ms");
   // A filter that matches nothing scans all rows.
   report("list_rare_page_ms_p99", quantileOf(pageMs({ ...allEnvoys, status: "failed" }), 0.99), "ms");
-  report(
-    "list_counts_ms",
-    medianMs(() => countByState(fleets)),
-    "ms",
-  );
-  report(
-    "list_offset_ms",
-    medianMs(() => makeMiddlePage(fleets, "hostname")),
-    "ms",
-  );
-  report(
-    "list_offset_by_run_ms",
-    medianMs(() => makeMiddlePage(fleets, "last-run")),
-    "ms",
-  );
+  reportTime("list_counts_ms", () => countByState(fleets));
+  reportTime("list_offset_ms", () => makeMiddlePage(fleets, "hostname"));
+  reportTime("list_offset_by_run_ms", () => makeMiddlePage(fleets, "last-run"));
   const delta = exchangeBytes(1, 30_000, 300);
   report("delta_bytes_1pct_30k", delta.asked + delta.given, "B");
   // Of the 10,000 rows of each other bolt, ten change between two exchanges.
   const round = exchangeBytes(bolts - 1, 10_000, 10);
   report("fleet_bytes_per_s_1m_1pct_5min", round.given / roundS, "B/s");
   report("fleet_questions_per_s_1m_1pct_5min", round.asked / roundS, "B/s");
-  report("fleet_rows_10k_ms", medianMs(checkOfRows(10_000)), "ms");
+  reportTime("fleet_rows_10k_ms", checkOfRows(10_000));
   report("fleet_root_1pct_30k_ms", rootMs(30_000, runs), "ms");
 }
 

@@ -24,3 +24,8 @@ export function timed(work: () => unknown): number {
 export function repeated<T>(count: number, make: (at: number) => T): T[] {
   return Array.from({ length: count }, (_, at) => make(at));
 }
+
+/** Returns a function that times some work `runs` times, and reports the median in ms under the given name. */
+export function medianTimer(report: Report, runs: number): (name: string, work: () => unknown) => void {
+  return (name, work) => report(name, medianOf(repeated(runs, () => timed(work))), "ms");
+}

@@ -17,7 +17,7 @@ import { joinClaimBytes, joinDomain } from "../../src/core/roster/row-codec.ts";
 import { inDomain } from "../../src/core/kernel/digest.ts";
 import type { Signer } from "../../src/core/wire/signatures.ts";
 import { checkRow, signRow } from "../../src/core/wire/rows.ts";
-import { medianOf, repeated, timed, type Report } from "./figure.ts";
+import { medianOf, medianTimer, repeated, timed, type Report } from "./figure.ts";
 
 const rowCount = 10_000;
 const boltCount = 16;
@@ -35,29 +35,17 @@ export function benchRoster(report: Report, { runs }: { runs: number }): void {
   const check = (): void => {
     for (const signed of unverified) if (checkRow(signed, ed25519) instanceof Malformed) throw new Error("a bad row");
   };
-  const medianMs = (work: () => unknown): number => medianOf(repeated(runs, () => timed(work)));
-  report("check_10k_signatures_ms", medianMs(check), "ms");
-  report(
-    "merge_10k_ms",
-    medianMs(() => rosterOf(rows)),
-    "ms",
-  );
-  report(
-    "merge_10k_shuffled_ms",
-    medianMs(() => rosterOf(shuffled)),
-    "ms",
-  );
+  const reportTime = medianTimer(report, runs);
+  reportTime("check_10k_signatures_ms", check);
+  reportTime("merge_10k_ms", () => rosterOf(rows));
+  reportTime("merge_10k_shuffled_ms", () => rosterOf(shuffled));
   // A roster keeps its view, so each run needs a new roster.
   const viewMs = repeated(runs, () => {
     const roster = rosterOf(rows);
     return timed(() => roster.view());
   });
   report("view_10k_ms", medianOf(viewMs), "ms");
-  report(
-    "reconcile_10k_ms",
-    medianMs(() => answerReconcile(full, request, exchangeLimits.pageBytes)),
-    "ms",
-  );
+  reportTime("reconcile_10k_ms", () => answerReconcile(full, request, exchangeLimits.pageBytes));
 }
 
 function rosterOf(rows: readonly SignedRow[]): Roster {

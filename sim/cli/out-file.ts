@@ -17,7 +17,7 @@ export function whyNoFolder(path: string): string | null {
   });
 }
 
-/** Creates one level at a time: Node's recursive mkdir never returns where a folder admits no entries, as /proc does. */
+/** Creates one level at a time: Node's recursive mkdir never returns in a folder such as /proc. */
 function makeFolder(path: string): void {
   if (!existsSync(dirname(path))) makeFolder(dirname(path));
   try {

@@ -1,6 +1,6 @@
 /**
  * The types that the generators of random scenarios share. An event is a step or a fault. A group holds events that
- * make sense only together, such as the loss of a disk and the admission that repairs it; shrinking removes whole groups.
+ * make sense only together, such as a lost disk and the admission that repairs it; shrinking removes whole groups.
  */
 import type { z } from "zod";
 import { durationText } from "../../src/adapters/yaml/units.ts";

@@ -1,4 +1,4 @@
-/** Generates events for a primary, b1, and its standby, b2: failovers, lost and restored disks, and writes meanwhile. */
+/** Generates events for a primary, b1, and its standby, b2: failovers, lost and restored disks, and writes. */
 import {
   momentAfter,
   momentText,
@@ -138,7 +138,7 @@ const restored: EventGenerator = (context) => {
   ];
 };
 
-/** The primary starts from a backup while the standby is off. With `sync: none` it writes on and diverges from the copy. */
+/** The primary starts from a backup while the standby is off. With `sync: none` it then diverges from the copy. */
 const forked: EventGenerator = (context) => {
   const { nowMs } = context;
   const endMs = reserve(primary, context, 300, 300) === null ? null : reserve(standby, context, 8_000, 20_000);

@@ -1,4 +1,4 @@
-/** Generates the scenarios of the topic `standby`: a pair, perhaps a third bolt, a few envoys, and a minute of events. */
+/** Generates the scenarios of the topic `standby`: a pair, perhaps a third bolt, a few envoys, and many events. */
 import { Actors } from "./actors.ts";
 import type { EventGroup } from "./event-group.ts";
 import { inviteOf } from "./membership-events.ts";

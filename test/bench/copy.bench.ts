@@ -113,20 +113,7 @@ async function checkInsPerSecond(agents: readonly MemoryAgent[]): Promise<number
 }
 
 function reportPairs(report: Report, name: string, pairs: readonly Pair<number>[], unit: string): void {
-  const median = (of: (pair: Pair<number>) => number): number => medianOf(pairs.map(of));
-  report(
-    `${name}_without`,
-    median(({ without }) => without),
-    unit,
-  );
-  report(
-    `${name}_with`,
-    median(({ within }) => within),
-    unit,
-  );
-  report(
-    `${name}_ratio`,
-    median(({ without, within }) => within / without),
-    "x",
-  );
+  report(`${name}_without`, medianOf(pairs.map(({ without }) => without)), unit);
+  report(`${name}_with`, medianOf(pairs.map(({ within }) => within)), unit);
+  report(`${name}_ratio`, medianOf(pairs.map(({ without, within }) => within / without)), "x");
 }

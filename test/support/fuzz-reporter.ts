@@ -1,4 +1,4 @@
-/** The reporter of vitest in `npm run fuzz`: it writes a line of JSON to descriptor 3 for each property test that ends. */
+/** The reporter of vitest in `npm run fuzz`: it writes a line of JSON to descriptor 3 for each property test. */
 import { writeSync } from "node:fs";
 import type { Reporter, SerializedError, TestCase, TestModule } from "vitest/node";
 import type { PropertyResult } from "../../sim/cli/nightly/findings.ts";

@@ -1,5 +1,5 @@
 /**
- * `npm run fuzz` looks for failures with fresh seeds, for as long as it is given (TI-23). Half of the processors run the
+ * `npm run fuzz` looks for failures with fresh seeds, for as long as it is given (TI-23). Half of the cores run the
  * property tests over and over, and the others play random scenarios of every topic. Each failure is printed at once
  * with a command that repeats it, and kept in a folder.
  */

@@ -13,7 +13,7 @@ import type { Report } from "../../bench/figure.ts";
 import { loadedServer, usageOf } from "./setup.ts";
 import { checkInSteadily } from "./steady-load.ts";
 
-/** Returns how many machines got all bytes. They run at the lowest priority, since real ones have their own processors. */
+/** Returns how many machines got all bytes. They run at the lowest priority, since real ones have their own cores. */
 async function fetchAll(url: string, machines: number, size: number): Promise<number> {
   const one = `curl -fsk --retry 30 --max-time 900 -w '%{size_download}\\n' -o /dev/null "$0" -o /dev/null "$1"`;
   const all = `for machine in $(seq ${machines}); do ${one} & done; wait`;

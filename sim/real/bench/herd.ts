@@ -1,6 +1,6 @@
 /**
- * A herd is thousands of agents in one process. Each has its own key and the core and connections of `vigo`, but no disk
- * or machine, so the timing of its requests and its answers to refusals are those of a real agent.
+ * A herd is thousands of agents in one process. Each has its own key and the core and connections of `vigo`, but no
+ * disk or machine, so the timing of its requests and its answers to refusals are those of a real agent.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { createEd25519 } from "../../../src/adapters/crypto/ed25519.ts";

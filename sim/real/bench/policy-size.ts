@@ -49,7 +49,7 @@ async function measure(report: Report, times: number): Promise<void> {
   await server.end();
 }
 
-/** Writes `times` crates of 1,000 resources, and for each 5,000 machines with a variable. Machine h0 gets all crates. */
+/** Writes `times` crates of 1,000 resources, and for each 5,000 machines with a variable. h0 gets all crates. */
 function writeStacks(folder: string, times: number): void {
   const crates = repeated(times, (at) => `c${at}`);
   for (const [number, name] of crates.entries()) {
