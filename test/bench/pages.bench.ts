@@ -1,6 +1,6 @@
 /**
  * Measures how long REST answers and a real browser take in a spanner of three servers. The browser looks at the first,
- * which has `envoys` envoys and a thousand agents that check in meanwhile. The other two have `others` envoys each.
+ * which has `envoys` envoys and `agents` agents that check in meanwhile. The other two have `others` envoys each.
  *
  * Filling the databases takes minutes. If VIGO_BENCH_FOLDER names a folder, they are kept there for the next time.
  */
@@ -25,11 +25,11 @@ import { cli } from "../support/run-program.ts";
 interface Sizes {
   readonly envoys: number;
   readonly others: number;
+  readonly agents: number;
   /** How long the server's load is watched, without open pages and with them. */
   readonly seconds: number;
 }
 
-const agentCount = 1_000;
 const consoles = 10;
 /** The pauses between two clicks, and between two keys. */
 const readingMs = 1_000;
@@ -42,12 +42,14 @@ const untilText = `(holds) => new Promise((resolve) => {
 })`;
 
 export async function bench(report: Report, sizes: Sizes): Promise<void> {
+  // The filters web-70 to web-79 must each match a hostname, or the page would be awaited for ever.
+  if (sizes.envoys < 800) throw new Error("it needs at least 800 envoys");
   const servers = await filledServers(process.env["VIGO_BENCH_FOLDER"] ?? scratchFolder(), sizes);
   await Promise.all(servers.map(restart));
   const east = required(servers[0], "there is no server");
   const all = sizes.envoys + sizes.others * (servers.length - 1);
   await waitForCopies(east, all);
-  await startAgents(east);
+  await startAgents(east, sizes.agents);
   const browser = await chromium.launch({ executablePath: "/usr/bin/chromium", args: ["--no-sandbox"] });
   await measureAnswers(report, east, Math.floor(all / 2));
   await measurePage(report, await signedIn(browser, east));
@@ -88,7 +90,7 @@ async function waitForCopies(east: TrialServer, envoys: number): Promise<void> {
 }
 
 /** Enrolls agents that check in once a minute from now on. */
-async function startAgents(east: TrialServer): Promise<void> {
+async function startAgents(east: TrialServer, agentCount: number): Promise<void> {
   const { total } = expectAnswer(await east.ask("envoy-counts", {}), "envoy-counts");
   const numbers = repeated(agentCount, (number) => total + number);
   const agents = await enrollAll(east, await enrollmentToken(east, agentCount), numbers);

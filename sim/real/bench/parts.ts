@@ -108,7 +108,7 @@ export const parts: readonly Part[] = [
   part({
     name: "soak",
     measures: "a real server under a steady rate of check-ins a second, and under overload",
-    sizes: { minutes: 1, rate: 1_000, agents: 1_000 },
+    sizes: { minutes: 1, rate: 1_000 },
     kind: "real",
     load: async () => (await import("./soak.ts")).benchSoak,
   }),
@@ -143,7 +143,7 @@ export const parts: readonly Part[] = [
   checkoutPart(
     "pages",
     "the web pages of a large spanner",
-    { envoys: 100_000, others: 200_000, seconds: 60 },
+    { envoys: 100_000, others: 200_000, agents: 1_000, seconds: 60 },
     "Chromium",
   ),
   checkoutPart("agent", "the agent beside CFEngine and Puppet", { turns: 7, runs: 60 }, "root, cf-agent and puppet"),

@@ -10,15 +10,14 @@ import type { LoadAgent } from "./load-agent.ts";
 import { loadedServer, restMs, usageOf, type LoadedServer } from "./setup.ts";
 import { checkInSteadily, Tally } from "./steady-load.ts";
 
+/** A burst is spread over so many connections, because a server cuts off one that carries too many calls. */
+const agentCount = 1_000;
 const queuesPerBurst = 5;
 const bursts = 5;
 const recoveredMs = 50;
 
-export async function benchSoak(
-  report: Report,
-  sizes: { minutes: number; rate: number; agents: number },
-): Promise<void> {
-  const loaded = await loadedServer(sizes.agents);
+export async function benchSoak(report: Report, sizes: { minutes: number; rate: number }): Promise<void> {
+  const loaded = await loadedServer(agentCount);
   await steady(report, loaded, sizes.minutes, sizes.rate);
   await overload(report, loaded);
 }
