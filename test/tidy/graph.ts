@@ -1,22 +1,17 @@
 /** What the imports say together: files that nothing reaches (TI-15), and circles (TI-16). */
 import ts from "typescript";
-import { importsOf, resolve, walk, type Source } from "./source.ts";
+import { programs, scriptFolders } from "../../src/packaging/bundle/programs.ts";
+import { importsOf, loadText, resolve, walk, type Source } from "./source.ts";
 
 /** Where processes, workers and pages begin. */
 export const mains: readonly string[] = [
-  "src/programs/server/main.ts",
-  "src/programs/trial/main.ts",
-  "src/programs/vigolicense/main.ts",
-  "src/programs/cli/main.ts",
-  "src/programs/cli/launcher.ts",
-  "src/programs/agent/main.ts",
-  "src/programs/agent/launcher.ts",
-  "src/programs/web/main.tsx",
-  "src/packaging/main.ts",
+  ...programs.map((path) => path.replace(/js$/u, "ts")),
+  ...scriptFolders.flatMap((folder) => [`${folder}/main.ts`, `${folder}/launcher.ts`]),
+  ...Array.from(loadText("package.json").matchAll(/(src\/packaging\/\S+)\.[jt]s\b/gu), ([, path]) => `${path}.ts`),
+  "src/packaging/bundle/main.ts",
   "src/packaging/single-launcher.ts",
-  "sim/main.ts",
+  "src/programs/web/main.tsx",
   "sim/report/viewer/main.tsx",
-  "sim/cli/nightly/main.ts",
   "test/support/fuzz-reporter.ts",
   "vitest.config.ts",
 ];
@@ -40,7 +35,7 @@ export function deadFindings(sources: readonly Source[], allowed: ReadonlyMap<st
   ];
 }
 
-/** Tests run in vitest, benchmarks in `vigosim bench`. */
+/** Tests run in vitest, benchmarks by themselves. */
 function isProgramOfTests(path: string): boolean {
   return path.endsWith(".test.ts") || path.endsWith(".bench.ts");
 }

@@ -10,7 +10,7 @@ import type { LoadAgent } from "./load-agent.ts";
 import { loadedServer, restMs, usageOf, type LoadedServer } from "./setup.ts";
 import { checkInSteadily, Tally } from "./steady-load.ts";
 
-/** A burst is spread over so many connections, because a server cuts off one that carries too many calls. */
+/** A burst is spread over so many connections, because a server allows each only a few calls at once. */
 const agentCount = 1_000;
 const queuesPerBurst = 5;
 const bursts = 5;

@@ -9,8 +9,8 @@ import { cratesFolder, linesFolder, linesPath } from "../../core/policy/validity
 import { createProblem, type Problem } from "../yaml/problem.ts";
 import { readStacks, smallerPolicy, type StacksReadResult } from "./stacks.ts";
 import { StacksFiles } from "./stacks-files.ts";
-import { filesFolder } from "../../core/policy/file-source.ts";
 import { decodeText, notUtf8 } from "../input/text.ts";
+import { filesFolder } from "../../core/policy/kinds/files.ts";
 
 /** The policy in the folder, or every problem. `shownAs`: the folder's name in problems. */
 export function readStacksFolder(folder: string, shownAs: string = folder): StacksReadResult {
@@ -45,7 +45,7 @@ function findFiles(folder: string, shownAs: string): FoundFiles {
       const path = inner === "" ? entry.name : `${inner}/${entry.name}`;
       // Files of editors and version control are skipped.
       if (entry.name.startsWith(".") || entry.name.endsWith("~")) continue;
-      // What lies there is read where a resource names it.
+      // A file in there is read only when a resource names it as its `source`.
       if (entry.isDirectory() && path === filesFolder) continue;
       if (entry.isFile()) take(path);
       else if (entry.isDirectory() && (path === cratesFolder || path === linesFolder)) walk(path);

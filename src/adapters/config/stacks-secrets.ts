@@ -1,11 +1,12 @@
 /**
- * The secrets of stacks/: where they may stand, and problems that do not tell them (SC-1, SC-2). They are filled in as
- * all variables are; a resource lists those that it uses, so that its agent knows what to hide.
+ * The secrets of stacks/: checks where they are used, and keeps them out of the problems that a publish reports (SC-1,
+ * SC-2). They are filled in like all variables. A resource lists those that it uses, so that its agent knows what to
+ * hide.
  */
 import { namesIn, unescapeBraces } from "../../core/policy/fill.ts";
 import type { SourceFile, Variables } from "../../core/policy/policy.ts";
 import { hidePrivateKeys } from "../../core/policy/private-keys.ts";
-import type { Resource } from "../../core/policy/resource.ts";
+import { kindOf, type Resource } from "../../core/policy/resource.ts";
 import { maskOf } from "../../core/policy/secrets.ts";
 import type { Complaint, Path, Position, Problem } from "../yaml/problem.ts";
 import { loadCrate, textsOf, type LoadedCrate } from "./stacks-check.ts";
@@ -18,11 +19,6 @@ interface Owner {
 type ProblemAt = (path: Path, complaint: Complaint) => Problem;
 
 const places = "the content of a file, a line with `replaces`, or the `env` of a command";
-const advice: Readonly<Record<string, string>> = {
-  command: 'Process lists would show this secret; write `env: {NAME: "{{ name }}"}`, and "$NAME" in the command.',
-  cron: "Process lists would show this secret; put it into a file that the job reads.",
-  line: "Runs name a line by its text, or by what it `replaces`; give that, with the secret in `line` alone.",
-};
 
 export class StacksSecrets {
   readonly #owners: (readonly [Owner, ProblemAt])[] = [];
@@ -37,7 +33,7 @@ export class StacksSecrets {
     this.#secrets.push(...Object.entries(secrets));
   }
 
-  /** Replaces the crates that use secrets. */
+  /** Adds the field `secrets` to the resources in `crates` that use some, and refuses secrets that a run would show. */
   resolve(crates: Map<string, LoadedCrate>): Problem[] {
     if (this.isEmpty) return [];
     const names = new Set(this.#secrets.map(([name]) => name));
@@ -49,11 +45,11 @@ export class StacksSecrets {
       const resources = crate.resources.map((resource, at) => {
         const secrets = (used[at] ?? []).filter((name) => names.has(name)).map((name) => `{{ ${name} }}`);
         if (secrets.length === 0) return resource;
-        const open = textsOf(shownPartOf(resource))
+        const open = shownTextsOf(resource)
           .flatMap(namesIn)
           .find((name) => names.has(name));
         if (open === undefined) return { ...resource, secrets };
-        const why = advice[resource.kind] ?? `Runs would show this secret; it may stand in ${places}.`;
+        const why = kindOf(resource).secretAdvice ?? `Runs would show this secret; it may stand in ${places}.`;
         problems.push(problemAt(["resources", at], { message: why, value: `{{ ${open} }}` }));
         return resource;
       });
@@ -62,7 +58,7 @@ export class StacksSecrets {
     return problems;
   }
 
-  /** The problems without what they quote of secrets, also of those that could not be read. */
+  /** Removes secrets from the problems, including the secrets of files that could not be parsed. */
   hideIn(problems: readonly Problem[], sources: readonly SourceFile[]): readonly Problem[] {
     const values = this.#secrets.flatMap(([, value]) => [value, unescapeBraces(value)]);
     // A secret of a letter or two would only spoil the sentences.
@@ -89,14 +85,13 @@ export class StacksSecrets {
   }
 }
 
-/** The resource without the fields that nobody is shown. */
-function shownPartOf(resource: Resource): Resource {
-  if (resource.kind === "file") return { ...resource, content: "", values: [] };
-  if (resource.kind === "command") return { ...resource, env: [] };
-  return resource.kind === "line" && resource.replaces !== null ? { ...resource, line: "" } : resource;
+/** The texts of a resource that runs may show. */
+function shownTextsOf(resource: Resource): readonly string[] {
+  const { allowsSecrets = () => false } = kindOf(resource);
+  return Object.entries(resource).flatMap(([field, value]) => (allowsSecrets(field, resource) ? [] : textsOf(value)));
 }
 
-/** By indentation, since the file could not be read. */
+/** Whether a position lies below a key `secrets`. This goes by indentation, since the file could not be parsed. */
 function isBelowSecrets(lines: readonly string[], { line, column }: Position): boolean {
   const key = /(?:^[\s-]*|[{,]\s*)["']?secrets["']?\s*:/u;
   let indent = Infinity;

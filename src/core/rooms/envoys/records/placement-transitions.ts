@@ -40,8 +40,8 @@ export interface PresentedPlacement {
   readonly adoptionRequest: SignedAdoptionRequest | null;
 }
 
-/** The answer to a check-in, and the record to store before. */
-export type CheckInDecision =
+/** The answer that the record gives to a check-in, and the record to store before it is sent. */
+export type PlacementDecision =
   | { readonly type: "serve"; readonly write: EnvoyRecord | null }
   /** Gives the agent the placement on record. */
   | { readonly type: "placed"; readonly write: EnvoyRecord | null }
@@ -52,7 +52,7 @@ export type CheckInDecision =
   | { readonly type: "removed" };
 
 /**
- * The knowledge of a bolt beside the record. `mayAdopt`: the owner is fenced or out of the spanner, so its envoys are
+ * What a bolt knows beside the record. `mayAdopt`: the owner is fenced or out of the spanner, so its envoys are
  * free. `higherPlacement`: the placement above `held` that other bolts have on record for this envoy, or that it was
  * removed since (PL-19); null when there is none.
  */
@@ -64,11 +64,11 @@ export interface PlacementContext {
   higherPlacement(key: Pick<PresentedPlacement, "envoy" | "hostname">, held: Placement): Placement | "removed" | null;
 }
 
-export function decideCheckIn(
+export function decidePlacement(
   record: EnvoyRecord | undefined,
   presented: PresentedPlacement,
   context: PlacementContext,
-): CheckInDecision {
+): PlacementDecision {
   if (record === undefined)
     return presented.held.owner === context.self
       ? acceptReceipt(undefined, presented)
@@ -120,16 +120,16 @@ export function isOfThisSpanner(
 }
 
 /** Grants the next placement here, when the record or the agent's receipt is of another spanner (GR-5, GR-8). */
-function grantInThisSpanner(record: EnvoyRecord, { self }: PlacementContext): CheckInDecision {
+function grantInThisSpanner(record: EnvoyRecord, { self }: PlacementContext): PlacementDecision {
   const base = placementOf(record);
   const state: Granted = { type: "granted", how: "followed", placement: handedTo(base, self), base };
   return { type: "placed", write: { ...record, state } };
 }
 
-const placedOnRecord: CheckInDecision = { type: "placed", write: null };
+const placedOnRecord: PlacementDecision = { type: "placed", write: null };
 
 /** Follows an agent that holds a higher placement than the one on record; believed only with its receipt. */
-function followAgent(record: EnvoyRecord, presented: PresentedPlacement, context: PlacementContext): CheckInDecision {
+function followAgent(record: EnvoyRecord, presented: PresentedPlacement, context: PlacementContext): PlacementDecision {
   if (presented.receipt === null) return { type: "show" };
   if (presented.held.owner === context.self) return acceptReceipt(record, presented);
   return adoptOrRedirect(
@@ -145,10 +145,10 @@ function hasLeftGrant(held: Placement, grant: Granted): boolean {
 }
 
 /**
- * Answers an agent that does not know its grant yet. It is told of an enrollment, or when it holds a placement of this
- * bolt. After an offer the source tells it, else `sendOn`; an adoption is decided again each time.
+ * Answers an agent that does not know its grant yet. It gets the grant if that is an enrollment, or if it holds a
+ * placement of this bolt. It learns of an offer from the source, or by `redirectToTarget`. An adoption is decided anew.
  */
-function remindOfGrant(grant: Granted, presented: PresentedPlacement, context: PlacementContext): CheckInDecision {
+function remindOfGrant(grant: Granted, presented: PresentedPlacement, context: PlacementContext): PlacementDecision {
   if (grant.how === "enrolled" || presented.held.owner === context.self) return placedOnRecord;
   const decision = adoptOrRedirect(null, presented, context);
   const isRepeat =
@@ -159,7 +159,7 @@ function remindOfGrant(grant: Granted, presented: PresentedPlacement, context: P
 function acceptReceipt(
   record: EnvoyRecord | undefined,
   { envoy, hostname, receipt }: PresentedPlacement,
-): CheckInDecision {
+): PlacementDecision {
   if (receipt === null) return { type: "show" };
   const { placedBy, token } = record ?? unknown;
   return {
@@ -173,7 +173,7 @@ function adoptOrRedirect(
   write: EnvoyRecord | null,
   presented: PresentedPlacement,
   context: PlacementContext,
-): CheckInDecision {
+): PlacementDecision {
   const { envoy, hostname, held, adoptionRequest } = presented;
   const isRequested = adoptionRequest?.message.adopter === context.self && held.owner !== context.self;
   if (!isRequested || !context.mayAdopt(held.owner)) return { type: "elsewhere", write };
@@ -226,7 +226,7 @@ export function removedRecord(
   return { envoy, hostname, placedBy, token: kind === "replace" ? null : token, ...earlierTokensOf(record), state };
 }
 
-/** An offer by the source, which holds this receipt or expects the envoy. */
+/** The offer of a hand-over. The source shows the agent's receipt, or has none because it only expects the envoy. */
 export type Offer = { readonly by: PlacedBy } & (
   { readonly receipt: SignedReceipt } | { readonly expected: OfferedEnvoy }
 );
