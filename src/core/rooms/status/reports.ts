@@ -1,4 +1,7 @@
-/** Reports about routes, pins and undone statements, as text for operators (BO-8, VI-14). */
+/**
+ * Builds three reports for operators: why a hostname routes to a bolt, the pins, and the statements that later rows
+ * have undone (BO-8, VI-14).
+ */
 import { assertNever } from "../../kernel/assert.ts";
 import type { BoltId, RowId } from "../../kernel/id.ts";
 import { compareText, sorted } from "../../kernel/collections.ts";
@@ -90,7 +93,7 @@ function stateText(state: PinStatus["state"]): string {
 
 function whyNot({ owner }: Entry<PatternOwner>, owned: Route | undefined): string {
   if (owner.state !== "active") return `the bolt is ${owner.state}`;
-  return owned?.pattern === null ? "the pin goes first" : "a younger claim";
+  return owned?.pattern === null ? "the pin takes precedence" : "a younger claim";
 }
 
 function standbyChange(routing: Routing, hostname: Hostname): readonly string[] | undefined {
