@@ -2,7 +2,8 @@
 // Each entry is [kind, meaning, next step, ...traits]; kinds.ts explains the kinds and the traits.
 
 export const toolErrors = {
-  BENCH_UNKNOWN: ["misused", "There is no bench of this name.", "vigosim bench --help"],
+  BENCH_FAILED: ["failed", "A part of vigosim bench failed. The other parts still ran.", "read the cause it names"],
+  BENCH_UNKNOWN: ["misused", "There is no bench of this name.", "vigosim bench --list"],
   BOLT_DOWN: ["misused", "The bolt to show is down at that time of the scenario.", "name another time or bolt"],
   BUILD_FAILED: ["failed", "A step in building the packages failed.", "read the message of that step"],
   CAMPAIGN_DIFFERS: ["misused", "The folder holds a campaign with other options.", "name another --out"],
