@@ -16,7 +16,7 @@ const program = "node .build/run/sim/cli/nightly/main.js";
 function checkout(): string {
   const folder = tempFolder();
   link(folder, "", [".ci", ".build", ".git", ".ready", "src", "test"]);
-  const scripts = readdirSync(join(top, ".ci")).filter((name) => name !== "bundle.mjs");
+  const scripts = readdirSync(join(top, ".ci"));
   for (const [below, copied] of [
     [".ci", scripts],
     [".build", ["run"]],
