@@ -12,6 +12,7 @@ export const mains: readonly string[] = [
   "src/packaging/single-launcher.ts",
   "src/programs/web/main.tsx",
   "sim/report/viewer/main.tsx",
+  "test/support/fuzz-reporter.ts",
   "vitest.config.ts",
 ];
 
