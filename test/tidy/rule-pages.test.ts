@@ -1,7 +1,7 @@
 /** Rules and tests name each other, and tests are written so that they can fail. */
 import { expect, test } from "vitest";
-import { indexFindings, ruleFindings, testStyleFindings } from "./rule-pages.ts";
-import { loadSources } from "./source.ts";
+import { citationFindings, indexFindings, ruleFindings, sentenceFindings, testStyleFindings } from "./rule-pages.ts";
+import { loadProject, loadSources } from "./source.ts";
 import { threatFindings } from "./threat-page.ts";
 
 const page = { path: "docs/rules/A.md", text: "# A\n\n- **AA-1** One.\n- **AA-2** Two, see AA-1.\n" };
@@ -15,6 +15,38 @@ test("TI-17 TI-18 TI-24 hold in this tree", () => {
   expect(testStyleFindings(all)).toEqual([]);
   const [threats] = loadSources(["docs"], ["THREATS.md"]);
   expect(threats && threatFindings(threats, all)).toEqual([]);
+});
+
+test("TI-101 TI-102 hold in this tree", () => {
+  const pages = loadSources(["docs/rules"], [".md"]);
+  expect(sentenceFindings(pages)).toEqual([]);
+  const others = loadSources(["docs", "scenarios", "src"], [".md", ".yaml", ".proto"]);
+  expect(citationFindings(pages, [...loadProject(), ...others])).toEqual([]);
+});
+
+test.each([
+  ["Only `a. b; c` and server.yaml count.", []],
+  ["It holds. It also lasts.", ["TI-101 a rule is one sentence: AA-1 is not"]],
+  ["It holds; it also lasts.", ["TI-101 a rule is one sentence: AA-1 is not"]],
+  ["It holds.\n  It also lasts.", ["TI-101 a rule is one sentence: AA-1 is not"]],
+  ["No sentence", ["TI-101 a rule is one sentence: AA-1 is not"]],
+  [`${"word ".repeat(34)}ends.`, []],
+  [`${"word ".repeat(35)}ends.`, ["TI-101 a rule has at most 35 words: AA-1 has 36"]],
+])("TI-101 judges the rule %j", (text, findings) => {
+  expect(sentenceFindings([{ path: "docs/rules/A.md", text: `- **AA-1** ${text}\n` }])).toEqual(findings);
+});
+
+test("TI-102 an unknown id is found in a comment, a scenario and a page, and not in code", () => {
+  const sources = [
+    { path: "src/a.ts", text: '/**\n * SHA-256 (AA-1, AA-3).\n */\nconst a = "AA-4";' },
+    { path: "scenarios/a.yaml", text: "rules: [AA-2, AA-5]" },
+    { path: "docs/A.md", text: "See AA-6." },
+  ];
+  expect(citationFindings([page], sources)).toEqual([
+    "TI-102 a cited rule exists: src/a.ts:2 cites AA-3",
+    "TI-102 a cited rule exists: scenarios/a.yaml:1 cites AA-5",
+    "TI-102 a cited rule exists: docs/A.md:1 cites AA-6",
+  ]);
 });
 
 test("TI-17 the index of rules links every page", () => {

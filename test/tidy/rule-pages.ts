@@ -1,9 +1,10 @@
 /**
- * Rules and tests belong together (TI-17): every rule of docs/rules has a test whose title begins with it, and every
- * rule named by a title exists. And how tests may not be written (TI-18).
+ * Checks the rules of docs/rules: each has a test whose title begins with its id (TI-17) and is one short sentence
+ * (TI-101), and every id that is cited exists (TI-102). It also finds what tests may not use (TI-18).
  */
 import ts from "typescript";
 import { lineOf, walk, type Source } from "./source.ts";
+import { proseOf } from "./wording.ts";
 
 /** What a test is called, and its file and line. */
 export interface Title {
@@ -12,17 +13,24 @@ export interface Title {
 }
 
 const ruleId = "[A-Z]{2}-\\d+";
+const ruleWordsMax = 35;
+
+/** A rule is an item of a list that begins with its id in bold. Indented lines below it are part of its text. */
+function rulesOf(pages: readonly Source[]): { id: string; text: string; path: string }[] {
+  const item = new RegExp(`^- \\*\\*(${ruleId})\\*\\* (.*(?:\\n +.*)*)`, "gm");
+  return pages.flatMap(({ path, text: page }) =>
+    [...page.matchAll(item)].map(([, id = "", text = ""]) => ({ id, text, path })),
+  );
+}
 
 /** Rules without a test, titles with unknown rules, and ids given twice. */
 export function ruleFindings(pages: readonly Source[], tests: readonly Source[]): string[] {
   const rules = new Map<string, string>();
   const found: string[] = [];
-  for (const page of pages) {
-    for (const [, id = ""] of page.text.matchAll(new RegExp(`^\\s*- \\*\\*(${ruleId})\\*\\*`, "gm"))) {
-      const other = rules.get(id);
-      if (other !== undefined) found.push(`TI-17 a rule has one place: ${id} is in ${other} and ${page.path}`);
-      rules.set(id, page.path);
-    }
+  for (const { id, path } of rulesOf(pages)) {
+    const other = rules.get(id);
+    if (other !== undefined) found.push(`TI-17 a rule has one place: ${id} is in ${other} and ${path}`);
+    rules.set(id, path);
   }
   const proved = new Set<string>();
   for (const title of tests.flatMap(titlesOf)) {
@@ -33,6 +41,29 @@ export function ruleFindings(pages: readonly Source[], tests: readonly Source[])
   }
   const bare = [...rules].filter(([id]) => !proved.has(id));
   return [...found, ...bare.map(([id, path]) => `TI-17 every rule has a test: ${id} of ${path} has none`)];
+}
+
+/** Rules that are not one sentence, or are too long. A semicolon counts as the end of a sentence. */
+export function sentenceFindings(pages: readonly Source[]): string[] {
+  return rulesOf(pages).flatMap(({ id, text }) => {
+    const prose = text.replaceAll(/`[^`]*`/g, "code");
+    if (/[.!?]\s|;/.test(prose) || !prose.endsWith(".")) return [`TI-101 a rule is one sentence: ${id} is not`];
+    const words = prose.split(/\s+/).length;
+    return words > ruleWordsMax ? [`TI-101 a rule has at most ${ruleWordsMax} words: ${id} has ${words}`] : [];
+  });
+}
+
+/** Ids in comments, scenarios and pages that are the id of no rule. */
+export function citationFindings(pages: readonly Source[], sources: readonly Source[]): string[] {
+  const ids = new Set(rulesOf(pages).map(({ id }) => id));
+  const citation = new RegExp(`\\b${ruleId}\\b`, "g");
+  return sources
+    .flatMap(proseOf)
+    .flatMap(({ text, at }) =>
+      (text.match(citation) ?? [])
+        .filter((id) => !ids.has(id))
+        .map((id) => `TI-102 a cited rule exists: ${at} cites ${id}`),
+    );
 }
 
 /** Pages that the index does not link, and links of the index that lead nowhere. */
@@ -47,7 +78,7 @@ export function indexFindings(index: Source, pages: readonly Source[]): string[]
   ];
 }
 
-/** The rule ids a title begins with: "RO-1", "RO-1, RO-2" and "RO-1 and RO-2" alike. */
+/** The rule ids a title begins with: "RO-1", "RO-1, RO-3" and "RO-1 and RO-3" alike. */
 export function idsOf(title: string): string[] {
   const lead = new RegExp(`^(?:${ruleId}(?:[ ,/]|and|$)*)+`).exec(title)?.[0] ?? "";
   return lead.match(new RegExp(ruleId, "g")) ?? [];
