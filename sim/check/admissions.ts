@@ -1,6 +1,6 @@
 /**
- * I3 at the writer: a bolt writes an ADMIT only for an invite that is open. The view discards a second ADMIT of one
- * invite, but by then its joiner has been told that it is a member.
+ * Oracle I3, checked where a row is written: a bolt writes an ADMIT only for an invite that is open. The view discards
+ * a second ADMIT of one invite, but by then its joiner has been told that it is a member.
  */
 import type { BoltId, RowId } from "../../src/core/kernel/id.ts";
 import type { Row } from "../../src/core/roster/row.ts";
@@ -9,11 +9,11 @@ import type { Finding } from "./roster-checks.ts";
 
 interface Invite {
   readonly expiresMs: number;
-  /** The only process that may redeem a bearer invite; null for a key-bound one. */
+  /** The life of the process that minted a bearer invite, which no other may redeem; null for a key-bound invite. */
   readonly mintedIn: string | null;
-  /** Other processes may not know of the revocation. */
+  /** The life of the process that revoked the invite. Other processes may not know of the revocation. */
   revokedIn: string | null;
-  /** The key that it is bound to, or has admitted. */
+  /** The key that the invite is bound to, or has admitted. */
   key: BoltId | null;
 }
 
@@ -22,6 +22,7 @@ export class Admissions {
 
   /** Checks a row that the bolt signed and stored. */
   onWritten(process: SimProcess, { id, body, wallMs }: Row): Finding[] {
+    // A life is one process of one machine, from its start to its end.
     const life = `${process.index} ${process.epoch()}`;
     if (body.kind === "mint") {
       const key = body.bound?.key ?? null;

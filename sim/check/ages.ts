@@ -1,7 +1,7 @@
 /**
- * I11: a bolt shows no beacon younger than its true age less its transit time. Signing, relaying and arrival of each
- * beacon are taken from the inputs and effects of all bolts, not from their own state: a relay that understates how
- * long it held a beacon shows in the ages at other bolts.
+ * Oracle I11: a bolt shows no beacon younger than its true age less its transit time. The times at which a beacon was
+ * signed, relayed and received are taken from the inputs and effects of all bolts, not from their own state. So a relay
+ * that understates how long it held a beacon is found by the ages that other bolts show.
  */
 import type { Effect, Input } from "../../src/core/bolt/machine.ts";
 import type { BoltId } from "../../src/core/kernel/id.ts";
@@ -29,13 +29,13 @@ interface Signed {
   relayed: readonly Relayed[];
 }
 
-/** The newest beacon that a bolt has taken of an author, and its transit time, µs. */
+/** The newest beacon of an author that a bolt has accepted, and its transit time, µs. */
 interface Held {
   readonly signed: Signed;
   readonly transitUs: number;
 }
 
-/** The answer of a relay with a beacon: its time, and the transit time of the beacon to the relay. */
+/** An answer in which a relay passed a beacon on: when it was sent, and how long the beacon had taken to the relay. */
 interface Relayed {
   readonly by: SimProcess;
   readonly atUs: number;
@@ -43,9 +43,9 @@ interface Relayed {
 }
 
 export class Ages {
-  /** By author, the newest last. */
+  /** The signed beacons of each author, the newest last. */
   readonly #signed = new Map<BoltId, Signed[]>();
-  /** By the index of the receiver in its current life, and by author. */
+  /** The newest beacons that each running process has, by the index of its machine and then by author. */
   readonly #held: { readonly epoch: number; readonly byAuthor: Map<BoltId, Held> }[] = [];
 
   watch(process: SimProcess, nowUs: number, input: Input, effects: readonly Effect[]): void {
@@ -67,7 +67,9 @@ export class Ages {
     }
   }
 
-  /** Whether the ages that a bolt holds call for a look at its status, which costs a hundred times as much. */
+  /**
+   * A cheap test whether some age looks too young. `findings` needs the status, which costs a hundred times as much.
+   */
   isSuspect(process: SimProcess, nowUs: number): boolean {
     for (const [author, held] of this.#heldBy(process)) {
       if (isTooYoung(process.beaconAgeMs(author), held, nowUs)) return true;
@@ -85,7 +87,7 @@ export class Ages {
     });
   }
 
-  /** A restarted process holds none yet. */
+  /** The beacons of the current process of a machine. A restarted process begins without any. */
   #heldBy(process: SimProcess): Map<BoltId, Held> {
     const epoch = process.epoch();
     const known = this.#held[process.index];
@@ -109,8 +111,9 @@ export class Ages {
   }
 
   /**
-   * A beacon from its author was in transit since its signature. One that the bolt ignored, because its author was no
-   * member yet, does not count: it may come again later by a slower route.
+   * Records the arrival of a beacon. If it comes straight from its author, it was in transit since it was signed. A
+   * beacon that the bolt ignored, because its author was no member yet, is not recorded: it may come again by a slower
+   * route.
    */
   #receive(process: SimProcess, nowUs: number, { message }: SignedBeacon, isFromAuthor: boolean): void {
     const { author } = message;

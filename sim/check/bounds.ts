@@ -1,30 +1,30 @@
 /**
- * I9: no queue, map, log or message exceeds its bound. The numbers are repeated here on purpose: raising a bound in a
- * room takes a second, deliberate change.
+ * Oracle I9: no queue, map, log or message exceeds its bound. The numbers are repeated here on purpose, so that raising
+ * a bound in a room takes a second, deliberate change.
  */
 import type { Bolt } from "../../src/core/bolt/bolt.ts";
 import type { Finding } from "./roster-checks.ts";
 
-const tickets = 65_536;
-const calls = 131_072;
-const open = 4_096;
-const rowsWaiting = 16_384;
-/** Entries of any one list or map in a bolt's state, except rows and envoys, which have bounds of their own. */
-const entries = 65_536;
+const ticketsMax = 65_536;
+const callsMax = 131_072;
+const openMax = 4_096;
+const rowsWaitingMax = 16_384;
+/** The most entries of any list or map in a bolt's state, except rows and envoys, which have bounds of their own. */
+const entriesMax = 65_536;
 
-/** Pending work over its bounds; cheap. */
+/** Finds pending work that exceeds its bounds. It is cheap enough for every periodic check. */
 export function loadFindings(bolt: Bolt): Finding[] {
   const load = bolt.load();
   const found: Finding[] = [];
-  if (load.tickets > tickets) found.push(["I9", `${load.tickets} tickets under way`]);
-  if (load.calls > calls) found.push(["I9", `${load.calls} calls under way`]);
-  if (load.open > open) found.push(["I9", `${load.open} requests unanswered`]);
+  if (load.tickets > ticketsMax) found.push(["I9", `${load.tickets} tickets under way`]);
+  if (load.calls > callsMax) found.push(["I9", `${load.calls} calls under way`]);
+  if (load.open > openMax) found.push(["I9", `${load.open} requests unanswered`]);
   const waiting = bolt.roster.waitingCount();
-  if (waiting > rowsWaiting) found.push(["I9", `${waiting} rows wait`]);
+  if (waiting > rowsWaitingMax) found.push(["I9", `${waiting} rows wait`]);
   return found;
 }
 
-/** Lists, maps and sets in the rooms' state over their bounds. Copies the state, so it does not run at every check. */
+/** Finds oversized lists, maps and sets in the rooms' state. It copies that state, so it runs only at the end. */
 export function stateFindings(bolt: Bolt): Finding[] {
   const { pending: desk, rooms } = bolt.image();
   const { entries: envoys, ...fleet } = rooms.envoys;
@@ -46,7 +46,7 @@ function addOversized(value: object, path: unknown[], found: Finding[]): void {
   };
   if (Array.isArray(value) || value instanceof Map || value instanceof Set) {
     value.forEach(visit);
-    if (size > entries) found.push(["I9", `${path.map(String).join(".")} has ${size} entries`]);
+    if (size > entriesMax) found.push(["I9", `${path.map(String).join(".")} has ${size} entries`]);
   } else for (const name of Object.keys(value)) visit((value as Record<string, unknown>)[name], name);
 }
 

@@ -1,6 +1,7 @@
 /**
- * Runs the oracles: after every step those whose inputs changed, periodically those that compare bolts, and at the end
- * those that expect a settled spanner.
+ * Runs the oracles, the invariants I1 to I18 that every simulated run must keep (docs/SCENARIOS.md lists them). After
+ * every step it runs those whose inputs changed, periodically those that compare bolts, and at the end those that
+ * expect a settled spanner.
  */
 import { required } from "../../src/core/kernel/assert.ts";
 import type { BoltId, RowId } from "../../src/core/kernel/id.ts";
@@ -41,7 +42,7 @@ const largeRoster = 1_000;
 /** The largest number of probed hostnames at the end, and at periodic checks. */
 const probes = 10_000;
 const periodicProbes = 200;
-/** Owners, and the whole status of one bolt in turn, are compared at one of this many periodic checks. */
+/** Every so many periodic checks, one is thorough: it also compares owners, and the whole status of one bolt. */
 const thoroughEvery = 50;
 
 export class Checker {
@@ -55,17 +56,19 @@ export class Checker {
   readonly #fleets = new Fleets();
   readonly #acknowledged: Acknowledged[] = [];
   readonly #secrets: { readonly label: string; readonly forms: readonly string[] }[] = [];
+  /** The digest of each set of rows that a roster has held, by `setName`. */
   readonly #digests = new Map<string, string>();
+  /** The roster of each bolt as it was after its last step. */
   readonly #seen = new Map<SimProcess, { readonly epoch: number; readonly size: number; readonly digest: string }>();
   /** Bolts whose roster has changed since their last periodic check. */
   readonly #changed = new Set<SimProcess>();
-  /** By index: whether a bolt has done anything since its last periodic check. */
+  /** Whether a bolt has done anything since its last periodic check, by its index. */
   readonly #hasStepped: boolean[] = [];
   /** The routings whose owners were compared last. */
   #routings: readonly unknown[] = [];
   /** Machines with a cloned key or a restored disk: their acknowledgements do not count. */
   readonly #exempt = new Set<SimProcess>();
-  /** Machines that were removed at some time, even if it was undone. */
+  /** Machines that were removed at some time, even if the removal was undone. */
   readonly #removed = new Set<SimProcess>();
   readonly #everFenced = new Set<BoltId>();
   #world: SimWorld | null = null;
@@ -96,7 +99,7 @@ export class Checker {
     this.#acknowledged.push(acknowledged);
   }
 
-  /** Registers an acknowledged hand-over: the agent has to get there, or further. */
+  /** Registers an acknowledged hand-over. The agent has to reach that placement, or a later one. */
   acknowledgeMove(by: SimProcess, move: HandOver): void {
     this.#placements.acknowledge(by, move);
   }
@@ -111,6 +114,7 @@ export class Checker {
     this.#secrets.push({ label, forms: secretForms(hex) });
   }
 
+  /** Excuses a machine from keeping what it acknowledged, because its disk was restored or its key was cloned. */
   exempt(process: SimProcess): void {
     this.#exempt.add(process);
     this.#contacts.onRestored(process);
@@ -120,14 +124,14 @@ export class Checker {
     return this.#exempt.has(process);
   }
 
-  /** Checks a text for people for secrets. */
+  /** Reports the registered secrets that appear in a text for people (I10). */
   checkText(process: SimProcess, text: string): void {
     for (const { label, forms } of this.#secrets) {
       if (forms.some((form) => text.includes(form))) this.#report(process, [["I10", `shows the secret ${label}`]]);
     }
   }
 
-  /** Compares bolts: ages, bounds, owners, texts. */
+  /** The periodic check of beacon ages, bounds, rosters and fleets, and now and then of the owners of hostnames. */
   check(): void {
     const world = required(this.#world, "the checker is not attached to a world");
     const { nowUs } = world.loop;
@@ -193,12 +197,12 @@ export class Checker {
     return this.#violations.list();
   }
 
-  /** Adds a violation. */
   fail(oracle: string, bolt: string, text: string): void {
     const loop = this.#world?.loop;
     this.#violations.add({ oracle, atUs: loop?.nowUs ?? 0, event: loop?.event() ?? 0, bolt, text });
   }
 
+  /** I1 and I8, when a bolt serves a check-in. */
   #onServed(envoy: SimEnvoy, by: SimProcess, { processes }: SimWorld): void {
     if (Placements.isUnchanged(envoy, by)) return;
     this.#report(by, Placements.served(envoy, by));
@@ -229,8 +233,12 @@ export class Checker {
     this.#changed.add(process);
     if (roster.view().byId.get(process.id)?.standing.status === "removed") this.#removed.add(process);
     for (const fenced of roster.view().fenced.keys()) this.#everFenced.add(fenced);
-    // A set that another bolt held first was checked there, and is checked here at the next periodic check.
-    if (roster.size() > largeRoster || this.#compareSet(process, roster)) this.#checkView(process, roster);
+    if (roster.size() <= largeRoster) {
+      const isNewSet = this.#compareSet(process, roster);
+      // A set that another bolt held first was checked there, and is checked here at the next periodic check.
+      if (!isNewSet) return;
+    }
+    this.#checkView(process, roster);
   }
 
   /** I3 and I4. */
@@ -244,7 +252,7 @@ export class Checker {
     return processes.some((other) => other !== process && other.id === process.id);
   }
 
-  /** I6: one set, one digest. True when no bolt had this set before. */
+  /** I6: equal sets of rows have equal digests. Returns true when no bolt had this set before. */
   #compareSet(process: SimProcess, roster: Roster): boolean {
     const name = setName(roster);
     const digest = roster.digest();
@@ -274,7 +282,7 @@ export class Checker {
     }
   }
 
-  /** Whether no running member has the row: its disk was restored, or its machine is off. */
+  /** Whether no running member has the row for a good reason: its writer was restored, has departed, or is off. */
   #isUnreachable(by: SimProcess, row: RowId): boolean {
     const world = required(this.#world, "the checker is not attached to a world");
     const holders = world.processes.filter((process) => process.bolt()?.roster.get(row) !== undefined);
@@ -287,7 +295,7 @@ export class Checker {
     );
   }
 
-  /** I12: equal rosters, nobody stale, nothing pending. */
+  /** I12: all members have equal rosters, none sees another as stale, and no request is unanswered. */
   #checkSettled(healthy: readonly SimProcess[], pending: readonly string[]): void {
     for (const what of pending) this.fail("I12", "", `${what} never ended`);
     const members = healthy.filter((process) => process.status()?.phase === "member");
@@ -305,31 +313,31 @@ export class Checker {
     }
   }
 
-  /** Founding and joining end, and a bolt that all others have as a member considers itself one. */
+  /** No bolt is still founding or joining, and a bolt that all others list as a member considers itself one. */
   #checkPhase(process: SimProcess, members: readonly SimProcess[]): void {
     const { phase, genesis } = process.status() ?? { phase: "down", genesis: null };
     if (phase === "joining" || phase === "founding") this.#report(process, [["I12", `is still ${phase}`]]);
     // A joiner without an answer knows nothing until its operator retries.
     if (genesis === null) return;
     const others = members.filter((other) => other !== process);
-    const isSeated = others.every((other) => {
+    const isListedByAll = others.every((other) => {
       return other.bolt()?.roster.view().byId.get(process.id)?.standing.status === "member";
     });
-    if (phase !== "member" && others.length > 0 && isSeated) {
+    if (phase !== "member" && others.length > 0 && isListedByAll) {
       this.#report(process, [["I12", `is ${phase}, and all others have it as a member`]]);
     }
   }
 
   #checkFreshness(process: SimProcess, members: readonly SimProcess[]): void {
     for (const report of process.status()?.bolts ?? []) {
-      const isThere = members.some((other) => other.id === report.id);
+      const isHealthyMember = members.some((other) => other.id === report.id);
       const isStale = report.marks.includes("stale") || report.marks.includes("never heard");
-      if (isThere && isStale)
+      if (isHealthyMember && isStale)
         this.#report(process, [["I12", `still sees ${report.name} as ${report.marks.join(", ")}`]]);
     }
   }
 
-  /** I7 among these bolts, with at most `most` hostnames each. */
+  /** I7 among these bolts. At most `most` hostnames are probed for each distinct roster. */
   #compareOwners(processes: readonly SimProcess[], most: number): void {
     const first = new Map<
       string,
@@ -355,13 +363,13 @@ export class Checker {
   }
 }
 
-/** Whether it left, was removed or lost its admission, so that no bolt informs it of its former envoys. */
+/** Whether the bolt left, was removed or lost its admission, so that no other informs it of its former envoys. */
 function isGone(process: SimProcess): boolean {
   const phase = process.status()?.phase;
   return phase === "removed" || phase === "left" || phase === "orphaned";
 }
 
-/** It has lost its disk, and with it the knowledge that its key is out. */
+/** Whether the bolt has departed and does not know it, because it has lost its disk since. */
 function isShutOut(process: SimProcess, healthy: readonly SimProcess[]): boolean {
   const views = healthy.flatMap((other) => other.bolt()?.roster.view() ?? []);
   return views.some((view) => hasDeparted(view, process.id)) && process.status()?.phase === "unadmitted";

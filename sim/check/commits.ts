@@ -1,6 +1,7 @@
 /**
- * Every logged commit that a primary's disk ever held. They form a tree, because a disk that is put back begins a
- * branch. Ancestry is taken from the disks, not from digests or timelines.
+ * The history of a primary's disk, for the oracles of standbys: every logged commit that the disk ever held. The
+ * commits form a tree, because restoring the disk begins a new branch. Ancestry is taken from the disks, not from
+ * digests or timelines.
  */
 import { isDeepStrictEqual } from "node:util";
 import type { StoredState } from "../../src/adapters/store/stored-state.ts";
@@ -14,7 +15,7 @@ export interface Commit {
   readonly atUs: number;
   readonly parent: Commit | null;
   readonly writes: readonly Write[];
-  /** The disk after it; null where that follows from the parent and the writes. */
+  /** The content of the disk after this commit; null where that follows from the parent and the writes. */
   readonly image: DiskImage | null;
 }
 

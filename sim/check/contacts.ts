@@ -1,13 +1,16 @@
-/** Whether a bolt that was put back has had the chance since to ask another for what it has forgotten (PL-21). */
+/**
+ * Tracks whether a bolt whose disk was restored has had the chance to ask each peer for what it has forgotten (PL-21).
+ * The oracle I8 excuses some miscounts of a bolt that had no such chance.
+ */
 import type { BoltId } from "../../src/core/kernel/id.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { SimWorld } from "../world/world.ts";
 
-/** Periodic checks in a row, at least a second apart, at which both have to be linked. */
-const enough = 10;
+/** Two bolts have had contact once they were linked at so many periodic checks in a row, at least a second apart. */
+const contactChecks = 10;
 
 export class Contacts {
-  /** By restored bolt and peer, the checks in a row so far. */
+  /** The number of checks in a row at which the two were linked, by restored bolt and then by peer. */
   readonly #checks = new Map<SimProcess, Map<BoltId, number>>();
 
   onRestored(process: SimProcess): void {
@@ -18,20 +21,21 @@ export class Contacts {
     for (const [process, byPeer] of this.#checks) {
       for (const peer of processes) {
         const checks = byPeer.get(peer.id) ?? 0;
-        if (checks === enough) continue;
-        byPeer.set(peer.id, streams.isLinked(process, peer.id) && isAble(process) && isAble(peer) ? checks + 1 : 0);
+        if (checks === contactChecks) continue;
+        const isInContact = streams.isLinked(process, peer.id) && isWorkingMember(process) && isWorkingMember(peer);
+        byPeer.set(peer.id, isInContact ? checks + 1 : 0);
       }
     }
   }
 
-  /** False for a bolt that was never put back. */
+  /** Whether a restored bolt has had no contact with the peer since. False for a bolt that was never restored. */
   couldNotAsk(process: SimProcess, peer: BoltId): boolean {
     const byPeer = this.#checks.get(process);
-    return byPeer !== undefined && byPeer.get(peer) !== enough;
+    return byPeer !== undefined && byPeer.get(peer) !== contactChecks;
   }
 }
 
-function isAble(process: SimProcess): boolean {
+function isWorkingMember(process: SimProcess): boolean {
   const standing = process.bolt()?.roster.view().byId.get(process.id)?.standing;
   return standing?.status === "member" && process.disk.fault === "none";
 }

@@ -1,6 +1,7 @@
 /**
- * I16: no bolt serves by a record of a copy, and none acts against one. A machine that the copy has as taken out does
- * not come back by a takeover, and the standby gives no hostname of the copy to another key.
+ * Oracle I16, about the envoy records in a standby's copy of its primary: no bolt serves an agent by such a record, and
+ * none acts against one. A takeover does not bring back a machine that the copy records as removed, and the standby
+ * gives no hostname of the copy to another key.
  */
 import type { Effect } from "../../src/core/bolt/machine.ts";
 import { comparePlacements } from "../../src/core/fleet-model/placement.ts";
@@ -17,6 +18,7 @@ export class CopiedRecords {
   readonly #standby: SimProcess;
   readonly #checker: Checker;
   readonly #records = new Map<EnvoyId, EnvoyRecord>();
+  /** The envoy that has each hostname in the copy. */
   readonly #holders = new Map<string, EnvoyId>();
 
   constructor(primary: SimProcess, standby: SimProcess, checker: Checker) {
@@ -43,7 +45,7 @@ export class CopiedRecords {
       this.#checker.fail("I16", by.name, `serves ${envoy.hostname} by a record of ${this.#primary.name}`);
   }
 
-  /** Judges a decision when it is made: what reaches the copy later could not be known. */
+  /** Judges a record when the bolt stores it, because the bolt cannot know what reaches the copy later. */
   onStore(by: SimProcess, { writes, drafts }: Extract<Effect, { type: "store" }>): void {
     if (by.id === this.#primary.id) return;
     for (const one of [...writes, ...drafts]) {
@@ -71,7 +73,7 @@ export class CopiedRecords {
       return isStandby && isSentOn && before === undefined ? text : null;
     }
     if (state.type !== "granted" || state.how !== "adopted" || state.base?.owner !== this.#primary.id) return null;
-    // With primary and standby both dead, nobody can know.
+    // When primary and standby are both dead, no bolt can know of the removal.
     return !view.fenced.has(this.#standby.id) && comparePlacements(state.base, copied.last) <= 0 ? text : null;
   }
 

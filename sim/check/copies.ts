@@ -1,7 +1,8 @@
 /**
- * I14: a whole copy equals what its primary's disk held at that position, and only an operator replaces it by less.
- * I15: with `sync: one` the copy has all that was acknowledged, and so has a primary that starts. Both look at the
- * disks and at the inputs of bolts, never at the state of sender or keeper.
+ * The oracles of a primary and its standby, which keeps a copy of the primary's database. I14: a whole copy equals what
+ * the primary's disk held at that position, and only an operator may replace it by a copy that lacks writes. I15: with
+ * `sync: one` the copy has every acknowledged write, and so has a primary that starts. Both oracles look at the disks
+ * and at the inputs of bolts, never at the state of the code that sends or keeps the copy.
  */
 import type { StoredState } from "../../src/adapters/store/stored-state.ts";
 import type { Effect, Input, Ticket } from "../../src/core/bolt/machine.ts";
@@ -30,18 +31,20 @@ export class PairCheck {
   readonly #checker: Checker;
   readonly #records: CopiedRecords;
   readonly #commits = new Map<string, Commit>();
-  /** By what a write carries, which is how an outcome is traced to its commit. */
+  /** The commit that stored each object of `contentOf`. This is how the outcome of a write is traced to its commit. */
   readonly #commitOf = new WeakMap<object, Commit>();
+  /** One such object for each write of the primary that is under way. */
   readonly #storing = new Map<Ticket, object>();
   /** The newest commit of each machine with the primary's key. */
   readonly #heads = new Map<SimProcess, Commit | null>();
   #copy: { readonly state: StoredState; readonly at: Commit } | null = null;
-  /** Where the copy stood whenever it was put back: its word for these may still be under way. */
+  /** The position of the copy before each of its restores. Its acknowledgements of these may still be under way. */
   readonly #lost: Commit[] = [];
   /** The newest commit that no single failure may lose. */
   #promised: Commit | null = null;
-  #wasPutBack = false;
-  /** Orders to reseed that were not refused. */
+  /** Whether the primary's disk was restored since its last start. */
+  #wasRestored = false;
+  /** The number of orders to reseed that were not refused. */
   #reseeds = 0;
 
   constructor(primary: SimProcess, standby: SimProcess, world: SimWorld, checker: Checker) {
@@ -67,7 +70,11 @@ export class PairCheck {
     let needsImage = true;
     const onDurable = (writes: readonly Write[], disk: DiskImage): void => {
       const position = positionIn(writes);
-      if (position === undefined) return void (needsImage ||= writes.some(({ type }) => type !== "fleet-copy"));
+      if (position === undefined) {
+        // An unlogged write changes the disk outside the history, so the next commit keeps an image.
+        needsImage ||= writes.some(({ type }) => type !== "fleet-copy");
+        return;
+      }
       const parent = this.#heads.get(writer) ?? null;
       const image = needsImage ? disk.copy() : null;
       const commit = { position, atUs: this.#world.loop.nowUs, parent, writes, image };
@@ -77,7 +84,8 @@ export class PairCheck {
       if (writer === this.primary) for (const one of writes.flatMap(contentOf)) this.#commitOf.set(one, commit);
     };
     const onRestored = (disk: DiskImage): void => {
-      [needsImage, this.#wasPutBack] = [true, true];
+      needsImage = true;
+      this.#wasRestored = true;
       this.#heads.set(writer, this.#commitAt(disk.saved().log?.position));
     };
     writer.disk.watcher = { onDurable, onRestored };
@@ -104,12 +112,13 @@ export class PairCheck {
     }
   }
 
-  /** An operator gives up what the copy alone has. Returns what to call if the order is refused. */
+  /** Permits the copy to lose writes, because an operator ordered a reseed. Call the result if the order is refused. */
   allowReseed(): () => void {
     this.#reseeds++;
     return () => void this.#reseeds--;
   }
 
+  /** How the copy compares with the primary's disk. It is current if it has all commits older than the allowed lag. */
   state(allowedLagUs = lagUs): (typeof copyStates)[number] {
     if (this.#copy === null) return "none";
     let due = this.#head();
@@ -152,7 +161,7 @@ export class PairCheck {
     }
     if (!isReplaced && isSynced) this.#records.add(operation.writes.filter((write) => write.type === "envoy"));
     if (!isReplaced) return;
-    // Comparing is dear, so it is done when the life of a copy begins and when it ends.
+    // Comparing is expensive, so a copy is compared only when it is new and when it is replaced.
     if (before !== null) this.#compare(before, this.standby);
     this.#compare(this.#copy, this.standby);
     if (isSynced) this.#records.replace(state.saved().envoys);
@@ -177,9 +186,9 @@ export class PairCheck {
   #onStart(): void {
     this.#storing.clear();
     if (!this.#isSynchronous()) this.#promised = null;
-    // Unless the copy has made up for it, the bolt has forgotten what it acknowledged.
-    if (this.#wasPutBack && this.#promised === null) this.#checker.exempt(this.primary);
-    this.#wasPutBack = false;
+    // A restored primary may have forgotten what it acknowledged, unless a synchronous copy has given that back.
+    if (this.#wasRestored && this.#promised === null) this.#checker.exempt(this.primary);
+    this.#wasRestored = false;
     if (!includes(this.#head(), this.#promised))
       this.#checker.fail("I15", this.primary.name, "started without writes that it had acknowledged");
     this.#promise(this.#head(), "started with");
@@ -191,6 +200,7 @@ export class PairCheck {
     if (content !== undefined) this.#promise(this.#commitOf.get(content) ?? null, "acknowledged");
   }
 
+  /** I15: with `sync: one`, the copy must have a commit that the primary relies on. `did` words the violation. */
   #promise(commit: Commit | null, did: string): void {
     this.#promised = null;
     if (!this.#isSynchronous()) return;
@@ -199,9 +209,9 @@ export class PairCheck {
       this.#checker.fail("I15", this.primary.name, `${did} a write that the copy on ${this.standby.name} lacks`);
   }
 
-  /** From the first whole copy on, while server.yaml and the running bolt both say so. */
+  /** Whether `sync: one` applies: there has been a whole copy, and server.yaml and the running bolt both say so. */
   #isSynchronous(): boolean {
-    // After a pause, the reload of today's server.yaml may still wait behind timers and earlier reloads.
+    // After a pause, the reload of the current server.yaml may still wait behind timers and earlier reloads.
     if (this.primary.isResuming) return false;
     if (this.primary.config.peers?.sync !== "one" || (this.#copy === null && this.#lost.length === 0)) return false;
     return required(this.primary.bolt(), "a bolt that steps is down").copyPlan().peers.sync === "one";
@@ -216,7 +226,7 @@ export class PairCheck {
   }
 }
 
-/** What somebody is told of once it is stored: a row, a run, the record of an envoy, or that of an order. */
+/** The part of a write that is acknowledged once it is stored: a row, a run, or the record of an envoy or an order. */
 function contentOf(write: Write | Signed): object[] {
   if ("row" in write) return [write.row];
   if ("run" in write) return [write.run];

@@ -1,7 +1,7 @@
 /**
- * I8: the counts of all bolts add up to the number of distinct envoys; each envoy that makes a difference is named. The
- * reference is on the agents' disks: an envoy is its key, and it counts at the owner of the highest placement on any
- * machine with that key.
+ * Oracle I8: the counts of all bolts add up to the number of distinct envoys. A finding names each envoy that is
+ * counted wrongly. The truth is taken from the agents' disks: an envoy is its key, and it counts at the owner of the
+ * highest placement on any machine with that key.
  */
 import { comparePlacements, isSamePlacement, type Placement } from "../../src/core/fleet-model/placement.ts";
 import { placementOf, type EnvoyRecord } from "../../src/core/fleet-model/record.ts";
@@ -12,19 +12,19 @@ import { Contacts } from "./contacts.ts";
 import { waitsByRule } from "./placements.ts";
 import type { Finding } from "./roster-checks.ts";
 
-/** An envoy by the disks of its agents. */
+/** An envoy as the disks of its agents describe it. */
 interface Placed {
   readonly hostname: string;
   readonly placement: Placement;
   readonly isHealthy: boolean;
-  /** Its disk says that it was taken out. */
+  /** Whether its disk says that it was removed from the fleet. */
   readonly isRemoved: boolean;
 }
 
 export class Counts {
   /**
-   * A bolt serves an envoy by a new placement: the owner of the earlier one must not count it any more. `mayLag`
-   * exempts bolts that learn of it later or never: fenced, restored and removed ones.
+   * Called when a bolt serves an envoy by a new placement: the owner of the earlier placement must have stopped
+   * counting it. `mayLag` exempts the bolts that learn of the move later or never: fenced, restored and removed ones.
    */
   static served(
     envoy: SimEnvoy,
@@ -51,14 +51,14 @@ export class Counts {
   ): (readonly [SimProcess, Finding])[] {
     const placed = placedOf(envoys);
     const waiting = new Set(envoys.filter((envoy) => waitsByRule(envoy, envoys, healthy)).map(({ id }) => id));
-    // Put back to before it enrolled, and its token leads nowhere any more: a machine that fell silent.
+    // These agents were restored to before they enrolled and cannot enroll again. To their bolt they are just silent.
     const forgetful = new Set(envoys.filter(({ id, saved }) => saved === null && !placed.has(id)).map(({ id }) => id));
     const owned = new Map<BoltId, number>();
     for (const { placement } of placed.values()) owned.set(placement.owner, (owned.get(placement.owner) ?? 0) + 1);
     return healthy.flatMap((process) => {
       const bolt = process.bolt();
       if (bolt === null) return [];
-      const odd: string[] = [];
+      const problems: string[] = [];
       let counted = 0;
       for (const envoy of bolt.ledger.heldEnvoys()) {
         counted++;
@@ -67,22 +67,22 @@ export class Counts {
         const record = bolt.ledger.get(envoy)?.record;
         const couldNotAsk = agent !== undefined && contacts.couldNotAsk(process, agent.placement.owner);
         if (agent !== undefined && isRemovalUntold(agent, record, couldNotAsk, healthy)) continue;
-        odd.push(`counts ${nameOf(agent, envoy)}, which is not there`);
+        problems.push(`counts ${nameOf(agent, envoy)}, which is not there`);
       }
-      const told = bolt.counters().envoys;
-      if (told !== counted) odd.push(`tells ${told} envoys and has ${counted}`);
+      const reported = bolt.counters().envoys;
+      if (reported !== counted) problems.push(`tells ${reported} envoys and has ${counted}`);
       // Equal numbers without a wrong entry mean that no envoy is missing.
-      if (odd.length > 0 || counted !== (owned.get(process.id) ?? 0))
-        odd.push(...missingFindings(process, placed, waiting));
-      return odd.map((text) => [process, ["I8", text]] as const);
+      if (problems.length > 0 || counted !== (owned.get(process.id) ?? 0))
+        problems.push(...missingFindings(process, placed, waiting));
+      return problems.map((text) => [process, ["I8", text]] as const);
     });
   }
 }
 
 /**
- * A removed agent asks only the bolt on its disk (EV-14). So another bolt counts it on, as offline, if the agent was
- * put back to before it came there, or if that bolt was put back itself and the one that removed the agent was gone
- * before it could be asked.
+ * Whether a bolt that still counts a removed agent could not learn of the removal. A removed agent asks only the bolt
+ * on its disk (EV-14), so another bolt goes on counting it, as offline, in two cases. Either the agent was restored to
+ * before it moved to that bolt, or that bolt was restored and could not ask the remover before the remover was gone.
  */
 function isRemovalUntold(
   { isRemoved, placement }: Placed,
@@ -108,7 +108,10 @@ export function placedOf(envoys: readonly SimEnvoy[]): ReadonlyMap<EnvoyId, Plac
   return placed;
 }
 
-/** Findings about agents of this bolt that it does not count, but for those `waiting` for an operator. */
+/**
+ * Findings about the agents that belong to this bolt and that it does not count, except those `waiting` for an
+ * operator.
+ */
 function missingFindings(
   process: SimProcess,
   placed: ReadonlyMap<EnvoyId, Placed>,

@@ -1,6 +1,6 @@
 /**
- * I13: one version of a fleet has the same rows wherever it is held. Compares the rows of authors with the copies at
- * other bolts; the step `compare-answers` compares answers.
+ * Oracle I13: one version of a fleet has the same rows wherever it is held. This compares the hash tree of each bolt's
+ * own fleet (the bolt is its author) with the copies at other bolts. The step `compare-answers` compares answers.
  */
 import type { FleetHistory } from "../../src/core/fleet-model/fleet-history.ts";
 import type { BoltId } from "../../src/core/kernel/id.ts";
@@ -18,10 +18,11 @@ interface FleetRoot {
 type Fleet = Pick<FleetHistory, "version" | "tree">;
 
 export class Fleets {
-  /** Roots by author, incarnation and version. */
+  /** The root hash that was seen first for each author, incarnation and version. */
   readonly #roots = new Map<string, string>();
+  /** The root hash of each bolt's own fleet, and since when it is unchanged. */
   readonly #current = new Map<SimProcess, FleetRoot>();
-  /** What was compared last, by the index of the holder and by author. */
+  /** The fleets that were compared last, by the index of the holder and then by author. */
   readonly #compared: Map<BoltId, Fleet>[] = [];
 
   /** Records the bolt's own fleet, and compares its copies of other fleets. */
@@ -31,17 +32,19 @@ export class Fleets {
     const found: Finding[] = [];
     const compared = (this.#compared[process.index] ??= new Map());
     const own = bolt.fleetRows;
-    if (own !== null && isNew(compared, process.id, own)) {
+    if (own !== null && isNew(compared.get(process.id), own)) {
+      compared.set(process.id, { version: own.version, tree: own.tree });
       const root = own.tree.root();
       const before = this.#current.get(process);
       if (before?.root !== root) this.#current.set(process, { root, sinceUs: nowUs });
       found.push(...this.#compare(process.id, own.version, root, "tells"));
     }
     for (const { id } of bolt.roster.view().members) {
-      // Its copy of its own fleet has no version.
+      // A bolt's copy of its own fleet has no version.
       const copy = id === process.id ? null : bolt.replicaOf(id);
-      if (copy !== null && isNew(compared, id, copy))
-        found.push(...this.#compare(id, copy.version, copy.tree.root(), "holds"));
+      if (copy === null || !isNew(compared.get(id), copy)) continue;
+      compared.set(id, { version: copy.version, tree: copy.tree });
+      found.push(...this.#compare(id, copy.version, copy.tree.root(), "holds"));
     }
     return found;
   }
@@ -65,19 +68,16 @@ export class Fleets {
     return found;
   }
 
-  #compare(author: BoltId, stand: { incarnation: number; version: number }, root: string, does: string): Finding[] {
-    const name = `${author} ${stand.incarnation}.${stand.version}`;
+  #compare(author: BoltId, at: { incarnation: number; version: number }, root: string, does: string): Finding[] {
+    const name = `${author} ${at.incarnation}.${at.version}`;
     const before = this.#roots.get(name);
     if (before === undefined) this.#roots.set(name, root);
     if (before === undefined || before === root) return [];
-    return [["I13", `${does} another fleet of ${author.slice(0, 12)} at ${stand.incarnation}.${stand.version}`]];
+    return [["I13", `${does} another fleet of ${author.slice(0, 12)} at ${at.incarnation}.${at.version}`]];
   }
 }
 
-/** Enters a fleet unless it is the one compared last; neither versions nor trees change in place. */
-function isNew(compared: Map<BoltId, Fleet>, author: BoltId, { version, tree }: Fleet): boolean {
-  const before = compared.get(author);
-  if (before?.version === version && before.tree === tree) return false;
-  compared.set(author, { version, tree });
-  return true;
+/** Whether a fleet differs from the one compared last. Neither versions nor trees change in place. */
+function isNew(before: Fleet | undefined, { version, tree }: Fleet): boolean {
+  return before?.version !== version || before.tree !== tree;
 }

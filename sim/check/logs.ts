@@ -1,6 +1,7 @@
 /**
- * I5: a bolt never writes a number twice. Within one process and one spanner seq grows; over all its lives no two of
- * its rows in one spanner share (incarnation, seq), whatever disk it started from.
+ * Oracle I5 for the rows of the roster: a bolt never uses a sequence number (`seq`) twice. Within one process and one
+ * spanner the number grows. Across restarts, no two of a bolt's rows in one spanner share both incarnation and number,
+ * whatever disk it started from.
  */
 import type { Input } from "../../src/core/bolt/machine.ts";
 import type { RowId } from "../../src/core/kernel/id.ts";

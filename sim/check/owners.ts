@@ -1,6 +1,7 @@
 /**
- * I7: equal rosters give equal owners of many hostnames, the same as a plain scan of all claims. The probed hostnames
- * come from the patterns of the roster, so that every claim is covered, and from similar names.
+ * Oracle I7: equal rosters give a hostname the same owner, and a plain scan of all pins and claims gives that owner
+ * too. The hostnames to probe are made from the patterns of the roster, so that every claim is covered, and from names
+ * that nearly match them.
  */
 import { memoizedByText } from "../../src/core/kernel/collections.ts";
 import { matches, parsePattern, type Pattern } from "../../src/core/pattern/glob.ts";
@@ -17,7 +18,7 @@ interface Claim {
   readonly pattern: Pattern;
 }
 
-/** Names made of each pattern: after these, `?` has been every letter. */
+/** The number of names that are made from each pattern; enough for `?` to stand for every letter once. */
 const rounds = 26;
 
 /** For each round a name that the pattern matches, and two that are nearly the same. */
@@ -66,7 +67,7 @@ export function scanFindings(
   return found;
 }
 
-/** Who takes the pinned hostnames, by the last counting PIN of each. */
+/** The bolt that gets each pinned hostname, by the last counting PIN of that hostname. */
 function pinsOf(roster: Roster): ReadonlyMap<Hostname, BoltId> {
   const takers = takersOf(roster);
   const byId = new Map(roster.view().admitted.map((member) => [member.id, member]));
@@ -75,6 +76,7 @@ function pinsOf(roster: Roster): ReadonlyMap<Hostname, BoltId> {
     const { body, id } = message;
     if (body.kind !== "pin" || !roster.view().counts(id)) continue;
     let bolt = body.bolt;
+    // A pin of a bolt that left passes to its successor.
     for (let heir = bolt; heir !== null;) {
       const standing = byId.get(heir)?.standing;
       heir = standing?.status === "left" ? standing.successor : null;
@@ -87,7 +89,7 @@ function pinsOf(roster: Roster): ReadonlyMap<Hostname, BoltId> {
   return pins;
 }
 
-/** Who gets the hostnames of each member: itself while it is active, else its standby while that is (SB-14). */
+/** The bolt that gets each member's hostnames: the member while it is active, else its active standby (SB-14). */
 function takersOf(roster: Roster): ReadonlyMap<BoltId, BoltId> {
   const { members, fenced, namings } = roster.view();
   const ids = members.map(({ id }) => id);
@@ -103,7 +105,10 @@ function takersOf(roster: Roster): ReadonlyMap<BoltId, BoltId> {
   return takers;
 }
 
-/** Claims that somebody takes, the oldest first, and of one age as their bolt lists them. */
+/**
+ * The claims whose hostnames some bolt gets, oldest first. Claims of equal age keep the order in which their bolt lists
+ * them.
+ */
 function claimsOf(roster: Roster): Claim[] {
   const takers = takersOf(roster);
   const claims = roster.view().members.flatMap(({ id, patterns }) =>

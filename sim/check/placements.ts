@@ -1,6 +1,7 @@
 /**
- * I1: an agent gets policies only from the owner in its placement; at the end exactly one bolt serves it. I5: the
- * placement on an agent's disk never falls. Uses those disks, the bolts' records and answers in transit, never reports.
+ * The oracles about which bolt serves an agent. I1: an agent gets policies only from the owner in its placement, and at
+ * the end exactly one bolt serves it. I5: the placement on an agent's disk never falls. They look at the agents' disks,
+ * the bolts' records and answers in transit, never at status reports.
  */
 import {
   adoptedBy,
@@ -34,7 +35,7 @@ export class Placements {
 
   /** The owners of each envoy at the times its disk was restored. */
   readonly #earlierOwners = new Map<SimEnvoy, Set<BoltId>>();
-  /** Envoys that one of those owners had by a higher placement than the last served one. */
+  /** Envoys of which such an earlier owner has a higher placement than the one that was served last. */
   readonly #twoOwners = new Set<SimEnvoy>();
 
   /** Checks a saved placement. */
@@ -47,7 +48,7 @@ export class Placements {
     return fell ? [["I5", `the placement of ${envoy.hostname} fell`]] : [];
   }
 
-  /** Whether the same bolt served it last by the same placement and disk, which was checked then. */
+  /** Whether the same bolt served the agent last, by the same placement and disk. That was checked then. */
   static isUnchanged({ id, saved, servedBy, servedPlacement, servedSaved }: SimEnvoy, by: SimProcess): boolean {
     const bolt = by.bolt();
     return servedBy === bolt && servedSaved === saved && servedPlacement === bolt?.served.get(id)?.placement;
@@ -75,9 +76,10 @@ export class Placements {
   }
 
   /**
-   * Whether two bolts had the envoy when it was served last, which is allowed after a restore: its disk predates the
-   * bolt with the higher placement, and the other one adopted it. The agent may return to the first before the other
-   * learns of it (PL-18). Called at each change of the serving bolt; the result applies to the next one.
+   * Whether two bolts had the envoy when it was served last. That is allowed after a restore of the agent's disk: the
+   * disk predates the bolt with the higher placement, and another bolt adopted the agent. The agent may return to the
+   * first bolt before the second learns of it (PL-18). Call this at each change of the serving bolt, because it also
+   * records the answer for the next call.
    */
   hadTwoOwners(envoy: SimEnvoy, processes: readonly SimProcess[]): boolean {
     const before = this.#earlierOwners.get(envoy);
@@ -107,7 +109,7 @@ export class Placements {
       const handOver = this.#handOvers.get(envoy.id);
       const held = envoy.placement();
       if (handOver === undefined || held === null || isExcused(envoy, envoys, healthy, all)) return [];
-      // A restored source may have handed it to another bolt instead, which is as good.
+      // A restored source may have handed the envoy to another bolt instead, which is as good.
       const order = compareHeights(held, handOver.placement);
       if (order > 0 || (order === 0 && held.owner !== handOver.from)) return [];
       // The current owner has forgotten the acknowledged hand-over.
@@ -142,7 +144,7 @@ export class Placements {
   }
 }
 
-/** Whether no bolt has to serve it. */
+/** Whether no bolt has to serve the agent. */
 function isExcused(
   envoy: SimEnvoy,
   envoys: readonly SimEnvoy[],
@@ -153,8 +155,8 @@ function isExcused(
 }
 
 /**
- * Whether all bolts that it knows are out, and a member that it could have known was fenced, which fallback lists leave
- * out (PL-17). Only `vigo enroll --again` helps then.
+ * Whether the agent knows no bolt that is still a member, while a member that it could have known was fenced. Fallback
+ * lists leave fenced bolts out (PL-17), so only `vigo enroll --again` helps then.
  */
 export function isStranded(
   { saved }: SimEnvoy,
@@ -168,8 +170,9 @@ export function isStranded(
 }
 
 /**
- * Whether it was told to wait for an operator, and rightly (KE-4, KE-5): the bolt that placed it was removed, and
- * no member that it asks knows it, or another key has its hostname. While its owner serves, it asks nobody else.
+ * Whether the agent was rightly told to wait for an operator (KE-4, KE-5). That is so when the bolt that placed it was
+ * removed, and either no member that it asks knows it or another key has its hostname. While its owner is a member, it
+ * asks no other bolt.
  */
 export function waitsByRule(
   { isUnconfirmed, saved }: SimEnvoy,
@@ -195,8 +198,9 @@ export function waitsByRule(
 }
 
 /**
- * Whether it was taken out of the fleet with its current placement, by an acknowledgement or by a bolt's record. The
- * disk of an owner that is off counts if the agent was told: the answer to the operator may have been lost.
+ * Whether the agent was removed from the fleet at its current placement, according to an answer to the operator or to a
+ * bolt's record. The disk of an owner that is off counts too if the agent was told of the removal, because the answer
+ * to the operator may have been lost.
  */
 function isTakenOut(envoy: SimEnvoy, healthy: readonly SimProcess[], all: readonly SimProcess[]): boolean {
   const held = envoy.placement();

@@ -1,4 +1,7 @@
-/** I17: in the end every member serves the newest policy that some member has on disk, and its agents hold that. */
+/**
+ * Oracle I17: in the end every member serves the newest policy that some member has on disk, and its agents have that
+ * policy's catalog.
+ */
 import type { Bolt } from "../../src/core/bolt/bolt.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";

@@ -1,6 +1,6 @@
 /**
- * I2 across a restart: a bolt takes rows and records into memory only once they are stored, so its next process has
- * them all. Gossip and agents would soon hide a loss.
+ * Oracle I2 across a restart: a bolt takes rows and records into memory only once they are stored, so its next process
+ * must have them all. This is checked right at the start, because gossip and agents would soon hide a loss.
  */
 import type { Bolt } from "../../src/core/bolt/bolt.ts";
 import type { SimProcess } from "../world/process.ts";

@@ -1,4 +1,7 @@
-/** I18: a bolt that comes to serve a rollback with a push pushes its online agents whose catalog that changes. */
+/**
+ * Oracle I18: when a bolt begins to serve a rollback that asks for a push, it pushes to each of its online agents whose
+ * catalog the rollback changes.
+ */
 import type { Bolt } from "../../src/core/bolt/bolt.ts";
 import type { Effect } from "../../src/core/bolt/machine.ts";
 import type { EnvoyId } from "../../src/core/kernel/id.ts";
@@ -7,7 +10,7 @@ import type { LivePolicy } from "../../src/core/policy/live.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { Finding } from "./roster-checks.ts";
 
-/** A bolt with nothing to do for so long has ended its push. Unlike a time limit, this holds for a paused one too. */
+/** A bolt with nothing due for so long has ended its push. Unlike a time limit, this is also fair to a paused bolt. */
 const restUs = 100_000;
 
 interface Watched {
@@ -19,12 +22,12 @@ interface Watched {
 export class RollbackPushes {
   readonly #bolts = new WeakMap<Bolt, Watched>();
 
-  /** After every step of a bolt. */
+  /** Called after every step of a bolt. */
   watch(bolt: Bolt, envoys: readonly SimEnvoy[], now: Micros, effects: readonly Effect[]): Finding[] {
     const watched = this.#bolts.get(bolt);
     if (watched === undefined) this.#bolts.set(bolt, { policy: bolt.policy, owed: new Map() });
     if (watched === undefined) return [];
-    if (watched.policy !== bolt.policy) onServed(watched, bolt, envoys);
+    if (watched.policy !== bolt.policy) onNewPolicy(watched, bolt, envoys);
     const { owed } = watched;
     if (owed.size === 0) return [];
     for (const effect of effects) if (effect.type === "push") owed.delete(effect.to);
@@ -39,8 +42,11 @@ export class RollbackPushes {
   }
 }
 
-/** A further version may give a machine its former catalog back, so what was owed before is forgotten. */
-function onServed(watched: Watched, bolt: Bolt, envoys: readonly SimEnvoy[]): void {
+/**
+ * Notes which agents a newly served policy has to be pushed to. Pushes that were still owed are forgotten, because the
+ * new version may give a machine its former catalog back.
+ */
+function onNewPolicy(watched: Watched, bolt: Bolt, envoys: readonly SimEnvoy[]): void {
   const before = watched.policy;
   const live = bolt.policy;
   watched.policy = live;

@@ -13,7 +13,7 @@ import type { RosterView } from "../../src/core/roster/view.ts";
 /** A finding of a check: the oracle and a sentence. */
 export type Finding = readonly [oracle: string, text: string];
 
-/** I3: of each token at most one key has counting ADMITs. */
+/** I3: the counting ADMITs of an invite are all for one key. */
 export function tokenFindings(view: RosterView): Finding[] {
   const found: Finding[] = [];
   for (const token of view.invites.values()) {
@@ -45,7 +45,7 @@ export function memberFindings(roster: Roster): Finding[] {
 const wordOfRow = memoized(({ id }: Row) => hashText(id));
 const wordOfProfile = memoized((profile: SignedProfile) => hashText(profileHash(profile)));
 
-/** A name for the set of rows and profiles a roster holds. */
+/** A hash of the set of rows and profiles in a roster, computed independently of the roster's own digest. */
 export function setName(roster: Roster): string {
   let low = 0;
   let high = 0;

@@ -9,7 +9,7 @@ export class Heap {
     return this.#size;
   }
 
-  /** Time of the first item; the heap is not empty. */
+  /** The time of the first item. The heap must not be empty. */
   firstTime(): number {
     return this.#times[0] as number;
   }
@@ -37,7 +37,7 @@ export class Heap {
     items[at] = item;
   }
 
-  /** Takes the first item out; the heap is not empty. */
+  /** Removes and returns the first item. The heap must not be empty. */
   pop(): number {
     const item = this.#items[0] as number;
     const last = --this.#size;

@@ -25,7 +25,7 @@ export class Loop {
     this.trace = new Trace(keepRecords);
   }
 
-  /** Schedules an event, not before now. Operands for the trace are the kind, bolt and peer alone. */
+  /** Schedules an event; a time in the past means now. The trace records its kind, bolt and peer, but no payload. */
   schedule(timeUs: number, kind: number, bolt: number, peer: number, payload: unknown): void {
     const at = timeUs < this.nowUs ? this.nowUs : timeUs;
     this.#queue.push(at, ++this.#sequence, kind, bolt, peer, this.#current, payload);
@@ -51,7 +51,7 @@ export class Loop {
     return true;
   }
 
-  /** Runs until the time is reached or nothing is left; time then stands at `untilUs`. */
+  /** Handles all events up to `untilUs`, and then sets the time to it. */
   run(untilUs: number): void {
     while (this.next(untilUs));
     this.nowUs = untilUs;
@@ -67,7 +67,7 @@ export class Loop {
     return this.#sequence;
   }
 
-  /** Events waiting. */
+  /** The number of events that are scheduled. */
   waiting(): number {
     return this.#queue.size();
   }

@@ -1,4 +1,6 @@
-/** Looks on while a run is played, for reports and comparisons. A probe changes nothing, and most runs have none. */
+/**
+ * A probe observes a run while it is played, for reports and comparisons. It changes nothing, and most runs have none.
+ */
 import type { AgentOutcome } from "../../src/core/agent/machine.ts";
 import type { Effect, Input } from "../../src/core/bolt/machine.ts";
 import type { DatagramMessage, Packet, Received } from "../../src/core/driver/codec.ts";
@@ -14,22 +16,24 @@ export interface LoopEvent {
   readonly payload: unknown;
 }
 
-/** How a datagram will arrive, in the event that was scheduled last, or why it will not. */
+/** The form in which a datagram will arrive, in the event that was scheduled last; or the reason why it will not. */
 export type DatagramFate = Received<DatagramMessage> | "cut" | "loss" | "mtu";
 
-/** The same object is in the payload of the event in which it arrives. */
+/**
+ * A frame on its way. The event in which it arrives has the same object in its payload, so a probe can match the two.
+ */
 export interface SentFrame {
   readonly packet: Received<Frame>;
 }
 
-/** Machines are given by their numbers. */
+/** Machines are given by their index in the world. */
 export interface Probe {
-  /** The object is used again for the next event. */
+  /** Do not keep `event`: the same object is reused for the next one. */
   beforeEvent(event: LoopEvent): void;
   afterEvent(): void;
   onInput(bolt: number, input: Input, effects: readonly Effect[]): void;
   onAgentOutcome(hostname: string, outcome: AgentOutcome): void;
-  /** `step`: its place in the scenario. */
+  /** `step` is the index of the step or fault in the scenario. */
   onScenarioStep(step: number): void;
   readonly network?: NetworkProbe;
 }
@@ -37,6 +41,6 @@ export interface Probe {
 export interface NetworkProbe {
   onDatagram(from: number, to: number, packet: Packet<DatagramMessage>, fate: DatagramFate): void;
   onFrame(from: number, to: number, frame: SentFrame): void;
-  /** `to`: the key of the bolt. */
+  /** Called for a frame that could not be sent on any stream. `to` is the key of the receiving bolt. */
   onNoStream(from: number, to: string, packet: Packet<Frame>): void;
 }

@@ -1,7 +1,7 @@
 /**
- * The queue of events, ordered by time and then by sequence. Events of the current second are in a heap; later ones
- * wait unsorted with their second, so that many distant events do not slow down the next ones. Slots hold the fields of
- * events.
+ * The queue of events, ordered by time and then by sequence. Events of the current second are in a heap. Later ones
+ * wait unsorted in a list for each second, so that many distant events do not slow down the next ones. Heap and lists
+ * hold only the number of an event's slot, which is its place in the arrays of fields and payloads.
  */
 import { required } from "../../src/core/kernel/assert.ts";
 import { secondUs } from "../../src/core/kernel/time.ts";
@@ -25,8 +25,9 @@ export class EventQueue {
   readonly #near = new Heap();
   /** The heap holds the events before this moment. */
   #horizonUs = 0;
-  /** By second: time, sequence and slot of each event, one after the other. */
+  /** The later events by their second, as a flat list of (time, sequence, slot). */
   readonly #later = new Map<number, number[]>();
+  /** The keys of `#later`, to find the earliest. */
   readonly #seconds = new Heap();
 
   #capacity = 1024;
@@ -39,7 +40,7 @@ export class EventQueue {
     for (let slot = 0; slot < this.#capacity; slot++) this.#free[slot] = this.#capacity - 1 - slot;
   }
 
-  /** Events waiting. */
+  /** The number of events in the queue. */
   size(): number {
     return this.#size;
   }
@@ -70,7 +71,7 @@ export class EventQueue {
     this.#fields[at + 3] = parent;
     this.#payloads[slot] = payload;
     if (timeUs < this.#horizonUs) this.#near.push(timeUs, sequence, slot);
-    else this.#putOff(timeUs, sequence, slot);
+    else this.#defer(timeUs, sequence, slot);
   }
 
   /** Moves the earliest event into the fields; false when there is none. */
@@ -92,7 +93,7 @@ export class EventQueue {
     return true;
   }
 
-  #putOff(timeUs: number, sequence: number, slot: number): void {
+  #defer(timeUs: number, sequence: number, slot: number): void {
     const second = Math.floor(timeUs / secondUs);
     const waiting = this.#later.get(second);
     if (waiting !== undefined) return void waiting.push(timeUs, sequence, slot);

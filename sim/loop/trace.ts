@@ -60,13 +60,13 @@ export class Trace {
     if (this.#count % checkpointEvery === 0) this.#checkpoint(timeUs);
   }
 
-  /** The number of records at the first checkpoint after a moment, or of all. */
+  /** The number of records at the first checkpoint after a moment; the number of all records if there is none. */
   countAround(timeUs: number): number {
     const after = this.#checkpointsUs.findIndex((us) => us > timeUs);
     return after < 0 ? this.#count : (after + 1) * checkpointEvery;
   }
 
-  /** Events hashed so far. */
+  /** The number of records that were hashed so far. */
   count(): number {
     return this.#count;
   }
@@ -83,7 +83,7 @@ export class Trace {
     return this.#checkpoints;
   }
 
-  /** The records kept, oldest first: all when no more than `keepMax` happened. */
+  /** The newest `keepMax` records, oldest first. */
   records(): TraceRecord[] {
     const kept = Math.min(this.#count, this.#keepMax);
     const records: TraceRecord[] = [];

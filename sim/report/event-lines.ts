@@ -9,15 +9,16 @@ import { recordText } from "./trace-index.ts";
 export interface EventLine {
   readonly event: number;
   readonly at_ms: number;
+  /** The number of the event that caused this one. */
   readonly of: number;
   readonly text: string;
   readonly inputs: readonly unknown[];
   readonly effects: readonly unknown[];
-  /** Of the run up to and including this event. */
+  /** The fingerprint of the run up to and including this event. */
   readonly fingerprint: string;
 }
 
-/** Secrets are written as their labels, as in recordings. */
+/** A probe that writes one line for each event. Secrets are written as their labels, as in recordings. */
 export function lineProbe({ world, scenario }: ScenarioRun, write: (line: string) => void): Probe {
   const nameOf = (bolt: number): string => world.processes[bolt]?.name ?? "nobody";
   const plain = (value: unknown): unknown => JSON.parse(recordedText(value));
@@ -37,7 +38,7 @@ export function lineProbe({ world, scenario }: ScenarioRun, write: (line: string
   };
 }
 
-/** Null for any other text. */
+/** Parses a line that `lineProbe` wrote; null for any other text. */
 export function parseEventLine(text: string): EventLine | null {
   try {
     const line = JSON.parse(text) as EventLine;

@@ -1,4 +1,7 @@
-/** When each fault of a run was really in force, and which faults lie on a link or a machine now. */
+/**
+ * Tracks for a report when each fault of a run was really in force, and which faults affect a link or a machine now.
+ * Each fault gets one lane of the diagram.
+ */
 import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
 import type { LoopEvent } from "../loop/probe.ts";
 import { eventText } from "../scenario/event-text.ts";
@@ -11,8 +14,9 @@ import { lasting } from "./timeline.ts";
 interface Tracked {
   readonly fault: Fault;
   readonly lane: FaultLane;
-  /** The life of its bolt when it began. */
+  /** The epoch of its bolt's process when the fault began. */
   readonly epoch: number;
+  /** Whether the fault has ever had rules on links. If so, it is in force exactly while it has some. */
   hasRules: boolean;
   isOn: boolean;
 }
@@ -24,7 +28,7 @@ export class FaultLanes {
   readonly lanes: FaultLane[] = [];
   readonly #run: ScenarioRun;
   readonly #tracked: Tracked[] = [];
-  /** The actions that a fault has scheduled are its own too. */
+  /** The fault that each event belongs to. That includes the actions that a fault has scheduled. */
   readonly #byEvent = new Map<number, Tracked>();
   #rules = new Map<LinkRule, Tracked | undefined>();
 
@@ -42,7 +46,7 @@ export class FaultLanes {
     this.#byEvent.set(event, tracked);
   }
 
-  /** Follows an action of the scenario. Returns a sentence about the fault that it belongs to, or null. */
+  /** Updates the lanes after an action of the scenario. Returns a sentence about the fault it belongs to, or null. */
   afterAction({ sequence, parent, timeUs }: LoopEvent): string | null {
     const owner = this.#byEvent.get(sequence) ?? this.#byEvent.get(parent);
     if (owner !== undefined) this.#byEvent.set(sequence, owner);
@@ -65,7 +69,7 @@ export class FaultLanes {
     return faultsText(rules.flatMap(([, tracked]) => tracked ?? []));
   }
 
-  /** A stream needs both directions and a running peer. */
+  /** Why no stream between two bolts can work; null if one can. A stream needs both directions and a running peer. */
   obstacle(from: number, to: number): string | null {
     const cut = this.onLink(from, to, cutsStreams) || this.onLink(to, from, cutsStreams);
     return cut === "" ? this.whyNotRunning(to) : `the link was cut by ${cut}`;
@@ -80,7 +84,7 @@ export class FaultLanes {
     return `${process.name} was ${process.isUp() ? "paused" : "down"}${faults === "" ? "" : ` by ${faults}`}`;
   }
 
-  /** `heal` and `start` end some faults before their time. */
+  /** Whether a fault without rules is still in force. `heal` and `start` end some faults before their time. */
   #lasts({ fault, epoch }: Tracked, nowUs: number): boolean {
     if (!lasting.has(fault.fault) || ("until" in fault && (fault.until ?? Infinity) <= nowUs)) return false;
     switch (fault.fault) {

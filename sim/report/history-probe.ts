@@ -1,4 +1,4 @@
-/** Writes down the history of a run while it is played. */
+/** The probe that records the history of a run (history.ts) while the run is played. */
 import type { AgentOutcome } from "../../src/core/agent/machine.ts";
 import type { Effect, Input } from "../../src/core/bolt/machine.ts";
 import { required } from "../../src/core/kernel/assert.ts";
@@ -15,7 +15,7 @@ import { StateLog } from "./state-log.ts";
 import { recordText } from "./trace-index.ts";
 import { Wording, rowTopicsMax } from "./wording.ts";
 
-/** The part of a run that is written down, counted in records of its trace. */
+/** The part of a run that is recorded, counted in records of its trace. */
 export interface Stretch {
   readonly first: number;
   readonly last: number;
@@ -33,9 +33,11 @@ export class HistoryProbe implements Probe {
   readonly #events: HistoryEvent[] = [];
   readonly #agents = new Map<string, AgentChange[]>();
   readonly #askedLast = new Map<string, number>();
-  /** Of the current event: the bolts that had an input, what happened, and the message that arrives. */
+  /** The bolts that had an input in the current event. */
   readonly #touched = new Set<number>();
+  /** What happened in the current event, in words. */
   readonly #phrases: string[] = [];
+  /** The message that arrives in the current event. */
   #arriving: HistoryMessage | undefined;
   #event: LoopEvent | null = null;
 
@@ -147,6 +149,7 @@ export class HistoryProbe implements Probe {
     };
   }
 
+  /** The event at which the report opens; see `History.suspect`. */
   #suspect([first]: Verdict["violations"]): number {
     if (first === undefined) return 0;
     if (first.event !== 0 && first.bolt !== "") return first.event;
@@ -155,7 +158,7 @@ export class HistoryProbe implements Probe {
     );
   }
 
-  /** An event that was no input of any bolt. */
+  /** The text of an event that was no input of any bolt. */
   #quietText(event: LoopEvent): string {
     if (event.kind === events.timeout) return `${this.#name(event.bolt)} has no more need of a timeout`;
     if (this.#arriving === undefined) return recordText(event, (bolt) => this.#name(bolt));

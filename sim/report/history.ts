@@ -1,4 +1,7 @@
-/** What the interactive part of a report knows of a run, as plain data. Times are in µs. */
+/**
+ * The history of a run as plain data, which the interactive part of a report shows. Times are in µs. Bolts, texts and
+ * topics are given by their index in the lists of `History`.
+ */
 
 export interface History {
   readonly bolts: readonly string[];
@@ -6,7 +9,7 @@ export interface History {
   readonly untilUs: number;
   /** Sentences about what is left out. */
   readonly limits: readonly string[];
-  /** Texts that repeat are given by their place in this list. */
+  /** Each distinct text once. Other fields refer to a text by its index here. */
   readonly texts: readonly string[];
   readonly events: readonly HistoryEvent[];
   /** In the order in which they were sent. */
@@ -14,14 +17,17 @@ export interface History {
   readonly faults: readonly FaultLane[];
   readonly topics: readonly Topic[];
   readonly states: readonly BoltHistory[];
-  /** By hostname, the outcomes of an agent's requests. */
+  /** The outcomes of each agent's requests, by hostname. */
   readonly agents: readonly (readonly [hostname: string, outcomes: readonly AgentChange[]])[];
   /** The event of the first violation, else of the last refusal before it, else 0. */
   readonly suspect: number;
   readonly violations: readonly { readonly atUs: number; readonly text: string }[];
 }
 
-/** `id` and `parent` are the numbers of `--trace`; `bolt` is -1 for the scenario itself. */
+/**
+ * `id` and `parent` are the event numbers of `--trace`; `bolt` is -1 for the scenario itself. `text` says what
+ * happened, and `did` what the bolt did about it.
+ */
 export type HistoryEvent = readonly [atUs: number, id: number, parent: number, bolt: number, text: number, did: number];
 
 export interface HistoryMessage {
@@ -34,9 +40,9 @@ export interface HistoryMessage {
   readonly topics: readonly number[];
   /** When and in which event it reached the other machine. */
   arrival: readonly [atUs: number, event: number] | null;
-  /** Why the bolt never took it; null when it did. */
+  /** The text that says why the bolt never took the message; null when it did. */
   lost: number | null;
-  /** The faults that delayed it. */
+  /** The text that names the faults that delayed it. */
   slowed?: number;
 }
 
@@ -51,34 +57,38 @@ export interface FaultLane {
 export interface Topic {
   readonly kind: "row" | "beacons" | "messages";
   readonly text: string;
-  /** -1 for a type of message. */
+  /** The bolt that wrote the row or the beacons; -1 for a type of message. */
   readonly author: number;
-  /** Of a row that publishes a policy. */
+  /** The version of the policy, if the topic is a row that publishes one. */
   readonly version?: number;
 }
 
 /** A value from a moment on; `event` is 0 when it changed by time alone. */
 export type Change = readonly [atUs: number, event: number, value: number];
-/** `bolt`: the one that answered it last, or -1. `failed`: 1 for a refusal, or no answer. */
+/**
+ * The outcome of an agent's request. `bolt` is the last bolt that one of its requests reached, or -1. `failed` is 1 for
+ * a refusal or a missing answer.
+ */
 export type AgentChange = readonly [atUs: number, event: number, text: number, bolt: number, failed: 0 | 1];
 export type Changes = Record<string, Change[]>;
 
-/** The field with the bolts whose policies a bolt takes; empty when it takes all. */
+/** The name of the field that lists the bolts whose policies a bolt accepts. Its text is empty when it accepts all. */
 export const acceptField = "accepts policies of";
 
 export interface BoltHistory {
   /** Texts by the name of the field. */
   readonly fields: Changes;
-  /** By the number of another bolt: a text of how it is seen, and the moment of its newest beacon or -1. */
+  /** How this bolt sees each other bolt, as a text. */
   readonly peers: Changes;
+  /** The moment of the newest beacon that it has of each other bolt, or -1. */
   readonly heard: Changes;
-  /** By the number of another bolt: why no stream to it is open, or the empty text. */
+  /** Why no stream to each other bolt is open; the empty text while one is. */
   readonly links: Changes;
-  /** By topic: 1 while the row is in its roster. */
+  /** Whether each row is in its roster (1) or not (0), by topic. */
   readonly rows: Changes;
 }
 
-/** The number of items, which are in order of time, up to and including a moment. */
+/** Counts the items up to and including a moment. They must be sorted by time. */
 export function countUntil<Item>(items: readonly Item[], atUs: number, timeOf: (item: Item) => number): number {
   let low = 0;
   let high = items.length;

@@ -1,7 +1,7 @@
 /** HTML templates. Every value is escaped unless it is markup already, so none is forgotten. */
 import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
 
-/** Made by `markup` alone. */
+/** Text that is safe as HTML. Make it with `markup`: the constructor does not escape `parts`. */
 export class Markup {
   readonly #text: string;
 
@@ -16,7 +16,7 @@ export class Markup {
 
 type Piece = string | number | Markup | readonly Markup[] | undefined;
 
-/** A template whose values are escaped: fit between tags and inside double quotes. */
+/** A template whose values are escaped, so that they are safe between tags and inside double quotes. */
 export function markup(parts: TemplateStringsArray, ...values: readonly Piece[]): Markup {
   return new Markup(parts, values);
 }

@@ -1,4 +1,4 @@
-/** Every message between bolts with its fate: when it arrived, or what stopped it. */
+/** Records every message between bolts for a report, with its fate: when it arrived, or what stopped it. */
 import type { Effect, Input } from "../../src/core/bolt/machine.ts";
 import type { DatagramMessage, Packet, Received } from "../../src/core/driver/codec.ts";
 import { Malformed } from "../../src/core/kernel/bytes.ts";
@@ -28,7 +28,7 @@ export class MessageLog implements NetworkProbe {
   readonly #world: SimWorld;
   readonly #wording: Wording;
   readonly #faults: FaultLanes;
-  /** Datagrams by the event of their arrival, frames by themselves. */
+  /** The messages that have not arrived yet. A datagram is keyed by the event of its arrival, a frame by its object. */
   readonly #underWay = new Map<number | SentFrame, HistoryMessage>();
   /** The open call to a join port, by the machine that asks. */
   readonly #joins = new Map<number, { readonly call: number; readonly message: HistoryMessage }>();

@@ -10,7 +10,7 @@ import type { CauseChain, RunTimeline } from "./timeline.ts";
 export interface ReportedRun {
   readonly report: RunReport;
   readonly timeline: RunTimeline | null;
-  /** All that is known of the course of a real run, whose messages nobody sees. */
+  /** The log of a real run. It has no timeline, because its messages cannot be observed. */
   readonly story?: Story;
 }
 
@@ -21,7 +21,7 @@ const columns = ["verdict", "scenario", "seed", "simulated", "events", "fingerpr
 /** The largest number of rows in the table; failed runs come first. */
 const rowsMax = 2_000;
 
-/** `script`: the built viewer, the only code that the page lets run. Without it the diagrams stand still. */
+/** `script` is the built viewer, the only code that the page allows to run. Without it the diagrams are static. */
 export function reportPage(runs: readonly ReportedRun[], mode: RunMode, script = ""): string {
   const hash = createHash("sha256").update(script).digest("base64");
   const failed = runs.filter(({ report }) => !report.ok);

@@ -5,12 +5,12 @@ import { play, type PlayOptions, type Verdict } from "../scenario/play.ts";
 import { HistoryProbe } from "./history-probe.ts";
 import type { History } from "./history.ts";
 
-/** Each event costs a look at one bolt's view of all others, so larger spanners get fewer. */
+/** The most trace records to keep. Each event samples one bolt's view of all others, so larger spanners get fewer. */
 function recordsMaxOf({ run }: Verdict): number {
   return Math.min(400_000, Math.floor(12_000_000 / run.world.processes.length));
 }
 
-/** `first`: the verdict of the same run without a probe. */
+/** `first` is the verdict of the same run without a probe. */
 export function recordHistory(
   scenario: Scenario,
   options: PlayOptions,

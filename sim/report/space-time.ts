@@ -109,7 +109,7 @@ function violationLines(timeline: RunTimeline, { x, bottom }: Frame): Markup[] {
   });
 }
 
-/** `29.998 s`: what happens within a millisecond is what the diagram is for. */
+/** A moment such as `29.998 s`. The diagram needs milliseconds; only from ten minutes on is the text coarser. */
 export function preciseText(us: number): string {
   return us < 600_000_000 ? `${(us / 1_000_000).toFixed(3)} s` : spanText(us / 1_000);
 }

@@ -16,8 +16,9 @@ export class StateLog {
   readonly #world: SimWorld;
   readonly #wording: Wording;
   readonly #faults: FaultLanes;
-  /** By bolt: the digest of its roster, and the next moment at which a peer turns stale without any event. */
+  /** The digest of each bolt's roster at its last sample. */
   readonly #digests: (string | null)[] = [];
+  /** For each bolt, the next moment at which one of its peers turns stale without any event. */
   readonly #staleAtUs: number[] = [];
   readonly #epochs: number[] = [];
   #atUs = 0;
@@ -38,13 +39,14 @@ export class StateLog {
   }
 
   sample(process: SimProcess, atUs: number, event: number): void {
-    [this.#atUs, this.#event] = [atUs, event];
+    this.#atUs = atUs;
+    this.#event = event;
     const state = (this.states[process.index] ??= { fields: {}, peers: {}, heard: {}, links: {}, rows: {} });
     const bolt = process.bolt();
     const running = bolt === null ? "down" : process.isPaused() ? "paused" : "running";
     const hasRestarted = bolt !== null && (this.#epochs[process.index] ?? process.epoch()) !== process.epoch();
     if (bolt !== null) this.#epochs[process.index] = process.epoch();
-    // A restart within one event leaves the text as it was.
+    // A restart within one event does not change the text, so it needs an entry of its own.
     if (hasRestarted) state.fields["process"]?.push([atUs, event, this.#wording.intern(running)]);
     else this.#setText(state.fields, "process", running);
     this.#staleAtUs[process.index] = Infinity;
@@ -88,7 +90,7 @@ export class StateLog {
   }
 }
 
-/** Empty texts are not shown. */
+/** The texts of the panel "State", by the name of their field. Empty texts are not shown. */
 function fieldsOf(status: StatusReport, bolt: Bolt, { config, name }: SimProcess): Record<string, string> {
   const { phase, phaseWhy, policy, licence, digest, multicastWorks } = status;
   const own = status.bolts.find(({ id }) => id === status.self);

@@ -28,7 +28,7 @@ export class TimeAxis {
     return this.#places.at(-1) ?? 0;
   }
 
-  /** The place of a moment, or that of the next known one. */
+  /** The position of a moment on the axis, in pixels; for an unknown moment, that of the next known one. */
   place(moment: number): number {
     let low = 0;
     let high = this.#moments.length - 1;

@@ -104,7 +104,7 @@ export function timelineOf(scenario: Scenario, verdict: Verdict): RunTimeline {
   };
 }
 
-/** Up to a moment, with the starts and ends of processes. A note that a bolt repeats is told once, with its count. */
+/** The log up to a moment, with the starts and ends of processes. A repeated note appears once, with its count. */
 function storyOf(
   entries: readonly LogEntry[],
   processEvents: readonly ProcessEvent[],
@@ -127,7 +127,8 @@ function storyOf(
   for (const entry of [...entries, ...lives].filter(({ atUs }) => atUs <= untilUs).sort((a, b) => a.atUs - b.atUs)) {
     const last = lastOf.get(entry.bolt);
     if (entry.type === "note" && last?.first.text === entry.text) {
-      [last.count, last.lastUs] = [last.count + 1, entry.atUs];
+      last.count++;
+      last.lastUs = entry.atUs;
       continue;
     }
     const run = { first: entry, count: 1, lastUs: entry.atUs };
@@ -154,7 +155,7 @@ function messageOf(record: TraceRecord, trace: TraceIndex): Message {
   return { event: sequence, from: peer, to: bolt, fromUs: sentUs, untilUs: timeUs, text: trace.textOf(record) };
 }
 
-/** Faults that last; all others are over at once. */
+/** The kinds of faults that last for some time. All others are over at once. */
 export const lasting: ReadonlySet<string> = new Set(
   faultForms.filter(({ shape }) => "until" in shape).map(({ shape }) => shape.fault.value),
 );

@@ -1,8 +1,10 @@
-/** An index of a run's trace: events by number, the marks inside each, and chains of causes. */
+/**
+ * An index of a run's trace: events by number, chains of causes, and the marks that record the effects of each event.
+ */
 import type { TraceRecord } from "../loop/trace.ts";
 import { events, kindNames, marks, nobody } from "../world/kinds.ts";
 
-/** Kinds of events that are a message on its way from one bolt to another. */
+/** Whether the event is the arrival of a message from another bolt. */
 export function isMessage({ kind, peer }: TraceRecord): boolean {
   return (kind === events.datagram || kind === events.frame) && peer !== nobody;
 }
@@ -31,7 +33,7 @@ export class TraceIndex {
     return this.#bySequence.get(sequence);
   }
 
-  /** The event and its causes, latest first, `atMost` of them. */
+  /** The event and its causes, latest first, up to `atMost` in all. */
   causes(sequence: number, atMost: number): TraceRecord[] {
     const chain: TraceRecord[] = [];
     let event = this.find(sequence);

@@ -35,7 +35,7 @@ interface Inquiry extends Question {
 
 const groupsMax = 8;
 
-/** The first finding says whether it came; the others say why. */
+/** Answers a question. The first finding says whether the thing arrived, and the others say why. */
 export function why(history: History, question: Question): Finding[] {
   const bolt = history.bolts.indexOf(question.who);
   const subject = history.topics[question.topic];
@@ -46,8 +46,8 @@ export function why(history: History, question: Question): Finding[] {
 }
 
 /**
- * What is missing at a moment: for each bolt the newest row that it lacks and the beacons of a stale peer, and an
- * answer for each agent whose last request failed. Bolts that are no members come last.
+ * The questions worth asking at a moment: for each bolt the newest row that it lacks and the beacons of a stale peer,
+ * and one question for each agent whose last request failed. Bolts that are no members come last.
  */
 export function openQuestions(history: History, atUs: number): Question[] {
   const { states, topics, bolts } = history;
@@ -79,7 +79,7 @@ function servedVersion(history: History, bolt: number, atUs: number): number {
   return Number(/^version (\d+)/u.exec(textAt(history, history.states[bolt]?.fields["policy"], atUs))?.[1] ?? 0);
 }
 
-/** The bolt has the row of a policy since `sinceUs`, and does not serve it. */
+/** Explains why a bolt that has had the row of a policy since `sinceUs` does not serve that policy. */
 function whyNotServed(inquiry: Inquiry, sinceUs: number, event: number): Finding[] {
   const { history, who, bolt, subject, atUs } = inquiry;
   const verdict = { text: `${who} does not serve ${subject.text} at ${secondsText(atUs)}.`, event: 0 };
@@ -112,7 +112,9 @@ function whyNotServed(inquiry: Inquiry, sinceUs: number, event: number): Finding
   ];
 }
 
-/** A bolt does not try a stream that it knows to be closed, so no lost message tells of it. */
+/**
+ * Findings about closed streams. A bolt does not try a stream that it knows to be closed, so no lost message shows it.
+ */
 function closedStreams({ history, who, bolt, atUs }: Inquiry, peers: readonly string[]): Finding[] {
   const link = (peer: string): Change[] | undefined => history.states[bolt]?.links[history.bolts.indexOf(peer)];
   const groups = grouped(peers, (peer) => textAt(history, link(peer), atUs)).filter(([reason]) => reason !== "");
@@ -159,7 +161,7 @@ function whyOfRow(inquiry: Inquiry): Finding[] {
   ];
 }
 
-/** A row that arrives at a failing disk: what else the network lost does not matter then. */
+/** The finding for a row that arrived at a bolt whose disk fails. Losses in the network do not matter then. */
 function notStored(inquiry: Inquiry, sinceUs: number): Finding[] {
   const { history, who, bolt, atUs } = inquiry;
   if (textAt(history, history.states[bolt]?.fields["disk"], atUs) === "") return [];
@@ -197,7 +199,7 @@ function whyOfMessages(inquiry: Inquiry): Finding[] {
   ];
 }
 
-/** An agent gets everything as an answer of its bolt. */
+/** An agent gets everything in answers of its bolt, so this lists those answers and then asks the same of the bolt. */
 function whyOfAgent(history: History, question: Question): Finding[] {
   const { who, atUs } = question;
   const outcomes = history.agents.find(([hostname]) => hostname === who)?.[1].filter(([us]) => us <= atUs) ?? [];
@@ -261,7 +263,7 @@ export function fateText({ texts }: History, { arrival, lost, slowed }: HistoryM
   return arrival !== null || reason.includes("the fault") ? reason : reason + delay;
 }
 
-/** What in a bolt's own state keeps it from sending or taking anything. */
+/** Findings about a bolt's own state that keep it from sending or accepting anything. */
 function hindrances({ history, atUs }: Inquiry, bolt: number): Finding[] {
   return Object.entries({ process: "running", phase: "member", disk: "" }).flatMap(([field, usual]) => {
     const [sinceUs, event = 0, value = -1] = changeAt(history.states[bolt]?.fields[field], atUs) ?? [];
@@ -282,7 +284,9 @@ function grouped<Item>(items: readonly Item[], keyOf: (item: Item) => string): [
   const groups = new Map<string, Item[]>();
   for (const item of items) {
     const key = keyOf(item);
-    if (groups.get(key)?.push(item) === undefined) groups.set(key, [item]);
+    const group = groups.get(key);
+    if (group === undefined) groups.set(key, [item]);
+    else group.push(item);
   }
   return [...groups];
 }

@@ -1,4 +1,7 @@
-/** Inputs, effects and messages in a few words, and the texts and topics of a history. Shows no contents or secrets. */
+/**
+ * Describes inputs, effects and messages in a few words, and collects the texts and topics of a history. It shows no
+ * contents or secrets.
+ */
 import type { Effect, Input } from "../../src/core/bolt/machine.ts";
 import type { BoltId, EnvoyId } from "../../src/core/kernel/id.ts";
 import type { Refusal } from "../../src/core/kernel/refusal.ts";
@@ -35,7 +38,7 @@ export class Wording {
     this.#world = world;
   }
 
-  /** The place of a text in `texts`. */
+  /** The index of a text in `texts`, to which a new one is added. */
   intern(text: string): number {
     const known = this.#texts.get(text);
     if (known !== undefined) return known;
@@ -43,13 +46,17 @@ export class Wording {
     return this.texts.push(sanitizeForTerminal(text, 1_000)) - 1;
   }
 
-  /** Null beyond the limit of rows. */
+  /** The index of a row's topic; null for a new row beyond `rowTopicsMax`. */
   rowTopic(row: SignedRow): number | null {
     const { id, origin, body } = row.message;
-    if (this.#topics.has(id) || ++this.#rowTopics <= rowTopicsMax)
-      return this.#topic(id, "row", origin, () => this.#rowText(row), body);
-    this.hasLeftOutRows = true;
-    return null;
+    if (!this.#topics.has(id)) {
+      if (this.#rowTopics === rowTopicsMax) {
+        this.hasLeftOutRows = true;
+        return null;
+      }
+      this.#rowTopics++;
+    }
+    return this.#topic(id, "row", origin, () => this.#rowText(row), body);
   }
 
   beaconTopic(author: BoltId): number {
@@ -78,7 +85,7 @@ export class Wording {
     return this.#hostnames.get(envoy)?.hostname ?? envoy.slice(0, 10);
   }
 
-  /** To follow the name of the bolt. */
+  /** An input as a phrase that follows the name of its bolt. */
   inputText(input: Input): string {
     switch (input.type) {
       case "message":
@@ -177,7 +184,9 @@ const plainEffects: Partial<Record<Effect["type"], string>> = {
   stopped: "exits",
 };
 
-/** Other messages have ids, counts or rows of the fleet under the same names. */
+/**
+ * The signed roster rows in a message. Some messages have ids, counts or rows of the fleet in fields of the same names.
+ */
 function rowsOf({ row, rows }: Content): SignedRow[] {
   return [row, rows].flat().filter((one): one is SignedRow => one instanceof Object && "signature" in one);
 }

@@ -1,6 +1,6 @@
 /**
- * Asks every member for all envoys at one vector, from its own copies and by fan-out: complete answers have to be equal
- * byte for byte (I13).
+ * The step `compare-answers`: asks every member for all envoys at one vector of fleet versions, both from its own
+ * copies and by fan-out. Complete answers have to be equal byte for byte (I13).
  */
 import type { AdminAnswer } from "../../src/core/protocol/admin.ts";
 import type { ReadSource } from "../../src/core/protocol/envoys.ts";
@@ -10,7 +10,10 @@ import { listRequest } from "./steps/operator.ts";
 
 type Envoys = Extract<AdminAnswer, { type: "envoys" }>;
 
-/** The result is `equal` for two or more complete answers, `alone` for fewer, and `differ` beside a violation. */
+/**
+ * The result is `equal` when two or more complete answers agree, `alone` when there are fewer, and `differ` when they
+ * disagree, which is a violation too.
+ */
 export function compareAnswers(
   run: ScenarioRun,
   on: SimProcess,

@@ -92,41 +92,41 @@ function move(run: ScenarioRun, bolts: readonly SimProcess[]): void {
 function applyMachineFault(run: ScenarioRun, fault: MachineFault): void {
   const process = run.bolt(fault.bolt);
   const { world } = run;
-  const then = (action: () => void): void => {
+  const atItsEnd = (action: () => void): void => {
     if ("until" in fault && fault.until !== undefined) world.at(fault.until, action);
   };
   switch (fault.fault) {
     case "crash":
     case "power-cut":
       process.crash(fault.fault === "power-cut");
-      return then(() => process.start());
+      return atItsEnd(() => process.start());
     case "crash-at-effect":
       process.crashTrigger.arm({ type: "effect", number: fault.number });
-      return then(() => {
+      return atItsEnd(() => {
         process.crashTrigger.disarm();
         process.start();
       });
     case "crash-at-write":
       process.crashTrigger.arm({ type: fault.moment, row: fault.row });
-      return then(() => {
+      return atItsEnd(() => {
         process.crashTrigger.disarm();
         process.start();
       });
     case "crash-loop":
       for (let at: number = fault.at; at < fault.until; at += fault.every) world.at(at, () => process.restart());
-      return then(() => process.start());
+      return atItsEnd(() => process.start());
     case "restart":
       return process.restart();
     case "stop": {
       const epoch = process.epoch();
       process.run((driver) => driver.stop(stopTimeout));
-      // SM-40: it may still be waiting for a write or a call.
-      return then(() => (process.epoch() === epoch ? process.restart() : process.start()));
+      // The process may not have ended yet, because a stop waits for writes and calls (SM-40).
+      return atItsEnd(() => (process.epoch() === epoch ? process.restart() : process.start()));
     }
     case "pause":
       process.pause();
       world.conditionsChanged();
-      return then(() => {
+      return atItsEnd(() => {
         process.resume();
         world.conditionsChanged();
       });
@@ -134,12 +134,12 @@ function applyMachineFault(run: ScenarioRun, fault: MachineFault): void {
       return process.clock.jump(fault.by / 1_000);
     case "clock-drift":
       process.clock.drift(fault.ppm, world.loop.nowUs);
-      return then(() => process.clock.drift(0, world.loop.nowUs));
+      return atItsEnd(() => process.clock.drift(0, world.loop.nowUs));
     case "clock-freeze":
       process.clock.freeze(true, world.loop.nowUs);
-      return then(() => process.clock.freeze(false, world.loop.nowUs));
+      return atItsEnd(() => process.clock.freeze(false, world.loop.nowUs));
     default:
-      return applyDiskFault(run, process, fault, then);
+      return applyDiskFault(run, process, fault, atItsEnd);
   }
 }
 
@@ -155,7 +155,7 @@ function applyDiskFault(
   run: ScenarioRun,
   process: SimProcess,
   fault: DiskFault,
-  then: (action: () => void) => void,
+  atItsEnd: (action: () => void) => void,
 ): void {
   const image = (name: string): NonNullable<ReturnType<typeof run.images.get>> =>
     required(run.images.get(name), `the image ${name} was not kept before its use`);
@@ -164,13 +164,13 @@ function applyDiskFault(
     case "disk-read-only":
     case "disk-fsync":
       process.disk.fault = diskFaults[fault.fault];
-      return then(() => (process.disk.fault = "none"));
+      return atItsEnd(() => (process.disk.fault = "none"));
     case "disk-slow":
       process.disk.slowUs = fault.by;
-      return then(() => (process.disk.slowUs = 0));
+      return atItsEnd(() => (process.disk.slowUs = 0));
     case "copy-full":
       process.copies.isFull = true;
-      return then(() => (process.copies.isFull = false));
+      return atItsEnd(() => (process.copies.isFull = false));
     case "copy-old-image":
       process.crash(false);
       process.copies.restore(run.copyImages.get(fault.image));
@@ -181,7 +181,7 @@ function applyDiskFault(
       process.crash(true);
       process.disk.restore(emptyDisk);
       process.copies.restore();
-      return fault.until === undefined ? process.start() : then(() => process.start());
+      return fault.until === undefined ? process.start() : atItsEnd(() => process.start());
     case "keep-image":
       run.copyImages.set(fault.as, process.copies.stored.copy());
       return void run.images.set(fault.as, process.disk.image());
@@ -206,7 +206,7 @@ function applyDiskFault(
 
 const diskFaults = { "disk-full": "full", "disk-read-only": "read-only", "disk-fsync": "fsync" } as const;
 
-/** Starts another machine with the same key. Neither has to keep the promises of the other. */
+/** Starts another machine with the same key. Neither machine has to keep what the other acknowledged. */
 function startClone(
   run: ScenarioRun,
   process: SimProcess,

@@ -1,4 +1,7 @@
-/** When a scenario ends, times that contradict that, and sums that no run could hold in memory. */
+/**
+ * The end of a scenario, and the checks of its size and times: expectations that come too late, sums that no run could
+ * hold in memory, and the number of servers.
+ */
 import type { Complaint, Path } from "../../src/adapters/yaml/problem.ts";
 import { boltsMax } from "../world/link-conditions.ts";
 import { stateOf } from "./expectations.ts";
@@ -7,7 +10,7 @@ import type { Scenario, ScenarioEvent } from "./grammar.ts";
 
 type Complain = (path: Path, complaint: Complaint) => void;
 
-/** In µs; for a fault without an end, its start. */
+/** The moment at which a fault ends, µs; its start if it has no end. */
 export function endOfFault(fault: Fault): number {
   return ("until" in fault ? fault.until : undefined) ?? fault.at;
 }
@@ -23,7 +26,10 @@ export function endOf(scenario: Scenario): number {
   return Math.max(healedAt(scenario), ...lastActions) + scenario.settle;
 }
 
-/** Finds expectations that are never checked. Released scenarios have some after their end, so those get a warning. */
+/**
+ * Finds expectations that are never checked. One after the end gets only a warning, because scenarios of earlier
+ * releases have such.
+ */
 export function checkTimes(scenario: Scenario, complain: Complain, warn: Complain): void {
   const endUs = endOf(scenario);
   scenario.expect.forEach((expectation, at) => {
@@ -58,6 +64,7 @@ export function agentsStartedBy(step: ScenarioEvent): number {
   return "apart" in step ? step.envoys * step.on.length : 0;
 }
 
+/** A limit on the sum of `of` over all steps. `field` is where the complaint points. */
 interface Budget {
   readonly what: string;
   readonly field: string;
@@ -93,7 +100,7 @@ export function checkSums({ steps }: Scenario, complain: Complain): void {
   }
 }
 
-/** Each server has a name of its own, and all fit into one world. */
+/** Checks that each server has a name of its own, and that all fit into one world. `counted` are b1, b2, and so on. */
 export function checkServers({ bolts, steps }: Scenario, counted: readonly string[], complain: Complain): void {
   const names = new Set(counted);
   const add = (value: string, path: Path): void => {

@@ -3,7 +3,7 @@
 const secondUs = 1_000_000;
 
 export class CheckInCounter<Server> {
-  /** By second, counted from the beginning. */
+  /** The number of check-ins, by server and then by second of the run. */
   readonly #seconds = new Map<Server, Map<number, number>>();
 
   add(by: Server, nowUs: number, count = 1): void {
@@ -13,10 +13,10 @@ export class CheckInCounter<Server> {
     counts.set(second, (counts.get(second) ?? 0) + count);
   }
 
-  /** The check-ins of the busiest second since then. */
-  busiestSecond(process: Server, sinceUs: number): number {
+  /** The number of check-ins in the server's busiest second since that moment. */
+  busiestSecond(server: Server, sinceUs: number): number {
     let busiestSecond = 0;
-    for (const [second, count] of this.#seconds.get(process) ?? []) {
+    for (const [second, count] of this.#seconds.get(server) ?? []) {
       if (second >= sinceUs / secondUs) busiestSecond = Math.max(busiestSecond, count);
     }
     return busiestSecond;

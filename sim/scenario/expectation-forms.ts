@@ -1,8 +1,8 @@
 /**
  * The expectations of a scenario: a state, and the moments at which it has to hold.
  *
- *   always / never: at every look          within T after heal: at some look, and from then on
- *   finally: at the end                    sometimes: at some look          at: at that moment
+ *   always / never: at every check         within T after heal: T after the last fault, and at the end
+ *   finally: at the end                    sometimes: at some check         at: at that moment
  */
 import { z } from "zod";
 import { parseDuration } from "../../src/adapters/yaml/units.ts";
@@ -32,7 +32,7 @@ export const spannerStates = [
 ] as const;
 
 export const stateForms = [
-  z.strictObject({ that: z.enum(spannerStates).describe("Of all members that are up.") }),
+  z.strictObject({ that: z.enum(spannerStates).describe("A state of all members that are up.") }),
   z.strictObject({ members: names("All members, in every member's view.") }),
   z.strictObject({
     bolt,
@@ -40,18 +40,20 @@ export const stateForms = [
       .enum(["standalone", "unadmitted", "founding", "joining", "member", "orphaned", "leaving", "left", "removed"])
       .describe("The phase of the server."),
   }),
-  z.strictObject({ bolt, joined: z.boolean().describe("Whether a join of it was answered with its admission.") }),
+  z.strictObject({ bolt, joined: z.boolean().describe("Whether its last join admitted it.") }),
   z.strictObject({
     bolt,
-    refused: z.array(z.string()).min(1).describe("The last join of it was refused with one of these codes."),
+    refused: z.array(z.string()).min(1).describe("Its last join was refused with one of these codes."),
   }),
   z.strictObject({
     answer: name("A step with this id."),
-    is: z.array(z.string()).min(1).describe("Codes, or answers."),
+    is: z.array(z.string()).min(1).describe("Its answer is one of these words or refusal codes."),
   }),
   z.strictObject({
     token: name("An invite."),
-    admits: z.union([z.enum(["nobody", "one", "at most one"]), names("exactly these")]).describe("Keys, in all views."),
+    admits: z
+      .union([z.enum(["nobody", "one", "at most one"]), names("exactly these")])
+      .describe("The keys that it has admitted, in all views together."),
   }),
   z.strictObject({
     on,
@@ -79,27 +81,27 @@ export const stateForms = [
   }),
   z.strictObject({
     envoy: z.string().describe("A hostname."),
-    refused: z.array(z.string()).min(1).describe("It was turned away last with one of these codes."),
+    refused: z.array(z.string()).min(1).describe("Its last answer was a refusal with one of these codes."),
   }),
   z.strictObject({
     on,
-    busiest_second: z.number().int().min(0).describe("Check-ins that it served in any second, at most."),
-    since: moment.prefault("0s").describe("Seconds before do not count."),
+    busiest_second: z.number().int().min(0).describe("The most check-ins that it may have served in one second."),
+    since: moment.prefault("0s").describe("Earlier seconds do not count."),
   }),
   z.strictObject({
     on,
     holds_of: name("Another bolt."),
-    envoys: z.number().int().min(0).describe("How many envoys of that one it knows of."),
+    envoys: z.number().int().min(0).describe("How many of the other bolt's envoys it knows of."),
   }),
   z.strictObject({
     on,
     rows_of: name("A bolt."),
-    at_most: z.number().int().min(0).describe("How many rows by that one it holds, or fewer."),
+    at_most: z.number().int().min(0).describe("The most rows by that bolt that it may hold."),
   }),
   z.strictObject({
     envoy: z.string().describe("A hostname."),
-    status: z.enum(["no-data", "converged", "degraded", "failed"]).optional().describe("By its newest run."),
-    drift: z.enum(["none", "changed", "diverged"]).optional().describe("By its last runs."),
+    status: z.enum(["no-data", "converged", "degraded", "failed"]).optional().describe("Its last outcome."),
+    drift: z.enum(["none", "changed", "diverged"]).optional().describe("The drift that its last runs show."),
     offline: z.boolean().optional().describe("Whether it has been silent for too long."),
     runs: z.number().int().min(0).max(100).optional().describe("How many runs of it are on its bolt's disk."),
   }),
@@ -112,16 +114,16 @@ export const stateForms = [
   z.strictObject({
     on,
     copy_of: name("Its primary."),
-    is: z.enum(copyStates).describe("The whole copy beside the primary's disk; current: at most a second behind."),
+    is: z.enum(copyStates).describe("The state of its copy of the primary; current is at most a second behind."),
   }),
   z.strictObject({ on, serves: z.number().int().min(0).describe("How many envoys it counts as its own.") }),
   z.strictObject({ on, counted: z.number().int().min(0).describe("How many envoys count against its license.") }),
   z.strictObject({
     on,
-    licence: z.enum(["within", "warning", "grace", "blocked"]).describe("How its license stands."),
+    licence: z.enum(["within", "warning", "grace", "blocked"]).describe("The stage of its license."),
   }),
   z.strictObject({ on, gives: z.string().describe("The text of the policy that its agents get, or none.") }),
-  z.strictObject({ noted: z.enum(noteTexts).describe("Something some bolt noted.") }),
+  z.strictObject({ noted: z.enum(noteTexts).describe("A note that some bolt has logged.") }),
 ] as const;
 
 export const stateSchema = z.union(stateForms);

@@ -1,6 +1,6 @@
 /**
- * Tracks the expectations of a scenario through a run. A state that held from the beginning proves nothing: an
- * expectation that waits for one fails unless it was false once.
+ * Tracks the expectations of a scenario through a run. A state that held from the beginning proves nothing, so
+ * `finally` and `within` fail unless their state was false at some check.
  */
 import type { Expectation, State } from "./expectation-forms.ts";
 import type { ObservedRun } from "./observed.ts";
@@ -26,7 +26,9 @@ export class Expectations {
   readonly #fail: (text: string) => void;
   readonly #tracked: TrackedExpectation[];
 
-  /** `wasFalse`: another run judges whether the states held from the beginning. */
+  /**
+   * With `wasFalse`, every state counts as having been false once. A real run leaves that question to the simulator.
+   */
   constructor(all: readonly Expectation[], run: ObservedRun, fail: (text: string) => void, wasFalse = false) {
     this.#run = run;
     this.#fail = fail;
@@ -58,7 +60,7 @@ export class Expectations {
     }
   }
 
-  /** Whether all that the end of the run waits for has come about. */
+  /** Whether the run could end now with all `sometimes`, `finally` and `within` expectations met. */
   areMet(): boolean {
     return this.#tracked.every(({ expectation, state, wasTrue }) =>
       "sometimes" in expectation ? wasTrue : !isAwaited(expectation) || holds(this.#run, state),
@@ -82,7 +84,7 @@ function isAwaited(expectation: Expectation): boolean {
   return "finally" in expectation || "within" in expectation;
 }
 
-/** No state holds on a bolt that is down. */
+/** Adds to a failure that its bolt is off, if it is: no state holds on a bolt that is down. */
 function offText(run: ObservedRun, state: State): string {
   return "on" in state && !run.bolt(state.on).isUp() ? `; ${state.on} is off` : "";
 }

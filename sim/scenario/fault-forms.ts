@@ -24,7 +24,7 @@ export const faultForms = [
     until,
     bolts: names("The bolts that are cut off."),
   }),
-  form("one-way", "What these bolts send to those gets lost; the other way works.", {
+  form("one-way", "Messages from some bolts to others are lost; the other direction works.", {
     until,
     from: names("Senders."),
     to: names("Bolts that receive nothing from them."),
@@ -44,14 +44,20 @@ export const faultForms = [
   form("loss", "Datagrams are lost and segments of streams sent again.", {
     until,
     share,
-    burst: z.number().int().min(0).max(1_000).default(0).describe("So many more datagrams go with a lost one."),
+    burst: z.number().int().min(0).max(1_000).default(0).describe("How many more datagrams are lost after a lost one."),
     only: z.literal("multicast").optional().describe("Leaves streams alone."),
     from,
     to,
   }),
   form("delay", "Everything takes longer.", { until, by: range.describe("How much longer."), from, to }),
   form("duplicate", "Datagrams arrive twice.", { until, share, from, to }),
-  form("reorder", "Datagrams overtake each other.", { until, share, by: span("1ms").describe("At most."), from, to }),
+  form("reorder", "Datagrams overtake each other.", {
+    until,
+    share,
+    by: span("1ms").describe("The longest delay."),
+    from,
+    to,
+  }),
   form("corrupt", "One bit of a datagram flips.", { until, share, from, to }),
   form("mtu", "Datagrams above a size are dropped.", {
     until,
@@ -59,8 +65,8 @@ export const faultForms = [
     from,
     to,
   }),
-  form("crash", "The process dies; of unsynced writes a part survives.", { until, bolt }),
-  form("power-cut", "The machine dies: nobody says goodbye for it.", { until, bolt }),
+  form("crash", "The process dies; some of its unsynced writes may survive.", { until, bolt }),
+  form("power-cut", "The machine dies without closing its connections.", { until, bolt }),
   form("crash-at-effect", "The process dies between two effects, counted from here.", {
     until,
     bolt,
@@ -78,13 +84,13 @@ export const faultForms = [
   form("crash-loop", "The process dies and starts again, over and over.", {
     until: moment.describe("When it stays up."),
     bolt,
-    every: span("1s").describe("From start to death."),
+    every: span("1s").describe("The time from each start to the next crash."),
   }),
-  form("restart", "The process dies and starts at once.", { bolt }),
-  form("stop", "An orderly end, as on SIGTERM.", { until, bolt }),
-  form("pause", "The process is stopped in its tracks and goes on later.", { until, bolt }),
-  form("disk-full", "Writes are refused.", { until, bolt }),
-  form("disk-read-only", "Writes are refused.", { until, bolt }),
+  form("restart", "The process dies and starts again at once.", { bolt }),
+  form("stop", "The process shuts down in order, as on SIGTERM.", { until, bolt }),
+  form("pause", "The process is suspended, as by SIGSTOP, and continues later.", { until, bolt }),
+  form("disk-full", "Writes fail because the disk is full.", { until, bolt }),
+  form("disk-read-only", "Writes fail because the disk is read-only.", { until, bolt }),
   form("disk-fsync", "Syncs fail.", { until, bolt }),
   form("disk-slow", "Every sync takes longer.", { until, bolt, by: span("1ms", "1h").describe("How much longer.") }),
   form("keep-image", "Copies the disk, for later.", { bolt, as: name("The name of the copy.") }),
@@ -97,9 +103,9 @@ export const faultForms = [
   form("copy-full", "A standby has room for its own writes, but not for its copies.", { until, bolt }),
   form("copy-old-image", "A standby starts with old copies; its own database stays.", {
     bolt,
-    image: name("What keep-image kept of it."),
+    image: name("The name that keep-image gave the copy of its disk."),
   }),
-  form("flood", "A member turns hostile and has written so many rows at once.", {
+  form("flood", "A member turns hostile and writes many rows at once.", {
     bolt,
     rows: z.number().int().min(1).max(50_000).describe("How many."),
   }),
@@ -112,7 +118,10 @@ export const faultForms = [
     image: name("The copy of the disk that was stolen."),
     as: name("The name of the thief's machine."),
   }),
-  form("clock-jump", "The wall clock jumps.", { bolt, by: signedSpan.describe("How far; - in front: back.") }),
+  form("clock-jump", "The wall clock jumps.", {
+    bolt,
+    by: signedSpan.describe("How far; a negative duration jumps back."),
+  }),
   form("clock-drift", "The clock runs fast or slow.", {
     until,
     bolt,
@@ -124,9 +133,9 @@ export const faultForms = [
   form("agent-crash-loop", "The agents die and start again, over and over.", {
     until: moment.describe("When they stay up."),
     envoys,
-    every: span("1s").describe("From start to death."),
+    every: span("1s").describe("The time from each start to the next crash."),
   }),
-  form("agent-clone", "Beside each a second machine starts, with the same key and disk.", {
+  form("agent-clone", "Each machine gets a clone with the same key and disk.", {
     until: moment.optional().describe("When the second machines are switched off; never unless given."),
     envoys,
   }),
@@ -139,7 +148,7 @@ export const faultForms = [
     envoys,
     as: name("The name of the copies."),
   }),
-  form("agent-old-image", "These agents start from an old copy of their disk; who had none then is left alone.", {
+  form("agent-old-image", "These agents start from an old copy of their disk; those without a copy are left alone.", {
     envoys,
     copy: name("The copies."),
   }),
@@ -149,7 +158,7 @@ export const faultForms = [
     number: z.number().int().min(0).max(1_000).describe("Writes that still succeed."),
     moment: z.enum(["before", "after"]).describe("Whether that write is on the disk."),
   }),
-  form("resource-fails", "Nothing can be made of a resource on these machines.", {
+  form("resource-fails", "Applying a resource fails on these machines.", {
     until,
     envoys,
     resource: z.string().max(512).describe("Its id, such as `file /etc/scenario`."),

@@ -22,7 +22,7 @@ export const groups = z
   .array(z.array(name("a bolt")).min(1))
   .min(2)
   .max(100)
-  .describe("Bolts that still reach each other, group by group; who is in none reaches everyone.");
+  .describe("Bolts that still reach each other, group by group; a bolt in no group reaches all.");
 
 export const syncMode = z.enum(["none", "one"]).describe("With one, a write is acknowledged once the standby has it.");
 

@@ -1,6 +1,6 @@
 /**
- * A member that writes far more rows than its software would: signed and in order, they go straight to its disk. The
- * other members limit what they accept of them (BO-12).
+ * The fault `flood`: a hostile member writes far more rows than its software would. The rows are signed and in order,
+ * and go straight to its disk. The other members limit how many of them they accept (BO-12).
  */
 import { Roster } from "../../src/core/roster/roster.ts";
 import type { SignatureScheme } from "../../src/core/driver/keys.ts";
@@ -20,5 +20,6 @@ export function floodDisk(process: SimProcess, count: number, signatures: Signat
     roster.merge([row]);
     process.disk.write([{ type: "row", row }]);
   }
+  // This makes all the rows durable, without a sync that a disk fault could fail.
   process.disk.crash(count);
 }

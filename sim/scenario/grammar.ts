@@ -32,7 +32,7 @@ const peers = z.strictObject({
     .array(name("a bolt"))
     .max(64)
     .optional()
-    .describe("Whose copies it keeps; of all that name it unless given."),
+    .describe("The primaries whose copies it keeps; all that name it as standby unless given."),
   sync: syncMode.default("none"),
   journal: size().prefault("64MiB").describe("How much is kept for a standby that is away."),
 });
@@ -52,13 +52,13 @@ const own = z.strictObject({
   peers: peers.optional().describe("As in server.yaml: standby, standby_of, sync and journal."),
   segment: name("The multicast segment it is in.").optional(),
   clock: signedSpan.optional().describe("How far its wall clock is off at the beginning."),
-  drift: z.number().int().min(-100_000).max(100_000).optional().describe("Millionths its clock runs fast."),
+  drift: z.number().int().min(-100_000).max(100_000).optional().describe("The drift of its clock, in ppm."),
   down: z.boolean().default(false).describe("Not started at the beginning."),
 });
 
 const bolts = z.strictObject({
   count: z.number().int().min(1).max(1_000).describe("Bolts b1, b2, ..."),
-  also: names("Further servers, called so.").optional(),
+  also: names("The names of further servers.").optional(),
   patterns: settings.patterns.prefault("*.{name}.example.com"),
   tier1: settings.tier1.prefault("30s"),
   tier2: settings.tier2.prefault("5m"),
@@ -85,7 +85,7 @@ export type ScenarioEvent = z.infer<typeof eventSchema>;
 export const scenarioSchema = z.strictObject({
   name: z.string().min(1).max(100).describe("A short title."),
   about: z.string().max(2_000).optional().describe("Its purpose."),
-  rules: z.array(z.string()).max(20).default([]).describe("The rules of docs/RULES.md it breaks without."),
+  rules: z.array(z.string()).max(20).default([]).describe("The rules of docs/RULES.md without which it fails."),
   seed: z.number().int().min(0).max(Number.MAX_SAFE_INTEGER).default(1).describe("Unless --seed is given."),
   heap: size().optional().describe("Memory its run takes, when that is more than Node gives a process."),
   bolts,

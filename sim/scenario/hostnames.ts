@@ -1,4 +1,7 @@
-/** The hostnames that the steps of a scenario give to machines. They are not listed: there may be millions. */
+/**
+ * Answers whether the steps of a scenario give some machine a hostname, so that the loader can find typos. The
+ * hostnames are generated on demand, because there may be millions.
+ */
 import { matches, parsePattern } from "../../src/core/pattern/glob.ts";
 import { parseHostname } from "../../src/core/pattern/hostname.ts";
 import type { Scenario } from "./grammar.ts";
@@ -10,7 +13,7 @@ interface Series {
   readonly count: number;
 }
 
-/** Hostnames that are compared for one file; after that every name is believed. */
+/** The most hostnames that are compared for one file. After that, every name is taken to exist. */
 const comparisonsMax = 1_000_000;
 
 export class Hostnames {
@@ -39,7 +42,7 @@ export class Hostnames {
     });
   }
 
-  /** The first few of the first series, to suggest one. */
+  /** The first few hostnames of the first few series, from which a correction can be suggested. */
   examples(): string[] {
     return this.#series.slice(0, 20).flatMap(({ hostname, count }) => {
       return Array.from({ length: Math.min(count, 21) }, (_, at) => numbered(hostname, at + 1));

@@ -9,7 +9,7 @@ import { matches, parsePattern } from "../../src/core/pattern/glob.ts";
 import { parseHostname } from "../../src/core/pattern/hostname.ts";
 import { validateValue } from "../../src/adapters/yaml/complaints.ts";
 
-/** The fields used of `vigocli spanner status -o json`. */
+/** The fields of `vigocli spanner status -o json` that the import reads. */
 const statusSchema = z.object({
   spannerId: z.string().min(1).max(64),
   multicastWorks: z.boolean().nullable(),
@@ -107,7 +107,9 @@ function hostnameFor(bolt: AliasedBolt, aliased: readonly AliasedBolt[]): string
   return null;
 }
 
-/** Older bolts come first, as in a roster without later claims. */
+/**
+ * The alias of the bolt that owns a hostname. The oldest bolt that matches wins, as in a roster without later claims.
+ */
 function ownerOf(numbered: string, n: number, aliased: readonly AliasedBolt[]): string | undefined {
   const hostname = parseHostname(numbered.replaceAll("{n}", String(n)));
   if (!hostname.ok) return undefined;
@@ -122,8 +124,8 @@ function ownerOf(numbered: string, n: number, aliased: readonly AliasedBolt[]): 
 function commentOf(placed: readonly { readonly bolt: AliasedBolt; readonly hostname: string | null }[]): string {
   const lines = placed.map(({ bolt, hostname }) => {
     const marks = bolt.marks.filter((mark) => mark !== "this bolt");
-    const isLeft = hostname === null && bolt.counters.envoys > 0;
-    const left = isLeft ? "; its envoys are left out: no pattern of its own has a *" : "";
+    const areEnvoysLeftOut = hostname === null && bolt.counters.envoys > 0;
+    const left = areEnvoysLeftOut ? "; its envoys are left out: no pattern of its own has a *" : "";
     const marked = marks.length > 0 ? ` (${sanitizeForTerminal(marks.join(", "))})` : "";
     return ` ${bolt.alias}: ${sanitizeForTerminal(bolt.name, 100)}${marked}${left}`;
   });

@@ -4,10 +4,12 @@
  */
 import type { ScenarioRun } from "./scenario-run.ts";
 
-/** One run in so many is kept, since hidden classes change; the others die young, which costs nothing. */
+/**
+ * Only one run in so many is kept, to follow changes of hidden classes. The others are collected young, which is cheap.
+ */
 const keptEvery = 8;
 const keptMax = 8;
-/** Larger worlds take much memory, and far longer than compiling does. */
+/** Larger worlds are not kept: they take much memory, and run far longer than compiling takes. */
 const machinesMax = 100;
 
 const kept: ScenarioRun[] = [];
@@ -15,6 +17,8 @@ let offered = 0;
 
 export function keepSome(run: ScenarioRun): void {
   const { processes, envoys } = run.world;
-  if (processes.length + envoys.length > machinesMax || offered++ % keptEvery !== 0) return;
-  if (kept.push(run) > keptMax) kept.shift();
+  if (processes.length + envoys.length > machinesMax) return;
+  if (offered++ % keptEvery !== 0) return;
+  kept.push(run);
+  if (kept.length > keptMax) kept.shift();
 }

@@ -5,6 +5,7 @@ import type { Fault } from "./fault-forms.ts";
 import type { Scenario } from "./grammar.ts";
 import { boltNames } from "./load.ts";
 
+/** The network on which a fault is played, with the clock and the random numbers of its run. */
 export interface Links {
   readonly conditions: LinkConditions;
   readonly indexOf: (bolt: string) => number;
@@ -31,6 +32,11 @@ const kinds = [
 ] as const;
 type LinkFault = Extract<Fault, { fault: (typeof kinds)[number] }>;
 
+/** The bolts from which and to which a fault applies; all bolts unless given. */
+type Ends = Partial<Record<"from" | "to", readonly string[] | undefined>>;
+
+const cutAll: LinkRule["effect"] = { type: "cut", carries: "all" };
+
 export function isLinkFault(fault: Fault): fault is LinkFault {
   return kinds.some((kind) => kind === fault.fault);
 }
@@ -42,7 +48,7 @@ export function applyLinkFault(links: Links, fault: LinkFault): void {
   else applyRules(links, networkRules(links, fault), fault.until);
 }
 
-/** By bolt, the number of its multicast segment. */
+/** The number of each bolt's multicast segment, by the index of the bolt. */
 export function segmentsOf(scenario: Scenario): number[] {
   const names = boltNames(scenario).map((name) => scenario.bolts.each[name]?.segment ?? "lan");
   const distinct = [...new Set(names)];
@@ -64,46 +70,38 @@ function betweenAll(sets: readonly ReadonlySet<number>[], effect: LinkRule["effe
 function networkRules(links: Links, fault: Exclude<LinkFault, { fault: "flapping" | "swizzle" }>): LinkRule[] {
   const set = (names: readonly string[] | undefined): ReadonlySet<number> | null =>
     names === undefined ? null : new Set(names.map(links.indexOf));
+  const onLinks = (ends: Ends, effect: LinkRule["effect"]): LinkRule[] => [
+    { from: set(ends.from), to: set(ends.to), effect },
+  ];
   switch (fault.fault) {
     case "partition":
       return partition(links, fault.groups);
-    case "isolate": {
-      const cut = set(fault.bolts);
-      const effect = { type: "cut", carries: "all" } as const;
-      return [
-        { from: cut, to: null, effect },
-        { from: null, to: cut, effect },
-      ];
-    }
+    case "isolate":
+      return isolate(fault.bolts.map(links.indexOf));
     case "one-way":
-      return [{ from: set(fault.from), to: set(fault.to), effect: { type: "cut", carries: "all" } }];
+      return onLinks(fault, cutAll);
     case "bridge":
       return partition(
         links,
         fault.groups.map((group) => group.filter((name) => name !== fault.by)),
       );
     case "multicast-cut":
-      return [{ from: set(fault.from), to: set(fault.to), effect: { type: "cut", carries: "multicast" } }];
+      return onLinks(fault, { type: "cut", carries: "multicast" });
     case "stream-cut":
-      return [{ from: set(fault.from), to: set(fault.to), effect: { type: "cut", carries: "streams" } }];
+      return onLinks(fault, { type: "cut", carries: "streams" });
     case "loss": {
       const { share, burst, only } = fault;
-      const effect = { type: "loss", perMillion: share, burst, multicastOnly: only !== undefined } as const;
-      return [{ from: set(fault.from), to: set(fault.to), effect }];
+      return onLinks(fault, { type: "loss", perMillion: share, burst, multicastOnly: only !== undefined });
     }
-    case "delay": {
-      const effect = { type: "delay", minUs: fault.by.min, maxUs: fault.by.max } as const;
-      return [{ from: set(fault.from), to: set(fault.to), effect }];
-    }
+    case "delay":
+      return onLinks(fault, { type: "delay", minUs: fault.by.min, maxUs: fault.by.max });
     case "duplicate":
     case "corrupt":
-      return [{ from: set(fault.from), to: set(fault.to), effect: { type: fault.fault, perMillion: fault.share } }];
-    case "reorder": {
-      const effect = { type: "reorder", perMillion: fault.share, byUs: fault.by } as const;
-      return [{ from: set(fault.from), to: set(fault.to), effect }];
-    }
+      return onLinks(fault, { type: fault.fault, perMillion: fault.share });
+    case "reorder":
+      return onLinks(fault, { type: "reorder", perMillion: fault.share, byUs: fault.by });
     case "mtu":
-      return [{ from: set(fault.from), to: set(fault.to), effect: { type: "mtu", bytes: fault.bytes } }];
+      return onLinks(fault, { type: "mtu", bytes: fault.bytes });
     default:
       return assertNever(fault);
   }
@@ -112,7 +110,16 @@ function networkRules(links: Links, fault: Exclude<LinkFault, { fault: "flapping
 /** Rules that cut every pair of groups both ways. */
 function partition(links: Links, groups: readonly (readonly string[])[]): LinkRule[] {
   const sets = groups.map((group) => new Set(group.map(links.indexOf)));
-  return betweenAll(sets, { type: "cut", carries: "all" });
+  return betweenAll(sets, cutAll);
+}
+
+/** Rules that cut these bolts off from all bolts, both ways. */
+function isolate(bolts: readonly number[]): LinkRule[] {
+  const cut = new Set(bolts);
+  return [
+    { from: cut, to: null, effect: cutAll },
+    { from: null, to: cut, effect: cutAll },
+  ];
 }
 
 function applyRules(links: Links, rules: readonly LinkRule[], until: number | undefined): void {
@@ -141,13 +148,7 @@ function swizzle(links: Links, fault: Extract<Fault, { fault: "swizzle" }>): voi
     [order[at], order[other]] = [order[other] ?? at, order[at] ?? other];
   }
   bolts.forEach((bolt, at) => {
-    const cut = new Set([bolt]);
-    const effect = { type: "cut", carries: "all" } as const;
-    const rules: LinkRule[] = [
-      { from: cut, to: null, effect },
-      { from: null, to: cut, effect },
-    ];
     const back = fault.until - step * (order[at] ?? 0);
-    links.at(fault.at + step * at, () => applyRules(links, rules, back));
+    links.at(fault.at + step * at, () => applyRules(links, isolate([bolt]), back));
   });
 }

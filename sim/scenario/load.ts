@@ -30,10 +30,10 @@ const limits = {
   items: (path: Path) => (path.every((step) => step === "steps") ? 10_000 : boltsMax),
 };
 
-/** Ends the checks: each further problem costs a search for what was meant. */
+/** Thrown to end the checks early, because each further problem costs a search for the word that was meant. */
 class TooManyProblems extends Error {}
 
-/** A further demand on a scenario that is valid. */
+/** A further check for a scenario that has passed all others. */
 export type ScenarioCheck = (scenario: Scenario, complain: Complain) => void;
 
 /** The scenario, or its problems (`SCENARIO_INVALID`). */
@@ -43,7 +43,8 @@ export function loadScenario(text: string, file: string, check?: ScenarioCheck):
   const problems: Problem[] = [];
   const warnings: Problem[] = [];
   const complain: Complain = (path, complaint) => {
-    if (problems.push(read.problemAt(path, complaint)) === complaintLimit) throw new TooManyProblems();
+    problems.push(read.problemAt(path, complaint));
+    if (problems.length === complaintLimit) throw new TooManyProblems();
   };
   try {
     checkServers(read.value, boltNames(read.value).slice(0, read.value.bolts.count), complain);
@@ -152,7 +153,7 @@ interface Choice {
   readonly known: readonly string[];
 }
 
-/** The empty word stands for no answer yet. */
+/** The answers that a step can get besides refusal codes. The empty word stands for no answer yet. */
 const answers = [...Object.values(answerWords), "", "no process", "partial", "equal", "alone", "differ"];
 
 function choiceIn(state: State, bolts: readonly string[], policies: readonly string[]): Choice | null {
@@ -163,7 +164,7 @@ function choiceIn(state: State, bolts: readonly string[], policies: readonly str
     return { field: "admits", kind: "bolt", given: state.admits, known: bolts };
   if ("gives" in state) return { field: "gives", kind: "policy", given: [state.gives], known: policies };
   if (!("answer" in state)) return null;
-  // Beside an answer that can come, one that cannot does no harm.
+  // An impossible answer in the list does no harm as long as another one is possible.
   const canCome = state.is.some((answer) => isCode(answer) || answers.includes(answer));
   return { field: "is", kind: "answer", given: canCome ? [] : state.is, known: answers };
 }
@@ -188,7 +189,7 @@ function knownNames(scenario: Scenario): DefinedNames {
   return { bolts, invites, images, copies, marks, ids };
 }
 
-/** The first check of an expectation. `always` may name an invite before it is minted. */
+/** The earliest moment at which an expectation is checked. `always` may name an invite before it is minted. */
 function firstCheckedAt(expectation: Expectation): DefinedAt {
   if ("at" in expectation) return { at: expectation.at, step: Infinity };
   return "finally" in expectation || "within" in expectation ? end : beginning;
@@ -267,7 +268,9 @@ function checkFields(holder: object, path: Path, known: DefinedNames, used: Defi
   }
 }
 
-/** Fields that mean something else in some forms: `to` an address, `by` a duration or a path. */
+/**
+ * Whether a field of `fieldKinds` is no name here: `to` may be an address or a hostname, `by` a duration or a route.
+ */
 function isOtherUse(holder: object, field: string): boolean {
   if (field === "to") {
     return (

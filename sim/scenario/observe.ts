@@ -1,4 +1,4 @@
-/** A simulated run as expectations see it. */
+/** Gives expectations their view of a simulated run, read directly from its bolts, disks and agents. */
 import { memoized } from "../../src/core/kernel/collections.ts";
 import type { EnvoyId } from "../../src/core/kernel/id.ts";
 import { parseHostname } from "../../src/core/pattern/hostname.ts";

@@ -1,4 +1,4 @@
-/** What expectations may know of a run at one moment. Simulated and real runs both offer it. */
+/** The view of a run at one moment against which expectations are checked. Simulated and real runs both provide it. */
 import type { EnvoyJson } from "../../src/adapters/terminal/envoy-listing.ts";
 import type { BoltJson, StatusJson } from "../../src/adapters/status/status-json.ts";
 import type { BoltId, RowId } from "../../src/core/kernel/id.ts";
@@ -10,7 +10,7 @@ export interface ObservedRun {
   hostnames(): readonly string[];
   /** The bolts whose record of an agent is the placement on its disk. */
   servings(hostname: string): readonly Serving[];
-  /** The code with which an agent was turned away last. */
+  /** The code of an agent's last refusal; null if it has had another answer since. */
   refusalOf(hostname: string): string | null;
   answer(step: string): string | undefined;
   mintOf(invite: string): RowId | undefined;
@@ -18,7 +18,7 @@ export interface ObservedRun {
   pending(): readonly string[];
 }
 
-/** Null stands for a bolt that is down. */
+/** The methods that can return null do so while the bolt is down. */
 export interface ObservedBolt {
   readonly name: string;
   readonly id: BoltId;
@@ -39,7 +39,7 @@ export interface ObservedBolt {
   lastJoinAnswer(): string | undefined;
   hasEvidence(): boolean;
   busiestSecond(sinceUs: number): number;
-  /** Of the copy at its standby. */
+  /** The state of the copy that this bolt's standby keeps. */
   copyState(): (typeof copyStates)[number] | undefined;
 }
 

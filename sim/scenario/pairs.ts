@@ -1,4 +1,4 @@
-/** The `peers` of a scenario's bolts: their settings, and the mistakes in them. */
+/** The `peers` of a scenario's bolts, which pair a primary with a standby: their settings, and the checks of them. */
 import { noPeers, type PeerSettings } from "../../src/core/protocol/pair.ts";
 import type { Complaint, Path } from "../../src/adapters/yaml/problem.ts";
 import type { State } from "./expectation-forms.ts";
@@ -32,7 +32,7 @@ export function checkPeers(
   }
 }
 
-/** Refuses what would do or prove nothing without a pair. */
+/** Refuses a step, fault or expectation that needs a pair where the scenario has none. */
 export function checkPairUse(scenario: Scenario, used: ScenarioEvent | State, path: Path, complain: Complain): void {
   const standbyOf = (bolt: string): string | undefined => scenario.bolts.each[bolt]?.peers?.standby;
   if ("copy_of" in used && standbyOf(used.copy_of) !== used.on)

@@ -34,6 +34,7 @@ import { ScenarioRun } from "./scenario-run.ts";
 export interface PlayOptions {
   readonly seed: number;
   readonly inBytes: boolean;
+  /** Signs with Ed25519 instead of the fast stand-in signatures. */
   readonly realCrypto: boolean;
   /** Refusals that no expectation asks for are violations. */
   readonly isStrict?: boolean;
@@ -46,7 +47,7 @@ export interface PlayOptions {
   readonly probeOf?: (run: ScenarioRun) => Probe;
   /** Called for each request that a bolt has taken. */
   readonly onRequest?: (bolt: string, request: AnyRequest, atUs: number) => void;
-  /** A standby has done something to its copy. `pair`: the names of both bolts. */
+  /** Called when a standby has performed an operation on its copy. `pair` has the names of primary and standby. */
   readonly onCopy?: (pair: readonly string[], operation: CopyOperation, atUs: number) => void;
   /** Called before each step and fault. */
   readonly onEvent?: (event: ScenarioEvent, run: ScenarioRun) => void;
@@ -89,8 +90,8 @@ export function play(scenario: Scenario, options: PlayOptions): Verdict {
   const expectations = new Expectations(scenario.expect, observe(run), (text) => checker.fail("expect", "", text));
   for (const { atUs, judge } of expectations.deadlines(run.healedUs)) world.at(atUs, judge);
   // A check compares every pair of bolts, so larger worlds are checked less often.
-  const many = Math.ceil(world.processes.length ** 2 / 400);
-  const everyUs = Math.max(checkEveryUs * many, Math.ceil(endUs / checksMax));
+  const slowdown = Math.ceil(world.processes.length ** 2 / 400);
+  const everyUs = Math.max(checkEveryUs * slowdown, Math.ceil(endUs / checksMax));
   // The first check comes after all servers have started and before any step has had an effect.
   world.run(0);
   expectations.check();
@@ -159,8 +160,8 @@ function createRun(scenario: Scenario, options: PlayOptions): ScenarioRun {
       if (run !== null) for (const pair of run.pairs) pair.watch(process, input, effects);
       for (const effect of effects) {
         if (effect.type !== "store") continue;
-        const odd = effect.writes.filter((write) => write.type === "evidence").length;
-        if (odd > 0) run?.evidenceCounts.set(process, (run.evidenceCounts.get(process) ?? 0) + odd);
+        const evidence = effect.writes.filter((write) => write.type === "evidence").length;
+        if (evidence > 0) run?.evidenceCounts.set(process, (run.evidenceCounts.get(process) ?? 0) + evidence);
       }
     },
   });

@@ -1,4 +1,4 @@
-/** Policies of scenarios: one line for all envoys, and a file whose text identifies the policy. */
+/** The policy that a scenario publishes. It applies to all envoys, and the text of one of its files identifies it. */
 import { encodePolicy } from "../../src/core/policy/codec.ts";
 import type { Policy } from "../../src/core/policy/policy.ts";
 

@@ -1,4 +1,7 @@
-/** What was refused in a run, and which of it no expectation asks for: a run in which nothing worked proves nothing. */
+/**
+ * Lists the refusals of a run, and whether an expectation asks for each. `--strict` fails on unexpected ones, because a
+ * run in which nothing worked proves nothing.
+ */
 import { endOf } from "./bounds.ts";
 import type { Expectation } from "./expectation-forms.ts";
 import { stateOf } from "./expectations.ts";
@@ -16,7 +19,7 @@ interface RefusingRun extends Pick<ScenarioRun, "scenario" | "refusedOrders"> {
   readonly envoys: ReadonlyMap<string, { readonly saved: object | null; readonly refusal: string | null }>;
 }
 
-/** Refused orders in their order, then the agents that never got in. */
+/** The refused orders in the order of time, then the agents whose enrollment was refused. */
 export function refusalsOf(run: RefusingRun, endUs: number): readonly RunRefusal[] {
   const { expect } = run.scenario;
   const refusals: RunRefusal[] = [];
@@ -24,7 +27,7 @@ export function refusalsOf(run: RefusingRun, endUs: number): readonly RunRefusal
   for (const refused of run.refusedOrders) {
     const { atUs, bolt, order, code, step } = refused;
     const kind = JSON.stringify([bolt, order, code, step]);
-    // A join is tried again and again, and would crowd out the rest.
+    // A join is retried many times, and its refusals would crowd out the others.
     if (order === "join" && seen.has(kind)) continue;
     seen.add(kind);
     refusals.push({ atUs, bolt, text: `${order}: ${code}`, isExpected: expect.some((one) => asksFor(one, refused)) });
@@ -40,7 +43,7 @@ export function refusalsOf(run: RefusingRun, endUs: number): readonly RunRefusal
   return refusals;
 }
 
-/** What `--strict` has against a run. */
+/** The violations that `--strict` adds to a run. */
 export function strictViolations(scenario: Scenario, refusals: readonly RunRefusal[]): string[] {
   const counts = {
     "refusals that no expectation asks for": refusals.filter(({ isExpected }) => !isExpected).length,

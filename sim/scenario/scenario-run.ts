@@ -30,7 +30,7 @@ export interface RefusedOrder {
   readonly bolt: string;
   readonly order: string;
   readonly code: string;
-  /** The id of the step that had it for an answer. */
+  /** The id of the step that got this refusal as its answer. */
   step: string | null;
 }
 
@@ -107,14 +107,14 @@ export class ScenarioRun {
       this.#refused(process.name, order, "no process");
       return onAnswer({ type: "no process" });
     }
-    // Under `sync: one` its answer may come only after the new copy is whole.
+    // The reseed is allowed before its answer, which under `sync: one` may come only after the new copy is whole.
     const withdraw = request.type === "peer-reseed" ? this.pairOf(process)?.allowReseed() : undefined;
     const number = this.#nextRequest++;
     this.#pending.set(number, { what: `${order} on ${process.name}`, process, epoch: process.epoch() });
     this.world.ask(process, request, (answer) => {
       this.#pending.delete(number);
       this.#passToChecker(process, request, answer);
-      if (answer.type === "refused" || differs(answer)) {
+      if (answer.type === "refused" || rostersDiffer(answer)) {
         withdraw?.();
         this.#refused(process.name, order, codeOf(answer));
       } else this.log("answer", process.name, `${order}: ${codeOf(answer)}`);
@@ -122,7 +122,7 @@ export class ScenarioRun {
     });
   }
 
-  /** Keeps the answer that has just come under the id of its step. */
+  /** Records the answer that has just come under the id of its step. If it was a refusal, that gets the id too. */
   recordAnswer(step: string | undefined, word: string): void {
     if (step === undefined) return;
     this.answers.set(step, word);
@@ -136,12 +136,12 @@ export class ScenarioRun {
     this.eventLog.add({ atUs: loop.nowUs, event: loop.event(), type, bolt, text });
   }
 
-  /** Unanswered requests of processes that still run. */
+  /** The unanswered requests of processes that still run and are not paused. */
   pending(): string[] {
     return this.#unanswered().flatMap(({ process, what }) => (process.isPaused() ? [] : what));
   }
 
-  /** Whether there is such a request, or one that waits for a paused process. */
+  /** Whether a process that still runs has an unanswered request, paused or not. */
   hasUnanswered(): boolean {
     return this.#unanswered().length > 0;
   }
@@ -206,11 +206,13 @@ export class ScenarioRun {
 /** The code of a refusal, or the kind of answer. */
 export function codeOf(answer: OperatorAnswer): string {
   if (answer.type === "refused") return answer.refusal.code;
-  if (differs(answer)) return "ROSTERS_DIFFER";
+  if (rostersDiffer(answer)) return "ROSTERS_DIFFER";
   return answer.type === "no process" ? "no process" : answerWords[answer.type];
 }
 
-/** vigocli ends with an error then (CL-9). */
-function differs(answer: OperatorAnswer): boolean {
+/**
+ * Whether `verify` found different rosters. That counts as a refusal, because vigocli ends with an error then (CL-9).
+ */
+function rostersDiffer(answer: OperatorAnswer): boolean {
   return answer.type === "verify" && !answer.equal;
 }

@@ -104,7 +104,7 @@ function heldToken(run: ScenarioRun, minter: SimProcess, token: SignedEnrollment
   };
 }
 
-/** Steps and expectations know a machine by its new name as soon as it has that. */
+/** Plays `vigo rename`. Steps and expectations know the machine by its new name as soon as the agent has saved it. */
 function rename(run: ScenarioRun, envoy: SimEnvoy, hostname: string, token: SignedEnrollmentToken): void {
   if (envoy.saved === null || !envoy.isUp()) return;
   const { placement, addresses, tlsPin } = envoy.saved.assignment.message;

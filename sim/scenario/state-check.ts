@@ -147,7 +147,7 @@ export function membersText(run: ObservedRun): string {
   return groupedText(run, namesSeen, (names, by) => `${by.join(", ")} ${by.length === 1 ? "has" : "have"} ${names}`);
 }
 
-/** The policy that each member gives. */
+/** The policy that each member serves, as text. */
 export function policiesText(run: ObservedRun): string {
   return groupedText(
     run,

@@ -12,7 +12,10 @@ export const stepForms = kinds.map(({ form }) => form) as [Form, ...Form[]];
 export const stepSchema = z.discriminatedUnion("do", stepForms);
 export type Step = z.infer<typeof stepSchema>;
 
-/** Written with a method, so that a kind of one form fits. `kindOf` gives each kind only the steps of its form. */
+/**
+ * A kind of step, whatever its form. `play` is a method because TypeScript then accepts a kind that takes only its own
+ * form. That is safe, as `kindOf` passes each kind only the steps of its form.
+ */
 interface AnyKind {
   play(step: Step, operator: Operator): void;
   readonly notReal?: string;

@@ -1,4 +1,7 @@
-/** Runs at whose end nothing has to be settled, so that the oracles of the final state are off (SM-42). */
+/**
+ * Finds the runs that cannot be expected to settle by their end. The oracles of the final state are off for them
+ * (SM-42).
+ */
 import { endOfFault } from "./bounds.ts";
 import type { ScenarioRun } from "./scenario-run.ts";
 
@@ -16,10 +19,13 @@ const blockingFaults: ReadonlySet<string> = new Set([
   "pause",
 ]);
 
-/** Scenarios of releases that judged nothing after a `heal` may leave less time than bolts need. */
+/**
+ * The time that bolts need to settle after a `heal`. Scenarios for earlier releases, which judged nothing after a
+ * `heal`, may leave less.
+ */
 const afterHealUs = 300_000_000;
 
-/** Null when the final state is judged. */
+/** The reason why the final state is not judged; null when it is. */
 export function whyUnjudged({ scenario, world }: ScenarioRun): string | null {
   const faults = scenario.steps.filter((event) => "fault" in event);
   const lasting = faults.filter((one) => blockingFaults.has(one.fault) && endOfFault(one) === one.at);
@@ -27,7 +33,7 @@ export function whyUnjudged({ scenario, world }: ScenarioRun): string | null {
   const endless = lasting.find(({ at }) => at >= lastHealUs);
   if (endless !== undefined) return `the fault ${endless.fault} never ends`;
   if (lasting.length > 0 && scenario.settle < afterHealUs) return "after a heal, settle has to be at least 5m";
-  // Each overwrites the other's PROFILE.
+  // Two servers with one key keep overwriting each other's PROFILE.
   const keys = world.processes.filter((process) => process.isUp()).map(({ id }) => id);
   return new Set(keys).size < keys.length ? "two servers run with one key" : null;
 }

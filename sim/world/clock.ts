@@ -29,7 +29,7 @@ export class SimClock {
     return epochMs + Math.floor(this.monotonic(simulatedUs) / 1_000) + this.#offsetMs;
   }
 
-  /** Moves the wall clock forward, or back below zero. */
+  /** Moves the wall clock forward, or back for a negative amount. */
   jump(byMs: number): void {
     this.#offsetMs += byMs;
   }

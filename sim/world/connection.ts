@@ -1,8 +1,8 @@
 /**
- * One stream between two machines: messages arrive in the order sent or not at all, late when segments are lost, held
- * while the way is cut. Each end learns by itself that the stream is gone.
+ * One stream between two machines: messages arrive in the order sent or not at all. Lost segments delay them, and they
+ * wait while the link is cut. Each end learns by itself that the stream is gone.
  *
- *   open --way cut for the keepalive, process dead, closed by an end--> gone     (each end: up --notices--> down)
+ *   open --link cut for the keepalive, process dead, closed by an end--> gone     (each end: up --notices--> down)
  */
 import type { BoltId } from "../../src/core/kernel/id.ts";
 import { required } from "../../src/core/kernel/assert.ts";
@@ -45,12 +45,13 @@ export interface End {
   readonly epoch: number;
   /** Whether its process considers the stream open. */
   isUp: boolean;
-  /** Whether its process knows of the stream; streams of strangers are not announced. */
+  /** Whether its process knows of the stream. A stream from a stranger, a bolt that is no peer, is not announced. */
   isAnnounced: boolean;
   /** The arrival of the last message sent to this end, µs. */
   lastArrivalUs: number;
+  /** Messages to this end that wait until the link is no longer cut. */
   readonly blocked: Message[];
-  /** The calls that its process has not answered, and until when their caller waits, µs. */
+  /** The calls that its process has not answered yet: by id, the time at which the caller gives up, µs. */
   readonly served: Map<number, number>;
 }
 
@@ -89,7 +90,7 @@ export class Connection {
     return this.ends[this.sideOf(index) === 0 ? 1 : 0].endpoint;
   }
 
-  /** False for a frame that is too large. One that is passed by reference has no size. */
+  /** Whether the frame is small enough to be sent. A frame that is passed by reference has no size, and always is. */
   carries(packet: Pick<Packet<Frame>, "bytes">): boolean {
     return !this.#network.inBytes || packet.bytes().length <= frameBytesMax;
   }
@@ -105,7 +106,7 @@ export class Connection {
     this.#send(side, { type: "request", id, packet, timeout });
     const { loop } = this.#network;
     loop.schedule(loop.nowUs + timeout, events.timeout, from, this.peerOf(from).index, () => {
-      this.#end(id, { ok: false, why: "late", perhapsDone: true });
+      this.#endCall(id, { ok: false, why: "late", perhapsDone: true });
     });
   }
 
@@ -124,7 +125,7 @@ export class Connection {
       case "request":
         return this.#deliverRequest(side, from, message, refuse);
       case "reply":
-        return this.#end(message.id, { ok: true, reply: message.packet });
+        return this.#endCall(message.id, { ok: true, reply: message.packet });
     }
   }
 
@@ -155,7 +156,7 @@ export class Connection {
     }
   }
 
-  /** An end of a closed stream notices now, if it has not yet. */
+  /** Makes one end notice at once that the stream is closed, unless it has already. */
   noticeNow(index: number): void {
     const { loop } = this.#network;
     loop.schedule(loop.nowUs, events.stream, index, this.peerOf(index).index, () => this.#notice(this.sideOf(index)));
@@ -234,7 +235,7 @@ export class Connection {
     return this.#network.conditions.link(this.peerOf(index).index, index).cutsStreams;
   }
 
-  #end(id: number, outcome: CarrierOutcome): void {
+  #endCall(id: number, outcome: CarrierOutcome): void {
     const call = this.#calls.get(id);
     if (call === undefined) return;
     this.#calls.delete(id);
@@ -244,7 +245,7 @@ export class Connection {
 
   #endCallsOf(side: 0 | 1): void {
     for (const [id, call] of Array.from(this.#calls)) {
-      if (call.side === side) this.#end(id, { ok: false, why: "unreachable", perhapsDone: true });
+      if (call.side === side) this.#endCall(id, { ok: false, why: "unreachable", perhapsDone: true });
     }
   }
 }

@@ -1,4 +1,4 @@
-/** The services of the simulated world for its processes and agents. */
+/** The interfaces through which simulated processes and agents use the world around them. */
 import type { Bolt } from "../../src/core/bolt/bolt.ts";
 import type { Effect, Input } from "../../src/core/bolt/machine.ts";
 import type { Observer } from "../../src/core/driver/driver.ts";
@@ -28,7 +28,7 @@ export interface JoinCall {
 /** Called with every input of every bolt and its effects. */
 export type Watch<Process> = (process: Process, input: Input, now: Micros, effects: readonly Effect[]) => void;
 
-/** `Process` is the simulated process itself. */
+/** The services of the world for a process. `Process` stands for `SimProcess`, which imports this file. */
 export interface ProcessContext<Process> {
   readonly loop: Loop;
   readonly random: SimRandom;

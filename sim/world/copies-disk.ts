@@ -6,26 +6,28 @@ import type { CopyOperation, CopyOutcome } from "../../src/core/protocol/durable
 import type { DiskHost } from "./disk-store.ts";
 import type { SimDisk } from "./disk.ts";
 
-/** Few, so that the seeds of small worlds have many pages. */
+/** The records in one page of a seed. They are few, so that even small worlds send many pages. */
 const pageRecords = 8;
 
 interface CopiesWatcher {
-  /** `isSynced`: false when the process is told that it failed. */
+  /**
+   * Called for each operation that was carried out. `isSynced` is false when its sync is reported as failed.
+   */
   onPerformed(bolt: BoltId, operation: CopyOperation, isSynced: boolean): void;
   onRestored(): void;
 }
 
 export class CopiesDisk {
   stored = new StoredCopies();
-  /** Room is left for the bolt's own writes only. */
+  /** Whether copies find no more room. The bolt's own writes still succeed. */
   isFull = false;
   /** For the oracles. */
   readonly watchers: CopiesWatcher[] = [];
-  /** Kept beside the key, so it survives the disk. */
+  /** How the bolt finds its standby. A real server keeps this beside its key, so it survives the loss of the disk. */
   #contact: StandbyContact | null = null;
   readonly #disk: SimDisk;
 
-  /** The faults of `disk` strike here too. */
+  /** The faults of `disk` apply to the copies too. */
   constructor(disk: SimDisk) {
     this.#disk = disk;
   }
@@ -36,14 +38,17 @@ export class CopiesDisk {
     for (const watcher of this.watchers) watcher.onRestored();
   }
 
-  /** Before a start: the database that was taken back replaces the old one, and what a stop left unsynced is synced. */
+  /**
+   * Prepares the database for a start: syncs what a stop left unsynced, and installs a database that was fetched back
+   * from the standby, if there is one.
+   */
   openDatabase(self: BoltId): void {
     this.#disk.crash(this.#disk.unsynced());
     const restored = this.stored.takeRestored(self);
     if (restored !== undefined) this.#disk.restore(restored);
   }
 
-  /** Operations end in order, each after a sync of its own. */
+  /** The port for one life of the process. Operations end in order, each after a sync of its own. */
   port({ schedule, drawSyncUs, onMoment }: DiskHost, restart: () => void): CopiesPort {
     const queue: (() => void)[] = [];
     const sync = (): void =>
@@ -78,7 +83,7 @@ export class CopiesDisk {
     const outcome = this.stored.perform(bolt, operation);
     if (outcome.type !== "failed")
       for (const watcher of this.watchers) watcher.onPerformed(bolt, operation, fault !== "fsync");
-    // A write whose sync failed may be there all the same.
+    // A write whose sync failed may be on the disk all the same.
     return fault === "fsync" ? { type: "failed", why: fault } : outcome;
   }
 }

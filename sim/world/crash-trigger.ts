@@ -1,6 +1,6 @@
 /**
- * Crashes at an exact point: at the n-th effect from now, or at a moment of a write. The process dies right there,
- * between two effects of one step.
+ * Crashes a process at an exact point: at the n-th effect from now, or at a given moment of a write. The process dies
+ * right there, even between two effects of one step.
  */
 import type { Write } from "../../src/core/protocol/durable.ts";
 import type { Body } from "../../src/core/roster/row.ts";

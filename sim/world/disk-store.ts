@@ -3,7 +3,7 @@
  * transaction of the real store does, and outcomes come in the order of the calls.
  *
  *   idle --commit or load--> syncing --done, nothing waits--> idle
- *   stop: what came before has its outcome, later commits fail with "stopped"          unplug: no outcome any more
+ *   stop: earlier requests get their outcome, later commits fail with "stopped"      detach: no more outcomes
  */
 import { assertNever } from "../../src/core/kernel/assert.ts";
 import type { FilePort, StorePort } from "../../src/core/driver/ports.ts";
@@ -28,7 +28,7 @@ export type Schedule = (delayUs: number, run: () => void) => void;
 /** Called at each moment of a commit at which the process may crash; throws to crash it. */
 export type WriteObserver = (moment: WriteMoment, writes: readonly Write[]) => void;
 
-/** What one life of a process gives the stores on its disk. */
+/** The timer, the durations of syncs and the crash points that a running process provides to the stores on its disk. */
 export interface DiskHost {
   readonly schedule: Schedule;
   readonly drawSyncUs: () => number;

@@ -22,7 +22,7 @@ export const emptyDisk: DiskImage = new StoredState();
 
 export class SimDisk {
   #durable = new StoredState();
-  /** The number of the last batch that waits for no sync; numbers are never reused, not even after a crash. */
+  /** The number of the last batch that is durable or lost. Numbers are never reused, not even after a crash. */
   #settled = 0;
   #unsynced: Batch[] = [];
   fault: DiskFault = "none";
@@ -30,7 +30,7 @@ export class SimDisk {
   slowUs = 0;
   /** How often its content was replaced. */
   restores = 0;
-  /** For the oracles of a primary; each call has the content after the change. */
+  /** Lets the oracles of a primary follow this disk. Each call gets the content after the change. */
   watcher: { onDurable(batch: Batch, disk: DiskImage): void; onRestored(disk: DiskImage): void } | null = null;
 
   /** Writes a batch. Returns its number for the later sync, or the failure. */
@@ -53,7 +53,7 @@ export class SimDisk {
     this.#discardUnsynced();
   }
 
-  /** Batches written and not yet durable. */
+  /** The number of batches that are written and not yet durable. */
   unsynced(): number {
     return this.#unsynced.length;
   }
@@ -87,7 +87,7 @@ export class SimDisk {
     return this.#durable.files;
   }
 
-  /** An operation on its file store, durable at once. */
+  /** Performs an operation on the file store of the disk. It is durable at once. */
   perform(operation: FileOperation): FileOutcome {
     const isWrite = operation.type === "import" || operation.type === "write";
     return isWrite && this.fault !== "none" ? { type: "failed", why: this.fault } : this.files.perform(operation);

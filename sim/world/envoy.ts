@@ -1,6 +1,6 @@
 /**
- * A simulated machine with an agent: the core and driver of `vigo`, a disk, and a connection to the bolts. It stands
- * beside one bolt, its site, and shares the conditions of that bolt's links.
+ * A simulated machine with an agent: the core and driver of `vigo`, a disk, and a connection to the bolts. It is placed
+ * beside one bolt, called its site, and shares the conditions of that bolt's links.
  *
  *   up --due--> asks a bolt --answer or timeout--> up        up --crash--> down --start--> up, from its disk
  */
@@ -38,13 +38,16 @@ export type AgentDisk = Pick<SimEnvoy, "saved" | "work" | "unfinished" | "interv
 /** The current request; answers to earlier ones are ignored. */
 interface OpenRequest {
   readonly id: number;
-  /** The timeout of the request, µs. */
+  /** The moment at which the request times out, µs. */
   readonly lateUs: number;
   /** The placement that a check-in presents. */
   readonly held: Placement | null;
 }
 
-/** It implements its driver's ports itself: separate objects for tens of thousands of agents would take much memory. */
+/**
+ * The machine implements its driver's ports itself, because separate objects for tens of thousands of agents would take
+ * much memory.
+ */
 export class SimEnvoy implements AgentPorts {
   // The fields that every check-in reads come first, to touch few cache lines.
   readonly id: EnvoyId;
@@ -54,13 +57,13 @@ export class SimEnvoy implements AgentPorts {
   #armedMs: number | null = null;
   /** The index of the bolt beside it. */
   site: number;
-  /** It was told to wait for an operator, and has got only refusals since. */
+  /** Whether it was told to wait for an operator, and has got only refusals since. */
   isUnconfirmed = false;
   /** The id of the current request. */
   #requestId = 0;
   /** Counts starts and crashes, so that events of an earlier process are ignored. */
   #life = 0;
-  /** The content of its disk, with `work` and `unfinished`. */
+  /** The enrollment on its disk. `AgentDisk` lists the other fields that are on the disk. */
   saved: SavedEnrollment | null = null;
   /** The bolt at the other end of its open stream. */
   servedBy: Bolt | null = null;
@@ -71,9 +74,9 @@ export class SimEnvoy implements AgentPorts {
   servedMs: number | null = null;
   /** The check-in interval that its owner set last. */
   interval: Micros | null = null;
-  /** The span that its owner named with it. */
+  /** The time over which it spreads its reconnect after a restart of its owner, as that owner last set it. */
   spreadMs: number | null = null;
-  /** The code of the last refusal; null when a later answer was none. */
+  /** The code of the refusal in the last answer; null when that answer was no refusal. */
   refusal: string | null = null;
   /** The type of answers that get lost on their way to it; null for none. */
   lostAnswerType: AgentReply["type"] | null = null;
@@ -89,7 +92,7 @@ export class SimEnvoy implements AgentPorts {
   #crashPoint: { left: number; readonly isAfter: boolean } | null = null;
   /** The current hostname; its bolt knows the one it enrolled with. */
   hostname: string;
-  /** On its disk: the hostnames that it asked for, and has not got. */
+  /** The new hostnames that it has asked for and not yet got. They survive a restart. */
   askedNames: readonly string[] = noNames;
   onRenamed: ((hostname: string) => void) | null = null;
   readonly enrollment: NonNullable<AgentBoot["enrollment"]>;
@@ -130,13 +133,13 @@ export class SimEnvoy implements AgentPorts {
     return { saved, work, unfinished, interval, spreadMs };
   }
 
-  /** Replaces the disk while the agent is down; the last served placement says nothing any more. */
+  /** Replaces the disk while the agent is down. The last served placement is forgotten, as the disk may be older. */
   restore(disk: AgentDisk): void {
     this.servedPlacement = null;
     Object.assign(this, disk);
   }
 
-  /** Starts from its disk; with `rename` it first asks for that. */
+  /** Starts the agent from its disk. With `rename` it first enrolls again, under that hostname. */
   start(rename?: SimEnvoy["enrollment"]): void {
     if (this.#driver !== null) return;
     const boot = {
@@ -165,7 +168,9 @@ export class SimEnvoy implements AgentPorts {
     this.#crashPoint = null;
   }
 
-  /** Its bolt notices at once; no later check-in of this agent overtakes that. */
+  /**
+   * Closes the stream to its bolt. The bolt notices at once, so that no later check-in of this agent overtakes that.
+   */
   #endStream(): void {
     const { loop } = this.#context;
     const bolt = this.servedBy;
@@ -210,7 +215,7 @@ export class SimEnvoy implements AgentPorts {
     });
   }
 
-  /** Follows the exit of a bolt's process. After a power cut nothing closes the connection: an unanswered ping does. */
+  /** Called when a bolt's process has ended. After a power cut the agent notices that only by an unanswered ping. */
   onBoltExit(bolt: Bolt, from: SimProcess, withPower: boolean): void {
     if (this.servedBy !== bolt || this.#driver === null) return;
     const way = withPower ? null : agentDelayUs(this.#context, from.index, this.site);
@@ -254,7 +259,7 @@ export class SimEnvoy implements AgentPorts {
   saveEnrollment(saved: SavedEnrollment): void {
     this.#later(syncUs, () => {
       this.#write(() => {
-        // Sent on by another bolt than its owner, which may learn of that only later (PL-27).
+        // If another bolt than its owner redirected the agent, the owner may learn of the move only later (PL-27).
         const held = this.placement();
         const { issuer, placement } = saved.assignment.message;
         const isRaised = held?.fence === placement.fence && held.generation < placement.generation;
@@ -384,7 +389,7 @@ export class SimEnvoy implements AgentPorts {
     if (id !== this.#requestId) return;
     this.#requestId++;
     this.#context.loop.probe?.onAgentOutcome(this.hostname, outcome);
-    // The agent closes a connection without an answer.
+    // The agent closes a connection on which it got no answer.
     if (!outcome.ok) this.servedBy = null;
     this.#driver?.onReply(outcome);
   }

@@ -8,9 +8,9 @@ export interface LinkRule {
   readonly from: ReadonlySet<number> | null;
   readonly to: ReadonlySet<number> | null;
   readonly effect:
-    /** Nothing gets through; `multicast` leaves streams alone and the other way round. */
+    /** Nothing of this kind gets through: `multicast` leaves streams alone, and `streams` leaves multicast alone. */
     | { readonly type: "cut"; readonly carries: "all" | "multicast" | "streams" }
-    /** A datagram is lost, a segment of a stream sent again; `burst` more go with it. */
+    /** A datagram is lost, and the next `burst` ones with it. A lost segment of a stream is sent again. */
     | { readonly type: "loss"; readonly perMillion: number; readonly burst: number; readonly multicastOnly: boolean }
     | { readonly type: "delay"; readonly minUs: number; readonly maxUs: number }
     | { readonly type: "duplicate"; readonly perMillion: number }
@@ -22,7 +22,7 @@ export interface LinkRule {
     | { readonly type: "mtu"; readonly bytes: number };
 }
 
-/** All rules of one link together. */
+/** The combined effect of all rules on one link. */
 export interface LinkState {
   readonly cutsMulticast: boolean;
   readonly cutsStreams: boolean;
@@ -38,7 +38,7 @@ export interface LinkState {
   readonly mtuBytes: number;
 }
 
-/** Bolts a world can hold: the table of links is this many squared at most. */
+/** The most bolts in one world. A link is keyed by `from * boltsMax + to`. */
 export const boltsMax = 1_024;
 
 export class LinkConditions {

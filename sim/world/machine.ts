@@ -20,7 +20,7 @@ interface SimResource {
 export class Catalogs {
   readonly #read = new Map<string, readonly SimResource[] | null>();
 
-  /** Null when it cannot be read. */
+  /** The resources of a catalog; null when it cannot be decoded. */
   resources({ fingerprint, bytes }: Catalog): readonly SimResource[] | null {
     const known = this.#read.get(fingerprint);
     if (known !== undefined) return known;

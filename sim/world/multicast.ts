@@ -21,17 +21,18 @@ export class Multicast {
   sentBytes = 0;
   receivedBytes = 0;
   readonly #loop: Loop;
-  readonly #chance: SimRandom;
-  readonly #weather: LinkConditions;
+  readonly #random: SimRandom;
+  readonly #conditions: LinkConditions;
   readonly #inBytes: boolean;
   readonly #segments: number[] = [];
+  /** By link, how many more datagrams the current burst of losses drops. */
   readonly #bursts = new Map<number, number>();
   readonly #watched = new Map<number, Captured[]>();
 
   constructor(loop: Loop, random: SimRandom, conditions: LinkConditions, inBytes: boolean) {
     this.#loop = loop;
-    this.#chance = random;
-    this.#weather = conditions;
+    this.#random = random;
+    this.#conditions = conditions;
     this.#inBytes = inBytes;
   }
 
@@ -47,7 +48,7 @@ export class Multicast {
     if (kept !== undefined && kept.length < capturedMax) kept.push({ from, bytes: packet.bytes() });
     if (this.#inBytes) this.sentBytes += packet.bytes().length;
     for (let to = 0; to < this.#segments.length; to++) {
-      if (to !== from && this.#segments[to] === segment) this.#copy(from, to, packet);
+      if (to !== from && this.#segments[to] === segment) this.#sendCopy(from, to, packet);
     }
   }
 
@@ -66,8 +67,8 @@ export class Multicast {
     return this.#watched.get(bolt) ?? [];
   }
 
-  #copy(from: number, to: number, packet: Packet<DatagramMessage>): void {
-    const link = this.#weather.link(from, to);
+  #sendCopy(from: number, to: number, packet: Packet<DatagramMessage>): void {
+    const link = this.#conditions.link(from, to);
     const pair = from * boltsMax + to;
     const probe = this.#loop.probe?.network;
     if (link.cutsMulticast) return probe?.onDatagram(from, to, packet, "cut");
@@ -75,15 +76,15 @@ export class Multicast {
     if (link.mtuBytes !== Infinity && packet.bytes().length > link.mtuBytes)
       return probe?.onDatagram(from, to, packet, "mtu");
     this.#deliver(link, pair, from, to, packet);
-    if (this.#chance.chance(randomStreams.duplicate, pair, link.duplicatePerMillion)) {
+    if (this.#random.chance(randomStreams.duplicate, pair, link.duplicatePerMillion)) {
       this.#deliver(link, pair, from, to, packet);
     }
   }
 
   #deliver(link: LinkState, pair: number, from: number, to: number, packet: Packet<DatagramMessage>): void {
-    let delayUs = link.minUs + (link.spanUs > 0 ? this.#chance.below(randomStreams.delay, pair, link.spanUs) : 0);
-    if (this.#chance.chance(randomStreams.reorder, pair, link.reorderPerMillion)) {
-      delayUs += this.#chance.below(randomStreams.reorder, pair, link.reorderUs + 1);
+    let delayUs = link.minUs + (link.spanUs > 0 ? this.#random.below(randomStreams.delay, pair, link.spanUs) : 0);
+    if (this.#random.chance(randomStreams.reorder, pair, link.reorderPerMillion)) {
+      delayUs += this.#random.below(randomStreams.reorder, pair, link.reorderUs + 1);
     }
     const arrival = this.#arrival(link, pair, packet);
     this.#loop.schedule(this.#loop.nowUs + delayUs, events.datagram, to, from, arrival);
@@ -91,9 +92,9 @@ export class Multicast {
   }
 
   #arrival(link: LinkState, pair: number, packet: Packet<DatagramMessage>): Received<DatagramMessage> {
-    if (this.#chance.chance(randomStreams.corrupt, pair, link.corruptPerMillion)) {
+    if (this.#random.chance(randomStreams.corrupt, pair, link.corruptPerMillion)) {
       const bytes = packet.bytes().slice();
-      const bit = this.#chance.below(randomStreams.corrupt, pair, bytes.length * 8);
+      const bit = this.#random.below(randomStreams.corrupt, pair, bytes.length * 8);
       bytes[bit >> 3] = (bytes[bit >> 3] ?? 0) ^ (1 << (bit & 7));
       return { bytes };
     }
@@ -109,7 +110,7 @@ export class Multicast {
       this.#bursts.set(pair, left - 1);
       return true;
     }
-    const isLost = this.#chance.chance(randomStreams.loss, pair, link.datagramLossPerMillion);
+    const isLost = this.#random.chance(randomStreams.loss, pair, link.datagramLossPerMillion);
     if (isLost && link.burst > 0) this.#bursts.set(pair, link.burst);
     return isLost;
   }

@@ -13,7 +13,7 @@ import { toMs, type Micros } from "../../src/core/kernel/time.ts";
 import { recoveryEveryMs, recoveryRestMs } from "../../src/adapters/store/recovery-pace.ts";
 import { Codec } from "../../src/core/driver/codec.ts";
 import { Driver, type DriverParts, type Observer } from "../../src/core/driver/driver.ts";
-import type { CarrierOutcome, FilePort, Ports, StorePort } from "../../src/core/driver/ports.ts";
+import type { FilePort, Ports, StorePort } from "../../src/core/driver/ports.ts";
 import type { Signer } from "../../src/core/wire/signatures.ts";
 import { noteTexts, type Belonging, type BoltConfig, type Note } from "../../src/core/rooms/context.ts";
 import { belongingIn } from "../../src/core/rooms/membership/lost-database.ts";
@@ -57,22 +57,25 @@ export class SimProcess implements Endpoint {
   readonly index: number;
   readonly name: string;
   readonly signer: Signer;
-  /** While it works off what came during a pause. */
+  /** True while the process handles the inputs that arrived during a pause. */
   isResuming = false;
   readonly #context: ProcessContext<SimProcess>;
+  /** The actions that wait for the end of a pause. */
   readonly #inbox: ((driver: Driver) => void)[] = [];
   readonly #exitListeners: (() => void)[] = [];
   #state: State = { phase: "down" };
-  #former: Belonging | null = null; // Beside the key, so it outlives the disk (AD-28).
+  /** The spanner that it last belonged to. A real server keeps this beside its key, so it outlives the disk (AD-28). */
+  #former: Belonging | null = null;
   #epoch = 0;
-  /** The life in which a write failed last, and the earliest moment at which this one may recover (SV-33). */
+  /** The epoch of the last process in which a write failed. */
   #failedEpoch = 0;
+  /** The earliest moment at which the current process may restart to recover from a failed write (SV-33). */
   #restsUntilUs = 0;
   /** Counts deadline events over all lives, so that their ids are unique. */
   #armings = 0;
   /** Counts actions on the process, to know whether `#lastStatus` is current. */
   #actions = 0;
-  #lastStatus: { readonly atUs: number; readonly runs: number; readonly status: StatusReport | null } | null = null;
+  #lastStatus: { readonly atUs: number; readonly actions: number; readonly status: StatusReport | null } | null = null;
 
   constructor(index: number, name: string, signer: Signer, config: BoltConfig, context: ProcessContext<SimProcess>) {
     this.index = index;
@@ -111,8 +114,8 @@ export class SimProcess implements Endpoint {
   /** Its answer to `spanner status`, cached until its state may have changed. */
   status(): StatusReport | null {
     const atUs = this.#context.loop.nowUs;
-    if (this.#lastStatus?.atUs !== atUs || this.#lastStatus.runs !== this.#actions) {
-      this.#lastStatus = { atUs, runs: this.#actions, status: this.bolt()?.view(this.#now()) ?? null };
+    if (this.#lastStatus?.atUs !== atUs || this.#lastStatus.actions !== this.#actions) {
+      this.#lastStatus = { atUs, actions: this.#actions, status: this.bolt()?.view(this.#now()) ?? null };
     }
     return this.#lastStatus.status;
   }
@@ -319,9 +322,7 @@ export class SimProcess implements Endpoint {
         },
         push: (to, timeout, done) => {
           this.#effect(marks.push, nobody, 0);
-          context.push(this, to, timeout, (isDelivered) => {
-            if (epoch === this.#epoch) this.run(() => done(isDelivered));
-          });
+          context.push(this, to, timeout, this.#whileAlive(epoch, done));
         },
         followKeyring: (keyring) => context.streams.followKeyring(this, keyring),
       },
@@ -339,7 +340,8 @@ export class SimProcess implements Endpoint {
     };
   }
 
-  #whileAlive(epoch: number, done: (outcome: CarrierOutcome) => void): (outcome: CarrierOutcome) => void {
+  /** Wraps a callback so that it runs on the process of this epoch, and not at all once that has ended. */
+  #whileAlive<Outcome>(epoch: number, done: (outcome: Outcome) => void): (outcome: Outcome) => void {
     return (outcome) => {
       if (epoch === this.#epoch) this.run(() => done(outcome));
     };
@@ -350,7 +352,7 @@ export class SimProcess implements Endpoint {
     this.#context.onNote(this, note);
   }
 
-  /** As vigosrv does after a failed write: it looks at the disk now and then, and begins anew once that is well. */
+  /** Recovers from a failed write as vigosrv does: checks the disk now and then, and restarts once it works again. */
   #recoverLater(): void {
     const { loop } = this.#context;
     this.#failedEpoch = this.#epoch;

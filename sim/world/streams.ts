@@ -1,5 +1,6 @@
 /**
- * The streams between all machines: dialling, handshakes, streams of strangers, and lost connections.
+ * The streams between all machines: dialling, handshakes, lost connections, and streams of strangers (bolts that the
+ * accepting bolt does not have as peers).
  *
  *   wanted --dial, address by address--> hello --both in one spanner, not removed--> open
  *     ^                                    | refused, wrong key, nobody there, cut                |
@@ -35,7 +36,7 @@ export interface Directory {
   byAddress(address: string): Endpoint | undefined;
   /** The refusal of a forbidden request of a stranger; null for an allowed one. */
   refuseStranger(frame: Received<Frame>): Packet<Frame> | null;
-  /** The row that ended the membership of a key, to be shown to it; null when there is none. */
+  /** The row that ended a bolt's membership, to be sent to that bolt when it dials; null when there is none. */
   packRow(keyring: Keyring, bolt: BoltId): Packet<Frame> | null;
 }
 
@@ -118,7 +119,7 @@ export class Streams {
     }
   }
 
-  /** Whether a stream to that bolt is open and carries both ways. */
+  /** Whether a stream to that bolt is open and works in both directions. */
   isLinked(from: Endpoint, to: BoltId): boolean {
     const connection = this.#current(from, to);
     return connection?.isOpen === true && connection.cutSinceUs === null;
@@ -150,6 +151,7 @@ export class Streams {
     this.#after(waitUs + jitterUs, endpoint.index, () => this.#dial(endpoint, peer, links, 0));
   }
 
+  /** Tries the peer's address with the index `at`, and then the following ones. */
   #dial(endpoint: Endpoint, peer: BoltId, links: PeerLinks, at: number): void {
     if (this.#links.get(endpoint.index) !== links) return;
     if (endpoint.isPaused())
@@ -167,7 +169,8 @@ export class Streams {
       if (this.#links.get(endpoint.index) !== links) return;
       if (target.isPaused() || this.#isCut(endpoint, target))
         return this.#after(connectTimeoutUs, endpoint.index, next);
-      if (this.#handshake(endpoint, target, peer, links)) links.dialling.delete(peer);
+      const isOpen = this.#handshake(endpoint, target, peer, links);
+      if (isOpen) links.dialling.delete(peer);
       else next();
     });
   }
@@ -180,14 +183,14 @@ export class Streams {
     this.#dialSoon(endpoint, peer, Math.min(longestWaitUs, firstWaitUs * 2 ** Math.min(failures, 10)));
   }
 
-  /** The hello of both sides; true when the stream is open. */
+  /** Performs the handshake and opens the stream, unless one side refuses. Returns whether a stream is open then. */
   #handshake(dialler: Endpoint, acceptor: Endpoint, peer: BoltId, links: PeerLinks): boolean {
     const theirs = this.#links.get(acceptor.index);
     if (acceptor.id !== peer || theirs === undefined || !acceptor.isUp()) return false;
     if (theirs.keyring.genesis === null || theirs.keyring.genesis !== links.keyring.genesis) return false;
-    const shown = this.#directory.packRow(theirs.keyring, dialler.id);
-    if (shown !== null) {
-      dialler.run((driver) => driver.onMessage(peer, shown));
+    const departure = this.#directory.packRow(theirs.keyring, dialler.id);
+    if (departure !== null) {
+      dialler.run((driver) => driver.onMessage(peer, departure));
       return false;
     }
     if (links.current.get(peer)?.isOpen === true && theirs.current.get(dialler.id)?.isOpen === true) return true;

@@ -83,7 +83,7 @@ export class SimWorld {
   /** A cache of addresses, cleared when a machine is added or moved. */
   readonly #addresses = new Map<string, SimProcess>();
   readonly #indexes = new Map<BoltId, number>();
-  /** Counts removed clones too, so that no two machines share random draws. */
+  /** The number of machines made so far, including removed clones, so that no two machines share random draws. */
   #envoysMade = 0;
   readonly #envoysById = new Map<EnvoyId, SimEnvoy>();
   readonly #processContext: ProcessContext<SimProcess>;
@@ -154,19 +154,19 @@ export class SimWorld {
   }
 
   /** Adds a second machine with the key and disk of another, beside the same bolt, and starts it. */
-  addClone(of: SimEnvoy): SimEnvoy {
-    const original = this.#makeEnvoy(of.signer, of.site, of.enrollment);
-    original.hostname = of.hostname;
-    original.restore(of.image());
-    original.start();
-    return original;
+  addClone(original: SimEnvoy): SimEnvoy {
+    const clone = this.#makeEnvoy(original.signer, original.site, original.enrollment);
+    clone.hostname = original.hostname;
+    clone.restore(original.image());
+    clone.start();
+    return clone;
   }
 
   /** Removes cloned machines for good. */
-  removeClones(twins: readonly SimEnvoy[]): void {
-    for (const original of twins) {
-      original.crash();
-      this.envoys.splice(this.envoys.indexOf(original), 1);
+  removeClones(clones: readonly SimEnvoy[]): void {
+    for (const clone of clones) {
+      clone.crash();
+      this.envoys.splice(this.envoys.indexOf(clone), 1);
     }
   }
 
@@ -198,7 +198,7 @@ export class SimWorld {
     this.loop.run(untilUs);
   }
 
-  /** Called after a change of rules. */
+  /** Call this after the rules of links have changed, or a process was paused or resumed. */
   conditionsChanged(): void {
     this.streams.onConditions();
   }
@@ -247,7 +247,7 @@ export class SimWorld {
     }
     if (this.#touched.length === 0) return;
     this.onStep?.(this.#touched);
-    // Setting the length would give the memory of the list away, after each event.
+    // Setting the length to 0 would free the memory of the list, which the next event would allocate again.
     while (this.#touched.pop() !== undefined);
   }
 
@@ -259,6 +259,7 @@ export class SimWorld {
     };
   }
 
+  /** Whether a frame is the request `present-ancestry`, the only one that a stranger may send. */
   #isPresenting(arrival: Received<Frame>): boolean {
     if (!("message" in arrival)) return isPresenting(arrival.bytes);
     return arrival.message.type === "request" && arrival.message.request.type === "present-ancestry";

@@ -8,7 +8,7 @@ import { reportEnd, type MachineContext } from "./machine-context.ts";
 import { kill, pause, type LogLine, type Running } from "./programs.ts";
 import { copyFolder } from "./server.ts";
 
-/** What `vigo enroll` is given. */
+/** The arguments of `vigo enroll`. */
 export interface Enrollment {
   readonly token: string;
   /** HOST:PORT of the bolt that is asked first. */
@@ -16,14 +16,14 @@ export interface Enrollment {
 }
 
 const stateFolder = ".vigo";
-/** `vigo enroll` gives up, where a simulated agent goes on asking: so it is run again. */
+/** `vigo enroll` gives up after this time and is then run again, because a simulated agent never stops asking. */
 const enrollFor = "5s";
 const enrollAgainUs = 5_000_000;
 
 export class RealAgent {
   hostname: string;
   readonly root: string;
-  /** The code with which it was turned away last. */
+  /** The code of its last refusal; null once it has succeeded since. */
   refusal: string | null = null;
   /** The server on whose side of the network it is. */
   readonly beside: number;
@@ -31,7 +31,7 @@ export class RealAgent {
   readonly #ctx: MachineContext;
   readonly #failing = new Set<string>();
   #running: Running | null = null;
-  /** Counts its starts and crashes; what an earlier life has planned is dropped. */
+  /** Counts its starts and crashes, so that work planned before the last of them is dropped. */
   #life = 0;
   #isUp = false;
 
@@ -44,17 +44,17 @@ export class RealAgent {
     for (const folder of ["etc", "srv"]) mkdirSync(join(root, folder), { recursive: true });
   }
 
-  /** Its place, as its disk has it now. */
+  /** The enrollment that is on its disk now. */
   get saved(): SavedEnrollment | null {
     const folder = join(this.root, stateFolder);
     return existsSync(folder) ? new StateDir(folder, () => undefined).loadPlace() : null;
   }
 
-  /** Enrolls it, unless it has a place, and runs it. Does nothing while it is up. */
+  /** Enrolls the agent, unless it is enrolled, and runs it. Does nothing while it is up. */
   start(): void {
     if (this.#isUp) return;
     this.#isUp = true;
-    this.#ctx.schedule.begin(this.#live(++this.#life));
+    this.#ctx.schedule.begin(this.#enrollAndRun(++this.#life));
   }
 
   async crash(): Promise<void> {
@@ -70,11 +70,12 @@ export class RealAgent {
     this.start();
   }
 
-  /** Whether it has the new name afterwards. */
+  /** Runs `vigo rename` while the agent is stopped. Resolves to whether it has the new name afterwards. */
   async rename(hostname: string, token: string): Promise<boolean> {
     if (!this.#isUp || this.saved === null) return false;
     await this.restart(async () => {
-      if (await this.#ask(["rename", "--token", token], hostname)) this.hostname = hostname;
+      const isRenamed = await this.#runCommand(["rename", "--token", token], hostname);
+      if (isRenamed) this.hostname = hostname;
     });
     return this.hostname === hostname;
   }
@@ -83,7 +84,7 @@ export class RealAgent {
     const resume = this.#running && pause(this.#running);
     await this.#ctx.schedule.pause(20);
     copyFolder(this.root, image, stateFolder);
-    // On another machine its lock would name no process; here it names the original's.
+    // The lock is left out: on another machine it would name no process, but here it names the original's.
     const state = join(image, stateFolder);
     for (const name of existsSync(state) ? readdirSync(state) : [])
       if (name.startsWith("lock.")) rmSync(join(state, name));
@@ -106,17 +107,21 @@ export class RealAgent {
     this.edit(id);
   }
 
-  /** Puts a thing of the other kind in the place of each failing resource, which the agent does not clear away. */
+  /**
+   * Makes the failing resources fail: puts a folder where a file belongs and the reverse, which the agent does not
+   * remove.
+   */
   #placeObstacles(): void {
     for (const id of resourceIds.filter((one) => this.#failing.has(one))) {
-      if (!this.#remove(id)) continue;
+      const isCleared = this.#remove(id);
+      if (!isCleared) continue;
       const obstacle = id.startsWith("file ") ? join(this.#pathOf(id), "obstacle") : this.#pathOf(id);
       mkdirSync(dirname(obstacle), { recursive: true });
       writeFileSync(obstacle, "");
     }
   }
 
-  /** False when an obstacle stands in the place of its folder. */
+  /** Deletes a resource. Returns false when a file has taken the place of its parent folder. */
   #remove(id: string): boolean {
     if (statSync(dirname(this.#pathOf(id)), { throwIfNoEntry: false })?.isFile() === true) return false;
     rmSync(this.#pathOf(id), { recursive: true, force: true });
@@ -127,17 +132,17 @@ export class RealAgent {
     return join(this.root, id.slice(id.indexOf(" ") + 1));
   }
 
-  async #live(life: number): Promise<void> {
+  async #enrollAndRun(life: number): Promise<void> {
     if (life !== this.#life) return;
     const { token, server } = this.enrollment;
     const enroll = ["enroll", "--token", token, "--server", server, `--hostname=${this.hostname}`];
-    const isEnrolled = this.saved !== null || (await this.#ask([...enroll, "--timeout", enrollFor]));
+    const isEnrolled = this.saved !== null || (await this.#runCommand([...enroll, "--timeout", enrollFor]));
     if (life !== this.#life) return;
     if (isEnrolled) return this.#run(life);
-    this.#ctx.schedule.beginAfter(enrollAgainUs, () => this.#live(life));
+    this.#ctx.schedule.beginAfter(enrollAgainUs, () => this.#enrollAndRun(life));
   }
 
-  /** Resolves once it runs. */
+  /** Starts `vigo run`. Resolves once the agent logs that it is running, or has ended. */
   #run(life: number): Promise<void> {
     return new Promise((resolve) => {
       const { ended } = this.#vigo(["run"], ({ msg, code }) => {
@@ -152,7 +157,8 @@ export class RealAgent {
     });
   }
 
-  async #ask(args: readonly string[], ...operands: string[]): Promise<boolean> {
+  /** Runs a command of vigo to its end and records its refusal. Resolves to whether it succeeded. */
+  async #runCommand(args: readonly string[], ...operands: string[]): Promise<boolean> {
     const { status, err } = await this.#vigo([...args, "--", ...operands]).ended;
     this.refusal = status === 0 ? null : (/^([A-Z_]+):/mu.exec(err)?.[1] ?? this.refusal);
     return status === 0;

@@ -16,7 +16,7 @@ export async function performFault(run: RealRun, fault: Fault, drawBelow: Links[
   const { site, schedule } = run;
   const indexOf = (name: string): number => run.server(name).index;
   if (isLinkFault(fault)) {
-    // Due at once, and so in force before the next action.
+    // The change is applied before any other action that is due.
     const onChange = (): void => schedule.first(() => site.applyConditions());
     const at: Links["at"] = (atUs, action) => schedule.at(atUs, action);
     return applyLinkFault({ conditions: site.conditions, indexOf, at, onChange, drawBelow }, fault);
@@ -112,7 +112,7 @@ async function performDiskFault(run: RealRun, server: RealServer, fault: Machine
       return run.schedule.at(fault.until ?? fault.at, () => server.start());
     case "clone":
     case "thief": {
-      // No name of a scenario has a dot.
+      // This cannot collide with an image of the scenario, whose names have no dot.
       const disk = image(fault.fault === "thief" ? fault.image : `${fault.as}.clone`);
       if (fault.fault === "clone") await server.keepImage(disk);
       const clone = await run.addClone(fault.as, server);

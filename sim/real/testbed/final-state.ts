@@ -1,4 +1,7 @@
-/** What a run ends with, as facts that both worlds can state, and the differences between them (RW-5). */
+/**
+ * The final state of a run as facts that a simulated and a real run can both provide, and the differences between two
+ * such states (RW-5).
+ */
 import type { ObservedBolt, ObservedRun } from "../../scenario/observed.ts";
 import { servedBy } from "../../scenario/state-check.ts";
 
@@ -6,7 +9,7 @@ import { servedBy } from "../../scenario/state-check.ts";
 export type Facts = ReadonlyMap<string, string>;
 
 export function factsOf(run: ObservedRun, answered: readonly string[]): Facts {
-  // Phases first: only the first differences are told, and the others mostly follow from these.
+  // Phases come first, because only the first differences are reported and the others mostly follow from these.
   const facts = new Map(
     run.bolts().map((bolt) => [`the phase of ${bolt.name}`, bolt.status()?.phase ?? "down"] as [string, string]),
   );

@@ -1,4 +1,4 @@
-/** What servers and agents know of the real run that they are part of. */
+/** The parts of a real run that its servers and agents use. */
 import type { LogEntry } from "../../scenario/event-log.ts";
 import type { Scenario } from "../../scenario/grammar.ts";
 import type { Ended, Programs } from "./programs.ts";
@@ -15,7 +15,7 @@ export interface MachineContext {
   fail(oracle: string, bolt: string, text: string): void;
 }
 
-/** A program that ends though no fault has ended it is a violation (RW-6). */
+/** Reports a program that ended although no fault ended it. That is a violation (RW-6). */
 export function reportEnd(ctx: MachineContext, machine: string, program: string, { status, err }: Ended): void {
   const lines = err.trim().split("\n");
   const cause = lines.findLast((line) => /^\w*(?:Error|Bug)\b/u.test(line)) ?? lines.at(-1) ?? "";

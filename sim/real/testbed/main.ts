@@ -25,7 +25,7 @@ interface PlayableFile extends ScenarioFile {
   readonly on: RealNetwork;
 }
 
-/** Plays a file on real processes, and gives the runs of both worlds. */
+/** Plays a file on real processes, and returns both its simulated and its real run. */
 type Play = (signal: AbortSignal) => Promise<ReportedRun[]>;
 
 const simulated = { bytes: false, realCrypto: false } as const;
@@ -57,7 +57,10 @@ export async function playFiles(paths: readonly string[], options: RealOptions):
   }
 }
 
-/** Null after a problem. A file that cannot be played is one, unless only its folder was named. */
+/**
+ * The files to play; null after printing a problem. A file that cannot be played is a problem if it was named itself,
+ * and is left out if only its folder was.
+ */
 function playableFiles(paths: readonly string[], options: RealOptions): PlayableFile[] | null {
   const say = (line: string): void => void process.stderr.write(`${line}\n`);
   const opened = openScenarios(paths);
@@ -81,7 +84,7 @@ function playableFiles(paths: readonly string[], options: RealOptions): Playable
   return isRefused || files.length === 0 ? null : files;
 }
 
-/** What this machine lacks for it. */
+/** The refusal that says what this machine lacks to play the file; null when it lacks nothing. */
 function missingFor({ scenario, on }: PlayableFile): Refusal | null {
   const names = serverNames(scenario);
   const forNetwork = on === "netns" ? networkRefusal(2 * names.length) : null;
@@ -109,7 +112,7 @@ async function playAll(plays: readonly Play[], options: RealOptions, stop: Abort
   output.finish();
 }
 
-/** Simulates a file. */
+/** Simulates a file now, and returns the function that plays it on real processes. */
 function prepare(playable: PlayableFile, options: RealOptions): Play {
   const { file, scenario, on } = playable;
   const seed = options.seed ?? scenario.seed;

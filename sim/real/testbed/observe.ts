@@ -1,4 +1,7 @@
-/** A real run as expectations see it: what its servers answered at the last look, and what its agents' disks hold. */
+/**
+ * Gives expectations their view of a real run: what its servers answered when they were last polled (a "look"), and
+ * what its agents' disks hold.
+ */
 import type { EnvoyJson } from "../../../src/adapters/terminal/envoy-listing.ts";
 import type { StatusJson } from "../../../src/adapters/status/status-json.ts";
 import { Bug } from "../../../src/core/kernel/assert.ts";
@@ -15,23 +18,27 @@ import { policyText } from "../../scenario/publish.ts";
 import type { RealRun } from "./real-run.ts";
 import type { RealServer } from "./server.ts";
 
-/** What one server said. Beside its status it is asked only for what some expectation needs. */
+/** The answers of one server at one look. Besides its status, it is asked only for what the run needs. */
 interface View {
   readonly status: StatusJson;
-  /** Those that it serves. */
+  /** The envoys that it serves. */
   readonly envoys: readonly EnvoyJson[];
   readonly invites: readonly InviteJson[];
   readonly hasEvidence: boolean;
-  /** By hostname. */
+  /** The owner of each hostname that an expectation names. */
   readonly owners: Map<string, string | null>;
+  /** The number of stored runs, by hostname. */
   readonly runs: Map<string, number>;
-  /** By the key of another bolt, how many of its envoys this one knows of. */
+  /** How many of another bolt's envoys it knows of, by the key of that bolt. */
   readonly holds: Map<string, number>;
   /** Queries that a member has to answer, and did not. */
   readonly unanswered: string[];
 }
 
-/** Whether something counts that a later look would miss. Looks cost the servers more than their own work does. */
+/**
+ * Whether the scenario depends on passing states, which a later look would miss. Otherwise looks are skipped while
+ * steps are played, because they cost the servers more than their own work does.
+ */
 export function needsEveryLook({ expect, steps }: Scenario): boolean {
   const passing = ["always", "never", "sometimes", "noted", "copy_of"];
   const isPassing = expect.some((one) => passing.some((field) => field in one || field in stateOf(one)));
@@ -43,9 +50,9 @@ export class RealObserver implements ObservedRun {
   readonly #states: readonly State[];
   readonly #views = new Map<RealServer, View | null>();
   readonly #notes = new Set<string>();
-  /** By the digest of a policy. */
+  /** The texts of policies by their digests. */
   readonly #policyTexts = new Map<string, string>();
-  /** By primary, the number of its newest commit at the look before the last. */
+  /** The number of each primary's newest commit at the look before the last. A current copy has reached it. */
   readonly #positions = new Map<RealServer, number>();
 
   constructor(run: RealRun) {
@@ -53,7 +60,7 @@ export class RealObserver implements ObservedRun {
     this.#states = run.scenario.expect.map(stateOf);
   }
 
-  /** Asks all servers. One that is paused is taken to be as it was. */
+  /** Polls all servers. A paused one cannot answer, so its last view is kept. */
   async look(): Promise<void> {
     const looks = [...this.#run.servers.values()].map(async (server) => {
       const position = this.#views.get(server)?.status.pair?.sending?.position;
@@ -129,7 +136,10 @@ export class RealObserver implements ObservedRun {
     return [...this.#run.pending].filter(({ server }) => !server.isPaused).map(({ what }) => what);
   }
 
-  /** At the last look, by server. No answer reads like "none", which many expectations are content with (RW-10). */
+  /**
+   * The queries that members left unanswered at the last look. They are reported because a missing answer reads like an
+   * empty one, which satisfies many expectations (RW-10).
+   */
   unanswered(): (readonly [bolt: string, query: string])[] {
     return [...this.#views].flatMap(([{ name, isPaused }, view]) =>
       view?.status.phase === "member" && !isPaused ? view.unanswered.map((query) => [name, query] as const) : [],
@@ -177,13 +187,13 @@ export class RealObserver implements ObservedRun {
     if ("holds_of" in state && state.on === server.name) {
       const bolt = this.#run.servers.get(state.holds_of)?.id;
       if (bolt === undefined) return;
-      // Of a bolt that is no member it may rightly know nothing.
+      // The query may rightly be refused for a bolt that is no member, so it does not count as unanswered then.
       const asked = view.status.bolts.some(({ id }) => id === bolt) ? { ask } : server;
       view.holds.set(bolt, (await asked.ask("envoy-counts", { bolt }, "envoy-counts"))?.total ?? 0);
     }
   }
 
-  /** The log leaves repeated notes out and rewords some; the metrics have all. */
+  /** Reads the notes from the metrics, because the log leaves repeated notes out and rewords some. */
   async #readNotes(server: RealServer): Promise<void> {
     const metrics = (await server.get("/metrics")) ?? "";
     for (const [, what = ""] of metrics.matchAll(/^vigo_notes_total\{what="(.*)"\}/gmu)) this.#notes.add(what);

@@ -6,7 +6,7 @@ import type { RealRun } from "./real-run.ts";
 import type { RealServer } from "./server.ts";
 
 export interface Order {
-  /** The order and its success, as scenarios call them. */
+  /** The words by which scenarios call the order and its success. */
   readonly name: string;
   readonly success: string;
   /** The id of the step that gets the answer. */
@@ -24,7 +24,7 @@ export function orderOf(request: AdminRequest["type"], success: AdminAnswer["typ
   return { name: orderWords[request], success: answerWords[success], step };
 }
 
-/** vigocli has done its part, and says that some bolts did not answer. */
+/** The code with which vigocli ends when the order was carried out but some bolts did not answer. */
 const partial = "ANSWERS_MISSING";
 
 export function giveOrder(run: RealRun, server: RealServer, order: Order, args: readonly string[]): Promise<Answer> {
@@ -37,7 +37,7 @@ export function giveOrder(run: RealRun, server: RealServer, order: Order, args: 
   });
 }
 
-/** The same for an order that `carryOut` gives in some other way. */
+/** Gives an order through `carryOut`, once its server has started and is not paused, and records the answer. */
 export async function noteOrder(
   run: RealRun,
   server: RealServer,

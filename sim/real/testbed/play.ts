@@ -25,7 +25,7 @@ export interface RealPlay {
   readonly seed: number;
   readonly isStrict: boolean;
   readonly graceMs: number;
-  /** Empty; it gets the data and logs of all machines. */
+  /** An empty folder for the data and logs of all machines. */
   readonly folder: string;
   readonly signal: AbortSignal;
 }
@@ -36,11 +36,11 @@ export interface RealVerdict extends Omit<Verdict, "checkpoints" | "records" | "
 
 /** The longest that the scenario's time stands still for programs that start or have not answered. */
 const workMs = 120_000;
-/** A run is quiet once it has been as it should end at so many checks in a row. */
+/** A run ends early once it has had its expected final state at so many checks in a row. */
 const quietChecks = 3;
 const lookAgainMs = 250;
 
-/** Leaves no process behind. Rejects when `signal` aborts. */
+/** Plays the scenario, and leaves no process behind. Rejects when `signal` aborts. */
 export async function playReal(play: RealPlay): Promise<RealVerdict> {
   const { scenario, on, seed, folder } = play;
   const ended = new AbortController();
@@ -123,7 +123,7 @@ class Referee {
     this.#expectations.check();
   }
 
-  /** Looks until it holds, for the time of grace at most. */
+  /** Polls the servers until the condition holds, or the grace period is over. */
   async #waitFor(holds: () => boolean): Promise<void> {
     const endMs = performance.now() + this.#play.graceMs;
     for (await this.#look(); !holds() && performance.now() < endMs; await this.#look())

@@ -1,4 +1,4 @@
-/** What real processes cannot play, found in the file before anything starts (RW-2). */
+/** Finds the parts of a scenario that real processes cannot play, before anything starts (RW-2). */
 import { loadServerConfig } from "../../../src/adapters/config/find-config.ts";
 import type { Complaint, Path } from "../../../src/adapters/yaml/problem.ts";
 import type { RealNetwork } from "../../cli/report.ts";
@@ -15,7 +15,10 @@ import { serverNames, usualPorts } from "./site.ts";
 
 type Complain = (path: Path, complaint: Complaint) => void;
 
-/** Each is a process of 60 to 100 MiB. On a network, a server's agents have a host beside its own. */
+/**
+ * Each server and agent is a process of 60 to 100 MiB. In network namespaces a server takes two hosts: one for its
+ * agents.
+ */
 const limits = { servers: hostsMax / 2, agents: 100, hours: 1 };
 
 const aimed = "A signal cannot be aimed at a moment inside a process; use crash or agent-crash.";
@@ -41,7 +44,7 @@ const unobservable = {
   busiest_second: "The load of one second depends on this machine.",
 };
 
-/** The places in a scenario that need links of their own. */
+/** The places in a scenario that need network namespaces, because loopback has no links to disturb. */
 export function networkNeeds({ steps, network }: Scenario): Path[] {
   const needs = (event: ScenarioEvent): boolean =>
     "fault" in event && (isLinkFault(event) || ["capture", "replay", "noise", "move"].includes(event.fault));
@@ -83,7 +86,7 @@ function checkSize(scenario: Scenario, complain: Complain): void {
     });
 }
 
-/** The simulator takes some settings that server.yaml does not. */
+/** Refuses the settings that the simulator accepts and server.yaml does not. */
 function checkSettings(scenario: Scenario, complain: Complain): void {
   const address = { host: "127.0.0.1", ...usualPorts };
   for (const name of boltNames(scenario).slice(0, limits.servers)) {

@@ -1,6 +1,6 @@
 /**
- * Loaded before a program of the testbed. The process ends when the testbed does, and its wall clock is the one that
- * the testbed sets.
+ * Node loads this before each program that the testbed starts. It ends the process when the testbed ends, and gives it
+ * the wall clock that the testbed sets.
  */
 import { clockVariable, wallTime, type WallClock } from "./wall-clock.ts";
 

@@ -12,7 +12,7 @@ export interface Launch {
   readonly program: keyof typeof mains;
   readonly args: readonly string[];
   readonly enter: Enter;
-  /** Gets all that it writes to stderr. */
+  /** The file that gets everything the program writes to stderr. */
   readonly logFile: string;
   readonly environment?: Readonly<Record<string, string>>;
   readonly onLog?: (line: LogLine) => void;
@@ -30,7 +30,7 @@ export interface Ended {
   /** The exit code, the signal, or why it did not start. */
   readonly status: number | string;
   readonly out: string;
-  /** The end of it. */
+  /** The last part of what it wrote to stderr. */
   readonly err: string;
 }
 
@@ -78,7 +78,7 @@ export class Programs {
     return running;
   }
 
-  /** Kills all, also those that are started later. */
+  /** Kills all processes, also those that are started later. */
   async close(): Promise<void> {
     this.#isClosed = true;
     while (this.#running.size > 0) await Promise.all([...this.#running].map(kill));
@@ -90,7 +90,10 @@ export async function kill({ child, ended }: Running): Promise<void> {
   await ended;
 }
 
-/** Stops a process; the result lets it go on. So does the end of the testbed, which a stopped one would not notice. */
+/**
+ * Suspends a process, and returns the function that resumes it. A guard process resumes it when the testbed ends, which
+ * a suspended process would not notice.
+ */
 export function pause({ child, ended }: Running): () => void {
   const guard = spawn("/bin/sh", ["-c", 'read -r _; kill -CONT "$0"', String(child.pid)], { detached: true });
   child.kill("SIGSTOP");
@@ -101,7 +104,7 @@ export function pause({ child, ended }: Running): () => void {
   };
 }
 
-/** Null for what is no JSON. */
+/** Parses JSON; null for any other text. */
 export function jsonIn<Value>(text: string): Value | null {
   try {
     return JSON.parse(text) as Value | null;
@@ -110,7 +113,9 @@ export function jsonIn<Value>(text: string): Value | null {
   }
 }
 
-/** Without what would point a program at the user's own servers (RW-8). */
+/**
+ * The environment of the testbed, without the variables that would point a program at the user's own servers (RW-8).
+ */
 function ownEnvironment(): NodeJS.ProcessEnv {
   const isForeign = (name: string): boolean => name.startsWith("VIGO_") || name === "NOTIFY_SOCKET";
   return Object.fromEntries(Object.entries(process.env).filter(([name]) => !isForeign(name)));

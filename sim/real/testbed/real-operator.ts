@@ -1,4 +1,4 @@
-/** The operator of a scenario on real processes: types commands of vigocli, and records the answers for expectations. */
+/** The operator of a scenario on real processes: runs vigocli, and records the answers for expectations. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { secretFileMode } from "../../../src/adapters/os/files.ts";
@@ -23,15 +23,20 @@ import { jsonIn } from "./programs.ts";
 import type { RealRun } from "./real-run.ts";
 import type { RealServer } from "./server.ts";
 
-/** All that takes time goes on beside the schedule, which knows of it. */
+/** Commands take time, so they run in the background of the schedule, which can wait for them. */
 export function realOperator(run: RealRun): Operator<RealAgent> {
   const { schedule } = run;
   const recoveryFile = join(run.folder, "recovery.key");
   const recordAnswer = (id: string | undefined, word: string): void => {
     if (id !== undefined) run.answers.set(id, word);
   };
-  /** `onJson` gets what the command printed; null after a refusal. */
-  const type = <Json>(on: string, order: Order, args: readonly string[], onJson: (json: Json | null) => void): void =>
+  /** Gives an order through vigocli. `onJson` gets what the command printed; null after a refusal. */
+  const runCommand = <Json>(
+    on: string,
+    order: Order,
+    args: readonly string[],
+    onJson: (json: Json | null) => void,
+  ): void =>
     schedule.begin(giveOrder(run, run.server(on), order, args).then(({ out }) => onJson(jsonIn<Json>(out ?? ""))));
   return {
     invites: run.invites,
@@ -43,7 +48,7 @@ export function realOperator(run: RealRun): Operator<RealAgent> {
     recordAnswer,
     give(on, id, { request, success, command, stacks }) {
       if (stacks !== undefined) run.server(on).withRoom(() => writeStacks(run.server(on), stacks));
-      type<{ recoverySeed?: string }>(on, orderOf(request.type, success, id), command, (json) => {
+      runCommand<{ recoverySeed?: string }>(on, orderOf(request.type, success, id), command, (json) => {
         if (json?.recoverySeed !== undefined)
           writeFileSync(recoveryFile, `${json.recoverySeed}\n`, { mode: secretFileMode });
       });
@@ -52,13 +57,13 @@ export function realOperator(run: RealRun): Operator<RealAgent> {
       const server = joiner === undefined ? null : run.server(joiner);
       const bound = server && { for: server.id, name: server.name, patterns: server.settings.patterns.join(",") };
       const command = typed("spanner bolt invite", { ttl: durationText(ttl), ...bound });
-      type<{ code: string; bundle: { mint: RowId } }>(on, orderOf("invite", "invited", id), command, (json) =>
+      runCommand<{ code: string; bundle: { mint: RowId } }>(on, orderOf("invite", "invited", id), command, (json) =>
         onResult(json && heldInvite(run, json.bundle.mint, json.code)),
       );
     },
     createToken(on, pattern, count, { id, onResult }) {
       const command = typed("envoys token create", { count }, pattern);
-      type<{ token: string }>(on, orderOf("token-create", "token-created", id), command, (json) => {
+      runCommand<{ token: string }>(on, orderOf("token-create", "token-created", id), command, (json) => {
         if (json !== null) onResult(heldToken(run, run.server(on), json.token));
       });
     },
@@ -66,7 +71,7 @@ export function realOperator(run: RealRun): Operator<RealAgent> {
       const leaving = run.server(leaver);
       const askSuccessor = (genesis: string): void => {
         const command = ["spanner", "consent", `--genesis=${genesis}`, `--leaver=${leaving.id}`];
-        type<{ key: BoltId; consent: string }>(successor, orderOf("consent", "consent", id), command, (json) => {
+        runCommand<{ key: BoltId; consent: string }>(successor, orderOf("consent", "consent", id), command, (json) => {
           if (json !== null) onResult({ key: json.key, consent: fromHex(json.consent) });
         });
       };
@@ -131,7 +136,7 @@ function heldToken(run: RealRun, minter: RealServer, token: string): HeldToken<R
   };
 }
 
-/** Edits server.yaml and sends HUP. The status says what came of it. */
+/** Edits server.yaml and sends SIGHUP, then polls the status for the outcome of the reload. */
 function reload(run: RealRun, server: RealServer, id: string | undefined, change: SettingChange): Promise<Answer> {
   const { settings } = server;
   if ("patterns" in change) server.settings = { ...settings, ...change };

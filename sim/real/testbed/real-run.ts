@@ -26,14 +26,14 @@ export class RealRun implements MachineContext {
   /** Agents by hostname. */
   readonly envoys = new Map<string, RealAgent>();
   readonly invites = new Map<string, HeldInvite>();
-  /** By their name, the folders with the copies of agents' disks. */
+  /** The folders with the copies of agents' disks, by the name of the copies. */
   readonly agentImages = new Map<string, ReadonlyMap<RealAgent, string>>();
   /** Answers by step id. */
   readonly answers = new Map<string, string>();
   /** The last answer to a join, by server. */
   readonly joinAnswers = new Map<string, string>();
   readonly refusedOrders: RefusedOrder[] = [];
-  /** Orders without an answer so far. */
+  /** The orders that have no answer yet. */
   readonly pending = new Set<{ readonly what: string; readonly server: RealServer }>();
   readonly eventLog = new EventLog();
   readonly violations = new Violations();
@@ -62,7 +62,7 @@ export class RealRun implements MachineContext {
   }
 
   addAgent(hostname: string, beside: number, enrollment: Enrollment): RealAgent {
-    // Hostnames may be hostile, so they name no folder.
+    // Hostnames may be hostile, so the folder is named by a number.
     return new RealAgent(hostname, join(this.folder, "machines", String(++this.#machines)), beside, enrollment, this);
   }
 

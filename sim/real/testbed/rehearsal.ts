@@ -1,4 +1,7 @@
-/** What the simulator tells a real run beforehand: when there is nothing left to wait for, and how it has to end. */
+/**
+ * Plays a scenario in the simulator before its real run, to learn at which moments the real run has to wait for its
+ * programs, and in which state it has to end.
+ */
 import type { Scenario, ScenarioEvent } from "../../scenario/grammar.ts";
 import { observe } from "../../scenario/observe.ts";
 import { play } from "../../scenario/play.ts";
@@ -6,14 +9,19 @@ import type { ScenarioRun } from "../../scenario/scenario-run.ts";
 import { commonFacts, factsOf, type Facts } from "./final-state.ts";
 
 export interface Rehearsal {
-  /** The moments at which expectations are checked. `isIdle`: all orders had their answer, and all agents too. */
+  /**
+   * The moments at which expectations are checked. `isIdle` says that every order and every enrollment had been
+   * answered by then.
+   */
   readonly checks: readonly { readonly atUs: number; readonly isIdle: boolean }[];
-  /** The steps and faults before which that was so. */
+  /** The steps and faults before which the run was idle in that sense. */
   readonly idleBefore: ReadonlySet<ScenarioEvent>;
   readonly finalState: Facts;
 }
 
-/** Enough that a fact which is left to chance nearly always differs between two of them. */
+/**
+ * The number of seeds that are played: enough that a fact which depends on chance nearly always differs between two.
+ */
 const seeds = 12;
 
 export function rehearse(scenario: Scenario, seed: number): Rehearsal {

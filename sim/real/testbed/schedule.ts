@@ -23,13 +23,13 @@ export class Schedule {
     return this.#nowUs;
   }
 
-  /** Actions of one moment keep their order, and each waits for the promise of the one before. */
+  /** Schedules an action. Those of one moment keep their order, and each waits for the promise of the one before. */
   at(atUs: number, action: Action): void {
     const before = this.#due.findLastIndex((other) => other.atUs <= atUs);
     this.#due.splice(before + 1, 0, { atUs, action });
   }
 
-  /** Before all else that is due. */
+  /** Schedules an action for now, ahead of all others that are due. */
   first(action: Action): void {
     this.#due.unshift({ atUs: this.#nowUs, action });
   }
@@ -38,7 +38,7 @@ export class Schedule {
     this.at(this.#nowUs + delayUs, () => this.begin(work()));
   }
 
-  /** Lets work go on beside the schedule. If it rejects, so does `advance`. */
+  /** Tracks work that goes on in the background. If it rejects, so does `advance`. */
   begin(work: Promise<unknown>): void {
     const watched = work.catch((cause: unknown) => (this.#failure ??= { cause }));
     this.#work.add(watched);
@@ -49,7 +49,7 @@ export class Schedule {
     return this.#work.size > 0;
   }
 
-  /** Waits for all work, but no longer than so many ms; what takes longer is not waited for again. */
+  /** Waits for all background work, at most `limitMs`. Work that takes longer is not waited for again. */
   async finishWork(limitMs: number): Promise<void> {
     const endMs = performance.now() + limitMs;
     while (this.isBusy && performance.now() < endMs) await this.pause(20);

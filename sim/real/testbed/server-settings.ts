@@ -7,7 +7,7 @@ import { patternsOf } from "../../scenario/load.ts";
 import { peersOf } from "../../scenario/pairs.ts";
 import { multicastGroup, type ServerAddress } from "./site.ts";
 
-/** What steps can change. */
+/** The settings of a server that steps can change, and its name. */
 export interface ServerSettings {
   /** A clone has the name of its original. */
   readonly name: string;

@@ -24,7 +24,7 @@ import { changedClock, clockVariable, trueClock, type ClockChange } from "./wall
 export type DiskPart = "db" | "copies";
 
 const answerMs = 20_000;
-/** For a process to notice SIGSTOP. */
+/** The time that a process needs to be suspended by SIGSTOP. */
 const stopMs = 50;
 
 export class RealServer {
@@ -39,7 +39,10 @@ export class RealServer {
   #running: Running | null = null;
   #resume: (() => void) | null = null;
   #isEndWanted = false;
-  /** It could not start on its full disk, and a service manager would try again (RW-11). */
+  /**
+   * Whether it failed to start on its full disk. It is started again once there is room, as a service manager would
+   * (RW-11).
+   */
   #waitsForRoom = false;
   #started: Promise<void> = Promise.resolve();
 
@@ -55,7 +58,7 @@ export class RealServer {
     return required(this.#id, "a server is used before it is installed");
   }
 
-  /** Another one after each start; null while it is down. */
+  /** The running process, a new object after each start; null while the server is down. */
   get process(): Running | null {
     return this.#running;
   }
@@ -69,12 +72,15 @@ export class RealServer {
     return `https://${host}:${api}`;
   }
 
-  /** As this process finds it. */
+  /** The path at which the testbed reaches the data directory, which may be in another mount namespace. */
   get dataDir(): string {
     return this.disk?.path ?? join(this.folder, "data");
   }
 
-  /** Gives it its settings, keys and license. Steps may name its key before it ever starts. */
+  /**
+   * Gives the server its settings, keys and license. The key is made here because steps may name it before the first
+   * start.
+   */
   async install(license: Licenser): Promise<void> {
     mkdirSync(this.dataDir, { recursive: true, mode: secretFolderMode });
     const { bolts } = this.#ctx.scenario;
@@ -103,7 +109,9 @@ export class RealServer {
     cpSync(before, disk.path, { recursive: true });
   }
 
-  /** Keeps what is on a small disk in its folder. Call it when no process runs. */
+  /**
+   * Copies the content of its small disk into its ordinary folder, and ends that disk. Call it when no process runs.
+   */
   closeDisk(): void {
     if (this.disk === null) return;
     const folder = join(this.folder, "data");
@@ -117,7 +125,7 @@ export class RealServer {
     }
   }
 
-  /** For what the testbed itself has to write. */
+  /** Lets the testbed write to the data directory even while its disk is full. */
   withRoom(write: () => void): void {
     const full = this.disk?.isFull === true ? this.disk : null;
     full?.makeRoom();
@@ -130,10 +138,10 @@ export class RealServer {
     if (this.#waitsForRoom && !this.#isEndWanted) await this.start();
   }
 
-  /** Does nothing while it runs. */
+  /** Starts the process, unless it runs. */
   async start(): Promise<void> {
-    // Asked after the wait, in which another start may have come.
     await this.#ctx.site.setPower(this.index, true);
+    // This is checked after the wait, during which another start may have come.
     if (this.isUp) return;
     const running = this.#ctx.programs.start({
       program: "vigosrv",
@@ -143,10 +151,13 @@ export class RealServer {
       enter: (line) => this.#enter(line),
       onLog: (line) => this.#note(line),
     });
-    [this.#running, this.#isEndWanted, this.#waitsForRoom] = [running, false, false];
+    this.#running = running;
+    this.#isEndWanted = false;
+    this.#waitsForRoom = false;
     const wasFull = this.disk?.isFull === true;
     void running.ended.then((ended) => {
-      [this.#running, this.#resume] = [null, null];
+      this.#running = null;
+      this.#resume = null;
       if (this.#isEndWanted) return;
       this.#waitsForRoom = wasFull && ended.err.includes("STORAGE_READONLY");
       if (!this.#waitsForRoom) return reportEnd(this.#ctx, this.name, "vigosrv", ended);
@@ -205,7 +216,7 @@ export class RealServer {
     this.#running?.child.send(this.#clock, () => undefined);
   }
 
-  /** Copies database and copies as they are at one moment. */
+  /** Copies its database, and the copies that it keeps as a standby, while the process is suspended. */
   async keepImage(image: string): Promise<void> {
     const wasPaused = this.isPaused;
     this.setPaused(true);
@@ -234,7 +245,7 @@ export class RealServer {
     }).ended;
   }
 
-  /** Asks at its local socket, which no fault of the network touches. Null without an answer of that kind. */
+  /** Sends a request to the local socket, which no network fault affects. Null without an answer of that kind. */
   async ask<Name extends VerbName, Kind extends AnswerJson["answer"]>(
     verb: Name,
     input: VerbInput<Name>,
@@ -288,7 +299,7 @@ function unanswered(caught: unknown): null {
   throw caught;
 }
 
-/** Makes `to` have the same folder `part` as `from`, or none. */
+/** Replaces the subfolder `part` of `to` by that of `from`, or deletes it if `from` has none. */
 export function copyFolder(from: string, to: string, part: string): void {
   rmSync(join(to, part), { recursive: true, force: true });
   if (!existsSync(join(from, part))) return;

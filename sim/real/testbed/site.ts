@@ -1,4 +1,4 @@
-/** Where the machines of a real run are: all on loopback, or each in a network namespace of its own. */
+/** The network of a real run: all machines are on loopback, or each is in a network namespace of its own. */
 import { required } from "../../../src/core/kernel/assert.ts";
 import { freePort } from "../../../src/programs/trial/trial.ts";
 import type { RealNetwork } from "../../cli/report.ts";
@@ -28,8 +28,8 @@ export function serverNames(scenario: Scenario): string[] {
 }
 
 /**
- * Servers count from 0. The agents beside a server share its link conditions, but have a host of their own: they stay
- * connected when it loses power.
+ * Servers are numbered from 0. The agents beside a server share its link conditions, but have a host of their own, so
+ * they stay connected when it loses power.
  */
 export class Site {
   readonly conditions: LinkConditions;
@@ -55,7 +55,7 @@ export class Site {
     return site;
   }
 
-  /** For the faults that loopback cannot play. */
+  /** The network of namespaces, for the faults that loopback cannot play. */
   get network(): Network {
     return required(this.#network, "a fault of the network is played on loopback");
   }
@@ -72,7 +72,10 @@ export class Site {
     return this.onServer(this.#addresses.length + server, line);
   }
 
-  /** Without power not even the kernel answers; on loopback it always does. */
+  /**
+   * Cuts or restores all links of a server, since without power not even its kernel answers. On loopback it does
+   * nothing.
+   */
   async setPower(server: number, isOn: boolean): Promise<void> {
     if (isOn !== this.#powerless.has(server)) return;
     if (isOn) this.#powerless.delete(server);
@@ -103,7 +106,7 @@ export class Site {
 
 const clearLink = new LinkConditions(0, 0).link(0, 0);
 
-/** A segment is a port of the group. */
+/** On loopback, each multicast segment is a different port of the same group. */
 async function loopbackAddresses(segments: readonly number[]): Promise<ServerAddress[]> {
   const multicastPorts: number[] = [];
   const addresses: ServerAddress[] = [];

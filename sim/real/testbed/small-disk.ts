@@ -23,7 +23,7 @@ export function smallDiskRefusal(): Refusal | null {
 }
 
 export class SmallDisk {
-  /** Where this process finds its contents. */
+  /** The path at which the testbed, which is outside the namespace, reaches the content of the disk. */
   readonly path: string;
   isFull = false;
   readonly #holder: ChildProcess;
@@ -33,7 +33,7 @@ export class SmallDisk {
     this.path = join("/proc", String(holder.pid), "root", folder);
   }
 
-  /** Programs that `enter` it find it at `folder`. */
+  /** Mounts a disk. Programs that are started through `enter` find it at `folder`. */
   static async mount(folder: string): Promise<SmallDisk> {
     const holder = spawn("unshare", ["--mount", "sh", "-c", mountAndHold, folder], { detached: true });
     const [first] = (await Promise.race([once(holder.stdout, "data"), once(holder, "close")])) as unknown[];
@@ -45,7 +45,7 @@ export class SmallDisk {
     return ["nsenter", [`--mount=/proc/${this.#holder.pid}/ns/mnt`, "--", file, ...args]];
   }
 
-  /** Takes all the room there is now. */
+  /** Fills all the space that is free now. */
   fill(): void {
     this.isFull = true;
     const piece = Buffer.alloc(1_048_576, 1);

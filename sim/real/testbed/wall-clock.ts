@@ -1,14 +1,14 @@
 /** The wall clock of a real server, which may be off, drift or stand still. */
 
 export interface WallClock {
-  /** It showed `shownMs` at the true time `sinceMs`. */
+  /** The clock showed `shownMs` at the true time `sinceMs`. */
   readonly sinceMs: number;
   readonly shownMs: number;
   readonly ppm: number;
   readonly isFrozen: boolean;
 }
 
-/** Holds the clock that a process starts with. */
+/** The environment variable with the clock that a process starts with. */
 export const clockVariable = "VIGOSIM_CLOCK";
 
 export const trueClock: WallClock = { sinceMs: 0, shownMs: 0, ppm: 0, isFrozen: false };

@@ -39,7 +39,7 @@ export function EventPanel(selection: Selection): JSX.Element {
   );
 }
 
-/** The events that have all the words, or that number. */
+/** The events whose texts contain all words of the search, and the event whose number it is. */
 function matching({ events, texts }: History, search: string): readonly HistoryEvent[] {
   const words = search.toLowerCase().match(/\S+/gu) ?? [];
   const hits = words.map((word) => texts.map((text) => text.toLowerCase().includes(word)));

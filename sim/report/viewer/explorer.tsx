@@ -1,4 +1,4 @@
-/** One run to explore. It opens at the first violation. */
+/** The interactive view of one run: its diagram and four panels. It opens at the first violation. */
 import type { JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import type { History, HistoryEvent } from "../history.ts";

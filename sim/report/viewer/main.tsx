@@ -1,4 +1,7 @@
-/** The script of a report: replaces the still diagram of each run by its explorer, once that is scrolled near. */
+/**
+ * The script of a report. It replaces the static diagram of each run by an explorer: the first at once, the others when
+ * they are scrolled into view.
+ */
 import { render } from "preact";
 import type { History } from "../history.ts";
 import { Explorer } from "./explorer.tsx";

@@ -16,7 +16,7 @@ const linesMax = 1_500;
 const lanesHeightMax = 7_000;
 const colors = { message: "#3778c2", lost: "#e5484d", fault: "#e0a80066", cause: "#b054e0", grid: "#8884" };
 
-/** Places in pixels. */
+/** Converts between moments, bolts and faults and their positions on the canvas, in pixels. */
 export class Layout {
   readonly view: View;
   readonly width: number;
@@ -110,7 +110,7 @@ function paintAxis({ pen, layout, ink }: Scene): void {
 }
 
 function paintLanes({ pen, history, layout, ink }: Scene): void {
-  /** Returns its left edge, or Infinity when it is out of sight. */
+  /** Draws a band. Returns its left edge, or Infinity when it is out of sight. */
   const band = (fromUs: number, untilUs: number | null | undefined, top: number, height: number): number => {
     const left = Math.max(gutter, layout.x(fromUs));
     const right = Math.min(layout.width, layout.x(untilUs ?? history.untilUs));
@@ -137,7 +137,10 @@ function paintLanes({ pen, history, layout, ink }: Scene): void {
   });
 }
 
-/** Draws marks that come in order of time, one for each pixel of a lane. */
+/**
+ * Returns a function that draws marks, which must come in order of time. It skips a mark that would overlap the last
+ * one.
+ */
 function marker({ pen, history, layout }: Scene, top: number, width: number): (us: number, bolt: number) => void {
   const lastX = new Int32Array(history.bolts.length + 1);
   return (us, bolt) => {

@@ -1,4 +1,4 @@
-/** What the reader has chosen in a run, shared by the diagram and the panels. */
+/** The moment, bolt and event that the reader has chosen in a run, shared by the diagram and the panels. */
 import type { ComponentChildren, JSX } from "preact";
 import type { History, HistoryEvent } from "../history.ts";
 
@@ -20,7 +20,7 @@ interface LinkProps {
   readonly children: ComponentChildren;
 }
 
-/** Plain text for event 0. */
+/** A link that chooses an event; plain text for event 0, which stands for none. */
 export function EventLink({ event, choose, children }: LinkProps): JSX.Element {
   if (event === 0) return <span class="moment">{children}</span>;
   return (

@@ -15,12 +15,12 @@ export function numbered(hostname: string, number: number | string): string {
 
 export const fleetSteps = [
   stepKind("enrol", {
-    about: "Agents start that want in, with a token of the bolt that is asked.",
+    about: "New agents start and enroll, with a token of the bolt that they ask.",
     fields: {
-      on: names("The bolt that makes the token and is asked first; of several each does, one after the other."),
+      on: names("The bolt that makes the token and is asked first; several take turns."),
       envoys: z.number().int().min(1).max(100_000).default(1).describe("How many agents start at each."),
-      hostname: z.string().max(300).describe("Of each; {n} counts from 1, {name} stands for the bolt's name."),
-      apart: span("0s", "1h").prefault("1s").describe("From one bolt to the next."),
+      hostname: z.string().max(300).describe("The hostname of each; {n} counts from 1, {name} is the bolt's name."),
+      apart: span("0s", "1h").prefault("1s").describe("The time between one bolt and the next."),
       voucher: z
         .string()
         .max(300)
@@ -67,7 +67,7 @@ export const fleetSteps = [
       on,
       envoy: z.string().max(300).describe("Its hostname."),
       from: name("The bolt that serves it."),
-      to: name("The bolt that shall."),
+      to: name("The bolt that is to serve it."),
     },
     play: (step, operator) => {
       const from = operator.keyOf(step.from);
@@ -192,7 +192,7 @@ export const fleetSteps = [
     about: "Every bolt hands over the envoys that routing would place elsewhere.",
     fields: {
       on,
-      rate: z.number().int().min(1).max(1_000).default(50).describe("Hand-overs that each begins a second."),
+      rate: z.number().int().min(1).max(1_000).default(50).describe("How many hand-overs each bolt begins per second."),
     },
     play: (step, operator) =>
       operator.give(step.on, step.id, {
@@ -206,8 +206,8 @@ export const fleetSteps = [
     fields: {
       on,
       bolt: name("The bolt that is emptied."),
-      to: name("To this bolt; to each where it belongs unless given.").optional(),
-      rate: z.number().int().min(1).max(1_000).default(50).describe("Hand-overs begun a second."),
+      to: name("The bolt that gets them; each goes where it belongs unless given.").optional(),
+      rate: z.number().int().min(1).max(1_000).default(50).describe("How many hand-overs begin per second."),
     },
     play: (step, operator) => {
       const bolt = operator.keyOf(step.bolt);
@@ -239,7 +239,7 @@ export const fleetSteps = [
     about: "Somebody asks for all envoys.",
     fields: {
       on,
-      source: z.enum(["local", "fanout"]).default("fanout").describe("From what it holds, or by asking every bolt."),
+      source: z.enum(["local", "fanout"]).default("fanout").describe("From its copies, or by asking every bolt."),
     },
     play: (step, operator) =>
       operator.give(step.on, step.id, {
@@ -252,7 +252,7 @@ export const fleetSteps = [
     about: "Every member is asked for all envoys at one vector, both ways; the answers have to agree.",
     fields: {
       on: name("The bolt that gives the vector."),
-      source: z.enum(["local", "fanout"]).default("local").describe("How that one came by it."),
+      source: z.enum(["local", "fanout"]).default("local").describe("How that bolt gets the vector."),
     },
     play: (step, operator) => operator.compareAnswers(step.on, step.id, step.source),
   }),
@@ -288,7 +288,7 @@ export const fleetSteps = [
     about: "A bolt publishes a policy.",
     fields: {
       on,
-      says: z.string().min(1).max(200).describe("A word that tells it from other policies."),
+      says: z.string().min(1).max(200).describe("A text that distinguishes it from other policies."),
     },
     play: (step, operator) => {
       const comment = step.says.slice(0, 100);

@@ -45,7 +45,7 @@ export const memberSteps = [
     play: (step, operator) => operator.grow(step.bolt),
   }),
   stepKind("admit", {
-    about: "Each gets an invite of its own and joins with it, one after the other.",
+    about: "Each server gets an invite of its own and joins with it, one after the other.",
     fields: {
       bolts: names("The servers that join."),
       by: name("The bolt that invites."),
@@ -72,7 +72,7 @@ export const memberSteps = [
       bolt: name("The server that joins."),
       with: name("The invite."),
       via: names("The bolts that it asks, in this order; the minter unless given.").optional(),
-      retry: span("1s", "1h").optional().describe("Asks again after so long while the answer settles nothing."),
+      retry: span("1s", "1h").optional().describe("Tries again after this time while the refusal is temporary."),
     },
     play: function join(step, operator): void {
       const invite = operator.invites.get(step.with);
@@ -123,7 +123,7 @@ export const memberSteps = [
     fields: {
       on,
       bolt: name("The bolt to remove."),
-      cut: name("A mark: what the target wrote after it counts no more.").optional(),
+      cut: name("A mark; the rows that the removed bolt wrote after it no longer count.").optional(),
       recovery: z.boolean().default(false).describe("Signs with the recovery key printed at found."),
     },
     play: (step, operator) => {

@@ -10,9 +10,9 @@ import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin
 import { allEnvoys, envoyPageMax, type ReadSource } from "../../../src/core/protocol/envoys.ts";
 import type { PeerSettings } from "../../../src/core/protocol/pair.ts";
 
-/** One order to a bolt, for both worlds. */
+/** One order to a bolt, in the forms that the simulator and real processes need. */
 export interface Order {
-  /** What a simulated bolt is asked. */
+  /** The request that a simulated bolt gets. */
   readonly request: AdminRequest;
   /** The answer that means success. */
   readonly success: AdminAnswer["type"];
@@ -22,6 +22,7 @@ export interface Order {
   readonly stacks?: Readonly<Record<string, string>>;
 }
 
+/** An invite that the operator has minted, and can give to a server. */
 export interface HeldInvite {
   readonly mint: RowId;
   /** Has a server join through the bolts `via`, or through the minter when there are none. */
@@ -55,7 +56,7 @@ export interface Operator<Machine = unknown> {
   readonly invites: Map<string, HeldInvite>;
   /** The rows that the step `mark` has remembered. */
   readonly marks: ReadonlyMap<string, RowId>;
-  /** The recovery key that `found` gave: itself in the simulator, and its file on real processes. */
+  /** The recovery key from the step `found`. The simulator uses the key itself, and real processes use its file. */
   readonly recovery: { readonly key: { publicKey: BoltId; seed: Secret } | null; readonly file: string };
 
   keyOf(server: string): BoltId;
@@ -84,7 +85,10 @@ export interface Operator<Machine = unknown> {
   edit(machine: Machine, resource: string | undefined): void;
 }
 
-/** The arguments of a command that changes something. Values stand after `--` or `=`, so none is taken for an option. */
+/**
+ * The arguments of a vigocli command that changes something, as an operator would type them. Values come after `--` or
+ * `=`, so that none is taken for an option.
+ */
 export function typed(
   command: string,
   options: Readonly<Record<string, string | number | boolean | null | undefined>>,

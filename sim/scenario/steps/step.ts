@@ -1,4 +1,6 @@
-/** The declaration of one kind of step: its form in scenario files, and how it is played in both worlds. */
+/**
+ * Declares one kind of step: its form in scenario files, and how it is played in the simulator and on real processes.
+ */
 import { z } from "zod";
 import type { BoltId } from "../../../src/core/kernel/id.ts";
 import { moment, name } from "../fields.ts";
