@@ -12,9 +12,13 @@ export const stepForms = kinds.map(({ form }) => form) as [Form, ...Form[]];
 export const stepSchema = z.discriminatedUnion("do", stepForms);
 export type Step = z.infer<typeof stepSchema>;
 
-/** Written with a method, so that a kind of one form fits. `kindOf` gives each kind only the steps of its form. */
+/**
+ * A kind of step, whatever its form. `play` is a method because TypeScript then accepts a kind that takes only its own
+ * form. That is safe, as `kindOf` passes each kind only the steps of its form.
+ */
 interface AnyKind {
   play(step: Step, operator: Operator): void;
+  readonly answers?: readonly string[];
   readonly notReal?: string;
 }
 
@@ -22,6 +26,13 @@ const kindsByVerb = new Map<Step["do"], AnyKind>(kinds.map((kind) => [kind.form.
 
 function kindOf(step: Step): AnyKind {
   return required(kindsByVerb.get(step.do), "every form of a step comes from a kind");
+}
+
+export const stepAnswers: readonly string[] = [...new Set(kinds.flatMap(({ answers = [] }) => answers))];
+
+/** The answer of this step when it succeeds; empty if it has none. */
+export function successOf(step: Step): string {
+  return kindOf(step).answers?.[0] ?? "";
 }
 
 export function playStep(step: Step, operator: Operator): void {

@@ -10,6 +10,7 @@ export interface Manifest {
 /** Pinned although no source of ours names them, with the reason. */
 export const unnamed: ReadonlyMap<string, string> = new Map([
   ["oxlint-tsgolint", "oxlint looks for it to judge what needs types"],
+  ["tsx", "scripts in package.json run sources with it"],
   ["kubernetes-types", "a test has the compiler check the shipped Job against it"],
 ]);
 

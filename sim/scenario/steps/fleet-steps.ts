@@ -15,12 +15,12 @@ export function numbered(hostname: string, number: number | string): string {
 
 export const fleetSteps = [
   stepKind("enrol", {
-    about: "Agents start that want in, with a token of the bolt that is asked.",
+    about: "New agents start and enroll, with a token of the bolt that they ask.",
     fields: {
-      on: names("The bolt that makes the token and is asked first; of several each does, one after the other."),
+      on: names("The bolt that makes the token and is asked first; several take turns."),
       envoys: z.number().int().min(1).max(100_000).default(1).describe("How many agents start at each."),
-      hostname: z.string().max(300).describe("Of each; {n} counts from 1, {name} stands for the bolt's name."),
-      apart: span("0s", "1h").prefault("1s").describe("From one bolt to the next."),
+      hostname: z.string().max(300).describe("The hostname of each; {n} counts from 1, {name} is the bolt's name."),
+      apart: span("0s", "1h").prefault("1s").describe("The time between one bolt and the next."),
       voucher: z
         .string()
         .max(300)
@@ -28,6 +28,7 @@ export const fleetSteps = [
         .describe("Hostnames the token lets in, a pattern; `hostname` unless given."),
       beside: name("The bolt whose side of the network the agents are on; `on` unless given.").optional(),
     },
+    answers: ["voucher"],
     play: (step, operator) => {
       const enrollAt = (bolt: string): void => {
         const hostname = step.hostname.replaceAll("{name}", bolt);
@@ -53,6 +54,7 @@ export const fleetSteps = [
       to: z.string().max(300).describe("The new hostname of each; {n} counts from 1."),
       voucher: z.string().max(300).optional().describe("Hostnames the token is for, a pattern; `to` unless given."),
     },
+    answers: ["voucher"],
     play: (step, operator) => {
       const machines = operator.machines(step.envoys);
       operator.createToken(step.on, step.voucher ?? numbered(step.to, "*"), Math.max(1, machines.length), {
@@ -67,14 +69,14 @@ export const fleetSteps = [
       on,
       envoy: z.string().max(300).describe("Its hostname."),
       from: name("The bolt that serves it."),
-      to: name("The bolt that shall."),
+      to: name("The bolt that is to serve it."),
     },
+    answers: ["reassigned"],
     play: (step, operator) => {
       const from = operator.keyOf(step.from);
       const to = operator.keyOf(step.to);
       operator.give(step.on, step.id, {
         request: { type: "reassign", envoy: step.envoy, from, to, dryRun: false },
-        success: "reassigned",
         command: typed("spanner bolt reassign", { from, to }, step.envoy),
       });
     },
@@ -86,11 +88,11 @@ export const fleetSteps = [
       envoy: z.string().max(300).describe("Its hostname."),
       replace: z.boolean().default(false).describe("Another key is to come in its place."),
     },
+    answers: ["taken-out"],
     play: (step, operator) => {
       const kind = step.replace ? "replace" : "remove";
       operator.give(step.on, step.id, {
         request: { type: "take-out", envoy: step.envoy, kind, dryRun: false },
-        success: "taken-out",
         command: typed(`envoys ${kind}`, {}, step.envoy),
       });
     },
@@ -101,10 +103,10 @@ export const fleetSteps = [
       on,
       envoy: z.string().max(300).describe("Its hostname."),
     },
+    answers: ["envoy-admitted"],
     play: (step, operator) =>
       operator.give(step.on, step.id, {
         request: { type: "envoy-admit", envoy: step.envoy, dryRun: false },
-        success: "envoy-admitted",
         command: typed("envoys admit", {}, step.envoy),
       }),
   }),
@@ -115,11 +117,11 @@ export const fleetSteps = [
       hostname: z.string().max(300).describe("The hostname."),
       to: name("The bolt it belongs to; patterns decide again unless given.").optional(),
     },
+    answers: ["pinned"],
     play: (step, operator) => {
       const to = keyOrNull(operator, step.to);
       operator.give(step.on, step.id, {
         request: { type: "pin", hostname: step.hostname, to, dryRun: false },
-        success: "pinned",
         command: typed(to === null ? "spanner unpin" : "spanner pin", { to }, step.hostname),
       });
     },
@@ -130,11 +132,11 @@ export const fleetSteps = [
       on,
       bolt: name("The bolt that is dead."),
     },
+    answers: ["fenced"],
     play: (step, operator) => {
       const bolt = operator.keyOf(step.bolt);
       operator.give(step.on, step.id, {
         request: { type: "takeover", bolt, dryRun: false },
-        success: "fenced",
         command: typed("spanner bolt drain", { dead: true }, bolt),
       });
     },
@@ -146,11 +148,11 @@ export const fleetSteps = [
       bolt: name("The primary, if it stands by for several.").optional(),
       without_copy: z.boolean().default(false).describe("Goes on although it has no whole copy."),
     },
+    answers: ["promoted"],
     play: (step, operator) => {
       const bolt = keyOrNull(operator, step.bolt);
       operator.give(step.on, step.id, {
         request: { type: "promote", bolt, withoutCopy: step.without_copy, dryRun: false },
-        success: "promoted",
         command: typed("server promote", { "without-copy": step.without_copy }, ...(bolt === null ? [] : [bolt])),
       });
     },
@@ -158,10 +160,10 @@ export const fleetSteps = [
   stepKind("reseed", {
     about: "The standby's copy is replaced by a new one, whatever it has.",
     fields: { on: name("The primary.") },
+    answers: ["peer-reseeding"],
     play: (step, operator) =>
       operator.give(step.on, step.id, {
         request: { type: "peer-reseed", dryRun: false },
-        success: "peer-reseeding",
         command: typed("peer reseed", {}),
       }),
   }),
@@ -171,6 +173,7 @@ export const fleetSteps = [
       bolt: name("The primary."),
       sync: syncMode,
     },
+    answers: ["reconfigured"],
     play: (step, operator) => operator.reload(step.bolt, step.id, { sync: step.sync }),
   }),
   stepKind("return", {
@@ -179,11 +182,11 @@ export const fleetSteps = [
       on,
       bolt: name("The bolt that is back."),
     },
+    answers: ["returned"],
     play: (step, operator) => {
       const bolt = operator.keyOf(step.bolt);
       operator.give(step.on, step.id, {
         request: { type: "return", bolt, dryRun: false },
-        success: "returned",
         command: typed("spanner bolt return", {}, bolt),
       });
     },
@@ -192,12 +195,12 @@ export const fleetSteps = [
     about: "Every bolt hands over the envoys that routing would place elsewhere.",
     fields: {
       on,
-      rate: z.number().int().min(1).max(1_000).default(50).describe("Hand-overs that each begins a second."),
+      rate: z.number().int().min(1).max(1_000).default(50).describe("How many hand-overs each bolt begins per second."),
     },
+    answers: ["rebalance"],
     play: (step, operator) =>
       operator.give(step.on, step.id, {
         request: { type: "rebalance", request: { type: "rebalance", perS: step.rate, dryRun: false } },
-        success: "rebalance",
         command: typed("spanner rebalance", { rate: step.rate }),
       }),
   }),
@@ -206,15 +209,15 @@ export const fleetSteps = [
     fields: {
       on,
       bolt: name("The bolt that is emptied."),
-      to: name("To this bolt; to each where it belongs unless given.").optional(),
-      rate: z.number().int().min(1).max(1_000).default(50).describe("Hand-overs begun a second."),
+      to: name("The bolt that gets them; each goes where it belongs unless given.").optional(),
+      rate: z.number().int().min(1).max(1_000).default(50).describe("How many hand-overs begin per second."),
     },
+    answers: ["drain"],
     play: (step, operator) => {
       const bolt = operator.keyOf(step.bolt);
       const to = keyOrNull(operator, step.to);
       operator.give(step.on, step.id, {
         request: { type: "drain", bolt, to, request: { type: "start", to: null, perS: step.rate, dryRun: false } },
-        success: "drain",
         command: typed("spanner bolt drain", { rate: step.rate, to }, bolt),
       });
     },
@@ -226,11 +229,11 @@ export const fleetSteps = [
       bolt: name("The bolt that is drained."),
       order: z.enum(["pause", "resume", "cancel", "activate"]).describe("The order to the drain."),
     },
+    answers: ["drain"],
     play: (step, operator) => {
       const bolt = operator.keyOf(step.bolt);
       operator.give(step.on, step.id, {
         request: { type: "drain", bolt, to: null, request: { type: step.order, dryRun: false } },
-        success: "drain",
         command: typed(`spanner bolt ${step.order === "activate" ? "activate" : `drain-${step.order}`}`, {}, bolt),
       });
     },
@@ -239,12 +242,12 @@ export const fleetSteps = [
     about: "Somebody asks for all envoys.",
     fields: {
       on,
-      source: z.enum(["local", "fanout"]).default("fanout").describe("From what it holds, or by asking every bolt."),
+      source: z.enum(["local", "fanout"]).default("fanout").describe("From its copies, or by asking every bolt."),
     },
+    answers: ["envoys", "partial"],
     play: (step, operator) =>
       operator.give(step.on, step.id, {
         request: listRequest(null, step.source),
-        success: "envoys",
         command: ["envoys", "list", `--source=${step.source}`],
       }),
   }),
@@ -252,8 +255,9 @@ export const fleetSteps = [
     about: "Every member is asked for all envoys at one vector, both ways; the answers have to agree.",
     fields: {
       on: name("The bolt that gives the vector."),
-      source: z.enum(["local", "fanout"]).default("local").describe("How that one came by it."),
+      source: z.enum(["local", "fanout"]).default("local").describe("How that bolt gets the vector."),
     },
+    answers: ["equal", "alone", "differ"],
     play: (step, operator) => operator.compareAnswers(step.on, step.id, step.source),
   }),
   stepKind("edit", {
@@ -272,13 +276,13 @@ export const fleetSteps = [
       bolt: name("All envoys of this bolt.").optional(),
       envoys: hosts.optional(),
     },
+    answers: ["pushed"],
     play: (step, operator) => {
       const bolt = keyOrNull(operator, step.bolt);
       const pattern = step.envoys;
       const choice: PushSelection = pattern === undefined ? { type: "all" } : { type: "pattern", pattern };
       operator.give(step.on, step.id, {
         request: { type: "push", bolt, choice, dryRun: false },
-        success: "pushed",
         command:
           bolt === null ? typed("envoys push", { pattern: pattern ?? "*" }) : typed("spanner bolt push", {}, bolt),
       });
@@ -288,13 +292,13 @@ export const fleetSteps = [
     about: "A bolt publishes a policy.",
     fields: {
       on,
-      says: z.string().min(1).max(200).describe("A word that tells it from other policies."),
+      says: z.string().min(1).max(200).describe("A text that distinguishes it from other policies."),
     },
+    answers: ["published"],
     play: (step, operator) => {
       const comment = step.says.slice(0, 100);
       operator.give(step.on, step.id, {
         request: { type: "config-publish", policy: policyContaining(step.says), comment, dryRun: false },
-        success: "published",
         command: typed("config publish", { force: true, message: comment }),
         stacks: stacksContaining(step.says),
       });
@@ -307,11 +311,11 @@ export const fleetSteps = [
       version: z.union([z.string().max(64), z.int().positive().transform(String)]).describe("Its number."),
       push: z.boolean().optional().describe("With false, machines get it at their next check-in."),
     },
+    answers: ["published"],
     play: (step, operator) => {
       const push = step.push ?? true;
       operator.give(step.on, step.id, {
         request: { type: "config-rollback", version: step.version, comment: "", push, dryRun: false },
-        success: "published",
         command: typed("config rollback", { "no-push": !push }, step.version),
       });
     },
@@ -319,10 +323,10 @@ export const fleetSteps = [
   stepKind("verify", {
     about: "The rosters of all reachable bolts are compared.",
     fields: { on },
+    answers: ["verify"],
     play: (step, operator) =>
       operator.give(step.on, step.id, {
         request: { type: "verify" },
-        success: "verify",
         command: ["spanner", "status", "--verify"],
       }),
   }),

@@ -31,10 +31,10 @@ export const memberSteps = [
   stepKind("found", {
     about: "A server founds the spanner; its recovery key is kept for remove.",
     fields: { on: name("The server.") },
+    answers: ["founded"],
     play: (step, operator) =>
       operator.give(step.on, step.id, {
         request: { type: "init", dryRun: false },
-        success: "founded",
         command: typed("spanner init", {}),
       }),
   }),
@@ -46,7 +46,7 @@ export const memberSteps = [
     play: (step, operator) => operator.grow(step.bolt),
   }),
   stepKind("admit", {
-    about: "Each gets an invite of its own and joins with it, one after the other.",
+    about: "Each server gets an invite of its own and joins with it, one after the other.",
     fields: {
       bolts: names("The servers that join."),
       by: name("The bolt that invites."),
@@ -61,6 +61,7 @@ export const memberSteps = [
       ttl: span("1m", "30d").prefault("24h").describe("How long it may be used."),
       for: name("Binds it to the key of this bolt, its name and its patterns.").optional(),
     },
+    answers: ["invited"],
     play: (step, operator) =>
       operator.invite(step.on, step.ttl, step.for, {
         id: step.id,
@@ -73,8 +74,9 @@ export const memberSteps = [
       bolt: name("The server that joins."),
       with: name("The invite."),
       via: names("The bolts that it asks, in this order; the minter unless given.").optional(),
-      retry: span("1s", "1h").optional().describe("Asks again after so long while the answer settles nothing."),
+      retry: span("1s", "1h").optional().describe("Tries again after this time while the refusal is temporary."),
     },
+    answers: ["joined"],
     play: function join(step, operator): void {
       const invite = operator.invites.get(step.with);
       if (invite === undefined) return operator.recordAnswer(step.id, "no process");
@@ -89,12 +91,12 @@ export const memberSteps = [
   stepKind("revoke", {
     about: "An invite is withdrawn.",
     fields: { on: name("The minter."), invite: name("The invite.") },
+    answers: ["revoked"],
     play: (step, operator) => {
       const invite = operator.invites.get(step.invite)?.mint;
       if (invite === undefined) return operator.recordAnswer(step.id, "no process");
       operator.give(step.on, step.id, {
         request: { type: "invite-revoke", invite, dryRun: false },
-        success: "revoked",
         command: typed("spanner invite revoke", {}, invite),
       });
     },
@@ -105,11 +107,11 @@ export const memberSteps = [
       bolt: name("The bolt that leaves."),
       successor: name("A server that never was a member and takes its place.").optional(),
     },
+    answers: ["left", "consent"],
     play: (step, operator) => {
       const leave = (successor: Successor | null): void =>
         operator.give(step.bolt, step.id, {
           request: { type: "leave", successor, dryRun: false },
-          success: "left",
           command: typed("spanner leave", {
             successor: successor?.key,
             consent: successor && toHex(successor.consent),
@@ -124,9 +126,10 @@ export const memberSteps = [
     fields: {
       on,
       bolt: name("The bolt to remove."),
-      cut: name("A mark: what the target wrote after it counts no more.").optional(),
+      cut: name("A mark; the rows that the removed bolt wrote after it no longer count.").optional(),
       recovery: z.boolean().default(false).describe("Signs with the recovery key printed at found."),
     },
+    answers: ["removed"],
     play: (step, operator) => {
       const bolt = operator.keyOf(step.bolt);
       const mark = step.cut === undefined ? undefined : operator.marks.get(step.cut);
@@ -139,7 +142,6 @@ export const memberSteps = [
           recovery: recovery?.key ?? null,
           dryRun: false,
         },
-        success: "removed",
         command: typed("spanner bolt remove", { "recovery-key-file": recovery?.file }, bolt),
       });
     },
@@ -156,6 +158,7 @@ export const memberSteps = [
   stepKind("claim", {
     about: "A bolt changes its patterns, as a reload would.",
     fields: { bolt: name("The bolt."), patterns },
+    answers: ["reconfigured"],
     play: (step, operator) => operator.reload(step.bolt, step.id, { patterns: step.patterns }),
   }),
   stepKind("repoint", {
@@ -165,11 +168,11 @@ export const memberSteps = [
       bolt: name("The bolt with that address."),
       to: z.string().max(300).describe("host:port."),
     },
+    answers: ["repointed"],
     play: (step, operator) => {
       const bolt = operator.keyOf(step.bolt);
       operator.give(step.on, step.id, {
         request: { type: "repoint", bolt, address: step.to, dryRun: false },
-        success: "repointed",
         command: typed("spanner bolt repoint", { address: step.to }, bolt),
       });
     },

@@ -1,4 +1,6 @@
-/** The declaration of one kind of step: its form in scenario files, and how it is played in both worlds. */
+/**
+ * Declares one kind of step: its form in scenario files, and how it is played in the simulator and on real processes.
+ */
 import { z } from "zod";
 import type { BoltId } from "../../../src/core/kernel/id.ts";
 import { moment, name } from "../fields.ts";
@@ -16,6 +18,8 @@ type Form<Verb extends string, Fields extends Shape> = z.ZodObject<
 export interface StepKind<Verb extends string, Fields extends Shape> {
   /** Its descriptions are what `vigosim faults`, the reference and editors show. */
   readonly form: Form<Verb, Fields>;
+  /** The words that expectations see as its answer, unless it is refused. The first one means success. */
+  readonly answers?: readonly string[];
   readonly play: (step: z.output<Form<Verb, Fields>>, operator: Operator) => void;
   /** Why real processes cannot play it, if they cannot. */
   readonly notReal?: string;

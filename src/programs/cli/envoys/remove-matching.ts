@@ -34,7 +34,7 @@ interface Removal {
   /** When its bolt last saw it; null without --since. */
   readonly seenMs: number | null;
   /** Why it stayed in the fleet; null when it is out, or would be. */
-  readonly refusal: { readonly code: string; readonly message: string } | null;
+  readonly refusal: Pick<Refusal, "code" | "message"> | null;
 }
 
 export interface RemovalsJson extends DryRunFields {
