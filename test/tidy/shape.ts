@@ -12,7 +12,7 @@ const emptyWords = new Set(
 );
 
 /** Read by a tool that wants a default export. */
-const defaultExporters = new Set(["vitest.config.ts"]);
+const defaultExporters = new Set(["vitest.config.ts", "test/support/fuzz-reporter.ts"]);
 
 /** Files without the comment that says their one job, or with one that says far more. */
 export function headerFindings(sources: readonly Source[]): string[] {
