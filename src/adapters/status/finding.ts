@@ -1,24 +1,14 @@
 /** The result of one check, as `doctor`, `status`, log, metrics and the pages show it (CK-1). */
 import type { Refusal } from "../../core/kernel/refusal.ts";
+import type { Json } from "./json.ts";
+import type { findingSchema } from "./status-json.ts";
 
-export type Finding = {
-  readonly check: string;
-  readonly result: "ok" | "warning" | "failed";
-  /** The state in a few words. The log has a line when it changes, so it holds no figure that moves. */
-  readonly title?: string;
-  /** Holds moments and no ages, so that it stays the same while nothing happens. */
-  readonly says: string;
-  readonly next: string;
-  /** The key of the bolt that it is about. */
-  readonly bolt?: string;
-  /** How many are affected; the log has a line when they become more. */
-  readonly count?: number;
-};
+export type Finding = Json<typeof findingSchema>;
 
 /** The best first. */
 export const results: readonly Finding["result"][] = ["ok", "warning", "failed"];
 
-/** Has a server read server.yaml, TLS files and licenses again. */
+/** Makes a server read server.yaml, TLS files and licenses again. */
 export const reloadCommand = "vigocli license update (or SIGHUP)";
 
 export function ok(check: string, says: string): Finding {
@@ -30,13 +20,13 @@ export function failedBy(check: string, { code, message, value, next }: Refusal,
   return { check, result: "failed", title, says: `${code}: ${message}${about}`, next: next ?? "" };
 }
 
-/** Those that need a person, the worst first. */
+/** The findings that need a person, the worst first. */
 export function problemsOf(findings: readonly Finding[]): Finding[] {
   const problems = findings.filter(({ result }) => result !== "ok");
   return problems.sort((a, b) => results.indexOf(b.result) - results.indexOf(a.result));
 }
 
-/** Whether it may name crates and paths, which viewers are not told (AC-2). */
+/** Whether a finding may name crates and paths, which viewers must not see (AC-2). */
 export function quotesPolicy({ check, result }: Pick<Finding, "check" | "result">): boolean {
   return check === "policy" && result === "failed";
 }

@@ -13,7 +13,7 @@ import { required } from "../../core/kernel/assert.ts";
 import { isHostname } from "../../core/pattern/hostname.ts";
 import { sanitizeForTerminal } from "../../core/kernel/text.ts";
 import { attach, withExample } from "./actions.ts";
-import { answerOf } from "./session.ts";
+import { fieldsOf } from "./session.ts";
 import { targetOf } from "./target.ts";
 import type { LocalServerOptions } from "./server/local-server.ts";
 import type { CliHost, Ask } from "./host.ts";
@@ -62,7 +62,7 @@ function addGlobals(known: RootCommand): void {
   }
 }
 
-/** In bash the library leans on the package bash-completion, and without `default` files could never be completed. */
+/** For bash, the library's script needs the package bash-completion, and `complete -o default` to complete files. */
 function printScript(known: RootCommand, shell: string, host: CliHost): void {
   const isBash = shell === "bash";
   const library = "/usr/share/bash-completion/bash_completion";
@@ -71,7 +71,7 @@ function printScript(known: RootCommand, shell: string, host: CliHost): void {
   if (isBash) host.out(bashEnding);
 }
 
-/** The library's script compares values with the whole of `--output=j`, and so finds none. */
+/** Appended for bash. The library's script compares values with the whole of `--output=j`, and so finds none. */
 const bashEnding = `__vigocli_values() {
     local cur words cword lead=
     _get_comp_words_by_ref -n "=:" cur words cword
@@ -116,7 +116,7 @@ function wantedAt(root: Command, words: readonly string[]): string | undefined {
 
 type Offers = readonly (readonly [name: string, meaning: string])[];
 
-/** Nothing when the server does not answer, because a key press must not print errors. */
+/** Offers nothing when the server does not answer, because a key press must not print errors. */
 async function askQuietly(
   root: Command,
   words: readonly string[],
@@ -132,14 +132,17 @@ async function askQuietly(
 }
 
 async function bolts(ask: Ask): Promise<Offers> {
-  return answerOf(await ask("status", {}), "status").status.bolts.map((bolt) => [bolt.name, statusText(bolt)]);
+  return fieldsOf("status", await ask("status", {})).status.bolts.map((bolt) => [bolt.name, statusText(bolt)]);
 }
 
-/** Of more than a page also the last one, or the shell would fill in what only the first ones have in common. */
+/**
+ * The first page of matching envoys, and the very last match. Without that one, the shell would fill in a prefix that
+ * only the first page shares.
+ */
 async function envoys(ask: Ask, beginning: string): Promise<Offers> {
   const input = { hostname: `${beginning}*`, source: "local" } as const;
   const pages = await Promise.all([ask("envoys", input), ask("envoys", { ...input, falling: "true", limit: 1 })]);
-  const rows = pages.flatMap((page) => answerOf(page, "envoys").envoys);
+  const rows = pages.flatMap((page) => fieldsOf("envoys", page).envoys);
   return [...new Map(rows.map(({ hostname, status, reachability }) => [hostname, `${status}, ${reachability}`]))];
 }
 

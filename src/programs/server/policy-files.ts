@@ -8,7 +8,7 @@ import { sha256Hex } from "../../core/kernel/digest.ts";
 import { done, refused, type Outcome } from "../../core/kernel/refusal.ts";
 import { fileLimits } from "../../core/policy/file-source.ts";
 import { sourcesNotStored } from "../../core/rooms/policy/refusals.ts";
-import type { PolicyFiles } from "../admin-api/stacks-verbs.ts";
+import type { PolicyFiles } from "../admin-api/server-parts.ts";
 import { fileStoreFolder, spareBytes, uploadsFolder } from "./file-store.ts";
 import { stacksFolder } from "./stacks.ts";
 
@@ -33,7 +33,10 @@ export function policyFilesOf(dataDir: string): PolicyFiles {
   };
 }
 
-/** The publish that names it takes it away. Beyond the size of one policy's files the oldest give way. */
+/**
+ * Stores an uploaded file until the publish that names it moves it away, and returns its digest. When the uploads
+ * exceed the size limit of one policy's files, the oldest are removed.
+ */
 async function upload(folder: string, bytes: Uint8Array): Promise<string> {
   makeFolder(folder, secretFolderMode);
   const paths = (await readdir(folder)).map((name) => join(folder, name));

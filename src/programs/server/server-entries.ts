@@ -1,13 +1,13 @@
 /** Entries of the journal about what the server does and sees outside of its bolt (JO-3). Nothing waits for them. */
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import type { EntryDraft, Order } from "../../core/protocol/journal.ts";
-import type { AskBolt } from "../admin-api/journaling.ts";
+import type { AskBolt } from "../admin-api/server-parts.ts";
 
 interface Server {
   readonly ask: AskBolt;
 }
 
-/** A signal does not tell who sent it; only root and the server's user can. */
+/** A signal does not reveal its sender, but only root and the server's user can send one. */
 export const reloadOrder: Order = {
   verb: "reload",
   actor: { name: "SIGHUP", role: "owner", address: "local", credential: "signal" },

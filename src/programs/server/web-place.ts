@@ -1,9 +1,9 @@
-/** Where a server shows its pages. Without built ones it serves its fleet all the same, and says what is missing. */
+/** Decides where a server serves its web pages. If their files are missing, it logs that and runs without them. */
 import type { ServerConfig } from "../../adapters/config/server-config.ts";
 import type { Log } from "../../adapters/os/log.ts";
 import { readWebFiles } from "../admin-api/web-files.ts";
 import { pagesOff } from "../admin-api/web/web-routes.ts";
-import type { WebPlace } from "../admin-api/web-verbs.ts";
+import type { WebPlace } from "../admin-api/server-parts.ts";
 
 /** `readFiles` throws the system's error. */
 export function webPlaceOf(

@@ -5,11 +5,12 @@ import { errorOf } from "../../../core/kernel/errors/catalog.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
 import { roleRefusal } from "../../../core/protocol/access.ts";
-import { refusedJson } from "../answer-json.ts";
+import { refusedJson } from "../refusal-json.ts";
+import { recordOrder } from "../journaling.ts";
+import type { AskBolt } from "../server-parts.ts";
 import type { Caller } from "../access/caller.ts";
 import { unauthorized, type Guard } from "../access/guard.ts";
 import { vouchFor } from "./https-app.ts";
-import { recordOrder, type AskBolt } from "../journaling.ts";
 
 /** Gives the archive; throws `Refused`. */
 export type BackupSource = () => AsyncGenerator<Uint8Array>;
@@ -40,7 +41,7 @@ export function addBackup(app: FastifyInstance, source: BackupSource, { guard, a
       isBusy = true;
       const release = vouchFor(request.socket);
       try {
-        // Before a key leaves, and so that the backup holds its own entry.
+        // The entry is written before any key leaves, and so that the backup contains it.
         await recordOrder(ask, order);
         await send(source(), reply, caller);
         return undefined;

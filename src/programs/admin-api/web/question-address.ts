@@ -1,9 +1,9 @@
-/** Finds what an address of the REST API asks, for questions that come another way than as a request. */
+/** Finds the verb and input of a REST address, for the live queries that pages send over their socket. */
 import { parse } from "node:querystring";
 import { refused, type Outcome } from "../../../core/kernel/refusal.ts";
 import { nothingHere, unreadable } from "../http/http-errors.ts";
 import { inputPart, validateInput } from "../verb-schema.ts";
-import { verbs, type VerbName } from "../verbs.ts";
+import { verbNames, verbs, type VerbName } from "../verbs.ts";
 
 export interface Question {
   readonly name: VerbName;
@@ -11,7 +11,7 @@ export interface Question {
 }
 
 /** Verbs that only read; fixed paths first, as a router finds them. */
-const routes = (Object.keys(verbs) as VerbName[])
+const routes = verbNames
   .filter((name) => verbs[name].method === "GET")
   .map((name) => {
     const { path } = verbs[name];
@@ -26,7 +26,7 @@ const routes = (Object.keys(verbs) as VerbName[])
   })
   .sort((a, b) => Number(b.isFixed) - Number(a.isFixed));
 
-/** `address`: path and query below /api/v1. It is judged as the route judges it (AM-2). */
+/** `address`: path and query below /api/v1. It is validated as its route would validate it (AM-2). */
 export function readQuestion(address: string): Outcome<Question> {
   const [path = ""] = address.split("?", 1);
   for (const { name, pattern, params, rest } of routes) {

@@ -1,41 +1,47 @@
 /**
- * `envoys remove` with filters: all envoys that match are taken out, one after the other and each as if it were named.
- * An envoy whose bolt does not say when it was last seen is never taken for silent.
+ * `envoys remove` with filters removes all matching envoys, one request each. For --since, an envoy counts as silent
+ * only if its bolt reports when it was last seen.
  */
 import type { Command } from "commander";
 import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
-import type { EnvoyJson } from "../../../adapters/terminal/envoy-listing.ts";
 import type { Column } from "../../../adapters/terminal/listing.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
-import type { AnswerJson } from "../../admin-api/answer-json.ts";
 import { ClientRefused } from "../../admin-api/client.ts";
 import { ageColumn } from "../../../adapters/terminal/moments.ts";
 import {
   dryRunFields,
   dryRunLine,
   dryRunNote,
-  missingIn,
   showReport,
   unanswered,
+  type DryRunFields,
   type MutationOptions,
 } from "../actions.ts";
-import { conditionOptions, filterOf, isFiltered, type FilterOptions } from "./envoy-filter.ts";
-import { momentOf } from "../runs/run-commands.ts";
-import { answerOf, badUsage, type Session } from "../session.ts";
-import type { VerbOutputs } from "../verb-outputs.ts";
+import { askAllEnvoys, conditionOptions, filterOf, isFiltered, type FilterOptions } from "./envoy-filter.ts";
+import { badUsage, type Session } from "../session.ts";
+import { momentOf } from "../option-values.ts";
 
 export interface RemovalOptions extends FilterOptions, MutationOptions {
   readonly since?: string;
 }
 
-type EnvoysJson = Extract<AnswerJson, { answer: "envoys" }>;
-/** An envoy that matches; `seenMs` is only asked for with `--since`. */
-type Removal = Extract<VerbOutputs["envoys remove"], { envoys: unknown }>["envoys"][number];
+/** An envoy that matches the filters. */
+interface Removal {
+  readonly envoy: string;
+  readonly hostname: string;
+  readonly boltName: string;
+  /** When its bolt last saw it; null without --since. */
+  readonly seenMs: number | null;
+  /** Why it stayed in the fleet; null when it is out, or would be. */
+  readonly refusal: { readonly code: string; readonly message: string } | null;
+}
 
-/** Pages of 500 envoys: more than any spanner has. */
-const pagesMax = 2_000;
-const named = 3;
+export interface RemovalsJson extends DryRunFields {
+  readonly envoys: readonly Removal[];
+}
+
+const namedMax = 3;
 
 export function removalOptions(command: Command): Command {
   return conditionOptions(command.option("--hostname <pattern>", "all whose hostname is this or matches it"))
@@ -57,7 +63,7 @@ export async function removeMatching(session: Session, options: RemovalOptions):
   if (seenBefore !== null && options.reachability === "online") {
     throw badUsage("An envoy that is online is not silent.", "online", "--since without --reachability online");
   }
-  // Where nobody can confirm it, it is refused before anything is asked.
+  // Without a terminal and without --yes, this refuses before any request is sent.
   if (!session.host.canConfirm) await session.confirm("", dryRun);
   const { envoys, missing } = await matching(session, options, seenBefore);
   if (envoys.length > 0) await session.confirm(questionOf(envoys), dryRun);
@@ -68,39 +74,30 @@ export async function removeMatching(session: Session, options: RemovalOptions):
   if (missing.length > 0) throw unanswered(missing);
 }
 
-/** All of them before any is removed, or pages would shift. */
+/** Collects all matching envoys before any is removed, because removals would shift the pages. */
 async function matching(
   session: Session,
   options: RemovalOptions,
   seenBefore: number | null,
 ): Promise<{ readonly envoys: readonly Removal[]; readonly missing: readonly string[] }> {
-  const found: EnvoyJson[] = [];
-  const missing = new Set<string>();
-  const silent = seenBefore === null ? {} : { reachability: "offline" as const };
-  const input = { ...filterOf({ ...options, ...silent }), sort: "hostname", falling: "false", limit: "500" } as const;
-  let cursor: string | null = null;
-  for (let pages = 0; pages < pagesMax && (pages === 0 || cursor !== null); pages++) {
-    const source = { source: "fanout", maxAge: null, require: null } as const;
-    const page: EnvoysJson = answerOf(await session.ask("envoys", { ...input, ...source, cursor }), "envoys");
-    // One that moves is listed as offline, if only for a moment.
-    found.push(...page.envoys.filter(({ moving }) => moving === undefined));
-    for (const name of missingIn(page)) missing.add(name);
-    cursor = page.next;
-  }
+  const filter = filterOf(seenBefore === null ? options : { ...options, reachability: "offline" });
+  const { envoys: found, missing } = await askAllEnvoys(session, { ...filter, sort: "hostname", source: "fanout" });
   const envoys: Removal[] = [];
-  for (const { envoy, hostname, boltName } of found) {
+  for (const { envoy, hostname, boltName, moving } of found) {
+    // A moving envoy is listed as offline for a moment, so it is left out.
+    if (moving !== undefined) continue;
     const seenMs = seenBefore === null ? null : await silentSince(session, envoy);
     const isSilent = seenBefore === null || (seenMs !== null && seenMs <= seenBefore);
     if (isSilent) envoys.push({ envoy, hostname, boltName, seenMs, refusal: null });
   }
-  return { envoys, missing: [...missing] };
+  return { envoys, missing };
 }
 
-/** When its own bolt last saw it; null when that does not say, or has it online again. */
+/** When the envoy's own bolt last saw it; null if that bolt does not say, or if the envoy is online again. */
 async function silentSince(session: Session, name: string): Promise<number | null> {
   const input = { envoy: name, source: "fanout", maxAge: null, require: null } as const;
   try {
-    const { envoy, seenMs } = answerOf(await session.ask("envoy-show", input), "envoy");
+    const { envoy, seenMs } = await session.ask("envoy-show", input);
     return envoy.reachability === "offline" ? seenMs : null;
   } catch (caught) {
     if (caught instanceof Refused) return null;
@@ -108,7 +105,7 @@ async function silentSince(session: Session, name: string): Promise<number | nul
   }
 }
 
-/** Goes on after a refusal, which concerns one envoy; `lost`: the server that is asked does not answer any more. */
+/** Removes each envoy, and goes on when one is refused. Stops with `lost` when the server no longer answers. */
 async function removeAll(
   session: Session,
   envoys: readonly Removal[],
@@ -117,7 +114,7 @@ async function removeAll(
   const removals: Removal[] = [];
   for (const one of envoys) {
     try {
-      answerOf(await session.ask("envoy-remove", { envoy: one.envoy, dryRun }), "taken-out");
+      await session.ask("envoy-remove", { envoy: one.envoy, dryRun });
       removals.push(one);
     } catch (caught) {
       if (caught instanceof ClientRefused) return { removals, lost: caught };
@@ -130,8 +127,8 @@ async function removeAll(
 }
 
 function questionOf(envoys: readonly Removal[]): string {
-  const names = envoys.slice(0, named).map(({ hostname }) => hostname);
-  const more = envoys.length > named ? ` and ${envoys.length - named} more` : "";
+  const names = envoys.slice(0, namedMax).map(({ hostname }) => hostname);
+  const more = envoys.length > namedMax ? ` and ${envoys.length - namedMax} more` : "";
   return `Take ${names.join(", ")}${more} out of the fleet? Their agents get no policy any more.`;
 }
 
@@ -151,18 +148,18 @@ function show(session: Session, removals: readonly Removal[], dryRun: boolean): 
     rows: removals,
     columns,
     nameOf: ({ hostname }) => hostname,
-    json: (envoys): VerbOutputs["envoys remove"] => ({ envoys, ...more }),
+    json: (envoys): RemovalsJson => ({ envoys, ...more }),
     heading: dryRunLine(more),
   });
   session.note(dryRun ? dryRunNote(would) : `Taken out of the fleet: ${count}.`);
 }
 
-/** Ends as the first refusal would have ended a command for that envoy alone. */
+/** If any envoy was not removed, throws with the code of the first refusal, so that the exit code is the same. */
 function throwIfLeft(removals: readonly Removal[]): void {
   const left = removals.filter(({ refusal }) => refusal !== null);
   const first: Pick<Refusal, "code" | "message"> | null = left[0]?.refusal ?? null;
   if (first === null) return;
-  const message = `${countText(left.length, "envoy")} of ${removals.length} stayed. Of the first: ${first.message}`;
+  const message = `${countText(left.length, "envoy")} of ${removals.length} stayed. The first was refused: ${first.message}`;
   const value = left.map(({ hostname }) => hostname).join(", ");
   throw new Refused({ code: first.code, message, value, next: "the same command again, once that is settled" });
 }

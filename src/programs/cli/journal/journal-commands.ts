@@ -3,16 +3,23 @@ import { Option, type Command } from "commander";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { jsonLine } from "../../../adapters/terminal/output-formats.ts";
 import { refusalText } from "../../../adapters/terminal/refusal-text.ts";
-import type { EntriesJson, EntryJson } from "../../admin-api/journal-json.ts";
+import type { EntryJson } from "../../admin-api/verbs/journal.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
 import { attach, attachList, attachLongRunning, isTemporary, missingIn, unanswered, withExample } from "../actions.ts";
 import type { CliHost } from "../host.ts";
 import { csvHeader, csvLine, entryColumns, verdictColumns, widened } from "./journal-listing.ts";
-import { momentOf } from "../runs/run-commands.ts";
-import { answerOf, badUsage, refusalIn, type Session } from "../session.ts";
-import type { VerbOutputs } from "../verb-outputs.ts";
+import { badUsage, refusalIn, type Answer, type Session } from "../session.ts";
 import { requireKnownWords } from "./journal-words.ts";
 import type { Column } from "../../../adapters/terminal/listing.ts";
+import { momentOf } from "../option-values.ts";
+
+export interface Outputs {
+  readonly events: Answer<"events">;
+  readonly "audit log": Answer<"events">;
+  readonly "audit verify": Answer<"audit-verify">;
+  /** The form of each line. */
+  readonly "audit export": Answer<"events">["entries"][number];
+}
 
 type ListVerb = "events" | "audit-log";
 
@@ -31,7 +38,7 @@ interface ListOptions extends FilterOptions {
   readonly cursor?: string;
 }
 
-type ReadPage = (page: Pick<VerbInput<"events">, "order" | "cursor" | "limit">) => Promise<EntriesJson>;
+type ReadPage = (page: Pick<VerbInput<"events">, "order" | "cursor" | "limit">) => Promise<Answer<"events">>;
 
 const pageMax = 200;
 const watchEveryMs = 1_000;
@@ -81,13 +88,13 @@ function filterOptions(command: Command, verb: ListVerb): Command {
 function readerOf(session: Session, verb: ListVerb, { since, before, ...filter }: FilterOptions): ReadPage {
   const nowMs = session.host.nowMs();
   const input = { ...filter, sinceMs: momentOf(since, nowMs), beforeMs: momentOf(before, nowMs) };
-  return async (page) => answerOf(await session.ask(verb, { ...input, ...page }), "journal");
+  return (page) => session.ask(verb, { ...input, ...page });
 }
 
 function addList(command: Command, verb: ListVerb, host: CliHost): void {
   filterOptions(command, verb)
     .option("--limit <count>", `of a page, 1 to ${pageMax}`, "50")
-    .option("--cursor <cursor>", "the page after that one, as -o json told it");
+    .option("--cursor <cursor>", "the page after that one, as -o json gave it");
   attachLongRunning<ListOptions>(command, host, async (session, { limit, cursor = null, ...filter }) => {
     const read = readerOf(session, verb, filter);
     const first = await read({ limit, cursor });
@@ -104,29 +111,28 @@ function addList(command: Command, verb: ListVerb, host: CliHost): void {
 function showEntries(
   session: Session,
   columns: readonly Column<EntryJson>[],
-  page: EntriesJson,
+  page: Answer<"events">,
   hasHeaders: boolean,
 ): void {
-  const { answer: _, ...rest } = page;
-  const json = (entries: readonly EntryJson[]): VerbOutputs["events" | "audit log"] => ({ ...rest, entries });
+  const json = (entries: readonly EntryJson[]): Outputs["events"] => ({ ...page, entries });
   session.show({ rows: page.entries, columns, nameOf: ({ id }) => id, json }, hasHeaders);
 }
 
-function noteOlderBolts(session: Session, { withoutJournal }: EntriesJson): void {
+function noteOlderBolts(session: Session, { withoutJournal }: Answer<"events">): void {
   if (withoutJournal.length > 0)
     session.note(`Of an older release, and so without a journal: ${withoutJournal.join(", ")}.`);
 }
 
 /** Prints the newest entries, the oldest first, and then each new one once, whichever servers restart meanwhile. */
-async function follow(session: Session, verb: ListVerb, read: ReadPage, first: EntriesJson): Promise<void> {
+async function follow(session: Session, verb: ListVerb, read: ReadPage, first: Answer<"events">): Promise<void> {
   const { host } = session;
   const untilMs = session.hasTimeout ? host.nowMs() + session.timeoutMs : Infinity;
-  // Bolts that come later are read from their beginning; what is older than the first page stays out.
+  // A bolt that missed the first page is later read from its beginning, so its older entries are filtered out.
   const known = new Set(first.bolts.flatMap(({ bolt, source }) => (source === "live" ? [bolt] : [])));
   const oldestMs = first.entries.at(-1)?.wallMs ?? 0;
   let page = { ...first, entries: first.entries.toReversed() as readonly EntryJson[] };
   let failure = "";
-  let told = "";
+  let printedTrouble = "";
   let columns = entryColumns(verb === "events", false);
   for (;;) {
     const entries = page.entries.filter(({ bolt, wallMs }) => known.has(bolt) || wallMs >= oldestMs);
@@ -136,8 +142,8 @@ async function follow(session: Session, verb: ListVerb, read: ReadPage, first: E
       showEntries(session, columns, { ...page, entries }, columns !== before);
     }
     const trouble = failure || (page.complete ? "" : refusalText(unanswered(missingIn(page)).refusal));
-    if (trouble !== told) host.err(trouble);
-    told = trouble;
+    if (trouble !== printedTrouble) host.err(trouble);
+    printedTrouble = trouble;
     if (host.nowMs() >= untilMs || !(await host.pause(page.next === null ? watchEveryMs : 0))) return;
     try {
       page = await read({ order: "oldest", cursor: page.follow, limit: pageMax });
@@ -158,11 +164,8 @@ async function verifyJournals(session: Session, { bolt, since }: FilterOptions):
   if (sinceMs !== null && sinceMs > nowMs) {
     throw badUsage("This moment is still to come, so no break would count.", since ?? "", "an earlier --since");
   }
-  const { intact, complete, journals } = answerOf(
-    await session.ask("audit-verify", { bolt: bolt ?? null, sinceMs }),
-    "journal-verified",
-  );
-  const json = (rows: typeof journals): VerbOutputs["audit verify"] => ({ intact, complete, journals: rows });
+  const { intact, complete, journals } = await session.ask("audit-verify", { bolt: bolt ?? null, sinceMs });
+  const json = (rows: typeof journals): Outputs["audit verify"] => ({ intact, complete, journals: rows });
   session.show({ rows: journals, columns: verdictColumns, nameOf: ({ name }) => name, json });
   const named = (state: string): string[] => journals.filter((one) => one.state === state).map(({ name }) => name);
   if (!intact) {
@@ -196,6 +199,6 @@ async function exportEntries(
     page = await read({ order: "oldest", cursor: page.next, limit: pageMax });
   }
   noteOlderBolts(session, page);
-  // A bolt that missed a page goes on where it was, so only the last one decides.
+  // The cursor resumes a bolt that missed a page, so only the last page decides whether the export is complete.
   if (!page.complete) throw unanswered(missingIn(page));
 }

@@ -1,10 +1,9 @@
 /** `spanner bolt`: list, show, invite, join, remove, repoint. */
 import { resolve } from "node:path";
 import type { Command } from "commander";
-import { ageText, shortId } from "../../../adapters/wording/amount-text.ts";
+import { ageText, shortId, skewText } from "../../../adapters/wording/amount-text.ts";
 import { wallText } from "../../../core/kernel/time.ts";
 import type { BoltJson } from "../../../adapters/status/status-json.ts";
-import { loadText } from "../../../adapters/os/files.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { loadRecoveryKey, removeByRecoveryKey, type Removed } from "./recovery-key.ts";
 import {
@@ -16,23 +15,36 @@ import {
   dryRunNote,
   showOutcome,
   withExample,
+  type DryRunFields,
+  type Mutation,
   type MutationOptions,
 } from "../actions.ts";
 import { addReassign } from "../placement/placement-commands.ts";
 import { addDrainCommands } from "../placement/drain-commands.ts";
-import { addBoltPush, addBoltRuns } from "../runs/run-commands.ts";
-import { boundedInput } from "../bounded-input.ts";
+import { addBoltRuns } from "../runs/run-commands.ts";
+import { boundedInput, fileInput } from "../bounded-input.ts";
 import { addBoltEnvoys } from "../envoys/envoy-commands.ts";
-import { openSecretOutput } from "../access/login.ts";
-import { answerOf, badUsage, type Session } from "../session.ts";
-import { boltColumns, counterText, skewText, statusText } from "../../../adapters/terminal/status-listing.ts";
+import { badUsage, type Answer, type Session } from "../session.ts";
+import { boltColumns, counterText, statusText } from "../../../adapters/terminal/status-listing.ts";
 import { askStatus } from "./status.ts";
 import type { CliHost } from "../host.ts";
 import { noteShortName } from "./short-name.ts";
 import { nameOf } from "../../../adapters/status/trouble-text.ts";
-import type { InviteJson } from "../../admin-api/report-json.ts";
-import type { AnswerJson } from "../../admin-api/answer-json.ts";
+import type { InviteJson } from "../../admin-api/verbs/members.ts";
 import { joinAgain } from "./join-again.ts";
+import { repeated } from "../option-values.ts";
+import { addBoltPush } from "../runs/push-commands.ts";
+import { askForSecret } from "../access/secret-output.ts";
+import type { HeadingLine } from "../../../adapters/terminal/listing.ts";
+
+export interface Outputs {
+  readonly "spanner bolt list": readonly BoltJson[];
+  readonly "spanner bolt show": BoltJson;
+  readonly "spanner bolt invite": Mutation<"invite", "invite" | "bundle" | "code">;
+  readonly "spanner bolt join": Mutation<"join", "bolt" | "sponsor" | "admit">;
+  readonly "spanner bolt remove": Answer<"remove"> & DryRunFields;
+  readonly "spanner bolt repoint": Mutation<"repoint", "bolt" | "address">;
+}
 
 export function addBoltCommands(spanner: Command, host: CliHost): void {
   const group = spanner
@@ -69,7 +81,7 @@ function addShow(group: Command, host: CliHost): void {
   const command = group.command("show").description("All that this bolt knows about one bolt.").argument("<bolt>");
   withExample(command, "vigocli spanner bolt show east-1");
   attachShow(command, host, async (session, _options, [bolt = ""]) => {
-    const { status, bolt: id } = answerOf(await session.ask("bolt-show", { bolt }), "bolt");
+    const { status, bolt: id } = await session.ask("bolt-show", { bolt });
     const found = status.bolts.find((one) => one.id === id);
     if (found === undefined)
       throw new Refused({ code: "ANSWER_INVALID", message: "The answer lacks the bolt.", value: id });
@@ -77,7 +89,7 @@ function addShow(group: Command, host: CliHost): void {
   });
 }
 
-function factsOf(bolt: BoltJson): readonly (readonly [string, string])[] {
+function factsOf(bolt: BoltJson): readonly HeadingLine[] {
   const { addresses } = bolt;
   return [
     ["name", bolt.name],
@@ -151,28 +163,15 @@ export async function invite(session: Session, options: InviteOptions, noteNext:
   const bound = boundOf(options);
   const who = bound === null ? "for whoever carries it" : `for ${bound.name} alone`;
   const would = `mint an invite ${who}, good for ${ttl}`;
-  const file = options.out === undefined || dryRun ? null : openSecretOutput(options.out, session.host);
-  let invited;
-  try {
-    invited = answerOf(await session.ask("invite", { ttl, bound, dryRun }), "invited");
-  } catch (caught) {
-    file?.discard();
-    throw caught;
-  }
-  const { code, invite: minted } = invited;
-  const isKept = file !== null && code !== null && file.write(code);
-  const shown = isKept ? null : code;
-  if (session.format === "table" || session.format === "wide") {
-    if (shown !== null) session.host.out(`${shown}\n`);
-  } else {
-    const { bundle } = invited;
-    const json = { invite: minted, bundle, code: shown, ...dryRunFields(dryRun, would) };
-    session.showFacts([], json, shown ?? minted?.id ?? "");
-  }
+  const ask = () => session.ask("invite", { ttl, bound, dryRun });
+  const { answer, shown, keptIn } = await askForSecret(session, options, ask, ({ code }) => code);
+  const { invite: minted, bundle } = answer;
+  const json = { invite: minted, bundle, code: shown, ...dryRunFields(dryRun, would) };
+  if (!session.isTable) session.showFacts([], json, shown ?? minted?.id ?? "");
   if (dryRun || minted === null) return session.note(dryRunNote(would));
   session.note(`Invite ${shortId(minted.id)}, ${who}, until ${wallText(minted.expiresMs)}.`);
-  session.note(isKept ? `It is in ${file.path}.` : "Hand it over like a password.");
-  noteShortName(session, invited.bundle?.addresses);
+  session.note(keptIn === null ? "Hand it over like a password." : `It is in ${keptIn}.`);
+  noteShortName(session, bundle?.addresses);
   noteNext(session, minted);
 }
 
@@ -200,10 +199,9 @@ export interface JoinOptions extends MutationOptions {
 }
 
 export function withJoinOptions(command: Command): Command {
-  const collect = (value: string, before: readonly string[]): readonly string[] => [...before, value];
   return asMutation(
     command
-      .option("--from <url>", "a member to ask instead of those in the invite; may be repeated", collect, [])
+      .option("--from <url>", "a member to ask instead of those in the invite; may be repeated", repeated, [])
       .option("--allow-address", "ask also link-local addresses, where clouds answer with a machine's secrets", false)
       .option("--code <text>", "the invite")
       .option("--code-file <file>", "a file with the invite, - for stdin")
@@ -211,12 +209,12 @@ export function withJoinOptions(command: Command): Command {
   );
 }
 
-/** Reads the invite, and returns the join itself. `words`: the command, for refusals. */
+/** Reads the invite, and returns a function that sends the join. `words` is the command's name, for refusals. */
 export async function prepareJoin(
   session: Session,
   options: JoinOptions,
   words: string,
-): Promise<() => Promise<AnswerJson>> {
+): Promise<() => Promise<Answer<"join">>> {
   const { from, allowAddress, dryRun, again } = options;
   const input = { from: from.map(memberUrl), allowAddress, dryRun };
   if (again && (options.code ?? options.codeFile) !== undefined)
@@ -238,8 +236,7 @@ function addJoin(group: Command, host: CliHost): void {
   attach<JoinOptions>(command, host, async (session, options) => {
     const { dryRun } = options;
     const join = await prepareJoin(session, options, "spanner bolt join");
-    const joined = answerOf(await join(), "joined");
-    const { bolt, sponsor, admit } = joined;
+    const { bolt, sponsor, admit } = await join();
     const facts = [
       ["bolt", bolt],
       ["sponsor", sponsor ?? "-"],
@@ -271,15 +268,7 @@ async function codeOf({ host }: Session, { code, codeFile }: JoinOptions, words:
   }
   if (code !== undefined) return code.trim();
   if (codeFile === "-") return (await boundedInput(host.input, codeLimitBytes)).trim();
-  return fileText(codeFile ?? "", host, next).trim();
-}
-
-function fileText(file: string, host: CliHost, next: string): string {
-  const path = resolve(host.workingFolder, file);
-  const text = loadText(path, codeLimitBytes);
-  if (text === undefined)
-    throw new Refused({ code: "FILE_MISSING", message: "There is no such file.", value: path, next });
-  return text;
+  return fileInput(resolve(host.workingFolder, codeFile ?? ""), codeLimitBytes, next).trim();
 }
 
 interface RemoveOptions extends MutationOptions {
@@ -316,7 +305,7 @@ function addRemove(group: Command, host: CliHost): void {
   );
   attach<RemoveOptions>(command, host, async (session, options, [bolt = ""]) => {
     const { recoveryKeyFile, dryRun } = options;
-    const { answer: _answer, ...removed } = await removeBolt(session, bolt, options);
+    const removed = await removeBolt(session, bolt, options);
     const facts = [
       ["bolt", removed.target],
       ["row", removed.row ?? "-"],
@@ -340,9 +329,7 @@ export async function removeBolt(session: Session, bolt: string, options: Remove
   const key = recoveryKeyFile === undefined ? null : loadRecoveryKey(recoveryKeyFile, session.host);
   if (key === null) await session.confirm(`Remove ${bolt} for good? Its key can never come back.`, dryRun);
   const input = { bolt, cut: cut.length === 0 ? null : [...cut], dryRun };
-  return key === null
-    ? answerOf(await session.ask("remove", input), "removed")
-    : await removeByRecoveryKey(session, input, key, options);
+  return key === null ? session.ask("remove", input) : removeByRecoveryKey(session, input, key, options);
 }
 
 interface RepointOptions extends MutationOptions {
@@ -359,7 +346,7 @@ function addRepoint(group: Command, host: CliHost): void {
   );
   withExample(command, "vigocli spanner bolt repoint west-1 --address west-1.example.com:1530");
   attach<RepointOptions>(command, host, async (session, { address, dryRun }, [bolt = ""]) => {
-    const repointed = answerOf(await session.ask("repoint", { bolt, address, dryRun }), "repointed");
+    const repointed = await session.ask("repoint", { bolt, address, dryRun });
     const status = await askStatus(session);
     const name = nameOf(status, repointed.bolt);
     const facts = [

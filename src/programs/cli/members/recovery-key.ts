@@ -1,8 +1,7 @@
-/** The recovery key on the operator's machine: it is made here and signs here (KE-11). */
+/** Makes, reads and signs with the recovery key on the operator's machine, so that servers need not see it (KE-11). */
 import { randomBytes } from "node:crypto";
 import { resolve } from "node:path";
 import { createEd25519 } from "../../../adapters/crypto/ed25519.ts";
-import { loadText } from "../../../adapters/os/files.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { requireSecretMode } from "../../../adapters/os/secrets.ts";
 import { signerOf } from "../../../core/driver/keys.ts";
@@ -11,10 +10,10 @@ import { inDomain } from "../../../core/kernel/digest.ts";
 import { fromHex, toHex } from "../../../core/kernel/hex.ts";
 import { decodeRow, rowDomain } from "../../../core/roster/row-codec.ts";
 import type { Signer } from "../../../core/wire/signatures.ts";
-import type { AnswerJson } from "../../admin-api/answer-json.ts";
 import { digitsAfter, unquoted } from "../../../core/kernel/pasted-text.ts";
 import type { CliHost } from "../host.ts";
-import { answerOf, type Session } from "../session.ts";
+import type { Answer, Session } from "../session.ts";
+import { fileInput } from "../bounded-input.ts";
 
 export interface RecoveryKey extends Signer {
   /** The secret half, 64 hex digits. */
@@ -30,9 +29,8 @@ export function loadRecoveryKey(file: string, { workingFolder }: CliHost): Recov
   const value = resolve(workingFolder, file);
   const next = "name the file that vigocli spanner init or spanner recovery replace made";
   requireSecretMode(value);
-  const text = loadText(value, 65_536)?.toLowerCase();
-  if (text === undefined) throw new Refused({ code: "FILE_MISSING", message: "There is no such file.", value, next });
-  // What `spanner init` printed holds other keys too, so there the label decides.
+  const text = fileInput(value, 65_536, next).toLowerCase();
+  // The file may be the whole output of `spanner init`, which has other keys too; then the label finds this one.
   const seed = digitsAfter("recovery key:", 64, text) ?? unquoted(text);
   if (/^[0-9a-f]{64}$/u.test(seed)) return makeRecoveryKey(seed);
   const message = "The file holds no recovery key, which has 64 hex digits.";
@@ -45,9 +43,12 @@ interface Removal {
   readonly dryRun: boolean;
 }
 
-export type Removed = Extract<AnswerJson, { answer: "removed" }>;
+export type Removed = Answer<"remove-signed">;
 
-/** The bolt drafts the REMOVE, and gets it back signed. One that makes no drafts may get the key instead. */
+/**
+ * Removes a bolt with the recovery key: the server drafts the REMOVE row, and vigocli checks and signs it. A server of
+ * an older release cannot draft, and may be sent the key itself instead.
+ */
 export async function removeByRecoveryKey(
   session: Session,
   removal: Removal,
@@ -57,19 +58,26 @@ export async function removeByRecoveryKey(
   const drafted = await session
     .ask("remove-draft", { ...removal, recoveryKey: key.id })
     .catch((caught: unknown) => (!signHere && isOldServer(caught) ? null : explainOldServer(caught)));
-  if (drafted === null && !sendKey) requireWatched(session);
+  if (drafted === null && !sendKey) requirePersonToAsk(session);
   if (drafted === null) return removeAtOldServer(session, removal, key);
-  if (removal.dryRun) return answerOf(drafted, "removed");
-  const { payload, notAsked } = answerOf(drafted, "removal-draft");
+  if (removal.dryRun && !("payload" in drafted)) return drafted;
+  if (removal.dryRun || !("payload" in drafted)) {
+    const message = "The server confused a removal with its dry run; nothing was signed.";
+    throw new Refused({ code: "ANSWER_INVALID", message, value: removal.bolt, next: "ask another bolt, with --server" });
+  }
+  const { payload, notAsked } = drafted;
   const bytes = new Uint8Array(Buffer.from(payload, "hex"));
   const target = targetIn(bytes, removal);
   await session.confirm(`Remove ${removal.bolt} for good? Its key ${target} can never come back.`, false);
   const signature = toHex(key.sign(inDomain(rowDomain, bytes)));
-  return { ...answerOf(await session.ask("remove-signed", { payload, signature }), "removed"), notAsked };
+  return { ...(await session.ask("remove-signed", { payload, signature })), notAsked };
 }
 
-/** A stolen server can pose as old, and `--yes` was given for a removal: the key leaves no machine unasked. */
-function requireWatched({ options, host }: Session): void {
+/**
+ * A stolen server can pose as an old one to get the key, and `--yes` only confirmed the removal. So the key is sent to
+ * a remote server only if a person at a terminal is asked first.
+ */
+function requirePersonToAsk({ options, host }: Session): void {
   if (options.server === undefined || (host.canConfirm && options.yes !== true)) return;
   const message =
     "This server answers like one of an older release, and wants the recovery key itself; it was not sent.";
@@ -77,17 +85,20 @@ function requireWatched({ options, host }: Session): void {
   throw new Refused({ code: "BOLT_TOO_OLD", message, next });
 }
 
-/** Its dry run takes the key too, so on a terminal that is confirmed as well. */
+/** An old server needs the key even for a dry run, so on a terminal a dry run asks for confirmation too. */
 async function removeAtOldServer(session: Session, removal: Removal, { seed }: RecoveryKey): Promise<Removed> {
   const { bolt, dryRun } = removal;
   session.note("This server answers like one of an older release, which has to be sent the recovery key itself.");
   session.note("Once all bolts are upgraded, replace a key that was sent: vigocli spanner recovery replace");
   const question = dryRun ? "Send it for a dry run?" : `Send it, and remove ${bolt} for good?`;
   await session.confirm(question, dryRun && !session.host.canConfirm);
-  return answerOf(await session.ask("remove", { ...removal, recoverySeed: seed }), "removed");
+  return session.ask("remove", { ...removal, recoverySeed: seed });
 }
 
-/** The bolt that a draft removes, if it is the removal that was asked for. For a name the server is believed. */
+/**
+ * The key of the bolt that the draft removes. Throws `Refused` if the draft is not the requested removal. If the user
+ * gave a name instead of a key, the server is trusted to have looked it up.
+ */
 function targetIn(draft: Uint8Array, { bolt, cut }: Removal): string {
   const row = decodeRow(draft);
   const body = row instanceof Malformed ? null : row.body;

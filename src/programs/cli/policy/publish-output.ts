@@ -1,18 +1,20 @@
-/** What every kind of publish shares: its options, its question, and its output. */
+/** What every kind of publish shares: its options, its confirmation, and its output. */
 import type { Command } from "commander";
 import type { FileReader } from "../../../adapters/config/stacks-pull.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
 import type { HeadingLine } from "../../../adapters/terminal/listing.ts";
 import { stacksBehind } from "../../../core/protocol/policy.ts";
-import type { AnswerJson } from "../../admin-api/answer-json.ts";
-import { asMutation, showOutcome, type MutationOptions } from "../actions.ts";
-import { behindOf } from "./left-behind.ts";
+import { asMutation, showOutcome, type DryRunFields, type MutationOptions } from "../actions.ts";
 import { showMachine } from "./machine-dry-run.ts";
 import { diffText } from "./policy-diff.ts";
-import { refusalIn, type Session } from "../session.ts";
+import { refusalIn, type Answer, type Session } from "../session.ts";
+import { repeated } from "../option-values.ts";
 
-export type Published = Extract<AnswerJson, { answer: "published" }>;
+export type Published = Answer<"config-publish">;
+
+/** What a publish prints with `-o json`. */
+export type PublishedJson = Published & DryRunFields & { readonly signatures?: Signatures };
 
 export interface PublishOptions extends MutationOptions {
   readonly message: string;
@@ -25,31 +27,31 @@ export interface PublishOptions extends MutationOptions {
   readonly stacks?: string;
 }
 
-export interface Signatures {
+interface Signatures {
   readonly by: readonly string[];
-  /** Above 0 it is a proposal. */
+  /** How many more authors have to sign; above 0 the version is a proposal. */
   readonly missing: number;
-  /** For new machines; null for a proposal, and when authors are off. */
+  /** The pin that new machines enroll with; null for a proposal, and when authors are off. */
   readonly pin: string | null;
 }
 
+/** Adds the options of a command that may sign a policy. */
 export function asSigning(command: Command): Command {
-  const collect = (file: string, before: readonly string[]): readonly string[] => [...before, file];
   return asMutation(command)
     .option("--message <text>", "a comment for the history", "")
     .option(
       "--key <file>",
       "an author's SSH key, may be repeated; else VIGO_AUTHOR_KEY, ssh-agent, ~/.ssh",
-      collect,
+      repeated,
       [],
     );
 }
 
-/** Asks with inputs that came later, and again without them at a server of a release that does not know them. */
+/** Asks with the `newer` inputs, and again without them if the server's release is too old to know them. */
 export async function askWithNewer<Newer extends object>(
   newer: Newer | undefined,
-  ask: (more: Newer | undefined) => Promise<AnswerJson>,
-): Promise<AnswerJson> {
+  ask: (more: Newer | undefined) => Promise<Published>,
+): Promise<Published> {
   try {
     return await ask(newer);
   } catch (caught) {
@@ -58,12 +60,12 @@ export async function askWithNewer<Newer extends object>(
   }
 }
 
-/** Shows what a dry run has found, and asks. `deed`: what is done with the version. */
+/** Shows what a dry run has found, and asks for confirmation. `action` begins the question, such as "Publish". */
 export async function confirmPublish(
   session: Session,
   planned: Published,
   readFile: FileReader,
-  deed: string,
+  action: string,
   facts: readonly HeadingLine[] = [],
 ): Promise<void> {
   const { texts = [], elsewhere = null } = planned.preview ?? {};
@@ -75,16 +77,16 @@ export async function confirmPublish(
   const rest = texts.length === 0 ? planned : { ...planned, changes: [], more: count - texts.length };
   for (const [what, name] of changesOf(rest)) session.note(`  ${what} ${name}`);
   for (const [what, text] of leavingOf(planned)) session.note(`  ${what}: ${text}`);
-  // Also with --quiet: the answer depends on these.
+  // These are printed even with --quiet, because the user's answer depends on them.
   for (const [what, text] of [...warningsOf(planned), ...facts]) session.complain(`  ${what}: ${text}`);
   const warnings = [...behindOf(planned), ...displacedOf(planned)].map(
     ([what, names]) => `${capital(what)}: ${names}. `,
   );
-  const question = `${countText(count, "change")}. ${warnings.join("")}${deed} version ${planned.version}?`;
+  const question = `${countText(count, "change")}. ${warnings.join("")}${action} version ${planned.version}?`;
   if (planned.isNew) await session.confirm(question, false, reaches);
 }
 
-/** The changed lines go to stderr, so that stdout stays a table for scripts. */
+/** Prints a dry run. The diff goes to stderr, so that stdout stays a table for scripts. */
 export async function showDryRun(
   session: Session,
   planned: Published,
@@ -92,11 +94,27 @@ export async function showDryRun(
   facts: readonly HeadingLine[] = [],
 ): Promise<void> {
   const { texts = [], elsewhere = null } = planned.preview ?? {};
-  if (!session.options.quiet && (session.format === "table" || session.format === "wide"))
-    session.host.err(await diffText(texts, readFile));
+  if (!session.options.quiet && session.isTable) session.host.err(await diffText(texts, readFile));
   const warning = elsewhere === null ? [] : [["needs a pull or --force", stacksBehind(elsewhere).message] as const];
   const returning = (elsewhere?.withdrew?.changes ?? []).map((name) => ["withdrawn", name] as const);
   showPublished(session, { ...planned, dryRun: true }, [...facts, ...warning, ...returning]);
+}
+
+/** The lines that name the bolts and machines too old to read the new policy. They keep the previous one. */
+function behindOf({ behind }: Published): readonly HeadingLine[] {
+  if (behind === undefined) return [];
+  const { bolts, machines, unheard = [], more, unknown } = behind;
+  const others = more ? ["perhaps others"] : [];
+  const lines: readonly HeadingLine[] = [
+    ["too old, with their machines", bolts.join(", ")],
+    ["too old to read it", [...machines, ...(machines.length > 0 || unheard.length === 0 ? others : [])].join(", ")],
+    [
+      "perhaps too old",
+      unheard.length === 0 ? "" : `${[...unheard, ...others].join(", ")} (not heard since their bolt started)`,
+    ],
+    ["not asked", unknown.join(", ")],
+  ];
+  return lines.filter(([, names]) => names !== "");
 }
 
 function warningsOf({ warnings = [] }: Published): readonly HeadingLine[] {
@@ -117,7 +135,7 @@ function displacedOf({ displaced }: Published): readonly HeadingLine[] {
   return [["no rollback any more", `to version ${displaced.join(", ")}, whose files give way to the new ones`]];
 }
 
-/** What leaves the policy, and what becomes of it. */
+/** The lines about resources that leave the policy, and what happens to them on the machines. */
 function leavingOf({ leaving }: Pick<Published, "leaving">): readonly HeadingLine[] {
   if (leaving === undefined) return [];
   const { stays, jobs, uncounted } = leaving;
@@ -139,6 +157,7 @@ function leavingOf({ leaving }: Pick<Published, "leaving">): readonly HeadingLin
 
 const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
+/** Why a publish needs confirmation. */
 export const reaches = "This reaches every machine of the fleet";
 
 function doneText({ version, isNew }: Published, missing: number): string {

@@ -2,7 +2,7 @@
 import type { Command } from "commander";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { shortId } from "../../../adapters/wording/amount-text.ts";
-import { problemsOf } from "../../../adapters/status/finding.ts";
+import { problemsOf, type Finding } from "../../../adapters/status/finding.ts";
 import { pairFindings } from "../../../adapters/checks/pair-checks.ts";
 import { pairLines } from "../../../adapters/status/pair-text.ts";
 import { sanitizeForTerminal } from "../../../core/kernel/text.ts";
@@ -13,6 +13,7 @@ import {
   showOutcome,
   withExample,
   type Action,
+  type Mutation,
   type MutationOptions,
 } from "../actions.ts";
 import {
@@ -26,10 +27,18 @@ import {
 import { addCopyCommands } from "./copy-commands.ts";
 import { addFailoverCommands } from "./failover-commands.ts";
 import type { CliHost } from "../host.ts";
-import { openSecretOutput } from "../access/login.ts";
 import { foundSpanner, type InitOptions } from "../members/member-commands.ts";
 import { askPair, awaitBriefly, inPairWords } from "./pair-session.ts";
-import { answerOf, badUsage, refusalIn, type Session } from "../session.ts";
+import { badUsage, refusalIn, type Session } from "../session.ts";
+import { openSecretOutput } from "../access/secret-output.ts";
+import type { PairJson } from "../../../adapters/status/pair-json.ts";
+
+export interface Outputs {
+  readonly "peer status": PairJson & { readonly name: string; readonly problems: readonly Finding[] };
+  readonly "peer invite": Mutation<"invite", "invite" | "bundle" | "code">;
+  readonly "peer join": Mutation<"join", "bolt" | "sponsor" | "admit">;
+  readonly "peer remove": Mutation<"remove", "target" | "row">;
+}
 
 export function addPeerCommands(root: Command, host: CliHost): void {
   const peer = root.command("peer").description("This server and its standby, as peers in server.yaml names them.");
@@ -103,7 +112,7 @@ async function invitePeer(session: Session, options: PeerInviteOptions): Promise
 
 const tokensEnd = "enrollment tokens from before let no more machines in";
 
-/** What could keep the invite from being made is tried first, since this is not undone. */
+/** Founds the pair. That cannot be undone, so it first checks that the invite and its file can be made. */
 async function beginPair(session: Session, options: PeerInviteOptions): Promise<void> {
   const { ttl, out, dryRun } = options;
   await session.ask("invite", { ttl, dryRun: true }).catch((caught: unknown) => {
@@ -123,7 +132,7 @@ function addJoin(peer: Command, host: CliHost): void {
   const join: Action<JoinOptions> = async (session, options) => {
     const send = await prepareJoin(session, options, "peer join");
     const { name } = await askPair(session);
-    const { bolt, sponsor, admit } = answerOf(await send(), "joined");
+    const { bolt, sponsor, admit } = await send();
     if (!options.dryRun) await awaitPairing(session);
     showOutcome(session, {
       isDryRun: options.dryRun,
@@ -137,7 +146,9 @@ function addJoin(peer: Command, host: CliHost): void {
   attach(command, host, inPairWords(join));
 }
 
-/** The two name each other a moment after the join, and a standalone primary then gets its hostnames. */
+/**
+ * Waits for what follows a join: the servers record each other as a pair, and a standalone primary claims its hosts.
+ */
 async function awaitPairing(session: Session): Promise<void> {
   await awaitBriefly(session, async () => {
     const { mode, bolts, standbys = {}, pair } = await askPair(session);

@@ -25,9 +25,8 @@ import {
   envoysAnswer,
   type Answers,
 } from "../../../support/cli-world.ts";
-import type { AnswerJson } from "../../../../src/programs/admin-api/answer-json.ts";
-import { answerAuthVerb, authInputs, isAuthVerb } from "../../../../src/programs/admin-api/auth-verbs.ts";
-import type { VerbName } from "../../../../src/programs/admin-api/verbs.ts";
+import { verbs, type AnswerJson, type VerbName } from "../../../../src/programs/admin-api/verbs.ts";
+import type { ServerParts } from "../../../../src/programs/admin-api/server-parts.ts";
 import { authorityKey, signedFile } from "../../../support/licenses.ts";
 import { serverFolder } from "../../../support/server-folder.ts";
 import { accessTokens } from "../../../support/web-options.ts";
@@ -36,11 +35,16 @@ const hostname = "web-1.east.example.com" as Hostname;
 
 const answers: Answers = (verb, input) => {
   expect((input as { dryRun?: boolean }).dryRun ?? true).toBe(true);
-  if (isAuthVerb(verb)) {
+  if (
+    verb === "whoami" ||
+    verb === "auth-token-create" ||
+    verb === "auth-token-revoke" ||
+    verb === "auth-token-rotate"
+  ) {
     const tokens = accessTokens("an-admin-token");
     if (verb !== "auth-token-create")
       tokens.create({ name: "alice", role: "viewer", by: "", ttlMs: null, dryRun: false });
-    return answerAuthVerb(verb, authInputs[verb].parse(input), tokens, tokens.local(null));
+    return verbs[verb].answer(verbs[verb].input.parse(input), { tokens } as ServerParts, tokens.local(null));
   }
   switch (verb) {
     case "init":
@@ -150,6 +154,7 @@ function ofEnvoys(verb: VerbName): AnswerJson {
 function ofPolicy(verb: VerbName): AnswerJson {
   switch (verb) {
     case "authors":
+    case "authors-reset":
       return json({ type: "authors", isOn: false, signing: null });
     case "config-pull": {
       const changes = { folder: "/stacks", written: ["envoys.vgo"], removed: [], keptIn: null, dryRun: true };
@@ -229,7 +234,7 @@ const lines: Readonly<Record<string, readonly [line: string, would: string]>> = 
   "license update": ["license update", `have process ${process.pid} read its files again`],
   "config publish": ["config publish", "publish version 4"],
   "config pull": ["config pull", "fill /stacks from version 4"],
-  "authors trust": [`authors trust ${genesis}:1`, "believe this server only what these authors sign"],
+  "authors trust": [`authors trust ${genesis}:1`, "accept from this server only what these authors have signed"],
   "authors reset": [`authors reset --authors ${genesis}:1`, "make this bolt follow the authors of this pin"],
   "config rollback": ["config rollback 3", "publish version 4"],
   "license install": ["license install good.lic", "install license lic-1"],
