@@ -1,6 +1,5 @@
 name: two founders with one spanner_id
 about: Two operators found a spanner of the same name. The ids look alike, the GENESIS rows differ; both sides say so and nothing merges.
-rules: [GS-24]
 bolts: {count: 4, patterns: "*.{name}.example.com", tier1: 5s}
 steps:
   - {at: 0s, do: found, on: b1}

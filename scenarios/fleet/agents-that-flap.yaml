@@ -2,7 +2,7 @@ name: agents that flap
 about: >-
   A third of the agents die and start again every three seconds for some minutes while their bolt is drained. They are moved
   with the others, each is counted once, and nobody is called offline who still comes.
-rules: [EV-2, PL-11]
+rules: [PL-11]
 bolts: {count: 2, tier1: 5s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}

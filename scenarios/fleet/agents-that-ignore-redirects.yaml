@@ -2,7 +2,7 @@ name: agents that ignore redirects
 about: >-
   Two agents stay where they are whatever they are told while their bolt is drained. Nobody serves them meanwhile, the drain
   waits for them by name, and once they listen they are where they belong.
-rules: [PL-3, PL-11, PL-14]
+rules: [PL-3, PL-11]
 bolts: {count: 2, tier1: 5s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}

@@ -2,7 +2,7 @@ name: answers under churn
 about: >-
   Envoys enrol, are handed over and drained while datagrams are lost and a bolt restarts. Whoever is asked for all
   envoys at one vector, from what it holds or by asking everyone, gives the same bytes, or says that it cannot.
-rules: [QU-2, QU-3, FT-3, FT-5]
+rules: [QU-2, QU-1, FT-5]
 bolts: {count: 4, tier1: 5s, tier2: 60s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}

@@ -2,7 +2,7 @@ name: an author from an old backup
 about: >-
   A bolt's disk is put back to before half of its envoys came. Its agents bring their placements back, and all copies
   follow its new life, whose versions begin anew.
-rules: [FT-3, FT-7, PL-6]
+rules: [FT-7, PL-6]
 bolts: {count: 3, tier1: 5s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}

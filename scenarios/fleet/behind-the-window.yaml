@@ -2,7 +2,7 @@ name: behind the window
 about: >-
   A bolt stands still for longer than the others remember changes. It is given the chunks it lacks, and holds every
   fleet as it is.
-rules: [FT-3, FT-5]
+rules: [FT-5]
 bolts: {count: 3, tier1: 10s, checkin: 20s}
 steps:
   - {at: 0s, do: found, on: b1}

@@ -2,7 +2,6 @@ name: a bolt at another address
 about: >-
   A server gets another address while its agents know only the old one. Another bolt tells them where it is, though it
   is drained itself, and they come back; one that was off does the same later.
-rules: [EV-11, PL-17]
 bolts: {count: 2, tier1: 5s, checkin: 30s}
 steps:
   - {at: 0s, do: found, on: b1}

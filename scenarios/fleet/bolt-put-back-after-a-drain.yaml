@@ -2,7 +2,7 @@ name: a bolt put back after a drain
 about: >-
   A bolt hands all its envoys over, and then its disk is put back to before. It takes them for its own again until it sees that
   another tells of them; then it asks, is shown the agents' receipts, and every sum is right again.
-rules: [PL-18, LI-14]
+rules: [PL-18]
 bolts: {count: 3, tier1: 5s, checkin: 10s, license_mode: aggregate, nodes: 100}
 steps:
   - {at: 0s, do: found, on: b1}

@@ -2,7 +2,6 @@ name: a bolt put back below a stored copy
 about: >-
   A bolt is put back to before some restarts and an enrollment, while the other one restarts. The copy on that one's
   disk reminds it, so the name of an envoy that is off is not given to another machine.
-rules: [FT-12]
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}

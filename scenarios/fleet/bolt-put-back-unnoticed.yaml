@@ -2,7 +2,7 @@ name: a bolt put back unnoticed
 about: >-
   An envoy moves away and is taken out. Then its first bolt is put back to before, while the other one restarts and so
   cannot tell which fleet it had. It asks about the envoy that stays away, and stops counting it.
-rules: [PL-32]
+rules: [PL-18]
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}

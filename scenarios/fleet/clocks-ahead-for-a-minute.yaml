@@ -2,7 +2,7 @@ name: all clocks are two years ahead for a minute
 about: >-
   A bad time source for a minute, and one bolt is restarted in it. No licence has ended by it, neither there nor at the
   bolt that joins later. Whose licence did end gains nothing by turning its clock back.
-rules: [BO-14, LI-17]
+rules: [BO-14, BO-3]
 bolts: {count: 3, also: [b4], tier1: 5s, checkin: 10s, license_ends: 365d, each: {b3: {license_ends: 300s}}}
 steps:
   - {at: 0s, do: found, on: b1}

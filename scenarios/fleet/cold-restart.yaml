@@ -2,7 +2,7 @@ name: a herd after a cold restart
 about: >-
   Power fails where the bolts are, and for half of the machines. All start again together, and every agent is back at its
   bolt before it would count as offline, however often it had asked in vain.
-rules: [EV-2, EV-4, CV-9]
+rules: [EV-4]
 bolts: {count: 3, tier1: 5s, checkin: 60s}
 steps:
   - {at: 0s, do: found, on: b1}

@@ -3,7 +3,7 @@ about: >-
   A bolt dies for good as it seems, and an operator says so: its agents turn to the bolts of their fallback list and are
   adopted there. When the machine is found after all, it takes nobody back by itself; once it says that it has returned,
   a rebalance brings its envoys home.
-rules: [PL-10, PL-16, RE-2]
+rules: [PL-10, PL-16]
 bolts: {count: 3, tier1: 5s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}

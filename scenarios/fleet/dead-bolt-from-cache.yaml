@@ -2,7 +2,7 @@ name: a dead bolt's envoys from the cache
 about: >-
   A bolt dies. Its envoys are told from the copies that the others hold, the answer says so and is not complete; once it
   is back, it is.
-rules: [QU-1, QU-3]
+rules: [QU-1]
 bolts: {count: 3, tier1: 5s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}

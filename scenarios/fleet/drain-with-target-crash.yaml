@@ -1,7 +1,7 @@
 name: drain with target crash half way
 about: >-
   A bolt hands all its envoys over while one of the targets dies and comes back, and while the bolt itself is restarted.
-rules: [DR-1, DR-2, DR-3]
+rules: [DR-1, DR-3]
 bolts: {count: 3, tier1: 10s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}

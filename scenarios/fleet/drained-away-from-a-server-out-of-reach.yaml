@@ -1,6 +1,5 @@
 name: drained away from a server that its machines cannot reach
 about: b2 is well and b1 talks with it, but a firewall keeps the machines from b2. The operator drains it.
-rules: [PL-27]
 settle: 10m
 bolts: {count: 3, tier1: 5s}
 steps:

@@ -1,6 +1,5 @@
 name: drained before a new machine came for the first time
 about: A machine is off while its owner is drained and leaves for good. Then it comes back.
-rules: [PL-27]
 settle: 20m
 bolts: {count: 3, tier1: 5s}
 steps:

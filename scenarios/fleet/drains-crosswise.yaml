@@ -2,7 +2,6 @@ name: drains crosswise
 about: >-
   Two bolts are told to drain to each other at the same moment. Neither takes envoys while it is drained itself, so
   nobody moves; once one of them is activated the other is emptied.
-rules: [DR-4]
 bolts: {count: 2, tier1: 10s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}

@@ -2,7 +2,6 @@ name: drift and heal
 about: >-
   Somebody edits a managed file again and again. Each run makes it right and tells so: the envoy has changed, has diverged
   after the third time in a row, and is as it should be once it is left alone. A first policy and a new one are no drift.
-rules: [CV-1, CV-2, CV-3, CV-11]
 bolts: {count: 2, tier1: 5s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}

@@ -1,7 +1,7 @@
 name: enrol at the wrong bolt
 about: >-
   Agents ask a bolt that does not own their hostnames. It asks the owner, and the agents check in there from then on.
-rules: [PL-3, EN-1]
+rules: [PL-3]
 bolts: {count: 3}
 steps:
   - {at: 0s, do: found, on: b1}

@@ -2,7 +2,7 @@ name: failing resource
 about: >-
   Nothing can be made of a folder on one machine: what lies in it is skipped, the envoy is degraded, and converged again
   once it can. The bolt is restarted meanwhile and knows it all the same.
-rules: [CV-1, CV-4, CV-9, CV-10]
+rules: [CV-4]
 bolts: {count: 2, tier1: 5s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}

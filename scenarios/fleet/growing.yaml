@@ -4,7 +4,7 @@ about: >-
   server joins and gets some of the envoys, one of them before it has even followed. One agent is down all the while, one
   hears of nothing for the crash of its server, and the disk fails in the moment of the founding. The policy that it
   published alone is the spanner's first.
-rules: [GR-1, GR-2, GR-3, GR-5, GR-6, PO-16]
+rules: [GR-2, GR-3, GR-5, PO-14]
 bolts:
   count: 2
   tier1: 10s

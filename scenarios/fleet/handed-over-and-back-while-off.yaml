@@ -1,6 +1,5 @@
 name: handed over and back while off
 about: The operator takes a move back before the machine has heard of it.
-rules: [PL-29]
 bolts: {count: 3, tier1: 5s, checkin: 30s}
 steps:
   - {at: 0s, do: found, on: b1}

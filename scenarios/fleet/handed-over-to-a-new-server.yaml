@@ -1,6 +1,5 @@
 name: handed over to a new server
 about: The target joined while the machine was off, so its agent does not know it. The source is off, and all others have restarted.
-rules: [PL-28]
 bolts: {count: 3, also: [new], tier1: 5s, checkin: 30s}
 steps:
   - {at: 0s, do: found, on: b1}

@@ -1,6 +1,5 @@
 name: handed over twice while off
 about: Two servers are drained and switched off, one after the other, while a machine is off.
-rules: [PL-29, DR-10]
 bolts: {count: 3, tier1: 5s, checkin: 30s}
 steps:
   - {at: 0s, do: found, on: b1}

@@ -1,6 +1,5 @@
 name: a machine was off while it was handed over, and its old server is off when it is back
 about: b2 is drained for maintenance and switched off. A machine that was off during the drain comes back.
-rules: [PL-27]
 settle: 10m
 bolts: {count: 3, tier1: 30s}
 steps:

@@ -2,7 +2,6 @@ name: hostile hostnames
 about: >-
   Agents want in with a voucher for everything and with names that are a script, escape codes, a path, a wildcard, 300
   characters or look-alikes. Each is told HOSTNAME_INVALID, nothing of it is on record, and the agents beside them come in.
-rules: [EN-6]
 bolts: {count: 2, tier1: 5s, checkin: 10s, patterns: ["*.{name}.example.com"]}
 steps:
   - {at: 0s, do: found, on: b1}

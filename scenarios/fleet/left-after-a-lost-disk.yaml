@@ -1,6 +1,5 @@
 name: left after a lost disk
 about: A bolt loses its disk, joins again and leaves before its machines are back. No copy has them, and nobody has to admit them.
-rules: [KE-16]
 bolts: {count: 4, tier1: 5s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}

@@ -2,7 +2,7 @@ name: licence ends during a split
 about: >-
   The licence of one bolt ends while it is cut off, and its clock is set back to revive it. Nobody new gets in there, before
   and after; its envoys are served all along, and the other bolts take new ones.
-rules: [LI-15, LI-16, LI-17]
+rules: [LI-15, BO-3]
 bolts: {count: 3, tier1: 5s, checkin: 10s, each: {b3: {license_ends: 200s}}}
 steps:
   - {at: 0s, do: found, on: b1}

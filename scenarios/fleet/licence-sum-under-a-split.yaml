@@ -3,7 +3,7 @@ about: >-
   Three bolts count the whole fleet against licences for 40 envoys. Cut in two, each side goes on with the last counts it
   knows of the other, and both let a few in; together they overshoot. Once they hear each other again all see the same
   sum and nobody new gets in, while everyone that is enrolled is served on.
-rules: [LI-12, LI-15]
+rules: [LI-15]
 bolts: {count: 3, tier1: 5s, checkin: 10s, license_mode: aggregate, nodes: 40}
 steps:
   - {at: 0s, do: found, on: b1}

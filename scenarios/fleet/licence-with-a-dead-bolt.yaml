@@ -2,7 +2,7 @@ name: licence with a dead bolt
 about: >-
   A bolt dies, and its envoys count on with their last number until the others have taken them over. Each counts once, though
   the dead bolt never says that it lost them, also for a bolt that is restarted meanwhile; back again it learns who has gone.
-rules: [LI-12, LI-14, PL-16]
+rules: [PL-16]
 bolts: {count: 3, tier1: 5s, checkin: 10s, license_mode: aggregate, nodes: 100}
 steps:
   - {at: 0s, do: found, on: b1}

@@ -2,7 +2,6 @@ name: machines vanish
 about: >-
   Agents check in every five minutes. Ten machines lose power and are offline within a minute; an agent that is only
   restarted is not, and a restart of the bolt marks nobody.
-rules: [CK-8]
 bolts: {count: 2, tier1: 5s, checkin: 5m}
 steps:
   - {at: 0s, do: found, on: b1}

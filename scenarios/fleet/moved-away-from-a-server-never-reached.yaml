@@ -1,6 +1,5 @@
 name: moved away from a server never reached
 about: A firewall keeps new machines from their owner. One is reassigned, one pinned and rebalanced, one drained.
-rules: [PL-29, DR-10]
 bolts: {count: 3, tier1: 5s, checkin: 30s}
 steps:
   - {at: 0s, do: found, on: b1}

@@ -2,7 +2,6 @@ name: moved envoys counted once
 about: >-
   Envoys are drained from one bolt to another and one is handed back, while all count the whole fleet. Once it is quiet
   every bolt has the same sum, with each envoy in it once.
-rules: [LI-14]
 bolts: {count: 3, tier1: 5s, checkin: 10s, license_mode: aggregate, nodes: 100}
 steps:
   - {at: 0s, do: found, on: b1}

@@ -1,6 +1,5 @@
 name: moved to a server out of reach
 about: A machine follows a redirect to a server behind a firewall. The operator brings it back.
-rules: [PL-29]
 bolts: {count: 3, tier1: 5s, checkin: 30s}
 steps:
   - {at: 0s, do: found, on: b1}

@@ -2,7 +2,7 @@ name: offline and back
 about: >-
   Machines die and come back, and a bolt stands still for minutes: who is silent for two and a half of its check-ins is
   offline, who was only not heard is not, and a restart of the bolt changes neither.
-rules: [CV-8, CV-9, CV-10]
+rules: [CV-8]
 bolts: {count: 2, tier1: 5s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}

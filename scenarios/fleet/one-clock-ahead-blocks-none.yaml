@@ -1,6 +1,6 @@
 name: one of two clocks is years ahead
 about: The other server's license must not end for it.
-rules: [LI-17]
+rules: [BO-3]
 bolts: { count: 2, tier1: 5s, license_ends: 365d, each: { b2: { clock: 20000h } } }
 steps:
   - { at: 0s, do: found, on: b1 }

@@ -3,7 +3,7 @@ about: >-
   Three machines of a bolt are pinned to another, and the bolt is drained: they go where they are pinned, the others are
   spread. The pins are said on one side of a split and hold on both once it has healed; a pin to a bolt that is drained
   itself leaves the decision to patterns.
-rules: [DR-2, VI-22, VI-23]
+rules: [VI-22]
 bolts: {count: 4, tier1: 10s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}

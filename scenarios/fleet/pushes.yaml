@@ -2,7 +2,7 @@ name: pushes
 about: >-
   An operator pushes at a bolt that serves none of the envoys: agents with an open stream run at once, one that was cut
   off runs at its next check-in, and while the owner is down the answer says who is missing.
-rules: [CV-13, CV-15]
+rules: [CV-13]
 bolts: {count: 3, tier1: 5s, checkin: 5m}
 steps:
   - {at: 0s, do: found, on: b1}

@@ -2,7 +2,7 @@ name: reassign
 about: >-
   An operator moves an envoy at a third bolt; the agent is redirected at its next check-in, and the source forgets nothing
   until the target has seen the agent.
-rules: [PL-11, PL-14]
+rules: [PL-11]
 bolts: {count: 3, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}

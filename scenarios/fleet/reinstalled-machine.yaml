@@ -3,7 +3,7 @@ about: >-
   A machine comes back with an empty disk and another key. Its hostname is kept by the key it had until an operator says
   that it is replaced, at a third bolt; then the new one comes in by itself, and the old one, should it still run, gets
   nothing.
-rules: [EN-4, PL-19, PL-20]
+rules: [EN-4, PL-19]
 bolts: {count: 3, tier1: 10s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}

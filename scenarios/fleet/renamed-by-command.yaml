@@ -2,7 +2,7 @@ name: renamed by command
 about: >-
   Machines get other hostnames with an operator's token and keep their keys: at their own bolt, and at the one that owns the new
   name. One never hears the answer and follows at its next check-in, one asks for a name that is taken. Old names are free again.
-rules: [HN-1, HN-2, HN-3, HN-4]
+rules: [EN-4, HN-3]
 bolts: {count: 2, tier1: 5s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}

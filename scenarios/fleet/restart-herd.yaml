@@ -2,7 +2,6 @@ name: restart herd
 about: >-
   A power cut ends 600 agents, and all of them start in one moment. They come back spread over an interval, not at once: no
   second sees many more of them than any other.
-rules: [EV-2]
 bolts: {count: 1, tier1: 10s, checkin: 60s}
 steps:
   - {at: 0s, do: found, on: b1}

@@ -1,6 +1,5 @@
 name: site back after a power cut
 about: Machines are back long before their servers, and one server long before the others. Two minutes later all have the policy.
-rules: [PL-31]
 bolts: {count: 3, tier1: 30s, checkin: 5m}
 steps:
   - {at: 0s, do: found, on: b1}

@@ -1,6 +1,6 @@
 name: source dies in a hand over
 about: The target has the promise, and the source dies before it lets go. It learns afterwards where the machine went.
-rules: [PL-27, PL-18]
+rules: [PL-18]
 bolts: {count: 3, tier1: 5s, checkin: 30s}
 steps:
   - {at: 0s, do: found, on: b1}

@@ -1,6 +1,5 @@
 name: taken out while its bolt is fenced
 about: A fenced bolt comes back and still tells of an envoy that was taken out meanwhile. No answer lists it, wherever its parts come from.
-rules: [QU-14]
 seed: 52000449
 bolts: {count: 5, tier1: 5s, tier2: 1m, checkin: 10s}
 steps:

@@ -2,7 +2,7 @@ name: twin takeovers on two sides
 about: >-
   A bolt dies, the others fall into two halves, and on both sides an operator takes it for dead. Each half adopts the
   agents that reach it and nobody is served twice; one return lifts both takeovers.
-rules: [AD-21, PL-10]
+rules: [PL-10]
 bolts: {count: 5, tier1: 5s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}

@@ -1,6 +1,5 @@
 name: full disk seen by others
 about: Peers mark a bolt whose disk is full, until it has begun anew.
-rules: [GS-29]
 bolts: {count: 3, tier1: 5s}
 steps:
   - {at: 0s, do: found, on: b1}

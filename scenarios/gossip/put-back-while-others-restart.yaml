@@ -2,7 +2,6 @@ name: put back while the others restart
 about: >-
   A bolt has been restarted a few times, and then its disk is put back to before. Meanwhile the only other one restarts, so nobody
   can show it how far it had come. It is heard again all the same.
-rules: [GS-27]
 bolts: {count: 2, tier1: 5s}
 steps:
   - {at: 0s, do: found, on: b1}

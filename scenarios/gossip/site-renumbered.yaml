@@ -1,6 +1,5 @@
 name: site renumbered
 about: All servers get new addresses at once, twice; the second time only one of them is heard. Nobody is told where to look.
-rules: [GS-28]
 bolts: {count: 3, tier1: 5s}
 steps:
   - {at: 0s, do: found, on: b1}

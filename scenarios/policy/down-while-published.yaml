@@ -2,7 +2,7 @@ name: down while a policy is published
 about: >-
   A bolt is down while others publish twice, and the author is gone when it returns. It learns of the rows from whom it
   meets, and fetches the bytes from a bolt that is not their author.
-rules: [PO-9, PO-11]
+rules: [PO-9]
 bolts: {count: 4, tier1: 5s, tier2: 30s}
 steps:
   - {at: 0s, do: found, on: b1}

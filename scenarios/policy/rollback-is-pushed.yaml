@@ -2,7 +2,6 @@ name: rollback is pushed
 about: >-
   Machines check in once an hour. A rollback reaches those of all bolts within seconds, those of a bolt that was cut off
   once it hears of it, and none when it is made without a push.
-rules: [PO-32]
 bolts: {count: 3, tier1: 5s, checkin: 1h}
 steps:
   - {at: 0s, do: found, on: b1}

@@ -2,7 +2,7 @@ name: rolled back
 about: >-
   An operator goes back to an older version at a bolt that joined after it was published: it fetched the history, so it
   can. What is live already is refused.
-rules: [PO-10, PO-13]
+rules: [PO-10]
 bolts: {count: 3, tier1: 5s, tier2: 30s}
 steps:
   - {at: 0s, do: found, on: b1}

@@ -1,6 +1,6 @@
 name: left and put back
 about: A bolt leaves, and its machine gets a disk from before. The others show it the row by which it left, so it invites nobody any more.
-rules: [GS-15, TR-3]
+rules: [GS-15]
 bolts: {count: 3, patterns: "*.{name}.example.com", tier1: 5s}
 steps:
   - {at: 0s, do: found, on: b1}

@@ -1,6 +1,5 @@
 name: overlapping patterns admitted on two sides
 about: Each side of a split admits a bolt, and their patterns overlap. Afterwards the older claim wins everywhere alike, and status shows the contest.
-rules: [VI-17]
 bolts:
   count: 4
   patterns: "*.{name}.example.com"

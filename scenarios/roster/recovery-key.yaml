@@ -1,6 +1,5 @@
 name: the founder is lost and removed with the recovery key
 about: Nobody is older than the founder but the recovery key. A member asked with it removes the founder; without it REMOVE_NEEDS_ELDER says so.
-rules: [AD-17]
 bolts: {count: 3, patterns: "*.{name}.example.com", tier1: 5s}
 steps:
   - {at: 0s, do: found, on: b1}

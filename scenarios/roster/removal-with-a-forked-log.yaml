@@ -1,6 +1,6 @@
 name: removal with a forked log
 about: A stolen key forks a bolt's log behind a split. The elder removes the key knowing one branch; what only the other branch says is undone where it was heard and never pulled elsewhere, and both sides agree.
-rules: [VI-5, VI-14, RO-14]
+rules: [VI-5, RO-14]
 bolts: {count: 3, patterns: "*.{name}.example.com", tier1: 5s}
 steps:
   - {at: 0s, do: found, on: b1}

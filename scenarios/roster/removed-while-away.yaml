@@ -2,7 +2,7 @@ name: removed while away
 about: >-
   A bolt is cut off, meanwhile others are invited, and it is removed. What removed it names rows that it never got, and nobody gives
   them to one that is out. It knows that it is out all the same, and its agents turn to the others.
-rules: [AD-24, PL-26]
+rules: [PL-26]
 bolts: {count: 4, tier1: 5s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}

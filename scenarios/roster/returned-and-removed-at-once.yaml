@@ -2,7 +2,7 @@ name: returned and removed at once
 about: >-
   Two operators at one bolt: one orders a bolt that was taken for dead back, the other removes it with the recovery key. The removal
   may be written without the return; whoever was told that it is back finds that listed as undone.
-rules: [AD-25, AD-21]
+rules: [AD-25]
 seed: 1
 bolts: {count: 3, tier1: 5s}
 steps:

@@ -2,7 +2,7 @@ name: wrongly removed
 about: >-
   A bolt turns bad and removes a younger one, whose envoys the others adopt. An elder removes the bad one with a cut before
   that: the younger bolt hears that it is a member again, and a rebalance brings its envoys home.
-rules: [AD-23, VI-5, PL-26]
+rules: [VI-5, PL-26]
 bolts: {count: 4, patterns: "*.{name}.example.com", tier1: 5s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}

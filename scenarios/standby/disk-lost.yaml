@@ -2,7 +2,7 @@ name: a standalone primary loses its disk
 about: >-
   A machine is taken out just before the disk dies. It stays out at the promoted standby. The primary starts with its
   key alone, and takes its database back from the copy.
-rules: [SB-7, SB-16, SB-22]
+rules: [SB-7, SB-16]
 settle: 90s
 bolts:
   count: 2

@@ -1,6 +1,6 @@
 /**
  * Aims a fault: adds one short fault to a scenario that was played, for the pair of fault kind and protocol phase that
- * the fewest runs have met (CP-6). The second run repeats the first up to that fault, so it strikes in that very phase.
+ * the fewest runs have met. The second run repeats the first up to that fault, so it strikes in that very phase.
  */
 import { momentText, type EventInput } from "../fuzz/event-group.ts";
 import type { GeneratedScenario } from "../fuzz/generated-scenario.ts";
@@ -37,7 +37,7 @@ export function aim(
   return { ...generated, eventGroups: [...generated.eventGroups, [choice.timed]], isAimed: true };
 }
 
-/** The moments at which a fault is fair (SM-23): it ends before the repairs, and overlaps no other on its machine. */
+/** The moments at which a fault is fair: it ends before the repairs, and overlaps no other on its machine. */
 function freeMoments({ faultsMs }: GeneratedScenario, { steps }: Scenario, moments: readonly Moment[]): Moment[] {
   const ofMachines = steps.filter((event) => "fault" in event && "bolt" in event);
   return moments.filter(({ bolt, atUs }) => {

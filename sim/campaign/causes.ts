@@ -1,6 +1,6 @@
 /**
  * Groups the failures of a campaign by cause. A cause is what the oracle says, together with the kinds of steps and
- * faults that are needed to make it say so (CP-3).
+ * faults that are needed to make it say so.
  */
 import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";

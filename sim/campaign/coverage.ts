@@ -1,4 +1,4 @@
-/** Counts in how many runs each kind of fault has met each phase of the protocol. Such a pair is a cell (CP-5). */
+/** Counts in how many runs each kind of fault has met each phase of the protocol. Such a pair is a cell. */
 import { endOfFault } from "../scenario/bounds.ts";
 import { faultForms, type Fault } from "../scenario/fault-forms.ts";
 import type { Scenario } from "../scenario/grammar.ts";

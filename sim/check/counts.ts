@@ -81,7 +81,7 @@ export class Counts {
 
 /**
  * Whether a bolt that still counts a removed agent could not learn of the removal. A removed agent asks only the bolt
- * on its disk (EV-14), so another bolt goes on counting it, as offline, in two cases. Either the agent was restored to
+ * on its disk, so another bolt goes on counting it, as offline, in two cases. Either the agent was restored to
  * before it moved to that bolt, or that bolt was restored and could not ask the remover before the remover was gone.
  */
 function isRemovalUntold(

@@ -156,7 +156,7 @@ function isExcused(
 
 /**
  * Whether the agent knows no bolt that is still a member, while a member that it could have known was fenced. Fallback
- * lists leave fenced bolts out (PL-17), so only `vigo enroll --again` helps then.
+ * lists leave fenced bolts out, so only `vigo enroll --again` helps then.
  */
 export function isStranded(
   { saved }: SimEnvoy,
@@ -170,7 +170,7 @@ export function isStranded(
 }
 
 /**
- * Whether the agent was rightly told to wait for an operator (KE-4, KE-5). That is so when the bolt that placed it was
+ * Whether the agent was rightly told to wait for an operator (KE-4, EN-4). That is so when the bolt that placed it was
  * removed, and either no member that it asks knows it or another key has its hostname. While its owner is a member, it
  * asks no other bolt.
  */

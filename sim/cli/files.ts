@@ -66,7 +66,7 @@ export function warningsOf(opened: ScenarioFile): string[] {
   return [...placed, ...rangeWarnings(opened)];
 }
 
-/** Warns of patterns that look like a range of numbers. They are played as written, as on a real server (IN-9). */
+/** Warns of patterns that look like a range of numbers. They are played as written, as on a real server. */
 function rangeWarnings({ file, scenario: { bolts } }: ScenarioFile): string[] {
   return [bolts, ...Object.values(bolts.each)].flatMap(({ patterns = [] }) =>
     patterns

@@ -1,6 +1,6 @@
 /**
  * `vigosim fuzz`: plays random scenarios, and writes a small scenario file for each new failure. On a signal it reports
- * its findings before it ends (SM-26): a failure may have taken all night.
+ * its findings before it ends: a failure may have taken all night.
  */
 import { Option, type Command } from "commander";
 import { topics } from "../fuzz/generated-scenario.ts";

@@ -1,4 +1,4 @@
-/** Recognizes and refuses scenarios that need more memory than this process may use (SM-25). */
+/** Recognizes and refuses scenarios that need more memory than this process may use. */
 import { getHeapStatistics } from "node:v8";
 import { refusalText } from "../../src/adapters/terminal/refusal-text.ts";
 import type { Refusal } from "../../src/core/kernel/refusal.ts";

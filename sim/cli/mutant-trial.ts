@@ -1,4 +1,4 @@
-/** Plays random scenarios on a mutant, which is a build with one planted bug, until an oracle finds the bug (MU-3). */
+/** Plays random scenarios on a mutant, which is a build with one planted bug, until an oracle finds the bug. */
 import { Worker } from "node:worker_threads";
 import type { Topic } from "../fuzz/generated-scenario.ts";
 import { buildMutant } from "../mutants/build.ts";

@@ -1,6 +1,6 @@
 /**
  * Plays many runs, in this thread or in several, and yields their results in the order of the requests. A run depends
- * on its scenario and seed alone, so any thread may play it (SM-14). Threads end with their process.
+ * on its scenario and seed alone, so any thread may play it. Threads end with their process.
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { ScenarioFile } from "./files.ts";

@@ -16,7 +16,7 @@ interface SeedsOptions {
   readonly onResult?: (result: SeedResult) => void;
 }
 
-/** Yields the results in the order of the seeds. A seed that hangs or runs out of memory is a failure (CP-8). */
+/** Yields the results in the order of the seeds. A seed that hangs or runs out of memory is a failure. */
 export function playSeeds(orders: Iterator<SeedOrder>, options: SeedsOptions): AsyncGenerator<SeedResult> {
   const { jobs, limitMs = hangMs, stopShrinking, onResult } = options;
   const stopFlag = new Int32Array(new SharedArrayBuffer(4));
@@ -42,7 +42,7 @@ export interface FuzzRun {
 
 /**
  * Plays the seeds of one topic without aimed faults. The first run that fails in some way is shrunk and written to a
- * file; later runs that fail alike name that file (SM-24). After `stop` no further seed begins.
+ * file; later runs that fail alike name that file. After `stop` no further seed begins.
  */
 export async function* fuzzRuns(order: FuzzOrder, seeds: Iterable<number>, stop: AbortSignal): AsyncGenerator<FuzzRun> {
   const { about: topic, bytes: inBytes, realCrypto, jobs } = order;

@@ -1,4 +1,4 @@
-/** Reads and writes shards. Each has one file, which is replaced whole, so a process may die at any moment (CP-2). */
+/** Reads and writes shards. Each has one file, which is replaced whole, so a process may die at any moment. */
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";

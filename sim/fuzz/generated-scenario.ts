@@ -1,6 +1,6 @@
 /**
  * Generates a random scenario from a seed: a spanner is founded, events follow, and at the end all faults are over.
- * The scenario is fair (SM-23), which means that any violation in it is a bug in the bolts.
+ * The scenario is fair, which means that any violation in it is a bug in the bolts.
  */
 import { Document, visit } from "yaml";
 import { scenarioSchema, type Scenario } from "../scenario/grammar.ts";

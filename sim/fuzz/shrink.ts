@@ -1,4 +1,4 @@
-/** Removes events from a generated scenario as long as it still fails in the same way (SM-24). */
+/** Removes events from a generated scenario as long as it still fails in the same way. */
 import type { Violation } from "../check/violation.ts";
 import type { GeneratedScenario } from "./generated-scenario.ts";
 

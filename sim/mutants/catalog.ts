@@ -1,4 +1,4 @@
-/** Reads a catalog of planted bugs, and applies each to the text of its sources in memory (MU-1, MU-2). */
+/** Reads a catalog of planted bugs, and applies each to the text of its sources in memory (MU-2). */
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";

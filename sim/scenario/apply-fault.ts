@@ -120,7 +120,7 @@ function applyMachineFault(run: ScenarioRun, fault: MachineFault): void {
     case "stop": {
       const epoch = process.epoch();
       process.run((driver) => driver.stop(stopTimeout));
-      // The process may not have ended yet, because a stop waits for writes and calls (SM-40).
+      // The process may not have ended yet, because a stop waits for writes and calls.
       return atItsEnd(() => (process.epoch() === epoch ? process.restart() : process.start()));
     }
     case "pause":

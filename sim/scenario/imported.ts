@@ -1,6 +1,6 @@
 /**
- * A scenario made from the status of a live spanner: its bolts, their patterns, intervals and numbers of envoys
- * (SM-22). Bolts are renamed b1, b2, ... in the order of the roster; comments give their real names.
+ * A scenario made from the status of a live spanner: its bolts, their patterns, intervals and numbers of envoys.
+ * Bolts are renamed b1, b2, ... in the order of the roster; comments give their real names.
  */
 import { Document } from "yaml";
 import { z } from "zod";

@@ -211,7 +211,7 @@ export function codeOf(answer: OperatorAnswer): string {
 }
 
 /**
- * Whether `verify` found different rosters. That counts as a refusal, because vigocli ends with an error then (CL-9).
+ * Whether `verify` found different rosters. That counts as a refusal, because vigocli ends with an error then.
  */
 function rostersDiffer(answer: OperatorAnswer): boolean {
   return answer.type === "verify" && !answer.equal;

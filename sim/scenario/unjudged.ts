@@ -1,6 +1,5 @@
 /**
- * Finds the runs that cannot be expected to settle by their end. The oracles of the final state are off for them
- * (SM-42).
+ * Finds the runs that cannot be expected to settle by their end. The oracles of the final state are off for them.
  */
 import { endOfFault } from "./bounds.ts";
 import type { ScenarioRun } from "./scenario-run.ts";

@@ -259,7 +259,7 @@ export class SimEnvoy implements AgentPorts {
   saveEnrollment(saved: SavedEnrollment): void {
     this.#later(syncUs, () => {
       this.#write(() => {
-        // If another bolt than its owner redirected the agent, the owner may learn of the move only later (PL-27).
+        // If another bolt than its owner redirected the agent, the owner may learn of the move only later.
         const held = this.placement();
         const { issuer, placement } = saved.assignment.message;
         const isRaised = held?.fence === placement.fence && held.generation < placement.generation;

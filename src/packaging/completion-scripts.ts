@@ -1,4 +1,4 @@
-/** Makes shell completion from a program's help, for programs without a `completion` command of their own (PK-8). */
+/** Makes shell completion from a program's help, for programs without a `completion` command of their own. */
 import type { Help } from "./help-tree.ts";
 
 export type Shell = "bash" | "zsh" | "fish";

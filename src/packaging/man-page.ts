@@ -1,4 +1,4 @@
-/** The man page of a program, made of its help (PK-8). */
+/** The man page of a program, made of its help. */
 import { programFolders, type Build, type Program } from "./build.ts";
 import type { Help } from "./help-tree.ts";
 

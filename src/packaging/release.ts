@@ -1,4 +1,4 @@
-/** Makes the files of a release. They appear together, or not at all (PK-7). */
+/** Makes the files of a release. They appear together, or not at all. */
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { agentFileName, type Processor } from "../programs/admin-api/bootstrap/agent-files.ts";

@@ -45,7 +45,7 @@ async function expectApplied(server: RootShell, machine: RootShell, text: string
 }
 
 describe.each(["bookworm", "trixie"] as const)("%s", (suite) => {
-  test("PK-9 PK-10 founded, joined, enrolled, upgraded, backed up, lost, restored, downgraded", async () => {
+  test("PK-10 founded, joined, enrolled, upgraded, backed up, lost, restored, downgraded", async () => {
     const site = new Site(["east", "west", "web1.east"]);
     let east = await site.boot("east", suite);
     const west = await site.boot("west", suite);
@@ -106,7 +106,7 @@ describe.each(["bookworm", "trixie"] as const)("%s", (suite) => {
     expect(sh("find /etc /opt /srv /usr /var/lib -name '*vigo*' -prune")).toBe("/srv/vigo");
   });
 
-  test("PK-11 a server of a released checkout and the agent of its /bootstrap become packages", async () => {
+  test("a server of a released checkout and the agent of its /bootstrap become packages", async () => {
     const site = new Site(["east"]);
     cpSync(join(pinned(downloads, `node-linux-${ownProcessor}`), "bin", "node"), join(site.shared, "node"));
     cpSync("test/released/91571c5/programs.tar.gz", join(site.shared, "programs.tar.gz"));

@@ -29,7 +29,7 @@ function unpackImage(processor: string): string {
   return join(folder, "bundle");
 }
 
-test("PK-7 the single files for arm64 start, on the libraries of its image", () => {
+test("the single files for arm64 start, on the libraries of its image", () => {
   const bundle = unpackImage("arm64");
   const version = versionIn(releases.first);
   for (const name of ["vigo", "vigocli"]) {
@@ -38,13 +38,13 @@ test("PK-7 the single files for arm64 start, on the libraries of its image", () 
   }
 });
 
-test("PK-12 any user gets to a folder that is mounted in the image, and a new volume is the server's alone", () => {
+test("any user gets to a folder that is mounted in the image, and a new volume is the server's alone", () => {
   const root = join(unpackImage(ownProcessor), "rootfs");
   expect(statSync(join(root, "srv"))).toMatchObject({ uid: 0, mode: 0o40755 });
   expect(statSync(join(root, "srv/vigo"))).toMatchObject({ uid: 1530, mode: 0o40700 });
 });
 
-test("PK-12 the services of the compose file make a spanner of three, and again change nothing", async () => {
+test("the services of the compose file make a spanner of three, and again change nothing", async () => {
   const bundle = unpackImage(ownProcessor);
   const { process: first } = JSON.parse(readFileSync(join(bundle, "config.json"), "utf8")) as {
     process: { user: { uid: number }; args: [string, ...string[]]; cwd: string };

@@ -10,7 +10,7 @@ const hostname = "web1.east.example.com";
 const server = sharedFleet({ names: ["east"] });
 const { signedIn } = sharedBrowser();
 
-test("HN-6 the page of a duplicate has both addresses and the command for the copy", async () => {
+test("the page of a duplicate has both addresses and the command for the copy", async () => {
   const east = server("east");
   const agent = new TrialAgent(hostname);
   const copy = new TrialAgent(hostname);

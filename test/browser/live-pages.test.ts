@@ -27,7 +27,7 @@ async function openBolts(
   return { page, asked };
 }
 
-test("AM-17 a page follows its questions over one socket, and over none while it is hidden", async () => {
+test("a page follows its questions over one socket, and over none while it is hidden", async () => {
   const sockets: { heard: number; isClosed: boolean }[] = [];
   const { page, asked } = await openBolts((opened) => {
     opened.on("websocket", (socket) => {
@@ -54,7 +54,7 @@ test("AM-17 a page follows its questions over one socket, and over none while it
   expect(asked).toHaveLength(askedBefore);
 });
 
-test("AM-17 AM-18 a page that asks for the last hour follows few questions, although its hour goes on", async () => {
+test("a page that asks for the last hour follows few questions, although its hour goes on", async () => {
   const east = server("east");
   const { page } = await browser.signedIn(east);
   const sent: string[] = [];
@@ -72,12 +72,12 @@ test("AM-17 AM-18 a page that asks for the last hour follows few questions, alth
   expect(closed).toEqual([]);
 });
 
-test("AM-17 a page behind a proxy that lets no socket through asks again by itself", async () => {
+test("a page behind a proxy that lets no socket through asks again by itself", async () => {
   const { asked } = await openBolts((opened) => opened.routeWebSocket(/live/u, (socket) => socket.close()));
   await expect.poll(() => asked.length).toBeGreaterThan(2);
 });
 
-test("AM-16 T41 T43 markup in what users write and in links is text on every page", async () => {
+test("PG-3 T41 T43 markup in what users write and in links is text on every page", async () => {
   const east = server("east");
   const markup = `<img src=x onerror="document.title='stolen'"><script>document.title="stolen"</script>`;
   const stacks = join(east.dataDir, "stacks");
@@ -107,7 +107,7 @@ test("AM-16 T41 T43 markup in what users write and in links is text on every pag
   expect(troubles).toEqual([]);
 });
 
-test("AM-14 a page that stays open while its server restarts leads to signing in, and back", async () => {
+test("a page that stays open while its server restarts leads to signing in, and back", async () => {
   const east = server("east");
   const { page, troubles } = await browser.signedIn(east);
   await page.goto(`${east.url}/runs?status=failed`);

@@ -19,7 +19,7 @@ function wrongPlaces(page: Page, hostnames: readonly string[]): Promise<string[]
   }).map((row) => row.ariaRowIndex)`);
 }
 
-test("PG-8 wherever a long list is scrolled to, and after a filter, the window is full of the right rows", async () => {
+test("wherever a long list is scrolled to, and after a filter, the window is full of the right rows", async () => {
   const east = server("east");
   const { status } = expectAnswer(await east.ask("status", {}), "status");
   await east.end();

@@ -62,7 +62,7 @@ async function publish(content: string): Promise<void> {
   expectAnswer(await server("east").ask("config-publish", {}), "published");
 }
 
-test("OR-7 a bolt and a machine are added by the lines that the page shows once", async () => {
+test("a bolt and a machine are added by the lines that the page shows once", async () => {
   await ann.visit("/enrollment");
   await ann.begin("Add a bolt");
   await ann.confirm("On the new server");
@@ -103,7 +103,7 @@ test("OR-3 a rollback shows its changes anew when somebody has published meanwhi
   await expectSaid("config history", "back to version 1");
 });
 
-test("OR-2 the policy is applied to one envoy, to those of a bolt, and to those of a filter", async () => {
+test("the policy is applied to one envoy, to those of a bolt, and to those of a filter", async () => {
   for (const path of [envoyPage, await pageOf("west"), "/envoys?q=web", "/envoys?q=web&reachability=online"]) {
     await bob.visit(path);
     await bob.order("Apply policy", "Asked 1 envoy");
@@ -111,7 +111,7 @@ test("OR-2 the policy is applied to one envoy, to those of a bolt, and to those 
   await expect.poll(() => agent.log()).toContain('"trigger":"push"');
 });
 
-test("OR-6 each role sees every action, and those that it may not take are off with the reason", async () => {
+test("each role sees every action, and those that it may not take are off with the reason", async () => {
   const west = await pageOf("west");
   const pages = { "/spanner": 3, [west]: 4, [envoyPage]: 4, "/policy?version=2": 1, "/envoys": 2, "/access": 1 };
   const opened = await open();
@@ -139,7 +139,7 @@ test("OR-6 each role sees every action, and those that it may not take are off w
   await opened.page.close();
 });
 
-test("OR-8 a drain is planned, paused, resumed, followed by another admin, and undone by a rebalance", async () => {
+test("a drain is planned, paused, resumed, followed by another admin, and undone by a rebalance", async () => {
   const west = await pageOf("west");
   await bob.visit(`${west}/drain`);
   await ann.visit(west);
@@ -211,7 +211,7 @@ test("OR-5 an order whose answer is lost is carried out once, and its answer com
   await ann.close();
 });
 
-test("OR-4 tokens, invites and sessions are ended", async () => {
+test("tokens, invites and sessions are ended", async () => {
   await ann.order("Revoke", "The token is revoked", { name: "lost.east.example.com", row: "lost.east" });
   await expectSaid("envoys token list", /revoked +lost/u);
   const id = expectAnswer(await server("east").ask("invite", {}), "invited").invite?.id.slice(0, 10) ?? "";
@@ -230,7 +230,7 @@ test("OR-4 tokens, invites and sessions are ended", async () => {
   await ann.expectSound();
 });
 
-test("OR-4 an envoy is replaced, and the next one removed", async () => {
+test("an envoy is replaced, and the next one removed", async () => {
   await bob.visit(envoyPage);
   await bob.begin("Replace");
   await bob.sees("refused for good");
@@ -248,7 +248,7 @@ test("OR-4 an envoy is replaced, and the next one removed", async () => {
   await expect.poll(() => agent.log()).toContain("ENVOY_REMOVED");
 });
 
-test("OR-9 the audit log tells who gave each order, at whichever bolt", async () => {
+test("the audit log tells who gave each order, at whichever bolt", async () => {
   await ann.visit("/audit?since=1h");
   await ann.sees("Entries from 3 of 3 bolts");
   await ann.sees("envoy-remove");
@@ -261,7 +261,7 @@ test("OR-9 the audit log tells who gave each order, at whichever bolt", async ()
   await bob.expectSound();
 });
 
-test("OR-4 OR-5 a bolt dies in an order, is failed over, and returns; another is removed", async () => {
+test("OR-5 a bolt dies in an order, is failed over, and returns; another is removed", async () => {
   await bob.visit("/enrollment");
   const mend = await loseAnswers(bob);
   await bob.begin("Add a machine", { Hostname: "cut.west.example.com" });
@@ -284,7 +284,7 @@ test("OR-4 OR-5 a bolt dies in an order, is failed over, and returns; another is
   expect(await said("spanner status -o name")).not.toContain("north");
 });
 
-test("OR-10 with authors, a rollback names the command to run", async () => {
+test("with authors, a rollback names the command to run", async () => {
   const key = join(server("east").folder, "author");
   for (const file of [key, `${key}2`]) execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", file]);
   await said("config pull --yes");

@@ -43,7 +43,7 @@ const looks = [
   { width: 390, colorScheme: "dark" },
 ] as const;
 
-test("PG-5 PG-6 every page is for everyone on any screen, and names a command that gives the same", async () => {
+test("every page is for everyone on any screen, and names a command that gives the same", async () => {
   const east = server("east");
   const west = server("west");
   await publish(east);
@@ -65,7 +65,7 @@ test("PG-5 PG-6 every page is for everyone on any screen, and names a command th
   expect(troubles).toEqual([]);
 });
 
-test("PG-7 a first visit loads 60 kB at most", async () => {
+test("a first visit loads 60 kB at most", async () => {
   const { page } = await signedIn(server("east"));
   const sizes = await page.evaluate<(number | undefined)[]>(
     "performance.getEntries().map(({ encodedBodySize }) => encodedBodySize)",
@@ -75,7 +75,7 @@ test("PG-7 a first visit loads 60 kB at most", async () => {
   expect(loadedBytes).toBeLessThan(60_000);
 });
 
-test("PG-4 keys lead to pages, are listed, and stay switched off", async () => {
+test("keys lead to pages, are listed, and stay switched off", async () => {
   const { page } = await signedIn(server("east"));
   const dialog = page.getByRole("dialog", { name: "Keyboard shortcuts" });
   await page.keyboard.type("gp");
@@ -93,7 +93,7 @@ test("PG-4 keys lead to pages, are listed, and stay switched off", async () => {
   expect(await dialog.getByRole("checkbox").isChecked()).toBe(false);
 });
 
-test("PG-1 PG-2 who is missing is named, and without any connection all stays with its time", async () => {
+test("who is missing is named, and without any connection all stays with its time", async () => {
   const east = server("east");
   const west = server("west");
   const { page } = await signedIn(east);

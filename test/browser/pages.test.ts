@@ -15,7 +15,7 @@ const hostname = "web1.west.example.com";
 const server = sharedFleet({ names: ["east", "west", "north"] });
 const { open, signedIn } = sharedBrowser();
 
-test("AM-14 AM-16 a link opens the pages, whose numbers are those of the REST API", async () => {
+test("a link opens the pages, whose numbers are those of the REST API", async () => {
   const east = server("east");
   const west = server("west");
   const agent = new TrialAgent(hostname);
@@ -41,7 +41,7 @@ test("AM-14 AM-16 a link opens the pages, whose numbers are those of the REST AP
   expect(troubles).toEqual([]);
 });
 
-test("AM-14 without a session every page leads to signing in, and back", async () => {
+test("without a session every page leads to signing in, and back", async () => {
   const east = server("east");
   const { page } = await open({ viewport: { width: 390, height: 800 } });
   await page.goto(`https://127.0.0.1:${east.apiPort}/runs?status=failed`);
@@ -69,7 +69,7 @@ async function toldCounts(at: TrialServer): Promise<Record<string, number>> {
   return Object.fromEntries(all.map(([name, count]) => [name.replace("-", " "), count]));
 }
 
-test("PG-1 what happens on a machine is told by page, REST and vigocli of each bolt, in equal numbers", async () => {
+test("what happens on a machine is told by page, REST and vigocli of each bolt, in equal numbers", async () => {
   const east = server("east");
   const west = server("west");
   const north = server("north");

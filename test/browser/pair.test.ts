@@ -6,7 +6,7 @@ import { Pair } from "../support/pair.ts";
 
 const { open } = sharedBrowser();
 
-test("PG-9 the pages of a standby show its primary, and take over once that is gone", async () => {
+test("the pages of a standby show its primary, and take over once that is gone", async () => {
   const pair = await Pair.start({ agents: 1 });
   const ann = await PageAdmin.signIn(await open(), pair.standby, "ann", "owner");
   await ann.sees("one is linked");

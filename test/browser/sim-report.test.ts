@@ -27,7 +27,7 @@ const countShapes = `for (const name of ["fillRect", "stroke"]) {
   };
 }`;
 
-test("RP-6 T43 a report of 100,000 events leads from the violation to its cause", async () => {
+test("SM-15 T43 a report of 100,000 events leads from the violation to its cause", async () => {
   const cwd = tempFolder();
   writeFileSync(join(cwd, "cut.yaml"), scenario);
   const program = join(import.meta.dirname, "../../.build/run/sim/main.js");

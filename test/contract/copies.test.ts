@@ -24,7 +24,7 @@ const logWrite = (at: number, number = 0, offset = 0): Write => ({
   keepFrom: { number, offset },
 });
 
-test.each([memoryDisk, simulatedDisk, sqliteDisk])("ST-25 ST-26 store %#: log and scans", async (createDisk) => {
+test.each([memoryDisk, simulatedDisk, sqliteDisk])("store %#: log and scans", async (createDisk) => {
   const disk = createDisk();
   const opened = await disk.open();
   const load = async (query: LoadQuery, ...before: Write[]): Promise<LoadPage> => {
@@ -77,7 +77,7 @@ async function expectSeedsBeside(perform: Perform): Promise<void> {
   expect(await perform(finish)).toMatchObject(holding("second"));
 }
 
-test("ST-27 in memory a seed replaces the copy only when it is finished", async () => {
+test("SB-9 in memory a seed replaces the copy only when it is finished", async () => {
   const copies = new StoredCopies();
   await expectSeedsBeside((operation) => copies.perform(bolt, operation));
 });
@@ -103,7 +103,7 @@ test("SB-11 a seed that does not fit gives its room back, and waits for more", a
   expect(await perform({ type: "begin-seed" })).toMatchObject({ type: "done" });
 });
 
-test("ST-27 SB-26 in SQLite too; its files are the owner's alone, and a damaged copy is set aside", async () => {
+test("SB-9 in SQLite too; its files are the owner's alone, and a damaged copy is set aside", async () => {
   const folder = tempFolder();
   const perform = inSqlite(folder);
   await expectSeedsBeside(perform);

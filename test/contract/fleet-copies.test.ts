@@ -29,7 +29,7 @@ const one = { digest: "01".repeat(16), rows: [fleetRow(envoyReport(1))] };
 const two = { digest: "02".repeat(16), rows: [fleetRow(envoyReport(2))] };
 const copy = { type: "fleet-copy", author, head, added: [], dropped: [] } as const;
 
-test.each([memoryDisk, simulatedDisk, sqliteDisk])("ST-24 store %#: copies change by chunks", async (createDisk) => {
+test.each([memoryDisk, simulatedDisk, sqliteDisk])("store %#: copies change by chunks", async (createDisk) => {
   const disk = createDisk();
   let opened = await disk.open();
   const after = async (...writes: Write[]): Promise<SavedState["fleetCopies"]> => {

@@ -74,7 +74,7 @@ export function signatureContract(name: string, create: () => SignatureScheme): 
     }
   });
 
-  test(`SE-6 ${name}: wrong lengths of key and signature are refused, never an exception`, () => {
+  test(`${name}: wrong lengths of key and signature are refused, never an exception`, () => {
     const signatures = create();
     const key = signatures.generate(seedOf(7));
     const signature = signatures.sign(key, text("x"));
@@ -94,14 +94,14 @@ export function signatureContract(name: string, create: () => SignatureScheme): 
     expect(restarted.verify(pair.publicKey, text("after restart"), signature)).toBe(true);
   });
 
-  test(`SE-6 ${name}: halves of different pairs are a bug of the caller`, () => {
+  test(`${name}: halves of different pairs are a bug of the caller`, () => {
     const signatures = create();
     const mixed: KeyPair = { publicKey: create().generate(seedOf(9)).publicKey, seed: seedOf(10) };
     expect(() => signatures.sign(mixed, text("x"))).toThrow("do not belong together");
     expect(() => signatures.generate(new Uint8Array(31))).toThrow("32 bytes");
   });
 
-  test(`SE-6 ${name}: what the caller does to its arrays afterwards changes nothing`, () => {
+  test(`${name}: what the caller does to its arrays afterwards changes nothing`, () => {
     const signatures = create();
     const seed = seedOf(11);
     const key = signatures.generate(seed);

@@ -1,5 +1,5 @@
 /**
- * What every store must do, whatever stands behind it (ST-1 to ST-7). Run by test/contract/store.test.ts over memory,
+ * What every store must do, whatever stands behind it (ST-1 to ST-6). Run by test/contract/store.test.ts over memory,
  * SQLite in real files and the simulated disk.
  */
 import fc from "fast-check";
@@ -88,7 +88,7 @@ export function storeContract(name: string, createDisk: () => StoreDisk, faults:
     expect(order).toEqual(["first", "still first", "second", "nested"]);
   });
 
-  test(`ST-2 ${name}: the last write of a name wins`, async () => {
+  test(`${name}: the last write of a name wins`, async () => {
     const disk = createDisk();
     const opened = await openOn(disk);
     commitAll(opened.store, [settingWrite("a", "1"), settingWrite("b", "1")], [settingWrite("a", "2")]);
@@ -97,7 +97,7 @@ export function storeContract(name: string, createDisk: () => StoreDisk, faults:
     expect(settings).toEqual(new Map(Object.entries({ a: "2", b: "3", "": "" })));
   });
 
-  test(`ST-16 GR-3 ${name}: who begins anew loses rows and profiles, and nothing else`, async () => {
+  test(`GR-3 ${name}: who begins anew loses rows and profiles, and nothing else`, async () => {
     const disk = createDisk();
     const opened = await openOn(disk);
     const [first, second, third] = rows.slice(0, 3).map(rowWrite) as [Write, Write, Write];
@@ -171,7 +171,7 @@ export function storeContract(name: string, createDisk: () => StoreDisk, faults:
     }
   });
 
-  test(`ST-5 ${name}: evidence is bounded, the oldest goes, queries give the newest, oldest first (T24)`, async () => {
+  test(`${name}: evidence is bounded, the oldest goes, queries give the newest, oldest first (T24)`, async () => {
     const disk = createDisk();
     const opened = await openOn(disk);
     const writes = Array.from({ length: 1_050 }, (_, at) => evidenceWrite(at % 3 === 0 ? "x" : "y", at));
@@ -188,7 +188,7 @@ export function storeContract(name: string, createDisk: () => StoreDisk, faults:
     expect(await load(await openOn(disk), everything)).toEqual(seen);
   });
 
-  test(`ST-4 CV-6 ${name}: of an envoy the newest health and presence stay`, async () => {
+  test(`ST-4 ${name}: of an envoy the newest health and presence stay`, async () => {
     const disk = createDisk();
     const opened = await openOn(disk);
     const last = runWrite("x", runOf(2, { counts: { ok: 0, changed: 0, failed: 1, skipped: 0 } }));
@@ -203,7 +203,7 @@ export function storeContract(name: string, createDisk: () => StoreDisk, faults:
     );
   });
 
-  test(`ST-21 ${name}: the journal forgets its oldest entries, and is read both ways in pages`, async () => {
+  test(`${name}: the journal forgets its oldest entries, and is read both ways in pages`, async () => {
     const opened = await openOn(createDisk());
     const all: JournalRecord[] = [];
     for (let at = 1; at <= 40; at++) {
@@ -221,7 +221,7 @@ export function storeContract(name: string, createDisk: () => StoreDisk, faults:
     expect(await page(filter)).toMatchObject({ records: [all[5], all[7]], more: false });
   });
 
-  test(`ST-17 ${name}: policies are kept by digest until they are dropped, and read in parts`, async () => {
+  test(`${name}: policies are kept by digest until they are dropped, and read in parts`, async () => {
     const disk = createDisk();
     const opened = await openOn(disk);
     const first = policyWrite(1, 70_000);
@@ -238,7 +238,7 @@ export function storeContract(name: string, createDisk: () => StoreDisk, faults:
     expect(policies).toEqual(kept.map(({ digest, bytes: held }) => ({ digest, bytes: held })));
   });
 
-  test(`CV-6 ${name}: runs are found by envoy, number, status and time, the newest first, in pages`, async () => {
+  test(`${name}: runs are found by envoy, number, status and time, the newest first, in pages`, async () => {
     const opened = await openOn(createDisk());
     const failing = { ok: 1, changed: 0, failed: 1, skipped: 0 };
     const outcomes = [{ id: "file /etc/motd", result: "failed", detail: "no space" }] as const;
@@ -270,7 +270,7 @@ export function storeContract(name: string, createDisk: () => StoreDisk, faults:
     expect(paged).toEqual(Array.from({ length: 60 }, (_, at) => 60 - at));
   });
 
-  test(`CV-6 ${name}: a page of runs stays small, whatever agents tell`, async () => {
+  test(`${name}: a page of runs stays small, whatever agents tell`, async () => {
     const opened = await openOn(createDisk());
     const detail = "x".repeat(2_000);
     const outcomes = Array.from({ length: 12 }, (_, at) => ({ id: `file ${at}`, result: "changed" as const, detail }));
@@ -281,7 +281,7 @@ export function storeContract(name: string, createDisk: () => StoreDisk, faults:
     expect(runsIn(await load(opened, anyRuns))).toHaveLength(9);
   });
 
-  test(`CV-6 ST-2 ${name}: runs are bounded by envoy, and old ones go as others come`, async () => {
+  test(`${name}: runs are bounded by envoy, and old ones go as others come`, async () => {
     const disk = createDisk();
     const opened = await openOn(disk);
     for (let number = 1; number <= 110; number++) commitAll(opened.store, [runWrite("x", runOf(number), number)]);
@@ -311,7 +311,7 @@ export function storeContract(name: string, createDisk: () => StoreDisk, faults:
     expect(counts[4]).toBe(5);
   });
 
-  test(`ST-7 ${name}: the end lets what was asked come to its outcome, and what comes after fails`, async () => {
+  test(`${name}: the end lets what was asked come to its outcome, and what comes after fails`, async () => {
     const disk = createDisk();
     const opened = await openOn(disk);
     const order: string[] = [];

@@ -22,7 +22,7 @@ async function streams(at: TrialServer, count: number): Promise<void> {
   await expect.poll(() => metricOf(at, "vigo_agent_streams")).toBe(count);
 }
 
-test("AG-3 AG-14 EN-1 PL-3 an agent enrolls at one bolt and is served by the one that owns it", async () => {
+test("PL-3 an agent enrolls at one bolt and is served by the one that owns it", async () => {
   const east = server("east");
   const west = server("west");
   const agent = new TrialAgent("web1.west.example.com");
@@ -43,7 +43,7 @@ test("AG-3 AG-14 EN-1 PL-3 an agent enrolls at one bolt and is served by the one
   expect(agent.status()).toEqual({ ...status, contact: served, fallback: expect.any(Array) as unknown });
 });
 
-test("AG-3 AG-5 GR-1 EV-4 a server by itself takes agents of any name; it restarts, and they come back", async () => {
+test("EV-4 a server by itself takes agents of any name; it restarts, and they come back", async () => {
   const fleet = await TrialFleet.prepare({ names: ["east"], multicast: "off", checkin: "1s" });
   onTestFinished(() => fleet.end());
   const east = fleet.server("east");
@@ -68,7 +68,7 @@ test("AG-3 AG-5 GR-1 EV-4 a server by itself takes agents of any name; it restar
   expect(await agent.vigo("run", "--once")).toMatchObject({ code: 5 });
 });
 
-test("AG-16 EV-11 an agent learns its server's new TLS key, one that was off by a new token", async () => {
+test("an agent learns its server's new TLS key, one that was off by a new token", async () => {
   const fleet = await TrialFleet.prepare({ names: ["east"], multicast: "off", checkin: "1s" });
   onTestFinished(() => fleet.end());
   const east = fleet.server("east");
@@ -104,7 +104,7 @@ test("AG-16 EV-11 an agent learns its server's new TLS key, one that was off by 
   expect(vouchers[0]?.used).toBe(0);
 });
 
-test("EV-13 a restarted server has its agent's stream back long before the next check-in", async () => {
+test("a restarted server has its agent's stream back long before the next check-in", async () => {
   const fleet = await TrialFleet.founded({ names: ["east"], multicast: "off", checkin: "1h" });
   onTestFinished(() => fleet.end());
   const east = fleet.server("east");
@@ -174,7 +174,7 @@ test("AG-2 T51 a spoilt file falls back to its other copy and this is said; key 
   expectRefused(await agent.vigo("run", "--once"), "STATE_CORRUPT", 1);
 });
 
-test("AG-7 HN-6 HN-7 T12 two copies of one agent have one stream, and are shown until one gets a new key", async () => {
+test("TR-101 T12 two copies of one agent have one stream, and are shown until one gets a new key", async () => {
   const east = server("east");
   const agent = await enrolled(east, "web6.east.example.com");
   const clone = new TrialAgent(agent.hostname, join(tempFolder(), "clone"));
@@ -205,7 +205,7 @@ test("AG-7 HN-6 HN-7 T12 two copies of one agent have one stream, and are shown 
   await expect.poll(mark).toBeUndefined();
 });
 
-test("AG-12 TR-24 a push asked at another bolt reaches the agent over the stream it holds", async () => {
+test("RW-48 a push asked at another bolt reaches the agent over the stream it holds", async () => {
   const agent = await enrolled(server("east"), "web7.west.example.com");
   agent.start();
   await streams(server("west"), 1);

@@ -22,7 +22,7 @@ const signatures = createEd25519();
 
 const server = sharedFleet({ names: ["east", "west"], interval: "1s", multicast: "off", checkin: "1s" });
 
-test("AG-8 an agent that is enrolled is not enrolled again, and one that is not has nothing to run", async () => {
+test("an agent that is enrolled is not enrolled again, and one that is not has nothing to run", async () => {
   const agent = new TrialAgent("app1.east.example.com");
   expectRefused(await agent.vigo("run", "--once"), "NOT_ENROLLED", 2);
   expectRefused(await agent.vigo("run", "--dry-run"), "NOT_ENROLLED", 2);
@@ -33,7 +33,7 @@ test("AG-8 an agent that is enrolled is not enrolled again, and one that is not 
   expect(dry).toMatchObject({ code: 0, out: expect.stringContaining("nothing would change") as string });
 });
 
-test("AG-9 T30 another agent's place, a replayed check-in, too much: nothing is given", async () => {
+test("TR-19 T30 another agent's place, a replayed check-in, too much: nothing is given", async () => {
   const east = server("east");
   const victim = new TrialAgent("db1.east.example.com");
   expect(await victim.enroll(await tokenOf(east, victim.hostname))).toMatchObject({ code: 0 });
@@ -82,7 +82,7 @@ test("AG-9 T30 another agent's place, a replayed check-in, too much: nothing is 
   expect(await victim.vigo("run", "--once")).toMatchObject({ code: 0 });
 });
 
-test("AG-8 EN-2 EN-4 EN-6 T31 T32 tokens and names that let nobody in are refused with what to do", async () => {
+test("EN-2 EN-4 T31 T32 tokens and names that let nobody in are refused with what to do", async () => {
   const east = server("east");
   const one = await tokenOf(east, "web1.east.example.com");
   const wide = await tokenOf(east, "*", 50);
@@ -116,7 +116,7 @@ test("AG-8 EN-2 EN-4 EN-6 T31 T32 tokens and names that let nobody in are refuse
   expect(unmet.err).toContain("shows another TLS key than the pinned one");
 });
 
-test("AG-10 PL-9 T33 a redirect that its owner did not sign, or one that is not higher, is not followed", async () => {
+test("PL-8 PL-9 T33 a redirect that its owner did not sign, or one that is not higher, is not followed", async () => {
   const owner = newSigner();
   const port = await AgentPort.open();
   const agent = new TrialAgent("web1.east.example.com");

@@ -55,7 +55,7 @@ async function expectUntouched(east: TrialServer, west: TrialServer, invites: re
   expect(listed.map(({ state }) => state).sort()).toEqual([...invites].sort());
 }
 
-test("SV-12 T6 an expired bundle tells both times, also when its minter's clock was set back", async () => {
+test("AD-5 T6 an expired bundle tells both times, also when its minter's clock was set back", async () => {
   const east = server("east");
   const west = server("west");
   const { key } = expectAnswer(await west.ask("identity", {}), "identity");
@@ -72,7 +72,7 @@ test("SV-12 T6 an expired bundle tells both times, also when its minter's clock 
   await expectUntouched(east, west, ["expired"]);
 });
 
-test("SV-12 T4 a bearer bundle does not survive its minter's restart or restoring: TOKEN_VOID", async () => {
+test("AD-6 T4 a bearer bundle does not survive its minter's restart or restoring: TOKEN_VOID", async () => {
   const east = server("east");
   const west = server("west");
   const before = await invite(east);
@@ -90,7 +90,7 @@ test("SV-12 T4 a bearer bundle does not survive its minter's restart or restorin
   await expectUntouched(east, west, ["expired", "void"]);
 });
 
-test("SV-12 T5 a closed port is named, and text that is no whole bundle is BUNDLE_CORRUPT", async () => {
+test("AD-5 T5 a closed port is named, and text that is no whole bundle is BUNDLE_CORRUPT", async () => {
   const east = server("east");
   const west = server("west");
   const code = await invite(east);
@@ -117,7 +117,7 @@ test("SV-12 T5 a closed port is named, and text that is no whole bundle is BUNDL
   await expectUntouched(east, west, ["expired", "open", "void"]);
 });
 
-test("SV-12 T7 T8 a bundle of another spanner, another founding or with a wrong pin spends nothing", async () => {
+test("AD-5 T7 T8 a bundle of another spanner, another founding or with a wrong pin spends nothing", async () => {
   const east = server("east");
   const west = server("west");
   const [far, twin] = await Promise.all([another("far", "elsewhere"), another("twin", "trial")]);
@@ -133,7 +133,7 @@ test("SV-12 T7 T8 a bundle of another spanner, another founding or with a wrong 
   await expectUntouched(east, west, ["expired", "open", "open", "void"]);
 });
 
-test("SV-12 T9 a join asks no address that may not be asked, and nothing that nobody listens at", async () => {
+test("TR-12 T9 a join asks no address that may not be asked, and nothing that nobody listens at", async () => {
   const east = server("east");
   const west = server("west");
   const code = await invite(east);
@@ -145,7 +145,7 @@ test("SV-12 T9 a join asks no address that may not be asked, and nothing that no
   await expectUntouched(east, west, ["expired", "open", "open", "open", "void"]);
 });
 
-test("SV-12 T1 a revoked bundle, one for a key that is another's, a good one, and that one again", async () => {
+test("AD-5 T1 a revoked bundle, one for a key that is another's, a good one, and that one again", async () => {
   const east = server("east");
   const west = server("west");
   const revoked = expectAnswer(await east.ask("invite", {}), "invited");

@@ -169,7 +169,7 @@ test.skipIf(!canMount)("SV-33 T52 T53 disks that take writes again: the servers 
   expect(await Promise.all([east.end(), west.end()])).toEqual([0, 0]);
 });
 
-test("SV-33 CO-9 a server that begins anew stays in its folder, though server.yaml names another by now", async () => {
+test("SV-33 a server that begins anew stays in its folder, though server.yaml names another by now", async () => {
   fleet = await TrialFleet.prepare({ names: ["east"], multicast: "off" });
   const east = fleet.server("east");
   await fleet.start();
@@ -242,7 +242,7 @@ test.skipIf(!canMount)("SV-13 T52 nothing starts on a full disk or a read-only o
 const secrets = ["secrets/.master.key", "secrets/admin.token", "bolt/identity.wrapped", "tls/key", "tls/ca_key"];
 const folders = ["secrets", "bolt"];
 
-test("SV-1 T50 each secret that others could read is refused by its name, and what is advised mends it", async () => {
+test("SY-5 T50 each secret that others could read is refused by its name, and what is advised mends it", async () => {
   fleet = await TrialFleet.prepare({ names: ["east"], multicast: "off" });
   await fleet.start();
   const east = fleet.server("east");
@@ -276,7 +276,7 @@ test("SV-1 T50 each secret that others could read is refused by its name, and wh
   expect(expectAnswer(await east.ask("identity", {}), "identity").key).toBe(key);
 });
 
-test("SV-1 T51 spoilt files: an identity from its copy, and what has no copy is refused and left alone", async () => {
+test("T51 spoilt files: an identity from its copy, and what has no copy is refused and left alone", async () => {
   fleet = await TrialFleet.prepare({ names: ["east"], multicast: "off" });
   await fleet.start();
   const east = fleet.server("east");

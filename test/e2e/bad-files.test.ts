@@ -97,7 +97,7 @@ log: {level: loud, format: jsn}
 polcy: {}
 `;
 
-test("SV-1 T43 every mistake of a server.yaml at once: place, value escaped, word meant, retired words", async () => {
+test("T43 every mistake of a server.yaml at once: place, value escaped, word meant, retired words", async () => {
   const file = join(tempFolder(), "server.yaml");
   writeFileSync(file, wrongConfig);
   const { code, out, err } = await runProgram("vigosrv", ["--config", file]);
@@ -115,7 +115,7 @@ test("SV-1 T43 every mistake of a server.yaml at once: place, value escaped, wor
   expect(readdirSync(join(file, ".."))).toEqual(["server.yaml"]);
 });
 
-test("SV-1 T47 bombs, wrong encodings and what YAML is else abused for never become a config", async () => {
+test("RD-2 T47 bombs, wrong encodings and what YAML is else abused for never become a config", async () => {
   for (const [name, file] of badFiles()) {
     expectComplaint(name, file, await cliHere(["config", "validate", file]), "CONFIG_INVALID");
     // The server reads it by the same way; a running one is given all of them below.
@@ -124,7 +124,7 @@ test("SV-1 T47 bombs, wrong encodings and what YAML is else abused for never bec
   }
 });
 
-test("SV-1 T47 files that are huge, endless or no files are refused unread", async () => {
+test("RD-2 T47 files that are huge, endless or no files are refused unread", async () => {
   const folder = tempFolder();
   const at = (name: string): string => join(folder, name);
   writeFileSync(at("huge.yaml"), `a: ${"x".repeat(3_000_000)}\n`);
@@ -246,7 +246,7 @@ test("SM-5 T42 T48 scenarios that are huge, endless, elsewhere or none are refus
   }
 });
 
-test("SM-5 T43 a scenario's name cannot steer a terminal, and a report that cannot be written is said", async () => {
+test("T43 a scenario's name cannot steer a terminal, and a report that cannot be written is said", async () => {
   const file = join(tempFolder(), "hostile.yaml");
   const steps = "steps: [{at: 0s, do: found, on: b1}]\nexpect: [{finally: {members: [b1]}}]\n";
   writeFileSync(file, `name: "bad\\u001b[2J\\u202e"\nbolts: {count: 1}\n${steps}`);

@@ -288,7 +288,7 @@ test("SV-18 T45 idle connections use up every descriptor: the server goes on, an
   expect(await stateOf(east)).toMatchObject({ phase: "member" });
 });
 
-test("SV-1 each port in use: the server ends, names the key to change, and starts once it is free", async () => {
+test("each port in use: the server ends, names the key to change, and starts once it is free", async () => {
   fleet = await TrialFleet.prepare({ names: ["east"], multicast: "off" });
   const east = fleet.server("east");
   const webPort = await freePort();
@@ -323,7 +323,7 @@ test("SV-1 each port in use: the server ends, names the key to change, and start
   expectAnswer(await east.ask("init", {}), "founded");
 });
 
-test("SV-9 T29 a multicast port that another program does not share: it is said, and streams carry all", async () => {
+test("GS-7 T29 a multicast port that another program does not share: it is said, and streams carry all", async () => {
   const port = await freePort();
   const holder = createSocket({ type: "udp4", reuseAddr: false });
   holder.bind({ address: "224.0.0.45", port });

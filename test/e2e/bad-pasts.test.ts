@@ -51,7 +51,7 @@ function onlyLicense(server: TrialServer, text: string): void {
   writeFileSync(join(folder, "one.lic"), text);
 }
 
-test("SV-2 T56 licenses that are forged, cut, of another machine or not enough are refused", async () => {
+test("LI-6 T56 licenses that are forged, cut, of another machine or not enough are refused", async () => {
   fleet = await TrialFleet.prepare({ names: ["east"], multicast: "off" });
   const east = fleet.server("east");
   const good = licenseFor(east);
@@ -85,7 +85,7 @@ test("SV-2 T56 licenses that are forged, cut, of another machine or not enough a
   expectAnswer(await east.ask("init", {}), "founded");
 });
 
-test("LI-19 SV-2 while the interface of a license is missing a start ends with a code to try again", async () => {
+test("while the interface of a license is missing a start ends with a code to try again", async () => {
   fleet = await TrialFleet.prepare({ names: ["east"], multicast: "off" });
   const east = fleet.server("east");
   const [, machineId = "", , ca = ""] = (/vigo-machine-1:\S+/u.exec(licenseFor(east))?.[0] ?? "").split(":");
@@ -95,7 +95,7 @@ test("LI-19 SV-2 while the interface of a license is missing a start ends with a
   expectRefusalLine(err, "LICENSE_NOT_YET");
 });
 
-test("CL-20 BO-15 a server that once saw a later time says so, and an operator's word ends that for good", async () => {
+test("BO-15 a server that once saw a later time says so, and an operator's word ends that for good", async () => {
   fleet = await TrialFleet.prepare({ names: ["east"], multicast: "off" });
   const east = fleet.server("east");
   mkdirSync(join(east.dataDir, "db"), { mode: 0o700 });
@@ -126,7 +126,7 @@ test("CL-20 BO-15 a server that once saw a later time says so, and an operator's
   expect((await cli(east, ["license", "status"])).out).not.toContain("--trust-clock");
 });
 
-test("BO-15 an order to trust the clock that cannot be removed is told, and ends no server", async () => {
+test("an order to trust the clock that cannot be removed is told, and ends no server", async () => {
   fleet = await TrialFleet.prepare({ names: ["east"], multicast: "off" });
   const east = fleet.server("east");
   mkdirSync(join(east.dataDir, "clock-trusted"));
@@ -142,7 +142,7 @@ test("BO-15 an order to trust the clock that cannot be removed is told, and ends
   expect(told()).toBe(2);
 });
 
-test("LI-8 SV-5 a smaller license that was installed to follow is in force when the larger one has ended", async () => {
+test("a smaller license that was installed to follow is in force when the larger one has ended", async () => {
   fleet = await TrialFleet.prepare({ names: ["east"], multicast: "off" });
   const east = fleet.server("east");
   const endsMs = Date.now() + 15_000;
@@ -168,7 +168,7 @@ function atAnotherTime(aheadMs: number): string {
 
 const dayMs = 86_400_000;
 
-test("SV-2 T28 T56 an expired license, then a clock set back: the server starts and serves", async () => {
+test("LI-7 T28 T56 an expired license, then a clock set back: the server starts and serves", async () => {
   fleet = await TrialFleet.founded({ names: ["east", "west"], multicast: "off" });
   const east = fleet.server("east");
   const west = fleet.server("west");
@@ -179,7 +179,7 @@ test("SV-2 T28 T56 an expired license, then a clock set back: the server starts 
     await west.ready();
     const { status } = expectAnswer(await west.ask("status", {}), "status");
     expect([status.phase, status.self, status.rows]).toEqual(["member", before.self, before.rows]);
-    // Peers are shown what the clock shows, whatever counts here (BO-15).
+    // Peers are shown what the clock shows, whatever counts here.
     // A server that was away for less than stale_after is fresh at once, with what was heard before it stopped.
     await eventually(
       async () => (await seeEachOther([east, west])) && Math.abs((await skewOf(east, "west")) - ahead) < 60_000,
@@ -228,7 +228,7 @@ async function agree(asked: TrialServer, all: readonly TrialServer[]): Promise<v
   );
 }
 
-test("SV-4 T55 a server put back from a backup learns what it wrote since, and is no double", async () => {
+test("T55 a server put back from a backup learns what it wrote since, and is no double", async () => {
   fleet = await TrialFleet.founded({ names: ["east", "west"], multicast: "off" });
   const east = fleet.server("east");
   const west = fleet.server("west");
@@ -252,7 +252,7 @@ test("SV-4 T55 a server put back from a backup learns what it wrote since, and i
   expectAnswer(await east.ask("invite", {}), "invited");
 });
 
-test("SV-4 T12 one identity that runs twice shows as duplicate on every bolt, and nothing is cut", async () => {
+test("GS-14 T12 one identity that runs twice shows as duplicate on every bolt, and nothing is cut", async () => {
   fleet = await TrialFleet.founded({ names: ["east", "west"] });
   const east = fleet.server("east");
   const west = fleet.server("west");

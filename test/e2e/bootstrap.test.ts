@@ -17,7 +17,7 @@ function sh(script: string, cwd: string): Promise<Ended> {
   });
 }
 
-test("AG-11 AM-11 the script installs the agent, enrolls the machine, and again changes nothing", async () => {
+test("AM-11 the script installs the agent, enrolls the machine, and again changes nothing", async () => {
   const fleet = await TrialFleet.founded({ names: ["east"], interval: "1s", multicast: "off", checkin: "1s" });
   onTestFinished(() => fleet.end());
   const east = fleet.server("east");

@@ -83,7 +83,7 @@ function complete({ folder, environment }: Home, words: readonly string[]): Prom
   });
 }
 
-test("CL-8 commands, options and values are told with what they mean, and files are left to the shell", async () => {
+test("commands, options and values are told with what they mean, and files are left to the shell", async () => {
   const at = home();
   expect(await complete(at, ["spanner", "bo"])).toEqual([expect.stringMatching(/^bolt\tThe bolts of /u), ":4"]);
   expect(await complete(at, ["spanner", "bolt", "invite", "--tt"])).toEqual([
@@ -99,7 +99,7 @@ test("CL-8 commands, options and values are told with what they mean, and files 
   expect(await complete(at, ["--data-dir", ""])).toEqual([":16"]);
 });
 
-test("CL-8 live bolt names come from the server at hand, and only names that bolts can have", async () => {
+test("live bolt names come from the server at hand, and only names that bolts can have", async () => {
   const at = await homeWithServer();
   const show = ["--server", at.server, "spanner", "bolt", "show"];
   // Who presses a key gets no names rather than wait, so on a busy machine the first answers may have none.
@@ -109,7 +109,7 @@ test("CL-8 live bolt names come from the server at hand, and only names that bol
   await told("spanner", "bolt", "show", "--server", at.server, "we").toEqual(["west-1\tonline", ":4"]);
 });
 
-test("CL-8 a server that is silent, gone or unknown costs a bounded time and gives no names", async () => {
+test("a server that is silent, gone or unknown costs a bounded time and gives no names", async () => {
   const silent = createServer();
   onTestFinished(() => void silent.close());
   await new Promise<void>((resolve) => silent.listen(0, "127.0.0.1", resolve));
@@ -142,7 +142,7 @@ async function pressTabs(at: Home & { readonly server: string }, shell: string, 
   }
 }
 
-test("CL-8 bash completes what TAB is pressed after", async () => {
+test("bash completes what TAB is pressed after", async () => {
   // The function of the package bash-completion, in the little that is needed here; the real one when it is installed.
   const words = `words=("\${COMP_WORDS[@]}") cword=$COMP_CWORD cur=\${COMP_WORDS[COMP_CWORD]}`;
   const without = `_get_comp_words_by_ref() { ${words}; }`;
@@ -152,12 +152,12 @@ test("CL-8 bash completes what TAB is pressed after", async () => {
   await pressTabs(await homeWithServer(), "bash --norc --noprofile -i", setUp);
 });
 
-test.skipIf(!hasProgram("zsh"))("CL-8 zsh completes what TAB is pressed after", async () => {
+test.skipIf(!hasProgram("zsh"))("zsh completes what TAB is pressed after", async () => {
   const setUp = "autoload -Uz compinit && compinit -u -D && . <(vigocli completion zsh)";
   await pressTabs(await homeWithServer(), "zsh -f -i", setUp);
 });
 
-test.skipIf(!hasProgram("fish"))("CL-8 fish completes what it is asked for", async () => {
+test.skipIf(!hasProgram("fish"))("fish completes what it is asked for", async () => {
   const at = await homeWithServer();
   const ask = (line: string): Promise<string> =>
     new Promise((resolve, reject) => {

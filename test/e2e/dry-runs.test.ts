@@ -21,7 +21,7 @@ function write({ dataDir }: TrialServer, greeting: string): void {
   );
 }
 
-test("DY-6 DY-7 DY-8 DY-9 a machine tells what live, kept and unpublished policies would do, and stays", async () => {
+test("RS-4 a machine tells what live, kept and unpublished policies would do, and stays", async () => {
   const east = server("east");
   const west = server("west");
   const agent = new TrialAgent("web1.west.example.com");

@@ -35,7 +35,7 @@ async function keyOf(server: TrialServer): Promise<string | null> {
   return expectAnswer(await server.ask("identity", {}), "identity").key;
 }
 
-test("GR-1 GR-3 GR-7 a standalone server keeps its key in a spanner, and server.yaml gets it out of none", async () => {
+test("GR-3 a standalone server keeps its key in a spanner, and server.yaml gets it out of none", async () => {
   fleet = await TrialFleet.prepare({ names: ["east"] });
   const east = fleet.server("east");
   edit(east, "mode: spanner", "mode: standalone");
@@ -62,7 +62,7 @@ test("GR-1 GR-3 GR-7 a standalone server keeps its key in a spanner, and server.
   expect(lastLine(east)).toContain("Next: spanner_id: trial in server.yaml");
 });
 
-test("GR-2 GR-5 PO-16 from one server to two: agents and policy come along, and go where they belong", async () => {
+test("GR-2 GR-5 PO-14 from one server to two: agents and policy come along, and go where they belong", async () => {
   fleet = await TrialFleet.prepare({ names: ["east", "west"], interval: "1s", multicast: "off", checkin: "1s" });
   const east = fleet.server("east");
   const west = fleet.server("west");

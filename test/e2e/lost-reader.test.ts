@@ -31,26 +31,26 @@ async function left(program: string, args: readonly string[], chunks: number): P
   return [code, stderr];
 }
 
-test("CN-9 commands end with 141 and without a word", async () => {
+test("commands end with 141 and without a word", async () => {
   expect(await left("sim/main.js", ["faults"], 0)).toEqual([141, ""]);
   expect(await left("src/programs/cli/main.js", ["--help"], 0)).toEqual([141, ""]);
   expect(await left("src/programs/vigolicense/main.js", ["--help"], 0)).toEqual([141, ""]);
 });
 
-test.each(["cli/main.js", "agent/main.js"])("CN-9 %s with its output on a full disk says so in one line", (main) => {
+test.each(["cli/main.js", "agent/main.js"])("%s with its output on a full disk says so in one line", (main) => {
   const command = [process.execPath, join(built, "src", "programs", main), "--help"];
   const { status, stderr } = spawnSync("sh", ["-c", '"$@" > /dev/full', "sh", ...command], { encoding: "utf8" });
   expect(stderr).toMatch(/^OUTPUT_FAILED: .*its disk is full.*\n$/u);
   expect(status).toBe(1);
 });
 
-test("CN-9 a campaign ends with its reader and plays none of the runs that are left", async () => {
+test("a campaign ends with its reader and plays none of the runs that are left", async () => {
   const file = join("scenarios", "admission", "found-and-join.yaml");
   // To the end it would play for hours.
   expect(await left("sim/main.js", ["run", file, "--seeds", "1..1000000"], 1)).toEqual([141, ""]);
 });
 
-test("CN-9 a server whose log nobody reads goes on, and stops in order when it is told to", async () => {
+test("a server whose log nobody reads goes on, and stops in order when it is told to", async () => {
   fleet = await TrialFleet.prepare({ names: ["east"] });
   const east = fleet.server("east");
   const program = join(built, "src", "programs", "server", "main.js");

@@ -10,7 +10,7 @@ function sees(site: Site, name: string): readonly string[] {
   return site.status?.bolts.find((report) => report.name === name)?.marks ?? ["unknown"];
 }
 
-test("SV-3 SV-9 three machines: multicast between them, one cut off, told so on both sides, healed", async () => {
+test("GS-7 three machines: multicast between them, one cut off, told so on both sides, healed", async () => {
   const network = new Network(3);
   const folder = tempFolder();
   const [east, west, north] = ["east", "west", "north"].map((name, at) => {

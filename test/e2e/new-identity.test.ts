@@ -32,7 +32,7 @@ async function becomes(server: TrialServer, phase: string): Promise<void> {
 
 const renew = ["spanner", "identity", "--new", "--yes"];
 
-test("CL-12 SY-14 PL-26 a removed server gets a new key, is unadmitted and joins; a member is refused", async () => {
+test("SY-14 PL-26 a removed server gets a new key, is unadmitted and joins; a member is refused", async () => {
   fleet = await TrialFleet.founded({ names: ["east", "west"] });
   const east = fleet.server("east");
   const west = fleet.server("west");
@@ -85,7 +85,7 @@ test("CL-12 SY-14 PL-26 a removed server gets a new key, is unadmitted and joins
   expectRefused(await vigocli(west, renew), "KEY_STILL_GOOD", 4);
 });
 
-test("CL-12 SY-14 one that left is renewed by the next start when a crash cut the command short", async () => {
+test("SY-14 one that left is renewed by the next start when a crash cut the command short", async () => {
   fleet = await TrialFleet.founded({ names: ["east", "west"] });
   const west = fleet.server("west");
   const old = await keyOf(west);
@@ -102,7 +102,7 @@ test("CL-12 SY-14 one that left is renewed by the next start when a crash cut th
   expect(readFileSync(join(west.dataDir, "retired/1/db/vigo.db")).length).toBeGreaterThan(0);
 });
 
-test("CL-12 a damaged database is no reason without --lost, and is kept with it", async () => {
+test("a damaged database is no reason without --lost, and is kept with it", async () => {
   fleet = await TrialFleet.founded({ names: ["east", "west"], multicast: "off" });
   const west = fleet.server("west");
   await west.end();

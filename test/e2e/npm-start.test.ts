@@ -40,7 +40,7 @@ function processesOf({ output }: Started): number[] {
   });
 }
 
-test("SV-3 SV-19 npm start -- --once ends with 0 and shows the spanner and its machines", async () => {
+test("npm start -- --once ends with 0 and shows the spanner and its machines", async () => {
   const started = startNpm("--once");
   await started.closed;
   const output = started.output();
@@ -56,7 +56,7 @@ test("SV-3 SV-19 npm start -- --once ends with 0 and shows the spanner and its m
   expect(processesOf(started)).toEqual([]);
 });
 
-test("SV-16 --once that is ended too early is a failure, and leaves nobody behind", async () => {
+test("--once that is ended too early is a failure, and leaves nobody behind", async () => {
   const early = startNpm("--once");
   await says(early, "They serve");
   early.child.kill("SIGTERM");
@@ -65,7 +65,7 @@ test("SV-16 --once that is ended too early is a failure, and leaves nobody behin
   expect(processesOf(early)).toEqual([]);
 });
 
-test("SV-19 machines are moved, and one more is enrolled, by the commands that npm start shows", async () => {
+test("machines are moved, and one more is enrolled, by the commands that npm start shows", async () => {
   const started = startNpm();
   await says(started, "Ctrl-C ends");
   const [, config = ""] = /export VIGO_CONFIG_FILE=(\S+)/u.exec(started.output()) ?? [];
@@ -87,7 +87,7 @@ test("SV-19 machines are moved, and one more is enrolled, by the commands that n
   await started.closed;
 });
 
-test("SV-19 SV-6 SV-16 a broken file heals; a TERM ends servers and agents, a second one who hangs", async () => {
+test("SV-6 a broken file heals; a TERM ends servers and agents, a second one who hangs", async () => {
   const started = startNpm();
   await says(started, "Ctrl-C ends");
   const [, broken = ""] = /echo broken > (\S+)/u.exec(started.output()) ?? [];
@@ -107,7 +107,7 @@ test("SV-19 SV-6 SV-16 a broken file heals; a TERM ends servers and agents, a se
   expect(processesOf(started)).toEqual([]);
 });
 
-test("SV-16 npm start shows its options, refuses others, and starts nothing for either", () => {
+test("npm start shows its options, refuses others, and starts nothing for either", () => {
   const start = (option: string): { status: number | null; stdout: string; stderr: string } =>
     spawnSync("npm", ["start", "--silent", "--", option], { cwd: root, encoding: "utf8" });
   for (const option of ["--help", "-h"]) {

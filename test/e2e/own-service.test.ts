@@ -20,44 +20,41 @@ async function publish(resources: readonly object[]): Promise<void> {
   expect(await cli(server("east"), ["config", "publish", "--yes"])).toMatchObject({ code: 0 });
 }
 
-test.skipIf(!canRunSystemd)(
-  "RS-26 a run that has its agent restarted ends first, is told, and does it once",
-  async () => {
-    const folder = tempFolder();
-    const agent = new TrialAgent("web1.east.example.com");
-    await agent.enrollHere(await tokenOf(server("east"), agent.hostname), timeout);
-    const machine = await SystemdMachine.start();
-    const log = join(folder, "log");
-    const start = `${process.execPath} ${programs.vigo} run --log-format json --state ${agent.state}`;
-    const service = `ExecStart=${start}\nStandardError=append:${log}\nKillMode=process\n`;
-    const unit = `[Unit]\nDefaultDependencies=no\n[Service]\n${service}`;
-    machine.ask("sh", "-c", 'echo "$0" > /etc/systemd/system/keeper.service', unit);
-    machine.ask("systemctl", "start", "keeper");
+test.skipIf(!canRunSystemd)("a run that has its agent restarted ends first, is told, and does it once", async () => {
+  const folder = tempFolder();
+  const agent = new TrialAgent("web1.east.example.com");
+  await agent.enrollHere(await tokenOf(server("east"), agent.hostname), timeout);
+  const machine = await SystemdMachine.start();
+  const log = join(folder, "log");
+  const start = `${process.execPath} ${programs.vigo} run --log-format json --state ${agent.state}`;
+  const service = `ExecStart=${start}\nStandardError=append:${log}\nKillMode=process\n`;
+  const unit = `[Unit]\nDefaultDependencies=no\n[Service]\n${service}`;
+  machine.ask("sh", "-c", 'echo "$0" > /etc/systemd/system/keeper.service', unit);
+  machine.ask("systemctl", "start", "keeper");
 
-    /** What the log says, as `running` for each start and the number of changes for each run. */
-    const story = (): string => {
-      const lines = existsSync(log) ? readFileSync(log, "utf8").trim().split("\n") : [];
-      const told = lines.map((line) => JSON.parse(line) as { readonly msg: string; readonly changed?: number });
-      return told.flatMap(({ msg, changed }) => (msg === "running" ? [msg] : (changed?.toString() ?? []))).join(" ");
-    };
-    /** It is at rest when a run after the restart has changed nothing. */
-    const rests = (wanted: RegExp): Promise<void> => expect.poll(story, { timeout }).toMatch(wanted);
-    const file = (name: string, more: object = {}): object => ({ file: join(folder, name), content: "x", ...more });
+  /** What the log says, as `running` for each start and the number of changes for each run. */
+  const story = (): string => {
+    const lines = existsSync(log) ? readFileSync(log, "utf8").trim().split("\n") : [];
+    const told = lines.map((line) => JSON.parse(line) as { readonly msg: string; readonly changed?: number });
+    return told.flatMap(({ msg, changed }) => (msg === "running" ? [msg] : (changed?.toString() ?? []))).join(" ");
+  };
+  /** It is at rest when a run after the restart has changed nothing. */
+  const rests = (wanted: RegExp): Promise<void> => expect.poll(story, { timeout }).toMatch(wanted);
+  const file = (name: string, more: object = {}): object => ({ file: join(folder, name), content: "x", ...more });
 
-    await publish([file("a", { notify: ["service keeper.service"] }), { service: "keeper.service" }, file("b")]);
-    await rests(/^running 3 running 0/u);
-    expect(existsSync(join(folder, "b"))).toBe(true);
+  await publish([file("a", { notify: ["service keeper.service"] }), { service: "keeper.service" }, file("b")]);
+  await rests(/^running 3 running 0/u);
+  expect(existsSync(join(folder, "b"))).toBe(true);
 
-    const restart = {
-      command: "restart",
-      run: `systemctl restart keeper; echo done; touch ${folder}/e`,
-      refresh_only: true,
-    };
-    await publish([file("c", { notify: ["command restart"] }), restart, file("d")]);
-    await rests(/^running 3 running 0[ 0]* 3 running 0/u);
-    expect(["d", "e"].map((name) => existsSync(join(folder, name)))).toEqual([true, true]);
+  const restart = {
+    command: "restart",
+    run: `systemctl restart keeper; echo done; touch ${folder}/e`,
+    refresh_only: true,
+  };
+  await publish([file("c", { notify: ["command restart"] }), restart, file("d")]);
+  await rests(/^running 3 running 0[ 0]* 3 running 0/u);
+  expect(["d", "e"].map((name) => existsSync(join(folder, name)))).toEqual([true, true]);
 
-    const { runs } = expectAnswer(await server("east").ask("runs", { envoy: agent.hostname }), "runs");
-    expect(runs.filter(({ counts }) => counts.changed === 3)).toHaveLength(2);
-  },
-);
+  const { runs } = expectAnswer(await server("east").ask("runs", { envoy: agent.hostname }), "runs");
+  expect(runs.filter(({ counts }) => counts.changed === 3)).toHaveLength(2);
+});

@@ -12,7 +12,7 @@ import { TrialFleet } from "../support/trial-fleet.ts";
 const names = ["east", "west", "north"] as const;
 const timeout = { interval: 200 };
 
-test("PL-10 PL-11 PL-16 PL-19 DR-1 RE-2 T38 a dead bolt, its return, a reassign, a drain and a removal", async () => {
+test("PL-10 PL-11 PL-16 PL-19 DR-1 T38 a dead bolt, its return, a reassign, a drain and a removal", async () => {
   const fleet = await TrialFleet.founded({ names, interval: "1s", multicast: "off", checkin: "1s" });
   onTestFinished(() => fleet.end());
   const [east, west, north] = names.map((name) => fleet.server(name)) as [TrialServer, TrialServer, TrialServer];
@@ -61,7 +61,7 @@ test("PL-10 PL-11 PL-16 PL-19 DR-1 RE-2 T38 a dead bolt, its return, a reassign,
   for (const agent of agents) expect(await agent.end()).toBe(0);
 });
 
-test("PL-26 AD-16 a removed server that runs on tells its agents so, and the others take them over", async () => {
+test("PL-26 a removed server that runs on tells its agents so, and the others take them over", async () => {
   const fleet = await TrialFleet.founded({ names, interval: "1s", multicast: "off", checkin: "1s" });
   onTestFinished(() => fleet.end());
   const [east, west, north] = names.map((name) => fleet.server(name)) as [TrialServer, TrialServer, TrialServer];

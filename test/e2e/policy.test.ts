@@ -140,7 +140,7 @@ async function healsAlone(agent: TrialAgent, all: TrialFleet, owner: TrialServer
   expect(runs.map(({ counts }) => counts.changed)).toEqual([0, 1]);
 }
 
-test("SV-30 SV-31 CV-2 CL-17 AG-14 EV-6 QU-2 one publishes, all serve it; machines heal, server or not", async () => {
+test("CL-17 EV-6 QU-2 one publishes, all serve it; machines heal, server or not", async () => {
   fleet = await TrialFleet.founded({ names: ["east", "west", "north"], checkin: "1s" });
   const east = fleet.server("east");
   const west = fleet.server("west");
@@ -209,7 +209,7 @@ test("SV-30 SV-31 CV-2 CL-17 AG-14 EV-6 QU-2 one publishes, all serve it; machin
   await everyoneServes(north, 4);
 });
 
-test("SV-32 PO-10 a server killed while it publishes serves the old policy or the new one, never none", async () => {
+test("PO-10 a server killed while it publishes serves the old policy or the new one, never none", async () => {
   fleet = await TrialFleet.founded({ names: ["east"] });
   const east = fleet.server("east");
   write(east, "old");
@@ -234,7 +234,7 @@ test("SV-32 PO-10 a server killed while it publishes serves the old policy or th
   }
 });
 
-test("PO-30 PO-32 PO-33 a rollback ends a run of the withdrawn version, which stacks/ cannot bring back", async () => {
+test("PO-30 a rollback ends a run of the withdrawn version, which stacks/ cannot bring back", async () => {
   fleet = await TrialFleet.founded({ names: ["east"], checkin: "1h" });
   const east = fleet.server("east");
   const commands = '  - {command: slow, run: "touch begun; until [ -e go ]; do sleep 0.1; done", creates: /go}\n';

@@ -89,7 +89,7 @@ afterAll(() => {
   if (started !== "") rmSync(started, { recursive: true, force: true });
 });
 
-test("UP-1 a build names its commit and whether sources differ from it, and a commit compiles nothing", async () => {
+test("a build names its commit and whether sources differ from it, and a commit compiles nothing", async () => {
   await startedBefore();
   const env = { ...process.env, GIT_COMMITTER_DATE: "2027-01-02T03:04:05Z" };
   const git = (words: string): string =>

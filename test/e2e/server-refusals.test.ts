@@ -46,7 +46,7 @@ async function refusalOf(server: TrialServer): Promise<{ readonly code: number |
   return { code, log: server.log() };
 }
 
-test("SV-1 T43 a bad server.yaml: every problem with line and column, exit code 2", async () => {
+test("T43 a bad server.yaml: every problem with line and column, exit code 2", async () => {
   const server = await prepared();
   writeFileSync(server.configFile, "server:\n  grpc_listn: 5\nspanner: {mode: hub}\n");
   const { code, log } = await refusalOf(server);
@@ -65,7 +65,7 @@ test("SV-1 T43 a bad server.yaml: every problem with line and column, exit code 
 });
 
 test.skipIf(process.geteuid?.() !== 0)(
-  "SY-18 root's server starts on a server.yaml of another user, as in a container that mounts it",
+  "root's server starts on a server.yaml of another user, as in a container that mounts it",
   async () => {
     const server = await prepared();
     chownSync(server.configFile, 1234, 1234);
@@ -82,7 +82,7 @@ test.skipIf(process.geteuid?.() !== 0)(
   },
 );
 
-test("SV-2 spanner mode without a license, and with one for another machine", async () => {
+test("LI-6 spanner mode without a license, and with one for another machine", async () => {
   const server = await prepared();
   rmSync(join(server.dataDir, "license"), { recursive: true });
   const { code, log } = await refusalOf(server);
@@ -90,7 +90,7 @@ test("SV-2 spanner mode without a license, and with one for another machine", as
   expect(log).toContain("LICENSE_REFUSED");
 });
 
-test("SV-1 a data directory in use", async () => {
+test("a data directory in use", async () => {
   fleet = await TrialFleet.prepare({ names: ["east", "west"] });
   const east = fleet.server("east");
   const west = fleet.server("west");
@@ -101,7 +101,7 @@ test("SV-1 a data directory in use", async () => {
   expect(expectAnswer(await east.ask("identity", {}), "identity").name).toBe("east");
 });
 
-test("SV-10 health for all; the token for everything else; a wrong pin is told before the token is sent", async () => {
+test("AM-1 health for all; the token for everything else; a wrong pin is told before the token is sent", async () => {
   const server = founded("east");
   const good = server.client();
   expect(await good.get("/metrics")).toContain("vigo_roster_rows");
@@ -146,7 +146,7 @@ test("SV-5 SIGHUP: new patterns become a CLAIM, a broken file changes nothing", 
   writeFileSync(server.configFile, text);
 });
 
-test("SV-5 SIGHUP: a new certificate is shown at both ports, in identity and in invites", async () => {
+test("SIGHUP: a new certificate is shown at both ports, in identity and in invites", async () => {
   const server = founded("east");
   const { grpcPort } = server;
   const before = expectAnswer(await server.ask("identity", {}), "identity").tlsPin;
@@ -169,7 +169,7 @@ test("SV-5 SIGHUP: a new certificate is shown at both ports, in identity and in 
   expect(bundle?.pin).toBe(after);
 });
 
-test("SV-5 AD-14 SIGHUP: a new certificate is shown to nobody while something else is refused", async () => {
+test("SV-5 SIGHUP: a new certificate is shown to nobody while something else is refused", async () => {
   const server = founded("east");
   const before = await pinAt(server.grpcPort);
   const authority = join(server.dataDir, "license", "authority.pub");
@@ -194,7 +194,7 @@ test("SV-5 AD-14 SIGHUP: a new certificate is shown to nobody while something el
   );
 });
 
-test("SV-5 T56 SIGHUP: whatever is wrong with TLS or license is logged with code, value and next step", async () => {
+test("T56 SIGHUP: whatever is wrong with TLS or license is logged with code, value and next step", async () => {
   const server = founded("east");
   const bad: readonly (readonly [string, string, RegExp])[] = [
     ["tls/cert", "TLS_CORRUPT", /PEM/u],
@@ -226,7 +226,7 @@ test("SV-5 T56 SIGHUP: whatever is wrong with TLS or license is logged with code
   expect(await server.client().get("/readyz")).toContain("serving");
 });
 
-test("SV-17 T54 a HUP while it starts is obeyed and not its end, a TERM ends it in order", async () => {
+test("SV-6 T54 a HUP while it starts is obeyed and not its end, a TERM ends it in order", async () => {
   const server = await prepared();
   const says = (text: string): Promise<void> =>
     eventually(
@@ -249,7 +249,7 @@ test("SV-17 T54 a HUP while it starts is obeyed and not its end, a TERM ends it 
   await says('"stopped"');
 });
 
-test("SV-1 an interface that is not there: the server says so and ends", async () => {
+test("an interface that is not there: the server says so and ends", async () => {
   const server = await prepared();
   const text = readFileSync(server.configFile, "utf8");
   writeFileSync(server.configFile, text.replace(/interface: [^\s,}]+/u, "interface: no-such-0"));

@@ -33,7 +33,7 @@ async function silentPort(): Promise<number> {
   return Number(port);
 }
 
-test("AG-20 AG-8 an agent that gives up ends, although nobody has answered its attempt to connect", async () => {
+test("an agent that gives up ends, although nobody has answered its attempt to connect", async () => {
   const signer = newSigner();
   const terms = { issuer: signer.id, pattern: "*", count: 1, expiresMs: Date.now() + 3_600_000 };
   const token = signEnrollmentToken({ ...terms, genesis: "1a".repeat(32) as RowId, nonce: new Uint8Array(16) }, signer);

@@ -32,7 +32,7 @@ async function seen(by: TrialServer, name: string): Promise<BoltReport> {
   return report as BoltReport;
 }
 
-test("SV-3 SV-4 SV-6 found, join, kill -9, stale, back with the same key, orderly stop", async () => {
+test("SV-6 found, join, kill -9, stale, back with the same key, orderly stop", async () => {
   fleet = await TrialFleet.founded({ names: ["east", "west", "north"] });
   const east = fleet.server("east");
   const north = fleet.server("north");
@@ -71,7 +71,7 @@ test("SV-3 SV-4 SV-6 found, join, kill -9, stale, back with the same key, orderl
   expect((await seen(east, "north")).marks).toContain("stopping");
 });
 
-test("SV-7 one bundle used by two servers at once admits exactly one", async () => {
+test("AD-2 one bundle used by two servers at once admits exactly one", async () => {
   fleet = await TrialFleet.prepare({ names: ["east", "one", "two"] });
   await fleet.start();
   const east = fleet.server("east");
@@ -86,7 +86,7 @@ test("SV-7 one bundle used by two servers at once admits exactly one", async () 
   expect(status.bolts).toHaveLength(2);
 });
 
-test("SV-8 SV-9 without multicast, and through a member that is not the minter", async () => {
+test("GS-7 without multicast, and through a member that is not the minter", async () => {
   fleet = await TrialFleet.prepare({ names: ["east", "west", "north"], multicast: "off" });
   await fleet.start();
   const east = fleet.server("east");
@@ -109,7 +109,7 @@ test("SV-8 SV-9 without multicast, and through a member that is not the minter",
   ]);
 });
 
-test("SV-15 a server founded anew under the same name shows as foreign at the old member and there", async () => {
+test("a server founded anew under the same name shows as foreign at the old member and there", async () => {
   fleet = await TrialFleet.founded({ names: ["east", "west"], multicast: "off" });
   const east = fleet.server("east");
   const west = fleet.server("west");
@@ -129,7 +129,7 @@ test("SV-15 a server founded anew under the same name shows as foreign at the ol
   expect((await foreign(west)).map(({ from }) => from)).toEqual(["127.0.0.1"]);
 });
 
-test("SV-1 a folder that cannot hold a recording is refused before any port is open", async () => {
+test("a folder that cannot hold a recording is refused before any port is open", async () => {
   fleet = await TrialFleet.prepare({ names: ["east"] });
   const east = fleet.server("east");
   east.start(["--record", "/dev/null/recording"], programs.vigosrv);
@@ -142,7 +142,7 @@ test("SV-1 a folder that cannot hold a recording is refused before any port is o
   expect(east.log()).toContain("/dev/null/recording");
 });
 
-test("SV-11 a recording of a real server replays without divergence and holds no secret", async () => {
+test("HO-6 a recording of a real server replays without divergence and holds no secret", async () => {
   fleet = await TrialFleet.prepare({ names: ["east", "west"] });
   const east = fleet.server("east");
   const west = fleet.server("west");

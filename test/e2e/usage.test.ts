@@ -6,7 +6,7 @@ import { expectRefusalLine, expectRefused, programs, runProgram } from "../suppo
 import { tempFolder } from "../support/temp-folder.ts";
 
 test.each(["vigosrv", "vigocli", "vigo", "vigosim", "vigolicense"] as const)(
-  "CN-10 bad usage of %s is a refusal like any other",
+  "bad usage of %s is a refusal like any other",
   async (program) => {
     const commands = { vigosrv: [], vigocli: ["spanner", "status"], vigo: ["status"], vigosim: ["run", "x.yaml"] };
     const command = program === "vigolicense" ? ["inspect", "x.lic"] : commands[program];
@@ -19,7 +19,7 @@ test.each(["vigosrv", "vigocli", "vigo", "vigosim", "vigolicense"] as const)(
   },
 );
 
-test("CN-11 every program tells its version, which begins with that of the package", async () => {
+test("every program tells its version, which begins with that of the package", async () => {
   const { version } = JSON.parse(readFileSync("package.json", "utf8")) as { readonly version: string };
   const built = readFileSync(".build/run/VERSION", "utf8");
   expect(built.split("+")).toEqual([version, expect.stringMatching(/^\d+\.\w+/u)]);
@@ -28,13 +28,13 @@ test("CN-11 every program tells its version, which begins with that of the packa
   }
 });
 
-test("CN-10 a value that is none of an option's choices, and a bench that is none", async () => {
+test("a value that is none of an option's choices, and a bench that is none", async () => {
   expectRefused(await runProgram("vigosim", ["run", "x.yaml", "--seeds", "5..1"]), "BAD_USAGE", 2);
   expectRefused(await runProgram("vigosim", ["bench", "-o", "csv"]), "BAD_USAGE", 2);
   expectRefused(await runProgram("vigosim", ["bench", "nope"]), "BENCH_UNKNOWN", 2);
 });
 
-test("CL-1 CO-2 a shell that stands in a folder that was removed is told what is missing, not where it broke", () => {
+test("a shell that stands in a folder that was removed is told what is missing, not where it broke", () => {
   const program = programs.vigocli;
   const args = ["--data-dir", "/nowhere", "spanner", "status"];
   const script = 'rmdir "$PWD" && exec "$@"';
@@ -44,7 +44,7 @@ test("CL-1 CO-2 a shell that stands in a folder that was removed is told what is
   expectRefusalLine(stderr, "NO_LOCAL_SERVER");
 });
 
-test("SM-5 T42 a scenario or recording that the disk does not give is refused", async () => {
+test("T42 a scenario or recording that the disk does not give is refused", async () => {
   for (const command of ["run", "replay"]) {
     for (const path of ["/proc/self/mem", "x".repeat(5_000)]) {
       expectRefused(await runProgram("vigosim", [command, path]), "FILE_UNREADABLE", 2);
@@ -52,7 +52,7 @@ test("SM-5 T42 a scenario or recording that the disk does not give is refused", 
   }
 });
 
-test("CL-34 vigocli keeps its compiled code, and starts without the modules that few commands use", () => {
+test("vigocli keeps its compiled code, and starts without the modules that few commands use", () => {
   const report = 'data:text/javascript,process.on("exit", () => console.log(process.moduleLoadList.join("\\n")))';
   const loaded = execFileSync(process.execPath, ["--import", report, programs.vigocli, "logins"], { encoding: "utf8" });
   expect(loaded.match(/^NativeModule (https?|tls|worker_threads)$/gmu)).toEqual(["NativeModule http"]);

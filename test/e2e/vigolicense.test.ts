@@ -45,7 +45,7 @@ function authorityFolder(): string {
   return folder;
 }
 
-test("LI-10 from an authority to a license that a server in spanner mode starts on", () => {
+test("from an authority to a license that a server in spanner mode starts on", () => {
   const folder = authorityFolder();
   expect(statSync(join(folder, "a.key")).mode & 0o777).toBe(0o600);
   const secret = readFileSync(join(folder, "a.key"), "utf8").trim().split(" ")[1] ?? "";
@@ -73,7 +73,7 @@ test("LI-10 from an authority to a license that a server in spanner mode starts 
   for (const { out, err } of [issued, looked]) expect(out + err).not.toContain(secret);
 });
 
-test("LI-10 a license goes to stdout alone, and inspect tells a forged one by exit code 4", () => {
+test("a license goes to stdout alone, and inspect tells a forged one by exit code 4", () => {
   const folder = authorityFolder();
   const { out } = run(folder, ...issueArgs({ fingerprint: "any", tier: "free", id: "x-1" }));
   expect(out.startsWith("vigo-licence-1\nid: x-1\n")).toBe(true);
@@ -83,7 +83,7 @@ test("LI-10 a license goes to stdout alone, and inspect tells a forged one by ex
   expect(JSON.parse(looked.out)).toMatchObject({ nodes: 9_000, good: false, checks: [{ check: "signature" }] });
 });
 
-test("LI-10 without an authority a license is told as undamaged and not as good", () => {
+test("without an authority a license is told as undamaged and not as good", () => {
   const folder = authorityFolder();
   const issued = run(folder, ...issueArgs({ nodes: "1", out: "one.lic" }));
   expect(issued.err).toContain(": 1 node until ");
@@ -96,7 +96,7 @@ test("LI-10 without an authority a license is told as undamaged and not as good"
   expect(JSON.parse(judged.out)).toMatchObject({ good: true, judged: true });
 });
 
-test("LI-10 nothing is overwritten", () => {
+test("nothing is overwritten", () => {
   const folder = authorityFolder();
   const before = readFileSync(join(folder, "a.key"), "utf8");
   expect(run(folder, "keygen", "--out", "a.key")).toMatchObject({ code: 2, out: "" });
@@ -106,7 +106,7 @@ test("LI-10 nothing is overwritten", () => {
   expect(readFileSync(join(folder, "x.lic"), "utf8")).toBe("mine");
 });
 
-test("LI-11 bad input: a code, a sentence, the next step, exit code 2, and no file", () => {
+test("bad input: a code, a sentence, the next step, exit code 2, and no file", () => {
   const folder = authorityFolder();
   writeFileSync(join(folder, "damaged.lic"), "hello");
   chmodSync(join(folder, "authority.pub"), 0o600);
@@ -135,7 +135,7 @@ test("LI-11 bad input: a code, a sentence, the next step, exit code 2, and no fi
   expect(readdirSync(folder)).toEqual(before);
 });
 
-test("LI-11 a private key that others could read is refused, and bad usage shows where help is", () => {
+test("a private key that others could read is refused, and bad usage shows where help is", () => {
   const folder = authorityFolder();
   chmodSync(join(folder, "a.key"), 0o644);
   expect(run(folder, ...issueArgs())).toMatchObject({

@@ -19,7 +19,7 @@ function vigosim(cwd: string, args: string, top = root): { status: number | null
   return spawnSync(process.execPath, [programIn(top), ...args.split(" ")], { cwd, encoding: "utf8" });
 }
 
-test("CP-2 a killed shard goes on where it was saved, and ends as if it had never stopped", async () => {
+test("a killed shard goes on where it was saved, and ends as if it had never stopped", async () => {
   const cwd = tempFolder();
   const file = join(cwd, "campaign", "shard-1-of-1.json");
   const saved = (): Shard => JSON.parse(readFileSync(file, "utf8")) as Shard;
@@ -44,7 +44,7 @@ test("CP-2 a killed shard goes on where it was saved, and ends as if it had neve
   }
 });
 
-test("CP-2 CP-4 a shard does not overwrite another campaign that came meanwhile, and merge only reads", async () => {
+test("a shard does not overwrite another campaign that came meanwhile, and merge only reads", async () => {
   const cwd = tempFolder();
   const file = join(cwd, "out", "shard-1-of-1.json");
   expect(vigosim(cwd, "campaign --about standby --seeds 1..1 --out other").status).toBe(0);
@@ -67,7 +67,7 @@ test("CP-2 CP-4 a shard does not overwrite another campaign that came meanwhile,
   expect(vigosim(cwd, "merge links").status).toBe(0);
 });
 
-test("CP-3 CP-4 one bug in two shards is one cause, with a file that fails", () => {
+test("one bug in two shards is one cause, with a file that fails", () => {
   const cwd = tempFolder();
   for (const name of [".build/run", "package.json"]) cpSync(join(root, name), join(cwd, name), { recursive: true });
   plantViolation(cwd);
@@ -95,7 +95,7 @@ function seedsPlayedBy(line: string, variable: string, values: readonly number[]
   return [status, (JSON.parse(stdout) as Summary).seeds];
 }
 
-test("CP-7 the Job fits the API of Kubernetes, which one with a misspelled field does not", () => {
+test("the Job fits the API of Kubernetes, which one with a misspelled field does not", () => {
   const cwd = tempFolder();
   symlinkSync(join(root, "node_modules"), join(cwd, "node_modules"));
   const job = JSON.stringify(shipped("kubernetes-job.yaml"));
@@ -108,7 +108,7 @@ test("CP-7 the Job fits the API of Kubernetes, which one with a misspelled field
   expect(stdout).toMatch(/^misspelled\.ts.*onExitCode.*\n$/u);
 });
 
-test("CP-7 the pods of the Job play one whole campaign", () => {
+test("the pods of the Job play one whole campaign", () => {
   const { spec } = shipped("kubernetes-job.yaml") as {
     spec: { completions: number; template: { spec: { containers: { command: string[] }[] } } };
   };
@@ -117,7 +117,7 @@ test("CP-7 the pods of the Job play one whole campaign", () => {
   expect(seedsPlayedBy(line, "JOB_COMPLETION_INDEX", indexes)).toEqual([0, 2]);
 });
 
-test("CP-7 the jobs of the workflow play one whole campaign", () => {
+test("the jobs of the workflow play one whole campaign", () => {
   const { jobs } = shipped("github-actions.yaml") as {
     jobs: { shard: { strategy: { matrix: { shard: number[] } }; steps: { run?: string }[] } };
   };

@@ -16,7 +16,7 @@ function lines(...args: readonly string[]): readonly string[] {
   return stdout.split("\n").map((line) => line.replace(/, (?:[\d,]+ x|at once)/u, ""));
 }
 
-test("SM-14 SM-2 one line a run, in the order of files and seeds, equal to those of one job", () => {
+test("SM-2 one line a run, in the order of files and seeds, equal to those of one job", () => {
   const folder = tempFolder();
   const files = ["admission/found-and-join", "admission/wrong-spanner", "gossip/bridge", "admission/minter-restarted"];
   const args = [...files.map((file) => `scenarios/${file}.yaml`), "--seeds", "3..5"];
@@ -29,7 +29,7 @@ test("SM-14 SM-2 one line a run, in the order of files and seeds, equal to those
   expect(readFileSync(traces[1], "utf8")).toBe(readFileSync(traces[0], "utf8"));
 });
 
-test("SM-14 a violation in another thread is told, with exit 1", () => {
+test("a violation in another thread is told, with exit 1", () => {
   const file = join(root, "scenarios", "admission", "found-and-join.yaml");
   const wrong = readFileSync(file, "utf8").replace(/finally: .*$/mu, "finally: {members: [b1]}}");
   expect(wrong).not.toBe(readFileSync(file, "utf8"));
@@ -40,7 +40,7 @@ test("SM-14 a violation in another thread is told, with exit 1", () => {
   expect([ended.status, ended.stdout.match(/^FAIL/gmu)?.length]).toEqual([1, 3]);
 });
 
-test("SM-14 SM-15 the report is the same, whoever played what it tells", () => {
+test("the report is the same, whoever played what it tells", () => {
   const folder = tempFolder();
   const file = join(root, "scenarios", "admission", "minter-unreachable.yaml");
   const wrong = readFileSync(file, "utf8").replace("expect:", "expect:\n  - {finally: {members: [b1]}}");
@@ -55,7 +55,7 @@ test("SM-14 SM-15 the report is the same, whoever played what it tells", () => {
   expect(pages[0]?.match(/<section>/gu)).toHaveLength(4);
 });
 
-test("SM-14 Ctrl-C ends all of it at once, and what was told stands", async () => {
+test("Ctrl-C ends all of it at once, and what was told stands", async () => {
   const args = ["run", "scenarios/gossip/bridge.yaml", "--seeds", "1..1000000", "--jobs", "2"];
   const child = spawn(process.execPath, [program, ...args], { cwd: root, stdio: ["ignore", "pipe", "pipe"] });
   await once(child.stdout, "data");
@@ -65,7 +65,7 @@ test("SM-14 Ctrl-C ends all of it at once, and what was told stands", async () =
   expect(existsSync(`/proc/${child.pid}`)).toBe(false);
 });
 
-test.each(["1", "2"])("SM-26 Ctrl-C ends fuzz in order, with %s at once: what was found is told", async (jobs) => {
+test.each(["1", "2"])("Ctrl-C ends fuzz in order, with %s at once: what was found is told", async (jobs) => {
   const folder = tempFolder();
   const junit = join(folder, "fuzz.xml");
   const args = ["fuzz", "--seeds", "1..1000000", "--jobs", jobs, "--out", folder, "--junit", junit, "-o", "jsonl"];
@@ -87,7 +87,7 @@ test.each(["1", "2"])("SM-26 Ctrl-C ends fuzz in order, with %s at once: what wa
   expect(readFileSync(junit, "utf8").match(/<testcase /gu)).toHaveLength(seeds.length);
 });
 
-test("SM-14 a number of jobs that is none: exit 2", () => {
+test("a number of jobs that is none: exit 2", () => {
   for (const jobs of ["0", "-1", "1.5", "257", "many"]) {
     const ended = spawnSync(process.execPath, [program, "run", "x.yaml", "--jobs", jobs], { encoding: "utf8" });
     expect([ended.status, ended.stderr.includes("Jobs are a whole number from 1 to 256.")]).toEqual([2, true]);
@@ -98,7 +98,7 @@ test.each([
   ["5", "one alone is 3..3"],
   ["5..1", "The smaller seed comes first"],
   ["1..10000001", "At most 10,000,000 seeds"],
-])("CP-1 the seeds %s are refused with the reason", (seeds, said) => {
+])("the seeds %s are refused with the reason", (seeds, said) => {
   const ended = spawnSync(process.execPath, [program, "campaign", "--seeds", seeds], { encoding: "utf8" });
   expect([ended.status, ended.stderr]).toEqual([2, expect.stringContaining(said)]);
 });

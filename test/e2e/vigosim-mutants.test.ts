@@ -17,7 +17,7 @@ function reportsIn(stdout: string): readonly MutantReport[] {
   return (JSON.parse(stdout) as { mutants: MutantReport[] }).mutants;
 }
 
-test("MU-2 MU-3 SM-9 SM-34 oracles kill planted bugs, which reach no file", () => {
+test("MU-2 SM-9 oracles kill planted bugs, which reach no file", () => {
   const files = [program, join(root, "src/core/rooms/policy/history.ts")];
   const before = files.map((file) => statSync(file).mtimeMs);
   const oracles = {
@@ -36,7 +36,7 @@ test("MU-2 MU-3 SM-9 SM-34 oracles kill planted bugs, which reach no file", () =
   expect([status, files.map((file) => statSync(file).mtimeMs)]).toEqual([0, before]);
 });
 
-test("MU-3 a mutant that survives, does not compile or throws is not killed", () => {
+test("a mutant that survives, does not compile or throws is not killed", () => {
   const catalog = join(tempFolder(), "bugs.yaml");
   const edit = { bug: "A bug.", about: "policy", in: "src/core/rooms/incarnation.ts", replace: "above + 1" };
   const restart = {
@@ -53,7 +53,7 @@ test("MU-3 a mutant that survives, does not compile or throws is not killed", ()
   expect(status).toBe(1);
 });
 
-test("MU-3 areas and names choose mutants, and a misspelled one is refused", () => {
+test("areas and names choose mutants, and a misspelled one is refused", () => {
   const listed = reportsIn(mutants("tokens", "no-jump", "--list", "-o", "json").stdout);
   expect(new Set(listed.map(({ area }) => area))).toEqual(new Set(["tokens", "gossip"]));
   const { status, stderr } = mutants("tokns");

@@ -57,7 +57,7 @@ test("HO-6 a later segment with another image: exit 1, the line, the place and b
   expect(stdout).not.toContain("\u001b");
 });
 
-test("HO-6 what is no recording: exit 2, and how to make one", () => {
+test("what is no recording: exit 2, and how to make one", () => {
   const folder = recording(10_000_000);
   const [file = ""] = readdirSync(folder);
   writeFileSync(join(folder, file), '{"segment":2,"at":1,"image":{}}\n');

@@ -54,7 +54,7 @@ function everyOtherScenario(): string[] {
 }
 
 test(
-  "SM-1 SM-2 SM-4 every scenario passes, and equally in two processes that differ in everything else",
+  "SM-1 SM-2 every scenario passes, and equally in two processes that differ in everything else",
   longTest,
   async () => {
     const [one, two] = await Promise.all([
@@ -92,7 +92,7 @@ test(
   },
 );
 
-test("RP-7 compare names the first event that differs, with the inputs of both runs", async () => {
+test("compare names the first event that differs, with the inputs of both runs", async () => {
   const log = join(tempFolder(), "log.jsonl");
   const compare = ["compare", "scenarios/admission/found-and-join.yaml"];
   const [twice] = await Promise.all([vigosim(compare), vigosim([...compare, "--save", log])]);
@@ -116,7 +116,7 @@ test("SM-3 admission scenarios pass in bytes with real Ed25519", async () => {
   expect(runsOf(ended).filter(({ ok }) => !ok)).toEqual([]);
 });
 
-test("SM-4 SM-6 SM-8 a violation: exit 1, the reason, a JUnit report; what proves nothing is one", async () => {
+test("SM-6 a violation: exit 1, the reason, a JUnit report; what proves nothing is one", async () => {
   const folder = tempFolder();
   const file = join(folder, "wrong.yaml");
   writeFileSync(
@@ -144,7 +144,7 @@ test("SM-4 SM-6 SM-8 a violation: exit 1, the reason, a JUnit report; what prove
   expect(xml.match(/<failure /gu)).toHaveLength(2);
 });
 
-test("SM-5 a bad scenario: exit 2, every problem with its line", async () => {
+test("a bad scenario: exit 2, every problem with its line", async () => {
   const file = join(tempFolder(), "bad.yaml");
   writeFileSync(
     file,
@@ -164,7 +164,7 @@ test("SM-5 a bad scenario: exit 2, every problem with its line", async () => {
   expect([missing.code, missing.stderr.includes("SCENARIO_MISSING")]).toEqual([2, true]);
 });
 
-test("SM-25 a scenario that takes more memory than there is: left out of its folder, refused by its name", async () => {
+test("a scenario that takes more memory than there is: left out of its folder, refused by its name", async () => {
   const folder = tempFolder();
   const small = join(folder, "small.yaml");
   const large = join(folder, "large.yaml");
@@ -186,7 +186,7 @@ test("SM-25 a scenario that takes more memory than there is: left out of its fol
   expect((await vigosim(["run", folder], heap(600))).stdout).toContain("2 passed");
 });
 
-test("SM-25 more agents than fit are refused at once, and clones that do not fit when memory ends", async () => {
+test("more agents than fit are refused at once, and clones that do not fit when memory ends", async () => {
   const file = join(tempFolder(), "many.yaml");
   const enroll = (envoys: number): string =>
     `- {at: 1s, do: enrol, on: b1, envoys: ${envoys}, hostname: "h{n}.b1.example.com"}\n`;
@@ -201,7 +201,7 @@ test("SM-25 more agents than fit are refused at once, and clones that do not fit
   }
 });
 
-test("SM-16 new writes a scenario that passes; a file that is there stays as it is", async () => {
+test("new writes a scenario that passes; a file that is there stays as it is", async () => {
   const folder = tempFolder();
   const file = join(folder, "first.yaml");
   expect(await vigosim(["new", file])).toMatchObject({ code: 0, stderr: "" });
@@ -218,7 +218,7 @@ test("SM-16 new writes a scenario that passes; a file that is there stays as it 
   expect(readFileSync(file, "utf8")).toBe("mine");
 });
 
-test("SM-11 a bolt's status in the middle of a story", async () => {
+test("a bolt's status in the middle of a story", async () => {
   const file = "scenarios/gossip/stale-peer-and-recovery.yaml";
   const during = await vigosim(["run", file, "--until", "90s", "--show", "b1"]);
   expect([during.code, during.stderr]).toEqual([0, ""]);
@@ -235,7 +235,7 @@ test("SM-11 a bolt's status in the middle of a story", async () => {
   }
 });
 
-test("SM-23 random scenarios are judged like files, the same way in one thread as in two", async () => {
+test("random scenarios are judged like files, the same way in one thread as in two", async () => {
   const folder = join(tempFolder(), "failures");
   const order = ["fuzz", "--about", "membership", "--seeds", "1..4", "--out", folder, "-o", "json"];
   const [one, two] = await Promise.all([vigosim(order), vigosim([...order, "--jobs", "2"])]);
@@ -248,7 +248,7 @@ test("SM-23 random scenarios are judged like files, the same way in one thread a
   expect((await vigosim(["fuzz", "--about", "weather"])).code).toBe(2);
 });
 
-test("SM-22 a live spanner is imported with the trust that vigocli has, and the scenario passes", async () => {
+test("a live spanner is imported with the trust that vigocli has, and the scenario passes", async () => {
   const fleet = await TrialFleet.founded({ names: ["east", "west"], multicast: "off" });
   const east = fleet.server("east");
   const file = join(tempFolder(), "ours.yaml");

@@ -51,7 +51,7 @@ test("AC-1 without a login no command asks anything", async () => {
   }
 });
 
-test("AC-4 AC-7 AC-8 who rotates the token of a login stays logged in, and the socket needs none", async () => {
+test("who rotates the token of a login stays logged in, and the socket needs none", async () => {
   const east = server("east");
   const host = await userWith("owner", "alice");
   const before = east.client();

@@ -46,7 +46,7 @@ function write(folder: string, says: string): void {
 const waitingIn = (text: string): string => /waits for .*vigocli (config publish \d+)/u.exec(text)?.[1] ?? text;
 const spread = () => soon(() => cli("config status")).toMatch(/east .* live\nwest .* live\n/u);
 
-test("PO-25 PO-26 PO-27 PO-28 PO-29 two admins publish what they have seen, and not over each other", async () => {
+test("PO-25 PO-27 PO-29 two admins publish what they have seen, and not over each other", async () => {
   mkdirSync(home(".ssh"), { recursive: true });
   write(stacksOf("east"), "zero");
   const confirm = (): Promise<boolean> => Promise.resolve(write(stacksOf("east"), "one") ?? true);
@@ -64,7 +64,7 @@ test("PO-25 PO-26 PO-27 PO-28 PO-29 two admins publish what they have seen, and 
   expect(await cli("doctor")).toMatch(/stacks +failed/u);
 });
 
-test("AU-9 AU-11 AU-12 AU-16 AU-19 authors are turned on, and publish, look and go back", async () => {
+test("AU-11 AU-16 AU-19 authors are turned on, and publish, look and go back", async () => {
   for (const name of [".ssh/id_ed25519", "bob", "new", "ecdsa"])
     execFileSync("ssh-keygen", ["-q", "-t", name === "ecdsa" ? name : "ed25519", "-N", "", "-f", home(name)]);
   expect(await cli("config pull --stacks stacks")).toMatch(/^0 /u);
@@ -103,7 +103,7 @@ test("AU-9 AU-11 AU-12 AU-16 AU-19 authors are turned on, and publish, look and 
   expect(execFileSync("sh", ["-c", verify], { cwd: home("out") }).toString()).toContain("Good");
 });
 
-test("AU-7 AU-9 AU-22 a second author signs from an ssh-agent, and the spare replaces a lost key", async () => {
+test("AU-7 AU-15 a second author signs from an ssh-agent, and the spare replaces a lost key", async () => {
   const sshAgent = spawn("ssh-agent", ["-D", "-a", home("agent")], { stdio: "ignore" });
   onTestFinished(() => void sshAgent.kill());
   await soon(() => existsSync(home("agent"))).toBe(true);
@@ -130,7 +130,7 @@ test("AU-7 AU-9 AU-22 a second author signs from an ssh-agent, and the spare rep
   await soon(() => machine().status().authors).toMatchObject({ list: { need: 1, names: ["spare", "bob", "anne"] } });
 });
 
-test("AU-18 lists that were changed on both sides of a split are merged", async () => {
+test("lists that were changed on both sides of a split are merged", async () => {
   const east = server("east");
   const west = server("west");
   cpSync(home(".config"), home("bobs", ".config"), { recursive: true });
@@ -149,7 +149,7 @@ test("AU-18 lists that were changed on both sides of a split are merged", async 
   await soon(() => machine().status().authors).toMatchObject({ list: { number: 8, names: ["spare", "bob"] } });
 });
 
-test("AU-17 AU-21 with all keys lost each bolt and machine is reset; then authors are turned off", async () => {
+test("AU-17 with all keys lost each bolt and machine is reset; then authors are turned off", async () => {
   const pin =
     /pin: +(\S+)/u.exec(await cli("authors init --anew --yes --key-here --key new --spare bob.pub"))?.[1] ?? "";
   expect(await cli(`authors reset --authors ${pin}`, "west")).toMatch(/^0 /u);
@@ -166,7 +166,7 @@ test("AU-17 AU-21 with all keys lost each bolt and machine is reset; then author
   await soon(motd).toBe("two");
 });
 
-test("AU-23 a server that has lost its database gets its authors back, and machines go on with theirs", async () => {
+test("a server that has lost its database gets its authors back, and machines go on with theirs", async () => {
   const east = server("east");
   await spread();
   expect(await cli("authors init --key-here --key new --spare bob.pub")).toMatch(/^0 /u);

@@ -100,7 +100,7 @@ async function publish(at: TrialServer, text: string): Promise<void> {
   expect(code, err).toBe(0);
 }
 
-test("BK-2 BK-9 a bolt backed up under 200 runs a second comes back with all it had acknowledged", async () => {
+test("BK-2 a bolt backed up under 200 runs a second comes back with all it had acknowledged", async () => {
   const east = server("east");
   const west = server("west");
   const before = await underLoad(await enrollAgents(east), () => done("create one"));
@@ -122,7 +122,7 @@ test("BK-2 BK-9 a bolt backed up under 200 runs a second comes back with all it 
   expect((await cli(west, ["spanner", "status"])).out).not.toMatch(/forked|duplicate/u);
 });
 
-test("BK-1 BK-5 BK-7 data gives way only with --replace, and an interrupted restore is repeated", async () => {
+test("BK-7 data gives way only with --replace, and an interrupted restore is repeated", async () => {
   const east = server("east");
   await publish(east, "from east");
   await done("create two");
@@ -153,7 +153,7 @@ async function databaseCheck(at: TrialServer): Promise<string | undefined> {
   return /^database +failed +(.*)$/mu.exec((await vigocli(at, ["doctor"])).out)?.[1];
 }
 
-test("BK-13 a damaged database gives no backup, running or stopped, and doctor names the ways back", async () => {
+test("a damaged database gives no backup, running or stopped, and doctor names the ways back", async () => {
   const east = server("east");
   for (const name of readdirSync(join(east.dataDir, "db/files"))) rmSync(join(east.dataDir, "db/files", name));
   const sound = await backup("create sound");
@@ -175,7 +175,7 @@ test("BK-13 a damaged database gives no backup, running or stopped, and doctor n
   expectRefused(await backup("verify bad"), "BACKUP_DAMAGED", 1);
 });
 
-test("AD-28 AD-29 SV-34 a founder without db/ gives no backup, joins again, and ends if db/ is replaced", async () => {
+test("AD-28 a founder without db/ gives no backup, joins again, and ends if db/ is replaced", async () => {
   const east = server("east");
   const west = server("west");
   rmSync(join(east.dataDir, "db"), { recursive: true });
@@ -195,7 +195,7 @@ test("AD-28 AD-29 SV-34 a founder without db/ gives no backup, joins again, and 
   expect(east.log()).toContain("DATA_DIR_REPLACED");
 });
 
-test("BK-6 BK-8 BK-9 BK-10 a crashed server goes to another place and user, and lacks a license there", async () => {
+test("BK-6 a crashed server goes to another place and user, and lacks a license there", async () => {
   const west = server("west");
   await west.end("SIGKILL");
   const yaml = readFileSync(west.configFile, "utf8");

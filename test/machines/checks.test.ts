@@ -20,7 +20,7 @@ async function restart(one: TrialServer): Promise<void> {
   one.start([], programs.vigosrv);
 }
 
-test("CK-12 promtool finds no fault with the metrics, which keep the old name of one", async () => {
+test("promtool finds no fault with the metrics, which keep the old name of one", async () => {
   const input = await server("east").client().get("/metrics");
   const { status, stderr } = spawnSync("promtool", ["check", "metrics"], { input, encoding: "utf8" });
   expect({ status, stderr }).toEqual({ status: 0, stderr: "" });
@@ -28,7 +28,7 @@ test("CK-12 promtool finds no fault with the metrics, which keep the old name of
   expect(input).toContain('vigo_nodes{state="all"} 0');
 });
 
-test("CK-9 CK-10 LI-21 with patterns that overlap a bolt serves on, or does not start if it has nobody", async () => {
+test("with patterns that overlap a bolt serves on, or does not start if it has nobody", async () => {
   const east = server("east");
   const west = server("west");
   setPatterns(west, "db*.east.example.com");

@@ -26,7 +26,7 @@ const erik = a("user", { name: "vt-erik" });
 const devs = a("group", { name: "vt-devs" });
 const down = "failed NAME_SERVICE";
 
-test.skipIf(!canMount)("RS-44 a name that the directory had gets no local twin while it is down", async () => {
+test.skipIf(!canMount)("a name that the directory had gets no local twin while it is down", async () => {
   const { folder, run, sh } = await withDirectory();
   const owned = a("file", { path: `${folder}/owned`, owner: "vt-erik" });
   sh("useradd -g users vt-local; sed -i '/^vt-local:/s/:100:/:20010:/' /etc/passwd");
@@ -41,7 +41,7 @@ test.skipIf(!canMount)("RS-44 a name that the directory had gets no local twin w
   expect(await run(devs)).toEqual(["changed"]);
 });
 
-test.skipIf(!canMount)("RS-44 without a memory, a directory that is set up has to answer first", async () => {
+test.skipIf(!canMount)("without a memory, a directory that is set up has to answer first", async () => {
   const { home, run, sh } = await withDirectory();
   sh("touch down");
   expect(await run(a("group"))).toEqual(["changed"]);
@@ -52,7 +52,7 @@ test.skipIf(!canMount)("RS-44 without a memory, a directory that is set up has t
   expect(agentUnit("vigo")).toMatch(/^After=.* nss-user-lookup\.target/mu);
 });
 
-test.skipIf(!canMount)("RS-19 a name is found as the directory finds it, with a blank or in another case", async () => {
+test.skipIf(!canMount)("a name is found as the directory finds it, with a blank or in another case", async () => {
   const { folder, run, sh } = await withDirectory();
   const owned = a("file", { path: `${folder}/owned`, owner: "VT-Erik", group: "domain users" });
   expect([await run(owned), sh("stat -c %u:%g owned")]).toEqual([["changed"], "20002:20000"]);
@@ -60,7 +60,7 @@ test.skipIf(!canMount)("RS-19 a name is found as the directory finds it, with a 
     expect(await run({ ...owned, owner })).toEqual(["failed USER_UNKNOWN"]);
 });
 
-test.skipIf(!canMount)("RS-43 what only the directory can change fails, and keeps no key from going", async () => {
+test.skipIf(!canMount)("what only the directory can change fails, and keeps no key from going", async () => {
   const { home, run, sh } = await withDirectory();
   const conflict = ["failed ACCOUNT_CONFLICT"];
   const alice = a("user", { home, groups: ["vt-devs"], authorizedKeys: [] });

@@ -42,11 +42,11 @@ async function comeHome(pair: Pair): Promise<void> {
   expect(await pair.missingRuns(standby)).toEqual([]);
 }
 
-test("SB-20 SB-14 with sync: one the standby of a bolt lists every noted run, and serves all", rounds, async () => {
+test("SB-14 with sync: one the standby of a bolt lists every noted run, and serves all", rounds, async () => {
   await loseNoRun(await Pair.start({ mode: "spanner", sync: "one", agents: 50 }));
 });
 
-test("SB-22 so does that of a standalone server on the free tier, and a third server is refused", rounds, async () => {
+test("so does that of a standalone server on the free tier, and a third server is refused", rounds, async () => {
   const pair = await Pair.prepare({ sync: "one", agents: 50, others: ["three"] });
   const third = pair.fleet.server("three");
   setPeers(third, "standby_of: [one]");
@@ -59,7 +59,7 @@ test("SB-22 so does that of a standalone server on the free tier, and a third se
   await loseNoRun(pair);
 });
 
-test("SB-16 SB-35 a machine that was said to be out stays out, whether its agent runs or not", rounds, async () => {
+test("SB-16 a machine that was said to be out stays out, whether its agent runs or not", rounds, async () => {
   const pair = await Pair.start({ sync: "one", agents: 24 });
   const { primary, standby, agents } = pair;
   const kept = agents.slice(0, 4);
@@ -88,7 +88,7 @@ test("SB-16 SB-35 a machine that was said to be out stays out, whether its agent
   expect(out.filter(({ server }) => server === self).map(({ hostname }) => hostname)).toEqual([]);
 });
 
-test("SB-14 SB-32 a primary that was killed comes back, and gets its machines and the new ones", rounds, async () => {
+test("SB-14 a primary that was killed comes back, and gets its machines and the new ones", rounds, async () => {
   const pair = await Pair.start({ agents: 10 });
   await pair.kill(pair.primary);
   await pair.promote();

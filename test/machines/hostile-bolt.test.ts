@@ -68,7 +68,7 @@ async function hostileBolt(digit: string) {
 const timeout = patienceMs + 200 * rounds;
 
 test(
-  "AU-2 AU-3 AU-16 T13 hostile bolts change no byte, through moves, a removal and another spanner",
+  "AU-2 AU-16 T13 hostile bolts change no byte, through moves, a removal and another spanner",
   { timeout: 3 * timeout },
   async () => {
     const first = await hostileBolt("a");

@@ -36,7 +36,7 @@ async function actAsAlice(server: TrialServer): Promise<string> {
   return token;
 }
 
-test("JO-3 JO-4 JO-8 JO-9 every order leaves a trace beside an older bolt, and a deleted entry is found", async () => {
+test("JO-3 JO-4 JO-9 every order leaves a trace beside an older bolt, and a deleted entry is found", async () => {
   using workshop = new Workshop();
   const fleet = await TrialFleet.prepare({ names: ["east", "west", "old"], multicast: "off" });
   onTestFinished(() => fleet.end());

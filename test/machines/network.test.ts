@@ -72,7 +72,7 @@ function startOwner(wrapper: readonly string[], script: string): ChildProcessWit
   return owner;
 }
 
-test("RW-20 all that is missing is named", async () => {
+test("all that is missing is named", async () => {
   const bare = { platform: "linux", isRoot: false, programFolders: [], tunDevice: "/dev/net/none" };
   expect(networkRefusal(64)).toBeNull();
   expect(networkRefusal(3, bare)?.message).toContain(": python3, ip, nsenter, /dev/net/none, root.");
@@ -80,12 +80,12 @@ test("RW-20 all that is missing is named", async () => {
   await expect(Network.open({ hosts: 65, seed: 1 })).rejects.toThrow("NETNS_TOO_LARGE");
 });
 
-test("RW-20 root without capabilities, as in a container, is told the cause", async () => {
+test("root without capabilities, as in a container, is told the cause", async () => {
   const owner = startOwner(["setpriv", "--bounding-set=-sys_admin", "--inh-caps=-sys_admin"], "await network.close()");
   expect(await readText(owner.stderr)).toMatch(/NETNS_FAILED: .*unshare: Operation not permitted/u);
 });
 
-test("RW-21 RW-24 networks side by side leave the machine alone, and lose datagrams by their seeds", async () => {
+test("networks side by side leave the machine alone, and lose datagrams by their seeds", async () => {
   const sites = await Promise.all([openSite(1), openSite(1), openSite(2)]);
   for (const words of [["address"], ["route", "show", "table", "all"]]) {
     expect(execFileSync("ip", words, { encoding: "utf8" })).not.toMatch(/10\.77\.255\.254|mtu 65521/u);
@@ -100,7 +100,7 @@ test("RW-21 RW-24 networks side by side leave the machine alone, and lose datagr
   await expect(impose()).rejects.toThrow("NETNS_FAILED");
 });
 
-test("RW-21 a network and its programs go when the process group of its owner is killed", async () => {
+test("RW-7 a network and its programs go when the process group of its owner is killed", async () => {
   const owner = startOwner(
     [],
     `const holder = network.command(0, "true", [])[1][0].replace("--net=", "");
@@ -115,7 +115,7 @@ test("RW-21 a network and its programs go when the process group of its owner is
   await expect.poll(() => holders.filter((path) => existsSync(path))).toEqual([]);
 });
 
-test("RW-22 datagrams meet the conditions of their own link", async () => {
+test("datagrams meet the conditions of their own link", async () => {
   const { a, b, c, impose, through } = await openSite();
   await impose(cut);
   await b.send(["back"]);
@@ -141,7 +141,7 @@ test("RW-22 datagrams meet the conditions of their own link", async () => {
   expect(b.heard).not.toEqual(numbers);
 });
 
-test("RW-23 streams wait during a cut or a loss, are delayed, and ignore faults of datagrams", async () => {
+test("streams wait during a cut or a loss, are delayed, and ignore faults of datagrams", async () => {
   const { network, a, impose } = await openSite();
   for (const effect of [cut, loss(always, 0, false)]) {
     await impose(effect);
@@ -160,7 +160,7 @@ test("RW-23 streams wait during a cut or a loss, are delayed, and ignore faults 
   expect(performance.now() - startedMs).toBeGreaterThan(195);
 });
 
-test("RW-25 a forwarded port reaches a host that is cut off or has moved", async () => {
+test("a forwarded port reaches a host that is cut off or has moved", async () => {
   const { network, a, impose, through } = await openSite();
   const forwarded = await network.forward(1, port);
   const echo = (text: string): Promise<string> => readText(connect(forwarded, "127.0.0.1").end(text));
@@ -178,7 +178,7 @@ test("RW-25 a forwarded port reaches a host that is cut off or has moved", async
   expect(await through(["x"])).toEqual(["x"]);
 });
 
-test("RW-22 RW-26 only replays and noise reach another segment", async () => {
+test("only replays and noise reach another segment", async () => {
   const { network, a, c, through } = await openSite(1, [0, 0, 1]);
   await a.send(["before"]);
   await network.capture(0);

@@ -38,28 +38,25 @@ async function authority(script: string) {
   return { shell, open };
 }
 
-test.for(Object.entries(authorities))(
-  "SY-21 every client takes a certificate under a CA with %s",
-  async ([, script]) => {
-    const { shell, open } = await authority(script);
-    const { certPem: cert, keyPem: key } = await open();
-    const server = createServer({ cert, key }, (_, reply) => reply.end('{"status":"success","data":[]}'));
-    onTestFinished(() => void server.close());
-    await once(server.listen(0, "127.0.0.2"), "listening");
-    await shell(`openssl verify -purpose sslserver -verify_hostname east.example.com -CAfile root -untrusted cert cert
+test.for(Object.entries(authorities))("every client takes a certificate under a CA with %s", async ([, script]) => {
+  const { shell, open } = await authority(script);
+  const { certPem: cert, keyPem: key } = await open();
+  const server = createServer({ cert, key }, (_, reply) => reply.end('{"status":"success","data":[]}'));
+  onTestFinished(() => void server.close());
+  await once(server.listen(0, "127.0.0.2"), "listening");
+  await shell(`openssl verify -purpose sslserver -verify_hostname east.example.com -CAfile root -untrusted cert cert
     certtool --verify --verify-hostname east.example.com --load-ca-certificate root --infile cert
     certutil -N -d . --empty-password; certutil -A -d . -n ca -t ,, -i ca; certutil -A -d . -n root -t C,, -i root
     openssl x509 -in cert -out leaf; vfychain -d . -pp -u 1 -a leaf
     SSL_CERT_FILE=root promtool query labels https://127.0.0.2:${(server.address() as AddressInfo).port} job`);
-    expect((await open()).notes).toEqual([]);
-    expect(endOf((await open(endOf(cert) - dayMs)).certPem)).toBeGreaterThan(endOf(cert));
-  },
-);
+  expect((await open()).notes).toEqual([]);
+  expect(endOf((await open(endOf(cert) - dayMs)).certPem)).toBeGreaterThan(endOf(cert));
+});
 
 test.for([
   ["name", "-config printable"],
   ["key identifier", "-addext subjectKeyIdentifier=0102030405"],
-])("SY-21 a certificate with other bytes for the %s of its CA is issued anew", async ([, options]) => {
+])("a certificate with other bytes for the %s of its CA is issued anew", async ([, options]) => {
   const again = 'openssl req -x509 -days 3000 -subj "/CN=Example CA" -key ca_key -out ca';
   const config = "printf '[req]\\nstring_mask=nombstr\\n' > printable";
   const { shell, open } = await authority(`${config}; ${request} ${p256}; ${again} ${options}`);

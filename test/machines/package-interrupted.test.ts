@@ -28,7 +28,7 @@ test.skipIf(!hasApt).each([
   ["shop", "deinstall ok half-installed", shop, "lib 1.0, shop 1.0"],
   ["shop", "deinstall ok half-installed", noShop, "lib 1.0"],
   ["lib", halfUnpacked, shop, "lib 1.0, shop 1.0"],
-])("RS-71 %s is left as %s, and one run puts it right (%#)", async (name, status, resource, installed) => {
+])("AG-22 %s is left as %s, and one run puts it right (%#)", async (name, status, resource, installed) => {
   const machine = new AptMachine({ "shop 1.0": "Depends: lib", "lib 1.0": "" });
   machine.apt("install", name);
   leave(machine, name, status);
@@ -36,7 +36,7 @@ test.skipIf(!hasApt).each([
   expect([machine.installed(), statesOn(machine)]).toEqual([installed, new Set(["ok installed"])]);
 });
 
-test.skipIf(!hasApt)("RS-71 a change that was cut off when its own package was done is finished too", async () => {
+test.skipIf(!hasApt)("AG-22 a change that was cut off when its own package was done is finished too", async () => {
   const machine = new AptMachine({ "shop 1.0": "Depends: lib", "lib 1.0": "" });
   const { run } = machine;
   const refreshes = refreshesInMemory();

@@ -7,7 +7,7 @@ import { MachineDisk } from "../support/machine-disk.ts";
 import { Network } from "../support/namespaces.ts";
 import { canRunSystemd } from "../support/systemd-machine.ts";
 
-test.skipIf(!canRunSystemd)("PK-7 PK-9 PK-11 PK-13 packages install, and take an agent over", async () => {
+test.skipIf(!canRunSystemd)("packages install, and take an agent over", async () => {
   const disk = new MachineDisk("3g");
   const release = disk.path("/srv/release");
   await buildRelease(release);

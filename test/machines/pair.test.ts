@@ -9,7 +9,7 @@ import { patienceMs } from "../support/patience.ts";
 import { cli, expectRefused } from "../support/run-program.ts";
 import { metricOf, tokenOf, TrialAgent } from "../support/trial-agent.ts";
 
-test("SB-31 SB-18 with default times a real agent is served within a minute of a power cut", async () => {
+test("with default times a real agent is served within a minute of a power cut", async () => {
   const pair = await Pair.prepare();
   const { primary, standby } = pair;
   for (const { configFile } of [primary, standby])
@@ -30,7 +30,7 @@ test("SB-31 SB-18 with default times a real agent is served within a minute of a
   expect(performance.now() - cutMs).toBeLessThan(60_000);
 });
 
-test("EV-19 SB-31 an agent that never restarted asks the standby calmly, and finds its primary again", async () => {
+test("EV-4 an agent that never restarted asks the standby calmly, and finds its primary again", async () => {
   const pair = await Pair.start();
   const { primary } = pair;
   const agent = new TrialAgent("web.example.com");
@@ -44,7 +44,7 @@ test("EV-19 SB-31 an agent that never restarted asks the standby calmly, and fin
   await until("it is connected", async () => (await metricOf(primary, "vigo_agent_streams")) === 1);
 });
 
-test("SB-32 a fleet is switched over and back, and a lost primary replaced, with no word of spanners", async () => {
+test("a fleet is switched over and back, and a lost primary replaced, with no word of spanners", async () => {
   const pair = await Pair.start({ agents: 3, sync: "one" });
   const { primary, standby } = pair;
   const said: string[] = [];
@@ -80,7 +80,7 @@ test("SB-32 a fleet is switched over and back, and a lost primary replaced, with
   expect(await order(standby, "events")).toContain("promoted");
 });
 
-test("SB-33 a pair stands and fails over beside a bolt of the first release", async () => {
+test("RL-4 a pair stands and fails over beside a bolt of the first release", async () => {
   using workshop = new Workshop();
   const pair = await Pair.prepare({ mode: "spanner", agents: 3, others: ["old"] });
   const old = pair.fleet.server("old");
@@ -125,7 +125,7 @@ test("SB-17 SB-35 hostnames and uses of tokens count as far as the copy goes; on
   await until("it is named", async () => (await order(standby, "peer status")).includes("twice.one.example.com"));
 });
 
-test("SB-20 SB-30 a third bolt lists runs from the copy; with the copy lost, a promotion has to say so", async () => {
+test("a third bolt lists runs from the copy; with the copy lost, a promotion has to say so", async () => {
   const pair = await Pair.prepare({ mode: "spanner", sync: "one", agents: 2, others: ["three"] });
   const { primary, standby } = pair;
   const third = pair.fleet.server("three");

@@ -62,7 +62,7 @@ async function kill(child: ChildProcess | null): Promise<void> {
   if (child?.kill("SIGKILL") === true) await once(child, "exit");
 }
 
-test("PL-31 TR-16 after a power cut of the whole site all is as before, and no hand is needed", async () => {
+test("after a power cut of the whole site all is as before, and no hand is needed", async () => {
   const network = new Network(4);
   const folder = tempFolder();
   const siteOf = (name: string, at: number): Site =>

@@ -71,7 +71,7 @@ expect:
   - {finally: {bolt: b2, is: removed}}
 `;
 
-test("RW-1 RW-8 a scenario that passes is reported for both worlds in every form, and leaves nothing", async () => {
+test("RW-8 a scenario that passes is reported for both worlds in every form, and leaves nothing", async () => {
   const { folder, tmp, ended } = start(removal, ["--grace", "5m", "--junit", "runs.xml", "--report", "runs.html"]);
   const { code, out, err } = await ended;
   expect([code, err, readdirSync(tmp)]).toEqual([0, "", []]);
@@ -80,7 +80,7 @@ test("RW-1 RW-8 a scenario that passes is reported for both worlds in every form
   expect(readFileSync(join(folder, "runs.html"), "utf8")).toMatch(/real on loopback[^]*remove: removed/u);
 });
 
-test("RW-1 RW-4 paused, stopping and full servers, failing and cloned agents are as simulated", async () => {
+test("paused, stopping and full servers, failing and cloned agents are as simulated", async () => {
   const scenario = `${pair}  - {at: 2s, do: publish, on: b1, says: first}
   - {at: 2s, do: enrol, on: b1, hostname: web.b1.example.com}
   - {at: 5s, fault: resource-fails, envoys: "*", resource: directory /srv/scenario, until: 9s}
@@ -104,7 +104,7 @@ expect:
   expect(violationsIn(out)).toEqual([[], []]);
 });
 
-test("RW-1 RW-9 a clock, a crash loop, a new address, a wiped disk and a clone show as simulated", async () => {
+test("a clock, a crash loop, a new address, a wiped disk and a clone show as simulated", async () => {
   const scenario = `name: machines
 settle: 60s
 bolts: {count: 2, tier1: 1s, checkin: 1s, license_ends: 100d}
@@ -128,7 +128,7 @@ expect:
   expect(violationsIn((await start(scenario, ["--grace", "5m", "-o", "json"]).ended).out)).toEqual([[], []]);
 });
 
-test("RW-7 RW-10 a query that a member refuses fails the run, and what was on a small disk is kept", async () => {
+test("a query that a member refuses fails the run, and what was on a small disk is kept", async () => {
   const vigosim = withBug(
     /done\(\{ type: "evidence", bolt, limit \}\)/u,
     'done({ type: "evidence", bolt: "zz", limit })',
@@ -142,7 +142,7 @@ expect: [{at: 4s, expect: {on: b1, evidence: false}}]
   expect(readdirSync(join(runs[1]?.folder ?? "", "servers", "b2", "data"))).toContain("db");
 });
 
-test("RW-4 what must never come about is watched while an expectation has its grace", async () => {
+test("what must never come about is watched while an expectation has its grace", async () => {
   const scenario = `${pair}  - {at: 3s, fault: pause, bolt: b2, until: 3200ms}
 expect:
   - {at: 3100ms, expect: {on: b1, sees: b2, marked: [stale]}}
@@ -152,7 +152,7 @@ expect:
   expect(real).toEqual(["expect: came about: on b1, sees b2, marked stale"]);
 });
 
-test("RW-11 a server that cannot start on its full disk starts when there is room", async () => {
+test("a server that cannot start on its full disk starts when there is room", async () => {
   // The checks between crash and start take what room the process has left.
   const scenario = `${pair}  - {at: 2s, fault: disk-full, bolt: b2, until: 8s}
   - {at: 3s, fault: crash, bolt: b2, until: 5500ms}
@@ -163,7 +163,7 @@ test("RW-11 a server that cannot start on its full disk starts when there is roo
   expect(readFileSync(join(folder, "runs.html"), "utf8")).toContain("cannot start on its full disk");
 });
 
-test("RW-3 a bug in the core fails in both worlds", async () => {
+test("a bug in the core fails in both worlds", async () => {
   // The bundler numbers a name that two files use.
   const vigosim = withBug(/if \(!isOlder\d* && !recoveryRowCounts\(/u, "if (!recoveryRowCounts(");
   const { code, out } = await start(removal, ["--grace", "5s", "-o", "json"], vigosim).ended;
@@ -173,7 +173,7 @@ test("RW-3 a bug in the core fails in both worlds", async () => {
   expect([code, violationsIn(out)]).toEqual([1, [failure, failure]]);
 });
 
-test("RW-3 RW-7 a bug in a carrier fails in the real world alone, whose logs are kept", async () => {
+test("a bug in a carrier fails in the real world alone, whose logs are kept", async () => {
   const vigosim = withBug(/sender\.send\(bytes, port,/u, "sender.send(bytes.subarray(1), port,");
   const { code, out } = await start(removal, ["--grace", "5s", "-o", "json"], vigosim).ended;
   const failure: unknown = expect.arrayContaining(["expect: does not hold then: on b1, multicast works"]);
@@ -182,7 +182,7 @@ test("RW-3 RW-7 a bug in a carrier fails in the real world alone, whose logs are
   expect(existsSync(join(runs[1]?.folder ?? "", "servers", "b1", "vigosrv.log"))).toBe(true);
 });
 
-test("RW-5 RW-6 a server that dies by itself is a violation, and so is the end that differs for it", async () => {
+test("a server that dies by itself is a violation, and so is the end that differs for it", async () => {
   const { tmp, ended } = start(`${pair}  - {at: 5s, do: verify, on: b1}\n`, ["--grace", "0s", "-o", "json"]);
   await expect.poll(() => processesWith(tmp, "server/main.js", "/b2/").length).toBe(1);
   for (const pid of processesWith(tmp, "server/main.js", "/b2/")) process.kill(pid, "SIGKILL");
@@ -212,7 +212,7 @@ test.each([
   if (signal === "SIGHUP") expect([code, readdirSync(tmp)]).toEqual([129, []]);
 });
 
-test("RW-2 a file that cannot be played starts nothing; in a folder it is left out", async () => {
+test("a file that cannot be played starts nothing; in a folder it is left out", async () => {
   const { folder, tmp, ended } = start(`${pair}  - {at: 2s, fault: disk-fsync, bolt: b1}\n`, []);
   expect(await ended).toEqual({
     code: 2,

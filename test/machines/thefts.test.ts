@@ -52,7 +52,7 @@ async function troubleOf(agent: TrialAgent): Promise<string | null> {
   return agent.status().contact?.trouble === null ? null : err;
 }
 
-test("KE-10 an invite lets one server in, until that is removed", async () => {
+test("an invite lets one server in, until that is removed", async () => {
   await fleet.start();
   await type(`spanner init --recovery-out ${file("old.key")}`);
   const stacks = join(server("east").dataDir, "stacks");
@@ -72,7 +72,7 @@ test("KE-10 an invite lets one server in, until that is removed", async () => {
   await joinAs("west");
 });
 
-test("KE-10 the admin token leaves a trace, and ends without a stop", async () => {
+test("the admin token leaves a trace, and ends without a stop", async () => {
   const thief = server("east").client();
   const { invite } = expectAnswer(await thief.ask("invite", {}), "invited");
   expect(await type("audit log -o wide")).toMatch(/admin .*invite/u);
@@ -82,7 +82,7 @@ test("KE-10 the admin token leaves a trace, and ends without a stop", async () =
   await type(`spanner invite revoke ${invite?.id} --yes`);
 });
 
-test("KE-10 KE-14 an envoy token gives free hostnames that it matches; those that came by it are found", async () => {
+test("an envoy token gives free hostnames that it matches; those that came by it are found", async () => {
   const token = await tokenOf(server("east"), "web*", 5);
   for (const name of ["web.west", "web9.east"]) await machine(name).enrollHere(token, patienceMs);
   await machine("db.east").enrollHere(await tokenOf(server("east"), "db*"), patienceMs);
@@ -95,7 +95,7 @@ test("KE-10 KE-14 an envoy token gives free hostnames that it matches; those tha
   expect(await type(`envoys token uses ${token} -o name`, "west")).toBe("web.west.example.com\n");
 });
 
-test("KE-10 an agent's key gives the policy of its machine, shows as a duplicate, and is replaced", async () => {
+test("an agent's key gives the policy of its machine, shows as a duplicate, and is replaced", async () => {
   const own = machine("db.east");
   const thief = machine("db.east", "copy");
   cpSync(own.state, thief.state, { recursive: true });
@@ -109,7 +109,7 @@ test("KE-10 an agent's key gives the policy of its machine, shows as a duplicate
   expect(await troubleOf(own)).toBeNull();
 });
 
-test("KE-10 KE-2 T61 the TLS key commands no agent", async () => {
+test("KE-2 T61 the TLS key commands no agent", async () => {
   const west = server("west");
   const agent = machine("web.west");
   expect(await troubleOf(agent)).toBeNull();
@@ -127,7 +127,7 @@ test("KE-10 KE-2 T61 the TLS key commands no agent", async () => {
   expect(await troubleOf(agent)).toBeNull();
 });
 
-test("KE-10 KE-12 T62 the recovery key removes bolts until it is replaced", async () => {
+test("T62 the recovery key removes bolts until it is replaced", async () => {
   const old = `--recovery-key-file ${file("old.key")}`;
   await type(`spanner bolt remove rogue ${old} --yes`);
   await expect.poll(() => server("west").log()).toContain("recovery-used");
@@ -139,7 +139,7 @@ test("KE-10 KE-12 T62 the recovery key removes bolts until it is replaced", asyn
   expect(await refusal(`spanner bolt remove east ${old} --yes`, "west")).toContain("KEY_REJECTED");
 });
 
-test("KE-10 KE-4 T11 of a backup nothing opens anything once the bolt is removed and has new keys", async () => {
+test("KE-4 T11 of a backup nothing opens anything once the bolt is removed and has new keys", async () => {
   const west = server("west");
   const own = machine("web.west");
   const thief = machine("vault.west");
@@ -166,7 +166,7 @@ test("KE-10 KE-4 T11 of a backup nothing opens anything once the bolt is removed
   expect(secrets().filter((secret) => before.includes(secret))).toEqual([]);
 });
 
-test("KE-10 the authority's key makes licenses until servers have another authority", async () => {
+test("the authority's key makes licenses until servers have another authority", async () => {
   const tools = { signatures, nowMs: Date.now() };
   const fingerprint = (await type("license fingerprint -o name", "west")).trim();
   const install = (authority: string): string => {

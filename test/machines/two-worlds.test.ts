@@ -23,7 +23,7 @@ const scenarios = {
   "admission/minter-from-old-backup": "loopback",
 };
 
-test("RW-1 RW-9 twelve shipped scenarios pass in both worlds, and end alike", longTest, async () => {
+test("twelve shipped scenarios pass in both worlds, and end alike", longTest, async () => {
   const files = Object.keys(scenarios).map((name) => join(shippedFolder(), `${name}.yaml`));
   const args = [programs.vigosim, "real", ...files, "--jobs", "6", "--grace", "2m", "-o", "json"];
   const [out, err] = await new Promise<string[]>((resolve) => {

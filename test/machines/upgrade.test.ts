@@ -26,7 +26,7 @@ function copyAgent(to: string, change: (program: string) => string): void {
   writeFileSync(join(to, "package.json"), '{"type": "module"}');
 }
 
-test("UP-1 UP-2 UP-4 UP-5 UP-6 an agent outlives broken and unsigned programs, and takes a sound one", async () => {
+test("UP-4 UP-6 an agent outlives broken and unsigned programs, and takes a sound one", async () => {
   const fleet = await TrialFleet.founded({ names: ["east", "west"], checkin: "2s" });
   onTestFinished(() => fleet.end());
   const east = fleet.server("east");

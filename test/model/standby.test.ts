@@ -55,7 +55,7 @@ test.for([
   ["one", "boltImages"],
   ["one", "agentImages"],
   ["none", "handOvers"],
-] as const)("SB-30 SB-31 a promotion at any moment does no harm with sync: %s and more %s", ([sync, fault]) => {
+] as const)("SB-30 a promotion at any moment does no harm with sync: %s and more %s", ([sync, fault]) => {
   expectFinding(new ServingModel(sync, { ...servingBounds, [fault]: servingBounds[fault] + 1 }), null);
 });
 
@@ -77,7 +77,7 @@ test.for<[string, (isKept: boolean) => Model<object>]>([
   ["a sound copy is said to differ", checkModel],
   ["an acknowledged row is lost", (readsRows) => publishModel({ readsRows })],
   ["acknowledged files are lost", (awaitsFiles) => publishModel({ awaitsFiles })],
-])("SB-9 SB-13 SB-25 SB-27 SB-38 SB-39 only with its rule left out, %s", ([finding, modelOf]) => {
+])("SB-9 SB-13 SB-25 SB-38 SB-39 only with its rule left out, %s", ([finding, modelOf]) => {
   expectFinding(modelOf(true), null);
   expectFinding(modelOf(false), finding);
 });

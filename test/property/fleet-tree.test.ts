@@ -94,7 +94,7 @@ test("FT-2 rows behind a key and before it are those of a plain list", () => {
   );
 });
 
-test("FT-2 what a change does not touch is shared with the tree before it", () => {
+test("what a change does not touch is shared with the tree before it", () => {
   const rows = Array.from({ length: 600 }, (_, number) => rowOf(number, 0));
   const tree = FleetTree.of(rows);
   const before = new Set(tree.chunks);
@@ -105,7 +105,7 @@ test("FT-2 what a change does not touch is shared with the tree before it", () =
   expect(changed.with([{ before: rowOf(100, 1), after: row }]).root()).toBe(tree.root());
 });
 
-test("FT-3 from any version that is remembered, what changed leads to the very tree of any later one", () => {
+test("FT-5 from any version that is remembered, what changed leads to the very tree of any later one", () => {
   fc.assert(
     fc.property(fill, fc.array(batch, { minLength: 1, maxLength: 8 }), fc.nat(), fc.nat(), (numbers, batches, a, b) => {
       const held = new Map(numbers.map((number) => [number, rowOf(number, 0)] as const));
@@ -135,7 +135,7 @@ test("FT-3 from any version that is remembered, what changed leads to the very t
   );
 });
 
-test("FT-3 the past ends after ten minutes, and with another incarnation", () => {
+test("the past ends after ten minutes, and with another incarnation", () => {
   const one = rowOf(1, 0);
   const history = FleetHistory.begin({ incarnation: 1, version: 0 }, FleetTree.empty);
   history.advance({ incarnation: 1, version: 1 }, [{ before: null, after: one }], micros(0));
@@ -161,7 +161,7 @@ test("FT-2 chunks from elsewhere make a tree only when they lie as they must", (
   expect(FleetTree.ofChunks([new Chunk([])])).toBeNull();
 });
 
-test("FT-1 rows have one encoding; any other bytes are refused and nothing throws", () => {
+test("CV-5 rows have one encoding; any other bytes are refused and nothing throws", () => {
   const rows = Array.from({ length: 60 }, (_, number) => rowOf(number, number));
   const bytes = encodeRows(rows);
   expect(decodeRows(bytes, 60)).toEqual(rows);
@@ -182,7 +182,7 @@ test("FT-1 rows have one encoding; any other bytes are refused and nothing throw
   );
 });
 
-test("FT-1 two rows that differ in anything have other digests", () => {
+test("CV-5 two rows that differ in anything have other digests", () => {
   const { digest, ...facts } = rowOf(5, 1);
   const others = [
     { fence: 1 },
@@ -200,7 +200,7 @@ test("FT-1 two rows that differ in anything have other digests", () => {
   expect(new Set([digest, ...others]).size).toBe(others.length + 1);
 });
 
-test("FT-5 patches, as bytes, make of the rows of one version those of another", () => {
+test("patches, as bytes, make of the rows of one version those of another", () => {
   fc.assert(
     fc.property(fill, fc.array(fc.tuple(fc.nat(600), envoyRow), { maxLength: 60 }), (numbers, changes) => {
       const held = FleetTree.of(numbers.map((number) => rowOf(number, 0)));
@@ -219,7 +219,7 @@ test("FT-5 patches, as bytes, make of the rows of one version those of another",
   );
 });
 
-test("FT-5 patches of any bytes are read or refused, and one for a place that is none makes no row", () => {
+test("patches of any bytes are read or refused, and one for a place that is none makes no row", () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
       const told = decodePatches(bytes);

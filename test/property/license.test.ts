@@ -25,7 +25,7 @@ const terms: fc.Arbitrary<LicenseTerms> = fc
   })
   .filter(({ issuedMs, expiresMs }) => expiresMs > issuedMs);
 
-test("LI-1 all terms without fault come back the same", () => {
+test("all terms without fault come back the same", () => {
   fc.assert(
     fc.property(terms, (made) => {
       expect(termsFault(made)).toBeUndefined();
@@ -35,7 +35,7 @@ test("LI-1 all terms without fault come back the same", () => {
   );
 });
 
-test("LI-1 T56 any bytes give a license or a refusal; nothing that was changed keeps its signature", () => {
+test("LI-2 T56 any bytes give a license or a refusal; nothing that was changed keeps its signature", () => {
   const file = signedFile();
   const edits = fc.array(fc.tuple(fc.nat(file.length), fc.nat(3), fc.uint8Array({ maxLength: 3 })), { maxLength: 4 });
   const mutated = edits.map((list) =>

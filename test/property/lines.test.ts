@@ -20,7 +20,7 @@ const line = fc.record(
   { requiredKeys: ["line"] },
 );
 
-test("RS-13 RS-32 a line that was changed is as it should be, and the file ends as it did", async () => {
+test("RS-13 a line that was changed is as it should be, and the file ends as it did", async () => {
   await fc.assert(
     fc.asyncProperty(content, line, async (before, says) => {
       const root = mkdtempSync(join(tmpdir(), "vigo-test-"));

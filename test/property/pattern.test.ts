@@ -35,7 +35,7 @@ test("PA-1 what parses is what the grammar of RFC 1123 generates", () => {
   );
 });
 
-test("PA-4 any text gives a pattern or a refusal, and its normal form parses to itself", () => {
+test("any text gives a pattern or a refusal, and its normal form parses to itself", () => {
   const nearly = fc.string({ unit: fc.constantFrom(..."aZ09-.*?[]!~é"), maxLength: 12 });
   fc.assert(
     fc.property(fc.oneof(nearly, fc.string({ unit: "binary", maxLength: 300 })), (text) => {
@@ -47,7 +47,7 @@ test("PA-4 any text gives a pattern or a refusal, and its normal form parses to 
   );
 });
 
-test("PA-4 a pattern is refused as dead exactly when no hostname matches it", () => {
+test("a pattern is refused as dead exactly when no hostname matches it", () => {
   const parts = fc.array(fc.constantFrom("a", "b", "-", ".", "*", "?", "[.-]", "[a-]"), { minLength: 1, maxLength: 4 });
   fc.assert(
     fc.property(parts, (chosen) => {
@@ -205,7 +205,7 @@ test("PA-6 the limits of 63 and 253 agree with a search that forgets nothing", (
   expect(Math.min(splits.none, splits.long)).toBeGreaterThan(0);
 });
 
-test("PA-7 overlap is symmetric and reflexive", () => {
+test("PA-6 overlap is symmetric and reflexive", () => {
   fc.assert(
     fc.property(fc.oneof(smallPattern, livingPattern), fc.oneof(smallPattern, livingPattern), (one, other) => {
       expect(overlap(one, other)).toBe(overlap(other, one));
@@ -215,7 +215,7 @@ test("PA-7 overlap is symmetric and reflexive", () => {
   );
 });
 
-test("PA-8 a table agrees with a plain scan", () => {
+test("a table agrees with a plain scan", () => {
   const tables = fc.array(fc.oneof(livingPattern, livingPattern, smallPattern), { maxLength: 40 });
   const asked = fc.array(fc.oneof(livingHostname, fc.constantFrom(...names).map(hostname)), {
     minLength: 5,
@@ -238,7 +238,7 @@ test("PA-8 a table agrees with a plain scan", () => {
   expect(Math.min(seen.found, seen.none) / (seen.found + seen.none)).toBeGreaterThan(0.1);
 });
 
-test("PA-9 the first overlap agrees with a plain scan", () => {
+test("the first overlap agrees with a plain scan", () => {
   const tables = fc.array(fc.oneof(livingPattern, smallPattern), { maxLength: 12 });
   const seen = { found: 0, none: 0 };
   fc.assert(

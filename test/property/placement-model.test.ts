@@ -277,7 +277,7 @@ const steps: fc.Arbitrary<Step> = fc.oneof(
   { weight: 1, arbitrary: fc.record({ type: fc.constant("restore-agent" as const), back: fc.nat(3) }) },
 );
 
-test("GR-5 GR-8 PL-3 PL-6 PL-7 PL-8 PL-9 PL-10 PL-19 served by its owner alone, or out, once faults end", () => {
+test("GR-5 PL-3 PL-6 PL-7 PL-8 PL-9 PL-10 PL-19 served by its owner alone, or out, once faults end", () => {
   const seen = { adopted: 0, handed: 0, restored: 0, followed: 0, out: 0 };
   fc.assert(
     fc.property(fc.array(steps, { minLength: 5, maxLength: 60 }), (schedule) => {

@@ -80,7 +80,7 @@ test("RO-3 any bytes give a row or a refusal, and whatever is read encodes to th
   );
 });
 
-test("RO-6 any bytes give a profile or a refusal, and whatever is read encodes to those bytes and no others", () => {
+test("any bytes give a profile or a refusal, and whatever is read encodes to those bytes and no others", () => {
   const script = new RosterScript();
   const { bytes } = makeProfile("a", script.found("a").message.id);
   const mangled = fc.array(fc.tuple(fc.nat({ max: bytes.length - 1 }), fc.nat({ max: 255 })), { maxLength: 3 });

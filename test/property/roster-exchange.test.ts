@@ -70,7 +70,7 @@ test("RO-11 any two rosters agree after few exchanges, whoever asks, within smal
   );
 });
 
-test("RO-13 an exchange moves at most twice what differs, plus the heads of each author from each side", () => {
+test("an exchange moves at most twice what differs, plus the heads of each author from each side", () => {
   fc.assert(
     fc.property(pairs, (pair) => {
       const one = rosterOf(pair.grown, closedPart(pair.grown, pair.one), pair.stampsOne);

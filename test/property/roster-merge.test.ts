@@ -88,7 +88,7 @@ test("RO-1 what a merge reports is what was news, once each", () => {
   );
 });
 
-test("RO-17 a roster restored from its image goes on as the roster itself", () => {
+test("BO-6 a roster restored from its image goes on as the roster itself", () => {
   const halves = grownRosters(50).chain((grown) => {
     return fc.record({ rows: fc.constant(grown.rows), first: fc.shuffledSubarray([...grown.rows]) });
   });

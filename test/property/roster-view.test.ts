@@ -130,7 +130,7 @@ const inOrder = (grown: GrownRoster, order: readonly number[]): SignedRow[] =>
   order.flatMap((at) => grown.rows[at] ?? []);
 const messagesOf = (rows: readonly SignedRow[]): Row[] => rows.map(({ message }) => message);
 
-test("VI-1 VI-2 VI-3 VI-4 VI-5 VI-6 VI-7 VI-8 VI-20 VI-21 VI-22 in any order the view is that of the twin", () => {
+test("VI-1 VI-2 VI-3 VI-4 VI-5 VI-6 VI-7 VI-8 VI-20 VI-22 in any order the view is that of the twin", () => {
   fc.assert(
     fc.property(arrivals(45, 1), ({ grown, order }) => {
       const rows = inOrder(grown, order);
@@ -156,7 +156,7 @@ test("VI-19 a view that is read after every row is that of the twin every time",
   );
 });
 
-test("VI-10 VI-11 VI-12 VI-13 VI-14 the view of a set with gaps is that of the rows whose ancestry is whole", () => {
+test("VI-13 the view of a set with gaps is that of the rows whose ancestry is whole", () => {
   fc.assert(
     fc.property(arrivals(45, 0.8), fc.array(pick, { maxLength: 4 }), ({ grown, order }, batches) => {
       const [genesis] = grown.rows;
@@ -222,7 +222,7 @@ const hosts = ["a-1", "b-1", "c-1", "d-1", "e-1", "p0-1", "p1-1", "p2-1", "p3-1"
 const wanted = ["q-*", "p0-*", "p1-*", "a-*"];
 const someStates = fc.array(fc.constantFrom<ServiceState>("active", "active", "draining", "leaving"), { maxLength: 5 });
 
-test("VI-15 VI-16 VI-17 VI-18 VI-23 owners, contests and overlaps are what a scan of all claims says", () => {
+test("VI-15 VI-16 VI-22 owners, contests and overlaps are what a scan of all claims says", () => {
   const seen = { pinned: 0 };
   fc.assert(
     fc.property(worlds(60), someStates, (grown, some) => {

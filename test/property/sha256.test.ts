@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { portableSha256 } from "../../src/core/kernel/digest.ts";
 import { nodeSha256 } from "../../src/adapters/crypto/install-sha256.ts";
 
-test("SE-7 Node's SHA-256 and the portable one agree, as bytes and as hex", () => {
+test("SE-3 Node's SHA-256 and the portable one agree, as bytes and as hex", () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 300 }), (input) => {
       expect(nodeSha256.bytes(input)).toEqual(portableSha256.bytes(input));
@@ -13,7 +13,7 @@ test("SE-7 Node's SHA-256 and the portable one agree, as bytes and as hex", () =
   );
 });
 
-test("SE-7 both hash a text as its UTF-8, a lone surrogate as U+FFFD", () => {
+test("SE-3 both hash a text as its UTF-8, a lone surrogate as U+FFFD", () => {
   const unit = fc.oneof(fc.string({ unit: "binary", maxLength: 3 }), fc.constantFrom("\ud800", "\udfff"));
   fc.assert(
     fc.property(fc.string({ unit }), (text) => {

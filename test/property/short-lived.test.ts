@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { InFlightMap } from "../../src/core/kernel/collections.ts";
 
-test("BO-1 what is short-lived is found as in a map, in whatever order it ends", () => {
+test("what is short-lived is found as in a map, in whatever order it ends", () => {
   const steps = fc.array(fc.record({ key: fc.nat(6), isTaken: fc.boolean() }), { maxLength: 40 });
   fc.assert(
     fc.property(steps, (given) => {

@@ -29,7 +29,7 @@ test("SE-3 a yes of node:crypto is a yes of ZIP 215, and a bolt's verdict is the
   );
 });
 
-test("SE-6 any bytes as key, message and signature give a verdict, never an exception", () => {
+test("any bytes as key, message and signature give a verdict, never an exception", () => {
   const anyBytes = (maxLength: number) => fc.uint8Array({ maxLength });
   for (const signatures of [createEd25519(), createStandInSignatures(1)]) {
     const key = signatures.generate(new Uint8Array(32).fill(1));

@@ -54,7 +54,7 @@ test("PL-1 placements are totally ordered, and hand-over and adoption give a hig
   );
 });
 
-test("PL-2 WI-13 statements come back from their bytes, under their own key and in their own domain alone", () => {
+test("PL-2 statements come back from their bytes, under their own key and in their own domain alone", () => {
   fc.assert(
     fc.property(
       placement,
@@ -87,7 +87,7 @@ test("PL-2 WI-13 statements come back from their bytes, under their own key and 
   );
 });
 
-test("PL-2 WI-13 WI-14 WI-15 any bytes are read or refused, and nothing throws", () => {
+test("PL-2 WI-6 any bytes are read or refused, and nothing throws", () => {
   fc.assert(
     fc.property(
       fc.uint8Array({ maxLength: 300 }),
@@ -111,7 +111,7 @@ test("PL-2 WI-13 WI-14 WI-15 any bytes are read or refused, and nothing throws",
   );
 });
 
-test("WI-14 records come back from their bytes, and every bit that flips is noticed or means something else", () => {
+test("WI-5 records come back from their bytes, and every bit that flips is noticed or means something else", () => {
   for (const { record, assignment } of envoyWrites()) {
     const bytes = encodeEnvoy({ record, assignment });
     expect(decodeEnvoy(bytes)).toEqual({ record, assignment });
@@ -125,7 +125,7 @@ test("WI-14 records come back from their bytes, and every bit that flips is noti
   }
 });
 
-test("WI-15 WI-12 requests and replies of agents come back from their bytes, and from a recording", () => {
+test("WI-5 requests and replies of agents come back from their bytes, and from a recording", () => {
   const owner = boltOf("owner");
   const held = { fence: 0, generation: 3, owner: owner.id };
   const name = "web1.example.com" as Hostname;

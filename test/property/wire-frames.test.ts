@@ -295,7 +295,7 @@ test("WI-6 WI-2 T13 a cut or flipped frame gives Malformed or a frame whose sign
   expect(read).toBeGreaterThan(50);
 });
 
-test("WI-5 WI-1 a beacon or row goes through a datagram as it was, and through none of another spanner", () => {
+test("WI-5 a beacon or row goes through a datagram as it was, and through none of another spanner", () => {
   const message = fc.oneof(
     beacon.map((given) => ({ beacon: given })),
     row.map((given) => ({ row: given })),
@@ -376,7 +376,7 @@ test("WI-8 a bundle comes back from its text, and any text gives a bundle or BUN
 
 const box = (label: string): Secret => Object.freeze({ label }) as Secret;
 
-test("WI-12 what is recorded is read back as it was, maps, sets, bytes and signed messages too", () => {
+test("WI-5 what is recorded is read back as it was, maps, sets, bytes and signed messages too", () => {
   const value = fc.record({
     frame,
     proof,
@@ -405,7 +405,7 @@ test("WI-12 what is recorded is read back as it was, maps, sets, bytes and signe
   );
 });
 
-test("WI-12 a damaged line of a recording is read as something or is Malformed, never another exception", () => {
+test("WI-6 a damaged line of a recording is read as something or is Malformed, never another exception", () => {
   const line = fc
     .record({ frame, bytes: bytesOf(4), map: fc.constant(new Map([[1, new Set([2])]])) })
     .map(recordedText);

@@ -159,7 +159,7 @@ test("WI-4 T5 T8 a join proof holds for its own claim alone", () => {
   expect(checkJoin(claim, proof.message.tokenProof, proof.signature, toySignatures)).toBeInstanceOf(Malformed);
 });
 
-test("WI-7 WI-11 how a bolt sees a full roster fits one message and comes back as it was", () => {
+test("WI-5 how a bolt sees a full roster fits one message and comes back as it was", () => {
   const keys = Array.from({ length: memberLimit }, (_, at) => at.toString(16).padStart(64, "0") as BoltId);
   const seen = keys.map((key, at): BoltView => ({
     id: key,
@@ -204,7 +204,7 @@ test("WI-8 T5 a bundle survives white space, and a changed text is the same bund
   );
 });
 
-test("WI-9 a present is known by its first bytes, and nothing else is taken for one", () => {
+test("a present is known by its first bytes, and nothing else is taken for one", () => {
   expect(isPresenting(presenting)).toBe(true);
   expect(isPresenting(asking)).toBe(false);
   for (const frame of frames) {

@@ -77,7 +77,7 @@ async function mixedSpanner(old: string): Promise<readonly [TrialServer, TrialSe
   return [east, west];
 }
 
-test("HN-1 HN-5 an upgraded agent is renamed to a bolt of a release, and by that once it is upgraded", async () => {
+test("an upgraded agent is renamed to a bolt of a release, and by that once it is upgraded", async () => {
   using workshop = new Workshop();
   const then = workshop.releasedPrograms();
   const [east, west] = await mixedSpanner(then.vigosrv);
@@ -106,7 +106,7 @@ test("HN-1 HN-5 an upgraded agent is renamed to a bolt of a release, and by that
   await expect.poll(oldest, { timeout: waitMs }).toMatchObject({ envoy, number: 1 });
 });
 
-test("SK-4 SK-6 SK-7 SK-9 DY-7 DY-9 old bolts and agents keep their policy, are named, and follow later", async () => {
+test("SK-4 SK-6 SK-7 old bolts and agents keep their policy, are named, and follow later", async () => {
   using workshop = new Workshop();
   const then = workshop.releasedPrograms();
   fleet = await TrialFleet.prepare({ names: ["east", "west"], checkin: "1s" });
@@ -167,7 +167,7 @@ test("SK-4 SK-6 SK-7 SK-9 DY-7 DY-9 old bolts and agents keep their policy, are 
   await greet(machines, "Now Now Now");
 });
 
-test("PO-21 old agents apply merged and split stacks, and an old bolt follows after a large policy", async () => {
+test("old agents apply merged and split stacks, and an old bolt follows after a large policy", async () => {
   using workshop = new Workshop();
   const then = workshop.releasedPrograms();
   const [east, west] = await mixedSpanner(then.vigosrv);
@@ -200,7 +200,7 @@ test("PO-21 old agents apply merged and split stacks, and an old bolt follows af
   await greet([machine, await enrolled(west, "old.west.example.com", then.vigo)], "Again Again");
 });
 
-test("AU-15 SK-6 authors wait for old bolts, and an old agent follows signed policies unchecked", async () => {
+test("SK-6 authors wait for old bolts, and an old agent follows signed policies unchecked", async () => {
   using workshop = new Workshop();
   const then = workshop.releasedPrograms();
   const [east, west] = await mixedSpanner(then.vigosrv);

@@ -25,7 +25,7 @@ function node(...args: readonly string[]): string {
   return execFileSync(process.execPath, args, { encoding: "utf8", stdio: "pipe" });
 }
 
-test("UP-8 UP-9 bolts and agents go up from the last release and back, either first, and lose nothing", async () => {
+test("RL-4 UP-9 bolts and agents go up from the last release and back, either first, and lose nothing", async () => {
   const before = programsOf(lastRelease());
   const fleet = await TrialFleet.prepare({ names: ["east", "west"], checkin: "2s" });
   onTestFinished(() => fleet.end());
@@ -72,7 +72,7 @@ test("UP-8 UP-9 bolts and agents go up from the last release and back, either fi
   node(before.vigocli, "--config", west.configFile, "audit", "verify");
 });
 
-test("SK-4 SK-6 PO-30 PO-32 a release of level 4 follows a rollback, and is named and left by level 5", async () => {
+test("SK-4 SK-6 PO-30 a release of level 4 follows a rollback, and is named and left by level 5", async () => {
   const before = programsOf("ab8d57b");
   const fleet = await TrialFleet.prepare({ names: ["east", "west"], checkin: "1h" });
   onTestFinished(() => fleet.end());
@@ -130,7 +130,7 @@ test("SK-4 SK-6 PO-30 PO-32 a release of level 4 follows a rollback, and is name
   await isServed(5);
 });
 
-test("UP-9 a release that cannot read the database refuses to start, and leaves every file as it was", async () => {
+test("ST-9 a release that cannot read the database refuses to start, and leaves every file as it was", async () => {
   using workshop = new Workshop();
   const fleet = await TrialFleet.founded({ names: ["east"] });
   onTestFinished(() => fleet.end());

@@ -35,7 +35,7 @@ function installed(): string {
   return join(folder, "package");
 }
 
-test("RL-6 an installation outside of a checkout runs all programs, scenarios and the trial", () => {
+test("an installation outside of a checkout runs all programs, scenarios and the trial", () => {
   const folder = installed();
   const { bin } = packageAt(folder);
   const version = readFileSync(join(top, ".build/run/VERSION"), "utf8");

@@ -181,7 +181,7 @@ export class Pair {
 
   /** The runs that an agent was told are noted, and that `runs list` at this server lacks. */
   async missingRuns(server: TrialServer): Promise<readonly string[]> {
-    // CV-6: a slow test outlasts the first runs. The server may have one more than it has acknowledged.
+    // A slow test outlasts the first runs. The server may have one more than it has acknowledged.
     const kept = (noted: readonly number[]): number[] =>
       noted.filter((run) => run > Math.max(...noted) + 1 - runsOfEnvoyMax);
     const missing = new Set(

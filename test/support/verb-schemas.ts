@@ -1,4 +1,4 @@
-/** Checks the output of programs with `-o json` against the published schemas (CL-17, AG-15). */
+/** Checks the output of programs with `-o json` against the published schemas (CL-17). */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
@@ -42,7 +42,7 @@ function expectSchema(name: string, text: string): void {
 
 const agentStatus = z.fromJSONSchema(JSON.parse(readFileSync(join(folder, "vigo.schema.json"), "utf8")) as JsonSchema);
 
-/** Reads what `vigo status -o json` printed, if it is as the schema says (AG-15). */
+/** Reads what `vigo status -o json` printed, if it is as the schema says (CL-17). */
 export function readAgentStatus(text: string): AgentStatus {
   const { error, data } = agentStatus.safeParse(JSON.parse(text));
   expect(error === undefined ? "" : z.prettifyError(error)).toBe("");

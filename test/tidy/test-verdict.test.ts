@@ -24,7 +24,7 @@ test.each(["skipped", "pending", "todo"])("in CI a test that is %s fails the run
 });
 
 test("in CI a listed test may be skipped, and its reason is printed", () => {
-  const report = reportWithSkipped(serviceTests, "RS-16 a machine without systemd says so");
+  const report = reportWithSkipped(serviceTests, "a machine without systemd says so");
   const lines = [expect.stringContaining("not started by systemd"), "1 passed, 0 failed, 1 skipped"];
   expect(verdictOf(report, inCi)).toEqual({ lines, isGood: true });
 });

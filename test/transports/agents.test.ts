@@ -194,7 +194,7 @@ test("TR-22 a stream on which nothing is asked ends", async () => {
   expect(error.code).toBe(status.DEADLINE_EXCEEDED);
 });
 
-test("TR-23 questions ahead are answered in their order, one at a time; five ahead end the stream", async () => {
+test("questions ahead are answered in their order, one at a time; five ahead end the stream", async () => {
   const port = await AgentPort.open();
   const waiting: ReceivedRequest[] = [];
   port.respondWith((asked) => void waiting.push(asked));
@@ -216,7 +216,7 @@ test("TR-23 questions ahead are answered in their order, one at a time; five ahe
   expect(error.code).toBe(status.RESOURCE_EXHAUSTED);
 });
 
-test("TR-23 an enrollment, two fields in one message, and bytes that are none end a stream", async () => {
+test("an enrollment, two fields in one message, and bytes that are none end a stream", async () => {
   const port = await AgentPort.open();
   const two = new Uint8Array([...checkIn(), ...enrollment()]);
   for (const bytes of [enrollment(), two, new Uint8Array([1, 2, 3]), new Uint8Array(0)]) {
@@ -232,7 +232,7 @@ test("TR-23 an enrollment, two fields in one message, and bytes that are none en
   expect(port.requests).toEqual([]);
 });
 
-test("TR-23 T45 who asks and does not read what it is told makes nothing grow", async () => {
+test("T45 who asks and does not read what it is told makes nothing grow", async () => {
   const port = await AgentPort.open();
   const greedy = new TestAgent(15);
   const other = await port.lineOf(new TestAgent(16));
@@ -250,7 +250,7 @@ test("TR-23 T45 who asks and does not read what it is told makes nothing grow", 
   while (asked() < 4) await new Promise((resolve) => setTimeout(resolve, 5));
 });
 
-test("TR-23 the newest stream of an agent stays", async () => {
+test("TR-101 the newest stream of an agent stays", async () => {
   const port = await AgentPort.open();
   const agent = new TestAgent(12);
   const older = await port.lineOf(agent);
@@ -262,7 +262,7 @@ test("TR-23 the newest stream of an agent stays", async () => {
   expect(port.agents.stats()).toMatchObject({ streams: 1 });
 });
 
-test("TR-24 a push is delivered when the agent answers it; without a stream or an answer it is not", async () => {
+test("RW-48 a push is delivered when the agent answers it; without a stream or an answer it is not", async () => {
   const port = await AgentPort.open();
   const agent = new TestAgent(13);
   const push = (ms: number): Promise<boolean> => new Promise((resolve) => port.agents.push(agent.id, ms, resolve));

@@ -41,7 +41,7 @@ test.each(["CheckIn", "Enrol"] as const)("KE-1 KE-2 T61 %s: the pin counts until
   expect(await ask(renewed, proven, method)).toMatchObject({ ok: true });
 });
 
-test("KE-3 T61 a server without the proof gets no token, and without the pin no check-in either", async () => {
+test("TR-20 T61 a server without the proof gets no token, and without the pin no check-in either", async () => {
   const { door, requests } = await AgentPort.open();
   const proven = new Set([self.id]);
   expect(await ask(door, proven, "Enrol")).toMatchObject(refused);

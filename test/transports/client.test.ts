@@ -50,7 +50,7 @@ function call(client: GrpcClient, timeoutMs: number | null = null): Promise<Call
   });
 }
 
-test.each([1, 4, 100])("AG-21 messages that come in pieces of %i bytes are read whole", async (size) => {
+test.each([1, 4, 100])("messages that come in pieces of %i bytes are read whole", async (size) => {
   const bytes = Buffer.of(0, 0, 0, 0, 3, 7, 8, 9, 0, 0, 0, 0, 1, 5, 0, 0, 0, 0, 0);
   const port = await serve(async (stream) => {
     stream.respond({}, { waitForTrailers: true });
@@ -70,7 +70,7 @@ test.each([
   ["the connection is lost", {}, [0, 0, 0, 0, 2, 5]],
   ["not now", { "grpc-status": "14", "grpc-message": "not%20now" }, []],
   ["100%", { "grpc-status": "14", "grpc-message": "100%" }, []],
-])("AG-21 a call fails and says: %s", async (detail, headers, bytes) => {
+])("a call fails and says: %s", async (detail, headers, bytes) => {
   const port = await serve((stream) => {
     stream.respond(headers);
     stream.end(Buffer.from(bytes));
@@ -78,7 +78,7 @@ test.each([
   expect(await call(await clientOf(port))).toEqual({ code: statusCodes.unavailable, detail, messages: [] });
 });
 
-test("AG-21 silence ends an attempt to connect, a call with a time limit, and by a ping one without", async () => {
+test("silence ends an attempt to connect, a call with a time limit, and by a ping one without", async () => {
   expect(await dial(await portOf(createServer((socket) => socket.resume())), { connectMs: 20 })).toBe("unreachable");
   const port = await serve(() => undefined);
   expect(await call(await clientOf(port), 20)).toMatchObject({ code: statusCodes.deadlineExceeded });
@@ -94,7 +94,7 @@ test("AG-21 silence ends an attempt to connect, a call with a time limit, and by
   for (const socket of relayed) socket.destroy();
 });
 
-test("TR-26 the first message has a share for X25519, and a server that insists on P-384 is reached", async () => {
+test("the first message has a share for X25519, and a server that insists on P-384 is reached", async () => {
   let hello = "";
   const listener = createServer((socket) => {
     socket.once("data", (bytes) => {

@@ -25,7 +25,7 @@ test("AC-9 T45 silent connections keep no operator from the API, not even those 
   expect((await ask("GET", "/api/v1/spanner/status", { authorization: `Bearer ${token}` })).status).toBe(200);
 });
 
-test("AC-10 T45 agents behind one address get into a crowded gRPC port beyond its share, and stay", async () => {
+test("T45 agents behind one address get into a crowded gRPC port beyond its share, and stay", async () => {
   const port = await AgentPort.open({}, undefined, "127.0.0.1", 16);
   await crowd(port.port.port, "127.0.0.2", "127.0.0.3", "127.0.0.9");
   const lines = [];

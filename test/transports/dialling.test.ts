@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { PeerEnd, newSigner } from "../support/peer-ends.ts";
 
-test("TR-17 all addresses are tried, and a new one at once", async () => {
+test("all addresses are tried, and a new one at once", async () => {
   const east = await PeerEnd.open({ times: { firstWait: 60_000, longestWait: 60_000 } });
   const west = await PeerEnd.open();
   west.keep([]);
@@ -18,7 +18,7 @@ test("TR-17 all addresses are tried, and a new one at once", async () => {
   await east.events.until(() => east.links(west.id).filter((one) => one === "up").length === 2, "dialled again");
 });
 
-test("TR-17 T9 link-local addresses are not dialled", async () => {
+test("T9 link-local addresses are not dialled", async () => {
   const east = await PeerEnd.open();
   const peer = { bolt: newSigner().id, grpc: ["169.254.169.254:1530"], tlsPin: null, caCertificate: new Uint8Array(0) };
   east.keep([peer]);
@@ -26,7 +26,7 @@ test("TR-17 T9 link-local addresses are not dialled", async () => {
   expect(trouble).toMatchObject({ why: "169.254.169.254:1530: its address is link-local" });
 });
 
-test("TR-17 a port that is taken is refused with the system's code", async () => {
+test("a port that is taken is refused with the system's code", async () => {
   const east = await PeerEnd.open();
   await expect(PeerEnd.open({ port: east.port })).rejects.toMatchObject({ code: "EADDRINUSE" });
 });

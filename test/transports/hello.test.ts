@@ -162,7 +162,7 @@ test("TR-2 the pin alone and the CA alone are each enough, neither is needed bef
   }
 });
 
-test("TR-3 a removed key is shown the row, once it has proven itself", async () => {
+test("RW-34 a removed key is shown the row, once it has proven itself", async () => {
   const east = await PeerEnd.open();
   const west = await PeerEnd.open();
   const row = removal(west.id, east.self);
@@ -178,7 +178,7 @@ test("TR-3 a removed key is shown the row, once it has proven itself", async () 
   expect([refusal.code, refusal.row]).toEqual(["KEY_REJECTED", undefined]);
 });
 
-test("TR-3 a bolt that is removed while its stream is open is shown the row and loses the stream", async () => {
+test("RW-34 a bolt that is removed while its stream is open is shown the row and loses the stream", async () => {
   const east = await PeerEnd.open();
   const west = await PeerEnd.open();
   east.keep([west.address()]);
@@ -191,7 +191,7 @@ test("TR-3 a bolt that is removed while its stream is open is shown the row and 
   await west.unlinked(east.id);
 });
 
-test("TR-3 a bolt of another spanner is refused; of the same name, both sides are told", async () => {
+test("RW-35 a bolt of another spanner is refused; of the same name, both sides are told", async () => {
   const east = await PeerEnd.open();
   const west = await PeerEnd.open();
   const north = await PeerEnd.open({ spannerId: "other" });
@@ -212,7 +212,7 @@ test("TR-30 T15 who knows the name of a spanner does not learn its genesis from 
   expect([value.code, JSON.stringify(value).includes(genesis.slice(0, 12))]).toEqual(["FOREIGN_SPANNER", false]);
 });
 
-test("TR-3 a server in no spanner refuses, and does not call", async () => {
+test("a server in no spanner refuses, and does not call", async () => {
   const east = await PeerEnd.open();
   const west = await PeerEnd.open();
   west.keep([east.address()]);

@@ -101,7 +101,7 @@ test("TR-12 T9 a redirect is not followed", async () => {
   expect(other.got.all).toEqual([]);
 });
 
-test("TR-12 a busy server did nothing; any other status leaves it open", async () => {
+test("a busy server did nothing; any other status leaves it open", async () => {
   for (const [status, perhapsDone] of [
     [503, false],
     [429, false],
@@ -114,7 +114,7 @@ test("TR-12 a busy server did nothing; any other status leaves it open", async (
   }
 });
 
-test("TR-12 an answer that is too large, or that breaks off, is no reply", async () => {
+test("an answer that is too large, or that breaks off, is no reply", async () => {
   const large = await joinPort((_request, response) => response.end(Buffer.alloc(frameBytesMax + 1)));
   const first = await callJoinPort({ url: large.url, pin: large.pin, linkLocal: false, frame, timeout });
   expect(first).toEqual({ ok: false, why: "refused", perhapsDone: true });
@@ -126,7 +126,7 @@ test("TR-12 an answer that is too large, or that breaks off, is no reply", async
   expect(second).toEqual({ ok: false, why: "unreachable", perhapsDone: true });
 });
 
-test("TR-12 timeout ends: before anything was sent it was not done, after it perhaps was", async () => {
+test("timeout ends: before anything was sent it was not done, after it perhaps was", async () => {
   const silent = createTcp((socket) => void socket.on("error", () => undefined));
   const port = await listening(silent);
   onTestFinished(() => void silent.close());
@@ -144,13 +144,13 @@ test("TR-12 timeout ends: before anything was sent it was not done, after it per
   expect(slow.got.all).toHaveLength(1);
 });
 
-test("TR-12 a name that nobody can look up fails that call and nothing else", async () => {
+test("a name that nobody can look up fails that call and nothing else", async () => {
   const url = "https://no-such-host.invalid:1530";
   const outcome = await callJoinPort({ url, pin: null, linkLocal: false, frame, timeout: ofMs(20_000) });
   expect(outcome).toEqual({ ok: false, why: "unreachable", perhapsDone: false, cause: expect.any(String) as unknown });
 });
 
-test("TR-12 nobody there: nothing was done", async () => {
+test("nobody there: nothing was done", async () => {
   const server = createTcp();
   const port = await listening(server);
   server.close();

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { isLinkLocal } from "../../src/adapters/yaml/ip-address.ts";
 
-test("TR-17 TR-12 T9 link-local and metadata addresses are known however they are written", () => {
+test("TR-12 T9 link-local and metadata addresses are known however they are written", () => {
   const closed = [
     "169.254.169.254",
     "169.254.0.1",

@@ -7,7 +7,7 @@ import { AgentPort, TestAgent, checkIn } from "../support/agent-port.ts";
 import { patienceMs } from "../support/patience.ts";
 import { connectionTimes } from "../../transports/grpc/connections.ts";
 
-test("CK-8 an agent that stays is missed; one that runs once is not, nor anybody when the bolt stops", async () => {
+test("an agent that stays is missed; one that runs once is not, nor anybody when the bolt stops", async () => {
   const missed: string[] = [];
   const port = await AgentPort.open({ onVanished: (envoy) => missed.push(envoy) });
   for (const number of [1, 2, 3]) {
@@ -20,13 +20,13 @@ test("CK-8 an agent that stays is missed; one that runs once is not, nor anybody
   expect(missed).toEqual([new TestAgent(2).id]);
 });
 
-test("CK-8 an older agent is missed after a long stream, and nobody after the bolt stood still", () => {
+test("CV-8 an older agent is missed after a long stream, and nobody after the bolt stood still", () => {
   const lost = new LostStreams(200_000);
   expect([lost.counts(undefined, 190_000, 200_000), lost.counts(undefined, 0, 200_000)]).toEqual([false, true]);
   expect([300_000, 305_000, 310_000].map((nowMs) => lost.counts("1", 0, nowMs))).toEqual([false, false, true]);
 });
 
-test("CK-13 an agent is missed whose connection stays open while nothing answers", async () => {
+test("an agent is missed whose connection stays open while nothing answers", async () => {
   const missed: string[] = [];
   const times = { ...connectionTimes, ping: { everyMs: 50, answerMs: 1_000 } };
   const port = await AgentPort.open({ onVanished: (envoy) => missed.push(envoy) }, times);

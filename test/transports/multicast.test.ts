@@ -44,7 +44,7 @@ function texts(seen: EventRecorder<Seen>): string[] {
   return seen.all.flatMap((one) => ("text" in one ? [one.text] : []));
 }
 
-test("TR-13 T29 three bolts on one host share the group, and nobody hears itself", async () => {
+test("T29 three bolts on one host share the group, and nobody hears itself", async () => {
   const port = nextPort++;
   const all = [newGroup(port), newGroup(port), newGroup(port)];
   for (const { seen } of all) await joined(seen);
@@ -62,7 +62,7 @@ test("TR-13 T29 three bolts on one host share the group, and nobody hears itself
   }
 });
 
-test("TR-13 two bolts may send the very same bytes: they hear each other all the same", async () => {
+test("two bolts may send the very same bytes: they hear each other all the same", async () => {
   const port = nextPort++;
   const a = newGroup(port);
   const b = newGroup(port);
@@ -92,7 +92,7 @@ test("TR-14 T23 too large a datagram is neither sent nor handed up, and random b
   expect(group.stats().oversize).toBe(2);
 });
 
-test("TR-13 what is sent to the port but not to the group is not heard", async () => {
+test("what is sent to the port but not to the group is not heard", async () => {
   const port = nextPort++;
   const { seen } = newGroup(port);
   const other = newGroup(port);
@@ -115,7 +115,7 @@ test("TR-14 sending before joining, after closing, and into nothing never throws
   expect(group.stats()).toMatchObject({ failed: 2, sent: 0 });
 });
 
-test("TR-16 a port that another program does not share is refused by its code, joined once it is free", async () => {
+test("a port that another program does not share is refused by its code, joined once it is free", async () => {
   const port = nextPort++;
   const greedy = createSocket({ type: "udp4", reuseAddr: false });
   greedy.bind(port, "0.0.0.0");
@@ -126,7 +126,7 @@ test("TR-16 a port that another program does not share is refused by its code, j
   await joined(seen);
 });
 
-test("TR-16 an address that this machine does not have is refused, again and again, and said", async () => {
+test("an address that this machine does not have is refused, again and again, and said", async () => {
   const { group, seen } = newGroup(nextPort++, { interface: "192.0.2.77" });
   await seen.until(() => seen.all.length >= 3, "three tries");
   expect(seen.all[0]).toEqual({ isJoined: false, code: "MULTICAST_UNAVAILABLE" });
@@ -134,7 +134,7 @@ test("TR-16 an address that this machine does not have is refused, again and aga
   expect(group.stats().failed).toBe(1);
 });
 
-test("TR-16 when the machine's addresses change the group is joined anew", async () => {
+test("when the machine's addresses change the group is joined anew", async () => {
   const port = nextPort++;
   let addresses: OwnAddress[] = [{ name: "lo", address: "127.0.0.1", isLoopback: true }];
   const { group, seen } = newGroup(port, { addresses: () => addresses, watchMs: 10 });
@@ -150,7 +150,7 @@ test("TR-16 when the machine's addresses change the group is joined anew", async
   await other.seen.until(() => texts(other.seen).length === 1, "sent");
 });
 
-test("TR-16 T45 while the machine cannot tell its addresses the group stays joined", async () => {
+test("T45 while the machine cannot tell its addresses the group stays joined", async () => {
   const port = nextPort++;
   let looks = 0;
   const addresses = (): null => {
@@ -172,7 +172,7 @@ test("TR-16 T45 while the machine cannot tell its addresses the group stays join
   expect(seen.all.filter((one) => "isJoined" in one)).toEqual([{ isJoined: true, code: "" }]);
 });
 
-test("TR-13 interfaces are named, given by address, or left to the machine, and an unknown one is refused", () => {
+test("interfaces are named, given by address, or left to the machine, and an unknown one is refused", () => {
   const all: OwnAddress[] = [
     { name: "lo", address: "127.0.0.1", isLoopback: true },
     { name: "eth0", address: "192.0.2.2", isLoopback: false },

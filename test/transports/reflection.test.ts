@@ -44,7 +44,7 @@ function services(bytes: Uint8Array): string[] {
   return names;
 }
 
-test("TR-18 the services of the port are named, and files come by name and by symbol", () => {
+test("the services of the port are named, and files come by name and by symbol", () => {
   expect(services(answer(question(7, "")))).toEqual(serviceNames);
   const asked = [
     question(3, "spanner.proto"),
@@ -61,20 +61,20 @@ test("TR-18 the services of the port are named, and files come by name and by sy
   expect(methods).toEqual(["Enrol", "CheckIn", "ReportRun", "DryRun", "Upgrade", "Stream", "GetFilePart", "Prove"]);
 });
 
-test("TR-18 the file that both services import comes by its name, and by its messages and enums", () => {
+test("the file that both services import comes by its name, and by its messages and enums", () => {
   const symbols = ["Sealed", "UpgradeState"].map((name) => question(4, `vigo.spanner.v1.${name}`));
   for (const bytes of [question(3, "parts.proto"), ...symbols]) {
     expect(fromBinary(FileDescriptorProtoSchema, at(answer(bytes), 4, 1)).name).toBe("parts.proto");
   }
 });
 
-test("TR-18 what is not there is said, and any bytes have an answer", () => {
+test("what is not there is said, and any bytes have an answer", () => {
   expect(Buffer.from(at(answer(question(4, "google.protobuf.Any")), 7, 2)).toString()).toBe("no such file or symbol");
   expect(parts(answer(question(6, "x"))).has(7)).toBe(true);
   fc.assert(fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => answer(bytes).length > 0));
 });
 
-test("TR-18 it is served on the peers' port, in both versions of the protocol", async () => {
+test("it is served on the peers' port, in both versions of the protocol", async () => {
   const east = await PeerEnd.open();
   const secure = credentials.createSsl(Buffer.from(east.tls.caPem));
   const client = new Client(`localhost:${east.port}`, secure, { "grpc.enable_http_proxy": 0 });

@@ -11,12 +11,12 @@ function after(...remotes: readonly string[]): readonly string[] | undefined {
   return remotes.map((remote, at) => streams.onStream(envoy, remotes[at - 1], remote, false)).at(-1);
 }
 
-test("HN-6 a machine that comes back, however often or from another network, is no duplicate", () => {
+test("a machine that comes back, however often or from another network, is no duplicate", () => {
   expect(after("a:1", "a:2", "a:3", "a:4", "a:5", "a:6")).toBeUndefined();
   expect(after("a:1", "b:1", "a:2")).toBeUndefined();
 });
 
-test("HN-6 older agents that take turns are one, and so is an agent whose copy has hung up again", () => {
+test("older agents that take turns are one, and so is an agent whose copy has hung up again", () => {
   expect(after("a:1", "b:1", "a:2", "b:2", "a:3")).toEqual(["b:2", "a:3"]);
   const streams = new ReplacedStreams();
   streams.onStream(envoy, "a:1", "b:1", false);

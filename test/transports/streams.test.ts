@@ -125,7 +125,7 @@ async function greetKeeping(raw: RawPeer, self: ReturnType<typeof newSigner>): P
   return { process };
 }
 
-test("TR-5 T22 a stranger may present itself and ask nothing else, and is not heard", async () => {
+test("RW-36 T22 a stranger may present itself and ask nothing else, and is not heard", async () => {
   const east = await PeerEnd.open();
   const self = newSigner();
   east.keep([]);
@@ -153,7 +153,7 @@ test("TR-5 T22 a stranger may present itself and ask nothing else, and is not he
   ]);
 });
 
-test("TR-5 a stranger that comes onto the roster has a link on the stream it holds", async () => {
+test("RW-36 a stranger that comes onto the roster has a link on the stream it holds", async () => {
   const east = await PeerEnd.open();
   const self = newSigner();
   east.keep([]);
@@ -167,7 +167,7 @@ test("TR-5 a stranger that comes onto the roster has a link on the stream it hol
   await east.events.first((one) => one.type === "say" && one.frame === "gossip", "say");
 });
 
-test("TR-5 strangers are few: the oldest makes room", async () => {
+test("RW-36 strangers are few: the oldest makes room", async () => {
   const east = await PeerEnd.open({ times: { silence: 60_000 } });
   east.keep([]);
   const all: RawPeer[] = [];
@@ -181,14 +181,14 @@ test("TR-5 strangers are few: the oldest makes room", async () => {
   expect(east.peers.stats()).toMatchObject({ open: 64, strangers: 64 });
 });
 
-test("TR-6 a killed peer's link is down as soon as its connection is", async () => {
+test("a killed peer's link is down as soon as its connection is", async () => {
   const [east, west] = await pair({ times: { silence: 60_000 } }, { times: { silence: 60_000 } });
   await west.close();
   expect(await east.unlinked(west.id)).not.toBe("no answer to keepalive");
   expect(textOfReply(await call(east, west.id, "x"))).toContain("unreachable");
 });
 
-test("TR-6 a peer that falls silent is noticed though its connection stands", async () => {
+test("a peer that falls silent is noticed though its connection stands", async () => {
   const east = await PeerEnd.open({ times: { silence: 600 } });
   const west = await PeerEnd.open();
   const wire = await Wire.to(west.port);
@@ -203,7 +203,7 @@ test("TR-6 a peer that falls silent is noticed though its connection stands", as
   expect(await lost).toEqual({ ok: false, why: "unreachable", perhapsDone: true });
 });
 
-test("TR-6 idle ends tell each other that they are there, and stay linked", async () => {
+test("idle ends tell each other that they are there, and stay linked", async () => {
   const east = await PeerEnd.open({ times: { silence: 900 } });
   const { raw, id } = await rawMember(east);
   const beats = (): number => raw.received.all.filter(({ case: kind }) => kind === "carried").length;
@@ -357,7 +357,7 @@ test("TR-9 T45 rubbish on the port, before TLS and inside it, harms nobody", asy
   expect(east.links(west.id)).toEqual(["up"]);
 });
 
-test("TR-10 a swapped certificate is shown to new connections, and open streams go on", async () => {
+test("a swapped certificate is shown to new connections, and open streams go on", async () => {
   const [east, west] = await pair();
   const fresh = await newTls();
   const before = await dialRaw(east.port);
@@ -373,7 +373,7 @@ test("TR-10 a swapped certificate is shown to new connections, and open streams 
   expect(east.links(west.id)).toEqual(["up"]);
 });
 
-test("TR-10 an unusable certificate is refused and changes nothing", async () => {
+test("an unusable certificate is refused and changes nothing", async () => {
   const east = await PeerEnd.open();
   const fresh = await newTls();
   east.keep([]);

@@ -1,7 +1,7 @@
 /**
  * An agent's connection to one bolt: unary calls, and one stream for check-ins, reports and pushes. The agent shows its
  * own key in the handshake. A bolt is known by the pin of its TLS key (TR-20) until it has once proven its own key, and
- * by that proof alone from then on (KE-1 to KE-3).
+ * by that proof alone from then on (KE-1, KE-2).
  *
  *   connecting --pinned, or proven--> up --error, too late, close--> down
  */

@@ -1,5 +1,5 @@
 /**
- * One call of gRPC on a stream of HTTP/2 (AG-21). A message is a zero (not compressed), its length in four bytes, and
+ * One call of gRPC on a stream of HTTP/2. A message is a zero (not compressed), its length in four bytes, and
  * its bytes; the status comes in the trailers, or in the headers of a call without any message.
  */
 import { constants, type ClientHttp2Stream, type IncomingHttpHeaders } from "node:http2";

@@ -33,7 +33,7 @@ export interface ClientOptions {
 const pinnedTls = { ca: [], rejectUnauthorized: false, ALPNProtocols: ["h2"], minVersion: "TLSv1.3" as const };
 /**
  * Before 3.5 OpenSSL sends a share for the first group alone, and some systems put P-384 there, which doubles what a
- * connection costs the bolt (TR-26). The bolt's own settings still say which groups it takes.
+ * connection costs the bolt. The bolt's own settings still say which groups it takes.
  */
 const groups = /^3\.[0-4]\./u.test(process.versions.openssl) ? { ecdhCurve: "X25519:P-256:P-384:P-521" } : {};
 /** The flow-control window. With HTTP/2's default of 64 KiB a large answer would take many round trips. */

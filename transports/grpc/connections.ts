@@ -96,7 +96,7 @@ export class Connections {
     };
   }
 
-  /** Protects the connection of a member or enrolled agent from eviction; the returned function ends that (AC-10). */
+  /** Protects the connection of a member or enrolled agent from eviction; the returned function ends that. */
   vouchFor(remote: string): () => void {
     return this.#slots.vouchFor(this.#open.get(remote)?.socket);
   }

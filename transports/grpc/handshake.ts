@@ -1,5 +1,5 @@
 /**
- * The first messages of a stream, from the side that dialled and from the side that accepted (TR-1, TR-3).
+ * The first messages of a stream, from the side that dialled and from the side that accepted (TR-1).
  *
  *   dialler                    acceptor
  *   hello               -->    is it of our spanner?

@@ -1,5 +1,5 @@
 /**
- * Decides whether the end of an agent's stream means that its machine may be gone (CK-8). It does not for an agent that
+ * Decides whether the end of an agent's stream means that its machine may be gone. It does not for an agent that
  * a timer starts for one run, nor when this process was stalled and its agents gave up on it.
  */
 

@@ -1,5 +1,5 @@
 /**
- * A stream between two bolts after its hello, the same at both ends (TR-5 to TR-9). It carries calls with ids and
+ * A stream between two bolts after its hello, the same at both ends (TR-7 to TR-9). It carries calls with ids and
  * timeouts in both directions, and one-way messages. It limits strangers, whose keys are not on the roster.
  *
  *   open --either side ends, silence, something that is no message--> ended: every call under way ends with it

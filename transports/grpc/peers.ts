@@ -1,6 +1,6 @@
 /**
  * Keeps one stream open between this bolt and each of its peers. Both sides dial; when a pair has two streams, the one
- * that the smaller key dialled stays, unless one leads to a process that is gone (TR-3 to TR-6). A stranger is a caller
+ * that the smaller key dialled stays, unless one leads to a process that is gone (TR-4). A stranger is a caller
  * that has proven a key which is not on the roster.
  *
  *   wanted --dial, address by address--> greeting --proven--> up --ended--> wait, longer each time --> dial ...

@@ -1,7 +1,7 @@
 /**
  * The port that peer bolts and agents call: TLS, HTTP/2, and bounds on connections. TLS ends here and not in grpc-js,
  * because grpc-js drops client certificates that no authority vouches for, or shows none of them; here the key of each
- * is read as soon as the handshake has proven it (TR-19). The certificate can be swapped while it listens (TR-10).
+ * is read as soon as the handshake has proven it (TR-19). The certificate can be swapped while it listens.
  */
 import { X509Certificate, constants } from "node:crypto";
 import { createServer, type Server as TcpServer, type Socket } from "node:net";
@@ -45,7 +45,7 @@ const probeAfterMs = 15_000;
 const closeMs = 1_000;
 const portCount = 65_536;
 /**
- * The kernel of a machine answers for an agent that hangs; only a ping finds that (CK-13). Each wakes this process, so
+ * The kernel of a machine answers for an agent that hangs; only a ping finds that. Each wakes this process, so
  * only so many agents get one this often.
  */
 const closePing = { everyMs: 15_000, answerMs: 20_000 };

@@ -1,5 +1,5 @@
 /**
- * Tells two machines with one key from one that came back while its old stream still seemed open (HN-6). An agent that
+ * Tells two machines with one key from one that came back while its old stream still seemed open. An agent that
  * was alive when its stream was replaced says so with its next one. Older agents do not: they show by two hosts that
  * take the stream from each other in turn.
  */

@@ -40,7 +40,7 @@ export function decode(bytes: Buffer): PeerMessage {
 
 /**
  * "I am still here": a reply to no call. Each side says it when it has said nothing else for a while, and neither side
- * answers it (TR-6).
+ * answers it.
  */
 export function keepalive(): PeerMessage {
   const value = create(CarriedSchema, { call: 0n, isReply: true });
@@ -56,7 +56,7 @@ const sizes = {
 
 /**
  * Bounds the streams of one connection, and its time without any. The ping removes dead connections; it is rare because
- * agents are many, and peer streams have a faster keepalive of their own (TR-6). The limit for sending allows a reply
+ * agents are many, and peer streams have a faster keepalive of their own. The limit for sending allows a reply
  * with a catalog to an agent; messages to peers are bounded where they are framed.
  */
 export const listenOptions: ChannelOptions = {

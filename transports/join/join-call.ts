@@ -1,6 +1,6 @@
 /**
  * A call to a join port: look the name up, connect, check the certificate's key against the pin, and only then send the
- * frame. Whether anything was sent decides whether the request may have been done (TR-11, TR-12).
+ * frame. Whether anything was sent decides whether the request may have been done (TR-11, TR-7).
  *
  *   name --> address allowed? --> TLS --> pin right? --> POST --> 200 and a frame
  *               | no                        | no                   | anything else

@@ -1,7 +1,7 @@
 /**
  * The multicast group of a spanner. One socket receives the group and shares its port with other bolts of this host; a
  * second one sends, so that our own datagrams can be recognized by their port. It never throws: where multicast does
- * not work, it reports that and keeps trying (TR-13, TR-14, TR-16).
+ * not work, it reports that and keeps trying.
  *
  *   joining --joined--> joined --error, or the interface went away--> waiting, longer each time --> joining
  *      '------------------------- refused by the system ----------------^

@@ -168,7 +168,7 @@ export function keyOf(number: number): KeyPair {
   return signatures.generate(seed);
 }
 
-/** A run without changes, which is not reported when the run before it was the same (EV-7). */
+/** A run without changes, which is not reported when the run before it was the same. */
 function quietRun({ catalog, version }: HeldPolicy): AppliedRun {
   const result = { counts: { ok: 1, changed: 0, failed: 0, skipped: 0 }, outcomes: [], error: null };
   const applied = { fingerprint: catalog?.fingerprint ?? "", policyVersion: version };

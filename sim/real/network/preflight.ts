@@ -1,4 +1,4 @@
-/** Checks that this machine can run a network of namespaces, before anything is created (RW-20). */
+/** Checks that this machine can run a network of namespaces, before anything is created. */
 import { accessSync, constants } from "node:fs";
 import { delimiter, isAbsolute, join } from "node:path";
 import type { Refusal } from "../../../src/core/kernel/refusal.ts";

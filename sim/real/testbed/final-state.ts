@@ -1,6 +1,6 @@
 /**
  * The final state of a run as facts that a simulated and a real run can both provide, and the differences between two
- * such states (RW-5).
+ * such states.
  */
 import type { ObservedBolt, ObservedRun } from "../../scenario/observed.ts";
 import { servedBy } from "../../scenario/state-check.ts";

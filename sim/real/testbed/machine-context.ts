@@ -15,7 +15,7 @@ export interface MachineContext {
   fail(oracle: string, bolt: string, text: string): void;
 }
 
-/** Reports a program that ended although no fault ended it. That is a violation (RW-6). */
+/** Reports a program that ended although no fault ended it. That is a violation. */
 export function reportEnd(ctx: MachineContext, machine: string, program: string, { status, err }: Ended): void {
   const lines = err.trim().split("\n");
   const cause = lines.findLast((line) => /^\w*(?:Error|Bug)\b/u.test(line)) ?? lines.at(-1) ?? "";

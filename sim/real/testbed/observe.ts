@@ -138,7 +138,7 @@ export class RealObserver implements ObservedRun {
 
   /**
    * The queries that members left unanswered at the last look. They are reported because a missing answer reads like an
-   * empty one, which satisfies many expectations (RW-10).
+   * empty one, which satisfies many expectations.
    */
   unanswered(): (readonly [bolt: string, query: string])[] {
     return [...this.#views].flatMap(([{ name, isPaused }, view]) =>

@@ -1,4 +1,4 @@
-/** Finds the parts of a scenario that real processes cannot play, before anything starts (RW-2). */
+/** Finds the parts of a scenario that real processes cannot play, before anything starts. */
 import { loadServerConfig } from "../../../src/adapters/config/find-config.ts";
 import type { Complaint, Path } from "../../../src/adapters/yaml/problem.ts";
 import type { RealNetwork } from "../../cli/report.ts";

@@ -1,6 +1,6 @@
 /**
  * The time of a scenario that real processes play. It passes as the true time does, but stands still while the
- * testbed waits for something, and never catches up: a slow machine stretches a scenario, and keeps its order (RW-4).
+ * testbed waits for something, and never catches up: a slow machine stretches a scenario, and keeps its order.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 

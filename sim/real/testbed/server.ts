@@ -40,8 +40,7 @@ export class RealServer {
   #resume: (() => void) | null = null;
   #isEndWanted = false;
   /**
-   * Whether it failed to start on its full disk. It is started again once there is room, as a service manager would
-   * (RW-11).
+   * Whether it failed to start on its full disk. It is started again once there is room, as a service manager would.
    */
   #waitsForRoom = false;
   #started: Promise<void> = Promise.resolve();

@@ -1,4 +1,4 @@
-/** Collects the contents of a backup: everything that a server cannot make again (BK-1). */
+/** Collects the contents of a backup: everything that a server cannot make again. */
 import { closeSync, existsSync, lstatSync, openSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { softwareVersion } from "../../core/kernel/software-version.ts";

@@ -35,7 +35,7 @@ export function namesInUse(dataDir: string): string[] {
 
 /**
  * Database copies may be all that is left of a primary, so they are set aside only when they belong to another user and
- * the restored server could not open them (BK-12).
+ * the restored server could not open them.
  */
 function foreignCopies(dataDir: string): string[] {
   const copies = statSync(join(dataDir, "copies"), { throwIfNoEntry: false });

@@ -1,4 +1,4 @@
-/** Unpacks a backup into a private folder, and checks that a server could start from it (BK-5). */
+/** Unpacks a backup into a private folder, and checks that a server could start from it. */
 import { chmodSync, existsSync, mkdirSync, readdirSync } from "node:fs";
 import { open, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";

@@ -1,5 +1,5 @@
 /**
- * The health checks of a server, as one list of findings (CK-1). A server makes the list from its status and from facts
+ * The health checks of a server, as one list of findings. A server makes the list from its status and from facts
  * that only its process knows, and sends it with the status. Servers of earlier releases send none, so the client makes
  * it from the status alone. A new check is a line in `runChecks`.
  */

@@ -1,4 +1,4 @@
-/** The checks of a server that has a standby or is one (CK-17). */
+/** The checks of a server that has a standby or is one. */
 import { wallText } from "../../core/kernel/time.ts";
 import { shortId } from "../wording/amount-text.ts";
 import { failedBy, ok, reloadCommand, type Finding } from "../status/finding.ts";
@@ -41,7 +41,7 @@ function linkFinding(
   const seen = boltIn(status, bolt);
   const isLinked = seen?.linkUp === true;
   const isAwaited = facts.awaited?.has(bolt ?? "") === true && facts.troubles?.has(bolt ?? "") !== true;
-  // SB-40: the row in which the partner agrees may still be on its way, or unable to arrive without a link.
+  // The row in which the partner agrees may still be on its way, or unable to arrive without a link.
   const isUndecided = state === "one-sided" && (isAwaited || !isLinked || awaitsFirstCopy(status, other));
   if (state !== "paired" && !isUndecided) {
     const line = role === "standby" ? `standby_of: [${status.name}]` : `standby: ${status.name}`;

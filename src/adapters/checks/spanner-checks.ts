@@ -1,4 +1,4 @@
-/** The checks of a bolt among others: isolation, multicast, roster, clocks, peers and drains (CK-5 to CK-7). */
+/** The checks of a bolt among others: isolation, multicast, roster, clocks, peers and drains. */
 import { wallText } from "../../core/kernel/time.ts";
 import { ageText, countText } from "../wording/amount-text.ts";
 import { isDrained } from "../status/bolt-state.ts";

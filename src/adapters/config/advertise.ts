@@ -1,4 +1,4 @@
-/** The address at which others reach a listener behind NAT or Docker: `HOST:PORT`, `HOST` or `:PORT` (CO-45). */
+/** The address at which others reach a listener behind NAT or Docker: `HOST:PORT`, `HOST` or `:PORT`. */
 import { z } from "zod";
 import { parseHostname } from "../../core/pattern/hostname.ts";
 import { isIpv4, isIpv6 } from "../yaml/ip-address.ts";

@@ -1,4 +1,4 @@
-/** The files of a policy as `.live/` shows them: without the values of secrets (SC-3). */
+/** The files of a policy as `.live/` shows them: without the values of secrets (SC-8). */
 import { isMap, isNode, isScalar, isSeq, parseDocument, type YAMLMap } from "yaml";
 import type { SourceFile } from "../../core/policy/policy.ts";
 import { hiddenText, maskOf } from "../../core/policy/secrets.ts";

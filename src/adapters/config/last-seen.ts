@@ -1,7 +1,7 @@
 /**
  * `last-seen.json` in the data directory keeps what a server last saw of its spanner: which bolt claims which patterns,
- * so that server.yaml can be checked while the server is down (CK-10); since when bolts are drained (CK-6); and which
- * warnings about envoys have no end in the journal yet (CK-2). Only checks read the file, so a lost or damaged one
+ * so that server.yaml can be checked while the server is down; since when bolts are drained; and which
+ * warnings about envoys have no end in the journal yet. Only checks read the file, so a lost or damaged one
  * counts as empty.
  */
 import { join } from "node:path";
@@ -51,7 +51,7 @@ export function claimsOf({ phase, self, bolts }: StatusJson): Claims | null {
   return { own: own.patterns, others: others.map((bolt) => ({ name: bolt.name, patterns: bolt.patterns })) };
 }
 
-/** A refusal for each new pattern that overlaps another bolt's. Patterns that are claimed already pass (AD-14). */
+/** A refusal for each new pattern that overlaps another bolt's. Patterns that are claimed already pass. */
 export function overlapsOf(wanted: readonly string[], { own, others }: Claims): (Refusal & { value: string })[] {
   return wanted
     .filter((value) => !own.includes(value))

@@ -1,4 +1,4 @@
-/** The section `peers` of server.yaml: its keys, and the checks that involve several of them (CO-46). */
+/** The section `peers` of server.yaml: its keys, and the checks that involve several of them. */
 import { z } from "zod";
 import type { PeerSettings } from "../../core/protocol/pair.ts";
 import { rowLimits } from "../../core/roster/row.ts";

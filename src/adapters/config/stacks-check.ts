@@ -214,7 +214,7 @@ function conflictProblems(items: readonly Item[], sectioned: ReadonlySet<string>
   });
 }
 
-/** Refuses values of variables that the schema would have refused in their place (CO-28). */
+/** Refuses values of variables that the schema would have refused in their place. */
 function valueProblems({ from, at, resource, written }: Item): Problem[] {
   if (resource === written) return [];
   const problem = (message: string, value: string): Problem[] => [

@@ -1,5 +1,5 @@
 /**
- * Declarations that cannot both hold on one machine (CO-26, CO-27): they contradict each other, or would undo each
+ * Declarations that cannot both hold on one machine: they contradict each other, or would undo each
  * other in every run. What only the machine knows, such as where links lead, is found by the run.
  */
 import { isAbsent, mergePair } from "../../core/policy/merge.ts";

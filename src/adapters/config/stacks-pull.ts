@@ -1,5 +1,5 @@
 /**
- * Fills stacks/ from a published policy (PO-28). The folder itself stays, as it may be a checkout or a mount. Nothing
+ * Fills stacks/ from a published policy. The folder itself stays, as it may be a checkout or a mount. Nothing
  * in it is touched before all new files are on its disk, and replaced or removed files are kept.
  *
  *   new files -> .pulls/TIME/new/ ;  old ones -> .pulls/TIME/ ;  new ones into place  (a failure moves all back)

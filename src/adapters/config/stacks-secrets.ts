@@ -1,6 +1,6 @@
 /**
  * The secrets of stacks/: checks where they are used, and keeps them out of the problems that a publish reports (SC-1,
- * SC-2). They are filled in like all variables. A resource lists those that it uses, so that its agent knows what to
+ * SC-8). They are filled in like all variables. A resource lists those that it uses, so that its agent knows what to
  * hide.
  */
 import { namesIn, unescapeBraces } from "../../core/policy/fill.ts";

@@ -1,5 +1,5 @@
 /**
- * Checks the templates of a crate, and gives each the variables that it uses (RS-41). They travel as `{{ name }}`, so
+ * Checks the templates of a crate, and gives each the variables that it uses. They travel as `{{ name }}`, so
  * bolts and agents fill, weigh and check them as any other text, and no bolt needs Liquid to serve a catalog.
  * A template that needs exact rendering also gets their notations, which travel in the same way.
  */

@@ -1,5 +1,5 @@
 /**
- * Reads stacks/: files in, a policy out, or every problem with file, line and column (CO-20 to CO-24).
+ * Reads stacks/: files in, a policy out, or every problem with file, line and column.
  *
  *   configcrates/NAME.vgo, each by itself -> envoys.d/, envoys.vgo -> each line with its crates -> one policy, bounded
  */
@@ -133,8 +133,7 @@ export function readStacks(
 }
 
 /**
- * Encodes the policy for older bolts if they would serve it correctly, and else marks it as needing `composedLevel`
- * (PO-21).
+ * Encodes the policy for older bolts if they would serve it correctly, and else marks it as needing `composedLevel`.
  */
 function atLowestLevel(policy: Policy, isComposed: boolean): Pick<StacksRead, "policy" | "bytes"> {
   // Older bolts also decode the crates that no line uses, so the limit applies to every crate.

@@ -1,7 +1,7 @@
 /**
  * Builds the chain from a certificate up to its root, and finds the faults for which clients would refuse it (RFC 5280,
  * 6.1), as far as the files of a server show them: a root that only clients have cannot be judged. Nothing here touches
- * the disk (SY-21, CK-4).
+ * the disk.
  */
 import { X509Certificate } from "node:crypto";
 import { isIPv4, isIPv6 } from "node:net";

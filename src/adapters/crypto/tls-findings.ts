@@ -1,6 +1,6 @@
 /**
  * The health checks of TLS: the server's certificate along its whole chain, and whether the server could start with the
- * files on disk (CK-4).
+ * files on disk.
  */
 import { X509Certificate } from "node:crypto";
 import { wallText } from "../../core/kernel/time.ts";

@@ -1,4 +1,4 @@
-/** Finds mistyped IPv4 addresses, which would pass for host names or for other addresses (IN-4). */
+/** Finds mistyped IPv4 addresses, which would pass for host names or for other addresses. */
 import { isIP } from "node:net";
 
 /** A sentence for `10.0.0.256`, `192.168.1`, `010.0.0.1` and `10.0.0.1O`; undefined for names and addresses. */

@@ -1,6 +1,6 @@
 /**
  * Reads the values on the command line of any program before its command runs. The placeholder in the help says what a
- * value is, so a new `--out <file>` or `--to <url>` is read like all others (IN-2, IN-4, IN-7).
+ * value is, so a new `--out <file>` or `--to <url>` is read like all others.
  */
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";

@@ -1,4 +1,4 @@
-/** Parses dates and times that people type. Neither the order of day and month nor a local zone is guessed (IN-5). */
+/** Parses dates and times that people type. Neither the order of day and month nor a local zone is guessed. */
 import { parseWallText } from "../../core/kernel/time.ts";
 
 const form = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d)(?:(:\d\d)(?:[.,](\d{1,9}))?)? ?(Z|UTC|GMT|[+-][\d:]+)?)?$/iu;

@@ -1,4 +1,4 @@
-/** Finds slips in paths that people type: spellings that name another place than their writer means (IN-2). */
+/** Finds slips in paths that people type: spellings that name another place than their writer means. */
 import { isPrintable } from "../../core/kernel/text.ts";
 import { notUtf8, undecoded } from "./text.ts";
 

@@ -1,4 +1,4 @@
-/** Decodes the text in people's files and pipes: UTF-8, or UTF-16 as Windows saves it (IN-1). */
+/** Decodes the text in people's files and pipes: UTF-8, or UTF-16 as Windows saves it. */
 import { isUtf8 } from "node:buffer";
 
 export interface DecodedText {

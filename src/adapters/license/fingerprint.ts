@@ -1,7 +1,7 @@
 /**
  * Gathers the parts that identify this machine for a license: machine id, hardware address, TLS CA. They do not depend
  * on the state of the network, so a server can start before it. src/core/rooms/license/machine.ts makes the fingerprint
- * of them. Carries SY-7 and SY-17.
+ * of them. Carries SY-17.
  */
 import { readFileSync, readdirSync, realpathSync } from "node:fs";
 import { networkInterfaces, type NetworkInterfaceInfo } from "node:os";

@@ -1,5 +1,5 @@
 /**
- * Shares the connection slots of one port among source addresses, so that no source can take them all (AC-9, AC-10). A
+ * Shares the connection slots of one port among source addresses, so that no source can take them all (AC-9). A
  * connection is anonymous until `vouchFor` says that its caller is known. Only anonymous connections count against
  * their source, and only they are closed to make room, so any number of enrolled machines may share one address.
  */

@@ -1,4 +1,4 @@
-/** Matches the lines of a file by their first words (RS-23). Runs and the check of a policy share it. */
+/** Matches the lines of a file by their first words. Runs and the check of a policy share it. */
 import { isIPv6 } from "node:net";
 
 /** The characters that end a word. All others continue it, as in a path, a hostname or a pattern. */

@@ -1,6 +1,6 @@
 /**
  * Decides whether to trust a server.yaml that was found in the working folder. The file says where the admin token is
- * sent and how a server uses its rights, so only users with those rights may be able to write it (SY-18). A file named
+ * sent and how a server uses its rights, so only users with those rights may be able to write it. A file named
  * with `--config` was chosen on purpose, and is always trusted.
  */
 import { quoted } from "../../core/kernel/text.ts";

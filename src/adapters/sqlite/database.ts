@@ -99,7 +99,7 @@ export class Database {
 
   /**
    * Why the database could not be opened again and written now; null when it could. Rewrites a page without a change
-   * and checkpoints the whole WAL, because a failed sync may have damaged it (ST-20).
+   * and checkpoints the whole WAL, because a failed sync may have damaged it.
    */
   checkRecovery(): string | null {
     try {

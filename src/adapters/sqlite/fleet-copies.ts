@@ -1,4 +1,4 @@
-/** The copies of other bolts' fleets in the database: a record for each head, and one for each chunk (ST-24). */
+/** The copies of other bolts' fleets in the database: a record for each head, and one for each chunk. */
 import { decodeRows, encodeRows } from "../../core/fleet-model/fleet-row.ts";
 import { chunkRowsMax } from "../../core/fleet-model/fleet-tree.ts";
 import { Malformed } from "../../core/kernel/bytes.ts";

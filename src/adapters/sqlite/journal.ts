@@ -1,6 +1,6 @@
 /**
  * Loads pages of the journal. Its records have a hash in place of a checksum, and are returned unchecked, only cut to
- * size: a changed record must not keep a server from starting, and `audit verify` names it (ST-21).
+ * size: a changed record must not keep a server from starting, and `audit verify` names it.
  */
 import { toHex } from "../../core/kernel/hex.ts";
 import { isMoment } from "../../core/protocol/journal-chain.ts";

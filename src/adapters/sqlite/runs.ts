@@ -1,4 +1,4 @@
-/** Loads runs from the database: builds the SQL of a query, and returns a page (CV-6). */
+/** Loads runs from the database: builds the SQL of a query, and returns a page. */
 import { Malformed } from "../../core/kernel/bytes.ts";
 import { envoyIdOf, idBytes } from "../../core/kernel/id.ts";
 import { decodeRun, statuses } from "../../core/fleet-model/run-codec.ts";
@@ -8,7 +8,7 @@ import type { Connection, Value } from "./binding.ts";
 import { DamagedRecord } from "./columns.ts";
 import { readRun } from "./records.ts";
 
-/** A page of runs. Damaged records are left out (ST-15). */
+/** A page of runs. Damaged records are left out. */
 export function loadRuns(
   connection: Connection,
   query: StoredRunQuery,

@@ -1,5 +1,5 @@
 /**
- * Reads a table page by page in the order of its keys, to make a standby's copy (ST-26). `scanRecords` runs in the
+ * Reads a table page by page in the order of its keys, to make a standby's copy. `scanRecords` runs in the
  * store's thread, and `scanPage` turns its records into writes in the server's thread.
  */
 import type { CopiedTable, ScanQuery } from "../../core/protocol/copy.ts";

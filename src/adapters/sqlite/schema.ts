@@ -8,7 +8,7 @@ export const applicationId = 0x5669_676f;
 
 /** The layout of a new database. */
 export const schemaVersion = 6;
-/** The layout with `logTable`, which is made with its first entry (ST-25). No newer layout is opened (ST-9). */
+/** The layout with `logTable`, which is made with its first entry. No newer layout is opened (ST-9). */
 export const loggedVersion = 7;
 
 const checksum = "checksum BLOB NOT NULL CHECK (length(checksum) = 16)";
@@ -65,7 +65,7 @@ const bytes = "coalesce(?, x'')";
 
 /**
  * Each statement writes one record, and overwrites an existing one where the rules of `Write` say so. Placeholders have
- * no numbers: some releases of Node treat numbers as names (ST-19).
+ * no numbers: some releases of Node treat numbers as names.
  */
 export const statements = {
   row: `INSERT INTO log_row (id, payload, signature, judged, checksum) VALUES (?, ${bytes}, ?, ?, ?)

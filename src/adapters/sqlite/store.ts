@@ -1,5 +1,5 @@
 /**
- * The durable store of a server: `db/vigo.db`, owned by a thread of its own (ST-1 to ST-12). Outcomes come in the
+ * The durable store of a server: `db/vigo.db`, owned by a thread of its own (ST-1 to ST-10). Outcomes come in the
  * order of the calls, each once; after the end of the store or of its thread every commit fails with "stopped".
  *
  *   open --a commit fails--> failed (reads go on)        open or failed --close--> closed
@@ -55,7 +55,7 @@ export interface StoreStats {
   readonly failure: StoreFailure | null;
   /** The cause in words, for the log; null while commits succeed. */
   readonly why: string | null;
-  /** Whether a query has left out a run that is damaged (ST-15). */
+  /** Whether a query has left out a run that is damaged. */
   readonly hasDamagedRuns: boolean;
 }
 

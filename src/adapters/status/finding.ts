@@ -1,4 +1,4 @@
-/** The result of one check, as `doctor`, `status`, log, metrics and the pages show it (CK-1). */
+/** The result of one check, as `doctor`, `status`, log, metrics and the pages show it. */
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import type { Json } from "./json.ts";
 import type { findingSchema } from "./status-json.ts";

@@ -31,7 +31,7 @@ export function primaryLines(status: StatusJson, primary: PrimaryJson): readonly
   return [first, ...(primary.asking === 0 ? [] : [asked]), ["its copy", keptText(primary)], license];
 }
 
-/** The seats that this server's own license has left, and the machines that a promotion would bring (SB-21). */
+/** The seats that this server's own license has left, and the machines that a promotion would bring. */
 export function seatsFor(status: StatusJson, { bolt }: PrimaryJson): { room: number; coming: number } {
   const envoysOf = (key: string | null): number => boltIn(status, key)?.counters.envoys ?? 0;
   const { nodes, stage } = status.licence;
@@ -47,7 +47,7 @@ export const unpairedTexts: Readonly<Record<Exclude<PartnerJson["state"], "paire
   gone: "was removed",
 };
 
-/** A seed shows that both name each other; with `sync: one` the rows that say so wait for its end (SB-40). */
+/** A seed shows that both name each other; with `sync: one` the rows that say so wait for its end. */
 export function awaitsFirstCopy({ pair }: StatusJson, other: PartnerJson | PrimaryJson): boolean {
   const isSeeding = "copy" in other ? other.copy?.isSeeding === true : pair?.sending?.state === "seeding";
   return other.state === "one-sided" && isSeeding;

@@ -1,4 +1,4 @@
-/** Cuts journal records into pages, the same way for every store, and selects them from records in memory (ST-21). */
+/** Cuts journal records into pages, the same way for every store, and selects them from records in memory. */
 import { encodeUtf8 } from "../../core/kernel/utf8.ts";
 import { journalLimits, type JournalPage, type JournalQuery, type JournalRecord } from "../../core/protocol/journal.ts";
 

@@ -1,5 +1,5 @@
 /**
- * The runs of a store in memory (CV-6), by envoy and number; a later write replaces a run and keeps its position. Each
+ * The runs of a store in memory, by envoy and number; a later write replaces a run and keeps its position. Each
  * write also deletes runs: those among the eight oldest that are older than the write's `forgetMs`, and those of its
  * envoy beyond the newest hundred.
  */

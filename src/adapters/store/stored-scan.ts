@@ -1,6 +1,6 @@
 /**
  * Turns stored state back into the writes that would make it, each with a key, and cuts them into pages. A standby's
- * copy is made of these (ST-26).
+ * copy is made of these.
  */
 import { compareText, sorted } from "../../core/kernel/collections.ts";
 import type { CopiedTable, ScanQuery } from "../../core/protocol/copy.ts";

@@ -1,5 +1,5 @@
 /**
- * The number filters of exact templates (RS-39). They compute with fractions of whole numbers, as on paper: in binary
+ * The number filters of exact templates. They compute with fractions of whole numbers, as on paper: in binary
  * 100 times 0.29 is below 29, and whole numbers beyond 2^53 lose their last digits.
  */
 import type { Context } from "liquidjs";

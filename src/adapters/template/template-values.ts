@@ -1,5 +1,5 @@
 /**
- * Truth, comparison and lookup of values in templates (RS-39). The variables of a policy are texts: each prints as it
+ * Truth, comparison and lookup of values in templates. The variables of a policy are texts: each prints as it
  * was written, but in conditions "false" is false and "80" is a number.
  */
 import { Context, defaultOperators, toValue, toValueSync, type Operators } from "liquidjs";

@@ -1,4 +1,4 @@
-/** A template of a file: read when a policy is published, and rendered on the machine (RS-38). */
+/** A template of a file: read when a policy is published, and rendered on the machine (RS-40). */
 import { createContext, Script } from "node:vm";
 import { analyzeSync, LiquidError, type Template as Part } from "liquidjs";
 import { unpackValue } from "../../core/policy/variable-value.ts";

@@ -1,6 +1,6 @@
 /**
  * The output of a command: plain rows, the columns of its table, a name for each row, and the JSON value of the whole.
- * Any listing can be printed in any format (CN-1); sorting and filtering come first (CN-2).
+ * Any listing can be printed in any format; sorting and filtering come first.
  */
 import { done, refused, type Outcome } from "../../core/kernel/refusal.ts";
 import { closestWord } from "../../core/kernel/text.ts";

@@ -1,4 +1,4 @@
-/** Moments in output: as ages in tables (CL-27), and in RFC 3339 beside the milliseconds in JSON (CL-28). */
+/** Moments in output: as ages in tables, and in RFC 3339 beside the milliseconds in JSON. */
 import { wallText } from "../../core/kernel/time.ts";
 import { ageText } from "../wording/amount-text.ts";
 import type { Column } from "./listing.ts";

@@ -1,5 +1,5 @@
 /**
- * Prints a changing text (CN-5): on a terminal log-update redraws it in place, within the size of the terminal; other
+ * Prints a changing text: on a terminal log-update redraws it in place, within the size of the terminal; other
  * outputs get a new copy after each change.
  */
 

@@ -1,4 +1,4 @@
-/** Formats a refusal for a terminal (CN-4). One without advice may get the usual next step of its code (CL-35). */
+/** Formats a refusal for a terminal. One without advice may get the usual next step of its code. */
 import { errorOf, hasTrait } from "../../core/kernel/errors/catalog.ts";
 import { sanitizeForTerminal } from "../../core/kernel/text.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";

@@ -56,7 +56,7 @@ const countColumns = ["CONVERGED", "DEGRADED", "FAILED"];
 /** While the table is too wide, these columns are left to `-o wide`, in this order. */
 const spareColumns = ["CONNECTION", "KEY", "LAST SEEN"];
 
-/** The counts of each bolt without `-o wide`, in 100 columns (CK-11). */
+/** The counts of each bolt without `-o wide`, in 100 columns. */
 function statusColumns(bolts: readonly BoltJson[]): readonly Column<BoltJson>[] {
   const widthOf = ({ name, of, wide }: Column<BoltJson>): number =>
     wide === true ? 0 : 2 + Math.max(name.length, ...bolts.map((bolt) => of(bolt).length));
@@ -105,7 +105,7 @@ function releasedStatus({ marks, linkUp, ageMs }: SightingJson): string {
   return [...self, ...(others.length > 0 ? others : [isKnown ? "fresh" : "unknown"])].join(", ");
 }
 
-/** No count is known for a bolt without a heartbeat and without a last known fleet (FT-11). */
+/** No count is known for a bolt without a heartbeat and without a last known fleet. */
 export function counterText({ ageMs, counters }: BoltJson, name: keyof Counters): string {
   return ageMs === null ? "?" : String(counters[name]);
 }

@@ -1,4 +1,4 @@
-/** Words commander's usage errors like all other refusals (CN-10). */
+/** Words commander's usage errors like all other refusals. */
 import { refusalText } from "./refusal-text.ts";
 
 /** A usage error of commander as a refusal on one line; for its `outputError`. */

@@ -1,5 +1,5 @@
 /**
- * Where a value may have several forms (a zod union, RD-5), finds the form that its writer most likely meant: the one
+ * Where a value may have several forms (a zod union), finds the form that its writer most likely meant: the one
  * with the fewest keys that are neither known nor a typo of a known one, then with the fewest wrong words, then with
  * the fewest mistakes.
  */

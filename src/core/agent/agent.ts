@@ -7,11 +7,11 @@
  *   enrolled:  idle --due--> requesting --same, policy--> reporting runs, one by one --noted--> idle
  *                                       --show--> requesting, with the receipt
  *                                       --wait, refused, no reply--> idle, longer each time
- *   saving --the disk is full--> idle, with the earlier assignment (EV-10)
+ *   saving --the disk is full--> idle, with the earlier assignment (AG-19)
  *
  * After three requests in a row without a reply its owner counts as gone, and at once if it left the spanner (PL-26):
  * from then on each contact also sends an adoption request to the next bolt of the fallback list. An owner that is back
- * serves the agent again within an interval, even from a new address, which the fallback bolts pass on (EV-11).
+ * serves the agent again within an interval, even from a new address, which the fallback bolts pass on.
  */
 import { ofMs, toMs, type Micros } from "../kernel/time.ts";
 import { Random } from "../kernel/random.ts";
@@ -78,9 +78,9 @@ export class Agent implements AgentMachine {
   #isPushed = false;
   /** Whether any contact has come to an end since the start. */
   #hasTried = false;
-  /** Whether the owner has a standby, which is asked after the first request without a reply (SB-31). */
+  /** Whether the owner has a standby, which is asked after the first request without a reply. */
   #hasStandby = false;
-  /** An agent with `isOnce` asks all fallback bolts without a pause, until its owner has served it (EV-19). */
+  /** An agent with `isOnce` asks all fallback bolts without a pause, until its owner has served it (EV-4). */
   #isInHurry: boolean;
   #failures = 0;
   #redirects = 0;
@@ -308,7 +308,7 @@ export class Agent implements AgentMachine {
     }
   }
 
-  /** A fallback bolt may know where the owner is, or that the envoy was taken out; else see EV-19 and EV-20. */
+  /** A fallback bolt may know where the owner is, or that the envoy was taken out (EV-4). */
   #onFallbackRefusal(reply: Rejected, saved: SavedEnrollment, now: Micros): readonly AgentEffect[] {
     if (reply.refusal.code === envoyTakenOut) return this.#onOwnerRefusal(reply, saved, now);
     if (reply.type !== "wait") return this.#isInHurry ? this.#tryFallback(saved, now) : this.#retryLater(now);

@@ -82,7 +82,7 @@ export function enrollmentAfterCheckIn(saved: SavedEnrollment, list: SignedFallb
   return { assignment: saved.assignment, fallback: isNewer ? list : saved.fallback, isRemoved: false };
 }
 
-/** Whether its fallback list is that of another bolt, which may name bolts that the owner would not (KE-9). */
+/** Whether its fallback list is that of another bolt, which may name bolts that the owner would not (KE-8). */
 export function hasForeignList({ fallback, receipt }: SavedEnrollment): boolean {
   return fallback !== null && fallback.message.issuer !== receipt.message.placement.owner;
 }

@@ -1,5 +1,5 @@
 /**
- * Delays between two contacts of an agent (EV-2, EV-4): a random moment of a span, so that agents with one interval do
+ * Delays between two contacts of an agent: a random moment of a span, so that agents with one interval do
  * not come at once.
  */
 import { millisecondUs, ofMs, type Micros } from "../kernel/time.ts";

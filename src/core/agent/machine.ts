@@ -23,7 +23,7 @@ export interface SavedEnrollment {
   readonly assignment: SignedAssignment;
   readonly receipt: SignedReceipt;
   readonly fallback: SignedFallback | null;
-  /** An operator took it out, as its owner has said: it turns to no other bolt (EV-14). */
+  /** An operator took it out, as its owner has said: it turns to no other bolt. */
   readonly isRemoved: boolean;
 }
 

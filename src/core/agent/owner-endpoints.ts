@@ -1,5 +1,5 @@
 /**
- * The endpoints at which an agent tries to reach its owner (EV-11). A bolt may have moved or got another TLS key since
+ * The endpoints at which an agent tries to reach its owner. A bolt may have moved or got another TLS key since
  * it placed the agent: then the endpoint in the assignment is out of date, and the other bolts know the current one.
  */
 import type { BoltEndpoint, Endpoint } from "../fleet-model/statement.ts";

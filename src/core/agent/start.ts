@@ -1,6 +1,6 @@
 /**
  * Plans an agent's first check-in after a start, and how long it holds back its first run. The policy on its disk may
- * be outdated (EV-17), or may be what ended the agent in the middle of a run (EV-15).
+ * be outdated, or may be what ended the agent in the middle of a run (EV-15).
  */
 import { toMs, type Micros } from "../kernel/time.ts";
 import type { Random } from "../kernel/random.ts";

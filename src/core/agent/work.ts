@@ -3,9 +3,9 @@
  * needs a bolt: a machine without any connection is kept as its last policy says (EV-6).
  *
  *   idle --begin--> applying --applied--> idle        policy or push meanwhile: once more afterwards
- *            applying --its version is withdrawn--> told to end before its next resource (PO-33)
+ *            applying --its version is withdrawn--> told to end before its next resource
  *   a policy that it cannot read --> it goes on with the one it holds, and every run says so (SK-5)
- *   held --its bolt has answered--> idle              after each start (EV-17)
+ *   held --its bolt has answered--> idle              after each start
  *        --no answer in time--> idle                  unless the start follows an unfinished run (EV-15)
  */
 import { codedLine } from "../kernel/refusal.ts";
@@ -236,7 +236,7 @@ function withRefusal(applied: AppliedRun, { why, version }: RefusedPolicy): Appl
   return { ...withFailure(applied, "policy", why), refusedPolicy: version };
 }
 
-/** The first run, one that changed something, and one with another result than the one before (EV-7). */
+/** The first run, one that changed something, and one with another result than the one before. */
 function isWorthReporting(applied: AppliedRun, before: Run | null): boolean {
   if (before === null || applied.counts.changed > 0 || before.counts.changed > 0) return true;
   // The operator behind a push wants to know why it fails now.

@@ -5,7 +5,7 @@
  *
  *   input -> the room's handler -> effects, facts, new rows -> facts to all rooms -> ... -> quiet -> effects out
  *
- * Carries BO-1 to BO-9 (docs/rules/BOLT.md).
+ * Carries BO-2 to BO-9 (docs/rules/BOLT.md).
  */
 import { assertNever, Bug, required } from "../kernel/assert.ts";
 import { after, sooner, wallText, isDue, type Deadline, type Micros } from "../kernel/time.ts";

@@ -1,5 +1,5 @@
 /**
- * Sends one question to several members and collects their replies for a room (BO-17). Such a gathering is identified
+ * Sends one question to several members and collects their replies for a room. Such a gathering is identified
  * by the incoming call that the room will answer with the result.
  *
  *   asked --beyond the bounds of its kind--> BUSY

@@ -103,7 +103,7 @@ function keyringOf(world: SharedWorld, source: KeyringSource, listens: boolean, 
   }
 }
 
-/** A removed bolt goes on connecting, and is refused each time, until its removal is undone (AD-23). */
+/** A removed bolt goes on connecting, and is refused each time, until its removal is undone. */
 function holdsStreams(phase: Phase): boolean {
   return phase === "member" || phase === "leaving" || phase === "orphaned" || phase === "removed";
 }

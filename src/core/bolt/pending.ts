@@ -1,7 +1,7 @@
 /**
  * Keeps track of what a bolt waits for. Each disk operation has a ticket and each call a number, which leads from the
  * outcome back to the room that asked and to its continuation (plain data that says what to do next). Tickets complete
- * in the order in which they were issued (BO-1).
+ * in the order in which they were issued.
  *
  * The outbox, which collects the effects, facts and new rows of one step, is here too. All state is plain and bounded.
  */

@@ -171,7 +171,7 @@ export class BoltRoomContext implements RoomContext<Required<Continuations>> {
   }
 
   switchSpanner(rows: readonly SignedRow[], continuation: Tagged): void {
-    // Rows without their ancestors would wait for ever in an empty roster: they are not stored (BO-5).
+    // Rows without their ancestors would wait for ever in an empty roster: they are not stored.
     const complete = Roster.create().merge(rows).merged;
     const operation = { room: this.#room, continuation };
     const waiting = { type: "rows", operation, resetsRoster: true, rows: complete, profiles: [] } as const;

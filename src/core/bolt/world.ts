@@ -182,8 +182,7 @@ export interface RowRateImage {
  * The rate limit on rows from other bolts (BO-12, T25). Rows are rare and kept for ever, so each is charged to a slowly
  * refilled budget of its author. When that is used up, the row is charged to a separate budget of the bolt that passes
  * it on. Honest bolts thus store only a bounded part of a flooded log, and other authors' rows that name that part need
- * not wait for it. A row over both limits is dropped, with all rows that name it; a later exchange fetches them
- * (GS-26).
+ * not wait for it. A row over both limits is dropped, with all rows that name it; a later exchange fetches them.
  */
 export class RowRate {
   readonly #written: RateLimits;

@@ -126,7 +126,7 @@ function onHead(sender: Sender, copy: CopyHead | null): void {
 function compare(sender: Sender, copy: CopyHead, logged: Position | undefined, view: SenderView): void {
   const isBehind = view.head !== null && leadsTo(copy.position, view.head, view.history, logged);
   [sender.acknowledged, sender.isHeard, sender.isCopyAhead] = [isBehind ? copy.position : null, true, false];
-  // SB-29: the seed was finished, and only the reply was lost. Another seed would replace `.previous`.
+  // SB-10: the seed was finished, and only the reply was lost. Another seed would replace `.previous`.
   if (copy.position.digest === sender.finishing) sender.reseed = null;
   if (sender.reseed === "ordered" || (isBehind && sender.reseed !== null)) return beginSeed(sender);
   if (isBehind) {

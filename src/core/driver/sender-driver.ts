@@ -75,7 +75,7 @@ export class SenderDriver {
   status(): Pick<SendingStatus, "standby" | "isLinked" | "state" | "problem" | "acknowledged" | "behindSinceMs"> {
     const { acknowledged, problem, isHeard } = this.state;
     const isBehind = acknowledged !== null && acknowledged.number !== this.#store.head?.number;
-    // SB-19: the copy is behind since the oldest write that it lacks, or since the standby fell silent.
+    // The copy is behind since the oldest write that it lacks, or since the standby fell silent.
     const writtenMs = isBehind ? (this.#oldest ?? acknowledged).wallMs : Infinity;
     const sinceMs = Math.min(writtenMs, isHeard || acknowledged === null ? Infinity : this.#unlinkedMs);
     return {

@@ -19,8 +19,7 @@ export class WallReadings {
   }
 
   /**
-   * Whether the clock was set ahead, or the computer slept, since the last reading. Something may then have expired
-   * (BO-18).
+   * Whether the clock was set ahead, or the computer slept, since the last reading. Something may then have expired.
    */
   hasJumped(clock: Ports["clock"]): boolean {
     return clock.wallMs() - toMs(clock.now()) > this.#leadMs + jumpMs;

@@ -31,7 +31,7 @@ export const boltGone = "BOLT_GONE";
 /** Refusal: the server is in no spanner; its own agents take that like no reply (PL-26). */
 export const notAMember = "NOT_A_MEMBER";
 
-/** Refusal: an operator took the envoy out of the fleet, so its agent asks no other bolt to adopt it (EV-14). */
+/** Refusal: an operator took the envoy out of the fleet, so its agent asks no other bolt to adopt it. */
 export const envoyTakenOut = "ENVOY_REMOVED";
 /** Only a bolt that is out of the spanner has placed the agent, and an operator has to admit it. */
 export const envoyUnconfirmed = "ENVOY_UNCONFIRMED";
@@ -91,7 +91,7 @@ export type AgentReply =
       readonly version: number;
       /** Null: no line of the policy matches this hostname, and the machine is left as it is. */
       readonly catalog: Catalog | null;
-      /** The recent versions that rollbacks have withdrawn, if there are any; a run of one is to end (PO-33). */
+      /** The recent versions that rollbacks have withdrawn, if there are any; a run of one is to end. */
       readonly withdrawn?: readonly number[];
     } & ServedReply)
   | { readonly type: "file-part"; readonly bytes: Uint8Array }
@@ -130,7 +130,7 @@ export interface ServedReply {
   /** After a restart of this bolt, agents spread their reconnects over this time. */
   readonly spreadMs: number;
   readonly fallback: SignedFallback | null;
-  /** The first other bolt of its fallback list can take over at any time, so the agent watches this one (SB-31). */
+  /** The first other bolt of its fallback list can take over at any time, so the agent watches this one. */
   readonly hasStandby?: true;
   /** The bolt does not have the last reported run. */
   readonly wantsRun: boolean;
@@ -196,7 +196,7 @@ export function softwareKey({ level, version, authors = "" }: Software): string 
 
 /**
  * The longest pause of an agent that does not reach its bolt: a minute, so that a site is whole soon after an outage,
- * unless the bolt's agents are too many for that (PL-31).
+ * unless the bolt's agents are too many for that.
  */
 export function retryMsMax(intervalMs: number, spreadMs: number): number {
   return Math.min(intervalMs, Math.max(60_000, 2 * spreadMs));

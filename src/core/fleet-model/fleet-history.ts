@@ -1,7 +1,6 @@
 /**
  * A fleet with its changes of the last minutes: a bolt with an older version gets only the difference, and each of
- * these versions can be read again. Kept by the author of a fleet, and by each bolt with a copy for the steps it took
- * (FT-3).
+ * these versions can be read again. Kept by the author of a fleet, and by each bolt with a copy for the steps it took.
  */
 import type { Micros } from "../kernel/time.ts";
 import { sorted } from "../kernel/collections.ts";

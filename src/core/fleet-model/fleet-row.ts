@@ -1,7 +1,6 @@
 /**
  * The row of one served envoy, as its bolt sends it to all others. Rows are frozen and carry the hash of their bytes,
- * so they are shared and never hashed again. The last-seen time is not part of a row: it changes at every check-in
- * (FT-1).
+ * so they are shared and never hashed again. The last-seen time is not part of a row: it changes at every check-in.
  */
 import { decoding, Malformed, Reader, Writer } from "../kernel/bytes.ts";
 import { sha256Hex } from "../kernel/digest.ts";

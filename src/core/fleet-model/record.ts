@@ -104,7 +104,7 @@ export function isEnrolling(state: EnvoyState): boolean {
 }
 
 /**
- * The bolt where a misplaced envoy belongs, by a pin or a pattern (RE-1). Changes of the roster never move an envoy
+ * The bolt where a misplaced envoy belongs, by a pin or a pattern. Changes of the roster never move an envoy
  * (PL-15): it is listed as misplaced, and moved when an operator orders it.
  */
 export interface Misplaced {
@@ -131,7 +131,7 @@ export const envoyNaming = "its hostname, its key, or ten or more digits that be
 
 /**
  * The beginning of a key: at least ten digits, as tables show. Hostnames such as `db01` or `cafe` are hex digits too,
- * and with fewer digits an order for such a machine could hit another one whose key begins so by chance (QU-6).
+ * and with fewer digits an order for such a machine could hit another one whose key begins so by chance.
  */
 const beginning = /^[0-9a-f]{10,63}$/u;
 

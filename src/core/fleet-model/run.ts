@@ -77,7 +77,7 @@ export type EnvoyStatus = "no-data" | "converged" | "degraded" | "failed";
 /** `diverged`: three runs in a row changed something. */
 export type Drift = "none" | "changed" | "diverged";
 
-/** Health of an envoy by its reported runs (CV-1 to CV-4). */
+/** Health of an envoy by its reported runs. */
 export interface Health {
   readonly status: EnvoyStatus;
   readonly drift: Drift;
@@ -100,7 +100,7 @@ export const noHealth: Health = {
   fingerprint: "",
 };
 
-/** The check-in state of an envoy, and whether an operator's push waits for it (CV-9). */
+/** The check-in state of an envoy, and whether an operator's push waits for it. */
 export interface Presence {
   /** Last-seen time by the bolt's wall clock; 0: never. */
   readonly seenMs: number;
@@ -110,7 +110,7 @@ export interface Presence {
   readonly isPushed: boolean;
 }
 
-/** The place of a run in lists: the newest first, in the same order on every bolt, so that lists merge (CV-7). */
+/** The place of a run in lists: the newest first, in the same order on every bolt, so that lists merge. */
 export interface RunPosition {
   readonly startedMs: number;
   readonly envoy: EnvoyId;

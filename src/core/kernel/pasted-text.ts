@@ -1,4 +1,4 @@
-/** Cleans a pasted text of the characters that mail clients, chats and editors add (IN-6, IN-7). */
+/** Cleans a pasted text of the characters that mail clients, chats and editors add. */
 import { fromHex } from "./hex.ts";
 import { decodeUtf8 } from "./utf8.ts";
 

@@ -3,7 +3,7 @@
  *
  * An envoy is added for the moment at which it would count as offline, and a check-in does not move it. When its slot
  * is due and the envoy has checked in since, the caller adds it again for a later moment. So neither a check-in nor an
- * empty second costs anything here (CV-8).
+ * empty second costs anything here.
  */
 import { required } from "./assert.ts";
 

@@ -1,6 +1,6 @@
 /**
  * Parses glob patterns for hostnames, and matches hostnames against them. A pattern that no valid hostname can match is
- * refused like a misspelt one, because a bolt that claimed it would never get an envoy. Carries PA-3, PA-4 and PA-5.
+ * refused like a misspelt one, because a bolt that claimed it would never get an envoy. Carries PA-5.
  */
 import { memoizedByText } from "../kernel/collections.ts";
 import { done, refused, type Outcome, type Refusal } from "../kernel/refusal.ts";

@@ -1,7 +1,7 @@
 /**
  * The grammar of hostnames (RFC 1123 section 2.1, lengths of RFC 1035): labels of 1 to 63 letters, digits and
  * hyphens, no hyphen at either end of a label, 253 characters in all, no trailing dot. International names come in
- * their ASCII form (xn--...). Only what passes here is ever routed, stored or matched (T31). Carries PA-1 and PA-2.
+ * their ASCII form (xn--...). Only what passes here is ever routed, stored or matched (T31). Carries PA-1.
  */
 import { done, refused, type Outcome } from "../kernel/refusal.ts";
 import { dotPlace, nameCharacter, placeOf } from "./alphabet.ts";

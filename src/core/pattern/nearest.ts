@@ -1,7 +1,7 @@
 /**
  * Finds the patterns that come closest to a hostname that no bolt owns. The refusal NO_OWNER lists them, so that an
  * operator who mistyped a domain sees the right one. Patterns are ranked by how much of the hostname's end they match,
- * then by how much of its beginning. Carries PA-10.
+ * then by how much of its beginning.
  */
 import { hasCharacter, placeOf } from "./alphabet.ts";
 import type { Pattern } from "./glob.ts";

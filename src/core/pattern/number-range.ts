@@ -1,5 +1,5 @@
 /**
- * Detects a common mistake in patterns that operators type: a range of numbers (IN-3). To pdsh and Slurm `web[01-12]`
+ * Detects a common mistake in patterns that operators type: a range of numbers. To pdsh and Slurm `web[01-12]`
  * is twelve machines, but as a glob it is web0, web1 and web2. Stored patterns must keep their meaning as globs, so
  * this is a separate check that runs on new input before `parsePattern`.
  */

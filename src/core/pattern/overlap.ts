@@ -1,7 +1,7 @@
 /**
  * Decides exactly whether two patterns match a common hostname, and gives one as an example. Cheap tests come first,
  * because a new pattern is compared with thousands; they rule a pair out only when no text at all matches both. Carries
- * PA-6 and PA-7.
+ * PA-6.
  */
 import { intersects } from "./alphabet.ts";
 import type { Pattern } from "./glob.ts";

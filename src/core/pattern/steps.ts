@@ -5,7 +5,7 @@
  *   a         that character           ?         any one character, a dot too
  *   [a-f09]   one of these             *         any run of characters, dots too, or none
  *
- * Brackets contain characters, and ranges of letters or of digits; a literal hyphen comes first or last. Carries PA-3.
+ * Brackets contain characters, and ranges of letters or of digits; a literal hyphen comes first or last.
  */
 import {
   alphabet,

@@ -1,6 +1,6 @@
 /**
  * An ordered table of patterns, in which the first pattern that matches a hostname wins. It is indexed for ten thousand
- * patterns that are looked up far more often than they change. Carries PA-8 and PA-9.
+ * patterns that are looked up far more often than they change.
  */
 import { required } from "../kernel/assert.ts";
 import { AffixIndex } from "./affix-index.ts";

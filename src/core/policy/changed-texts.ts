@@ -1,4 +1,4 @@
-/** The old and new text of each changed line, crate and resource, for a diff. Secrets are hidden in both (PO-26). */
+/** The old and new text of each changed line, crate and resource, for a diff. Secrets are hidden in both. */
 import { hasSecrets } from "./codec.ts";
 import { allChanges, type PolicyChange } from "./difference.ts";
 import { filesOf } from "./file-source.ts";

@@ -1,6 +1,5 @@
 /**
- * The files of stacks/files that a policy uses. It names them by digest and size; their bytes are sent separately
- * (FI-1, FI-2).
+ * The files of stacks/files that a policy uses. It names them by digest and size; their bytes are sent separately.
  */
 import type { Policy } from "./policy.ts";
 import { resourceLimits } from "./resource-limits.ts";

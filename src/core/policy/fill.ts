@@ -1,6 +1,6 @@
 /**
  * Variables in texts: `{{ name }}` is replaced by a value, `{{{{` by two braces. Bolts fill in the variables of crates
- * and lines when they make a catalog, agents fill in `envoy.*` when they apply it (PO-3).
+ * and lines when they make a catalog, agents fill in `envoy.*` when they apply it.
  */
 
 /** The variables that agents fill in. */

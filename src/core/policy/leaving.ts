@@ -1,5 +1,5 @@
 /**
- * Finds the resources that machines get from one policy and no longer from the next (PO-22). Their effects stay on the
+ * Finds the resources that machines get from one policy and no longer from the next. Their effects stay on the
  * machines until a declaration removes them; only cron jobs are removed by agents after a while. The groups and keys of
  * a user are reported separately (grants.ts), unless the whole account is reported.
  */

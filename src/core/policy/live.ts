@@ -1,6 +1,6 @@
 /**
  * The policy that a bolt serves: for each hostname the catalog of the first matching line, made once for each line. A
- * check-in costs one look-up and one comparison of fingerprints. Catalogs are cached up to a memory limit (PO-18).
+ * check-in costs one look-up and one comparison of fingerprints. Catalogs are cached up to a memory limit.
  */
 import { Bug, required } from "../kernel/assert.ts";
 import { Malformed } from "../kernel/bytes.ts";

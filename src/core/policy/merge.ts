@@ -1,5 +1,5 @@
 /**
- * Merges several declarations of one resource (PO-20). Each may set what the others leave out; two different values for
+ * Merges several declarations of one resource. Each may set what the others leave out; two different values for
  * one field are a contradiction.
  */
 import { resourceId, kindOf, type FileSource, type Resource } from "./resource.ts";

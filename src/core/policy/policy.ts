@@ -56,7 +56,7 @@ export const policyLimits = {
 
 /**
  * The level from which bolts merge declarations and know envoys.d, agents remove jobs that have left, and both go
- * beyond `firstLimits` (PO-21).
+ * beyond `firstLimits`.
  */
 export const composedLevel = 3;
 

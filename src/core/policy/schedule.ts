@@ -1,4 +1,4 @@
-/** Schedules of cron jobs by crontab(5). Cron ignores a whole file with an invalid one (RS-17). */
+/** Schedules of cron jobs by crontab(5). Cron ignores a whole file with an invalid one. */
 
 const words = /^@(reboot|yearly|annually|monthly|weekly|daily|midnight|hourly)$/u;
 const months = ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];

@@ -130,7 +130,7 @@ export interface CopyStatus {
   readonly isOpening?: boolean;
 }
 
-/** The age of the oldest write that the standby has not acknowledged; null, never 0, when that is unknown (SB-19). */
+/** The age of the oldest write that the standby has not acknowledged; null, never 0, when that is unknown. */
 export function lagMs({ acknowledged, behindSinceMs }: SendingStatus, wallMs: number): number | null {
   if (acknowledged === null) return null;
   return behindSinceMs === null ? 0 : Math.max(1, wallMs - behindSinceMs);

@@ -1,4 +1,4 @@
-/** Types for envoys whose key is used by two machines, as happens when a machine is cloned with its agent (HN-6). */
+/** Types for envoys whose key is used by two machines, as happens when a machine is cloned with its agent. */
 import type { FleetKey } from "../fleet-model/fleet-row.ts";
 import type { Micros } from "../kernel/time.ts";
 

@@ -95,7 +95,7 @@ export interface EnvoyReport {
 
 /**
  * The software of the agents in a page, where known. Only the bolt that serves an envoy knows it, and only its current
- * value: it is not in the rows, in replicas, or in answers at a vector (QU-9).
+ * value: it is not in the rows, in replicas, or in answers at a vector.
  */
 export type PageAgents = ReadonlyMap<EnvoyId, Software>;
 
@@ -108,9 +108,9 @@ export interface EnvoyPage {
   readonly more: boolean;
   /** Absent when no agent is known. */
   readonly agents?: PageAgents | undefined;
-  /** The wall time of each envoy's last check-in. Like `agents`, only the serving bolt knows it (QU-15). */
+  /** The wall time of each envoy's last check-in. Like `agents`, only the serving bolt knows it. */
   readonly seen?: ReadonlyMap<EnvoyId, number> | undefined;
-  /** The rows of envoys that were taken out of the fleet and lie in the range that this page has scanned (QU-14). */
+  /** The rows of envoys that were taken out of the fleet and lie in the range that this page has scanned. */
   readonly takenOut?: readonly FleetRow[] | undefined;
 }
 

@@ -1,6 +1,6 @@
 /**
  * Types for envoys that are being handed over between two bolts. Meanwhile they are in neither bolt's fleet, so source
- * and target announce them to all other bolts (PL-30).
+ * and target announce them to all other bolts.
  */
 import type { FleetRow, ServedRow } from "../fleet-model/fleet-row.ts";
 import type { FleetTree, RowChange } from "../fleet-model/fleet-tree.ts";

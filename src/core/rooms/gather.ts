@@ -43,7 +43,7 @@ export interface Question {
   readonly bolts?: readonly BoltId[];
   readonly request: PeerRequest | ((bolt: BoltId) => PeerRequest);
   readonly own?: PeerReply;
-  /** Agents are many, so their questions get half of the bounds and leave the rest to operators (EN-8). */
+  /** Agents are many, so their questions get half of the bounds and leave the rest to operators. */
   readonly isForAgent?: true;
 }
 

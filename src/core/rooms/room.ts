@@ -1,6 +1,6 @@
 /**
  * The interface of a room, which is one feature of a bolt: tables of handlers for requests, outcomes and facts. A room
- * that can begin an operation must handle each of its continuations; all other handlers are optional (BO-16).
+ * that can begin an operation must handle each of its continuations; all other handlers are optional.
  */
 import type { BoltId } from "../kernel/id.ts";
 import type { Refusal } from "../kernel/refusal.ts";

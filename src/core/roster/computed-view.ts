@@ -2,7 +2,7 @@
  * Computes the roster view of a set of rows. The members come from the walk (`walk.ts`); invites, pins, alarms and the
  * other lists are derived from them. Each list is computed when it is first read, because most merges need only members
  * and heads. A view must not be read after the next merge, because it shares the index that the merge changes. Carries
- * VI-10 to VI-14, VI-20 to VI-22, VI-26.
+ * VI-13 and VI-20 to VI-22.
  */
 import { required } from "../kernel/assert.ts";
 import type { BoltId, RowId } from "../kernel/id.ts";

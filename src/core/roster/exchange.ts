@@ -1,5 +1,5 @@
 /**
- * The exchange by which two rosters become equal (RO-10 to RO-15), as pure functions with messages of bounded size. A
+ * The exchange by which two rosters become equal (RO-11 to RO-14), as pure functions with messages of bounded size. A
  * head is a newest row of one author's log. A row counts when it has effect in the roster view.
  *
  *   requester                        responder

@@ -31,7 +31,7 @@ export function pairingOf({ standbys }: Pick<RosterView, "standbys">, bolt: Bolt
   return { standby: (bolt === null ? null : standbys.get(bolt)) ?? null, primaries };
 }
 
-/** Whether this server talks to other servers: in spanner mode, or as one of a standalone pair (SB-22). */
+/** Whether this server talks to other servers: in spanner mode, or as one of a standalone pair. */
 export function hasPeers(world: {
   readonly config: { readonly mode: "standalone" | "spanner" };
   readonly roster: { view(): RosterView };

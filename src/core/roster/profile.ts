@@ -62,7 +62,7 @@ export function profileParts({ bytes }: SignedProfile): number {
 
 /*
  * The encoding of profiles follows. Each value has exactly one encoding, and any other bytes are refused, because an
- * unreadable profile cannot be ordered against others (RO-6).
+ * unreadable profile cannot be ordered against others.
  */
 
 /** The signature domain of profiles. */

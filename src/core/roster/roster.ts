@@ -1,6 +1,6 @@
 /**
  * The roster: the set of rows that a bolt has merged, and one profile for each bolt. Merging is set union, so it does
- * not matter in which order, how often or from whom rows arrive (RO-1, RO-2). The roster caches what is computed from
+ * not matter in which order, how often or from whom rows arrive (RO-1). The roster caches what is computed from
  * the rows: the view (members, invites, pins), the routing of hostnames, and the digest.
  */
 import { required } from "../kernel/assert.ts";

@@ -1,6 +1,6 @@
 /**
  * Decides which bolt a hostname belongs to: the bolt that it is pinned to, or else the active bolt with the oldest
- * matching pattern (VI-15 to VI-18, VI-22, VI-23). A bolt is not active while it is fenced (declared dead), or while
+ * matching pattern (VI-15, VI-16, VI-22). A bolt is not active while it is fenced (declared dead), or while
  * its PROFILE says that it is draining or leaving. Its hostnames then go to its standby, if it has one (SB-14).
  */
 import type { BoltId } from "../kernel/id.ts";

@@ -1,7 +1,7 @@
 /**
  * The merged rows, indexed by id, author and kind. Rows are only added, each after the rows that it names, so no index
  * ever has to be rebuilt. All lists are in row order, which is by rank and then by id, whatever the order of arrival: a
- * row that arrives out of order costs one sort at the next read (RO-2).
+ * row that arrives out of order costs one sort at the next read (RO-1).
  */
 import type { BoltId, RowId } from "../kernel/id.ts";
 import { compareText, sorted } from "../kernel/collections.ts";

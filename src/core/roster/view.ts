@@ -90,7 +90,7 @@ export type Alarm =
 
 /**
  * Whether this is the roster of a standalone server. Such a server is its own recovery key, which the founder of a
- * spanner that others can join never is (GR-1).
+ * spanner that others can join never is.
  */
 export function isStandalone({ founder, recoveryKey }: Pick<RosterView, "founder" | "recoveryKey">): boolean {
   return founder !== null && isStandaloneGenesis(founder, recoveryKey);

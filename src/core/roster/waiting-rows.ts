@@ -1,6 +1,6 @@
 /**
  * Keeps rows that arrived before the rows that they name. Their number is limited for each author and in total, so a
- * peer that sends rows without ancestors costs little memory and displaces only its own rows (RO-9). A dropped row is
+ * peer that sends rows without ancestors costs little memory and displaces only its own rows (RO-101). A dropped row is
  * fetched again later.
  */
 import type { BoltId, RowId } from "../kernel/id.ts";

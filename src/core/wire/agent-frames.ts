@@ -1,5 +1,5 @@
 /**
- * Messages between agents and bolts as bytes and back (WI-15). Decoding trusts nothing: it checks the size, then the
+ * Messages between agents and bolts as bytes and back. Decoding trusts nothing: it checks the size, then the
  * schema, then every bound, and statements become `Verified` only after their signatures were checked.
  */
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";

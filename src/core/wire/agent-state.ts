@@ -1,6 +1,6 @@
 /**
  * Encodes the two state files of an agent: its enrollment, and its work (policy and runs). The agent reads only its own
- * checksummed files, so signatures are not checked again (WI-18).
+ * checksummed files, so signatures are not checked again.
  */
 import { decoding, Malformed, readOrThrow, Reader, Writer } from "../kernel/bytes.ts";
 import { decodeRun, encodeRun } from "../fleet-model/run-codec.ts";

@@ -1,6 +1,6 @@
 /**
  * Bytes as text that survives mail and chat: a prefix that names what it is, and base64url of the content and a
- * checksum (WI-8). It is found in whatever was pasted with it (IN-6); a mistake in it is described in words.
+ * checksum (WI-8). It is found in whatever was pasted with it; a mistake in it is described in words.
  */
 import { equalBytes } from "../kernel/bytes.ts";
 import { inDomain, sha256 } from "../kernel/digest.ts";

@@ -1,6 +1,6 @@
 /**
  * The record of an envoy in a store, as bytes, with the assignment that its bolt signed last. A bolt reads only its
- * own checksummed disk, so signatures are not checked again (WI-14).
+ * own checksummed disk, so signatures are not checked again.
  */
 import { decodeWhole, Malformed, readOrThrow, Writer, type Reader } from "../kernel/bytes.ts";
 import { fromHex, toHex } from "../kernel/hex.ts";

@@ -27,7 +27,7 @@ const frames: Codec<Frame, wire.Frame["frame"]> = union("a frame", {
 });
 
 /**
- * The frame as bytes. A reply that does not fit a frame is refused instead, so that its caller does not wait (WI-11).
+ * The frame as bytes. A reply that does not fit a frame is refused instead, so that its caller does not wait.
  */
 export function encodeFrame(frame: Frame): Uint8Array {
   const bytes = toBinary(wire.FrameSchema, { $typeName: wire.FrameSchema.typeName, frame: frames.pack(frame) });
@@ -49,7 +49,7 @@ const presentTag = 0x4a;
 
 /**
  * Whether these bytes are one `present` request and nothing else, without decoding them. It is the only request that a
- * stranger may send (WI-9). No field may follow it, because the decoder would take that field instead.
+ * stranger may send. No field may follow it, because the decoder would take that field instead.
  */
 export function isPresenting(bytes: Uint8Array): boolean {
   const request = contentOfLastField(bytes, 0, requestTag);

@@ -1,5 +1,5 @@
 /**
- * Splits a PROFILE, which is too large for one datagram, into parts and joins them again (GS-28). Each part carries the
+ * Splits a PROFILE, which is too large for one datagram, into parts and joins them again. Each part carries the
  * signature of the whole profile, which shows which parts belong together.
  *
  *   payload: number of the part 1 | number of parts 1 | bytes

@@ -1,6 +1,6 @@
 /**
  * Plain values as text and back, for recordings: byte arrays, maps, sets and signed messages keep what they are, secret
- * boxes keep their label alone (T60, WI-12). A signed message is written as its bytes and read back from them, so a
+ * boxes keep their label alone (T60). A signed message is written as its bytes and read back from them, so a
  * recording cannot hold one whose parsed half differs. An enrollment token loses its signature, which is its secret;
  * other bytes are sealed unless they are known to be public, since policies travel as bytes (SC-7).
  */

@@ -1,5 +1,5 @@
 /**
- * Statements about envoys as they travel: payload and signature. Checked ones become `Verified` (WI-13); the key that
+ * Statements about envoys as they travel: payload and signature. Checked ones become `Verified` (PL-2); the key that
  * must have signed is in the statement itself. Each kind has three functions: `sign` makes one, `check` verifies
  * one from the network, and `trust` reads one from our own checksummed disk or a recording without verifying it again.
  */

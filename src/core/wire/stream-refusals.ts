@@ -5,7 +5,7 @@ import type { Frame } from "./frame.ts";
 /** Calls of the peer that may be under way on one stream. */
 export const servedCallsMax = 64;
 
-/** Both refusals are temporary. A bolt that was just admitted is a stranger only until its row arrives (EN-5). */
+/** Both refusals are temporary. A bolt that was just admitted is a stranger only until its row arrives. */
 export const strangerRefusal: Frame = refusalFrame(
   "NOT_A_MEMBER",
   "This key is not on the member list of the bolt that was asked.",

@@ -1,6 +1,6 @@
 /**
- * An envoy token as text: `vigot1-`, a token, and the endpoints that accept it, with the pins of their TLS keys
- * (WI-17). It is all that a new agent needs. Any other text is refused with TOKEN_CORRUPT. The token's signature is
+ * An envoy token as text: `vigot1-`, a token, and the endpoints that accept it, with the pins of their TLS keys.
+ * It is all that a new agent needs. Any other text is refused with TOKEN_CORRUPT. The token's signature is
  * checked, so that a text is not trusted for its checksum alone.
  */
 import { decoding, Malformed, readOrThrow, Reader, Writer } from "../kernel/bytes.ts";

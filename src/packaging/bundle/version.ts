@@ -1,6 +1,6 @@
 /**
  * Names a build after its commit and writes that into the joined programs, so that every copy of them knows it. A new
- * commit of the same sources needs this alone, and no compiler (UP-1).
+ * commit of the same sources needs this alone, and no compiler.
  */
 import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";

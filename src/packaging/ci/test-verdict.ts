@@ -29,7 +29,7 @@ const allowedSkips = [
   },
   {
     file: "test/unit/programs/agent/service.test.ts",
-    title: "RS-16 a machine without systemd says so",
+    title: "a machine without systemd says so",
     reason: "it needs a machine that was not started by systemd",
   },
 ];

@@ -1,5 +1,5 @@
 /**
- * The JSON Schemas of what vigocli and `vigo status` print with `-o json` (CL-17, AG-15). They are made from the types
+ * The JSON Schemas of what vigocli and `vigo status` print with `-o json` (CL-17). They are made from the types
  * of the source, so a field has one declaration, and its description comes from there too.
  *
  * Each file of vigocli that has commands exports an interface `Outputs`, with one property for each command.
@@ -113,7 +113,7 @@ function objectOf(type: ts.Type, checker: ts.TypeChecker): Schema {
     const description = descriptionOf(property, checker);
     properties[property.name] = description === "" ? schema : { description, ...schema };
     if (!(property.flags & ts.SymbolFlags.Optional)) needed.push(property.name);
-    // The output has `startedAt` beside `startedMs` (CL-28).
+    // The output has `startedAt` beside `startedMs`.
     const textField = textFieldOf(property.name);
     if (textField !== undefined) properties[textField] ??= { type: ["string", "null"], format: "date-time" };
   }

@@ -1,5 +1,5 @@
 /**
- * The OpenAPI document (AM-7). @fastify/swagger describes the routes and their inputs; this file adds the answers of
+ * The OpenAPI document. @fastify/swagger describes the routes and their inputs; this file adds the answers of
  * the verbs as components, with their shared parts as components of their own.
  */
 import swagger from "@fastify/swagger";
@@ -82,7 +82,7 @@ function answerComponents(): object {
   return JSON.parse(JSON.stringify({ ...properties, ...$defs }).replaceAll('"#/$defs/', `"${components}`)) as object;
 }
 
-/** The server sends each moment in RFC 3339 too, beside its milliseconds (CL-28). */
+/** The server sends each moment in RFC 3339 too, beside its milliseconds. */
 function addMomentTexts({ properties }: z.core.JSONSchema.BaseSchema): void {
   if (properties === undefined) return;
   for (const beside of Object.keys(properties).flatMap((field) => textFieldOf(field) ?? []))

@@ -1,6 +1,6 @@
 /**
  * The server of api_listen: the REST verbs for operators, the join port for new bolts, health and metrics. TLS only;
- * everything but join and health needs a credential and a role (AM-1 to AM-4, AC-1).
+ * everything but join and health needs a credential and a role (AM-1, AM-2, AC-1).
  */
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import { Bug } from "../../core/kernel/assert.ts";
@@ -137,7 +137,7 @@ function reportOnce({ onBroken }: AdminServerOptions): Answerer["onUnnamed"] {
   };
 }
 
-/** The pages at an address of their own, with the routes of the API that they ask, for sessions alone (AM-22). */
+/** The pages at an address of their own, with the routes of the API that they ask, for sessions alone. */
 async function openPages(options: Guarded, files: WebFiles, at: Parameters<typeof listen>[1]): Promise<Listening> {
   const app = createApp(options);
   const questions = verbNames.filter(isForPages);

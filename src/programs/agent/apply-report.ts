@@ -1,6 +1,6 @@
 /**
- * Collects the outcomes of a run and cuts them to the size limit of its report (RS-6). All outcomes are counted. If not
- * all fit, failures are kept first, then changes, and long details are cut before short ones.
+ * Collects the outcomes of a run and cuts them to the size limit of its report (RS-102). All outcomes are counted. If
+ * not all fit, failures are kept first, then changes, and long details are cut before short ones.
  */
 import type { DryRunResult } from "../../core/fleet-model/dry-run.ts";
 import { runLimits, type ResourceOutcome, type ResourceResult, type RunCounts } from "../../core/fleet-model/run.ts";

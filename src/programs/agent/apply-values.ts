@@ -1,4 +1,4 @@
-/** Fills the machine's own variables into a catalog, unescapes braces, and checks the order (RS-18). */
+/** Fills the machine's own variables into a catalog, unescapes braces, and checks the order. */
 import { fillAll, fillText, namesIn, unescapeBraces, type EnvoyVariable } from "../../core/policy/fill.ts";
 import { sortResources } from "../../core/policy/order.ts";
 import type { Resource } from "../../core/policy/resource.ts";

@@ -48,7 +48,7 @@ export interface ApplyOptions extends Pick<JobOptions, "uptime"> {
   readonly dryRun: boolean;
   /** The results of this dry run leave the machine, so they quote only files that everybody may read (DY-11). */
   readonly isRemote?: boolean;
-  /** The machine's own variables (RS-18). */
+  /** The machine's own variables. */
   readonly values: Readonly<Record<EnvoyVariable, string>>;
   /** Keeps pending refreshes across a crash. */
   readonly refreshes: RefreshStore;
@@ -56,9 +56,9 @@ export interface ApplyOptions extends Pick<JobOptions, "uptime"> {
   readonly shutdown: AbortSignal | null;
   /** Ends the run early: the program under way is ended, what is left is skipped. */
   readonly cancel: AbortSignal | null;
-  /** Ends the run before its next resource; the one under way is finished, and refreshes stay owed (PO-33). */
+  /** Ends the run before its next resource; the one under way is finished, and refreshes stay owed. */
   readonly withdrawn?: AbortSignal;
-  /** Gets the steps that end this very agent, to be taken once the run is reported (RS-26). */
+  /** Gets the steps that end this very agent, to be taken once the run is reported. */
   readonly defer: (step: DeferredStep) => void;
   /** Fetches the files that resources name by `source`; a dry run fetches none. */
   readonly download?: Download;
@@ -225,7 +225,7 @@ class ApplyRun {
   ): Promise<Verdict> {
     const added = this.#refreshes.add(this.#muted(id, resource).notify);
     // Dpkg may have work left when the package already looks as wanted, so the change is recorded until it ends
-    // (RS-71).
+    // (AG-22).
     if (resource.kind === "package") this.#refreshes.add([id]);
     try {
       await (this.#undoing === null ? change() : this.#undoing.watch(id, change));
@@ -262,7 +262,7 @@ class ApplyRun {
   }
 
   async #isAsWanted(id: string, resource: Resource): Promise<boolean> {
-    // A package counts as changed even if dpkg has work left (RS-88).
+    // A package counts as changed even if dpkg has work left (RS-3).
     const isOwed = resource.kind !== "package" && this.#refreshes.has(id);
     try {
       return (await checkResource(resource, this.#ctx, isOwed)).type === "ok";

@@ -1,4 +1,4 @@
-/** One run: applies a catalog to this machine and returns the report for its bolt (CV-1). */
+/** One run: applies a catalog to this machine and returns the report for its bolt. */
 import { arch, platform } from "node:os";
 import { Malformed } from "../../core/kernel/bytes.ts";
 import { runLimits, withFailure, type AppliedRun, type RunTrigger } from "../../core/fleet-model/run.ts";

@@ -1,6 +1,6 @@
 /**
- * Changes the identity of an enrolled machine: `vigo rename` gives it another hostname under its key (HN-1), and `vigo
- * enroll --new-key` gives a copy of a machine a key of its own (HN-7). A refusal leaves the machine as it was.
+ * Changes the identity of an enrolled machine: `vigo rename` gives it another hostname under its key, and `vigo
+ * enroll --new-key` gives a copy of a machine a key of its own. A refusal leaves the machine as it was.
  */
 import { rmSync } from "node:fs";
 import { join } from "node:path";

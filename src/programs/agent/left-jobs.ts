@@ -1,5 +1,5 @@
 /**
- * Removes cron jobs an hour after they left the policy, so that a mistake can be undone (RS-63, RS-64). Only jobs that
+ * Removes cron jobs an hour after they left the policy, so that a mistake can be undone. Only jobs that
  * this agent has recorded are removed. The hour is measured in uptime, because the wall clock may jump.
  *
  *   in the catalog --not any more--> waiting --an hour--> removed, and forgotten

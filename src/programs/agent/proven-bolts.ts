@@ -16,7 +16,7 @@ export function provenBoltsIn({ folder, unsaved }: StateDir): ProvenBolts {
   let isOnDisk = bolts.size > 0;
   return {
     has: (bolt) => {
-      // Root has removed the file, by hand or by a policy (UP-10).
+      // Root has removed the file, by hand or by a policy.
       if (isOnDisk && !existsSync(path)) bolts.clear();
       return bolts.has(bolt);
     },

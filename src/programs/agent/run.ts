@@ -55,7 +55,7 @@ async function runUntilStopped(options: RunOptions, atStart: Machine, log: Log):
   const machine = { ...atStart };
   const shutdown = new AbortController();
   const cancel = new AbortController();
-  /** Steps of the last run that end this agent (RS-26); another run replaces them. */
+  /** Steps of the last run that end this agent; another run replaces them. */
   let deferred: DeferredStep[] = [];
   const gate = new AuthorsGate(machine.stateFolder);
   const dryRuns = new DryRunJobs({ machine, log, gate, shutdown: shutdown.signal });
@@ -121,7 +121,7 @@ async function runUntilStopped(options: RunOptions, atStart: Machine, log: Log):
 
 /**
  * A machine without a policy has no runs. Its unchecked files are still restored, and its dropped cron jobs removed
- * (RS-64, RS-92).
+ * (RS-92).
  */
 export function sweepWithoutPolicy(machine: Machine, log: Pick<Log, "info" | "warn">): void {
   for (const { id, result, detail } of [...putBackIn(machine), ...sweepJobs([], { ...machine, dryRun: false })]) {

@@ -38,7 +38,7 @@ export function statusText(state: StateDir, format: StatusFormat): string {
   }
 }
 
-/** The output of `-o json`; docs/schemas/vigo.schema.json is made of this type (AG-15). */
+/** The output of `-o json`; docs/schemas/vigo.schema.json is made of this type (CL-17). */
 export interface AgentStatus {
   readonly state: "enrolled" | "not enrolled";
   readonly folder: string;

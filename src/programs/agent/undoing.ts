@@ -1,6 +1,6 @@
 /**
  * Detects resources that undo each other in ways that only the machine shows, and stops them from changing it in every
- * run (RS-60 to RS-62). Before and after a change, the resources that it might undo are checked. One occurrence is no
+ * run. Before and after a change, the resources that it might undo are checked. One occurrence is no
  * fault: a package may overwrite a file when it is installed. The later resource wins, as it would in a whole run.
  *
  *   changed --undone--> noted --undone by the same in the next run--> a fault, from then on

@@ -103,7 +103,7 @@ export function wideOnly({ format, options }: Session, line: HeadingLine): reado
   return format === "wide" || !options.headers ? [line] : [];
 }
 
-/* The report of a mutation or its dry run, which differ in every output format (CL-11). */
+/* The report of a mutation or its dry run, which differ in every output format. */
 
 export interface MutationReport {
   readonly isDryRun: boolean;

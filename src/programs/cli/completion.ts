@@ -1,5 +1,5 @@
 /**
- * `completion` prints a script for the shell, and the hidden `complete` answers that script at each key press (CL-8).
+ * `completion` prints a script for the shell, and the hidden `complete` answers that script at each key press.
  * Both come from @bomb.sh/tab, which reads the tree of commands. This file adds values with a fixed choice, global
  * options after any command, names of bolts and envoys, and places where the shell completes names of files.
  */

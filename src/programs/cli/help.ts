@@ -1,4 +1,4 @@
-/** How the help of vigocli is laid out, and the short ways to common commands (CL-30). */
+/** How the help of vigocli is laid out, and the short ways to common commands. */
 import { Help, type Command, type HelpConfiguration, type Option } from "commander";
 
 /** First words that are short for other command lines. */

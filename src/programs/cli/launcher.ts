@@ -1,4 +1,4 @@
-/** The entry of the built vigocli. It runs the bundle of main.ts from a cache of compiled code (CL-34). */
+/** The entry of the built vigocli. It runs the bundle of main.ts from a cache of compiled code. */
 import { CachedScript } from "../../adapters/os/cached-script.ts";
 
 const load = process.getBuiltinModule("node:module").createRequire(import.meta.url);

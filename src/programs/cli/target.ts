@@ -1,4 +1,4 @@
-/** Which server a command is for, and how it is reached (CL-1, CL-23). */
+/** Which server a command is for, and how it is reached. */
 import { Refused } from "../../adapters/os/refused.ts";
 import type { Target, TlsTarget } from "../admin-api/client.ts";
 import type { CliHost } from "./host.ts";

@@ -1,6 +1,6 @@
 /**
  * Finds the agents that this server hands out: files of its own version in `agents/` of the installation or of the data
- * directory. The script is built when no file has it (PK-1).
+ * directory. The script is built when no file has it.
  */
 import { createHash } from "node:crypto";
 import { createReadStream } from "node:fs";

@@ -32,7 +32,7 @@ export async function* backupOf(
   { config, database, onChecked }: Server,
   whyEmpty: Refusal | null,
 ): AsyncGenerator<Uint8Array> {
-  // BK-11: the server's database may be empty, or older than what the server has acknowledged.
+  // The server's database may be empty, or older than what the server has acknowledged.
   if (whyEmpty !== null) throw new Refused(whyEmpty);
   const requireSound = (refusal: Refusal | null): void => {
     const damage = refusal === null ? null : withWaysBack(refusal, config);
@@ -51,7 +51,7 @@ export async function* backupOf(
     await linkFiles(fileStoreFolder(dataDir), join(snapshot, "files"));
     await database.copyTo(join(snapshot, "vigo.db"));
     await linkFiles(fileStoreFolder(dataDir), join(snapshot, "files"));
-    // BK-13: the server answers from memory, so only this reading of the disk shows what a restore would meet.
+    // The server answers from memory, so only this reading of the disk shows what a restore would meet.
     requireSound(await inspectDatabase(join(snapshot, "vigo.db")));
     yield* collect(config, snapshot, nowMs);
   } catch (caught) {

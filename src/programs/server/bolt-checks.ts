@@ -1,6 +1,6 @@
 /**
  * Connects the health checks (monitor.ts) to a bolt, and delays the start of a bolt whose hostname patterns overlap
- * those of another bolt (CK-9).
+ * those of another bolt.
  */
 import { setTimeout } from "node:timers/promises";
 import { monotonicUs, wallMs } from "../../adapters/os/clock.ts";

@@ -1,6 +1,6 @@
 /**
  * Whether a data directory belongs to the server that server.yaml describes. The roster of a spanner starts neither a
- * standalone server nor a bolt of another spanner (GR-7), and key and database must be those of one server: otherwise
+ * standalone server nor a bolt of another spanner, and key and database must be those of one server: otherwise
  * it would count another bolt's envoys as its own (ST-18).
  */
 import type { ServerConfig } from "../../adapters/config/server-config.ts";
@@ -40,7 +40,7 @@ export function dataDirRefusal(
 
 /**
  * A pair (a primary and its standby) may grow into a spanner of any name. Once it has a third member, it cannot run in
- * standalone mode again (SB-22).
+ * standalone mode again.
  */
 function isStillPair(rows: SavedState["rows"], self: BoltId): boolean {
   const roster = Roster.create();

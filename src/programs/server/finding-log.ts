@@ -1,6 +1,6 @@
 /**
  * Logs the findings of the health checks: one line when a problem begins, changes or is there at a start, and one when
- * it ends (CK-2).
+ * it ends.
  */
 import type { Log } from "../../adapters/os/log.ts";
 import { ageText } from "../../adapters/wording/amount-text.ts";

@@ -1,5 +1,5 @@
 /**
- * Journal events for the health checks that count envoys (CK-2). In a large fleet these counts change all the time, and
+ * Journal events for the health checks that count envoys. In a large fleet these counts change all the time, and
  * an event for each change would use up the journal's rate limit, which other checks need too. So the beginning of a
  * problem is recorded at once, but its doubling and its end only at a limited rate. While an end waits for that limit,
  * a new beginning is not recorded.

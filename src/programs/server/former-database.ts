@@ -1,6 +1,6 @@
 /**
  * When the copy from its standby replaces a primary's database, the primary still has to know which policy version its
- * stacks/ is based on. This file carries that over from the replaced database (PO-31).
+ * stacks/ is based on. This file carries that over from the replaced database (PO-27).
  */
 import { existsSync } from "node:fs";
 import { openSqliteStore, StoreRefused, type SqliteStore } from "../../adapters/sqlite/store.ts";

@@ -1,6 +1,6 @@
 /**
  * `.live/` below the data directory: the files of the current policy, for people and tools on this machine. It is a
- * link that one rename replaces, so readers see all of one version (SV-30).
+ * link that one rename replaces, so readers see all of one version.
  *
  *   .live-TREE.new/ written and synced -> .live-TREE/ -> .live replaced -> older folders removed
  */

@@ -1,4 +1,4 @@
-/** Tells systemd that the server answers, so that `systemctl start` ends only then (PK-9). */
+/** Tells systemd that the server answers, so that `systemctl start` ends only then. */
 import { execFile } from "node:child_process";
 import type { Log } from "../../adapters/os/log.ts";
 

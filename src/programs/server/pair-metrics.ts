@@ -1,5 +1,5 @@
 /**
- * The Prometheus gauges of a primary and its standby (SB-34). An unknown value has no series, so it never reads as 0.
+ * The Prometheus gauges of a primary and its standby. An unknown value has no series, so it never reads as 0.
  */
 import { Gauge, type Registry } from "prom-client";
 import type { PairJson, PrimaryJson } from "../../adapters/status/pair-json.ts";

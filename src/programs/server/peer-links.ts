@@ -1,6 +1,6 @@
 /**
  * Tracks the streams to peers for the health checks: which peers cannot be reached and why, and which have not had time
- * to connect yet (CK-5).
+ * to connect yet.
  */
 import type { LinkTrouble, SpannerFacts } from "../../adapters/checks/spanner-checks.ts";
 import type { StatusJson } from "../../adapters/status/status-json.ts";

@@ -1,4 +1,4 @@
-/** Gives a bolt the agents that /bootstrap serves, for upgrades over the agents' own connections (UP-2). */
+/** Gives a bolt the agents that /bootstrap serves, for upgrades over the agents' own connections. */
 import { fileLimits } from "../../core/policy/file-source.ts";
 import type { FileOperation, FileOutcome } from "../../core/protocol/files.ts";
 import type { AgentFile } from "../admin-api/bootstrap/agent-files.ts";

@@ -17,7 +17,7 @@ export function readinessOf(
   if (failure !== null)
     return { ready: false, why: `the disk failed: ${failure}; once it takes writes again, the server goes on` };
   if (lostDatabase !== undefined) return { ready: false, why: lostDatabase.message };
-  // A standalone server is the only member of a spanner of its own, which its first start founds (GR-1).
+  // A standalone server is the only member of a spanner of its own, which its first start founds.
   if (mode === "standalone" && rows === 0) return { ready: false, why: "first start is not finished" };
   return { ready: true, why: "serving" };
 }

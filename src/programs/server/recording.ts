@@ -21,7 +21,7 @@ export function openRecorder(folder: string, dataDir: string, onFailed: (why: st
 
 /**
  * Appends to the folder; each start begins a new segment. Throws `Refused` when the folder cannot be made, or others
- * can read a segment in it (AC-11). The first failed write ends the recording and calls `onFailed`.
+ * can read a segment in it. The first failed write ends the recording and calls `onFailed`.
  */
 export function openRecording(folder: string, onFailed: (why: string) => void): RecordingSink {
   makeFolder(folder, secretFolderMode);

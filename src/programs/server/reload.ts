@@ -105,7 +105,7 @@ export async function reload(
 const renewEveryMs = 3_600_000;
 
 /**
- * Renews the certificate of a running server, and a CA that it made (SY-22). Keys stay, so peers and agents need not be
+ * Renews the certificate of a running server, and a CA that it made. Keys stay, so peers and agents need not be
  * told. Files that an operator has changed wait for a reload.
  */
 export async function renewTls(options: ReloadOptions, active: ActiveSettings, nowMs: number): Promise<ActiveSettings> {
@@ -128,8 +128,8 @@ export async function renewTls(options: ReloadOptions, active: ActiveSettings, n
 }
 
 /**
- * Switches to another license without an operator: when the one in force expires (LI-8), when a wrong clock had made it
- * expire, and when the network interface that a better one is bound to has come up (LI-19).
+ * Switches to another license without an operator: when the one in force expires, when a wrong clock had made it
+ * expire, and when the network interface that a better one is bound to has come up.
  */
 export async function followLicense(options: ReloadOptions, active: ActiveSettings): Promise<ActiveSettings> {
   const { config, tls, license } = active;

@@ -1,6 +1,6 @@
 /**
  * Opens everything a server needs, in the order that finds mistakes first: data directory and its lock, file modes,
- * TLS, license, identity, database. After a refusal everything is closed again (SV-1, SV-2).
+ * TLS, license, identity, database. After a refusal everything is closed again.
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -209,8 +209,7 @@ export function judgeInstalledLicenses({
 
 /**
  * The license in force. `LICENSE_REFUSED` names the failed check; a service manager need not try again.
- * `LICENSE_NOT_YET`: a part of the machine is missing that may appear later in the boot, so it should try again
- * (LI-19).
+ * `LICENSE_NOT_YET`: a part of the machine is missing that may appear later in the boot, so it should try again.
  */
 function openLicense(options: LicenseJudgingOptions): Pick<ServerContext, "license" | "isLicenseAwaited"> {
   const { inForce, isAwaited } = judgeInstalledLicenses(options);

@@ -1,6 +1,6 @@
 /**
- * The signals of vigosrv. A signal during the start is neither lost nor fatal, but takes effect once the server runs
- * (SV-17). A second TERM or INT ends the process at once (T54).
+ * The signals of vigosrv. A signal during the start is neither lost nor fatal, but takes effect once the server runs.
+ * A second TERM or INT ends the process at once (T54).
  */
 
 export class Signals {

@@ -1,6 +1,6 @@
 /**
  * The work behind the command line of vigolicense: makes an authority, issues licenses, shows the content of a file.
- * Throws `Refused` for everything that a user can get wrong; returns what belongs on stdout. Carries LI-10 and LI-11.
+ * Throws `Refused` for everything that a user can get wrong; returns what belongs on stdout.
  */
 import { randomBytes } from "node:crypto";
 import { closeSync, fsyncSync, openSync, rmSync } from "node:fs";

@@ -1,4 +1,4 @@
-/** A server's standby and primaries, with the order that takes over (PG-9). */
+/** A server's standby and primaries, with the order that takes over. */
 import type { JSX } from "preact";
 import type { PrimaryJson } from "../../adapters/status/pair-json.ts";
 import { boltIn, pairLines, primaryLines } from "../../adapters/status/pair-text.ts";

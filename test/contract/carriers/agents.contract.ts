@@ -1,4 +1,4 @@
-/** Between the core of an agent and a bolt (RW-46 to RW-49). */
+/** Between the core of an agent and a bolt (RW-48, RW-49). */
 import { describe, expect, test } from "vitest";
 import type { EnrollmentSettings } from "../../../src/core/agent/machine.ts";
 import type { AgentReply } from "../../../src/core/fleet-model/agent.ts";
@@ -17,7 +17,7 @@ const same: AgentReply = { type: "same", nextMs: hourMs, spreadMs: hourMs, fallb
 
 export function agentsContract(newWorld: () => World): void {
   describe("agents", () => {
-    test("RW-46 questions arrive under the key of their agent, and each gets its answer", async () => {
+    test("TR-19 questions arrive under the key of their agent, and each gets its answer", async () => {
       const world = newWorld();
       const { bolt, agent } = await servedAgent(world);
       expect(bolt.questions).toMatchObject([
@@ -27,7 +27,7 @@ export function agentsContract(newWorld: () => World): void {
       expect(agent.news).toMatchObject([{ outcome: { reply: { type: "enrolled" } } }, { outcome: { reply: same } }]);
     });
 
-    test("RW-47 a wrong or empty pin, a dead process and a missing answer each end a question", async () => {
+    test("a wrong or empty pin, a dead process and a missing answer each end a question", async () => {
       const world = newWorld();
       const bolt = await CarriedBolt.start(world);
       const dead = await world.addHost();
@@ -44,7 +44,7 @@ export function agentsContract(newWorld: () => World): void {
       expect(await whyOf({}, true)).toBe("late");
     });
 
-    test("RW-47 an agent passes over an address at which no process runs", async () => {
+    test("an agent passes over an address at which no process runs", async () => {
       const world = newWorld();
       const bolt = await CarriedBolt.start(world);
       const dead = await world.addHost();

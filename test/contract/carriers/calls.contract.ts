@@ -28,7 +28,7 @@ export function callsContract(newWorld: () => World): void {
       }
     });
 
-    test("RW-38 a call brings its caller and timeout, and ends with the first answer to it", async () => {
+    test("TR-7 a call brings its caller and timeout, and ends with the first answer to it", async () => {
       const world = newWorld();
       const [a, b] = await linkedPair(world);
       const calls = [1, 2, 3].map((number) => a.call(b, numbered(number)));
@@ -41,7 +41,7 @@ export function callsContract(newWorld: () => World): void {
       expect(calls.flat()).toHaveLength(3);
     });
 
-    test("RW-39 a call without an answer is late and perhaps done, and a later answer is dropped", async () => {
+    test("TR-7 a call without an answer is late and perhaps done, and a later answer is dropped", async () => {
       const world = newWorld();
       const [a, b] = await linkedPair(world);
       const outcomes = await ended(world, a.call(b, numbered(1), brief));
@@ -64,7 +64,7 @@ export function callsContract(newWorld: () => World): void {
       expect([toUnknown, toDialled, b.order]).toEqual([[notSent], [notSent], ["up", "request"]]);
     });
 
-    test("RW-41 of more than 64 open calls the last is refused as busy; answered ones make room", async () => {
+    test("of more than 64 open calls the last is refused as busy; answered ones make room", async () => {
       const world = newWorld();
       const [a, b] = await linkedPair(world);
       for (let at = 0; at < 64; at++) a.call(b, numbered(at));
@@ -76,7 +76,7 @@ export function callsContract(newWorld: () => World): void {
       await a.roundTrip(b);
     });
 
-    test("RW-41 calls whose time is over make room", async () => {
+    test("calls whose time is over make room", async () => {
       const world = newWorld();
       const [a, b] = await linkedPair(world);
       const calls = Array.from({ length: 64 }, (_, at) => a.call(b, numbered(at), brief));

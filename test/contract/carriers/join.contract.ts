@@ -1,11 +1,11 @@
-/** Calls to a join port (RW-43 to RW-45). */
+/** Calls to a join port. */
 import { expect, test } from "vitest";
 import { ofMs } from "../../../src/core/kernel/time.ts";
 import { CarriedBolt, brief, ended, entry, numbered } from "./carried-bolt.ts";
 import type { World } from "./world.ts";
 
 export function joinContract(newWorld: () => World): void {
-  test("RW-43 a join call arrives from an address and gets its answer, with the right pin or none", async () => {
+  test("a join call arrives from an address and gets its answer, with the right pin or none", async () => {
     const world = newWorld();
     const a = await CarriedBolt.start(world);
     const b = await CarriedBolt.start(world);
@@ -22,7 +22,7 @@ export function joinContract(newWorld: () => World): void {
     expect(calls).toEqual([[{ reply: numbered(10) }], [{ reply: numbered(11) }]]);
   });
 
-  test("RW-44 with a wrong pin, on a cut way and to a dead process a join call is not sent", async () => {
+  test("TR-11 with a wrong pin, on a cut way and to a dead process a join call is not sent", async () => {
     const world = newWorld();
     const a = await CarriedBolt.start(world);
     const b = await CarriedBolt.start(world);
@@ -40,7 +40,7 @@ export function joinContract(newWorld: () => World): void {
     expect(b.requests.map((request) => request.frame)).toEqual([numbered(3)]);
   });
 
-  test("RW-45 a join call that has arrived is perhaps done, when its time is over or the process dies", async () => {
+  test("TR-7 a join call that has arrived is perhaps done, when its time is over or the process dies", async () => {
     const world = newWorld();
     const a = await CarriedBolt.start(world);
     const b = await CarriedBolt.start(world);

@@ -12,7 +12,7 @@ import { manPage } from "../../../src/packaging/man-page.ts";
 import { buildRelease } from "../../support/built-release.ts";
 import { tempFolder } from "../../support/temp-folder.ts";
 
-test("PK-7 a release replaces no other files, and one that fails leaves nothing", async () => {
+test("a release replaces no other files, and one that fails leaves nothing", async () => {
   const folder = tempFolder();
   writeFileSync(join(folder, "notes"), "");
   await expect(buildRelease(folder)).rejects.toThrow("holds notes, which belongs to no release");
@@ -20,7 +20,7 @@ test("PK-7 a release replaces no other files, and one that fails leaves nothing"
   expect(readdirSync(folder)).toEqual(["notes"]);
 });
 
-test("PK-7 the bill of materials has a serial number, and names the system and the sources of its packages", () => {
+test("the bill of materials has a serial number, and names the system and the sources of its packages", () => {
   const out = tempFolder();
   const packages = Object.entries({ "base-files": "", libc6: "Source: glibc (2.36-9)\n" }).map(([name, source]) => {
     const fields = `Package: ${name}\n${source}Version: 2.36-9+b1\nArchitecture: amd64\n`;
@@ -43,14 +43,14 @@ test("PK-7 the bill of materials has a serial number, and names the system and t
   ]);
 });
 
-test("PK-12 every service of the compose file finds the host by its name", () => {
+test("every service of the compose file finds the host by its name", () => {
   const text = readFileSync("src/packaging/image/compose.yaml", "utf8");
   const { services } = parse(text, { merge: true }) as { services: Record<string, { extra_hosts?: string[] }> };
   for (const service of Object.values(services))
     expect(service.extra_hosts?.join()).toMatch(/^\$\{VIGO_HOST:-.+\}:host-gateway$/u);
 });
 
-test("PK-12 the entrypoint closes what fsGroup has opened, and nothing that was opened otherwise", () => {
+test("the entrypoint closes what fsGroup has opened, and nothing that was opened otherwise", () => {
   const cwd = tempFolder();
   const text = readFileSync("src/packaging/image/entrypoint", "utf8").replaceAll("/srv/vigo", cwd);
   const modeAfter = (opening: string): string => {
@@ -61,7 +61,7 @@ test("PK-12 the entrypoint closes what fsGroup has opened, and nothing that was 
   expect(modeAfter("chmod g+s . secrets")).toBe("600\n");
 });
 
-test("PK-8 man page and completion have the commands and options of the help", async () => {
+test("man page and completion have the commands and options of the help", async () => {
   const tree = await helpTree("", "vigocli", ["envoys", "token"]);
   const odd = { words: ["odd"], text: ".so a\\b 'c'", commands: [], options: [] };
   const page = manPage({ version: "1", time: new Date(0) }, "vigocli", [...tree, odd]);
@@ -83,7 +83,7 @@ test.each([
   ["/bin/tar -cf backup /var/lib/vigo", null],
   ["/usr/local/bin/vigocli doctor", null],
   ["/usr/bin/node /other/agent/main.js", null],
-])("PK-11 a unit that starts %s", (command, adopted) => {
+])("a unit that starts %s", (command, adopted) => {
   const folder = tempFolder();
   writeFileSync(join(folder, "a.service"), `[Service]\nExecStart=${command}\nNice=3\n`);
   execFileSync("sh", ["-ec", 'name=vigo; . src/packaging/debian/units.sh; units="$0"; adopt_units agent', folder]);

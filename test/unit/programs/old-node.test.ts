@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { expect, test } from "vitest";
 
 test.each(["src/programs/bin/vigosrv.mjs", "src/programs/bin/vigocli.mjs", ".build/run/src/programs/agent/main.js"])(
-  "PK-4 %s says which Node it needs",
+  "%s says which Node it needs",
   (program) => {
     const older = "data:text/javascript,delete process.getBuiltinModule";
     const ended = spawnSync(process.execPath, ["--import", older, program, "--version"], { encoding: "utf8" });

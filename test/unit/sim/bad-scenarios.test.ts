@@ -32,18 +32,18 @@ test.each([
   ["2000 items", `expect: ^[${many(2_000, "{never: {}}")}]`],
   ["32 deep", `about: ${"[".repeat(32)}^${"[".repeat(100_000)}`],
   ["Anchors", "about: [&a ^[x, x], &b [*a, *a], [*b, *b]]"],
-])("RP-8 refused: %s", (reason, line) => {
+])("refused: %s", (reason, line) => {
   const [problem] = problemsOf(line.replace("^", ""));
   expect(problem?.message).toContain(reason);
   expect(problem).toMatchObject({ line: 2, column: line.indexOf("^") + 1 });
 });
 
-test("RP-8 an expectation after the end gets a warning", () => {
+test("an expectation after the end gets a warning", () => {
   const text = "name: late\nbolts: {count: 1}\nsteps: []\nexpect: [{at: 1h, expect: {that: nothing pending}}]";
   expect(loadScenario(text, "late.yaml")).toMatchObject({ ok: true, warnings: [{ line: 4, column: 15 }] });
 });
 
-test("RP-8 a replay gets a warning unless its bolt was captured before", () => {
+test("a replay gets a warning unless its bolt was captured before", () => {
   const replaying = (bolt: string): string =>
     `name: again\nbolts: {count: 2}\nsteps:\n- {at: 1s, fault: capture, bolt: ${bolt}}\n` +
     "- {at: 9s, fault: replay, bolt: b2, to: b1}";
@@ -51,6 +51,6 @@ test("RP-8 a replay gets a warning unless its bolt was captured before", () => {
   expect(loadScenario(replaying("b2"), "again.yaml")).toMatchObject({ ok: true, warnings: [] });
 });
 
-test("RP-8 of very many unknown names a hundred are told", () => {
+test("of very many unknown names a hundred are told", () => {
   expect(problemsOf(`steps: [{at: 1s, fault: isolate, bolts: [${many(1_000, "x#")}]}]`)).toHaveLength(100);
 });

@@ -16,12 +16,12 @@ test.each([1, 3, 7, 40, 55])("CP-1 %i shards have each seed once", (shards) => {
   expect(parts.flatMap(({ first, end }) => between(first, end))).toEqual(between(100, 140));
 });
 
-test("CP-1 topics take turns, in aimed runs too", () => {
+test("topics take turns, in aimed runs too", () => {
   const aimed = between(100, 140).filter((seed) => isAimed(plan, seed));
   expect(aimed.map((seed) => topicOf(plan, seed))).toEqual(["fleet", "policy", "fleet", "policy"]);
 });
 
-test("CP-3 the same words are two causes when each needs what the other lacks", () => {
+test("the same words are two causes when each needs what the other lacks", () => {
   const found = [
     ["I1", "wipe", "leave", "crash"],
     ["I1", "wipe", "leave"],
@@ -69,14 +69,14 @@ test("CP-4 a seed counts once for each topic, and so does its failure", () => {
   expect(summaryOf([...overlapping, shardAbout(["all"], 109, "all")])).toMatchObject({ seeds: 260, failed: 2 });
 });
 
-test("CP-5 a fault of agents meets nothing before there is one", () => {
+test("a fault of agents meets nothing before there is one", () => {
   const fault = eventSchema.parse({ at: "10s", fault: "agent-crash", envoys: "*", until: "20s" });
   const enrolled = (at: string) => eventSchema.parse({ at, do: "enrol", on: "b1", hostname: "web.example.com" });
   const met = (at: string) => cellsMet({ steps: [enrolled(at), fault] }, [{ phase: "admit", bolt: "b1", atUs: 15e6 }]);
   expect([met("5s"), met("30s")]).toEqual([["agent-crash/admit"], []]);
 });
 
-test("CP-5 a fault meets what its own bolt is doing at the time", () => {
+test("a fault meets what its own bolt is doing at the time", () => {
   const steps = [eventSchema.parse({ at: "10s", fault: "disk-full", bolt: "b1", until: "20s" })];
   const cells = cellsMet({ steps }, [
     { phase: "admit", bolt: "b1", atUs: 9_000_000 },
@@ -92,7 +92,7 @@ test.each([
   ["crash-loop/hand-over", "fleet"],
   ["mtu/pull", "fleet"],
   ["disk-slow/copy", "standby"],
-] as const)("CP-6 the second run meets %s when no run has", async (cell, topic) => {
+] as const)("the second run meets %s when no run has", async (cell, topic) => {
   const all = faultKinds.flatMap((kind) => phases.map((phase) => cellOf(kind, phase)));
   const aimBy = Object.fromEntries(all.filter((other) => other !== cell).map((other) => [other, 1]));
   const order = { topic, seed: 4, inBytes: false, known: [] } as const;

@@ -22,7 +22,7 @@ const refused = [
   "  - {at: 600s, do: join, bolt: b3, with: ticket}",
 ];
 
-test("SM-27 a run that passes tells what was refused, and fails by it when strict", () => {
+test("a run that passes tells what was refused, and fails by it when strict", () => {
   const story = [...refused, "expect: [{never: {answer: early, is: [BUSY]}}]"];
   const report = reportOf("two.yaml", playLines(story), 1);
   expect(linesOf(report, "").split("\n")).toEqual([
@@ -34,13 +34,13 @@ test("SM-27 a run that passes tells what was refused, and fails by it when stric
   expect(playLines(story, { isStrict: true }).violations).toMatchObject([{ oracle: "strict" }]);
 });
 
-test("SM-27 an expectation that is never checked fails a strict run", () => {
+test("an expectation that is never checked fails a strict run", () => {
   const story = [...two, "expect: [{at: 9h, expect: {that: all rosters equal}}]"];
   const texts = [{}, { isStrict: true }].map((mode) => playLines(story, mode).violations.map(({ text }) => text));
   expect(texts).toEqual([[], ["expectations after the end of the run: 1"]]);
 });
 
-test("SM-27 refusals that are expected are not told", () => {
+test("refusals that are expected are not told", () => {
   const code = playLines(refused).run.envoys.get("db.b1.example.com")?.refusal;
   const expected = [
     "expect:",
@@ -64,16 +64,16 @@ test.each([
   ["expect: [{never: {on: b1, holds_of: b4, envoys: 1}}]", "expect[0].never.holds_of"],
   ["expect: [{never: {on: b1, gives: second}}]", "expect[0].never.gives"],
   ["  - {at: 30s, do: found, on: b3, id: it}\nexpect: [{never: {answer: it, is: [fonded]}}]", "expect[0].never.is"],
-])("SM-28 %s is refused", (line, path) => {
+])("%s is refused", (line, path) => {
   expect(loadScenario([...two, line].join("\n"), "two.yaml")).toMatchObject({ problems: [{ path }] });
 });
 
-test("SM-28 a step may name an unknown envoy when its refusal is expected", () => {
+test("a step may name an unknown envoy when its refusal is expected", () => {
   const step = "  - {at: 30s, do: take-out, on: b1, envoy: ghost.example.com, id: it}";
   expect(playLines([...two, step, "expect: [{finally: {answer: it, is: [ENVOY_UNKNOWN]}}]"]).ok).toBe(true);
 });
 
-test("SM-29 a server whose write failed recovers by itself; one that wrote nothing runs on", () => {
+test("a server whose write failed recovers by itself; one that wrote nothing runs on", () => {
   const idle = playLines([...two, "  - {at: 41001ms, fault: disk-full, bolt: b2, until: 41002ms}"]);
   expect(idle.run.bolt("b2").epoch()).toBe(1);
   const failed = playLines([
@@ -84,7 +84,7 @@ test("SM-29 a server whose write failed recovers by itself; one that wrote nothi
   expect([...failed.run.answers.values()].map((answer) => answer === "published")).toEqual([false, false, true]);
 });
 
-test("SM-6 a failed expectation says that its bolt is off, and whom nobody serves", () => {
+test("a failed expectation says that its bolt is off, and whom nobody serves", () => {
   const { violations } = playLines([
     ...two,
     "  - {at: 30s, fault: crash, bolt: b1, until: 50s}",
@@ -107,13 +107,13 @@ test.each([
   [["{at: 30s, fault: clone, bolt: b2, as: twin}"], "1m", "two servers run with one key"],
   [["{at: 30s, fault: isolate, bolts: b2}", "{at: 40s, fault: heal}"], "5m", undefined],
   [["{at: 30s, fault: isolate, bolts: b2, until: 40s}"], "1m", undefined],
-])("SM-42 a run says when no oracle judged its end: %j, %s", (faults, settle, why) => {
+])("a run says when no oracle judged its end: %j, %s", (faults, settle, why) => {
   const lines = [...two.map((line) => line.replace("60s", settle)), ...faults.map((fault) => `  - ${fault}`)];
   const report = reportOf("two.yaml", playLines(lines), 1);
   expect([report.ok, /no oracle judged the end: (.*)/u.exec(linesOf(report, ""))?.[1]]).toEqual([true, why]);
 });
 
-test("SM-43 verify fails while a bolt lacks a row", () => {
+test("verify fails while a bolt lacks a row", () => {
   const { run, refusals } = playLines([
     ...two,
     "  - {at: 30s, fault: disk-full, bolt: b2, until: 40s}",
@@ -125,7 +125,7 @@ test("SM-43 verify fails while a bolt lacks a row", () => {
   expect(refusals.map(({ text }) => text)).toEqual(["verify: ROSTERS_DIFFER"]);
 });
 
-test("BO-18 an invite and a license that have expired by a jump of the clock are refused at once", () => {
+test("an invite and a license that have expired by a jump of the clock are refused at once", () => {
   const { run } = playLines([
     ...two.map((line) => line.replace("count: 3", "count: 3, license_ends: 10d")),
     "  - {at: 31s, do: invite, on: b1, as: ticket, ttl: 1h}",

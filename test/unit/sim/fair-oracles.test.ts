@@ -12,7 +12,7 @@ test.each([
   ["a restored bolt that alone remembers a removed machine", "all", 90_011_605],
   ["a relayed beacon that waits out a pause", "policy", 93_001_962],
   ["an agent that knows none of the members that are left", "all", 87_008_756],
-] as const)("SM-23 no violation: %s", (_, topic, seed) => {
+] as const)("no violation: %s", (_, topic, seed) => {
   const scenario = loadGenerated(generateScenario(topic, seed));
   expect(play(scenario, { seed, inBytes: false, realCrypto: false, keepRecords: 0 }).violations).toEqual([]);
 });

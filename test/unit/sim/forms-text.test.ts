@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { formTexts, formsText } from "../../../sim/cli/forms-text.ts";
 
-test("SM-13 every step and fault says what it does, and so does each of its parameters", () => {
+test("every step and fault says what it does, and so does each of its parameters", () => {
   const { steps, faults } = formTexts();
   expect([steps.length, faults.length].every((count) => count >= 10)).toBe(true);
   const silent = [...steps, ...faults].flatMap(({ kind, about, fields }) => [
@@ -12,7 +12,7 @@ test("SM-13 every step and fault says what it does, and so does each of its para
   expect(silent).toEqual([]);
 });
 
-test("SM-13 optional parameters, words to choose from and what stands there unless given are told", () => {
+test("optional parameters, words to choose from and what stands there unless given are told", () => {
   const text = formsText();
   expect(text).toContain("      from (optional): Only from these bolts.\n");
   expect(text).toContain("      until: When all are back.\n");

@@ -14,7 +14,7 @@ import { play } from "../../../sim/scenario/play.ts";
 
 const seeds = Array.from({ length: 60 }, (_, seed) => seed);
 
-test("SM-23 each seed gives one valid scenario of each topic, and another seed another one", () => {
+test("SM-2 each seed gives one valid scenario of each topic, and another seed another one", () => {
   for (const about of topics) {
     const texts = seeds.map((seed) => scenarioText(generateScenario(about, seed)));
     expect(seeds.map((seed) => scenarioText(generateScenario(about, seed)))).toEqual(texts);
@@ -28,7 +28,7 @@ test("SM-23 each seed gives one valid scenario of each topic, and another seed a
   }
 });
 
-test("SM-23 only who is gone for good stays off, and every other fault ends before things are put in order", () => {
+test("only who is gone for good stays off, and every other fault ends before things are put in order", () => {
   for (const seed of seeds) {
     const { steps } = loadGenerated(generateScenario("all", seed));
     const gone = new Set(
@@ -43,7 +43,7 @@ test("SM-23 only who is gone for good stays off, and every other fault ends befo
   }
 });
 
-test("SM-23 what scenarios of all topics are made for happens in some of them", () => {
+test("what scenarios of all topics are made for happens in some of them", () => {
   const steps = seeds.flatMap((seed) => loadGenerated(generateScenario("all", seed)).steps);
   const kinds = new Set(steps.map((step) => ("do" in step ? step.do : step.fault)));
   const wanted = ["admit", "join", "remove", "leave", "drain", "reassign", "takeover", "return", "take-out", "publish"];
@@ -54,7 +54,7 @@ test("SM-23 what scenarios of all topics are made for happens in some of them", 
 /** b2 is off for good, and nobody says that its envoys may be adopted: not fair, and sure to fail. */
 const unfair: EventGroup = [{ atMs: 70_000, event: { fault: "power-cut", bolt: "b2" } }];
 
-test("SM-24 of a scenario that failed only what it takes is left, and its file fails in the same way", async () => {
+test("of a scenario that failed only what it takes is left, and its file fails in the same way", async () => {
   const whole: GeneratedScenario = { ...generateScenario("policy", 3), seed: 3 };
   const generated: GeneratedScenario = { ...whole, eventGroups: [...whole.eventGroups, unfair] };
   const options = { seed: generated.seed, inBytes: false, realCrypto: false, keepRecords: 0 };
@@ -71,7 +71,7 @@ test("SM-24 of a scenario that failed only what it takes is left, and its file f
   expect(failureKeyOf(play(loaded.scenario, { ...options, seed: loaded.scenario.seed }).violations)).toBe(failureKey);
 });
 
-test("SM-24 failures are the same when only names, keys and numbers differ", () => {
+test("failures are the same when only names, keys and numbers differ", () => {
   const failureKey = (oracle: string, text: string): string | null => failureKeyOf([{ oracle, text }]);
   expect(failureKey("I1", "web1.b2.example.com is served by b1, b3")).toBe(
     failureKey("I1", "web7.b1.example.com is served by b2"),

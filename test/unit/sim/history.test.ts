@@ -40,7 +40,7 @@ test("RP-1 a recorded run is the same run, and its history holds no secret", () 
   expect(JSON.stringify(history).includes(secret)).toBe(false);
 });
 
-test("RP-2 lanes show when faults were in force", () => {
+test("lanes show when faults were in force", () => {
   const { history } = recorded([
     "at: 5s, fault: flapping, groups: [[b1], [b2]], every: 2s, until: 12s",
     "at: 6s, fault: isolate, bolts: b3",
@@ -56,7 +56,7 @@ test("RP-2 lanes show when faults were in force", () => {
   expect(spans).toEqual(["5,7,9,11", "6,14", "7,14", "14,14"]);
 });
 
-test("RP-3 the state at a moment is that of the bolt's status then", () => {
+test("the state at a moment is that of the bolt's status then", () => {
   const { history, verdict } = recorded(["at: 10s, fault: power-cut, bolt: b3, until: 20s", publish]);
   const { peers, heard, fields } = required(history.states[1], "b2 has no history");
   const staleUs = peers[2]?.find(([, , text]) => history.texts[text]?.includes("stale"))?.[0] ?? 0;
@@ -75,7 +75,7 @@ test.each([
   ["crash, bolt: b3", 'b3 was down by the fault "crash'],
   ["pause, bolt: b3", 'unread while b3 was paused by the fault "pause'],
   ["delay, by: 9s, to: b3", 'still on the way, under the fault "delay'],
-])("RP-4 a row that does not come: %s", (fault, reason) => {
+])("a row that does not come: %s", (fault, reason) => {
   const bystander = "at: 9s, fault: multicast-cut, to: b4";
   const { history } = recorded([bystander, `at: 11s, fault: ${fault}, until: 20s`, publish]);
   const [reasons] = answer(history, "b3", "policy", 15).split("All faults");
@@ -87,18 +87,18 @@ test.each([
   expect(answer(history, "b3", "policy", 35)).toContain("b3 has had");
 });
 
-test.each(["mtu, bytes: 10", "loss, share: 100%", "corrupt, share: 100%"])("RP-4 beacons under %s", (fault) => {
+test.each(["mtu, bytes: 10", "loss, share: 100%", "corrupt, share: 100%"])("beacons under %s", (fault) => {
   const { history } = recorded(["at: 5s, fault: stream-cut", `at: 10s, fault: ${fault}`]);
   expect(answer(history, "b2", "beacons of b1", 20)).toContain(`by the fault "${fault.replace(":", "")}`);
 });
 
-test("RP-4 the row of a policy comes, and its contents do not", () => {
+test("the row of a policy comes, and its contents do not", () => {
   const { history } = recorded(["at: 5s, fault: stream-cut, from: b3", publish]);
   expect(openQuestions(history, 20e6)[0]?.who).toBe("b3");
   expect(answer(history, "b3", "policy", 20)).toMatch(/^b3 does not serve.*no stream to b1, b2: [^\n]*"stream-cut/su);
 });
 
-test("RP-4 a join and an agent that do not get through", () => {
+test("a join and an agent that do not get through", () => {
   const { history } = recorded(
     [
       "at: 3s, do: enrol, on: b1, hostname: web.b1.example.com, beside: b4",
@@ -112,7 +112,7 @@ test("RP-4 a join and an agent that do not get through", () => {
   expect(answer(history, "web.b1.example.com", "policy", 70)).toMatch(/no answer: late.*isolate.*b1 has had policy/su);
 });
 
-test("RP-5 of a long run the stretch around the violation is kept", () => {
+test("of a long run the stretch around the violation is kept", () => {
   const { history } = recorded([], "expect: [{at: 1500s, expect: {bolt: b4, is: member}}]\nsettle: 3000s", 6_000);
   const moments = [1, history.fromUs, 1_500e6, history.untilUs, 3_000e6];
   expect(moments).toEqual(moments.toSorted((a, b) => a - b));
@@ -120,12 +120,12 @@ test("RP-5 of a long run the stretch around the violation is kept", () => {
   expect(textAt(history, history.states[3]?.fields["phase"], history.fromUs)).toContain("unadmitted");
 });
 
-test("RP-3 a bolt that restarts at once is running since then", () => {
+test("a bolt that restarts at once is running since then", () => {
   const { history } = recorded(["at: 9s, fault: restart, bolt: b2"]);
   expect(changeAt(history.states[1]?.fields["process"], 12e6)?.[0]).toBe(9e6);
 });
 
-test("RP-9 a row that arrives at a failing disk is not blamed on the network", () => {
+test("a row that arrives at a failing disk is not blamed on the network", () => {
   const { history } = recorded([
     "at: 9s, fault: multicast-cut, to: b3",
     "at: 11s, fault: disk-fsync, bolt: b3, until: 30s",
@@ -138,7 +138,7 @@ test("RP-9 a row that arrives at a failing disk is not blamed on the network", (
   expect(reasons).not.toContain("multicast-cut");
 });
 
-test("RP-9 a policy that accept leaves out is named as such, and the expectation tells what was found", () => {
+test("a policy that accept leaves out is named as such, and the expectation tells what was found", () => {
   const first = playLines([
     "name: wary\nbolts: {count: 3, tier1: 2s, each: {b3: {accept: [b1]}}}\nsettle: 15s\nsteps:",
     "- {at: 0s, do: found, on: b1}\n- {at: 1s, do: admit, bolts: [b2, b3], by: b1}",
@@ -151,12 +151,12 @@ test("RP-9 a policy that accept leaves out is named as such, and the expectation
   expect(answer(history, "b3", "policy version 1", 20)).toContain("b3 has had");
 });
 
-test("RP-4 of an agent the outcomes are told before anything is chosen", () => {
+test("of an agent the outcomes are told before anything is chosen", () => {
   const { history } = recorded(["at: 3s, do: enrol, on: b1, hostname: web.b1.example.com"]);
   expect(why(history, { who: "web.b1.example.com", topic: -1, atUs: 10e6 })[0]?.text).toContain("last reached b1");
 });
 
-test("RP-4 an agent that is refused is offered as a question, and one that is served is not", () => {
+test("an agent that is refused is offered as a question, and one that is served is not", () => {
   const { history } = recorded([
     "at: 3s, do: enrol, on: b1, hostname: web.b1.example.com",
     "at: 5s, do: enrol, on: b1, hostname: stray.example.org",
@@ -167,7 +167,7 @@ test("RP-4 an agent that is refused is offered as a question, and one that is se
   expect(openQuestions(history, 4.5e6).map(({ who }) => who)).toEqual(["b4"]);
 });
 
-test("RP-9 the spans of a step are told with their unit", () => {
+test("the spans of a step are told with their unit", () => {
   const { history } = recorded(["at: 3s, do: enrol, on: b1, hostname: web.b1.example.com, apart: 2s"]);
   expect(history.texts.find((text) => text.startsWith("step: enrol"))).toContain("apart 2s");
 });

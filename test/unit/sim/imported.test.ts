@@ -18,7 +18,7 @@ const live: LiveStatus = {
   ],
 };
 
-test("SM-22 a status becomes a scenario that is valid and passes, with every bolt and its envoys", () => {
+test("a status becomes a scenario that is valid and passes, with every bolt and its envoys", () => {
   const text = importedScenario(live);
   const loaded = loadScenario(text, "imported.yaml");
   if (!loaded.ok) throw new Error(JSON.stringify(loaded.problems));
@@ -38,12 +38,12 @@ test("SM-22 a status becomes a scenario that is valid and passes, with every bol
   expect(play(scenario, { seed: 1, inBytes: false, realCrypto: false, keepRecords: 0 }).violations).toEqual([]);
 });
 
-test("SM-22 a name that an older bolt's pattern takes is not used for a younger one", () => {
+test("a name that an older bolt's pattern takes is not used for a younger one", () => {
   const covered = { ...live, bolts: [bolt("all", 0, ["*"], 1), bolt("east", 1, ["*.east.example.com"], 5)] };
   expect(importedScenario(covered)).toMatch(/# b2: east; its envoys are left out/u);
 });
 
-test("SM-22 what is no status is refused with the place where it is not", () => {
+test("what is no status is refused with the place where it is not", () => {
   expect(readStatus({ spannerId: "x", multicastWorks: null, bolts: [{ name: 4 }] })).toHaveProperty(
     "why",
     expect.stringContaining("bolts.0.name"),

@@ -8,7 +8,7 @@ import { tempFolder } from "../../support/temp-folder.ts";
 
 const root = join(import.meta.dirname, "..", "..", "..");
 
-test("MU-1 every bug that ships still applies to its source", () => {
+test("every bug that ships still applies to its source", () => {
   const { mutants, problems } = readCatalog(join(root, shippedCatalog), root);
   expect(problems.map((problem) => problemText(problem))).toEqual([]);
   expect(new Set(mutants.map(({ name }) => name)).size).toBe(mutants.length);
@@ -21,7 +21,7 @@ test.for([
   ["src/core/roster/walk.ts", "return", /:2:.*occurs \d\d times/su],
   ["src/core/gone.ts", "return", /:2:.*There is no file/su],
   ["sim/check/checker.ts", "return", /:2:.*below src/su],
-] as const)("MU-1 an edit of %s at `%s` is refused with its place", ([path, text, said]) => {
+] as const)("an edit of %s at `%s` is refused with its place", ([path, text, said]) => {
   const file = join(tempFolder(), "bugs.yaml");
   writeFileSync(file, `view:\n  one: {bug: A bug., about: all, in: ${path}, replace: ${text}, with: ""}\n`);
   expect(readCatalog(file, root).problems.map((problem) => problemText(problem))).toEqual([

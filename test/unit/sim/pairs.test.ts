@@ -16,16 +16,16 @@ test.for([
   ["{standby: b2}", "steps: [{at: 1s, do: set-sync, bolt: b2, sync: one}]", "names no standby"],
   ["{standby: b2}", "steps: [{at: 1s, fault: copy-full, bolt: b1}]", "keeps no copy"],
   ["{standby: b2}", "steps: []\nexpect: [{never: {on: b1, copy_of: b2, is: behind}}]", "does not name b1"],
-] as const)("SM-33 peers %s with %j are refused", ([peers, rest, said]) => {
+] as const)("peers %s with %j are refused", ([peers, rest, said]) => {
   const loaded = loadScenario(`name: pair\nbolts: {count: 2, each: {b1: {peers: ${peers}}}}\n${rest}\n`, "pair.yaml");
   expect(loaded).toMatchObject({ problems: [{ message: expect.stringContaining(said) as string }] });
 });
 
-test("SM-33 SM-3 a primary gets its lost database back, also in bytes", () => {
+test("SM-3 a primary gets its lost database back, also in bytes", () => {
   expect(play(shippedScenario("standby/disk-lost.yaml"), { ...options, inBytes: true }).violations).toEqual([]);
 });
 
-test("SM-9 SM-34 I14 a copy with a record that its primary never had is reported", () => {
+test("SM-9 I14 a copy with a record that its primary never had is reported", () => {
   const run = playUntil(shippedScenario("standby/disk-lost.yaml"), options, 30_000_000);
   const pair = required(run.pairs[0], "the scenario has no pair");
   pair.finish([], 0);
@@ -35,7 +35,7 @@ test("SM-9 SM-34 I14 a copy with a record that its primary never had is reported
   expect(run.checker.violations()).toMatchObject([{ oracle: "I14", bolt: "b2" }]);
 });
 
-test("SM-34 I14 a reseed that was refused excuses no later loss", () => {
+test("SM-9 I14 a reseed that was refused excuses no later loss", () => {
   const { run } = playLines([
     "name: refused reseed\nbolts: {count: 2, tier1: 5s, each: {b1: {peers: {standby: b2}}}}\nsettle: 75s\nsteps:",
     "- {at: 0s, do: found, on: b1}\n- {at: 1s, do: admit, bolts: b2, by: b1}",
@@ -56,7 +56,7 @@ test("SM-34 I14 a reseed that was refused excuses no later loss", () => {
   expect(run.checker.violations().map(({ text }) => text)).toEqual([expect.stringContaining("without an operator")]);
 });
 
-test("SM-35 random pairs come in every kind, and meet every fault", () => {
+test("random pairs come in every kind, and meet every fault", () => {
   const scenarios = Array.from({ length: 60 }, (_, seed) => loadGenerated(generateScenario("standby", seed)));
   const seen = scenarios.flatMap(({ steps, bolts }) => [
     ...steps.map((step) => ("do" in step ? step.do : step.fault)),
@@ -66,7 +66,7 @@ test("SM-35 random pairs come in every kind, and meet every fault", () => {
   expect(seen).toEqual(expect.arrayContaining([...kinds, "none", "one", "b1", true]));
 });
 
-test("SM-40 a primary whose stop waits for its standby runs again after the fault", () => {
+test("a primary whose stop waits for its standby runs again after the fault", () => {
   const { run } = playLines([
     "name: a slow stop",
     "bolts: {count: 2, tier1: 5s, each: {b1: {peers: {standby: b2, sync: one}}}}",
@@ -100,7 +100,7 @@ test("SB-36 a primary that has to take its database back does not replace the co
   expect(violations).toEqual([]);
 });
 
-test("SM-34 I15 does not hold a primary to a sync: one that it could not read while it was paused", () => {
+test("SM-9 I15 does not hold a primary to a sync: one that it could not read while it was paused", () => {
   const { violations } = playLines([
     "name: reloaded in a pause",
     "bolts: {count: 2, tier1: 5s, each: {b1: {peers: {standby: b2, sync: one}}}}",

@@ -150,7 +150,7 @@ test("SM-9 I11 an age shown too young is reported, also where a relay made light
   expect(found(29_990)).toEqual([]);
 });
 
-test("SM-5 names that mean nothing are found, with the nearest one that does", () => {
+test("names that mean nothing are found, with the nearest one that does", () => {
   const text = [...three, "  - {at: 5s, do: join, bolt: b3, via: b22, with: nothing}", ""].join("\n");
   const loaded = loadScenario(text, "test.yaml");
   const problems = loaded.ok ? [] : loaded.problems;
@@ -160,7 +160,7 @@ test("SM-5 names that mean nothing are found, with the nearest one that does", (
   ]);
 });
 
-test("SM-5 a value out of range and a misspelt key are told where they stand, with what was meant", () => {
+test("a value out of range and a misspelt key are told where they stand, with what was meant", () => {
   const text = [
     ...three,
     "  - {at: 5s, fault: loss, share: 2, until: 9s}",
@@ -185,7 +185,7 @@ test("SM-5 a value out of range and a misspelt key are told where they stand, wi
   expect(problems[0]?.message).toBe("A share is a number followed by %, such as 20%.");
 });
 
-test("SM-5 what comes about later is not named before, in steps and in what is expected", () => {
+test("what comes about later is not named before, in steps and in what is expected", () => {
   const fork = [
     ...three,
     "  - {at: 30s, fault: partition, groups: [[b1], [copy]], until: 40s}",
@@ -206,7 +206,7 @@ test("SM-5 what comes about later is not named before, in steps and in what is e
   ]);
 });
 
-test("RP-9 SM-41 a failed expectation tells each bolt's policy, and that its bolt is off", () => {
+test("a failed expectation tells each bolt's policy, and that its bolt is off", () => {
   const { violations } = playLines([
     "name: found\nbolts: {count: 2, tier1: 2s, each: {b2: {accept: [b2]}}}\nsettle: 20s\nsteps:",
     "- {at: 0s, do: found, on: b1}\n- {at: 1s, do: admit, bolts: b2, by: b1}",

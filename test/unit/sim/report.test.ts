@@ -52,7 +52,7 @@ function elementsOf(page: string): ReadonlySet<string> {
   return names;
 }
 
-test("SM-15 a failed run: verdict, seed, command, the chain that led there, and the messages", () => {
+test("a failed run: verdict, seed, command, the chain that led there, and the messages", () => {
   const { story: timeline, page } = told(split);
   expect(page).toContain('<h1>1 run, <span class="fail">1 failed</span></h1>');
   expect(page).toContain("<code>vigosim run split.yaml --seed 1</code>");
@@ -81,7 +81,7 @@ test("SM-15 a failed run: verdict, seed, command, the chain that led there, and 
   ).toEqual(["crash", "start"]);
 });
 
-test("SM-15 a violation that showed inside an event is followed from that event", () => {
+test("a violation that showed inside an event is followed from that event", () => {
   const loaded = loadScenario(`${split.join("\n")}\n`, "split.yaml");
   if (!loaded.ok) throw new Error("the scenario is good");
   const verdict = play(loaded.scenario, { seed: 1, inBytes: false, realCrypto: false, keepRecords: 1_000_000 });
@@ -111,7 +111,7 @@ test("SM-15 T43 the page is well-formed, needs nothing else, and nothing of a sc
   expect(markup`<p title="${`"><&'`}">`.toString()).toBe('<p title="&quot;&gt;&lt;&amp;&#39;">');
 });
 
-test("SM-15 of a long run the stretch around its first violation is told, and quiet stretches are shortened", () => {
+test("of a long run the stretch around its first violation is told, and quiet stretches are shortened", () => {
   const long = [
     "name: long",
     "bolts: {count: 5, tier1: 1s}",
@@ -135,13 +135,13 @@ test("SM-15 of a long run the stretch around its first violation is told, and qu
   expect(axis.width).toBeLessThan(200);
 });
 
-test("SM-15 the command that has a run again says how it was played, fit for a shell", () => {
+test("the command that has a run again says how it was played, fit for a shell", () => {
   const run = { file: "a b's.yaml", seed: 7 };
   const real = { bytes: true, realCrypto: true };
   expect(repeatCommand(run, real)).toBe(`vigosim run 'a b'\\''s.yaml' --seed 7 --bytes --real-crypto`);
 });
 
-test("RP-9 the story has the ends and starts of processes, and a repeated note once", () => {
+test("the story has the ends and starts of processes, and a repeated note once", () => {
   const failing = [
     "  - {at: 51s, fault: disk-full, bolt: b2, until: 80s}",
     "  - {at: 52s, do: publish, on: b2, says: a}",

@@ -6,7 +6,7 @@ import { formTexts } from "../../../sim/cli/forms-text.ts";
 
 const page = readFileSync(new URL("../../../docs/reference/scenarios.md", import.meta.url), "utf8");
 
-test("SM-17 the reference has each step, fault and note", () => {
+test("the reference has each step, fault and note", () => {
   const { steps, faults } = formTexts();
   const rows = [...steps, ...faults].map(({ kind }) => `\n| \`${kind}\` |`);
   const notes = Object.values(noteTexts).map((note) => `\`${note}\``);

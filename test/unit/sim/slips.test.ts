@@ -16,7 +16,7 @@ function problemsOf(steps: readonly string[], expected: readonly string[] = []):
 
 const found = "  - {at: 0s, do: found, on: b1}";
 
-test("SM-5 a mark and a note are held against the list of them", () => {
+test("a mark and a note are held against the list of them", () => {
   const problems = problemsOf(
     [found],
     [
@@ -32,7 +32,7 @@ test("SM-5 a mark and a note are held against the list of them", () => {
   ]);
 });
 
-test("SM-5 a misspelt fault, step or parameter is told as that, whatever else stands in the line", () => {
+test("a misspelt fault, step or parameter is told as that, whatever else stands in the line", () => {
   const problems = problemsOf([
     "  - {at: 1s, fault: partitoin, groups: [[b1], [b2]], until: 2s}",
     "  - {at: 1s, fault: partition, group: [[b1], [b2]], until: 2s}",
@@ -47,7 +47,7 @@ test("SM-5 a misspelt fault, step or parameter is told as that, whatever else st
   ]);
 });
 
-test("SM-5 a bolt that there is not is told wherever a step names one", () => {
+test("a bolt that there is not is told wherever a step names one", () => {
   const problems = problemsOf([
     found,
     "  - {at: 1s, do: invite, on: b1, as: key-bound, for: b9}",
@@ -64,7 +64,7 @@ test("SM-5 a bolt that there is not is told wherever a step names one", () => {
   ]);
 });
 
-test("SM-5 a fault or step by the name it has elsewhere is answered with ours", () => {
+test("a fault or step by the name it has elsewhere is answered with ours", () => {
   const problems = problemsOf([
     "  - {at: 1s, fault: netsplit, groups: [[b1], [b2]]}",
     "  - {at: 1s, do: init, on: b1}",
@@ -75,7 +75,7 @@ test("SM-5 a fault or step by the name it has elsewhere is answered with ours", 
   ]);
 });
 
-test("SM-5 a time without its unit is told as that, in steps, faults and expectations", () => {
+test("a time without its unit is told as that, in steps, faults and expectations", () => {
   const problems = problemsOf(
     ["  - {at: 10, do: found, on: b1}", '  - {at: 1s, fault: isolate, bolts: b2, until: "20"}'],
     ["  - {at: 30, expect: {bolt: b1, is: member}}", "  - {within: 30 after heal, expect: {bolt: b1, is: member}}"],
@@ -89,7 +89,7 @@ test("SM-5 a time without its unit is told as that, in steps, faults and expecta
   ]);
 });
 
-test("SM-6 a failed expectation says what was there instead, and the run what was refused on the way", () => {
+test("a failed expectation says what was there instead, and the run what was refused on the way", () => {
   const lines = [
     "name: instead",
     "bolts: {count: 3, tier1: 5s}",
@@ -121,7 +121,7 @@ test("SM-6 a failed expectation says what was there instead, and the run what wa
   ]);
 });
 
-test("SM-6 who is a member instead is told as each of them sees it", () => {
+test("who is a member instead is told as each of them sees it", () => {
   const lines = ["name: two", "bolts: {count: 3}", "steps:", found, "  - {at: 1s, do: admit, bolts: b2, by: b1}"];
   const wanted = ["expect:", "  - {finally: {members: [b1, b2, b3]}}", "settle: 60s", ""];
   const loaded = loadScenario([...lines, ...wanted].join("\n"), "test.yaml");

@@ -19,12 +19,12 @@ async function resultsOf(orders: readonly string[], afterMs: number): Promise<st
   return results;
 }
 
-test("CP-8 an order that hangs gets a result, and a new thread takes the next", async () => {
+test("an order that hangs gets a result, and a new thread takes the next", async () => {
   expect(await resultsOf(["loop", "next"], 5_000)).toEqual(["loop: The run did not end within 5 s.", "next"]);
   await expect(resultsOf(["one", "throw"], 600_000)).rejects.toThrow("thrown");
 });
 
-test("CP-8 a lost seed is a cause with its scenario", () => {
+test("a lost seed is a cause with its scenario", () => {
   const { failure } = lostSeed({ topic: "fleet", seed: 7, inBytes: false, aimBy: null, known: [] }, "It hung.");
   expect(failure).toMatchObject({ message: "It hung.", file: "fuzz-fleet-7.yaml", count: 1, seeds: [7] });
   expect(loadScenario(failure?.scenario ?? "", "lost.yaml").ok).toBe(true);

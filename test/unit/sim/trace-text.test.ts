@@ -29,7 +29,7 @@ function lines(): readonly Line[] {
   return [...traceLines(verdict)].map((line) => JSON.parse(line) as Line);
 }
 
-test("SM-12 a line names the bolts that are involved, and nobody where none is", () => {
+test("a line names the bolts that are involved, and nobody where none is", () => {
   const all = lines();
   const named = (kinds: readonly string[], end: "bolt" | "peer"): readonly (string | null)[] =>
     [...new Set(all.filter(({ kind }) => kinds.includes(kind)).map((line) => line[end]))].sort();
@@ -42,7 +42,7 @@ test("SM-12 a line names the bolts that are involved, and nobody where none is",
   expect(all.filter(({ bolt, peer }) => bolt !== null && bolt === peer)).toEqual([]);
 });
 
-test("SM-12 every line was caused by an earlier one, or from outside", () => {
+test("every line was caused by an earlier one, or from outside", () => {
   const seen = new Set([0]);
   for (const { event, of } of lines()) {
     expect(seen.has(of) || of === event).toBe(true);

@@ -13,7 +13,7 @@ export type Retry = "no" | "later" | "check first";
 
 /** A property that several codes share, and that a program decides by. */
 export type Trait =
-  /** The code often comes without a next step, as between bolts, so a terminal adds that of the catalog (CL-35). */
+  /** The code often comes without a next step, as between bolts, so a terminal adds that of the catalog. */
   | "shows-next"
   /** The bolt that was asked did nothing for a reason of its own, so another bolt may accept the same order. */
   | "try-another-bolt"

@@ -31,7 +31,7 @@ export interface FieldOptions {
   readonly merge?: "union" | "exact";
   /** It names a user or group that the resource needs, or a list of them. */
   readonly account?: "user" | "group";
-  /** Checked after its variables are filled in (CO-28). The message follows "With the values of its variables". */
+  /** Checked after its variables are filled in. The message follows "With the values of its variables". */
   readonly whenFilled?: TextTest;
 }
 

@@ -1,4 +1,4 @@
-/** The refusals of the envoys room, for agents and for operators. Codes call an enrollment token a voucher. */
+/** The refusals of the envoys room, for agents and for operators. Codes call an enrollment token `VOUCHER`. */
 import { boltGone, enrollmentUncertain, envoyTakenOut, notAMember } from "../../fleet-model/agent.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
 import type { Refusal } from "../../kernel/refusal.ts";

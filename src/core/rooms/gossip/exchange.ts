@@ -170,7 +170,7 @@ export function onExchangeStored(room: GossipRoom, continuation: ExchangeContinu
     case "storing-missing":
       return askFrom(run, null);
     case "storing":
-      // If none of the new rows was accepted, going on would only bring the same rows again (GS-26).
+      // If none of the new rows was accepted, going on would only bring the same rows again.
       run.exchange.isHeldBack = step.missing.length > 0 && missingOf(step.missing, ctx).length === step.missing.length;
       return continueWith(run, step.reply, null);
     case "storing-fetched":
@@ -224,7 +224,7 @@ function offerNext(run: ExchangeRun, pages: readonly OfferPage[], next: Reconcil
   call(run, { type: "offer", ...page });
 }
 
-/** Shows our admission to a peer that does not know this key; accepts a removal that the peer shows (GS-15). */
+/** Shows our admission to a peer that does not know this key; accepts a removal that the peer shows. */
 function onRefused(run: ExchangeRun, { refusal, row }: Extract<PeerReply, { type: "refused" }>): void {
   const { ctx, exchange } = run;
   const { step } = exchange;

@@ -1,5 +1,5 @@
 /**
- * Asks for a newer beacon before a peer counts as stale (GS-10). At half the stale age this bolt asks the peer itself
+ * Asks for a newer beacon before a peer counts as stale. At half the stale age this bolt asks the peer itself
  * once, and then two other bolts. The age of a relayed beacon includes the time for which the relay held it.
  *
  *   idle --half the age--> asking-author --nothing newer--> asking-others --nothing newer--> resting --> idle

@@ -1,5 +1,5 @@
 /**
- * Pushes new rows at once (GS-18). A row of this bolt that fits a datagram is multicast three times, and sent on the
+ * Pushes new rows at once. A row of this bolt that fits a datagram is multicast three times, and sent on the
  * streams of peers that do not hear our multicast. This bolt's LEAVE is multicast only once, because the bolt may send
  * nothing after it. A row that came on a stream is relayed to the group after a random wait, unless another bolt relays
  * it first.

@@ -2,7 +2,7 @@
  * Tracks peers and their streams, and decides when to exchange rosters with whom.
  *
  * On a new stream each side says whether it hears the other by multicast, shows the newest beacon it has of the other,
- * and plans an exchange when rosters may differ (GS-7, GS-8).
+ * and plans an exchange when rosters may differ (GS-7).
  *
  * Exchanges (GS-11): a beacon with another roster digest leads to one exchange after a short random wait, if the
  * digests still differ then. Often a pushed row or another exchange has made them equal. So one new row causes at most
@@ -83,7 +83,7 @@ export function reportHearing(id: BoltId, peer: Peer, ctx: GossipContext): void 
   ctx.tell(id, { type: "hearing", multicast });
 }
 
-/** Tells each linked peer once that the disk here takes no writes (GS-29). */
+/** Tells each linked peer once that the disk here takes no writes. */
 export function reportDisk({ state }: GossipRoom, ctx: GossipContext): void {
   if (ctx.world.storeFailed === null) return;
   for (const [id, { link }] of state.peers) {

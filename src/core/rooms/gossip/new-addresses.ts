@@ -1,6 +1,6 @@
 /**
  * Spreads new addresses by multicast. Profiles normally travel on streams, but bolts that all got new addresses at once
- * cannot open any. So a bolt whose address a peer may lack multicasts its PROFILE after its beacon (GS-28).
+ * cannot open any. So a bolt whose address a peer may lack multicasts its PROFILE after its beacon.
  */
 import type { Beacon } from "../../protocol/fleet.ts";
 import { profileParts, type SignedProfile } from "../../roster/profile.ts";

@@ -1,11 +1,11 @@
 /**
- * Sends this bolt's beacons: one per interval, with jitter, and one more soon after its state changes (GS-1, GS-2).
+ * Sends this bolt's beacons: one per interval, with jitter, and one more soon after its state changes.
  *
  *   silent --a seat--> reserving --incarnation on disk, or the disk failed--> sending --no seat--> silent
  *                          ^------------------- jump: a higher incarnation --------'
  *
  * Beacon numbers must never repeat. The incarnation is stored once, before its first beacon, and every start draws a
- * higher one than those on disk. So the numbers within an incarnation need only be counted in memory (GS-3).
+ * higher one than those on disk. So the numbers within an incarnation need only be counted in memory.
  */
 import { required } from "../../kernel/assert.ts";
 import type { BoltId } from "../../kernel/id.ts";

@@ -1,7 +1,7 @@
 /**
  * Handles received beacons. A peer's beacon is accepted, by any path, when it is newer than the peer's high-water mark
- * (peer.ts). An older one changes nothing; if it came on a stream, its sender is shown the newer one (GS-4, GS-6,
- * GS-27). This code runs for every beacon of every bolt, so it does only a few look-ups.
+ * (peer.ts). An older one changes nothing; if it came on a stream, its sender is shown the newer one (GS-4,
+ * GS-101). This code runs for every beacon of every bolt, so it does only a few look-ups.
  *
  * Duplicates (GS-14, T12): when two processes sign with one key, as on a cloned machine, the incarnation in their
  * beacons goes up and down. Harmless causes look different. A restart goes up once and never down, a delayed beacon
@@ -71,7 +71,7 @@ export function onBeacon(
 
 /**
  * Whether to accept a beacon below the mark. After our restart only the mark is left, so we have no beacon with which
- * to show the author that its disk was restored. Its own stream cannot carry replays, so it is believed (GS-27).
+ * to show the author that its disk was restored. Its own stream cannot carry replays, so it is believed.
  */
 function isBelievedBelowMark({ newest }: Peer, path: BeaconPath): boolean {
   return newest === null && path === "stream";

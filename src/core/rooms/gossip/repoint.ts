@@ -1,5 +1,5 @@
 /**
- * Carries out `spanner bolt repoint`: stores, as a setting, an address at which this bolt tries a peer first (GS-19).
+ * Carries out `spanner bolt repoint`: stores, as a setting, an address at which this bolt tries a peer first.
  * The roster and the peer's PROFILE do not change, and the server at that address must still prove the peer's key.
  */
 import type { BoltId } from "../../kernel/id.ts";

@@ -1,6 +1,6 @@
 /**
  * Builds the status report of every bolt with a seat (peer.ts), oldest member first: the figures of its newest beacon,
- * the beacon's age and path, and marks such as "stale" (GS-20). Marks are for display and routing hints; they never
+ * the beacon's age and path, and marks such as "stale". Marks are for display and routing hints; they never
  * affect membership.
  */
 import type { BoltId } from "../../kernel/id.ts";

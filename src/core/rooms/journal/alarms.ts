@@ -1,6 +1,6 @@
 /**
  * Remembers the bolts whose journals were found broken, by this bolt as a witness or by `audit verify`. An alarm lasts
- * until `audit verify` finds the journal intact (JO-13).
+ * until `audit verify` finds the journal intact.
  */
 import type { BoltId } from "../../kernel/id.ts";
 import type { World } from "../context.ts";

@@ -1,5 +1,5 @@
 /**
- * Lists the journals of all bolts in pages, merged by time (JO-8). A cursor holds an entry number for each bolt, so
+ * Lists the journals of all bolts in pages, merged by time. A cursor holds an entry number for each bolt, so
  * paging returns every entry once and each bolt's entries in order, even if the clocks disagree.
  */
 import { compareText } from "../../kernel/collections.ts";

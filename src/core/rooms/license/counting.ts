@@ -1,5 +1,5 @@
 /**
- * Counts envoys against a license (protocol §7, LI-12 to LI-16). Pure functions give the count of each bolt, the sum,
+ * Counts envoys against a license (protocol §7, LI-13, LI-101). Pure functions give the count of each bolt, the sum,
  * and the stage that the sum has reached:
  *
  *   within --nine tenths, or 30 days to its end--> warning --limit--> grace --14 days, or a tenth more--> blocked
@@ -81,7 +81,7 @@ export function reportOf(count: Count): LicenseReport {
   return { mode, ...allowance, counted: sumOf(bolts), expected, bolts, ...stageOf(count), nowMs, clockMs };
 }
 
-/** The number of used seats: counted envoys, and expected ones that enrolled here (LI-18). */
+/** The number of used seats: counted envoys, and expected ones that enrolled here. */
 function seatsOf({ bolts, expected }: Count): number {
   return sumOf(bolts) + expected;
 }
@@ -131,7 +131,7 @@ function stageOf(count: Count): StageReport {
   return { stage: counted >= nodes * warningShare ? "warning" : "within", why: `${sum}.`, blockedAtMs: null };
 }
 
-/** The refusal for another envoy; null when there is a seat (LI-15). */
+/** The refusal for another envoy; null when there is a seat (LI-101). */
 export function enrollmentRefusal(count: Count): Refusal | null {
   const { stage, why } = stageOf(count);
   if (stage !== "blocked") return null;

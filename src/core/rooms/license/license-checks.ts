@@ -1,6 +1,6 @@
 /**
  * Checks a license, and selects the license in force. All checks run, whatever their results, so that the operator sees
- * every fault at once. Carries LI-4 to LI-8 (T56).
+ * every fault at once. Carries LI-4 to LI-7 (T56).
  *
  *   authority, signature -> genuine        machine id, interface, TLS CA -> ours        issued, expires -> current
  */

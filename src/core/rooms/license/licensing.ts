@@ -196,7 +196,7 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
     return { mode: config.licenseMode, allowance, bolts, expected, fullSinceMs: this.#fullSinceMs, nowMs, clockMs };
   }
 
-  /** The other server of a standalone pair. Its envoys count too, so handing envoys to it frees no seats (SB-22). */
+  /** The other server of a standalone pair. Its envoys count too, so handing envoys to it frees no seats. */
   #partners(world: World): ReturnType<PeerReports["reports"]> {
     if (world.config.mode === "spanner" || world.links.size === 0) return [];
     return this.#peers.reports(world).filter(({ linkUp, marks }) => linkUp === true && !marks.includes("fenced"));

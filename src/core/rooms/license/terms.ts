@@ -1,6 +1,6 @@
 /**
  * The license file: readable lines, and the authority's signature over exactly these bytes. Each license has one
- * encoding, so the displayed text is the signed one. Carries LI-1 to LI-3.
+ * encoding, so the displayed text is the signed one. Carries LI-2.
  *
  *   vigo-licence-1
  *   id: 5f0c1a...                            customer: Example Ltd
@@ -101,7 +101,7 @@ export function parseLicense(file: Uint8Array): Outcome<License> {
   return parseValues(values, file, text);
 }
 
-/** Parses a license that a mail client or editor may have reformatted. The result has the original `file` (IN-8). */
+/** Parses a license that a mail client or editor may have reformatted. The result has the original `file`. */
 export function parsePastedLicense(text: string): Outcome<License> {
   const exact = parseLicense(encodeUtf8(text));
   if (exact.ok) return exact;

@@ -2,7 +2,7 @@
  * Answers requests to join, and limits the rate of join attempts and of the rows that operators order.
  *
  * An admitted key gets its ADMIT row with all ancestors in row order, in pages of at most 64 KiB. A row fixes its
- * ancestors, so every bolt cuts the same pages, and each page may come from a different bolt (AD-9). A member that has
+ * ancestors, so every bolt cuts the same pages, and each page may come from a different bolt. A member that has
  * lost its database gets all rows: otherwise it would continue its own log from the middle and fork it (AD-29).
  */
 import { refundLimit, takeFromLimit, rateLimitWait, type RateLimit, type RateLimits } from "../../kernel/rate-limit.ts";

@@ -136,7 +136,7 @@ function admissionRefusal(claim: JoinClaim, invite: Invite, world: World, neighb
   );
 }
 
-/** Orders and `policy.accept` name bolts, so no two members have one name (AD-26). */
+/** Orders and `policy.accept` name bolts, so no two members have one name. */
 function nameRefusal(name: string, members: readonly Member[]): Refusal | null {
   const key = members.find((member) => member.name === name)?.id.slice(0, 12);
   if (key === undefined) return null;
@@ -218,7 +218,7 @@ function textsBytes(texts: readonly string[]): number {
 
 /**
  * Refuses patterns that share a hostname with those of a member other than `except`, and names both patterns and the
- * hostname (AD-6, T7). If that member was never heard here, the advice is to remove it: it may be a joiner that lost
+ * hostname (T7). If that member was never heard here, the advice is to remove it: it may be a joiner that lost
  * its key after it was admitted.
  */
 export function overlapRefusal(

@@ -1,11 +1,11 @@
 /**
  * Writes the two kinds of rows that say which bolt serves a hostname.
  *
- * A CLAIM lists this bolt's patterns. It is written at a start or reload if those in server.yaml have changed (AD-14).
+ * A CLAIM lists this bolt's patterns. It is written at a start or reload if those in server.yaml have changed.
  * Only new patterns are checked for overlap: those already in the roster stay, even if they are contested.
  *
  * A PIN gives one hostname to a bolt, or back to the patterns; the last one counts (VI-22). The limit on pins is
- * checked by the author of a new one, not by the bolts that receive it (AD-19).
+ * checked by the author of a new one, not by the bolts that receive it.
  */
 import { required } from "../../kernel/assert.ts";
 import type { BoltId } from "../../kernel/id.ts";

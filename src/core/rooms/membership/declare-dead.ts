@@ -1,5 +1,5 @@
 /**
- * Declares a bolt dead, and lets it return (AD-20, AD-21). A TAKEOVER row fences its target: other bolts may adopt its
+ * Declares a bolt dead, and lets it return (AD-20). A TAKEOVER row fences its target: other bolts may adopt its
  * envoys one by one, as their agents ask for it. A mistaken TAKEOVER only moves envoys, and only those that ask.
  *
  *   requested --silent long enough, no stream--> probing the target itself and two others --no beacon--> TAKEOVER

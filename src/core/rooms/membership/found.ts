@@ -1,7 +1,7 @@
 /**
  * Founds a spanner by signing and storing the GENESIS row, which names the recovery key. Unless the operator brings
- * that key, it is generated, handed out once and stored nowhere (AD-8). This file also writes the bolt's PROFILE, when
- * it becomes a member and whenever the contents change (AD-15).
+ * that key, it is generated, handed out once and stored nowhere. This file also writes the bolt's PROFILE, when
+ * it becomes a member and whenever the contents change.
  *
  *   idle --init--> founding (key generated, GENESIS written) --stored--> idle, a member
  *                     `--disk failed--> idle, unadmitted, recovery key forgotten
@@ -73,7 +73,7 @@ export function draftGenesis(order: GenesisOrder, world: World): Genesis {
   return { kind: "genesis", spannerId, recoveryKey: order.recoveryKey, name, patterns, addresses };
 }
 
-/** Founds the spanner of a standalone server, which no other server can join: it takes every hostname (GR-1). */
+/** Founds the spanner of a standalone server, which no other server can join: it takes every hostname. */
 export function foundStandalone(room: MembershipRoom, world: World): void {
   const { config, self, roster, storeFailed } = world;
   if (config.mode !== "standalone" || self === null || roster.size() > 0 || storeFailed !== null) return;

@@ -1,6 +1,6 @@
 /**
  * The membership room handles founding, invites, joining, leaving and removal, and writes this bolt's own statements:
- * its patterns as a CLAIM, its addresses as a PROFILE. Every refusal is typed (AD-1).
+ * its patterns as a CLAIM, its addresses as a PROFILE. Every refusal is typed.
  *
  * This file routes each request and outcome to its feature. After every input the log writer starts the next row
  * (log-writer.ts) and the standing is read from the roster again (standing.ts). Rules: docs/rules/ADMISSIONS.md.

@@ -1,7 +1,7 @@
 /**
  * Keeps this bolt's STANDBY row, which names its standby and its primaries, in line with server.yaml (SB-13). A pair of
  * standalone servers is internally a spanner of two, in which the primary claims every hostname and no third server is
- * admitted (SB-22).
+ * admitted.
  */
 import type { BoltId } from "../../kernel/id.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
@@ -28,7 +28,7 @@ export function followPeers({ state }: MembershipRoom, world: World): void {
     queueRow(state, { type: "claim", call: null, patterns, settings: null });
 }
 
-/** The STANDBY row to write. A standby that `policy.accept` excludes gets neither a copy nor envoys (KE-9). */
+/** The STANDBY row to write. A standby that `policy.accept` excludes gets neither a copy nor envoys (KE-8). */
 export function draftStandby(world: World): NameStandby {
   const { standby, primaries } = namedPeers(world.config.peers ?? noPeers, world.roster.view(), world.self);
   const accepted = standby !== null && accepts(world, standby) ? standby : null;

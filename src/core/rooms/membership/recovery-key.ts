@@ -1,5 +1,5 @@
 /**
- * Replaces the recovery key (KE-12, KE-13). Older releases would keep trusting the former key, so every member must
+ * Replaces the recovery key (KE-13). Older releases would keep trusting the former key, so every member must
  * first report a protocol level that supports the change, and no older release may join afterwards.
  *
  *   requested at the oldest bolt --all members report their level--> RECOVERY queued --on disk--> answered

@@ -1,5 +1,5 @@
 /**
- * The refusals of the membership room (AD-1). Codes call an invite a token.
+ * The refusals of the membership room. Codes call an invite a token.
  * Codes are part of the interface; the sentences may be reworded.
  */
 import { errorOf } from "../../kernel/errors/catalog.ts";

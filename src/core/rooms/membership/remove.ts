@@ -1,5 +1,5 @@
 /**
- * Removes a bolt. Only an elder (a member that was admitted earlier) or the recovery key may do so (AD-16, AD-17).
+ * Removes a bolt. Only an elder (a member that was admitted earlier) or the recovery key may do so (AD-16).
  *
  *   requested, this bolt older --heads of the target from every linked member--> gathered --REMOVE on disk--> answered
  *   requested with the recovery key --the same, signed by that key---------------------------------------> answered

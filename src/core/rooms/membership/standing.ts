@@ -39,10 +39,10 @@ export function standingOf(world: World): Standing {
 
 /**
  * The standing that follows from a REMOVE or LEAVE of this server that cannot be merged yet, because it refers to rows
- * that are missing here. Members send no rows to a server that is out, so they may never come (AD-24). Once a stream to
+ * that are missing here. Members send no rows to a server that is out, so they may never come. Once a stream to
  * the remover is open they do come, and the roster alone decides.
  *
- * A waiting REMOVE of this server's sponsor counts too, even with open streams, since those bring no rows (GS-15).
+ * A waiting REMOVE of this server's sponsor counts too, even with open streams, since those bring no rows.
  */
 function exitByWaitingRow({ self, roster, links }: World): Standing | undefined {
   if (self === null || roster.waitingCount() === 0) return undefined;
@@ -57,8 +57,7 @@ function exitByWaitingRow({ self, roster, links }: World): Standing | undefined 
     if (body.kind === "leave" && origin === self && links.size === 0) return { phase: "left", why: leftText };
     if (body.kind !== "remove" || body.target !== self || !isElder(view, origin, own)) continue;
     const remover = origin === view.recoveryKey ? view.members.find((one) => one !== own)?.id : origin;
-    // Only a stream to the remover counts. Others may lead to bolts that were removed too, and lack the same rows
-    // (AD-27).
+    // Only a stream to the remover counts. Others may lead to bolts that were removed too, and lack the same rows.
     if (remover !== undefined && isMemberKey(view, remover) ? links.has(remover) : links.size > 0) continue;
     return { phase: "removed", why: `Removed by ${nameIn(view, origin)} (row ${id.slice(0, 12)}).` };
   }

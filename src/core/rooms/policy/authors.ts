@@ -99,7 +99,7 @@ export function answerAuthors({ held }: AuthorsState, call: CallId, ctx: PolicyC
   ctx.respond(call, { type: "authors", isOn: held?.isOn === true, signing });
 }
 
-/** `authors reset`: an owner names the list that this bolt trusts from now on. Machines keep their own (AU-21). */
+/** `authors reset`: an owner names the list that this bolt trusts from now on. Machines keep their own. */
 export function resetAuthors(
   authors: AuthorsState,
   call: CallId,

@@ -1,5 +1,5 @@
 /**
- * Lists the machines of the whole spanner, for a publish that may take resources out of their policy (PO-23). The copy
+ * Lists the machines of the whole spanner, for a publish that may take resources out of their policy. The copy
  * of another bolt's fleet can be minutes old, which matters most in a small fleet; so bolts with few envoys are asked.
  *
  *   each bolt --serves many, is dead, or no answer--> its copy counts; without one it is named

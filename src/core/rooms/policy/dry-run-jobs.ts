@@ -1,5 +1,5 @@
 /**
- * A dry run of an unpublished policy on one machine (DY-8 to DY-10). The catalog is held in memory, and only while
+ * A dry run of an unpublished policy on one machine. The catalog is held in memory, and only while
  * somebody waits for the answer.
  *
  *   the bolt that is asked:  the machine is its own --> a job here;  else the catalog to the owner, page by page

@@ -1,4 +1,4 @@
-/** Gives operators the bytes of a version, to sign it or to fill stacks/ from it, and takes note of a pull (PO-28). */
+/** Gives operators the bytes of a version, to sign it or to fill stacks/ from it, and takes note of a pull. */
 import { policyLimits } from "../../policy/policy.ts";
 import { planChanged, type PolicyRequest } from "../../protocol/policy.ts";
 import type { CallId } from "../context.ts";

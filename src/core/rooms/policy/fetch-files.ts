@@ -1,6 +1,6 @@
 /**
  * Fetches the files that a bolt wants and lacks, one part at a time and straight to disk: from the author of their
- * version, otherwise from any linked bolt (FI-4). A file that no bolt has does not delay the others.
+ * version, otherwise from any linked bolt. A file that no bolt has does not delay the others.
  *
  *   next of the round --> part asked --> part written --last one, right digest--> held
  *                            | no answer, not held, wrong bytes: the next bolt, from the first part

@@ -55,7 +55,7 @@ export function sources(tree: string, accepted: readonly PolicyVersion[], ctx: P
   return [...linked.filter((bolt) => authors.has(bolt)), ...others].slice(0, sourcesMax);
 }
 
-/** Adds the primaries whose copies are kept here: first those that are away, last those that may go away (SB-38). */
+/** Adds the primaries whose copies are kept here: first those that are away, last those that may go away. */
 function withCopies(linked: readonly BoltId[], world: World): readonly BoltId[] {
   const copied = copiedBolts(world);
   return [
@@ -150,7 +150,7 @@ export function retryTime(failures: number, ctx: PolicyContext): Micros {
   return after(ctx.world.now, micros(span + ctx.random.below(span)));
 }
 
-/** The founder of a spanner publishes its served policy as the first POLICY row, before any operator can (PO-16). */
+/** The founder of a spanner publishes its served policy as the first POLICY row, before any operator can (PO-14). */
 export function publishFirst(room: PolicyRoom, ctx: PolicyContext): void {
   const { world } = ctx;
   const { policy } = world;

@@ -1,5 +1,5 @@
 /**
- * Stores which files each large policy names, so that a start need not decode them all (PO-24). A digest names
+ * Stores which files each large policy names, so that a start need not decode them all. A digest names
  * one policy for good, so the index is never wrong; a policy that it lacks is decoded.
  */
 import { required } from "../../kernel/assert.ts";

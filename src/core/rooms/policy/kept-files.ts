@@ -1,6 +1,6 @@
 /**
  * Decides which of the files that policies name a bolt keeps: those of its newest versions, as far back as they fit the
- * limit together, and those of the version that it serves or is publishing. All others are deleted (FI-5).
+ * limit together, and those of the version that it serves or is publishing. All others are deleted.
  */
 import { Malformed } from "../../kernel/bytes.ts";
 import { mayBeEnvelope } from "../../policy/envelope.ts";

@@ -1,6 +1,6 @@
 /**
  * The policy that was decoded and validated last. A publish or a fetch needs it in several steps, and reading a large
- * one keeps check-ins waiting (PO-24). It is no part of an image: a bolt does the same without it.
+ * one keeps check-ins waiting. It is no part of an image: a bolt does the same without it.
  */
 import { Malformed } from "../../kernel/bytes.ts";
 import { decodePolicy } from "../../policy/codec.ts";

@@ -5,7 +5,7 @@
  *   a POLICY row counts --bytes held--> loading --valid--> served (the fact `policy`)
  *                        \-- not held --> fetch.ts --on disk--^
  *
- * A version that names files is served once they are here too, or no bolt could supply them (docs/rules/FILES.md).
+ * A version that names files is served once they are here too, or no bolt could supply them (docs/rules/POLICY.md).
  * With signed policies, authors.ts has the last word on which version is served.
  */
 import type { DryRunQuestion } from "../../fleet-model/dry-run.ts";

@@ -304,7 +304,7 @@ export function savedHistory(settings: ReadonlyMap<string, string>): readonly Po
 }
 
 /**
- * The newest accepted policy on disk, which is served from the start (PO-11). Without one of the spanner, this is the
+ * The newest accepted policy on disk, which is served from the start. Without one of the spanner, this is the
  * policy that the bolt served before it joined.
  */
 export function policyAtStart(

@@ -1,6 +1,6 @@
 /**
  * What the rollbacks of a history mean: which versions they have withdrawn (PO-30), and whether machines are to be
- * pushed (PO-32). A rollback withdraws the versions after the one that it goes back to, and undoes earlier rollbacks
+ * pushed. A rollback withdraws the versions after the one that it goes back to, and undoes earlier rollbacks
  * among them.
  */
 import type { LivePolicy } from "../../policy/live.ts";

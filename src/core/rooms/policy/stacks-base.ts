@@ -28,7 +28,7 @@ export function savedBase({ policies, settings }: Pick<SavedState, "policies" | 
 
 /**
  * Puts the base of a primary's `former` database into the state that it has taken back from its standby. stacks/ is in
- * no copy, so it is as old as the former database (PO-31). `served` is the version which that database served.
+ * no copy, so it is as old as the former database (PO-27). `served` is the version which that database served.
  */
 export function withFormerBase(saved: SavedState, former: SavedState, served: number): SavedState {
   const base = savedBase(former) ?? savedBase(saved) ?? { rows: [], body: null };
@@ -64,7 +64,7 @@ function signedBody(policy: Policy): string | null {
   return policy.signing === undefined ? null : policyDigest(encodePolicy(unsigned(policy)));
 }
 
-/** When peers bring back versions that this bolt published and has forgotten, stacks/ lacks them too (PO-31). */
+/** When peers bring back versions that this bolt published and has forgotten, stacks/ lacks them too (PO-27). */
 export function noteForgotten(room: PolicyRoom, rows: readonly SignedRow[], ctx: PolicyContext): void {
   const { self, ownIncarnations, roster } = ctx.world;
   const numbers = rows.flatMap(({ message: { origin, incarnation, body } }) =>

@@ -1,5 +1,5 @@
 /**
- * Reads the runs of a bolt that does not answer from the copy of its database at its standby (SB-20). That standby, the
+ * Reads the runs of a bolt that does not answer from the copy of its database at its standby. That standby, the
  * keeper of the copy, may be this bolt or another one.
  */
 import { parseEnvoyId, type BoltId, type EnvoyId } from "../../kernel/id.ts";

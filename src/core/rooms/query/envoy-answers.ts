@@ -36,7 +36,7 @@ export function answer(pending: PendingQuery, room: QueryRoom, ctx: QueryContext
   ctx.respond(caller.call, caller.isAtVersions ? given : withRemarks(given, ctx.world));
 }
 
-/** Marks the envoys whose key two machines use (HN-6), and those that move (QU-13). */
+/** Marks the envoys whose key two machines use, and those that move (QU-13). */
 function withRemarks(given: AdminAnswer, world: World): AdminAnswer {
   const known = new Map(world.duplicates().map(({ envoy, addresses, seenMs }) => [envoy, { addresses, seenMs }]));
   const marked = (report: EnvoyReport): EnvoyReport => {
@@ -103,7 +103,7 @@ function envoyAnswer(parts: readonly Part[], text: string, answerSources: Answer
   return { type: "envoy", envoy: reportOf(first, world), token, seenMs, agent, ...answerSources };
 }
 
-/** Reports an agent, and marks it as too old if this bolt's policy for the machine needs a newer one (SK-9). */
+/** Reports an agent, and marks it as too old if this bolt's policy for the machine needs a newer one. */
 function agentReport(agent: Software, hostname: Hostname, { policy }: World): AgentReport {
   return policy !== null && policy.levelFor(hostname) > agent.level ? { ...agent, isTooOld: true } : agent;
 }
@@ -133,7 +133,7 @@ function vectorOf(sources: readonly EnvoySource[]): string {
   );
 }
 
-/** Whether a part satisfies the read preference of the caller (QU-3). */
+/** Whether a part satisfies the read preference of the caller (QU-1). */
 function isAcceptable(source: EnvoySource, caller: AdminCaller, room: QueryRoom, world: World): boolean {
   if (source.source !== "cache") return source.source === "live";
   if (caller.isAtVersions) return true;

@@ -1,5 +1,5 @@
 /**
- * Turns an offset into a cursor (QU-11): finds the row just before the offset in the sorted rows of all fleets held
+ * Turns an offset into a cursor: finds the row just before the offset in the sorted rows of all fleets held
  * here, so that the page after it can be requested like any other. Each step counts rows in groups, and the next step
  * looks only at the group that contains the row:
  *

@@ -34,7 +34,7 @@ import type { QueryRoom, OutdatedReplica, Pull, QueryContext } from "./state.ts"
 const timeout = ofMs(5_000);
 /** Peers asked in one interval. */
 const peersMax = 4;
-/** The most peers that are asked for the last known fleets of bolts that send no beacons (FT-10). */
+/** The most peers that are asked for the last known fleets of bolts that send no beacons. */
 const witnessesMax = 8;
 /** Calls in one exchange: enough for 200,000 rows and their digests. */
 const callsMax = 2_048;

@@ -1,6 +1,6 @@
 /**
  * The query room answers operators about the envoys and runs of all bolts, and peers about this bolt's. For that it
- * keeps a replica of every other bolt's fleet. Rules: docs/rules/QUERY.md and docs/rules/FLEET.md.
+ * keeps a replica of every other bolt's fleet. Rules: docs/rules/FLEET.md.
  */
 import { clonePlain } from "../../kernel/collections.ts";
 import { NextDeadline, toMs, type Deadline, type Micros } from "../../kernel/time.ts";
@@ -68,7 +68,7 @@ export class Query implements Room<QueryContinuations, QueryState> {
     return age === null ? null : Math.round(toMs(age));
   }
 
-  /** Gives a bolt that was not heard since this start the counts of its last known fleet, marked as stale (FT-11). */
+  /** Gives a bolt that was not heard since this start the counts of its last known fleet, marked as stale. */
   withLastKnown<Report extends Omit<BoltReport, "rowsAgeMs">>(report: Report, world: World): Report {
     const last = report.ageMs === null ? this.#room.replicas.get(report.id)?.proof.message : undefined;
     if (last === undefined) return report;

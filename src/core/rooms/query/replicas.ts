@@ -88,7 +88,7 @@ function lastDeparted({ roster, self }: World): readonly BoltId[] {
 const jumpIntervals = 3;
 
 /**
- * Whether to keep a replica, from disk or from a relay, that is ahead of its author's newest beacon (FT-12). The author
+ * Whether to keep a replica, from disk or from a relay, that is ahead of its author's newest beacon. The author
  * may have been restored from a backup. If it is linked, it is shown the replica's proof, so that it can jump above it
  * and fetch its fleet back. If it does not do so in time, the replica is dropped.
  */

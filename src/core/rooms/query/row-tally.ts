@@ -1,6 +1,6 @@
 /**
  * Counts the rows of one fleet in groups, within the work budget of a step (QU-4), and derives an answer's counts from
- * these tallies. A row's state combines its status, drift and reachability, so one pass serves all three (QU-10).
+ * these tallies. A row's state combines its status, drift and reachability, so one pass serves all three.
  */
 import { reachabilities, type FleetRow } from "../../fleet-model/fleet-row.ts";
 import type { FleetTree } from "../../fleet-model/fleet-tree.ts";

@@ -1,5 +1,5 @@
 /**
- * Finds which resources currently fail, and on how many envoys (QU-12). Each bolt stores its own runs, so each is asked
+ * Finds which resources currently fail, and on how many envoys. Each bolt stores its own runs, so each is asked
  * for its newest failed ones, a page at a time. A run counts only if the fleet rows held here show it as its envoy's
  * latest.
  *

@@ -1,6 +1,6 @@
 /**
  * Answers queries about the runs of all bolts, newest first. Each bolt stores only its own runs, so a bolt that does
- * not reply is listed as missing (QU-8), unless its standby has a copy.
+ * not reply is listed as missing, unless its standby has a copy.
  *
  *   started --> calls to other bolts, own runs loaded --all complete--> merged by time, answered
  */

@@ -1,6 +1,6 @@
 /**
  * Finds the envoys that other bolts have taken over from an unreachable one. Its last known fleet still lists them, so
- * every count and list must leave them out there (LI-14, QU-2). A live bolt reports such changes itself.
+ * every count and list must leave them out there (QU-2). A live bolt reports such changes itself.
  */
 import { FleetTree } from "../../fleet-model/fleet-tree.ts";
 import type { BoltId, EnvoyId } from "../../kernel/id.ts";

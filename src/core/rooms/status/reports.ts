@@ -1,6 +1,6 @@
 /**
  * Builds three reports for operators: why a hostname routes to a bolt, the pins, and the statements that later rows
- * have undone (BO-8, VI-14).
+ * have undone.
  */
 import { assertNever } from "../../kernel/assert.ts";
 import type { BoltId, RowId } from "../../kernel/id.ts";
@@ -121,7 +121,7 @@ function possibleChanges(
   return [`Without "${owned.pattern.text}" in spanner.patterns of ${name}, or while it drains: ${nextOwner}.`];
 }
 
-/** Acknowledged statements that a later row undid, in the order of the view (VI-14, VI-26). */
+/** Acknowledged statements that a later row undid, in the order of the view. */
 export function undoneReports(world: World): readonly UndoneReport[] {
   const view = world.roster.view();
   const name = (bolt: BoltId): string => {

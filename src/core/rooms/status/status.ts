@@ -149,7 +149,7 @@ function standalonePhase(standing: Standing, members: number): Standing {
 }
 
 /**
- * Adds how many envoys were adopted from each fenced bolt that is away (SB-41). This compares fleets, which is allowed
+ * Adds how many envoys were adopted from each fenced bolt that is away. This compares fleets, which is allowed
  * only while the bolt handles an input, so it is not part of every status report.
  */
 function withAdopted(status: StatusReport, world: World): StatusReport {

@@ -35,7 +35,7 @@ const enroll: Codec<Request<"enroll">, wire.Enrol> = codec(wire.EnrolSchema, {
 
 /**
  * The receipt on record is not verified again: after a start each agent shows its receipt, and a key that is new to the
- * verifier costs milliseconds (EV-18).
+ * verifier costs milliseconds.
  */
 const shownReceipt: Codec<SignedReceipt, Sealed> = {
   pack: part.receipt.pack,

@@ -1,4 +1,4 @@
-/** The messages about enrolling envoys and about enrollment tokens, which the .proto files call vouchers. */
+/** The messages about enrolling envoys and about enrollment tokens, which the .proto files call `voucher`. */
 import { statementLimits } from "../../fleet-model/statement.ts";
 import { enrollmentTokenLimits, type IssuedEnrollmentToken } from "../../protocol/enrollment-tokens.ts";
 import { codec, named, type Codec } from "../codec.ts";

@@ -29,7 +29,7 @@ const servedPolicy: Codec<ServedPolicy, wire.ServedPolicy> = codec(wire.ServedPo
   tree: treeDigest,
 });
 
-/** The view of a full roster fits one message (WI-11). */
+/** The view of a full roster fits one message. */
 export const peerView: Codec<PeerView, wire.Sight> = codec(wire.SightSchema, {
   phase: oneOf(wire.Phase),
   digest: nullable(hex(16)),

@@ -1,4 +1,4 @@
-# Installs and removes the agent (PK-9 to PK-11).
+# Installs and removes the agent (PK-10).
 
 # Where /bootstrap may have installed an agent.
 prefixes() {

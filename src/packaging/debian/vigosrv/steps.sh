@@ -1,4 +1,4 @@
-# Installs and removes the server (PK-9 to PK-11).
+# Installs and removes the server (PK-10).
 data=/srv/vigo
 config=/etc/vigo/server.yaml
 

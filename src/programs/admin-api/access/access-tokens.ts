@@ -1,5 +1,5 @@
 /**
- * The tokens that open one server's API: named ones, and the admin token for emergencies (AC-3 to AC-7). A change is on
+ * The tokens that open one server's API: named ones, and the admin token for emergencies (AC-3 to AC-6). A change is on
  * disk before it is answered. Methods that change something throw `Refused`.
  *
  *   active --rotate--> active, with another text

@@ -1,5 +1,5 @@
 /**
- * Finds the orders at one server that go back to one access token, called its line (AC-4). These are the orders given
+ * Finds the orders at one server that go back to one access token, called its line. These are the orders given
  * under its name, and those given with a token that such an order created or rotated. A token that somebody else
  * rotates, or creates anew under the same name, leaves the line from then on; what it made before stays in the line.
  */

@@ -1,5 +1,5 @@
 /**
- * What was made with a revoked access token and is still valid, and its revocation with `cascade` (AC-4). The token
+ * What was made with a revoked access token and is still valid, and its revocation with `cascade`. The token
  * itself has ended before anything here is asked, so no bolt that is slow or away keeps it alive.
  *
  * A token opens one server, so only what was made at that server is revoked. What the same name has at other bolts is

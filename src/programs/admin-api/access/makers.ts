@@ -1,6 +1,6 @@
 /**
  * Finds who made an invite or an envoy token. Neither records that itself, but the entry of its order does, in the
- * journal of the bolt that made it, also where that bolt runs an earlier release (AC-4).
+ * journal of the bolt that made it, also where that bolt runs an earlier release.
  */
 import { journalLimits, type JournalListRequest } from "../../../core/protocol/journal.ts";
 import type { StatusJson } from "../../../adapters/status/status-json.ts";

@@ -1,4 +1,4 @@
-/** The functions with which the script of `/bootstrap` chooses, fetches and installs an agent (PK-4 to PK-6). */
+/** The functions with which the script of `/bootstrap` chooses, fetches and installs an agent (PK-6). */
 
 /** How long a busy server has machines wait, in seconds. */
 export const retryAfterS = 10;

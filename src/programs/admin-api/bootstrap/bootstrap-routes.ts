@@ -1,6 +1,6 @@
 /**
  * `/bootstrap` and the files of the agent. They are public, because a new machine has no credentials yet, and equal for
- * all machines (AM-11, PK-2).
+ * all machines.
  */
 import type { FastifyInstance, FastifyReply } from "fastify";
 import type { Refusal } from "../../../core/kernel/refusal.ts";

@@ -1,6 +1,6 @@
 /**
  * Large files for many machines, beside check-ins on the same thread: all downloads together send one part in a turn of
- * the event loop, so a check-in waits for one part and not for one of each (PK-3).
+ * the event loop, so a check-in waits for one part and not for one of each.
  */
 import { Readable } from "node:stream";
 import { setImmediate } from "node:timers/promises";

@@ -102,7 +102,7 @@ export async function listen(
 /** By the TLS socket, which is all that a route sees of a connection. */
 const vouchers = new WeakMap<Socket, () => () => void>();
 
-/** Keeps the connection of a known caller from being closed for another, until the result is called (AC-10). */
+/** Keeps the connection of a known caller from being closed for another, until the result is called. */
 export function vouchFor(socket: Socket): () => void {
   return vouchers.get(socket)?.() ?? (() => undefined);
 }

@@ -1,6 +1,6 @@
 /**
  * Questions that pages follow: each is asked once for all who follow it, again and again while somebody does. All of
- * them together cost at most a 25th of the server's time: the more one costs, the more rarely it is asked (AM-18).
+ * them together cost at most a 25th of the server's time: the more one costs, the more rarely it is asked.
  */
 import { performance, type EventLoopUtilization } from "node:perf_hooks";
 import type { AnswerJson } from "../verbs.ts";

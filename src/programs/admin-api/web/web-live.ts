@@ -1,6 +1,6 @@
 /**
- * Live pages: one socket a page, over which it follows questions to the REST API and is sent only what changed (AM-17
- * to AM-20). The messages, as JSON:
+ * Live pages: one socket a page, over which it follows questions to the REST API and is sent only what changed
+ * (AM-19, AM-102). The messages, as JSON:
  *
  *   page   -> {"follow": 1, "address": "/spanner/status"}   {"leave": 1}   {"hurry": 1}
  *   server -> {"of": 1, "ageMs": 0, "answer": ...}   {"of": 1, "ageMs": 0, "change": ...}

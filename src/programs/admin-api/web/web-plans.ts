@@ -1,5 +1,5 @@
 /**
- * Orders of browsers. Each carries out a preview that was shown, once (OR-2 to OR-5).
+ * Orders of browsers. Each carries out a preview that was shown, once (OR-3 to OR-5).
  *
  *   dry run --> plan --order, sign-in fresh enough--> dry run again --the same--> carried out; the answer is kept
  *                                                                    '--else--> PLAN_CHANGED

@@ -125,7 +125,7 @@ export function addWebRoutes(app: FastifyInstance, routes: Routes): void {
   addSessionRoutes(app, routes);
 }
 
-/** At an address without pages, the paths of pages lead browsers to the address that has them (AM-22). */
+/** At an address without pages, the paths of pages lead browsers to the address that has them. */
 export function addSigns(app: FastifyInstance, { place, url }: Pick<WebOptions, "place" | "url">): void {
   for (const path of pages) {
     app.get(path, { schema: hidden }, (request, reply) => {

@@ -1,6 +1,6 @@
 /**
  * Sessions of browsers: kept in memory alone, so a restart ends them. Each ends 15 minutes after its last request, and
- * after 12 hours in any case (AM-14). What browsers hold is known here only by its hash.
+ * after 12 hours in any case. What browsers hold is known here only by its hash.
  *
  *   token or code -> session --15 min idle | 12 h | signed out | ended by an owner | end of its token--> gone
  */

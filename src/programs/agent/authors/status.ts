@@ -1,4 +1,4 @@
-/** What `vigo status` and `vigo authors` say of the list and the release that this machine holds (AU-14). */
+/** What `vigo status` and `vigo authors` say of the list and the release that this machine holds. */
 import { wallMs } from "../../../adapters/os/clock.ts";
 import { ageText } from "../../../adapters/wording/amount-text.ts";
 import { isOn } from "../../../core/authors/judge.ts";

@@ -1,5 +1,5 @@
 /**
- * The requests that dry runs send to bolts (DY-5, DY-7). Each is a single call on a connection of its own, so the
+ * The requests that dry runs send to bolts (DY-5). Each is a single call on a connection of its own, so the
  * stream of the running agent is not disturbed.
  */
 import { setTimeout } from "node:timers/promises";

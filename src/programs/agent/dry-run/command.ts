@@ -1,5 +1,5 @@
 /**
- * `vigo run --dry-run`: what the live policy, or a kept version, would do to this machine (DY-6, DY-7).
+ * `vigo run --dry-run`: what the live policy, or a kept version, would do to this machine (RS-4).
  * It takes no lock and writes nothing, in the state directory either.
  */
 import { createEd25519 } from "../../../adapters/crypto/ed25519.ts";

@@ -1,5 +1,5 @@
 /**
- * Finds the reasons ("doubts") why a real run may find a resource in another state than the dry run did (DY-2, DY-3).
+ * Finds the reasons ("doubts") why a real run may find a resource in another state than the dry run did.
  * Changes to files are planned exactly, but commands, packages and services have effects that only a run shows. Each
  * doubt is the end of a sentence for operators.
  */

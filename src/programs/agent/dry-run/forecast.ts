@@ -1,5 +1,5 @@
 /**
- * The verdicts of a dry run (DY-1 to DY-4). Each resource gets the check of a real run, against the machine as earlier
+ * The verdicts of a dry run (DY-1). Each resource gets the check of a real run, against the machine as earlier
  * resources would have left it; what its change would leave is then planned instead of made.
  *
  *   check --ok, differs, fails--> anything earlier that only a run shows, and that bears on it? --no--> as checked

@@ -1,5 +1,5 @@
 /**
- * The dry runs that the bolt of a running agent asks for (DY-8, DY-11). They bypass the agent's core, so their catalog
+ * The dry runs that the bolt of a running agent asks for. They bypass the agent's core, so their catalog
  * cannot be kept or applied. Runs and dry runs take turns, so that none sees the machine half changed.
  *
  *   pushed --its turn--> takes the catalog --> looks, until its time is up --> reports

@@ -1,6 +1,5 @@
 /**
- * Tracks, during a dry run, the packages that apt would have installed and removed along with those of the policy
- * (DY-4).
+ * Tracks, during a dry run, the packages that apt would have installed and removed along with those of the policy.
  */
 import type { PackageResource } from "../../../core/policy/resource.ts";
 import { Unforeseeable } from "../resources/resource-refusal.ts";

@@ -1,4 +1,4 @@
-/** One dry run of a catalog on this machine, and its report cut to the size of a message (DY-11). */
+/** One dry run of a catalog on this machine, and its report cut to the size of a message. */
 import { codedLine } from "../../../core/kernel/refusal.ts";
 import { dryRunLimits, type DryRunOutcome, type DryRunReport } from "../../../core/fleet-model/dry-run.ts";
 import { runLimits } from "../../../core/fleet-model/run.ts";

@@ -1,4 +1,4 @@
-/** Guesses from the text of a shell command which files it reads or changes (DY-2, DY-3). */
+/** Guesses from the text of a shell command which files it reads or changes. */
 import { resolve } from "node:path/posix";
 
 /** Programs whose answer depends on nothing but the files that they are given. */

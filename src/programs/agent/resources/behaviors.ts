@@ -22,7 +22,7 @@ interface Behavior<R> {
   readonly check: (resource: R, ctx: ResourceContext, isRefreshed: boolean) => CheckResult | Promise<CheckResult>;
   /** Whether a notification makes it do something that it would not do anyway. */
   readonly isRefreshable?: (resource: R) => boolean;
-  /** A folder that has to exist first, beside those above its own path (RS-29). */
+  /** A folder that has to exist first, beside those above its own path. */
   readonly neededFolder?: (resource: R) => string | null;
 }
 

@@ -63,7 +63,7 @@ export type CheckResult =
       readonly pretend?: () => void;
       /** Replaces `summary` after the change, where more is known then. */
       readonly finalSummary?: () => string;
-      /** The step that ends this very agent, taken once the run is reported (RS-26). */
+      /** The step that ends this very agent, taken once the run is reported. */
       readonly deferred?: () => Promise<void>;
     };
 

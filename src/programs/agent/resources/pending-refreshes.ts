@@ -22,7 +22,7 @@ const unsaved = new Map<string, readonly string[]>();
 
 /**
  * A store in one file; an unreadable file counts as empty, and is replaced. A full disk must not keep back the change
- * that would free it (RS-55): then each id is the name of an empty file beside it, which takes no block.
+ * that would free it (RS-3): then each id is the name of an empty file beside it, which takes no block.
  */
 export function refreshesInFile(path: string): RefreshStore {
   return {

@@ -1,7 +1,6 @@
 /**
  * `vigo run` with upgrades: pauses the agent while a new one is tried, and then resumes it or has the new one started.
- * Where systemd runs the agent, systemd restarts it. Elsewhere this process stays as the parent of all later ones
- * (UP-5).
+ * Where systemd runs the agent, systemd restarts it. Elsewhere this process stays as the parent of all later ones.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";

@@ -93,7 +93,7 @@ async function install(offer: UpgradeOffer, installation: Installation, options:
     if (told !== version) throw new Error(`the program is ${told}, and its bolt runs ${version}; restart the bolt`);
     await options.pause(hasAuthors);
     await tryOut(installation.command(digest), options);
-    // The new agent starts alone, so it need not spread its first check-in as a whole fleet would (EV-17).
+    // The new agent starts alone, so it need not spread its first check-in as a whole fleet would.
     state.saveCadence({ ...state.loadCadence(), spreadMs: 500 });
     installation.switchTo(digest);
   } finally {

@@ -1,4 +1,4 @@
-/** `auth`: who the caller is to a server, and the tokens that people and programs use at it (AC-3 to AC-7). */
+/** `auth`: who the caller is to a server, and the tokens that people and programs use at it (AC-3 to AC-6). */
 import { Option, type Command } from "commander";
 import { Refused } from "../../../adapters/os/refused.ts";
 import type { Column, HeadingLine } from "../../../adapters/terminal/listing.ts";

@@ -1,4 +1,4 @@
-/** `logins` and `logout`: the servers that this user is logged in to (CL-25). Neither asks a server. */
+/** `logins` and `logout`: the servers that this user is logged in to. Neither asks a server. */
 import type { Command } from "commander";
 import type { Column } from "../../../adapters/terminal/listing.ts";
 import {

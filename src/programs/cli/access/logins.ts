@@ -1,7 +1,7 @@
 /**
  * The logins that `vigocli login` stored: token and trust, mode 0600 (CL-6). Each server has a file of its own,
  * ~/.config/vigo/logins/HOST:PORT.json, so that logins made at one moment do not undo each other. Beside the folder,
- * `default-server` names the last one (CL-23).
+ * `default-server` names the last one.
  */
 import { existsSync, renameSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -40,7 +40,7 @@ export function loginPath(host: Home, server: string): string {
 }
 
 /**
- * The URLs that a typed server may mean, as `https://host:port`. Without a port these are 8443 and then 443 (CL-24).
+ * The URLs that a typed server may mean, as `https://host:port`. Without a port these are 8443 and then 443.
  * Throws `Refused` (BAD_USAGE).
  */
 export function serverUrls(typed: string): readonly [string, ...string[]] {

@@ -1,6 +1,6 @@
 /**
  * The commands that change the list of authors: add, remove, need, off and merge. Each signs a new list, and signs the
- * live policy again under that list (AU-7, AU-17, AU-18).
+ * live policy again under that list (AU-7, AU-17).
  */
 import { keyFingerprint } from "../../../adapters/os/authorized-key.ts";
 import { Refused } from "../../../adapters/os/refused.ts";

@@ -53,7 +53,7 @@ export async function countMachines(session: Session, live: Standing | null): Pr
 
 /**
  * A policy carries only the newest lists of authors, and a machine needs every list since its own to follow. Refuses a
- * change that would drop a list which some machine still follows, or may follow (AU-7).
+ * change that would drop a list which some machine still follows, or may follow.
  */
 export async function requireFollowers(session: Session, lists: readonly { readonly hash: string }[]): Promise<void> {
   const dropped = lists.slice(0, -signingLimits.lists).map(({ hash }) => hash);

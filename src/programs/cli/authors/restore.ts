@@ -1,6 +1,6 @@
 /**
  * `authors restore` gives a server that has lost its data the lists of authors that vigocli remembers, and publishes
- * the user's stacks/ under them. Machines need no reset, because they follow those lists already (AU-23).
+ * the user's stacks/ under them. Machines need no reset, because they follow those lists already.
  */
 import { stacksReader } from "../../../adapters/config/stacks-pull.ts";
 import { Refused } from "../../../adapters/os/refused.ts";

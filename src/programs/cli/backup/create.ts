@@ -28,7 +28,7 @@ import { checkUnpackedBackup, temporaryFolder } from "./restore.ts";
 /** The timeout for the whole download, unless --timeout is given. */
 const patienceMs = 3_600_000;
 
-/** The file gets its name only when it has been read back whole, and a restore would take it (BK-3, BK-13). */
+/** The file gets its name only when it has been read back whole, and a restore would take it. */
 export async function createBackup(session: Session, file: string, options: PassphraseOptions): Promise<void> {
   if (file === "-") throw badUsage("A backup is read back, so it goes to a file.", file, "vigocli backup create FILE");
   const path = resolve(session.host.workingFolder, file);
@@ -107,7 +107,7 @@ async function* archiveOf(session: Session): AsyncGenerator<Uint8Array> {
   }
 }
 
-/** The lock keeps the server from starting meanwhile (BK-10). */
+/** The lock keeps the server from starting meanwhile. */
 async function* archiveOfStopped(session: Session): AsyncGenerator<Uint8Array> {
   const config = localConfig(session.options, session.host);
   const folder = join(config.dataDir, "db");

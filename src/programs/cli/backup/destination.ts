@@ -1,5 +1,5 @@
 /**
- * Decides where a restore puts a server, which user will own it, and what its server.yaml will say (BK-6, BK-8).
+ * Decides where a restore puts a server, which user will own it, and what its server.yaml will say.
  * Nothing here writes.
  */
 import { existsSync, readdirSync, statSync } from "node:fs";

@@ -151,7 +151,7 @@ function checkInUse({ config: { dataDir }, configFile, oldText, text }: Destinat
   });
 }
 
-/** Two servers with one key would each serve the same machines (BK-9). */
+/** Two servers with one key would each serve the same machines. */
 async function requireOriginalGone({ url }: Manifest, pin: string): Promise<void> {
   try {
     await new AdminClient({ server: url, trust: { pin }, token: "none", timeoutMs: probeMs }).get("/healthz");

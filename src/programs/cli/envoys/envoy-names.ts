@@ -1,4 +1,4 @@
-/** Finds the envoy that a short name stands for (CL-29). A hostname or key that is on record always means itself. */
+/** Finds the envoy that a short name stands for. A hostname or key that is on record always means itself. */
 import type { RefusalCode } from "../../../core/kernel/refusal.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { isKeyBeginning } from "../../../core/fleet-model/record.ts";

@@ -1,4 +1,4 @@
-/** Orders upgrades of agents one by one at the bolts that serve them, and polls until each has ended (UP-3). */
+/** Orders upgrades of agents one by one at the bolts that serve them, and polls until each has ended. */
 import { upgradeLimits } from "../../../core/fleet-model/upgrade.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
 import { isTemporary } from "../actions.ts";

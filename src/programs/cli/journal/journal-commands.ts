@@ -1,4 +1,4 @@
-/** `events`, and `audit`: log, verify and export, over the journals of all bolts (JO-10, JO-11). */
+/** `events`, and `audit`: log, verify and export, over the journals of all bolts. */
 import { Option, type Command } from "commander";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { jsonLine } from "../../../adapters/terminal/output-formats.ts";

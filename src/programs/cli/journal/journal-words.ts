@@ -1,6 +1,6 @@
 /**
  * Checks --verb and --result against the words that journal entries can have, so that a typo in a filter does not look
- * like "nobody did that" (JO-14).
+ * like "nobody did that".
  */
 import { closestWord } from "../../../core/kernel/text.ts";
 import { noteTexts } from "../../../core/rooms/context.ts";

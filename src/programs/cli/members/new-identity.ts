@@ -1,5 +1,5 @@
 /**
- * `spanner identity --new`: new keys for a machine whose key left, was removed or is orphaned (CL-12). It works on
+ * `spanner identity --new`: new keys for a machine whose key left, was removed or is orphaned. It works on
  * the files of a stopped server under the server's own lock; the old key and roster are set aside, never deleted, and
  * the server comes up unadmitted.
  */

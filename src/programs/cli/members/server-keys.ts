@@ -1,4 +1,4 @@
-/** The secrets of a server beside its own key, and which of them `spanner identity --new` replaces (SY-19). */
+/** The secrets of a server beside its own key, and which of them `spanner identity --new` replaces. */
 import { existsSync } from "node:fs";
 import { join, relative } from "node:path";
 import type { ServerConfig } from "../../../adapters/config/server-config.ts";

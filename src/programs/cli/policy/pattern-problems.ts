@@ -1,4 +1,4 @@
-/** Finds the patterns in a server.yaml that overlap with those that other bolts have claimed already (CK-10). */
+/** Finds the patterns in a server.yaml that overlap with those that other bolts have claimed already. */
 import { resolve } from "node:path";
 import { z } from "zod";
 import { findServerConfig, type ConfigSources } from "../../../adapters/config/find-config.ts";

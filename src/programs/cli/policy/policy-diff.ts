@@ -1,4 +1,4 @@
-/** The diff of a publish, which an operator reads before confirming it (PO-26). */
+/** The diff of a publish, which an operator reads before confirming it. */
 import { isUtf8 } from "node:buffer";
 import type { FileReader } from "../../../adapters/config/stacks-pull.ts";
 import { shortId } from "../../../adapters/wording/amount-text.ts";

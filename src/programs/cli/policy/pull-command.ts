@@ -1,4 +1,4 @@
-/** `config pull`: fills stacks/ from a published version (PO-28). */
+/** `config pull`: fills stacks/ from a published version. */
 import type { Command } from "commander";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { nothingPublished, versionNotHere } from "../../../core/protocol/policy.ts";

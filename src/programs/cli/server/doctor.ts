@@ -1,5 +1,5 @@
 /**
- * `doctor`: the findings of the server (CK-1), and what only a look from outside shows: whether its files would start
+ * `doctor`: the findings of the server, and what only a look from outside shows: whether its files would start
  * it, and whether its ports and those of its peers are open. Exit 1 when a check fails.
  */
 import { existsSync, statSync } from "node:fs";

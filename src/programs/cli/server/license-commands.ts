@@ -1,6 +1,6 @@
 /**
- * The group `license`. `status`, `install` and `fingerprint` work on the local server's files, even while it is stopped
- * (CL-7).
+ * The group `license`. `status`, `install` and `fingerprint` work on the local server's files, even while it is
+ * stopped.
  */
 import type { Command } from "commander";
 import { resolve } from "node:path";

@@ -1,6 +1,6 @@
 /**
  * The server on this machine, found as vigosrv finds it: --config, VIGO_CONFIG_FILE, ./server.yaml, or --data-dir with
- * the default ports. It is asked at its socket, or else with the admin token and the pin from its files (CL-1).
+ * the default ports. It is asked at its socket, or else with the admin token and the pin from its files.
  */
 import { existsSync, statSync } from "node:fs";
 import { join, posix } from "node:path";

@@ -1,4 +1,4 @@
-/** Makes the local server reload its files, and waits for the result (LI-21). */
+/** Makes the local server reload its files, and waits for the result. */
 import { Refused } from "../../../adapters/os/refused.ts";
 import { countText } from "../../../adapters/wording/amount-text.ts";
 import type { StatusJson } from "../../../adapters/status/status-json.ts";

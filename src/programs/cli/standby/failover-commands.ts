@@ -1,4 +1,4 @@
-/** Moving a fleet within a pair: `server promote`, `peer switchover` and `peer return` (SB-30, SB-32). */
+/** Moving a fleet within a pair: `server promote`, `peer switchover` and `peer return` (SB-30). */
 import type { Command } from "commander";
 import type { RefusalCode } from "../../../core/kernel/refusal.ts";
 import { Refused } from "../../../adapters/os/refused.ts";

@@ -41,7 +41,7 @@ const reworded: { readonly [code in RefusalCode]?: Partial<Refusal> } = {
   REMOVED: { message: "This server was removed for good.", next: "start it on an empty data directory, then join" },
 };
 
-/** Wraps an action so that the refusals of a standalone server speak of a pair instead of a spanner (SB-22). */
+/** Wraps an action so that the refusals of a standalone server speak of a pair instead of a spanner. */
 export function inPairWords<Options>(action: Action<Options>): Action<Options> {
   return async (session, options, args) => {
     try {

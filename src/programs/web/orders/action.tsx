@@ -23,7 +23,7 @@ export function Action<Verb extends PageOrder>({ order }: { order: Order<Verb> }
   return <ActionButton verb={verb} label={label} off={off} onClick={() => (opened.value = <Dialog order={order} />)} />;
 }
 
-/** The button of an order that cannot be given stays visible, with the reason (OR-6). */
+/** The button of an order that cannot be given stays visible, with the reason. */
 export function ActionButton(props: {
   verb: PageOrder;
   label: string;

@@ -1,4 +1,4 @@
-/** Tokens and invites: how long they last, and their text, which only the answer that made them has (OR-7). */
+/** Tokens and invites: how long they last, and their text, which only the answer that made them has. */
 import type { ComponentChildren, JSX } from "preact";
 import { Cli } from "../parts.tsx";
 import type { Field } from "./use-order.ts";

@@ -37,7 +37,7 @@ function filesIn(folder: string): Record<string, string> {
   return Object.fromEntries(files.map((path) => [path, readFileSync(join(folder, path), "utf8")]));
 }
 
-test("BK-1 an archive has the state and TLS files from elsewhere, and nothing temporary or behind a link", async () => {
+test("an archive has the state and TLS files from elsewhere, and nothing temporary or behind a link", async () => {
   const kept = { "bolt/a": "1", "secrets/.master.key": "2", "stacks/files/ä b": "", "db/vigo.db": "x".repeat(600_000) };
   const yaml = "server: {data_dir: ., hostname: a.test, tls: {key_file: own/key.pem}}\n";
   const from = folderWith({ ...kept, "own/key.pem": "k", "db/uploads/a": "", ".reserve": "", "server.yaml": yaml });
@@ -127,7 +127,7 @@ test("BK-7 no server starts during a swap; one that fails is undone, and one tha
   expect(filesIn(dataDir)).toEqual({ ...aside, "db/vigo.db": "new", "bolt/key": "new", notes: "mine" });
 });
 
-test("BK-11 a server that waits for its database gives no backup", async () => {
+test("a server that waits for its database gives no backup", async () => {
   const folder = folderWith({ "db/vigo.db": "", "server.yaml": "server: {data_dir: ., hostname: a.test}\n" });
   const database = await openDatabaseAt(join(tempFolder(), "vigo.db"));
   onTestFinished(() => database.close());
@@ -136,7 +136,7 @@ test("BK-11 a server that waits for its database gives no backup", async () => {
   expect((await refusalOfAsync(() => archive.next())).code).toBe("STANDBY_AWAITED");
 });
 
-test("BK-12 a restored standby has its copies", () => {
+test("a restored standby has its copies", () => {
   const dataDir = folderWith({ "db/vigo.db": "old", "copies/one.db": "copy" });
   swapIn({ dataDir, unpacked: folderWith({ "db/vigo.db": "new" }), aside: tempFolder(), finish: () => undefined });
   expect(filesIn(dataDir)).toEqual({ "db/vigo.db": "new", "copies/one.db": "copy" });

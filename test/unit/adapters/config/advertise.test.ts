@@ -16,7 +16,7 @@ test.for([
     "in.example.com:2530 https://gate.example.com:9443 https://gate.example.com:9443",
   ],
   ['grpc: "[2001:db8::1]:1", web: 203.0.113.7', "[2001:db8::1]:1 https://in.example.com:8443 https://203.0.113.7:8443"],
-])("CO-45 others are told what is advertised, and the certificate has its names: %s", async ([keys, told]) => {
+])("others are told what is advertised, and the certificate has its names: %s", async ([keys, told]) => {
   const result = read(`advertise: {${keys}}`);
   if (!result.ok) throw new Error(result.problems[0]?.message);
   const { grpc, api } = addressesOf(result.config, ports);
@@ -34,7 +34,7 @@ test.for([
   ['advertise: {api: "10.0.0.256:1"}', "no IPv4"],
   ['advertise: {api: "a:1:2"}', "HOST:PORT"],
   ["hostname: 10.0.0.1:2530", "server.advertise"],
-] as const)("CO-45 %s is refused with the cause", ([keys, cause]) => {
+] as const)("%s is refused with the cause", ([keys, cause]) => {
   const result = read(keys);
   expect(result.ok ? "" : result.problems[0]?.message).toContain(cause);
 });

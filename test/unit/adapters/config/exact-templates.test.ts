@@ -156,7 +156,7 @@ test.each([
   expect(problemsOf(stacks(`v: ${value}`, text))).toEqual([expect.stringContaining(why)]);
 });
 
-test("RS-39 each line has its own quotes and order, and other files get the value as before", async () => {
+test("each line has its own quotes and order, and other files get the value as before", async () => {
   const lines = `
 - {match: a, crates: [c], variables: {v: 80, m: {1: a, 2: b}}}
 - {match: b, crates: [c], variables: {m: {3: a, 2: "1"}}}
@@ -170,14 +170,14 @@ test("RS-39 each line has its own quotes and order, and other files get the valu
   expect(new Map(policy.crates[0]?.variables).get("v")).toBe("80");
 });
 
-test("RS-39 a secret is a text, and no refusal quotes it", async () => {
+test("a secret is a text, and no refusal quotes it", async () => {
   const withSecret = (value: string, text: string): StacksReadResult =>
     folder(`secrets: {pin: ${value}}\nresources: [${fileOf(text)}]`);
   expect(await written(policyOf(withSecret("123456", "{{ pin | json }} {{ pin | plus: 1 }}")))).toBe('"123456" 123457');
   expect(problemsOf(withSecret("zq", "{{ pin | plus: 1 }}")).join()).toMatch(/^(?!.*zq).*needs a number/u);
 });
 
-test("RS-40 a wrong value is found behind more than a hundred right ones, which cost no level", () => {
+test("a wrong value is found behind more than a hundred right ones, which cost no level", () => {
   const lines = Array.from({ length: 150 }, (_, at) => `- {match: h${at}, crates: [c], variables: {v: ${at}}}\n`).join(
     "",
   );
@@ -196,7 +196,7 @@ test.each([
   expect(warningsOf(read).length).toBeGreaterThanOrEqual(warnings);
 });
 
-test("RS-40 a line that names its machine is tried with that name alone", () => {
+test("a line that names its machine is tried with that name alone", () => {
   const text = '{{ envoy.hostname | remove: "web" | plus: v }}';
   expect(policyLevel(policyOf(stacks("v: 1", text, "- {match: web7, crates: [c]}")))).toBe(3);
   expect(warningsOf(stacks("v: 1", text, "- {match: db7, crates: [c]}"))).toEqual([
@@ -204,7 +204,7 @@ test("RS-40 a line that names its machine is tried with that name alone", () => 
   ]);
 });
 
-test("PO-26 a publish names the files whose rendering changes, and shows values as they were written", () => {
+test("a publish names the files whose rendering changes, and shows values as they were written", () => {
   const policy = policyOf(stacks('v: {443: "1", 80: 2}, w: [22]', "{{ v | json }}"));
   expect(policyDifference(asStored(policy), policy).changes[0]).toEqual({
     what: "changed",
@@ -227,19 +227,19 @@ test.each([
   [fileOf(`\${#a[@]} {#A} {#B} {% raw %}{# kept #}{% endraw %}`), null],
   [fileOf(`printf '{%s}' \${x%}`, false), null],
   [fileOf('{{ envoy.arch | replace: "x64", "amd64" }}'), null],
-])("RS-41 %s is published, with a warning of %j", (resource, why) => {
+])("%s is published, with a warning of %j", (resource, why) => {
   expect(warningsOf(folder(`variables: {v: 1.0}\nresources: [${resource}]`))).toEqual(
     why === null ? [] : [expect.stringContaining(why)],
   );
 });
 
-test("RS-41 a variable inside a value is refused for that reason", () => {
+test("a variable inside a value is refused for that reason", () => {
   expect(problemsOf(stacks('app: shop, v: "/srv/{{ app }}"', "{{ v }}"))).toEqual([
     expect.stringContaining("values can use no variables"),
   ]);
 });
 
-test("RS-41 no problem shows the mark of a list", () => {
+test("no problem shows the mark of a list", () => {
   const resources = '[{package: "{{ v }}"}, {file: "/{{ v }}", content: "", owner: "{{ v }}"}]';
   const problems = problemsOf(folder(`variables: {v: {a: b}}\nresources: ${resources}`));
   expect(problems).toEqual([expect.stringContaining("is a list"), expect.stringContaining("is a list")]);

@@ -14,7 +14,7 @@ function problemsIn(folder: string): readonly string[] {
   return read.ok ? [] : read.problems.map(problemText);
 }
 
-test("RS-72 the examples are a valid policy once they have the admin's key, and not before", () => {
+test("the examples are a valid policy once they have the admin's key, and not before", () => {
   const stacks = tempFolder();
   cpSync(join(docs, "examples"), stacks, { recursive: true });
   expect(problemsIn(stacks)).toEqual([expect.stringContaining("admin_key")]);
@@ -23,7 +23,7 @@ test("RS-72 the examples are a valid policy once they have the admin's key, and 
   expect(problemsIn(stacks)).toEqual([]);
 });
 
-test("RS-72 the manual shows a crate as it is", () => {
+test("the manual shows a crate as it is", () => {
   const crate = readFileSync(join(docs, "examples/configcrates/time.vgo"), "utf8");
   expect(readFileSync(join(docs, "EXAMPLES.md"), "utf8")).toContain(crate);
 });

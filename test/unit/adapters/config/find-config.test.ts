@@ -18,14 +18,14 @@ function load(option?: string, variable?: string, workingFolder = "/here"): Conf
 
 const nameOf = (answer: ConfigResult): string => (answer.ok ? answer.config.name : "refused");
 
-test("CO-2 the option comes before the variable, the variable before ./server.yaml", () => {
+test("the option comes before the variable, the variable before ./server.yaml", () => {
   expect(nameOf(load("/there/a.yaml", "b.yaml"))).toBe("named");
   expect(nameOf(load(undefined, "b.yaml"))).toBe("from-variable");
   expect(nameOf(load(undefined, ""))).toBe("here");
   expect(nameOf(load())).toBe("here");
 });
 
-test("CO-2 a named file must be there, an unnamed one may be missing", () => {
+test("a named file must be there, an unnamed one may be missing", () => {
   const answers = [load("no.yaml"), load(undefined, "no.yaml")];
   expect(answers.map((answer) => (answer.ok ? [] : answer.problems.map(problemText)))).toEqual([
     ["no.yaml:1:1 CONFIG_MISSING There is no such file; --config names it."],
@@ -34,6 +34,6 @@ test("CO-2 a named file must be there, an unnamed one may be missing", () => {
   expect(load(undefined, undefined, "/empty")).toMatchObject({ ok: true, config: { mode: "standalone", file: null } });
 });
 
-test("CO-7 a relative data directory begins at the folder of the file", () => {
+test("a relative data directory begins at the folder of the file", () => {
   expect(load("/there/a.yaml")).toMatchObject({ ok: true, config: { dataDir: "/there/data", file: "/there/a.yaml" } });
 });

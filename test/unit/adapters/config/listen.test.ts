@@ -10,7 +10,7 @@ test.each([
   ["127.0.0.1:1530", "127.0.0.1", 1530],
   ["[::1]:1530", "::1", 1530],
   ["[FE80::a]:0", "fe80::a", 0],
-])("CO-4 %s is an address to listen on, and comes back as text", (text, host, port) => {
+])("%s is an address to listen on, and comes back as text", (text, host, port) => {
   const address = parseListen(text);
   expect(address).toEqual({ host, port });
   if (typeof address !== "string") expect(listenText(address)).toBe(text.toLowerCase());
@@ -29,11 +29,11 @@ test.each([
   "host:1",
   "1.2.3:1",
   ":1 ",
-])("CO-4 %j is none", (text) => {
+])("%j is none", (text) => {
   expect(parseListen(text)).toBeTypeOf("string");
 });
 
-test("CO-4 IP addresses are the ones that the operating system takes", () => {
+test("IP addresses are the ones that the operating system takes", () => {
   for (const text of ["1.2.3.4", "::", "::1", "1::", "1:2:3:4:5:6:7:8", "::ffff:1.2.3.4", "1:2:3:4:5:6:1.2.3.4"]) {
     expect([text, isIpv4(text), isIpv6(text)]).toEqual([text, isIPv4(text), isIPv6(text)]);
   }
@@ -64,7 +64,7 @@ test("CO-4 IP addresses are the ones that the operating system takes", () => {
   ]);
 });
 
-test("CO-5 listeners collide on one port when an address is the same or all", () => {
+test("listeners collide on one port when an address is the same or all", () => {
   const at = (host: string | null, port: number): { host: string | null; port: number } => ({ host, port });
   expect(collide(at(null, 1), at("127.0.0.1", 1))).toBe(true);
   expect(collide(at("127.0.0.1", 1), at("127.0.0.1", 1))).toBe(true);

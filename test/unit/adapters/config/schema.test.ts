@@ -4,12 +4,12 @@ import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 import { serverJsonSchema } from "../../../../src/adapters/config/schema.ts";
 
-test("CO-8 the committed schema is the one that the source gives; `npm run generate` writes it", () => {
+test("the committed schema is the one that the source gives; `npm run generate` writes it", () => {
   const path = fileURLToPath(new URL("../../../../docs/schemas/server.schema.json", import.meta.url));
   expect(JSON.parse(readFileSync(path, "utf8"))).toEqual(JSON.parse(JSON.stringify(serverJsonSchema())));
 });
 
-test("CO-8 nothing is required in it, unknown keys are refused, and durations have their form", () => {
+test("nothing is required in it, unknown keys are refused, and durations have their form", () => {
   const text = JSON.stringify(serverJsonSchema());
   expect(text).not.toContain('"required"');
   expect(serverJsonSchema()).toMatchObject({

@@ -48,7 +48,7 @@ database: {driver: sqlite, retention: 720h}
 log: {level: info, format: pretty}
 `;
 
-test("CO-1 the file of the documentation says the defaults, but for what has none", () => {
+test("the file of the documentation says the defaults, but for what has none", () => {
   const { spannerId, patterns, staleAfterUs, ...rest } = configOf(documented);
   expect({ spannerId, patterns, staleAfterUs }).toEqual({
     spannerId: "alexander4-prod",
@@ -60,7 +60,7 @@ test("CO-1 the file of the documentation says the defaults, but for what has non
   expect(rest).toMatchObject({ mode: "standalone", tier1Us: 30_000_000, checkinUs: 300_000_000 });
 });
 
-test("CO-1 spanner mode needs a spanner_id, standalone mode does not", () => {
+test("spanner mode needs a spanner_id, standalone mode does not", () => {
   expect(problemsOf("spanner: {mode: spanner}")).toEqual([
     expect.stringContaining("spanner.spanner_id: This key is missing; spanner mode needs it"),
   ]);
@@ -79,7 +79,7 @@ test.each([
   ["spanner: {mode: joiner}", "1:17", "spanner.mode", "spanner bolt join"],
   ["spanner: {mode: hub}", "1:17", "spanner.mode", "spanner.mode to spanner"],
   ["spanner: {mode: spoke}", "1:17", "spanner.mode", "spanner.mode to spanner"],
-])("CO-3 %j is retired and points to the word of today", (text, place, path, pointer) => {
+])("%j is retired and points to the word of today", (text, place, path, pointer) => {
   const problems = problemsOf(text);
   expect(problems).toHaveLength(1);
   expect(problems[0]).toContain(`server.yaml:${place} CONFIG_INVALID ${path}: The `);
@@ -87,11 +87,11 @@ test.each([
   expect(problems[0]).toContain(pointer);
 });
 
-test("CO-3 a retired word hides no other problem", () => {
+test("a retired word hides no other problem", () => {
   expect(problemsOf("role: hub\nspanner: {moode: x}\nlog: {level: loud}\n")).toHaveLength(3);
 });
 
-test("CO-4 intervals go down to 200 ms", () => {
+test("intervals go down to 200 ms", () => {
   const text = "spanner: {snapshot: {tier1_interval: 200ms, tier2_interval: 200ms}}\ncheckin: {interval: 200ms}";
   expect(configOf(text)).toMatchObject({ tier1Us: 200_000, tier2Us: 200_000, checkinUs: 200_000 });
   expect(problemsOf("spanner: {snapshot: {tier1_interval: 199ms}}")).toEqual([
@@ -111,18 +111,18 @@ test.each([
   ["spanner: {transport: {multicast_port: 0}}", "This must be at least 1."],
   ["spanner: {transport: {multicast: yes}}", "Allowed: auto, on, off."],
   ["database: {driver: postgres}", "Allowed: sqlite."],
-])("CO-4 %j is refused and says what is allowed", (text, sentence) => {
+])("%j is refused and says what is allowed", (text, sentence) => {
   expect(problemsOf(text)).toEqual([expect.stringContaining(sentence)]);
 });
 
-test("CO-4 T47 broken YAML is refused with its place", () => {
+test("T47 broken YAML is refused with its place", () => {
   expect(problemsOf("server: {a: &x 1, b: *x}")[0]).toMatch(/^server\.yaml:1:\d+ CONFIG_INVALID /);
   expect(problemsOf(`a: ${"[".repeat(10_000)}`)).toEqual([
     expect.stringMatching(/^server\.yaml:1:\d+ CONFIG_INVALID /),
   ]);
 });
 
-test("CO-5 contradicting keys are refused, all of them", () => {
+test("contradicting keys are refused, all of them", () => {
   const text = [
     "server: {grpc_listen: ':1530', api_listen: '127.0.0.1:1530'}",
     "spanner:",
@@ -136,7 +136,7 @@ test("CO-5 contradicting keys are refused, all of them", () => {
   ]);
 });
 
-test("CO-5 the pages have an address of their own, or none", () => {
+test("the pages have an address of their own, or none", () => {
   expect(configOf("").webListen).toBeNull();
   expect(configOf("server: {web_listen: off}").webListen).toBe("off");
   expect(configOf("server: {web_listen: ':443'}").webListen).toEqual({ host: null, port: 443 });
@@ -147,11 +147,11 @@ test("CO-5 the pages have an address of their own, or none", () => {
   expect(problemsOf("server: {web_listen: on}")).toEqual([expect.stringContaining("server.web_listen")]);
 });
 
-test("CO-5 patterns of one bolt may overlap, and come in normal form", () => {
+test("patterns of one bolt may overlap, and come in normal form", () => {
   expect(configOf("spanner: {patterns: ['*.a.com', 'WEB**.a.com']}").patterns).toEqual(["*.a.com", "web*.a.com"]);
 });
 
-test("CO-6 name and hostname come from the machine", () => {
+test("name and hostname come from the machine", () => {
   expect(configOf("")).toMatchObject({ hostname: "east-1.example.com", name: "east-1" });
   expect(configOf("server: {hostname: west.example.com}")).toMatchObject({
     hostname: "west.example.com",
@@ -160,7 +160,7 @@ test("CO-6 name and hostname come from the machine", () => {
   expect(configOf("spanner: {name: other}")).toMatchObject({ hostname: "east-1.example.com", name: "other" });
 });
 
-test("CO-6 auto is the full hostname, with the short one told after it; a hostname that is given stands alone", () => {
+test("auto is the full hostname, with the short one told after it; a hostname that is given stands alone", () => {
   const short = { hostname: "East-1", fullHostname: () => "East-1.example.com", folder: "/etc/vigo" };
   const full = { hostname: "east-1.example.com", shortHostname: "east-1", name: "east-1" };
   expect(configOf("", short)).toMatchObject(full);
@@ -176,13 +176,13 @@ function alone(hostname: string): Partial<ServerConfig> {
   return { hostname, shortHostname: null };
 }
 
-test("CO-6 a standalone server that is known by an IP address has the name of its machine", () => {
+test("a standalone server that is known by an IP address has the name of its machine", () => {
   expect(configOf("server: {hostname: 10.0.0.1}").name).toBe("east-1");
   const nameless = readServerConfig("server: {hostname: '::1'}", null, { ...machine, hostname: "my_host" });
   expect(nameless).toMatchObject({ ok: true, config: { name: "server" } });
 });
 
-test("CO-6 where no hostname or name can be found it must be given", () => {
+test("where no hostname or name can be found it must be given", () => {
   expect(problemsOf("server:\n  tls_sans: []", { ...machine, hostname: "my_host" })).toEqual([
     expect.stringContaining("server.hostname: This machine's own hostname is no valid host name"),
   ]);
@@ -191,7 +191,7 @@ test("CO-6 where no hostname or name can be found it must be given", () => {
   expect(configOf("server: {hostname: '::1'}\nspanner: {mode: spanner, spanner_id: x, name: a}").hostname).toBe("::1");
 });
 
-test("CO-7 paths are absolute", () => {
+test("paths are absolute", () => {
   const config = configOf("server: {data_dir: data, tls: {cert_file: /etc/ssl/vigo.pem}}");
   expect(config.dataDir).toBe("/etc/vigo/data");
   expect(config.tls).toEqual({
@@ -203,7 +203,7 @@ test("CO-7 paths are absolute", () => {
   expect(Object.isFrozen(config) && Object.isFrozen(config.tls) && Object.isFrozen(config.patterns)).toBe(true);
 });
 
-test("CO-9 a reload names the keys that need a restart, and only those", () => {
+test("a reload names the keys that need a restart, and only those", () => {
   const before = configOf(documented);
   const live = documented
     .replace("level: info", "level: debug")
@@ -222,7 +222,7 @@ test("CO-9 a reload names the keys that need a restart, and only those", () => {
   expect(withoutRestart(before, configOf(live))).toEqual(configOf(live));
 });
 
-test("CO-46 peers has defaults, needs no restart, and names neither this server nor any twice", () => {
+test("peers has defaults, needs no restart, and names neither this server nor any twice", () => {
   const paired = configOf("peers: {standby: east-2, standby_of: [east-2], sync: one, journal: 1MiB}");
   expect(paired.peers).toEqual({ standby: "east-2", standbyOf: ["east-2"], sync: "one", journalBytes: 2 ** 20 });
   expect(configOf("peers: {}").peers).toEqual(noPeers);

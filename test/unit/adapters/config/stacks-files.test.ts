@@ -55,7 +55,7 @@ test.each([
   ["files/pipe", "pipe or socket"],
   ["files/large", "16777217 bytes, and a source at most 16777216"],
   ["files/motd, content: x", "not both"],
-])("FI-1 the source %s is refused in its line", (source, why) => {
+])("PO-6 the source %s is refused in its line", (source, why) => {
   const folder = stacksWith(source);
   writeFileSync(join(folder, "files/motd"), "hello");
   symlinkSync("motd", join(folder, "files/link"));
@@ -67,7 +67,7 @@ test.each([
   expect(problems[0]).toMatch(/web\.vgo:2:\d+ CONFIG_INVALID resources\[0\]\.source/u);
 });
 
-test("FI-1 sixteen files of the largest size fit, however often they are named, and no byte more", () => {
+test("sixteen files of the largest size fit, however often they are named, and no byte more", () => {
   const paths = Array.from({ length: 16 }, (_, at) => `files/${at}`);
   const folder = stacksWith(...paths, "files/0", "files/more");
   for (const path of paths) writeZeros(join(folder, path), fileLimits.bytes);
@@ -75,7 +75,7 @@ test("FI-1 sixteen files of the largest size fit, however often they are named, 
   expect(problemsIn(folder)).toEqual([expect.stringMatching(/resources\[17\].*256 MiB/u)]);
 });
 
-test("FI-1 a policy of another bolt keeps the same bounds", () => {
+test("PO-6 a policy of another bolt keeps the same bounds", () => {
   const { source } = testFile("one", 5);
   const faultOf = (sources: readonly FileSource[]): string | null => {
     const resources = sources.map((one) => a("file", { source: one }));
@@ -88,7 +88,7 @@ test("FI-1 a policy of another bolt keeps the same bounds", () => {
   expect(faultOf(many)).toContain("of 268435456");
 });
 
-test("FI-2 a policy names any bytes, or none, by digest and size, and tells which file changed", () => {
+test("a policy names any bytes, or none, by digest and size, and tells which file changed", () => {
   const files = [testFile("web/logo ä.png", 70_000), testFile(".hushlogin", "")];
   const folder = stacksWith(...files.map(({ source }) => source.path), "files/gone, ensure: absent");
   for (const { source, bytes } of files) writeFileSync(join(folder, source.path), bytes);
@@ -102,7 +102,7 @@ test("FI-2 a policy names any bytes, or none, by digest and size, and tells whic
   ]);
 });
 
-test("FI-2 the source of a template is a file of its policy too", () => {
+test("the source of a template is a file of its policy too", () => {
   const { source, bytes } = testFile("motd", "{{ envoy.hostname }}");
   const folder = stacksWith("files/motd, template: true");
   writeFileSync(join(folder, source.path), bytes);

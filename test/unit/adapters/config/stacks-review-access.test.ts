@@ -27,7 +27,7 @@ function keyLine(type: string, ...lengths: readonly number[]): string {
   return `${type} ${Buffer.concat(framed).toString("base64")}`;
 }
 
-test("RS-84 options that sshd cannot read are refused at a publish, and unknown ones get a warning", () => {
+test("options that sshd cannot read are refused at a publish, and unknown ones get a warning", () => {
   for (const [all, verdict] of [
     [soundOptions, []],
     [['cert-authority,principals="ops"', 'permitopen="{{ envoy.hostname }}:22"'], []],
@@ -38,7 +38,7 @@ test("RS-84 options that sshd cannot read are refused at a publish, and unknown 
   }
 });
 
-test("RS-84 so are keys that no sshd takes, and those that it takes only when told to", () => {
+test("so are keys that no sshd takes, and those that it takes only when told to", () => {
   expect(review(withKey(keyLine("ssh-rsa", 3, 128)))).toEqual([]);
   expect(review(withKey(keyLine("ssh-rsa", 3, 96)))).toEqual(refused);
   expect(review(withKey(keyLine("ssh-ed25519", 31)))).toEqual(refused);
@@ -46,7 +46,7 @@ test("RS-84 so are keys that no sshd takes, and those that it takes only when to
   expect(review(withKey(keyLine("ssh-dss", 128, 20, 128, 128)))).toEqual(warned);
 });
 
-test("RS-84 a key is reviewed with the values of its variables, and not for an absent user", () => {
+test("a key is reviewed with the values of its variables, and not for an absent user", () => {
   const line = `from="{{ net }}" ${keyOf("b")}`;
   expect(review(withKey(line), { net: "10.0.0.0/8" })).toEqual([]);
   expect(review(withKey(line), { net: "10.0.0.1/8" })).toEqual(refused);
@@ -54,7 +54,7 @@ test("RS-84 a key is reviewed with the values of its variables, and not for an a
   expect(review({ ...withKey(`from=x ${keyOf("b")}`), ensure: "absent" })).toEqual([]);
 });
 
-test("RS-84 keys in a file or line of their own get a warning", () => {
+test("keys in a file or line of their own get a warning", () => {
   const path = "/root/.ssh/authorized_keys";
   const line = `from=x ${keyOf("b")}`;
   expect(review({ file: path, content: `# ${line}\n${keyOf("a")}\n` })).toEqual([]);
@@ -62,7 +62,7 @@ test("RS-84 keys in a file or line of their own get a warning", () => {
   expect(review({ line, in: path })).toEqual(["warned line"]);
 });
 
-test("RS-50 a file that its reader passes over gets a warning", () => {
+test("a file that its reader passes over gets a warning", () => {
   const file = (path: string, more: object = {}): string[] =>
     review({ file: path, content: "x", ...more }, path.includes("{{ v }}") ? { v: "a.b" } : {});
   const unread = ["sudoers.d/first.last", "sudoers.d/x~", "sudoers.d/{{ v }}", "sudoers.d/{{ envoy.hostname }}"];

@@ -32,7 +32,7 @@ const catalogOf = (live: LivePolicy): unknown => decodeCatalog(live.catalogFor(h
 const withValues = (...values: string[]): string =>
   values.map((value, at) => `- {match: h${at}, crates: [a, b], variables: {v: ${value}}}\n`).join("");
 
-test("PO-20 PO-21 declarations that agree are one, which older agents read and older bolts do not serve", () => {
+test("declarations that agree are one, which older agents read and older bolts do not serve", () => {
   const a = '{package: curl}, {directory: /srv, mode: "755", group: root, notify: [service a]}, {service: a}';
   const b = '{directory: /srv, owner: www, group: "0", notify: [service b]}, {package: curl}, {service: b}';
   const live = served(read(a, b));
@@ -42,7 +42,7 @@ test("PO-20 PO-21 declarations that agree are one, which older agents read and o
   expect(served(read("{directory: /x}", "{directory: '/{{ v }}'}", withValues("y", "x"))).level).toBe(3);
 });
 
-test("PO-20 relations that add up to a cycle, or to more than an agent reads, are refused", () => {
+test("relations that add up to a cycle, or to more than an agent reads, are refused", () => {
   const needing = (names: readonly string[], own = "x"): string =>
     `{service: ${own}, depends_on: [${names.map((name) => `service ${name}`).join()}]}, ` +
     names.map((name) => `{service: ${name}}`).join();
@@ -66,7 +66,7 @@ test.each([
   ["{file: /x, content: x}", "{directory: /x/y}", "to be a file"],
   ["{line: a 1, in: /x}", "{line: a 2, in: /x, replaces: a}", "undo each other"],
   ["{line: a 1, in: /x, replaces: a}", "{line: a 1, in: /x, ensure: absent}", "undo each other"],
-])("CO-26 CO-27 %s contradicts %s, in either order and with both places", (a, b, why) => {
+])("%s contradicts %s, in either order and with both places", (a, b, why) => {
   for (const text of [told(read(a, b)), told(read(b, a))]) {
     expect(text).toMatch(/^s\/configcrates\/b\.vgo:1:13 .* at s\/configcrates\/a\.vgo:1:13: .*$/u);
     expect(text).toContain(why);
@@ -84,7 +84,7 @@ test.each([
   ["{line: a 1, in: /x, section: s}", "{line: a 2, in: /x, replaces: a, section: t}"],
   ["{symlink: /x, target: y}", "{file: /x/y, content: y}"],
   ["{cron: j, ensure: absent}", '{cron: j, ensure: absent, schedule: "@daily", run: x}'],
-])("CO-27 %s fits %s", (a, b) => expect(told(read(a, b))).toBe(""));
+])("%s fits %s", (a, b) => expect(told(read(a, b))).toBe(""));
 
 test.each([
   ["{file: /x, content: fine}", "{file: /x, content: '{{ v }}'}", "other", "`content`"],
@@ -92,18 +92,18 @@ test.each([
   ["{service: s, depends_on: [directory /fine]}", "{directory: '/{{ v }}'}", "x", "no resource of this name"],
   ["", "{directory: /x, owner: '{{ v }}'}", "'root:root'", "two fields"],
   ["", "{package: '{{ v }}'}", "curl wget", "not the name of a package"],
-])("CO-26 CO-28 with %s and %s the value %s of a later line is refused", (a, b, value, why) => {
+])("with %s and %s the value %s of a later line is refused", (a, b, value, why) => {
   expect(told(read(a, b, withValues("fine", "fine")))).toBe("");
   expect(told(read(a, b, withValues("fine", value)))).toContain(why);
 });
 
-test("CO-28 True stays True, and a section may be commented out", () => {
+test("True stays True, and a section may be commented out", () => {
   const empty = { "configcrates/b.vgo": "variables:\nresources:\n#  - package: curl\n" };
   const live = served(read("{file: /x, content: '{{ v }}'}", "", withValues("x", "True"), empty));
   expect(catalogOf(live)).toMatchObject([{ content: "True" }]);
 });
 
-test("CO-29 PO-21 lines of envoys.d come first, by name, and a file that is too large names it", () => {
+test("lines of envoys.d come first, by name, and a file that is too large names it", () => {
   const split = { "envoys.d/2.vgo": "- {match: h*, crates: [a]}", "envoys.d/1.vgo": "- {match: h1, crates: [b]}" };
   const live = served(read("{package: aa}", "{package: bb}", both, split));
   expect([live.level, catalogOf(live)]).toMatchObject([3, [{ name: "bb" }]]);
@@ -111,7 +111,7 @@ test("CO-29 PO-21 lines of envoys.d come first, by name, and a file that is too 
   expect(told(read("", "", " ".repeat(3_000_000)))).toContain("2097152 are read. Split it into files envoys.d/");
 });
 
-test("PO-21 a catalog of over 1,000 resources reaches only agents that read it", () => {
+test("a catalog of over 1,000 resources reaches only agents that read it", () => {
   const many = Array.from({ length: 1_001 }, (_, at) => `{directory: /${at}}`).join();
   const live = served(read(many, "", "[{match: h1, crates: [a]}, {match: h2, crates: [b]}]"));
   expect(catalogOf(live)).toHaveLength(1_001);
@@ -120,7 +120,7 @@ test("PO-21 a catalog of over 1,000 resources reaches only agents that read it",
   expect(served(read(many, "", "- {match: h1, crates: [b]}")).level).toBe(3);
 });
 
-test("PO-22 a large crate leaves many machines with a line each, of which one keeps a part by its value", () => {
+test("a large crate leaves many machines with a line each, of which one keeps a part by its value", () => {
   const many = Array.from({ length: 300 }, (_, at) => `{directory: /d${at}}`).join();
   const lines = Array.from({ length: 1_000 }, (_, at) => {
     return { match: `h${at}`, crates: ["a", "b"], variables: [["v", at === 0 ? "d0" : `own${at}`] as const] };
@@ -134,7 +134,7 @@ test("PO-22 a large crate leaves many machines with a line each, of which one ke
   expect(mayLeave({ ...before, lines: lines.slice(0, -1) }, before)).toBe(false);
 });
 
-test("PO-22 what leaves is told with lines that can be published, after which nothing stays", () => {
+test("what leaves is told with lines that can be published, after which nothing stays", () => {
   const machines = new Map(["h0", "h1", "unmatched"].map((name) => [name as Hostname, true]));
   const a =
     '{package: curl}, {directory: /srv}, {command: c, run: x}, {cron: j, schedule: "@daily", run: x}, ' +
@@ -187,7 +187,7 @@ test.for<[string, before: string, after: string, other: string, stay: string[]]>
     "",
     ["user www-data in group adm", "authorized keys of user root"],
   ],
-])("PO-22 groups and keys that stay are told when %s", ([, a, next, b, stay]) => {
+])("groups and keys that stay are told when %s", ([, a, next, b, stay]) => {
   const before = served(read(a, b));
   const staying = (crate: string) => leavingOf(before, served(read(crate, b)).policy, new Map([[host, true]])).stays;
   const { resources } = staying(next);
@@ -198,7 +198,7 @@ test.for<[string, before: string, after: string, other: string, stay: string[]]>
   expect(staying([...advice, next].join()).count).toBe(0);
 });
 
-test("PO-22 a group that a variable names stays where its value changes", () => {
+test("a group that a variable names stays where its value changes", () => {
   const crate = "{user: al, groups: ['{{ v }}']}";
   const before = served(read(crate, "", withValues("sudo", "sudo")));
   const next = served(read(crate, "", withValues("sudo", "adm"))).policy;

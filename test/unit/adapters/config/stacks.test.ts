@@ -61,7 +61,7 @@ resources:
     ensure: absent
 `;
 
-test("CO-20 a crate says every kind of resource, and what is left out has its default", () => {
+test("a crate says every kind of resource, and what is left out has its default", () => {
   const read = readStacks(filesOf({ envoys: '- match: "*"\n  crates: [every]\n', every }), "stacks");
   if (!read.ok) throw new Error(read.problems.map(problemText).join("\n"));
   expect(decodePolicy(read.bytes)).toEqual(read.policy);
@@ -121,7 +121,7 @@ test("CO-20 a crate says every kind of resource, and what is left out has its de
   }
 });
 
-test("CO-20 what is wrong with a resource is told at its key, with what was meant", () => {
+test("what is wrong with a resource is told at its key, with what was meant", () => {
   const crate = [
     "resources:",
     "  - file: etc/motd",
@@ -149,7 +149,7 @@ test("CO-20 what is wrong with a resource is told at its key, with what was mean
   ]);
 });
 
-test("CO-21 lines that nobody reaches, crates that are not there, values that nothing asks for", () => {
+test("lines that nobody reaches, crates that are not there, values that nothing asks for", () => {
   const envoys = [
     '- match: "web*"',
     "  crates: [wbe, web, web]",
@@ -177,7 +177,7 @@ test("CO-21 lines that nobody reaches, crates that are not there, values that no
   ]);
 });
 
-test("CO-22 what leads nowhere, is there twice, waits for itself or has no value is told where it was written", () => {
+test("what leads nowhere, is there twice, waits for itself or has no value is told where it was written", () => {
   const envoys = '- match: "*"\n  crates: [a, b]\n';
   const a = [
     "resources:",
@@ -218,7 +218,7 @@ test("PO-17 T47 what variables would make too much of is told where it stands, a
   expect(problemsOf({ envoys: envoys.replace(value, "short"), a })).toEqual([]);
 });
 
-test("CO-22 T47 lines that differ in values alone are judged as one, and what differs is told of each", () => {
+test("T47 lines that differ in values alone are judged as one, and what differs is told of each", () => {
   const line = (value: string): PolicyLine => ({ match: "a", crates: ["a"], variables: [["v", value]] });
   expect(new Set(["one", "two", "three"].map((value) => lineKey(line(value)))).size).toBe(1);
 
@@ -233,7 +233,7 @@ test("CO-22 T47 lines that differ in values alone are judged as one, and what di
   ]);
 });
 
-test("CO-23 T47 everything in all files at once, each once; bombs and strange texts are refused", () => {
+test("T47 everything in all files at once, each once; bombs and strange texts are refused", () => {
   const bad = "resources: [{file: x, content: ''}]";
   const envoys = '- match: "a*"\n  crates: [one, none]\n- match: "b*"\n  crates: [one, none]\n';
   const told = problemsOf({ envoys, one: bad, two: bad });
@@ -258,7 +258,7 @@ test("CO-23 T47 everything in all files at once, each once; bombs and strange te
     expect(problemsOf({ envoys: "[]", one: text }).length, text.slice(0, 40)).toBeGreaterThan(0);
 });
 
-test("CO-24 T42 only plain files in their two places are read", () => {
+test("PO-6 T42 only plain files in their two places are read", () => {
   const folder = join(tempFolder(), "stacks");
   const absent = readStacksFolder(folder, "stacks");
   expect(absent.ok ? [] : absent.problems.map(problemText)).toEqual([
@@ -281,7 +281,7 @@ test("CO-24 T42 only plain files in their two places are read", () => {
   ]);
 });
 
-test("CO-24 what cannot be read as files is told in a sentence", () => {
+test("what cannot be read as files is told in a sentence", () => {
   const folder = join(tempFolder(), "stacks");
   writeFileSync(folder, "");
   const told = readStacksFolder(folder, "stacks");
@@ -297,7 +297,7 @@ test("CO-25 the order in which files are found does not matter", () => {
   expect(one.ok && other.ok && Buffer.from(one.bytes).equals(other.bytes)).toBe(true);
 });
 
-test("CO-21 a variable has the digits that were written", () => {
+test("a variable has the digits that were written", () => {
   const one = 'variables: {python: 3.10, mask: 0027}\nresources: [{command: a, run: "{{ python }} {{ mask }}"}]\n';
   const read = readStacks(
     filesOf({ envoys: '- {match: "*", crates: [one], variables: {mask: 0x1F}}\n', one }),
@@ -314,7 +314,7 @@ test("CO-21 a variable has the digits that were written", () => {
   ]);
 });
 
-test("CO-22 RS-1 what one resource would undo of another in every run is refused", () => {
+test("what one resource would undo of another in every run is refused", () => {
   const envoys = '- {match: "*", crates: [one]}\n';
   const file = "  - {file: /etc/hosts, content: a}\n";
   const line = problemsOf({ envoys, one: `resources:\n${file}  - {line: b, in: /etc/hosts}\n` });
@@ -330,7 +330,7 @@ test("CO-22 RS-1 what one resource would undo of another in every run is refused
   expect(problemsOf({ envoys, one: "resources: [{command: a, run: b, cwd: /}]\n" })).toEqual([]);
 });
 
-test("CO-20 what is valid can be published, and no machine refuses it", () => {
+test("what is valid can be published, and no machine refuses it", () => {
   const wrong = [
     `{line: "${"\u00fc".repeat(3_000)}", in: /etc/x}`,
     '{file: /etc/x, content: x, mode: "00644"}',
@@ -349,7 +349,7 @@ test("CO-20 what is valid can be published, and no machine refuses it", () => {
   expect(problemsOf({ envoys, one: filled })).toEqual([]);
 });
 
-test("CO-20 the place of a line reaches the machine, and two sections can have lines that begin alike", () => {
+test("the place of a line reaches the machine, and two sections can have lines that begin alike", () => {
   const inSection = (name: string, more = ""): string =>
     `{line: port=1, in: /etc/x, replaces: port=, after: "[${name}]", before: "["${more}}`;
   const one = `resources: [${inSection("a")}, ${inSection("b", ', multiple: true, check: "true %s"')}]\n`;
@@ -367,6 +367,6 @@ test.each([
   ["{user: bob, group: a, shel: /bin/sh}", "Did you mean shell?"],
   ["{user: root, ensure: absent}", "Root is never removed"],
   ["{user: bob, authorized_keys: [ssh-rsa AAAA]}", "whole line of its .pub file"],
-])("RS-43 a slip in %s is told as one of its own kind", (resource, told) => {
+])("a slip in %s is told as one of its own kind", (resource, told) => {
   expect(problemsOf({ envoys: "[]", one: `resources: [${resource}]` })).toEqual([expect.stringContaining(told)]);
 });

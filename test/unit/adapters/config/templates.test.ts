@@ -72,7 +72,7 @@ test.each([
   ],
   ["{% if tls %}{% assign port = 443 %}{% endif %}{{ port }}{% for p in pool limit: 1 %}{{ p }}{% endfor %}", "80b"],
   ["{% raw %}{{ .Go }}{% x %}{% endraw %}{% # note %}{% capture c %}x{% endcapture %}{{ c }}", "{{ .Go }}{% x %}x"],
-])("RS-39 %j makes %j", async (text, content) => {
+])("%j makes %j", async (text, content) => {
   expect(await contentBy(stacks(fileOf(text)))).toBe(content);
 });
 
@@ -106,7 +106,7 @@ test("RS-40 a template that fails only on a machine leaves its file, and the run
   expect([outcomes[1]?.result, readFileSync(join(root, "f"), "utf8")]).toEqual(["changed", "old"]);
 });
 
-test("RS-41 an unknown name is told where it stands, also in a branch that is not taken", () => {
+test("an unknown name is told where it stands, also in a branch that is not taken", () => {
   const file = "file: /f\n    template: true\n    content: |\n      {% if tls %}\n        {{ prot }}{% endif %}";
   expect(problemsOf(stacks(file))).toEqual([
     expect.stringMatching(/^s\/configcrates\/c.vgo:7:12 .*Did you mean port/u),
@@ -115,7 +115,7 @@ test("RS-41 an unknown name is told where it stands, also in a branch that is no
   expect(problemsOf(stacks(fileOf("{{ port }}", false), "port: [1]"))).toEqual([expect.stringContaining("is a list")]);
 });
 
-test("RS-38 RS-41 a source may be a template, and its mistakes are told in its own file", async () => {
+test("a source may be a template, and its mistakes are told in its own file", async () => {
   const folder = tempFolder();
   mkdirSync(join(folder, "files"));
   const read = (content: string | Buffer): StacksReadResult => {

@@ -49,7 +49,7 @@ test("SE-4 T21 strangers bring 512 new keys at once and 64 a second; members and
   expect(strangers.verify(odd.publicKey, odd.bytes, odd.signature)).toBe(true);
 });
 
-test("SE-4 a row of which a signature was put off is dropped as a whole, by gate, frame and hand alike", () => {
+test("SE-101 a row of which a signature was put off is dropped as a whole, by gate, frame and hand alike", () => {
   const [row] = someRows(1);
   if (row === undefined) throw new Error("no row");
   const spent: Verifier = {

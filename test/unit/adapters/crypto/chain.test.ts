@@ -63,7 +63,7 @@ test.each([
   ["excluded;DNS:localhost,excluded;DNS:lab.example.com", "localhost", "*.lab.example.com"],
   ["permitted;IP:192.0.2.0/255.255.255.128", "127.0.0.1", "192.0.2.200"],
   ["excluded;IP:127.0.0.0/255.0.0.0,excluded;IP:2001:db8::/ffff:ffff::", "127.0.0.1", "2001:db8::7"],
-])("SY-21 CK-4 under a root with %s, %s is left out, and %s with a warning", async (constraints, implied, asked) => {
+])("under a root with %s, %s is left out, and %s with a warning", async (constraints, implied, asked) => {
   const { paths, open, problems, isTaken, names } = site({ extensions: constrained(constraints) });
   const sans = ["www.example.com", "192.0.2.1", asked];
   const inUse = await open(sans);
@@ -76,7 +76,7 @@ test.each([
   expect((await open(sans)).notes).toEqual([]);
 });
 
-test("SY-21 names that a root does not forbid stay, and later ones are added under any key", async () => {
+test("names that a root does not forbid stay, and later ones are added under any key", async () => {
   const { open, names, problems } = site({ extensions: constrained("excluded;DNS:localhost") }, { curve: "P-384" });
   await open();
   await open(["www.example.com"]);
@@ -84,7 +84,7 @@ test("SY-21 names that a root does not forbid stay, and later ones are added und
   expect(problems()).toEqual([]);
 });
 
-test("SY-21 a server that is known by its address alone is taken under constraints on host names", async () => {
+test("a server that is known by its address alone is taken under constraints on host names", async () => {
   const { open, isTaken, problems } = site({ extensions: constrained("permitted;DNS:example.com") });
   await open([], Date.now(), "192.0.2.1");
   expect([isTaken(), problems()]).toEqual([true, []]);
@@ -101,18 +101,18 @@ test.each<[string, Order, Order]>([
   ["CN=middle may not sign certificates", {}, { extensions: `${isCa}\nkeyUsage=digitalSignature` }],
   ["CN=root is not for TLS servers", { extensions: `${isCa}\nextendedKeyUsage=clientAuth` }, {}],
   ["CN=root has a critical extension", { extensions: `${isCa}\n1.2.3.4=critical,ASN1:NULL` }, {}],
-])("CK-4 the certificate fails when the CA %s", async (says, root, middle) => {
+])("the certificate fails when the CA %s", async (says, root, middle) => {
   const { open, isTaken, problems } = site(root, middle);
   await open();
   expect([isTaken(), problems()]).toEqual([false, [expect.stringContaining(`failed: the CA ${says}`)]]);
   expect((await open()).notes).toEqual([]);
 });
 
-test("SY-21 an intermediate that is too weak to be served is named", async () => {
+test("an intermediate that is too weak to be served is named", async () => {
   await expect(site({}, { options: "-sha1" }).open()).rejects.toThrow("CN=middle is signed with SHA-1");
 });
 
-test("CK-4 a chain that keeps its limits is ok", async () => {
+test("a chain that keeps its limits is ok", async () => {
   const limits = "keyUsage=critical,keyCertSign\nextendedKeyUsage=serverAuth";
   const root = { extensions: `${isCa},pathlen:1\n${limits}`, options: "-sha1" };
   const { open, isTaken, problems } = site(root, { extensions: `${isCa},pathlen:0\n${limits}` });
@@ -120,7 +120,7 @@ test("CK-4 a chain that keeps its limits is ok", async () => {
   expect([isTaken(), problems()]).toEqual([true, []]);
 });
 
-test("SY-21 CK-4 the end of a root bounds the certificate, is told, and is cured by renewing the root", async () => {
+test("the end of a root bounds the certificate, is told, and is cured by renewing the root", async () => {
   const { shell, issue, open, problems, isTaken, text } = site({ days: 100 });
   const made = await open();
   const endMs = endOf(text("root"));
@@ -138,7 +138,7 @@ test("SY-21 CK-4 the end of a root bounds the certificate, is told, and is cured
   expect([isTaken(lateMs), problems(lateMs)]).toEqual([true, []]);
 });
 
-test("SY-21 a renewed intermediate is sent from the next start on", async () => {
+test("a renewed intermediate is sent from the next start on", async () => {
   const { shell, issue, open, text } = site();
   const { pin } = await open();
   issue("middle", "root", { days: 2_000 });
@@ -147,7 +147,7 @@ test("SY-21 a renewed intermediate is sent from the next start on", async () => 
   expect((await open()).notes).toEqual([]);
 });
 
-test("CK-4 an operator's own certificate is judged with the chain in its file", () => {
+test("an operator's own certificate is judged with the chain in its file", () => {
   const { paths, shell, issue, problems, isTaken, text } = site({}, { days: 50 });
   const named = `subjectAltName=DNS:${hostname}`;
   issue("leaf", "middle", { extensions: named });
@@ -169,7 +169,7 @@ test("CK-4 an operator's own certificate is judged with the chain in its file", 
   }
 });
 
-test("CK-4 a root whose time has not begun fails", async () => {
+test("a root whose time has not begun fails", async () => {
   const { shell, open, problems, isTaken } = site();
   const dates = `-startdate ${new Date().getUTCFullYear() + 2}0101000000Z -days 3000`;
   shell(`printf '[ca]\\ndefault_ca=it\\n[it]\\ndatabase=index\\npolicy=any\\nrand_serial=yes\\n' > conf

@@ -41,7 +41,7 @@ test("SY-4 T50 two machines have two identities, and no file holds the seed in t
   expect(statSync(folder).mode & 0o777).toBe(0o700);
 });
 
-test("SY-4 T51 a spoilt identity comes back from its copy, says so once, and both are sound again", () => {
+test("T51 a spoilt identity comes back from its copy, says so once, and both are sound again", () => {
   const { dataDir, masterKey } = newMachine();
   const { key } = openIdentity(dataDir, masterKey, signatures);
   for (const spoilt of [identityPath(dataDir), `${identityPath(dataDir)}.previous`]) {
@@ -73,7 +73,7 @@ test("SY-4 the public key stored beside a wrapped seed cannot be exchanged", () 
   expect(refusalOf(() => openIdentity(dataDir, masterKey, swapped)).code).toBe("IDENTITY_CORRUPT");
 });
 
-test("SY-4 a crash between the two copies of the first key leaves one key", () => {
+test("a crash between the two copies of the first key leaves one key", () => {
   const { dataDir, masterKey } = newMachine();
   expect(hasIdentity(dataDir)).toBe(false);
   const { key } = openIdentity(dataDir, masterKey, signatures);

@@ -26,7 +26,7 @@ test("SE-6 equal salts make equal worlds", () => {
   expect(two.sign(two.generate(seed), bytes)).toEqual(one.sign(one.generate(seed), bytes));
 });
 
-test("SE-6 twenty thousand keys are all different and all verify", () => {
+test("twenty thousand keys are all different and all verify", () => {
   const signatures = createStandInSignatures(4);
   const seen = new Set<string>();
   for (let at = 0; at < 20_000; at++) {

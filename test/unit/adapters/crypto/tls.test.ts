@@ -23,7 +23,7 @@ function newPaths(): TlsPaths {
   return { certFile: path("cert"), keyFile: path("key"), caFile: path("ca"), caKeyFile: path("ca_key") };
 }
 
-test("SY-8 the first boot makes a CA and a certificate for all names, the second changes nothing", async () => {
+test("the first boot makes a CA and a certificate for all names, the second changes nothing", async () => {
   const paths = newPaths();
   const made = await openTls(paths, order);
   expect(made.notes).toHaveLength(2);
@@ -43,7 +43,7 @@ test("SY-8 the first boot makes a CA and a certificate for all names, the second
   expect(await openTls(paths, order)).toEqual({ ...made, notes: [] });
 });
 
-test("SY-8 T50 keys are 0600 and certificates readable, and no file has an empty line", async () => {
+test("T50 keys are 0600 and certificates readable, and no file has an empty line", async () => {
   const paths = newPaths();
   await openTls(paths, order);
   const modes = Object.values(paths).map((path: string) => statSync(path).mode & 0o777);
@@ -79,7 +79,7 @@ test("SY-8 a certificate is re-issued within 30 days of its end, and when a cloc
   expect(Date.parse(new X509Certificate(back.certPem).validFrom)).toBeLessThan(nowMs + 10 * dayMs);
 });
 
-test("SY-8 T51 a crash between any two of the four files is continued at the next boot", async () => {
+test("T51 a crash between any two of the four files is continued at the next boot", async () => {
   const full = newPaths();
   await openTls(full, order);
   const inOrder: (keyof TlsPaths)[] = ["caKeyFile", "caFile", "keyFile", "certFile"];
@@ -97,7 +97,7 @@ test("SY-8 T51 a crash between any two of the four files is continued at the nex
   }
 });
 
-test("SY-8 a certificate the operator laid there is used and never overwritten, with a remark", async () => {
+test("SY-101 a certificate the operator laid there is used and never overwritten, with a remark", async () => {
   const paths = newPaths();
   const foreignKey = createTlsKey();
   const foreignCaKey = createTlsKey();
@@ -119,7 +119,7 @@ test("SY-8 a certificate the operator laid there is used and never overwritten, 
   expect(readFileSync(paths.certFile, "utf8")).toBe(own);
 });
 
-test("SY-8 missing, foreign and spoilt files are refused with what to do", async () => {
+test("missing, foreign and spoilt files are refused with what to do", async () => {
   const cases: [keyof TlsPaths, string | null, string][] = [
     ["keyFile", null, "TLS_INCOMPLETE"],
     ["keyFile", keyPem(createTlsKey()), "TLS_MISMATCH"],
@@ -140,14 +140,14 @@ test("SY-8 missing, foreign and spoilt files are refused with what to do", async
   }
 });
 
-test("SY-8 a chain of which only the first certificate is whole is refused", async () => {
+test("a chain of which only the first certificate is whole is refused", async () => {
   const paths = newPaths();
   const { certPem } = await openTls(paths, order);
   writeFileSync(paths.certFile, `${certPem}${certPem.slice(0, -30)}\n`);
   expect((await refusalOfAsync(() => openTls(paths, order))).code).toBe("TLS_CORRUPT");
 });
 
-test("SY-8 without the CA key a certificate is served as long as it needs no successor", async () => {
+test("without the CA key a certificate is served as long as it needs no successor", async () => {
   const paths = newPaths();
   const made = await openTls(paths, order);
   rmSync(paths.caKeyFile);
@@ -156,7 +156,7 @@ test("SY-8 without the CA key a certificate is served as long as it needs no suc
   expect((await refusalOfAsync(() => openTls(paths, order))).code).toBe("TLS_INCOMPLETE");
 });
 
-test("SY-8 T50 a TLS key that others may read is refused", async () => {
+test("SY-5 T50 a TLS key that others may read is refused", async () => {
   const paths = newPaths();
   await openTls(paths, order);
   chmodSync(paths.keyFile, 0o644);
@@ -166,14 +166,14 @@ test("SY-8 T50 a TLS key that others may read is refused", async () => {
   });
 });
 
-test("SY-8 a name that is none is refused before anything is written", async () => {
+test("a name that is none is refused before anything is written", async () => {
   const paths = newPaths();
   const refusal = await refusalOfAsync(() => openTls(paths, { ...order, sans: ["bad name, DNS:evil"] }));
   expect(refusal).toMatchObject({ code: "TLS_NAME_INVALID", value: "bad name, dns:evil" });
   expect(statSync(join(paths.certFile, ".."), { throwIfNoEntry: false })).toBeUndefined();
 });
 
-test("SY-8 a client that trusts the CA connects and sees the pinned key, others are refused", async () => {
+test("a client that trusts the CA connects and sees the pinned key, others are refused", async () => {
   const made = await openTls(newPaths(), { ...order, nowMs: Date.now() });
   const server = createServer({ cert: made.certPem, key: made.keyPem }, (socket) => socket.end());
   server.on("tlsClientError", () => undefined);
@@ -192,7 +192,7 @@ test("SY-8 a client that trusts the CA connects and sees the pinned key, others 
   server.close();
 });
 
-test("SY-22 a CA that is made by a wrong clock holds when the clock is right", async () => {
+test("a CA that is made by a wrong clock holds when the clock is right", async () => {
   for (const wrongMs of [0, Date.UTC(2001, 0), Date.UTC(2040, 0)]) {
     const paths = newPaths();
     const made = await openTls(paths, { ...order, nowMs: wrongMs });
@@ -201,7 +201,7 @@ test("SY-22 a CA that is made by a wrong clock holds when the clock is right", a
   }
 });
 
-test("SY-23 the advice for an empty file keeps the license, and the pin where its key is whole", async () => {
+test("the advice for an empty file keeps the license, and the pin where its key is whole", async () => {
   for (const name of ["certFile", "keyFile", "caFile", "caKeyFile"] as const) {
     const paths = newPaths();
     const made = await openTls(paths, order);

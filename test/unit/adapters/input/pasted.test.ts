@@ -34,14 +34,14 @@ const terms = { id: "a", customer: "Süd – Ltd", nodes: 5, issuedMs: 0, expire
 const file = licenseFile({ ...terms, tier: "commercial" }, key, content.slice(0, 64));
 const license = Buffer.from(file).toString();
 
-test.each(ways)("IN-6 IN-7 IN-8 invite, authority, fingerprint and license survive %s", (_name, way) => {
+test.each(ways)("invite, authority, fingerprint and license survive %s", (_name, way) => {
   expect(fromCheckedText(kind, way(`${invite}\n`))).toEqual(content);
   expect(parseAuthority(way(authorityText(key)), () => true)).toEqual({ ok: true, value: toHex(key) });
   expect(findMachineFingerprint(way(`${machine}\n`))).toBe(machine);
   expect(parseLicenseFile(Buffer.from(way(license)))).toMatchObject({ value: { file } });
 });
 
-test("IN-6 IN-8 the checksum decides about dashes, and nobody chooses between two texts", () => {
+test("the checksum decides about dashes, and nobody chooses between two texts", () => {
   expect(fromCheckedText(kind, invite.replaceAll("-", "\u2013"))).toEqual(content);
   expect(fromCheckedText(kind, `${invite}\n> ${invite}`)).toEqual(content);
   expect(fromCheckedText(kind, `${invite}\n${toCheckedText(kind, key)}`)).toContain("several");
@@ -51,7 +51,7 @@ test("IN-6 IN-8 the checksum decides about dashes, and nobody chooses between tw
     expect(parseLicenseFile(bytes)).toMatchObject({ refusal: { code: "LICENSE_CORRUPT" } });
 });
 
-test("IN-7 a login takes the pin as curl does, and a token in quotes and UTF-16", async () => {
+test("a login takes the pin as curl does, and a token in quotes and UTF-16", async () => {
   const tokenFile = join(tempFolder(), "token");
   writeFileSync(tokenFile, '\ufeff"secret"\r\n', "utf16le");
   const pin = `'sha256//${Buffer.from(key).toString("base64")}'`;
@@ -59,7 +59,7 @@ test("IN-7 a login takes the pin as curl does, and a token in quotes and UTF-16"
   expect(targets[0]).toMatchObject({ server: "https://bolt.test:8443", trust: { pin: toHex(key) }, token: "secret" });
 });
 
-test("IN-7 a recovery key is read in quotes, and from what init printed", () => {
+test("a recovery key is read in quotes, and from what init printed", () => {
   const workingFolder = tempFolder();
   for (const text of [`"${toHex(key)}" \r\n`, `genesis:      ${"ab".repeat(32)}\nrecovery key: ${toHex(key)}\n`]) {
     writeFileSync(join(workingFolder, "key"), text, { mode: 0o600 });

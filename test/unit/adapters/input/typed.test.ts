@@ -25,7 +25,7 @@ async function validate(content: string | Uint8Array, name = "server.yaml"): Pro
   return code === 0 ? "valid" : err;
 }
 
-test("IN-1 UTF-16 of either order is read, and Latin-1 is told with its line", async () => {
+test("UTF-16 of either order is read, and Latin-1 is told with its line", async () => {
   const text = "server:\r\n  data_dir: /srv/données\r\n";
   for (const marked of [text, `\ufeff${text}`]) {
     for (const bytes of [Buffer.from(marked), Buffer.from(marked, "utf16le"), Buffer.from(marked, "utf16le").swap16()])
@@ -39,7 +39,7 @@ test("IN-1 UTF-16 of either order is read, and Latin-1 is told with its line", a
   expect(openScenarios([file]).problems).toMatchObject([{ line: 2, message: notUtf8 }]);
 });
 
-test("IN-2 a path that no shell expanded is refused before anything is asked, unless it exists", async () => {
+test("a path that no shell expanded is refused before anything is asked, unless it exists", async () => {
   for (const path of [
     "~/x",
     "~bob/x",
@@ -63,7 +63,7 @@ test("IN-2 a path that no shell expanded is refused before anything is asked, un
 });
 
 test.each(["01-12", "1-20", "001-100", "0-199", "00:99", "7..1234", "10-10", "1:3"])(
-  "IN-3 the patterns offered for [%s] match these numbers and no others",
+  "the patterns offered for [%s] match these numbers and no others",
   (range) => {
     const [from = "", to = ""] = range.split(/\D+/u);
     const offered = rangeSlip(`n[${range}]`)?.match(/\bn[\d[][^ ,.]*/gu) ?? [];
@@ -75,7 +75,7 @@ test.each(["01-12", "1-20", "001-100", "0-199", "00:99", "7..1234", "10-10", "1:
   },
 );
 
-test("IN-3 stacks and requests refuse a range, and sets of characters pass", async () => {
+test("stacks and requests refuse a range, and sets of characters pass", async () => {
   expect(["[0-9][0-9]", "[0-35-9]", "[0-9a-f]", "[135]", "a-1[0-2]-3"].filter(rangeSlip)).toEqual([]);
   expect(rangeSlip("n[1-3,7]")).toContain("one character");
   const pattern = "web[01-12]";
@@ -88,14 +88,14 @@ test("IN-3 stacks and requests refuse a range, and sets of characters pass", asy
   }
 });
 
-test("IN-4 a mistyped address is not asked", async () => {
+test("a mistyped address is not asked", async () => {
   for (const host of ["10.0.0.256", "192.168.1", "010.0.0.1", "10.0.0.1O"])
     expect((await runAt(`spanner bolt join --code x --from https://${host}:8443`)).err).toContain("no IPv4 address");
   const { asked } = await runAt("spanner bolt join --code x --from HTTPS://[::1]:1 --from 1.test --from 127.0.0.1:9");
   expect(asked[0]?.input).toMatchObject({ from: ["https://[::1]:1", "https://1.test:8443", "https://127.0.0.1:9"] });
 });
 
-test("IN-5 a moment is RFC 3339, in UTC unless it says otherwise", async () => {
+test("a moment is RFC 3339, in UTC unless it says otherwise", async () => {
   for (const time of ["T14:20:00", " 14:20", "t14:20:00.000z", "T15:50:00+01:30", " 09:20:00 -0500", " 14:20 UTC"])
     expect(parseMoment(`2026-12-20${time}`)).toBe(Date.UTC(2026, 11, 20, 14, 20));
   for (const text of ["10/12/2026", "60", "5", "2026-02-30", "1.3.2027", "2026-12-20T14:20+25:00"])
@@ -126,7 +126,7 @@ test("IN-9 the checks warn of ranges that are in use, and of names that no membe
   ]);
 });
 
-test("IN-10 an empty section is not given, and any other empty value is told", async () => {
+test("an empty section is not given, and any other empty value is told", async () => {
   expect(await validate("server:\n  # hostname: a\nspanner:\n  patterns:\n  transport:\n")).toBe("valid");
   expect(await validate("---\n# nothing\n")).toBe("valid");
   for (const text of ["policy:\n  accept:\n", "server:\n  data_dir:\n"])
@@ -136,7 +136,7 @@ test("IN-10 an empty section is not given, and any other empty value is told", a
   expect(await validate("log:\n  level: !important\n")).toMatch(/^server.yaml:2:/u);
 });
 
-test("IN-11 a TLS file in another form is refused with its cause", async () => {
+test("a TLS file in another form is refused with its cause", async () => {
   const at = join.bind(null, tempFolder());
   const paths = { certFile: at("cert"), keyFile: at("key"), caFile: at("ca"), caKeyFile: at("ca_key") };
   const open = (): ReturnType<typeof openTls> => openTls(paths, { hostname: "a.test", sans: [], nowMs: Date.now() });
@@ -157,7 +157,7 @@ test("IN-11 a TLS file in another form is refused with its cause", async () => {
   }
 });
 
-test("RD-7 what comes along from a web page is named", async () => {
+test("what comes along from a web page is named", async () => {
   expect(await validate("```yaml\nlog: {}\n```\n")).toMatch(/^server.yaml:1:1 .*Markdown/u);
   for (const text of ["log:\n  level:\u00a0info\n", "log:\n\u00a0 level: info\n"])
     expect(await validate(text)).toContain("U+00A0");

@@ -71,7 +71,7 @@ function plug(netFolder: string, name: string, { mac, origin = "permanent", bus,
 
 const boundTo = (mac: string): string => machineFingerprint({ machineId, mac, caSpki });
 
-test("SY-7 the fingerprint is one value for the same parts, and another when any of them differs", () => {
+test("LI-5 the fingerprint is one value for the same parts, and another when any of them differs", () => {
   const parts = { machineId, mac: "02:00:00:00:00:aa", caSpki: "11" };
   expect(machineFingerprint({ ...parts })).toBe(machineFingerprint(parts));
   const others = [{ machineId: "f".repeat(32) }, { mac: "02:00:00:00:00:ab" }, { caSpki: "12" }];
@@ -79,7 +79,7 @@ test("SY-7 the fingerprint is one value for the same parts, and another when any
   expect(new Set(all).size).toBe(4);
 });
 
-test("SY-7 a missing or unset machine id is an error that names it", () => {
+test("a missing or unset machine id is an error that names it", () => {
   const empty = machineIdFile("uninitialized\n");
   const sources = machineWith({ eth0: { mac: low } });
   for (const files of [[], ["/nowhere/machine-id"], [empty]]) {
@@ -131,7 +131,7 @@ test("SY-17 where the kernel does not say what is permanent, an address that is 
   expect(gatherFingerprint(sources).mac).toBe(high);
 });
 
-test("LI-19 a machine answers to all addresses it has, made-up ones too, and to those since the start", () => {
+test("a machine answers to all addresses it has, made-up ones too, and to those since the start", () => {
   const sources = machineWith({ eth0: { mac: low }, eth1: { mac: high }, docker0: { mac: made, origin: "random" } });
   const machine = new KnownMachine();
   const all = [boundTo(low), boundTo(high), boundTo(made)];

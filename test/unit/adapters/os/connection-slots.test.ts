@@ -47,7 +47,7 @@ test("AC-9 at a full port the largest source gives way, and silent connections t
   expect(open(operators)).toBe(3);
 });
 
-test("AC-9 AC-10 known callers of one address fill all but the slots of localhost, and give way to nobody", () => {
+test("AC-9 known callers of one address fill all but the slots of localhost, and give way to nobody", () => {
   const slots = new ConnectionSlots(80);
   come(slots, 200, "10.1.0.N", "talking");
   const agents = come(slots, 80, "10.0.0.1", "known");

@@ -25,18 +25,18 @@ test.each([
   ["it is bound from elsewhere", "/disk /vigo none bind", "21 20 8:1 /disk /vigo rw - ext4 /dev/sda1 rw", undefined],
   ["its unit has bound it onto itself", "LABEL=a /vigo ext4", "21 20 8:1 /vigo /vigo rw - ext4 /dev/sda1 rw", "/vigo"],
   ["it is a subvolume", "LABEL=a /vigo btrfs", "21 20 8:1 /vigo /vigo rw - btrfs /dev/sda1 rw,subvol=/vigo", undefined],
-])("SV-34 when %s", (_, fstab, mounted, expected) => {
+])("when %s", (_, fstab, mounted, expected) => {
   expect(missing("/vigo/data/db", fstab, mounted)).toBe(expected);
 });
 
-test("SV-34 a mount unit counts, and so do a name with a blank and a link to where nothing is yet", () => {
+test("a mount unit counts, and so do a name with a blank and a link to where nothing is yet", () => {
   const link = join(tempFolder(), "data");
   symlinkSync("/vigo/a b/data", link);
   expect(missing(join(link, "db"), "LABEL=a /vigo/a\\040b ext4")).toBe("/vigo/a b");
   expect(missing(link, "", "", "Where=/vigo")).toBe("/vigo");
 });
 
-test("SV-34 a folder is replaced once another one has its path, and not while none has", () => {
+test("a folder is replaced once another one has its path, and not while none has", () => {
   const path = join(tempFolder(), "data");
   mkdirSync(path);
   const held = new HeldFolder(path);
@@ -47,7 +47,7 @@ test("SV-34 a folder is replaced once another one has its path, and not while no
   expect(held.isReplaced()).toBe(true);
 });
 
-test("SV-34 the packaged unit waits for the disk of the packaged data directory", () => {
+test("the packaged unit waits for the disk of the packaged data directory", () => {
   const read = (name: string): string => readFileSync(`src/packaging/debian/vigosrv/${name}`, "utf8");
   const dataDir = /data_dir: (.*)/u.exec(read("server.yaml"))?.[1] ?? "";
   expect(read("vigosrv.service").split("[Service]")[0]).toContain(`\nRequiresMountsFor=${dataDir}\n`);

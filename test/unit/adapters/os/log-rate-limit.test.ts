@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { LogRateLimit } from "../../../../src/adapters/os/log-rate-limit.ts";
 
-test("SY-15 T43 ten lines a minute of one kind, and the next minute says how many more there were", () => {
+test("T43 ten lines a minute of one kind, and the next minute says how many more there were", () => {
   const rate = new LogRateLimit();
   const written = Array.from({ length: 25 }, (_, at) => rate.take("foreign-spanner", at * 100).isWritten);
   expect(written.filter(Boolean)).toHaveLength(10);

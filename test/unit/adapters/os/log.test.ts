@@ -38,7 +38,7 @@ test("SY-10 T43 long, deep, wide and endless values are bounded", () => {
   expect(jsonOf(lines[0])["text"]).toContain("(9999 characters)");
 });
 
-test("SY-10 fields named after secrets are blanked at any depth, and error codes are not", () => {
+test("SC-8 fields named after secrets are blanked at any depth, and error codes are not", () => {
   const { book, lines } = bookOf("json");
   book.of("admin").info("join", { token: "hunter2", body: { seed: "hunter2", privateKey: new Uint8Array(3) } });
   book.of("admin").info("refused", { code: "TOKEN_SPENT", headers: { Authorization: "hunter2", cookie: ["hunter2"] } });
@@ -50,7 +50,7 @@ test("SY-10 fields named after secrets are blanked at any depth, and error codes
   expect(jsonOf(lines[1])).toMatchObject({ code: "TOKEN_SPENT" });
 });
 
-test("SY-10 bytes are never dumped, errors keep name, message and a short stack", () => {
+test("bytes are never dumped, errors keep name, message and a short stack", () => {
   const { book, lines } = bookOf("json");
   book.of("seal").error("failed", { key: new Uint8Array(32), err: new TypeError("no such bolt"), big: 10n });
   const line = jsonOf(lines[0]);
@@ -67,7 +67,7 @@ test("SY-10 a line has level, time, module and text once each, whatever fields a
   expect(jsonOf(line)["time"]).toMatch(/^\d{4}-\d\d-\d\dT/);
 });
 
-test("SY-10 the level can change while running, for loggers given out before", () => {
+test("the level can change while running, for loggers given out before", () => {
   const { book, lines } = bookOf("json");
   const log = book.of("gossip");
   log.debug("unseen");
@@ -78,7 +78,7 @@ test("SY-10 the level can change while running, for loggers given out before", (
   expect(lines.map((line) => jsonOf(line)["msg"])).toEqual(["seen"]);
 });
 
-test("SY-10 pretty lines show time, level, module, text and fields", () => {
+test("pretty lines show time, level, module, text and fields", () => {
   const { book, lines } = bookOf("pretty");
   book.of("gossip").info("peer is stale", { bolt: "east-1", ageMs: 90_000, why: "two words" });
   const shown =

@@ -11,7 +11,7 @@ function program(script: string): string {
   return path;
 }
 
-test("AG-18 the full hostname is what the system says, when it is the short one with a domain", () => {
+test("the full hostname is what the system says, when it is the short one with a domain", () => {
   const knows = (full: string): string => fullHostname("web5", () => full);
   expect(knows("web5.b1.example.com\n")).toBe("web5.b1.example.com");
   expect(knows("WEB5.b1.example.com.")).toBe("WEB5.b1.example.com");
@@ -20,7 +20,7 @@ test("AG-18 the full hostname is what the system says, when it is the short one 
   expect(fullHostname("web5.b1.example.com", () => expect.fail("the resolver was asked"))).toBe("web5.b1.example.com");
 });
 
-test("AG-18 a system that fails, has no such program or never answers leaves the short hostname", () => {
+test("a system that fails, has no such program or never answers leaves the short hostname", () => {
   expect(askSystem(program('[ "$*" = -f ] && echo web5.b1.example.com'))).toBe("web5.b1.example.com\n");
   expect(askSystem(program("echo web5.b1.example.com; exit 1"))).toBe("");
   expect(askSystem(join(tempFolder(), "nothing"))).toBe("");

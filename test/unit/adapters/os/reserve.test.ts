@@ -7,13 +7,13 @@ import { Reserve, reserveBytesFor } from "../../../../src/adapters/os/reserve.ts
 import { refusalOf } from "../../../support/refusal-of.ts";
 import { canMount, smallDisk } from "../../../support/temp-folder.ts";
 
-test("SY-11 five percent, between 64 KiB and 64 MiB", () => {
+test("five percent, between 64 KiB and 64 MiB", () => {
   expect(reserveBytesFor(0)).toBe(65_536);
   expect(reserveBytesFor(100 * 1_048_576)).toBe(5 * 1_048_576);
   expect(reserveBytesFor(1e12)).toBe(64 * 1_048_576);
 });
 
-test.skipIf(!canMount)("SY-11 T52 giving up the reserve makes room on a full disk, then it is taken again", () => {
+test.skipIf(!canMount)("T52 giving up the reserve makes room on a full disk, then it is taken again", () => {
   const disk = smallDisk("4m");
   const reserve = new Reserve(disk.path);
   expect(reserve.isHeld).toBe(false);
@@ -32,7 +32,7 @@ test.skipIf(!canMount)("SY-11 T52 giving up the reserve makes room on a full dis
   expect(reserve.hold()).toBe(true);
 });
 
-test.skipIf(!canMount)("SY-11 what is given up is free at once, also while a backup reads it", () => {
+test.skipIf(!canMount)("what is given up is free at once, also while a backup reads it", () => {
   const disk = smallDisk("4m");
   const free = (): number => statfsSync(disk.path).bfree;
   const before = free();
@@ -45,7 +45,7 @@ test.skipIf(!canMount)("SY-11 what is given up is free at once, also while a bac
   closeSync(reader);
 });
 
-test.skipIf(!canMount)("SY-11 holding and releasing twice is fine, and a restarted server knows it holds", () => {
+test.skipIf(!canMount)("holding and releasing twice is fine, and a restarted server knows it holds", () => {
   const disk = smallDisk("4m");
   const reserve = new Reserve(disk.path);
   expect([reserve.hold(), reserve.hold()]).toEqual([true, true]);
@@ -54,7 +54,7 @@ test.skipIf(!canMount)("SY-11 holding and releasing twice is fine, and a restart
   expect(readdirSync(disk.path)).toEqual([]);
 });
 
-test.skipIf(!canMount)("SY-11 T52 a read-only disk is refused, not mistaken for a full one", () => {
+test.skipIf(!canMount)("T52 a read-only disk is refused, not mistaken for a full one", () => {
   const disk = smallDisk("4m");
   const reserve = new Reserve(disk.path);
   disk.remount("ro");

@@ -105,7 +105,7 @@ test.skipIf(!canMount)("SY-14 when the key cannot be moved after the roster was,
   expect(readdirSync(join(dataDir, "retired/1"))).toEqual([]);
 });
 
-test("SY-19 other secrets that the note names are set aside after a crash, too", () => {
+test("other secrets that the note names are set aside after a crash, too", () => {
   const dataDir = dataDirOf("old");
   writeFileSync(join(dataDir, "tls.key"), "old");
   writeFileSync(join(dataDir, "retiring"), "1\n./tls.key\n");

@@ -121,7 +121,7 @@ test("SY-5 a master key of the wrong length is refused", () => {
   expect(refusalOf(() => openMasterKey(dataDir)).code).toBe("MASTER_KEY_CORRUPT");
 });
 
-test("SY-6 what is wrapped opens with its key and purpose only", () => {
+test("SY-4 what is wrapped opens with its key and purpose only", () => {
   const key = new Uint8Array(32).fill(1);
   const other = new Uint8Array(32).fill(2);
   const secret = new TextEncoder().encode("seed");
@@ -133,7 +133,7 @@ test("SY-6 what is wrapped opens with its key and purpose only", () => {
   expect(Buffer.from(wrapped).includes("seed")).toBe(false);
 });
 
-test("SY-6 any changed byte and any cut of what is wrapped is noticed", () => {
+test("SY-4 any changed byte and any cut of what is wrapped is noticed", () => {
   const key = new Uint8Array(32).fill(1);
   const wrapped = wrap(key, "identity", new Uint8Array(32));
   for (let at = 0; at < wrapped.length; at++) {

@@ -67,7 +67,7 @@ test("ST-8 a changed byte in any record is found, and its table is named", async
   }
 });
 
-test("ST-15 a run that is not as it was written is left out of answers, and the database opens", async () => {
+test("a run that is not as it was written is left out of answers, and the database opens", async () => {
   const path = await madeDatabase();
   withFile(path, "UPDATE run SET started_ms = 5 WHERE number = 2");
   const opened = await openDatabaseAt(path);
@@ -130,7 +130,7 @@ test("ST-9 a newer layout is refused, and the program that knows it still opens 
   expect((await contentsOf(path)).rows).toEqual(rows);
 });
 
-test("ST-9 an older layout gets the tables it lacks, and keeps what it holds", async () => {
+test("RL-3 an older layout gets the tables it lacks, and keeps what it holds", async () => {
   const path = await madeDatabase();
   const later = "DROP TABLE fleet_copy; DROP TABLE fleet_chunk; DROP TABLE journal";
   const since = `DROP TABLE health; DROP TABLE presence; DROP TABLE run; DROP TABLE policy; ${later}`;
@@ -208,7 +208,7 @@ test("ST-1 a bug in one outcome stops no other, and is not swallowed", async () 
   expect([...buggy.lines].sort()).toEqual(["2 null", "3 null", "a bug", "closed", "first", "open"]);
 });
 
-test("ST-11 commits that wait together share transactions, and each has its own outcome", async () => {
+test("commits that wait together share transactions, and each has its own outcome", async () => {
   const tookMs: number[] = [];
   const opened = await openDatabaseAt(join(tempFolder(), "vigo.db"), { onCommitted: (ms) => tookMs.push(ms) });
   const batches = 500;
@@ -223,7 +223,7 @@ test("ST-11 commits that wait together share transactions, and each has its own 
   expect(Math.min(...tookMs)).toBeGreaterThan(0);
 });
 
-test("ST-12 T53 a device that refuses a write fails commits with fsync, and what was told stays", async () => {
+test("T53 a device that refuses a write fails commits with fsync, and what was told stays", async () => {
   const path = join(tempFolder(), "vigo.db");
   const writer = startStoreProcess(path, "swell", 400);
   await writer.waitForLines(Infinity);
@@ -234,7 +234,7 @@ test("ST-12 T53 a device that refuses a write fails commits with fsync, and what
   expect([...settings.keys()]).toEqual(expect.arrayContaining(told));
 });
 
-test.runIf(canMount)("ST-12 T52 a read-only disk is refused with the command that shows it", async () => {
+test.runIf(canMount)("T52 a read-only disk is refused with the command that shows it", async () => {
   const disk = smallDisk("4m");
   const path = join(disk.path, "vigo.db");
   disk.remount("ro");
@@ -249,7 +249,7 @@ test.runIf(canMount)("ST-12 T52 a read-only disk is refused with the command tha
   await (await openDatabaseAt(path)).close();
 });
 
-test.runIf(canMount)("ST-12 T52 on a full disk no database is made, and nothing of the attempt stays", async () => {
+test.runIf(canMount)("T52 on a full disk no database is made, and nothing of the attempt stays", async () => {
   const disk = smallDisk("64k");
   writeFileSync(join(disk.path, "other"), Buffer.alloc(60_000));
   const path = join(disk.path, "vigo.db");
@@ -258,7 +258,7 @@ test.runIf(canMount)("ST-12 T52 on a full disk no database is made, and nothing 
   expect(readdirSync(disk.path)).toEqual(["other"]);
 });
 
-test.runIf(canMount)("ST-12 T52 a disk that filled up lets the database open and be read", async () => {
+test.runIf(canMount)("T52 a disk that filled up lets the database open and be read", async () => {
   const disk = smallDisk("2m");
   const path = join(disk.path, "vigo.db");
   const opened = await openDatabaseAt(path);
@@ -275,31 +275,28 @@ test.runIf(canMount)("ST-12 T52 a disk that filled up lets the database open and
   expect((await contentsOf(path)).settings.size).toBe(told);
 });
 
-test.runIf(canMount)(
-  "ST-20 T52 a store that was full says when it could be opened anew, and fails until then",
-  async () => {
-    const disk = smallDisk("2m");
-    const path = join(disk.path, "vigo.db");
-    const failed = await openDatabaseAt(path);
-    const commit = (name: string): Promise<unknown> =>
-      new Promise((told) => failed.store.commit([settingWrite(name, "x".repeat(50_000))], told));
-    let told = 0;
-    while ((await commit(`s${told}`)) === null) told++;
-    expect(await failed.checkRecovery()).toContain("full");
-    disk.remount("size=8m");
-    expect(await failed.checkRecovery()).toBeNull();
-    expect(await commit("late")).toBe("full");
-    await failed.close();
-    const anew = await openDatabaseAt(path);
-    expect(anew.saved.settings.size).toBe(told);
-    await new Promise<void>((resolve) => {
-      anew.store.commit([settingWrite("next", "1")], (failure) => (expect(failure).toBeNull(), resolve()));
-    });
-    await anew.close();
-  },
-);
+test.runIf(canMount)("T52 a store that was full says when it could be opened anew, and fails until then", async () => {
+  const disk = smallDisk("2m");
+  const path = join(disk.path, "vigo.db");
+  const failed = await openDatabaseAt(path);
+  const commit = (name: string): Promise<unknown> =>
+    new Promise((told) => failed.store.commit([settingWrite(name, "x".repeat(50_000))], told));
+  let told = 0;
+  while ((await commit(`s${told}`)) === null) told++;
+  expect(await failed.checkRecovery()).toContain("full");
+  disk.remount("size=8m");
+  expect(await failed.checkRecovery()).toBeNull();
+  expect(await commit("late")).toBe("full");
+  await failed.close();
+  const anew = await openDatabaseAt(path);
+  expect(anew.saved.settings.size).toBe(told);
+  await new Promise<void>((resolve) => {
+    anew.store.commit([settingWrite("next", "1")], (failure) => (expect(failure).toBeNull(), resolve()));
+  });
+  await anew.close();
+});
 
-test("ST-20 T51 a store is not well when its file changed under it, though it takes writes", async () => {
+test("T51 a store is not well when its file changed under it, though it takes writes", async () => {
   const path = await madeDatabase();
   const opened = await openDatabaseAt(path);
   expect(await opened.checkRecovery()).toBeNull();
@@ -308,14 +305,14 @@ test("ST-20 T51 a store is not well when its file changed under it, though it ta
   await opened.close();
 });
 
-test("ST-12 a folder that is missing is refused with a storage code", async () => {
+test("a folder that is missing is refused with a storage code", async () => {
   const folder = tempFolder();
   expect(await refusalAt(join(folder, "none", "vigo.db"))).toMatchObject({ code: "STORAGE_FAILED" });
   mkdirSync(join(folder, "vigo.db"));
   expect((await refusalAt(join(folder, "vigo.db"))).code).toMatch(/^STORAGE_/);
 });
 
-test("ST-13 rows from the own disk are not verified again, only bodies that then counted as nothing", async () => {
+test("rows from the own disk are not verified again, only bodies that then counted as nothing", async () => {
   const path = join(tempFolder(), "vigo.db");
   const opened = await openDatabaseAt(path);
   const unproven = unprovenAdmit();
@@ -335,7 +332,7 @@ test("ST-13 rows from the own disk are not verified again, only bodies that then
   await again.close();
 });
 
-test("ST-14 only the owner may read the file, and leftovers of an interrupted making go", async () => {
+test("AC-11 only the owner may read the file, and leftovers of an interrupted making go", async () => {
   const folder = tempFolder();
   const path = join(folder, "vigo.db");
   writeFileSync(`${path}.new-1`, "half made");
@@ -349,7 +346,7 @@ test("ST-14 only the owner may read the file, and leftovers of an interrupted ma
   expect(readdirSync(folder)).toEqual(["vigo.db"]);
 });
 
-test("SB-27 a walk through the tables reads the file, and finds what has changed there since the start", async () => {
+test("a walk through the tables reads the file, and finds what has changed there since the start", async () => {
   const path = join(tempFolder(), "vigo.db");
   const made = await openDatabaseAt(path);
   made.store.commit([settingWrite("a", "sound text")], () => undefined);

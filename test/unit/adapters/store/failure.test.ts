@@ -7,7 +7,7 @@ import { canMount, smallDisk, tempFolder } from "../../../support/temp-folder.ts
 
 const numbered = (errcode: number): Error => Object.assign(new Error("said so"), { errcode });
 
-test("ST-12 T52 T53 each kind of failure has its name, by the first byte of SQLite's number", () => {
+test("T52 T53 each kind of failure has its name, by the first byte of SQLite's number", () => {
   const path = join(tempFolder(), "vigo.db");
   const named = new Map<number, string>([
     [13, "full"],
@@ -26,7 +26,7 @@ test("ST-12 T52 T53 each kind of failure has its name, by the first byte of SQLi
   expect(storeFailureOf(new Error("database or disk is full"), path)).toBe("full");
 });
 
-test.runIf(canMount)("ST-12 T52 a failed write on a disk that turned read-only is no broken device", () => {
+test.runIf(canMount)("T52 a failed write on a disk that turned read-only is no broken device", () => {
   const disk = smallDisk("64k");
   const path = join(disk.path, "vigo.db");
   const failedWrite = numbered(10 | (3 << 8));
@@ -36,7 +36,7 @@ test.runIf(canMount)("ST-12 T52 a failed write on a disk that turned read-only i
   expect(openRefusal(numbered(14), path)).toMatchObject({ code: "STORAGE_READONLY" });
 });
 
-test("ST-12 every refusal names the file and something to do", () => {
+test("every refusal names the file and something to do", () => {
   const path = join(tempFolder(), "it's here", "vigo.db");
   for (const number of [5, 8, 10, 11, 13, 14, 26, 1]) {
     const refusal = openRefusal(numbered(number), path);
@@ -46,14 +46,14 @@ test("ST-12 every refusal names the file and something to do", () => {
   }
 });
 
-test("ST-11 the built-in SQLite is taken from Node 22.13", () => {
+test("the built-in SQLite is taken from Node 22.13", () => {
   const built = ["22.13.0", "22.20.1", "23.0.0", "24.1.0", "100.0.0"];
   const packaged = ["20.20.2", "20.0.0", "22.12.9", "21.99.0"];
   expect(built.map(hasBuiltIn)).toEqual(built.map(() => true));
   expect(packaged.map(hasBuiltIn)).toEqual(packaged.map(() => false));
 });
 
-test("ST-12 T52 a write that a quota refuses is a full disk, a failed fsync never is", () => {
+test("T52 a write that a quota refuses is a full disk, a failed fsync never is", () => {
   const failures = [3, 4].map((kind) =>
     storeFailureOf(numbered(10 | (kind << 8)), join(tempFolder(), "db"), () => "EDQUOT"),
   );

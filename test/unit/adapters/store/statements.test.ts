@@ -8,7 +8,7 @@ import { queries, statements } from "../../../../src/adapters/sqlite/schema.ts";
 /** `?1`, `:name`, `@name`, `$name`: some bindings want an object for these, and releases of one differ in which. */
 const named = /\?\d|[:@$]\w/u;
 
-test("ST-19 no statement numbers or names the places of its values", () => {
+test("no statement numbers or names the places of its values", () => {
   const all = [...Object.values(statements), ...Object.values(queries), queryOfRuns()];
   expect(all.filter((sql) => named.test(sql))).toEqual([]);
   expect(["envoy = ?1", "envoy = :envoy", "envoy = @envoy", "envoy = $envoy"].every((sql) => named.test(sql))).toBe(

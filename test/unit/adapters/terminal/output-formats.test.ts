@@ -49,16 +49,16 @@ function shown(format: OutputFormat, of = listing(), headers = true): string {
   return listingText(of, { format, headers, paint: plain });
 }
 
-test("CN-1 a table has the heading, the header and a line for each row; wide columns only with wide", () => {
+test("a table has the heading, the header and a line for each row; wide columns only with wide", () => {
   expect(shown("table")).toBe("mode: spanner\n\nNAME  LAST AGE\nb     12 s\nc     -\na     350 ms\n");
   expect(shown("wide")).toContain("NAME  LAST AGE  NOTE\nb     12 s      stale, link down\n");
 });
 
-test("CN-1 without headers only rows remain", () => {
+test("without headers only rows remain", () => {
   expect(shown("table", listing(), false)).toBe("b  12 s\nc  -\na  350 ms\n");
 });
 
-test("CN-1 JSON and YAML hold the whole value, jsonl one row a line, name one name a line", () => {
+test("JSON and YAML hold the whole value, jsonl one row a line, name one name a line", () => {
   expect(JSON.parse(shown("json"))).toEqual({ bolts: rows });
   expect(parse(shown("yaml"))).toEqual({ bolts: rows });
   expect(
@@ -75,25 +75,25 @@ function selected(sortBy: string | undefined, ...filters: string[]): string {
   return found.ok ? found.value.rows.map(({ name }) => name).join("") : found.refusal.code;
 }
 
-test("CN-2 ages sort as numbers with unknown ones last, text as text, and a minus turns the order", () => {
+test("ages sort as numbers with unknown ones last, text as text, and a minus turns the order", () => {
   expect(selected("last-age")).toBe("abc");
   expect(selected("name")).toBe("abc");
   expect(selected("-NAME")).toBe("cba");
 });
 
-test("CN-2 a filter takes the whole text or one of the words it lists, and several must all hold", () => {
+test("a filter takes the whole text or one of the words it lists, and several must all hold", () => {
   expect(selected(undefined, "note=stale")).toBe("b");
   expect(selected(undefined, "note=link down", "name=B")).toBe("b");
   expect(selected(undefined, "note=stale", "name=a")).toBe("");
 });
 
-test("CN-2 filters change JSON as they change the table", () => {
+test("filters change JSON as they change the table", () => {
   const found = select(listing(), { filters: ["name=a"] });
   if (!found.ok) throw new Error(found.refusal.message);
   expect(JSON.parse(shown("json", found.value))).toEqual({ bolts: [rows[2]] });
 });
 
-test("CN-2 an unknown field is refused with the fields there are and the one that was meant", () => {
+test("an unknown field is refused with the fields there are and the one that was meant", () => {
   const found = select(listing(), { sortBy: "nmae", filters: [] });
   if (found.ok) throw new Error("it was taken");
   expect(found.refusal).toMatchObject({ code: "BAD_USAGE", value: "nmae", next: "one of name, last-age, note" });
@@ -113,7 +113,7 @@ test("CN-3 T31 no form lets a control character through, and JSON and YAML read 
   expect(parse(yamlText({ [evil]: [evil, "plain", 5, null] }))).toEqual({ [evil]: [evil, "plain", 5, null] });
 });
 
-test("CN-4 a refusal is one line: code, sentence, escaped value, next", () => {
+test("a refusal is one line: code, sentence, escaped value, next", () => {
   const refusal = {
     code: "BOLT_UNKNOWN",
     message: "No bolt has this name",
@@ -129,7 +129,7 @@ test("CN-4 a refusal is one line: code, sentence, escaped value, next", () => {
   });
 });
 
-test("CL-35 a refusal without advice gets the usual step of its code, and its own advice stands alone", () => {
+test("a refusal without advice gets the usual step of its code, and its own advice stands alone", () => {
   const told = (advice: object, code = "BUSY"): string =>
     refusalText({ code: receivedCode(code), message: "Too much.", ...advice });
   expect(told({})).toMatch(/^BUSY: Too much. Next: the same command again .*\n$/u);
@@ -162,7 +162,7 @@ function screenAfter(written: string, columns: number): string[] {
   return lines;
 }
 
-test("CN-5 a terminal is redrawn in place, also when lines are wider and texts higher than it", async () => {
+test("a terminal is redrawn in place, also when lines are wider and texts higher than it", async () => {
   let written = "";
   const size = { columns: 10, rows: 4 };
   const show = await redrawOn({ write: (text) => void (written += text), size: () => size });
@@ -179,7 +179,7 @@ test("CN-5 a terminal is redrawn in place, also when lines are wider and texts h
   expect(screenAfter(written, 10).filter((line) => line !== "")).toEqual(["3", "4", "6"]);
 });
 
-test("CN-5 elsewhere a text is written again only when something changed", () => {
+test("elsewhere a text is written again only when something changed", () => {
   let written = "";
   const show = writeOnChange((text) => (written += text));
   show("age 1\n", "x");
@@ -196,7 +196,7 @@ test("CN-6 codes of refusals lead to exit codes, and what is unknown has failed"
   ).toEqual([2, 2, 1, 1]);
 });
 
-test("CN-7 color is for terminals, not with NO_COLOR, and always and never win", () => {
+test("color is for terminals, not with NO_COLOR, and always and never win", () => {
   const isColored = (wish: "auto" | "always" | "never", isTerminal: boolean, environment = {}): boolean =>
     paintFor(wish, { isTerminal, environment })("bad", "x") !== "x";
   expect(isColored("auto", true)).toBe(true);
@@ -206,7 +206,7 @@ test("CN-7 color is for terminals, not with NO_COLOR, and always and never win",
   expect(isColored("never", true)).toBe(false);
 });
 
-test("CN-8 an age is a number and its unit, rounded down", () => {
+test("an age is a number and its unit, rounded down", () => {
   const ages = [0, 350, 999, 1_000, 12_900, 119_999, 120_000, 185_000, 7_200_000, 172_800_000, 400_000_000, -5];
   const texts = ["0 ms", "350 ms", "999 ms", "1 s", "12 s", "119 s", "2 min", "3 min", "2 h", "2 d", "4 d", "0 ms"];
   expect(ages.map(ageText)).toEqual(texts);
@@ -215,6 +215,6 @@ test("CN-8 an age is a number and its unit, rounded down", () => {
   expect(shortId(null)).toBe("-");
 });
 
-test("CN-8 of one thing the word is singular", () => {
+test("of one thing the word is singular", () => {
   expect([0, 1, 2].map((count) => countText(count, "row"))).toEqual(["0 rows", "1 row", "2 rows"]);
 });

@@ -14,24 +14,24 @@ test.each([
   ["0s", 0],
   ["7d", 604_800_000_000],
   ["15us", 15],
-])("RD-6 %s is a duration, and comes back as text that means the same", (text, spanUs) => {
+])("%s is a duration, and comes back as text that means the same", (text, spanUs) => {
   expect(parseDuration(text)).toBe(spanUs);
   expect(parseDuration(durationText(micros(spanUs)))).toBe(spanUs);
 });
 
 test.each(["", "30", "s", "30 s", "-5s", "5M", "1e3s", "0.1us", "9".repeat(30) + "d", "1h 30m", "30s\n"])(
-  "RD-6 %j is no duration",
+  "%j is no duration",
   (text) => {
     expect(parseDuration(text)).toBeUndefined();
   },
 );
 
-test("RD-6 durations as text are the ones people write", () => {
+test("durations as text are the ones people write", () => {
   expect(durationText(micros(5_400_000_000))).toBe("1h30m");
   expect(durationText(micros(0))).toBe("0s");
 });
 
-test("RD-6 shares and sizes need their units, too", () => {
+test("shares and sizes need their units, too", () => {
   expect([parsePercent("20%"), parsePercent("0.5%"), parsePercent("20"), parsePercent("-1%")]).toEqual([
     0.2,
     0.005,
@@ -47,7 +47,7 @@ test("RD-6 shares and sizes need their units, too", () => {
   ]);
 });
 
-test("RD-6 what is out of bounds says the bounds", () => {
+test("what is out of bounds says the bounds", () => {
   const told = (outcome: { error?: { issues: readonly unknown[] } | undefined }): unknown => outcome.error?.issues[0];
   expect(told(duration({ min: "200ms", max: "1h" }).safeParse("100ms"))).toMatchObject({
     message: "This duration is too short.",

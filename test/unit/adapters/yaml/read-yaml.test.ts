@@ -24,7 +24,7 @@ function problems(text: string): string[] {
   return read.ok ? [] : read.problems.map(problemText);
 }
 
-test("RD-3 a good file gives its value, with defaults", () => {
+test("a good file gives its value, with defaults", () => {
   const read = readYaml("name: x\nsteps:\n  - {do: wait, for: 5m}\n", { file: "f.yaml", schema });
   expect(read).toMatchObject({
     ok: true,
@@ -32,7 +32,7 @@ test("RD-3 a good file gives its value, with defaults", () => {
   });
 });
 
-test("RD-3 all that is wrong is told at once, in the order of the lines", () => {
+test("all that is wrong is told at once, in the order of the lines", () => {
   const text = "name: 5\nevery: 30\nlabels:\n  A: x\nsteps:\n  - do: wait\n  - {do: crash, bolt: b, extra: 1}\n";
   expect(problems(text)).toEqual([
     "f.yaml:1:7 CONFIG_INVALID name: This must be a text, in quotes. Value: 5.",
@@ -44,14 +44,14 @@ test("RD-3 all that is wrong is told at once, in the order of the lines", () => 
   ]);
 });
 
-test("RD-3 a missing key is told at the key that should hold it, a missing one of the whole file on line 1", () => {
+test("a missing key is told at the key that should hold it, a missing one of the whole file on line 1", () => {
   expect(problems("")).toEqual(["f.yaml:1:1 CONFIG_INVALID name: This key is missing; it needs a text."]);
   const inner = z.strictObject({ a: z.strictObject({ b: z.string() }) });
   const read = readYaml("\n\na:\n  {}\n", { file: "f.yaml", schema: inner });
   expect(read).toMatchObject({ ok: false, problems: [{ line: 4, column: 3, path: "a.b" }] });
 });
 
-test("RD-3 T43 values, keys and file names are escaped and cut", () => {
+test("CN-3 T43 values, keys and file names are escaped and cut", () => {
   const read = readYaml(`name: x\n"\\e]0;x\\a": 1\nmode: "${"y".repeat(5000)}\\u202e"\n`, {
     file: "evil\u001b[2J.yaml",
     schema,
@@ -64,7 +64,7 @@ test("RD-3 T43 values, keys and file names are escaped and cut", () => {
   }
 });
 
-test("RD-3 a reader adds problems of its own, with their places", () => {
+test("a reader adds problems of its own, with their places", () => {
   const read = readYaml("name: x\nsteps:\n  - {do: crash, bolt: nobody}\n", { file: "f.yaml", schema });
   if (!read.ok) throw new Error("a good file was refused");
   const problem = read.problemAt(["steps", 0, "bolt"], { message: "There is no such bolt.", suggestion: "east" });
@@ -74,7 +74,7 @@ test("RD-3 a reader adds problems of its own, with their places", () => {
   expect(read.positionOf(["name"])).toEqual({ line: 1, column: 7 });
 });
 
-test("RD-3 what looks first speaks instead of the schema, and about nothing else", () => {
+test("what looks first speaks instead of the schema, and about nothing else", () => {
   const read = readYaml("name: x\nrole: hub\nother: 1\n", {
     file: "f.yaml",
     schema,
@@ -87,7 +87,7 @@ test("RD-3 what looks first speaks instead of the schema, and about nothing else
   ]);
 });
 
-test("RD-3 many problems make one refusal that tells the first and counts the others", () => {
+test("many problems make one refusal that tells the first and counts the others", () => {
   const read = readYaml("name: 5\nmode: x\nform: 7\n", { file: "f.yaml", schema });
   const refusal = refusalOfProblems(read.ok ? [] : read.problems);
   expect(refusal).toEqual({
@@ -97,7 +97,7 @@ test("RD-3 many problems make one refusal that tells the first and counts the ot
   });
 });
 
-test("RD-4 unknown keys and words come with the nearest known one", () => {
+test("unknown keys and words come with the nearest known one", () => {
   expect(problems("nmae: x\nname: y\nmode: spaner\nsteps: [{do: crahs}]\n")).toEqual([
     "f.yaml:1:1 CONFIG_INVALID nmae: This key is not known here. Did you mean name?" +
       " Allowed: accept, every, form, labels, mode, name, steps.",
@@ -108,7 +108,7 @@ test("RD-4 unknown keys and words come with the nearest known one", () => {
   ]);
 });
 
-test("RD-5 of several forms the one that was meant is judged, or all are named", () => {
+test("of several forms the one that was meant is judged, or all are named", () => {
   expect(problems("name: x\nform: {bolts: 10}\naccept: [a, 5]\n")).toEqual([
     "f.yaml:2:15 CONFIG_INVALID form.bolts: This must be at most 9. Value: 10.",
     "f.yaml:3:13 CONFIG_INVALID accept[1]: This must be a text, in quotes. Value: 5.",
@@ -148,7 +148,7 @@ function told(of: z.ZodType, text: string): (string | number | undefined)[][] {
     : read.problems.map(({ column, path, suggestion, allowed }) => [column, path, suggestion, allowed]);
 }
 
-test("RD-5 a wrong value in one form is not told as a missing word of another", () => {
+test("a wrong value in one form is not told as a missing word of another", () => {
   const one = (event: string): (string | number | undefined)[][] => told(events, `events: [${event}]\n`);
   const [wrong] = one("{fault: loss, share: 2}");
   expect(wrong?.slice(0, 2)).toEqual([31, "events[0].share"]);
@@ -157,7 +157,7 @@ test("RD-5 a wrong value in one form is not told as a missing word of another", 
   expect(one("{do: wiat, for: 5s}")[0]?.slice(0, 3)).toEqual([15, "events[0].do", "wait"]);
 });
 
-test("RD-4 RD-5 a slip in a key is told once, with the key of the form that was meant", () => {
+test("a slip in a key is told once, with the key of the form that was meant", () => {
   const one = (event: string): (string | number | undefined)[][] => told(events, `events: [${event}]\n`);
   expect(one("{fault: loss, shar: 2%}")).toEqual([[24, "events[0].shar", "share", "fault, share"]]);
   expect(one("{falt: loss, share: 2%}")).toEqual([[11, "events[0].falt", "fault", "do, fault"]]);
@@ -165,7 +165,7 @@ test("RD-4 RD-5 a slip in a key is told once, with the key of the form that was 
   expect(told(whens, "expect: {at: 5s, exepct: x}\n")).toEqual([[18, "expect.exepct", "expect", "at, expect"]]);
 });
 
-test("RD-5 when no form was meant, the keys of all are named", () => {
+test("when no form was meant, the keys of all are named", () => {
   expect(told(whens, "expect: {finished: x}\n")).toEqual([
     [10, "expect.finished", undefined, "always, at, expect, finally"],
   ]);

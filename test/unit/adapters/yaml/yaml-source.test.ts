@@ -87,7 +87,7 @@ test("RD-2 a flood of errors is cut", () => {
   expect(refusals("a: &x 1\n".repeat(5_000)).length).toBeLessThanOrEqual(100);
 });
 
-test("RD-7 a star without quotes and a no-break space are named, and CR alone ends lines", () => {
+test("a star without quotes and a no-break space are named, and CR alone ends lines", () => {
   for (const value of ["*", "*.example.com", "*/5 * * * *", "[*.a, *.b]"])
     expect(refusals(`a: ${value}\n`)).toEqual([
       expect.stringMatching(/^1:[45] A value that begins with \* must be in/u),
@@ -106,7 +106,7 @@ test.each([
   ["```yaml\nname: x\na:\n", 1, "Markdown"],
   ["Try **this**:\n\n~~~\n*a:\n", 3, "Markdown"],
   ["\n  ```\n  a:\n", 2, "Markdown"],
-])("RD-7 the slip in %j is told at its line, however long the file is", (start, line, words) => {
+])("the slip in %j is told at its line, however long the file is", (start, line, words) => {
   const outcome = parseYaml(start + manyItems);
   const complaints = outcome.ok ? [] : outcome.complaints;
   expect(complaints[0]).toMatchObject({ place: { line }, message: expect.stringContaining(words) as unknown });

@@ -42,7 +42,7 @@ test("EV-1 a new agent asks its doors in turn and takes only its own assignment"
   expect(bench.next().request).toMatchObject({ type: "check-in", held: firstPlacement(west) });
 });
 
-test("EV-1 a new agent that is told when to come back comes then, to the next door", () => {
+test("a new agent that is told when to come back comes then, to the next door", () => {
   const bench = new AgentBench();
   for (const bolt of [east, west, east]) {
     expect(bench.next().door.bolt).toBe(bolt);
@@ -52,7 +52,7 @@ test("EV-1 a new agent that is told when to come back comes then, to the next do
   for (const gap of [second - first, third - second]) expect(Math.abs(gap - 30_000_000)).toBeLessThanOrEqual(3_000_000);
 });
 
-test("EV-2 it checks in as often as told, give or take a tenth, and a herd spreads over the first interval", () => {
+test("EV-13 it checks in as often as told, give or take a tenth, and a herd spreads over the first interval", () => {
   const bench = new AgentBench({ saved: savedAt(firstPlacement(east)) });
   for (let round = 0; round < 50; round++) {
     bench.next();
@@ -74,7 +74,7 @@ test("EV-2 it checks in as often as told, give or take a tenth, and a herd sprea
   }
 });
 
-test("EV-2 T45 a bolt that names no time to come back is not asked without a pause", () => {
+test("T45 a bolt that names no time to come back is not asked without a pause", () => {
   const bench = new AgentBench({ saved: savedAt(firstPlacement(east)) });
   const busy: AgentReply = { type: "wait", retryMs: 0, refusal: { code: "BUSY", message: "" } };
   for (const reply of [{ ...same, nextMs: 0 }, busy, busy, same]) {
@@ -85,7 +85,7 @@ test("EV-2 T45 a bolt that names no time to come back is not asked without a pau
   expect(Math.min(...pauses)).toBeGreaterThanOrEqual(90_000);
 });
 
-test("EV-3 the receipt is shown until the owner has served, and when it asks", () => {
+test("the receipt is shown until the owner has served, and when it asks", () => {
   const bench = new AgentBench({ saved: savedAt(firstPlacement(east)) });
   expect(bench.next().request).toMatchObject({ receipt: { message: { envoy } }, adoptionRequest: null });
   bench.answer(same);
@@ -136,7 +136,7 @@ test("PL-26 PL-9 an owner that says that it is out: one of the fallback list is 
 
 const takenOut = { type: "refused", refusal: { code: "ENVOY_REMOVED", message: "It was taken out." } } as const;
 
-test("EV-14 T52 an agent that was taken out asks nobody to adopt it when its owner dies, full disk or not", () => {
+test("T52 an agent that was taken out asks nobody to adopt it when its owner dies, full disk or not", () => {
   for (const isFull of [false, true]) {
     const moved = assignment(east, firstPlacement(east), { addresses: ["old:1530"] });
     const bench = new AgentBench({ saved: { ...savedAt(firstPlacement(east)), assignment: moved } });
@@ -155,7 +155,7 @@ test("EV-14 T52 an agent that was taken out asks nobody to adopt it when its own
   }
 });
 
-test("EV-14 an agent that was taken out and is served all the same turns to others again when its owner dies", () => {
+test("an agent that was taken out and is served all the same turns to others again when its owner dies", () => {
   const bench = new AgentBench({ saved: { ...savedAt(firstPlacement(east)), isRemoved: true } });
   bench.next();
   bench.answer(same);
@@ -167,7 +167,7 @@ test("EV-14 an agent that was taken out and is served all the same turns to othe
   expect(bench.sent.at(-1)).toMatchObject({ door: { bolt: west }, adoption: { adopter: west } });
 });
 
-test("EV-2 whatever it is told, also a newer list each time, it leaves a tenth of a second", () => {
+test("whatever it is told, also a newer list each time, it leaves a tenth of a second", () => {
   const bench = new AgentBench({ saved: savedAt(firstPlacement(east)) });
   for (let rank = 2; rank < 50; rank++) {
     bench.next();
@@ -189,7 +189,7 @@ test("PL-26 without another bolt to turn to an agent asks one that is out less a
   expect(required(bench.agent.deadline(), "it rests") - bench.clock).toBeGreaterThan(99_000_000);
 });
 
-test("EV-11 an owner that moved is found again by the word of another bolt, and then by its own", () => {
+test("an owner that moved is found again by the word of another bolt, and then by its own", () => {
   const bench = new AgentBench({ saved: savedAt(firstPlacement(east)) });
   const refusal = { code: "OWNER_ELSEWHERE", message: "" } as const;
   const ownerAt = { addresses: ["moved:1530"], tlsPin: "ab" };
@@ -214,7 +214,7 @@ test("EV-11 an owner that moved is found again by the word of another bolt, and 
   expect(restarted.next().door.addresses).toEqual(["x:1530"]);
 });
 
-test("EV-11 another bolt that says what the agent knows, or tells of ever other doors, does not make it hurry", () => {
+test("another bolt that says what the agent knows, or tells of ever other doors, does not make it hurry", () => {
   const bench = new AgentBench({ saved: savedAt(firstPlacement(east)), interval: intervalDefault });
   const refusal = { code: "OWNER_ELSEWHERE", message: "" } as const;
   const pleas: Micros[] = [];
@@ -319,7 +319,7 @@ test("EV-5 T33 after more than three redirects in a row it stays for an interval
   expect(required(bench.agent.deadline(), "it rests") - bench.clock).toBeGreaterThan(100_000_000);
 });
 
-test("EV-10 T52 with a full disk it stays with its place and its list, and takes what comes when there is room", () => {
+test("AG-19 T52 with a full disk it stays with its place and its list, and takes what comes when there is room", () => {
   const placement = firstPlacement(east);
   const bench = new AgentBench({ saved: savedAt(placement) });
   bench.isFull = true;
@@ -342,7 +342,7 @@ test("EV-10 T52 with a full disk it stays with its place and its list, and takes
   expect(bench.sent.at(-1)?.door.bolt).toBe(west);
 });
 
-test("EV-11 what its owner says of its own door counts more than what another bolt said before", () => {
+test("what its owner says of its own door counts more than what another bolt said before", () => {
   const bench = new AgentBench({ saved: savedAt(firstPlacement(east)) });
   const listAt = (rank: number, address: string): SignedFallback =>
     unsigned(
@@ -363,7 +363,7 @@ test("EV-11 what its owner says of its own door counts more than what another bo
   }
 });
 
-test("EV-4 in a hurry an agent whose owner is gone asks all others in a row, and is done when none takes it", () => {
+test("in a hurry an agent whose owner is gone asks all others in a row, and is done when none takes it", () => {
   const bench = new AgentBench({ saved: savedAt(firstPlacement(east)), isOnce: true });
   bench.next();
   for (const bolt of [west, north]) {
@@ -379,7 +379,7 @@ test("EV-4 in a hurry an agent whose owner is gone asks all others in a row, and
   expect(bench.sent.at(-1)?.door.bolt).toBe(west);
 });
 
-test("EV-4 EV-11 in a hurry it goes on to the next when told to wait, and to its owner's new door at once", () => {
+test("in a hurry it goes on to the next when told to wait, and to its owner's new door at once", () => {
   const bench = new AgentBench({ saved: savedAt(firstPlacement(east)), isOnce: true });
   const refusal = { code: "OWNER_ELSEWHERE", message: "" } as const;
   bench.next();

@@ -12,7 +12,7 @@ function momentsAfter(fromFallback: AgentOutcome): readonly number[] {
 }
 
 test.each(["STATEMENT_INVALID", "NOT_A_MEMBER", "ENVOY_UNCONFIRMED"] as const)(
-  "EV-20 a fallback bolt that answers %s keeps an agent from its owner no longer than a silent one",
+  "EV-4 a fallback bolt that answers %s keeps an agent from its owner no longer than a silent one",
   (code) => {
     const refused = { ok: true, reply: { type: "refused", refusal: { code, message: "" } } } as const;
     const silent = momentsAfter(lost);
@@ -20,7 +20,7 @@ test.each(["STATEMENT_INVALID", "NOT_A_MEMBER", "ENVOY_UNCONFIRMED"] as const)(
   },
 );
 
-test("EV-21 an agent that was never served asks at least once a minute", () => {
+test("an agent that was never served asks at least once a minute", () => {
   const bench = new AgentBench({ saved: savedAt(firstPlacement(east)), interval: null, spreadMs: null });
   for (let request = 0; request < 40; request++) {
     bench.next();

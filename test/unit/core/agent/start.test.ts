@@ -22,7 +22,7 @@ function restarted(isOnce: boolean): AgentBench {
 const digits = (bench: AgentBench): string =>
   bench.applied.map(({ catalog: { fingerprint } }) => fingerprint.slice(0, 1)).join("");
 
-test("EV-17 after a start the bolt is asked first, and a policy that it has replaced is not applied any more", () => {
+test("after a start the bolt is asked first, and a policy that it has replaced is not applied any more", () => {
   for (const isOnce of [false, true]) {
     const bench = restarted(isOnce);
     bench.respond = bolt("2");
@@ -31,7 +31,7 @@ test("EV-17 after a start the bolt is asked first, and a policy that it has repl
   }
 });
 
-test("EV-17 what is held is applied five seconds after the first question, if nobody has answered it", () => {
+test("what is held is applied five seconds after the first question, if nobody has answered it", () => {
   const refusal = { code: "BUSY", message: "" } as const;
   for (const reply of [null, { type: "wait", retryMs: 30_000, refusal } as const]) {
     const bench = restarted(false);
@@ -42,7 +42,7 @@ test("EV-17 what is held is applied five seconds after the first question, if no
   }
 });
 
-test("EV-17 an agent whose bolt is silent and does not even refuse goes on after five seconds", () => {
+test("an agent whose bolt is silent and does not even refuse goes on after five seconds", () => {
   const bench = restarted(true);
   bench.respond = null;
   bench.pass(4_999);
@@ -51,7 +51,7 @@ test("EV-17 an agent whose bolt is silent and does not even refuse goes on after
   expect(digits(bench)).toBe("1");
 });
 
-test("EV-17 one in a hurry applies what it holds as soon as nobody is left to ask", () => {
+test("one in a hurry applies what it holds as soon as nobody is left to ask", () => {
   const bench = restarted(true);
   bench.respond = () => null;
   bench.pass(1);
@@ -59,7 +59,7 @@ test("EV-17 one in a hurry applies what it holds as soon as nobody is left to as
   expect(bench.agent.isSettled()).toBe(true);
 });
 
-test("EV-17 those that start together ask over the span that their bolt has named", () => {
+test("EV-13 those that start together ask over the span that their bolt has named", () => {
   const seconds = new Set<number>();
   for (let seed = 0; seed < 300; seed++) {
     const saved = savedAt(firstPlacement(east));
@@ -70,7 +70,7 @@ test("EV-17 those that start together ask over the span that their bolt has name
   expect(seconds.size).toBeGreaterThanOrEqual(20);
 });
 
-test("EV-2 EV-17 over a span as long as the interval, no more ask in its first half than in the second", () => {
+test("EV-13 over a span as long as the interval, no more ask in its first half than in the second", () => {
   const saved = savedAt(firstPlacement(east));
   const moments = Array.from({ length: 400 }, (_, seed) =>
     required(new AgentBench({ saved, seed, spreadMs: 300_000 }).agent.deadline(), "rests"),
@@ -79,7 +79,7 @@ test("EV-2 EV-17 over a span as long as the interval, no more ask in its first h
   expect(moments.filter((at) => at < half).length).toBeLessThan(240);
 });
 
-test("EV-13 EV-17 30,000 agents come back evenly within two intervals, 600 within ten seconds", () => {
+test("EV-13 30,000 agents come back evenly within two intervals, 600 within ten seconds", () => {
   expect([600, 10_000, 11_000, 30_000, 200_000].map((envoys) => spreadOf(envoys, 300_000) / 1_000)).toEqual([
     10, 100, 125, 570, 570,
   ]);

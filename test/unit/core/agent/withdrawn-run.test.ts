@@ -13,7 +13,7 @@ test.each([
   ["another catalog after an ordinary publish", catalog("b"), [], false],
   ["another catalog, and another version is withdrawn", catalog("b"), [1], false],
   ["the catalog that it is applying", catalog("a"), [2], false],
-])("PO-33 an agent in a run gets %s", (_, next, withdrawn, isEnded) => {
+])("an agent in a run gets %s", (_, next, withdrawn, isEnded) => {
   const work = new Work({ work: null, unfinished: 0, isOnce: false }, 0);
   work.onPolicy({ version: 2, catalog: catalog("a") });
   expect(work.applyIfDue(micros(0), micros(1))).toMatchObject([{ type: "apply" }]);
@@ -21,7 +21,7 @@ test.each([
   expect(effects.some(({ type }) => type === "end-run")).toBe(isEnded);
 });
 
-test("PO-33 the withdrawn versions cross the wire", () => {
+test("the withdrawn versions cross the wire", () => {
   const reply = { ...same, type: "policy", version: 4, catalog: null, withdrawn: [2, 3] } as const;
   const read = decodeAgentReply(encodeAgentReply(reply), toySignatures);
   expect(read instanceof Malformed ? read.message : read).toEqual(reply);

@@ -18,7 +18,7 @@ import {
   west,
 } from "../../../support/agent-bench.ts";
 
-test("EV-6 another policy is on disk and applied at once, then again with each check-in", () => {
+test("another policy is on disk and applied at once, then again with each check-in", () => {
   const bench = servedAgent();
   bench.respond = bolt("1");
   bench.pass(1_000);
@@ -70,7 +70,7 @@ test("SK-5 without a catalog to keep an agent takes the one it cannot read, so t
   expect(bench.applied.map(({ catalog: { fingerprint } }) => fingerprint[0])).toEqual(["2"]);
 });
 
-test("EV-6 runs that take longer than an interval leave the machine in peace between them", () => {
+test("runs that take longer than an interval leave the machine in peace between them", () => {
   const bench = servedAgent();
   bench.respond = bolt("1");
   bench.runMs = 2 * intervalMs;
@@ -97,7 +97,7 @@ test("EV-6 T38 without any bolt the machine is kept as the last policy says, als
   expect(bench.applied.at(-1)?.catalog.fingerprint).toBe("1".repeat(32));
 });
 
-test("EV-7 what a bolt knows already is not told", () => {
+test("what a bolt knows already is not told", () => {
   const bench = servedAgent();
   bench.respond = bolt("1");
   bench.pass(5 * intervalMs);
@@ -133,7 +133,7 @@ test("EV-8 runs that nobody takes wait on the disk, the newest 20, and are told 
   expect(bench.work?.queue).toEqual([]);
 });
 
-test("EV-12 an agent that is told to wait with its runs still checks in, however often it applies its policy", () => {
+test("an agent that is told to wait with its runs still checks in, however often it applies its policy", () => {
   const bench = servedAgent();
   const refusal = { code: "BUSY", message: "" } as const;
   bench.respond = (request) => {
@@ -173,7 +173,7 @@ test("EV-8 an agent with an older disk numbers its runs above those its bolt hol
   expect(bench.reports().length).toBeLessThanOrEqual(6);
 });
 
-test("EV-8 CV-12 a bolt that does not know the run told last is told it again, once", () => {
+test("EV-8 a bolt that does not know the run told last is told it again, once", () => {
   const bench = servedAgent({ policy: { version: 1, catalog: catalog("1") }, queue: [], last: runOf(7) });
   bench.outcome = { fingerprint: runOf(7).fingerprint };
   let knows = false;
@@ -185,7 +185,7 @@ test("EV-8 CV-12 a bolt that does not know the run told last is told it again, o
   expect(bench.reports()).toEqual([7]);
 });
 
-test("EV-9 CV-13 asked over its stream it checks in, and runs once when the answer tells of a push", () => {
+test("CV-13 asked over its stream it checks in, and runs once when the answer tells of a push", () => {
   const bench = servedAgent();
   bench.respond = bolt("1");
   bench.pass(1_000);
@@ -257,7 +257,7 @@ test("EV-8 a run that ends while the oldest of 20 is being told costs no other o
   expect(told).toEqual(Array.from({ length: 21 }, (_, at) => at + 1));
 });
 
-test("EV-7 a push tells why it fails now, though the same resource failed before", () => {
+test("a push tells why it fails now, though the same resource failed before", () => {
   const applied = (why: string, trigger: AppliedRun["trigger"]): AppliedRun => ({
     trigger,
     fingerprint: "f".repeat(32),

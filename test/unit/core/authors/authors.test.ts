@@ -105,7 +105,7 @@ test("AU-7 a list counts when authors of the old and of the new one have signed 
   expect(taken.map((one) => one?.terms?.number)).toEqual([1, 1, 2]);
 });
 
-test("AU-18 both sides follow a merge, which brings back nobody and lets in nobody of a removed author", () => {
+test("both sides follow a merge, which brings back nobody and lets in nobody of a removed author", () => {
   const ours = listOf([firstList], [anna, spare, bob]);
   const theirs = listOf([firstList], [anna, eve]);
   const { authors } = mergedTerms(ours, theirs, firstList.authors);
@@ -118,7 +118,7 @@ test("AU-18 both sides follow a merge, which brings back nobody and lets in nobo
   expect(mergedTerms(cleaned, stolen, firstList.authors).authors).toEqual(cleaned.authors);
 });
 
-test("AU-6 AU-22 a proposed list that would also follow the list of another fleet is not signed", () => {
+test("AU-6 a proposed list that would also follow the list of another fleet is not signed", () => {
   const ours = listOf([firstList], [anna, bob]);
   const theirs = listOf([firstList], [anna, eve]);
   const production = listOf([], [anna, spare]);

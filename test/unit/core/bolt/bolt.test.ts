@@ -56,7 +56,7 @@ const two = [
   "  - {at: 1s, do: admit, bolts: [b2], by: b1}",
 ];
 
-test("BO-1 an outcome nobody waits for is a broken invariant", () => {
+test("an outcome nobody waits for is a broken invariant", () => {
   const { bolt } = started();
   expect(() => bolt.step({ type: "stored", ticket: 4_711, signed: [] }, micros(2))).toThrow(Bug);
   expect(() =>
@@ -146,7 +146,7 @@ test("BO-6 a machine restored from its image has the same future", () => {
   }
 });
 
-test("BO-7 a stopping bolt refuses new requests and ends within its grace", () => {
+test("a stopping bolt refuses new requests and ends within its grace", () => {
   const { bolt } = started();
   bolt.step({ type: "stop", grace: ofMs(100) }, micros(10));
   const refused = bolt.step(admin(1, { admin: { type: "status" } }), micros(20));
@@ -157,7 +157,7 @@ test("BO-7 a stopping bolt refuses new requests and ends within its grace", () =
   expect(bolt.deadline()).toBeUndefined();
 });
 
-test("BO-8 route explain names the owner and why, and refuses what is no hostname", () => {
+test("route explain names the owner and why, and refuses what is no hostname", () => {
   const verdict = tell(...two, "settle: 30s");
   const bolt = verdict.run.world.processes[1]?.bolt();
   if (bolt === null || bolt === undefined) throw new Error("b2 runs");
@@ -198,7 +198,7 @@ test("BO-9 more requests at once than it can hold are told BUSY", () => {
   expect(told).toEqual(["BUSY", "BUSY"]);
 });
 
-test("BO-10 status counts the invites that can still be used, not those that a restart made void", () => {
+test("status counts the invites that can still be used, not those that a restart made void", () => {
   const open = (...more: string[]): (number | undefined)[] => {
     const { run } = tell(
       "name: open invites",
@@ -306,7 +306,7 @@ test("BO-4 T11 T19 what a thief signs at the end of all numbers neither ends a b
   expect(b2.bolt()?.roster.profile(b2.id)?.message.incarnation).toBe(incarnation);
 });
 
-test("PO-10 T13 a member that publishes the last of all versions keeps nobody from publishing after it", async () => {
+test("T13 a member that publishes the last of all versions keeps nobody from publishing after it", async () => {
   const { world } = tell(...two, "settle: 30s").run;
   const [b1, b2] = world.processes;
   if (b1 === undefined || b2 === undefined) throw new Error("both are members");

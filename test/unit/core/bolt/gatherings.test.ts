@@ -21,7 +21,7 @@ test("BO-16 requests for members are refused to strangers in every room", () => 
   }
 });
 
-test("BO-17 a kind of question at its bound keeps out no other, and is free again after the timeouts", () => {
+test("BO-9 a kind of question at its bound keeps out no other, and is free again after the timeouts", () => {
   const bench = new Bench("east", "west", "down");
   const east = bench.bolt("east");
   east.linked(keyOf("west"), true);
@@ -36,7 +36,7 @@ test("BO-17 a kind of question at its bound keeps out no other, and is free agai
   expect(east.ask({ type: "token-list" }).answer).toBeNull();
 });
 
-test("BO-17 an open question ends in a bolt restored from its image", () => {
+test("an open question ends in a bolt restored from its image", () => {
   const bench = new Bench("east", "west");
   const east = bench.bolt("east");
   east.ask({ type: "all-views" });

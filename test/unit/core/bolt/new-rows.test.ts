@@ -62,7 +62,7 @@ function written(effects: readonly Effect[]): string[] {
 const refusedRows = (effects: readonly Effect[]): number =>
   effects.filter((effect) => effect.type === "note" && effect.note.what === "row-refused").length;
 
-test("BO-5 RO-8 a row of wrong form, or of a key that nothing lets begin, is refused and not stored", () => {
+test("RO-8 a row of wrong form, or of a key that nothing lets begin, is refused and not stored", () => {
   const script = pair();
   const bolt = eastWith([...script.rows]);
   const seen = script.lastOf("east");
@@ -79,7 +79,7 @@ test("BO-5 RO-8 a row of wrong form, or of a key that nothing lets begin, is ref
   expect(bolt.roster.waitingCount()).toBe(0);
 });
 
-test("BO-5 RO-7 a second GENESIS is refused and not stored", () => {
+test("RO-7 a second GENESIS is refused and not stored", () => {
   const script = pair();
   const bolt = eastWith([...script.rows]);
   const other = new RosterScript("another recovery");
@@ -152,7 +152,7 @@ test("BO-5 BO-6 a row that follows one on its way to disk goes there behind it, 
   }
 });
 
-test("BO-5 T21 while the disk stands still, pushed rows are let go beyond a bound, and what is offered is not", () => {
+test("T21 while the disk stands still, pushed rows are let go beyond a bound, and what is offered is not", () => {
   const script = pair();
   const bolt = eastWith([...script.rows]);
   const rows = Array.from({ length: rowsPushedMax + 3 }, (_, at) => script.mint("west", `token ${at}`));

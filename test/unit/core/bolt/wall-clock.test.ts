@@ -173,7 +173,7 @@ test("BO-15 an operator's word that the clock is right is on disk at once, and n
   ]);
 });
 
-test("HO-6 BO-14 a bolt of an image that knows no jumps goes on as its recording does, and has such images", () => {
+test("a bolt of an image that knows no jumps goes on as its recording does, and has such images", () => {
   const today = Bolt.create(boot, micros(0)).image();
   const { clock, ...world } = today.world;
   expect(clock).toBeDefined();

@@ -146,7 +146,7 @@ test("SB-9 all through a seed under writes, the copy is what the primary held at
   expect(ends.pass(500, write).copy).not.toBe(old);
 });
 
-test.each(["newer", "damaged"])("SB-12 SB-26 an entry that is %s is not skipped", (how) => {
+test.each(["newer", "damaged"])("SB-12 an entry that is %s is not skipped", (how) => {
   const ends = new CopyEnds();
   const head = required(ends.primary.disk.saved().log, "no log").position;
   const bytes = Uint8Array.of(200);
@@ -167,7 +167,7 @@ test("SB-13 SB-25 a standby refuses a bolt that it does not name, whose writes d
   expect(ends.sending.isSynchronous).toBe(true);
 });
 
-test("SB-19 lag is the age of the oldest missing write, grows without a stream, and is absent when unknown", () => {
+test("lag is the age of the oldest missing write, grows without a stream, and is absent when unknown", () => {
   const ends = new CopyEnds();
   const lag = (): number | null => lagMs(ends.sending, ends.nowMs);
   expect(lag()).toBe(0);
@@ -191,7 +191,7 @@ test("SB-23 what was written without a standby, or lost by it, reaches it by a s
   expectEqual(ends.start(ends.standby).pass(500));
 });
 
-test("SB-27 a check under writes names the table that differs, and no other", () => {
+test("a check under writes names the table that differs, and no other", () => {
   const ends = new CopyEnds();
   ends.copy?.apply([writes.presenceWrite("stray", 1)]);
   const answer = ends.ask({ type: "peer-check", from: null }, () => ends.commit(set("a", ends.nowMs)));
@@ -210,7 +210,7 @@ test("SB-28 stray parts, other bytes and forged rows are refused", () => {
   expect(decodeWrites(forged, writes.signatures)).toBeInstanceOf(Malformed);
 });
 
-test("SB-20 a copy that cannot be read gives no page of runs", () => {
+test("a copy that cannot be read gives no page of runs", () => {
   const ends = new CopyEnds();
   const pages: LoadPage[] = [];
   ends.standby.copies.whole.clear();
@@ -219,7 +219,7 @@ test("SB-20 a copy that cannot be read gives no page of runs", () => {
   expect(pages).toEqual([{ type: "unreadable" }]);
 });
 
-test("SB-29 a reseed whose last reply is lost keeps the diverged copy", () => {
+test("SB-10 a reseed whose last reply is lost keeps the diverged copy", () => {
   const ends = new CopyEnds();
   const image = ends.primary.disk.copy();
   ends.commit(set("only in the copy"));
@@ -244,7 +244,7 @@ test.each(["link", "disk"])("SB-36 a server does not start on old data when its 
   expect(waitsFor(ends.reload(ends.primary, { standby: null }).pass(5))).toBeUndefined();
 });
 
-test("SB-37 seeds that the log does not outlast name peers.journal, until one does", () => {
+test("seeds that the log does not outlast name peers.journal, until one does", () => {
   const ends = new CopyEnds({ journalBytes: 2_000 });
   ends.ask({ type: "peer-reseed", dryRun: false }, () => ends.commit(set("a", 900)));
   expect(ends.sending.problem?.next).toContain("raise peers.journal");

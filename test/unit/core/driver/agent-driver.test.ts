@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { AgentBench, bolt, counts, east, savedAt, servedAgent } from "../../../support/agent-bench.ts";
 import { firstPlacement } from "../../../../src/core/fleet-model/placement.ts";
 
-test("HO-1 HO-2 EV-15 an agent's effects are performed in order, and what comes meanwhile waits", () => {
+test("HO-1 HO-2 an agent's effects are performed in order, and what comes meanwhile waits", () => {
   const bench = servedAgent();
   bench.respond = bolt("1");
   bench.outcome = counts(1);

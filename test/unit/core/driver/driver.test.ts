@@ -115,7 +115,7 @@ const store = (ticket: number): Effect => ({
   drafts: [{ type: "consent", genesis: "0".repeat(64) as never, leaver: signer.id }],
 });
 
-test("HO-1 GS-24 another spanner that a stream leads to is fed as one heard in the group, with its tag", () => {
+test("another spanner that a stream leads to is fed as one heard in the group, with its tag", () => {
   const { driver, machine } = harness(() => []);
   const genesis = "1".repeat(64) as RowId;
   driver.onForeign(genesisTagOf(genesis), "127.0.0.1");
@@ -123,7 +123,7 @@ test("HO-1 GS-24 another spanner that a stream leads to is fed as one heard in t
   expect(machine.inputs).toEqual([{ type: "foreign", tag: toHex(genesisTag), from: "127.0.0.1" }]);
 });
 
-test("HO-1 SE-4 a request whose keys are put off is told BUSY; a member's are judged", () => {
+test("SE-4 a request whose keys are put off is told BUSY; a member's are judged", () => {
   const busy: Verifier = {
     acceptsKey: () => {
       throw new VerificationDeferred();

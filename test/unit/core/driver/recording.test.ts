@@ -111,7 +111,7 @@ test("HO-6 effects in another order are a divergence", async () => {
   expect([...replayed].sort()).toEqual([...recorded].sort());
 });
 
-test("HO-6 what is no recording, or one of another version, is unreadable and says where", async () => {
+test("what is no recording, or one of another version, is unreadable and says where", async () => {
   const { segments } = await record(1_000_000);
   const lines = segments.flat();
   const [head = "", ...steps] = lines;

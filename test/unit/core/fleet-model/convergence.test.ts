@@ -14,7 +14,7 @@ function after(...runs: readonly Partial<Run>[]): Health {
 const drifts = (...runs: readonly Partial<Run>[]): readonly string[] =>
   runs.map((_, at) => after(...runs.slice(0, at + 1)).drift);
 
-test("CV-1 the status is that of the newest run", () => {
+test("the status is that of the newest run", () => {
   expect(noHealth.status).toBe("no-data");
   const statuses = [
     counts(3, 0),
@@ -31,14 +31,14 @@ test("CV-1 the status is that of the newest run", () => {
   expect(after(counts(0, 0, 1), counts(1, 0))).toMatchObject({ status: "converged", lastNumber: 2 });
 });
 
-test("CV-2 three runs in a row that change something are divergence, and a quiet one ends it", () => {
+test("three runs in a row that change something are divergence, and a quiet one ends it", () => {
   const quiet = counts(3, 0);
   const busy = counts(2, 1);
   expect(drifts(quiet, busy, busy, busy, busy)).toEqual(["none", "changed", "changed", "diverged", "diverged"]);
   expect(drifts(quiet, busy, busy, quiet, busy)).toEqual(["none", "changed", "changed", "none", "changed"]);
 });
 
-test("CV-3 the first run of another catalog is no drift, and one that applied nothing says nothing of it", () => {
+test("the first run of another catalog is no drift, and one that applied nothing says nothing of it", () => {
   const busy = counts(2, 1);
   const other = { ...busy, fingerprint: "cd".repeat(16) };
   expect(drifts(busy)).toEqual(["none"]);

@@ -61,7 +61,7 @@ test("CV-5 runs and health come back from their bytes, and no other bytes are on
   );
 });
 
-test("SK-8 PO-21 counts above 1,000 are exact, and 1,000 to an older bolt", () => {
+test("SK-8 counts above 1,000 are exact, and 1,000 to an older bolt", () => {
   const large: Run = { ...run, refusedPolicy: 2, counts: { ...run.counts, ok: 9_999 } };
   expect(decodeRun(encodeRun(large))).toEqual(large);
   const parts = encodeRunParts(large);

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { compareRunPositions } from "../../../../src/core/fleet-model/run.ts";
 import { envoyIdOfName } from "../../../support/durable-writes.ts";
 
-test("CV-7 runs are ordered by start, then envoy, then number, the newest first", () => {
+test("runs are ordered by start, then envoy, then number, the newest first", () => {
   const [low, high] = [envoyIdOfName("x"), envoyIdOfName("y")].sort();
   if (low === undefined || high === undefined) throw new Error("two envoys");
   const inOrder = [

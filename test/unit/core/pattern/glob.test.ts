@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { matches, parsePattern } from "../../../../src/core/pattern/glob.ts";
 import { hostname, pattern } from "../../../support/patterns.ts";
 
-test("PA-3 a pattern is brought to its normal form", () => {
+test("a pattern is brought to its normal form", () => {
   const forms = [
     ["WEB*.East.Example.COM", "web*.east.example.com"],
     ["**.example.com", "*.example.com"],
@@ -17,7 +17,7 @@ test("PA-3 a pattern is brought to its normal form", () => {
   expect(pattern("?".repeat(253)).lengthMin).toBe(253);
 });
 
-test("PA-3 literal ends are known, single brackets count as literals", () => {
+test("literal ends are known, single brackets count as literals", () => {
   expect(pattern("web[1]?*.x[.]com")).toMatchObject({
     prefix: "web1",
     suffix: ".x.com",
@@ -50,11 +50,11 @@ test.each([
   ["[.-9]", "At character 2: a range must join two letters or two digits."],
   ["[9-0]", "At character 2: a range must be in ascending order."],
   ["[a-c-e]", "At character 5: a hyphen in brackets must be first, last, or between the ends of a range."],
-])("PA-4 %j is refused with its position", (text, message) => {
+])("%j is refused with its position", (text, message) => {
   expect(parsePattern(text)).toMatchObject({ ok: false, refusal: { code: "PATTERN_INVALID", message, value: text } });
 });
 
-test("PA-4 a pattern that no hostname can match is refused", () => {
+test("a pattern that no hostname can match is refused", () => {
   const dead = ["a..b", ".a", "a.", "-a", "a-", "*-", "*.-x", "[-.]*", "a[.-][.]b", "a-[.]*", "a".repeat(64), "?[-]"];
   for (const text of dead)
     expect(parsePattern(text), text).toMatchObject({ ok: false, refusal: { code: "PATTERN_INVALID" } });

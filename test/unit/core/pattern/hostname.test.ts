@@ -34,7 +34,7 @@ test.each([
   ["a.-b.c", "Character 3 is a hyphen at the beginning of a part between dots."],
   ["a.b-.c", "Character 4 is a hyphen at the end of a part between dots."],
   ["web-", "Character 4 is a hyphen at the end of a part between dots."],
-])("PA-2 %j is refused with its reason", (text, message) => {
+])("PA-1 %j is refused with its reason", (text, message) => {
   expect(parseHostname(text)).toMatchObject({ ok: false, refusal: { code: "HOSTNAME_INVALID", message, value: text } });
 });
 
@@ -55,7 +55,7 @@ test.each([
   ["*", 'Character 1 is "*"'],
   ["web_1", 'Character 4 is "_"'],
   ["web\ud800", "Character 4 is U+D800"],
-])("PA-2 T31 hostile hostname %j is refused in plain ASCII", (text, part) => {
+])("PA-1 T31 hostile hostname %j is refused in plain ASCII", (text, part) => {
   const parsed = parseHostname(text);
   expect(parsed).toMatchObject({ ok: false, refusal: { code: "HOSTNAME_INVALID" } });
   const message = parsed.ok ? "" : parsed.refusal.message;

@@ -65,7 +65,7 @@ test("PA-6 a name has at most 253 characters, so two long patterns may share non
   expect(overlap(one, pattern(`*x${b(9)}.${long("b")}`))).toBeUndefined();
 });
 
-test("PA-7 the answer does not depend on the order, and a pattern overlaps itself", () => {
+test("PA-6 the answer does not depend on the order, and a pattern overlaps itself", () => {
   const texts = ["*.east.example.com", "web*", "w?b[0-9]*", "*-1.*", "web1.east.example.com", "*", "[a-f]*.corp"];
   for (const one of texts.map(pattern)) {
     const self = overlap(one, one);

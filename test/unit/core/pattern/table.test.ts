@@ -8,7 +8,7 @@ function entriesOf(...texts: readonly string[]): Entry<string>[] {
   return texts.map((text) => ({ pattern: pattern(text), owner: `owner of ${text}` }));
 }
 
-test("PA-8 the first pattern in order owns the name, however general", () => {
+test("the first pattern in order owns the name, however general", () => {
   const table = buildTable(entriesOf("web1.east.example.com", "*-db-*", "*.east.example.com", "*", "web*"));
   const owns = (name: string): string | undefined => table.find(hostname(name))?.pattern.text;
   expect(owns("web1.east.example.com")).toBe("web1.east.example.com");
@@ -21,7 +21,7 @@ test("PA-8 the first pattern in order owns the name, however general", () => {
   });
 });
 
-test("PA-8 nobody matches, an empty table, and owners left out", () => {
+test("nobody matches, an empty table, and owners left out", () => {
   expect(buildTable<string>([]).find(hostname("a"))).toBeUndefined();
   const table = buildTable(entriesOf("*.east.example.com", "web*"));
   expect(table.find(hostname("db1.west.example.com"))).toBeUndefined();
@@ -29,12 +29,12 @@ test("PA-8 nobody matches, an empty table, and owners left out", () => {
   expect(found?.pattern.text).toBe("web*");
 });
 
-test("PA-8 all that match come in order, each once", () => {
+test("all that match come in order, each once", () => {
   const table = buildTable(entriesOf("*", "*web*", "db*", "*web*.com", "??????????", "web1.x.com"));
   expect(table.findAll(hostname("web1.x.com")).map(({ index }) => index)).toEqual([0, 1, 3, 4, 5]);
 });
 
-test("PA-9 the first overlap in order is named with a witness", () => {
+test("the first overlap in order is named with a witness", () => {
   const table = buildTable(entriesOf("*.east.example.com", "web1.*", "db*", "*.example.com"));
   expect(table.firstOverlap(pattern("*.example.com"))).toMatchObject({ index: 0, witness: "a.east.example.com" });
   expect(table.firstOverlap(pattern("web1.west.example.com"))).toMatchObject({ index: 1 });
@@ -46,7 +46,7 @@ test("PA-9 the first overlap in order is named with a witness", () => {
   expect(table.firstOverlap(pattern("cache*.corp"))).toBeUndefined();
 });
 
-test("PA-10 nearest are those that agree with the end, then the beginning, then the order", () => {
+test("nearest are those that agree with the end, then the beginning, then the order", () => {
   const entries = entriesOf(
     "*.corp",
     "web*.east.example.com",

@@ -93,7 +93,7 @@ test("PO-2 the first line that matches gives the catalog, and it is made once", 
   expect(catalogOf([]).fingerprint).toMatch(/^[0-9a-f]{32}$/);
 });
 
-test("PO-18 of large catalogs the newest are held, and the others are the same when made again", () => {
+test("of large catalogs the newest are held, and the others are the same when made again", () => {
   const content = "x".repeat(262_000);
   const crates = [{ name: "large", variables: [], resources: [1, 2, 3, 4].map((at) => file(`/${at}`, { content })) }];
   const lines = Array.from({ length: 17 }, (_, at) => ({ match: `h${at}`, crates: ["large"], variables: [] }));
@@ -106,7 +106,7 @@ test("PO-18 of large catalogs the newest are held, and the others are the same w
   expect([again === first, again?.fingerprint]).toEqual([false, first?.fingerprint]);
 });
 
-test("PO-5 a live policy is written down as its bytes and comes back the same", () => {
+test("BO-6 a live policy is written down as its bytes and comes back the same", () => {
   const bytes = encodePolicy(policy);
   const live = new LivePolicy(policy, 3, policyDigest(bytes));
   expect(live.image()).toEqual({ version: 3, digest: policyDigest(bytes), row: null, bytes });
@@ -115,7 +115,7 @@ test("PO-5 a live policy is written down as its bytes and comes back the same", 
   expect(again.catalogFor(host("web1.example.com"))).toEqual(live.catalogFor(host("web1.example.com")));
 });
 
-test("PO-3 values of the line come before those of the crate, and the machine's stay as written", () => {
+test("values of the line come before those of the crate, and the machine's stay as written", () => {
   const live = new LivePolicy(policy, 1, "");
   expect(contentAt(live, "web1.example.com")).toBe("welcome on {{ envoy.hostname }} {{{{");
   expect(contentAt(live, "db1.example.com")).toBe("hello on {{ envoy.hostname }} {{{{");

@@ -65,7 +65,7 @@ test("PO-17 T13 T47 a policy whose variables would fill the memory is served by 
   expect(policyFault(policy({ lines: [often] }))).toContain("1001 resources");
 });
 
-test("PO-15 what is published is told as lines, crates and resources that came, went and changed", () => {
+test("what is published is told as lines, crates and resources that came, went and changed", () => {
   expect(policyDifference(policy(), policy())).toEqual({ changes: [], more: 0 });
   const after = policy({
     lines: [line("db*", "db"), line("web*", "web", "db")],

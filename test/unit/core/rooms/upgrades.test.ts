@@ -27,13 +27,13 @@ function spanner() {
   return { bench, west, ask, tell };
 }
 
-test("UP-1 versions are ordered by their numbers, then by the time of the commit", () => {
+test("versions are ordered by their numbers, then by the time of the commit", () => {
   const rising = ["x", "0.1.0", "0.1.0+0.unknown", older, `${newer}.dirty`, "0.2.0+1.g0", "0.10.0", "1.0.0"];
   for (const [at, version] of rising.entries())
     expect(rising.filter((other) => isOlderVersion(other, version))).toEqual(rising.slice(0, at));
 });
 
-test("UP-2 an upgrade ends with a check-in, its agent's word, a lost push, or silence", () => {
+test("an upgrade ends with a check-in, its agent's word, a lost push, or silence", () => {
   const { bench, west, ask, tell } = spanner();
   for (const name of ["a", "b", "c", "d"]) {
     tell(name, older);
@@ -49,14 +49,14 @@ test("UP-2 an upgrade ends with a check-in, its agent's word, a lost push, or si
   expect([ask(), ask("b")]).toEqual(["upgraded failed skipped failed", "started"]);
 });
 
-test("UP-2 a dry run of an upgrade pushes nothing, and leaves no upgrade under way", () => {
+test("a dry run of an upgrade pushes nothing, and leaves no upgrade under way", () => {
   const { west, ask, tell } = spanner();
   tell("a", older);
   expect(ask("a", true)).toBe("started");
   expect([west.pushes, ask()]).toEqual([[], ""]);
 });
 
-test("UP-2 UP-7 nothing is pushed to agents that are too old, newer or unknown, nor to more than 50", () => {
+test("UP-7 nothing is pushed to agents that are too old, newer or unknown, nor to more than 50", () => {
   const { west, ask, tell } = spanner();
   tell("old", "0.1.0");
   tell("ahead", "0.2.0+1.g0");

@@ -36,7 +36,7 @@ function ask(asker: Roster, responder: Roster): ReturnType<typeof answerReconcil
   return answerReconcile(responder, { vector: vectorOf(asker), digest: asker.digest() }, pageBytes);
 }
 
-test("RO-10 equal digests move nothing, and there is nothing to do after", () => {
+test("equal digests move nothing, and there is nothing to do after", () => {
   const script = spanner("b", "c");
   const one = rosterOf(script.rows);
   const two = rosterOf([...script.rows].reverse());
@@ -105,7 +105,7 @@ test("RO-11 an empty roster gets everything, and gives everything to one", () =>
   }
 });
 
-test("RO-11 RO-13 both branches of a log forked far back cross, without the log before the fork", () => {
+test("RO-11 both branches of a log forked far back cross, without the log before the fork", () => {
   const script = spanner("b");
   for (let at = 0; at < 60; at++) script.claim("b", [`shared-${at}`]);
   const shared = [...script.rows];
@@ -253,7 +253,7 @@ test("RO-12 a fetch without locator reaches a bounded way back, and unheld ids a
   expect(answerFetch(full, { ids: [stranger], locator: [] }, pageBytes)).toEqual({ rows: [], more: false });
 });
 
-test("RO-15 the ancestry of an ADMIT is a roster of its own, and no row more than it needs (T25)", () => {
+test("the ancestry of an ADMIT is a roster of its own, and no row more than it needs (T25)", () => {
   const script = spanner("b", "c");
   const side = script.claim("b", ["aside"], { seen: script.genesis });
   script.mint("c", "t", null, { seen: script.lastOf("c") });

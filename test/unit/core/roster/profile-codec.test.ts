@@ -12,14 +12,14 @@ import { makeProfile, RosterScript } from "../../../support/roster-builder.ts";
 
 const { id: genesis } = new RosterScript().found("a").message;
 
-test("RO-6 a profile comes back from its bytes as it was written", () => {
+test("a profile comes back from its bytes as it was written", () => {
   for (const state of ["active", "draining", "leaving"] as const) {
     const { message, bytes } = makeProfile("a", genesis, { state, license: Uint8Array.of(1, 2), term: 3 });
     expect(decodeProfile(bytes)).toEqual(message);
   }
 });
 
-test("RO-6 a profile that is truncated, prolonged, over a limit or of an unknown state is refused", () => {
+test("a profile that is truncated, prolonged, over a limit or of an unknown state is refused", () => {
   const { message, bytes } = makeProfile("a", genesis);
   for (let length = 0; length < bytes.length; length++) {
     expect(decodeProfile(bytes.subarray(0, length))).toBeInstanceOf(Malformed);

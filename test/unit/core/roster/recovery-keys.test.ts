@@ -35,7 +35,7 @@ class Spanner extends RosterScript {
   }
 }
 
-test("VI-24 T62 the former key removes nobody, backdated or not, and what it did before stays", () => {
+test("VI-103 T62 the former key removes nobody, backdated or not, and what it did before stays", () => {
   const spanner = new Spanner();
   const before = spanner.lastOf("a");
   const { id } = spanner.replace("a", "second", { cut: [spanner.recover("c").message.id] });

@@ -126,7 +126,7 @@ test("RO-9 what waits for a refused row is refused with it", () => {
   expect(waiting).toBe(0);
 });
 
-test("RO-9 too many waiting rows push out the oldest of their own author only (T21)", () => {
+test("RO-101 too many waiting rows push out the oldest of their own author only (T21)", () => {
   const script = spanner();
   const base = script.claim("b", ["missing"]);
   const held = script.rows.filter((row) => row !== base);
@@ -143,7 +143,7 @@ test("RO-9 too many waiting rows push out the oldest of their own author only (T
   expect(floods.map((row) => ids.has(row.message.id)).lastIndexOf(false)).toBe(4);
 });
 
-test("RO-9 past the limit in all, the author with the most waiting rows gives way", () => {
+test("RO-101 past the limit in all, the author with the most waiting rows gives way", () => {
   const script = new RosterScript();
   script.found("a");
   const base = script.claim("a", ["missing"]);
@@ -177,7 +177,7 @@ test("RO-6 the higher stamp stays whatever comes first, and ties go by hash", ()
   }
 });
 
-test("RO-6 a profile of another spanner, of an unknown key, or already held is no news", () => {
+test("a profile of another spanner, of an unknown key, or already held is no news", () => {
   const script = spanner();
   const roster = rosterOf(script.rows);
   const profile = makeProfile("b", script.genesis);
@@ -191,7 +191,7 @@ test("RO-6 a profile of another spanner, of an unknown key, or already held is n
   expect(roster.mergeProfile(profile)).toBe(false);
 });
 
-test("RO-16 the next row of founder, member, recovery key and successor merges", () => {
+test("the next row of founder, member, recovery key and successor merges", () => {
   const script = new RosterScript();
   const roster = Roster.create();
   const founding = roster.nextHeader(keyOf("a"), 5, 77);
@@ -218,7 +218,7 @@ test("RO-16 the next row of founder, member, recovery key and successor merges",
   expect(() => roster.nextHeader(keyOf("nobody"), 1, 1)).toThrow("begin a log");
 });
 
-test("RO-16 after a fork the next row follows the longer branch", () => {
+test("after a fork the next row follows the longer branch", () => {
   const script = spanner();
   const base = script.claim("b", ["base"]).message.id;
   script.claim("b", ["short"], { prev: base });

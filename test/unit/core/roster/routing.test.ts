@@ -92,7 +92,7 @@ test("VI-16 a pattern that cannot be read matches nothing and harms no other", (
   expect(owner(routingOf(script), "db-1")).toBeUndefined();
 });
 
-test("VI-17 a younger claim that shares a hostname with an older one is contested, with a hostname of both", () => {
+test("a younger claim that shares a hostname with an older one is contested, with a hostname of both", () => {
   const routing = routingOf(fleet({ a: ["a"], b: ["db-*.org"], c: ["x", "*-prod.org"] }));
   const [contest, ...others] = routing.contests();
   expect(others).toEqual([]);
@@ -106,7 +106,7 @@ test("VI-17 a younger claim that shares a hostname with an older one is conteste
   expect(contest?.witness).toMatch(regexOf("*-prod.org"));
 });
 
-test("VI-17 each losing claim is told once, with the oldest that beats it; a bolt does not contest itself", () => {
+test("each losing claim is told once, with the oldest that beats it; a bolt does not contest itself", () => {
   const routing = routingOf(fleet({ a: ["*.x", "web.*"], b: ["web.*"], c: ["db.x", "web.x"] }));
   const told = routing.contests().map(({ winner, winnerPattern, loser, loserPattern }) => {
     return [winner, winnerPattern, loser, loserPattern];
@@ -118,7 +118,7 @@ test("VI-17 each losing claim is told once, with the oldest that beats it; a bol
   ]);
 });
 
-test("VI-17 bolts that are not active neither win nor lose a contest", () => {
+test("bolts that are not active neither win nor lose a contest", () => {
   const script = fleet({ a: ["a-*"], b: ["web-*"], c: ["web-*"], d: ["web-*"] });
   const pairs = (states: Readonly<Record<string, ServiceState>>): string[][] =>
     routingOf(script, states)
@@ -135,7 +135,7 @@ test("VI-17 bolts that are not active neither win nor lose a contest", () => {
   expect(pairs({ c: "leaving" })).toEqual([[b, d]]);
 });
 
-test("VI-18 T7 new patterns overlap claims of other active bolts: the first such, the oldest claim, a hostname", () => {
+test("T7 new patterns overlap claims of other active bolts: the first such, the oldest claim, a hostname", () => {
   const script = fleet({ a: ["a-*"], b: ["web-*"], c: ["*-1", "db-*"] });
   const found = routingOf(script).overlapping(["mail-*x", "web-[12]", "db-*"], null);
   expect(found).toMatchObject({ bolt: keyOf("b"), pattern: "web-[12]", claimedPattern: "web-*" });
@@ -148,14 +148,14 @@ test("VI-18 T7 new patterns overlap claims of other active bolts: the first such
   expect(routingOf(script).overlapping([], null)).toBeUndefined();
 });
 
-test("VI-18 patterns of draining and leaving bolts do not overlap, nor does a pattern that cannot be read", () => {
+test("patterns of draining and leaving bolts do not overlap, nor does a pattern that cannot be read", () => {
   const script = fleet({ a: ["a-*"], b: ["web-*"], c: ["web-*"] });
   expect(routingOf(script, { b: "draining" }).overlapping(["web-1"], null)).toMatchObject({ bolt: keyOf("c") });
   expect(routingOf(script, { b: "draining", c: "leaving" }).overlapping(["web-1"], null)).toBeUndefined();
   expect(routingOf(script).overlapping(["[", "web-1"], null)).toMatchObject({ pattern: "web-1" });
 });
 
-test("VI-18 the nearest claims to a name are those of active bolts, the closest first", () => {
+test("the nearest claims to a name are those of active bolts, the closest first", () => {
   const script = fleet({ a: ["*.east.example.com"], b: ["*.west.example.com"], c: ["*.example.org"] });
   const near = (states: Readonly<Record<string, ServiceState>>, count: number): string[] =>
     routingOf(script, states)
@@ -165,7 +165,7 @@ test("VI-18 the nearest claims to a name are those of active bolts, the closest 
   expect(near({ a: "draining" }, 3)).toEqual(["b", "c"]);
 });
 
-test("VI-22 VI-23 a pin goes before every pattern, and while its bolt is not active patterns decide", () => {
+test("VI-22 a pin goes before every pattern, and while its bolt is not active patterns decide", () => {
   const script = fleet({ a: ["a-*"], b: ["web-*"], c: ["db-*"] });
   const pin = (by: string, to: string | null): SignedRow =>
     script.write(by, { kind: "pin", hostname: hostname("web-1"), bolt: to === null ? null : keyOf(to) });

@@ -149,7 +149,7 @@ test("RO-9 a row names its mint, its cut or the takeovers it lifts", () => {
   expect(bodies.map((body) => namedRows(body).length)).toEqual([0, 0, 0, 1, 1, 0, 0, 0, 0, 1, 0, 0, 2, 0, 0]);
 });
 
-test("RO-18 an ADMIT carries the joiner's and the token's signature over the same claim", () => {
+test("WI-4 an ADMIT carries the joiner's and the token's signature over the same claim", () => {
   const body = bodies[4];
   if (body?.kind !== "admit") throw new Error("the fifth body is an ADMIT");
   const bytes = joinClaimBytes({ ...body, genesis: id("genesis") });
@@ -162,7 +162,7 @@ test("RO-18 an ADMIT carries the joiner's and the token's signature over the sam
   expect(joinClaimBytes({ ...body, genesis: id("genesis"), patterns: ["web-*"] })).not.toEqual(bytes);
 });
 
-test("RO-18 a LEAVE carries its successor's consent, GENESIS a recovery key to be acceptable (T10)", () => {
+test("a LEAVE carries its successor's consent, GENESIS a recovery key to be acceptable (T10)", () => {
   const leave = innerProofs(read(encodeRow(head, { kind: "leave", successor: { key: keyOf("c"), consent: proof } })));
   const bytes = successionBytes(id("genesis"), keyOf("a"), keyOf("c"));
   expect(leave).toMatchObject([{ domain: successionDomain, bytes, signature: proof }]);

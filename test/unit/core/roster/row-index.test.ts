@@ -25,7 +25,7 @@ function forked(rows: number): RosterScript {
   return script;
 }
 
-test("RO-2 ancestors by prev are those of a plain walk, in a log with many forks", () => {
+test("RO-1 ancestors by prev are those of a plain walk, in a log with many forks", () => {
   const { rows } = forked(120);
   const index = indexOf(rows);
   for (const { message } of rows) {
@@ -38,7 +38,7 @@ test("RO-2 ancestors by prev are those of a plain walk, in a log with many forks
   }
 });
 
-test("RO-2 an ancestor is found by its seq, the row itself included", () => {
+test("RO-1 an ancestor is found by its seq, the row itself included", () => {
   const { rows } = forked(60);
   const index = indexOf(rows);
   for (const { message } of rows) {
@@ -48,7 +48,7 @@ test("RO-2 an ancestor is found by its seq, the row itself included", () => {
   }
 });
 
-test("RO-2 lists are in row order whatever the order of arrival, and do not change once given out", () => {
+test("RO-1 lists are in row order whatever the order of arrival, and do not change once given out", () => {
   const script = new RosterScript();
   script.found("a");
   for (const name of ["b", "c", "d"]) script.join("a", name);
@@ -63,7 +63,7 @@ test("RO-2 lists are in row order whatever the order of arrival, and do not chan
   expect(late.authors()).toEqual(["a", "b", "c"].map(keyOf).sort());
 });
 
-test("RO-2 heads, twins and rows by what they name", () => {
+test("RO-1 heads, twins and rows by what they name", () => {
   const script = new RosterScript();
   script.found("a");
   script.join("a", "b");
@@ -91,7 +91,7 @@ test("RO-2 heads, twins and rows by what they name", () => {
   expect(index.last()).toBe(gone);
 });
 
-test("RO-2 two rows of one seq in two incarnations are no twins", () => {
+test("RO-1 two rows of one seq in two incarnations are no twins", () => {
   const script = new RosterScript();
   script.found("a");
   script.claim("a", ["one"], { prev: script.genesis, incarnation: 2 });

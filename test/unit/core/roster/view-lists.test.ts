@@ -9,7 +9,7 @@ import { keyOf } from "../../../support/toy-signatures.ts";
 import { unsigned } from "../../../support/verified.ts";
 import { members, read, spanner } from "../../../support/view-reading.ts";
 
-test("VI-10 the head of a log is its last row; authors stand in id order, without those who wrote nothing", () => {
+test("the head of a log is its last row; authors stand in id order, without those who wrote nothing", () => {
   const script = spanner("b", "c");
   const b = script.claim("b", ["x"]).message.id;
   const recover = script.recover("c").message.id;
@@ -23,7 +23,7 @@ test("VI-10 the head of a log is its last row; authors stand in id order, withou
   expect([...view.countingHeads]).toEqual(sorted(heads, ([one], [other]) => compareText(one, other)));
 });
 
-test("VI-10 a forked log has several heads, in order, and a row that follows another's head begins one", () => {
+test("a forked log has several heads, in order, and a row that follows another's head begins one", () => {
   const script = spanner("b");
   script.mint("a", "again");
   const again = script.admit("a", "again", "b").message.id;
@@ -34,7 +34,7 @@ test("VI-10 a forked log has several heads, in order, and a row that follows ano
   expect(read(script).countingHeads.get(keyOf("b"))).toEqual([two, fork, second]);
 });
 
-test("VI-10 behind a cut or a LEAVE the head is the last row that counts, and of an empty cut there is none", () => {
+test("behind a cut or a LEAVE the head is the last row that counts, and of an empty cut there is none", () => {
   const script = spanner("b", "c", "d");
   const admit = script.lastOf("d");
   const kept = script.claim("b", ["x"]).message.id;
@@ -49,7 +49,7 @@ test("VI-10 behind a cut or a LEAVE the head is the last row that counts, and of
   expect(beyond.map((id) => view.counts(id))).toEqual([false, false, false]);
 });
 
-test("VI-10 rows of unknown kind count and are heads; rows of who is not taken do not, nor do rows not held", () => {
+test("rows of unknown kind count and are heads; rows of who is not taken do not, nor do rows not held", () => {
   const script = spanner("b");
   const inert = script.unknown("b", 91).message.id;
   const stray = script.admit("b", "token of b", "x").message.id;
@@ -61,7 +61,7 @@ test("VI-10 rows of unknown kind count and are heads; rows of who is not taken d
   expect(view.countingHeads.has(keyOf("x"))).toBe(false);
 });
 
-test("VI-11 a token says what its MINT says, and which ADMITs name it", () => {
+test("a token says what its MINT says, and which ADMITs name it", () => {
   const script = spanner();
   const mint = script.mint("a", "token", { name: "b" }, { incarnation: 7, wallMs: 12 });
   const other = script.mint("a", "unused");
@@ -82,7 +82,7 @@ test("VI-11 a token says what its MINT says, and which ADMITs name it", () => {
   expect(view.invites.get(other.message.id)).toMatchObject({ bound: null, admits: [] });
 });
 
-test("VI-11 a token is revoked by the first counting REVOKE of its minter, and by nobody else", () => {
+test("a token is revoked by the first counting REVOKE of its minter, and by nobody else", () => {
   const script = spanner("b");
   script.mint("a", "token");
   script.revoke("b", "token");
@@ -96,7 +96,7 @@ test("VI-11 a token is revoked by the first counting REVOKE of its minter, and b
   expect(read(script).invites.get(kept)?.revoked).toBeNull();
 });
 
-test("VI-11 T1 consumed is every token that an ADMIT names, also one that does not count", () => {
+test("T1 consumed is every token that an ADMIT names, also one that does not count", () => {
   const script = spanner("b");
   script.mint("a", "open");
   script.mint("a", "stolen");
@@ -110,7 +110,7 @@ test("VI-11 T1 consumed is every token that an ADMIT names, also one that does n
   expect(tokens.get(script.mintOf("stolen"))?.admits.map(({ counts }) => counts)).toEqual([false]);
 });
 
-test("VI-12 T11 a key whose admission falls beyond a cut is an orphan, told the REMOVE; so is a successor", () => {
+test("T11 a key whose admission falls beyond a cut is an orphan, told the REMOVE; so is a successor", () => {
   const script = spanner("b", "c");
   const headOfB = script.lastOf("b");
   const headOfC = script.lastOf("c");
@@ -135,7 +135,7 @@ test("VI-12 T11 a key whose admission falls beyond a cut is an orphan, told the 
   });
 });
 
-test("VI-12 an orphan comes back with a new invite", () => {
+test("an orphan comes back with a new invite", () => {
   const script = spanner("b");
   const head = script.lastOf("b");
   script.join("b", "d");
@@ -148,7 +148,7 @@ test("VI-12 an orphan comes back with a new invite", () => {
   expect([members(view), view.orphans.size]).toEqual(["ad", 0]);
 });
 
-test("VI-12 T3 who lost a token is told the ADMIT that stands, also after an ADMIT without any right", () => {
+test("T3 who lost a token is told the ADMIT that stands, also after an ADMIT without any right", () => {
   const script = spanner("b");
   script.admit("b", "token of b", "d");
   script.mint("a", "token");
@@ -161,7 +161,7 @@ test("VI-12 T3 who lost a token is told the ADMIT that stands, also after an ADM
   });
 });
 
-test("VI-12 an ADMIT without any right orphans its key without a row to blame; the recovery key is no orphan", () => {
+test("an ADMIT without any right orphans its key without a row to blame; the recovery key is no orphan", () => {
   const script = spanner("b");
   const stray = script.admit("b", "token of b", "x");
   script.admit("b", "token of b", "recovery");
@@ -213,7 +213,7 @@ test("VI-13 T25 a set of more than 100,000 rows raises an alarm", () => {
   expect(viewOf(index).alarms).toEqual([{ kind: "many-rows", rows: 100_001 }]);
 });
 
-test("VI-14 what a cut leaves out is undone by the first REMOVE that does, if its loss is worth telling", () => {
+test("what a cut leaves out is undone by the first REMOVE that does, if its loss is worth telling", () => {
   const script = spanner("b", "c");
   const head = script.lastOf("b");
   const told = [script.mint("b", "token"), script.admit("b", "token", "d"), script.claim("b", ["x"])];
@@ -228,7 +228,7 @@ test("VI-14 what a cut leaves out is undone by the first REMOVE that does, if it
   expect(members(view)).toBe("ac");
 });
 
-test("VI-14 an ADMIT that lost its token is undone by the one that stands; what follows a LEAVE is not", () => {
+test("an ADMIT that lost its token is undone by the one that stands; what follows a LEAVE is not", () => {
   const script = spanner();
   script.mint("a", "token");
   const winner = script.admit("a", "token", "b");
@@ -238,7 +238,7 @@ test("VI-14 an ADMIT that lost its token is undone by the one that stands; what 
   expect(read(script).undone).toEqual([{ row: loser.message.id, by: winner.message.id }]);
 });
 
-test("VI-26 what an orphan wrote is undone with its admission, and so is what the bolts it admitted wrote", () => {
+test("what an orphan wrote is undone with its admission, and so is what the bolts it admitted wrote", () => {
   const script = spanner("b");
   const head = script.lastOf("b");
   script.join("b", "c");
@@ -251,7 +251,7 @@ test("VI-26 what an orphan wrote is undone with its admission, and so is what th
   expect(undone.map(({ row }) => row)).not.toContain(untold.message.id);
 });
 
-test("VI-26 what a key wrote that lost its token is undone by the ADMIT that stands", () => {
+test("what a key wrote that lost its token is undone by the ADMIT that stands", () => {
   const script = spanner();
   script.mint("a", "token");
   const by = script.admit("a", "token", "b").message.id;
@@ -259,7 +259,7 @@ test("VI-26 what a key wrote that lost its token is undone by the ADMIT that sta
   expect(read(script).undone).toEqual(lost.map(({ message }) => ({ row: message.id, by })));
 });
 
-test("VI-14 the founder's GENESIS is never undone", () => {
+test("the founder's GENESIS is never undone", () => {
   const script = spanner("b");
   const mint = script.mint("a", "token").message.id;
   const by = script.recover("a", [script.mintOf("token of b")]).message.id;

@@ -19,7 +19,7 @@ test("VI-7 who left is gone with its later rows; what it said before stands", ()
   expect(patternsOf(view, "b").map(([pattern]) => pattern)).toEqual(["before-*"]);
 });
 
-test("VI-7 a successor is taken right after, and inherits name, addresses, age and patterns with their ages", () => {
+test("VI-102 a successor is taken right after, and inherits name, addresses, age and patterns with their ages", () => {
   const script = spanner("b", "c");
   const admit = script.row(script.lastOf("b"));
   const claim = script.claim("b", ["new-*", "b-*"]);
@@ -48,14 +48,14 @@ test("VI-7 a successor is taken right after, and inherits name, addresses, age a
   expect(taken(read(script))).toBe("abdec");
 });
 
-test("VI-7 a successor as old as its line may remove what is younger than that", () => {
+test("VI-102 a successor as old as its line may remove what is younger than that", () => {
   const script = spanner("b", "c");
   script.leave("b", "d");
   script.remove("d", "c");
   expect(members(read(script))).toBe("ad");
 });
 
-test("VI-7 a key that was taken before, the leaver and the recovery key succeed nobody", () => {
+test("VI-102 a key that was taken before, the leaver and the recovery key succeed nobody", () => {
   for (const heir of ["a", "b", "recovery"]) {
     const script = spanner("b");
     const leave = script.leave("b", heir);

@@ -138,7 +138,7 @@ test("VI-3 a key-bound MINT authorizes also beyond a cut: an ADMIT is judged by 
   expect(members(view)).toBe("abd");
 });
 
-test("VI-3 neither REVOKE nor expiry undoes an ADMIT", () => {
+test("VI-101 neither REVOKE nor expiry undoes an ADMIT", () => {
   const script = spanner("b");
   script.mint("a", "token");
   script.revoke("a", "token");

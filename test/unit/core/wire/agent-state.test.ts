@@ -47,7 +47,7 @@ const work: SavedWork = {
   last: { ...run, number: 7 },
 };
 
-test("WI-18 a place and a work come back from their bytes as they were, with and without their parts", () => {
+test("WI-5 a place and a work come back from their bytes as they were, with and without their parts", () => {
   for (const one of [place, { ...place, fallback: null }, { ...place, isRemoved: true }])
     expect(decodeEnrollment(encodeEnrollment(one))).toEqual(one);
   const empty: SavedWork = { policy: null, queue: [], last: null };
@@ -55,7 +55,7 @@ test("WI-18 a place and a work come back from their bytes as they were, with and
   for (const one of [work, empty, bare]) expect(decodeWork(encodeWork(one))).toEqual(one);
 });
 
-test("WI-18 bytes that no agent wrote are refused, and nothing throws", () => {
+test("WI-6 bytes that no agent wrote are refused, and nothing throws", () => {
   const placeBytes = encodeEnrollment(place);
   const workBytes = encodeWork(work);
   for (let length = 0; length < placeBytes.length; length++) {

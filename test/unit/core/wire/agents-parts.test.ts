@@ -33,13 +33,13 @@ function checkInOf(bytes: Uint8Array): Extract<AgentRequest, { type: "check-in" 
   return read;
 }
 
-test("WI-19 a check-in of an older agent is read, as one of level 1", () => {
+test("SK-8 a check-in of an older agent is read, as one of level 1", () => {
   const read = checkInOf(fromHex(older));
   expect(read).toMatchObject({ hostname: "web1.example.com", reported: 7, fallback: 12, push: 9 });
   expect(read.software).toEqual({ version: null, level: 1 });
 });
 
-test("WI-19 what an agent tells of itself stands behind what it told before, in the same one field", () => {
+test("SK-8 what an agent tells of itself stands behind what it told before, in the same one field", () => {
   const { software: _none, ...plain } = checkInOf(fromHex(older));
   expect(toHex(encodeAgentRequest(plain))).toBe(older);
   const bytes = encodeAgentRequest({ ...plain, software: { version: "0.3.1", level: 2 } });
@@ -48,7 +48,7 @@ test("WI-19 what an agent tells of itself stands behind what it told before, in 
   expect(checkInOf(bytes).software).toEqual({ version: "0.3.1", level: 2 });
 });
 
-test("WI-19 a version that cannot be one is left out, and the check-in is taken all the same", () => {
+test("a version that cannot be one is left out, and the check-in is taken all the same", () => {
   const told = (version: Uint8Array): unknown => {
     const packed = fromBinary(AgentRequestSchema, fromHex(older));
     if (packed.request.case !== "checkIn") throw new Error("no check-in");
@@ -74,7 +74,7 @@ test("WI-19 a version that cannot be one is left out, and the check-in is taken 
   expect(told(Uint8Array.of(0x31, 0xff, 0xc0))).toEqual({ version: null, level: 3 });
 });
 
-test("WI-19 a bolt tells its level with each answer to a check-in, and with its view of the spanner", () => {
+test("a bolt tells its level with each answer to a check-in, and with its view of the spanner", () => {
   const served = { nextMs: 5, spreadMs: 5, fallback: null, wantsRun: false, push: 0 };
   for (const reply of [
     { type: "same", ...served },
@@ -113,7 +113,7 @@ function relayed(page: Omit<Page, "type" | "version" | "more">): PeerReply | nul
   return !(frame instanceof Malformed) && frame.type === "reply" ? frame.reply : null;
 }
 
-test("WI-19 bolts tell each other what agents run beside the rows, where it is known", () => {
+test("bolts tell each other what agents run beside the rows, where it is known", () => {
   const rows = [1, 2, 3, 4].map((number) => rowOf(number));
   const [first, second, , fourth] = rows.map(({ envoy }) => envoy) as [EnvoyId, EnvoyId, EnvoyId, EnvoyId];
   const older = { version: null, level: 1 };
@@ -126,7 +126,7 @@ test("WI-19 bolts tell each other what agents run beside the rows, where it is k
   expect(relayed({ rows })).toMatchObject({ rows, agents: undefined });
 });
 
-test("QU-14 QU-15 a page carries who was taken out, and when its envoys were last seen", () => {
+test("a page carries who was taken out, and when its envoys were last seen", () => {
   const page = {
     rows: [rowOf(1), rowOf(2)],
     takenOut: [rowOf(3)],
@@ -135,7 +135,7 @@ test("QU-14 QU-15 a page carries who was taken out, and when its envoys were las
   expect(relayed(page)).toMatchObject(page);
 });
 
-test("WI-19 whatever agents call their programs, a page of their envoys fits a message", () => {
+test("whatever agents call their programs, a page of their envoys fits a message", () => {
   const rows = Array.from({ length: 500 }, (_, at) => rowOf(at, `${at}${"w".repeat(36)}`.slice(0, 36)));
   const names = rows.map(
     ({ envoy }, at) => [envoy, { version: `${at}.`.padEnd(64, "9"), level: 2 ** 32 - 1 }] as const,

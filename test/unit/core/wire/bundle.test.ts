@@ -48,7 +48,7 @@ function contentOf(spannerId: string, addresses: readonly string[]): Uint8Array 
     .finish();
 }
 
-test("WI-8 a bundle is vigo1- and base64url of its content and a checksum, in about 300 characters", () => {
+test("a bundle is vigo1- and base64url of its content and a checksum, in about 300 characters", () => {
   expect(code).toBe(textOf(contentOf("prod", open.bundle.addresses)));
   expect(code).toMatch(/^vigo1-[A-Za-z0-9_-]+$/u);
   expect(code.length).toBeLessThan(400);
@@ -67,13 +67,13 @@ test("WI-8 T5 what looks wrong is said: empty, other version, other text, cut, m
   expect(why(code + code.slice(6))).toMatch(/checksum|character/u);
 });
 
-test("WI-8 no message repeats the text, which may hold a secret", () => {
+test("WI-102 no message repeats the text, which may hold a secret", () => {
   for (const text of [code.slice(0, -4), code.slice(1), code.replace("vigo1-", "vigo2-"), `${code}!`]) {
     expect(JSON.stringify(decodeBundle(text))).not.toContain(code.slice(20, 40));
   }
 });
 
-test("WI-8 T24 a text that is too long is refused by its length, before anything is made of it", () => {
+test("T24 a text that is too long is refused by its length, before anything is made of it", () => {
   expect(why(`vigo1-${"A".repeat(8_192 - 6)}`)).toContain("checksum");
   expect(why(`vigo1-${"A".repeat(8_192 - 5)}`)).toBe("It is far too long.");
   expect(why(" ".repeat(8_193))).toBe("It is far too long.");

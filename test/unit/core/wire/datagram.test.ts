@@ -90,7 +90,7 @@ test("WI-1 T16 T19 an older number is dropped, a new incarnation passes however 
   expect(whyOf(judge(fresh, new DatagramGate(), high))).toBe("taken");
 });
 
-test("WI-1 T21 one author has a budget, which grows back and is not that of others", () => {
+test("WI-10 T21 one author has a budget, which grows back and is not that of others", () => {
   const gate = new DatagramGate();
   const second = newSigner();
   const marks: HighWater = new Map([...known, [second.id, { incarnation: 1, number: 5 }]]);

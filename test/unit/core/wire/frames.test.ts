@@ -41,7 +41,7 @@ const says = (reply: NonNullable<Extract<Wire, { case: "reply" }>["value"]>["rep
   why(bytesOf({ case: "reply", value: { reply } }));
 const times = <T>(count: number, item: T): T[] => Array.from({ length: count }, () => item);
 
-test("WI-6 T23 T24 a frame that is too large is refused before a byte of it is decoded", () => {
+test("WI-101 T23 T24 a frame that is too large is refused before a byte of it is decoded", () => {
   const rows = times(800, claim(1));
   const large = bytesOf({ case: "request", value: { request: { case: "present", value: { rows, more: true } } } });
   expect(large.length).toBeGreaterThan(frameBytesMax);
@@ -58,7 +58,7 @@ test("WI-6 T23 T24 a frame that is too large is refused before a byte of it is d
   expect(asked).toBe(fit);
 });
 
-test("WI-6 T24 lists, texts and numbers have their bounds, and the last that fits is read", () => {
+test("WI-101 T24 lists, texts and numbers have their bounds, and the last that fits is read", () => {
   const ids = (count: number): string => asks({ case: "fetch", value: { ids: times(count, id), locators: [] } });
   expect([ids(256), ids(257)]).toEqual(["read", "a list of 257 items"]);
   const locators = (count: number): string =>
@@ -126,7 +126,7 @@ test("WI-6 T45 nesting without end and lengths that lie give Malformed", () => {
   expect(why(Uint8Array.of(0x12, 0x7f, 0x4a))).toBe("not a frame");
 });
 
-test("WI-9 T5 T22 a present with anything behind it is none, however it is decoded", () => {
+test("T5 T22 a present with anything behind it is none, however it is decoded", () => {
   const present = encodeFrame({ type: "request", request: { type: "present-ancestry", rows: [], more: true } });
   const status = encodeFrame({ type: "request", request: { type: "peer-view" } });
   expect([isPresenting(present), isPresenting(status)]).toEqual([true, false]);
@@ -140,7 +140,7 @@ test("WI-9 T5 T22 a present with anything behind it is none, however it is decod
   expect(isPresenting(inside)).toBe(false);
 });
 
-test("WI-11 T24 an answer larger than a frame is refused in so many words, and that fits", () => {
+test("T24 an answer larger than a frame is refused in so many words, and that fits", () => {
   const read = decodeFrame(bytesOf({ case: "say", value: { say: { case: "row", value: claim(1) } } }), toySignatures);
   if (read instanceof Malformed || read.type !== "notification" || read.message.type !== "row")
     throw new Error("a row is read");

@@ -117,7 +117,7 @@ test.each(Object.keys(codecs) as readonly (keyof Values)[])("SK-1 the bytes of a
   expect(released.encodings[name].map(read)).toEqual(values);
 });
 
-test("SK-1 the same stacks give the policy and the catalogs that they gave at a release", () => {
+test("SK-101 the same stacks give the policy and the catalogs that they gave at a release", () => {
   const live = liveStacks();
   expect(live.digest).toBe(released.tree);
   const catalogs = stacksHostnames.map((hostname) => [

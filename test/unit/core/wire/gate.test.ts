@@ -170,7 +170,7 @@ test("WI-1 T15 a kind nobody knows, and a beacon as a row or a row as a beacon, 
   expect(why(frameDatagram("row", signedBytesOf(signBeacon(beacon(1), east)), keys))).toBe("signature");
 });
 
-test("GS-28 a profile passes with the last of its parts, in any order, and not with a changed one", () => {
+test("a profile passes with the last of its parts, in any order, and not with a changed one", () => {
   const register = { genesis, origin: east.id, term: 0, incarnation: 1, seq: 1, state: "active" as const, revoked: [] };
   const files = { caCertificate: new Uint8Array(500), license: new Uint8Array(2_000), softwareVersion: "1" };
   const profile = signProfile({ ...register, ...files, addresses: { grpc: ["a:1"], api: [] }, tlsPin: "" }, east);

@@ -8,7 +8,7 @@ import { checkIn, checkInOf } from "../../../support/bench-agents.ts";
 import { Bench } from "../../../support/bench.ts";
 import { envoyOf } from "../../../support/toy-signatures.ts";
 
-test("EV-18 the receipt on record needs no verifier, and any other does", () => {
+test("the receipt on record needs no verifier, and any other does", () => {
   const bolt = new Bench("east").bolt("east");
   checkIn(bolt, "web1");
   const codec = new Codec({ acceptsKey: () => false, verify: () => false }, "test");

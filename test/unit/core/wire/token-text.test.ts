@@ -27,13 +27,13 @@ function why(of: string): string {
   return read.refusal.message;
 }
 
-test("WI-17 a token comes back from its text, also with white space in it", () => {
+test("WI-8 a token comes back from its text, also with white space in it", () => {
   expect(decodeToken(text, toySignatures)).toMatchObject({ ok: true, value: { token, endpoints } });
   expect(decodeToken(` ${text.slice(0, 30)}\n\t${text.slice(30)}\n`, toySignatures).ok).toBe(true);
   expect(text).toMatch(/^vigot1-[A-Za-z0-9_-]+$/u);
 });
 
-test("WI-17 T5 what looks wrong is said, and the text is not repeated", () => {
+test("WI-102 T5 what looks wrong is said, and the text is not repeated", () => {
   expect(why("")).toContain("empty");
   expect(why(text.replace("vigot1-", "vigo1-"))).toContain("does not begin with vigot1-");
   expect(why(text.replace("vigot1-", "vigot9-"))).toContain("another version");
@@ -44,7 +44,7 @@ test("WI-17 T5 what looks wrong is said, and the text is not repeated", () => {
   fc.assert(fc.property(fc.string({ maxLength: 200 }), (any) => why(any) !== "read"));
 });
 
-test("WI-17 T30 a token that its issuer did not sign makes no token, whatever the checksum says", () => {
+test("WI-8 T30 a token that its issuer did not sign makes no token, whatever the checksum says", () => {
   const forged = { ...token, signature: new Uint8Array(64).fill(3) };
   expect(why(encodeToken({ token: forged, endpoints }))).toContain("cannot be read");
 });

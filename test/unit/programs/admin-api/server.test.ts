@@ -152,7 +152,7 @@ test("AM-1 every route refuses the anonymous and the wrong token", async () => {
   expect(await raw(`${url}/readyz`, { method: "GET" })).toMatchObject({ status: 503 });
 });
 
-test("AM-2 AM-3 inputs are judged first; refusals keep code, sentence and next step", async () => {
+test("AM-2 inputs are judged first; refusals keep code, sentence and next step", async () => {
   const { client, asked, url } = await serve(refuseAll);
   expect(await client().ask("invite", { ttl: "soon" })).toMatchObject({
     refusal: {
@@ -176,7 +176,7 @@ test("AM-2 AM-3 inputs are judged first; refusals keep code, sentence and next s
   expect((await raw(`${url}/api/v1/spanner/init`, { method: "POST", headers: json, body })).status).toBe(400);
 });
 
-test("AM-4 the join port passes bounded frames on, unread", async () => {
+test("the join port passes bounded frames on, unread", async () => {
   const { url } = await serve(refuseAll);
   const headers = { "content-type": "application/octet-stream" };
   const post = (body: Uint8Array | string, given: Record<string, string> = headers): ReturnType<typeof raw> =>
@@ -242,7 +242,7 @@ interface Described {
   readonly responses: Readonly<Record<string, object>>;
 }
 
-test("AM-7 the OpenAPI document names every verb, with path, parameters, body, answer and the form of a refusal", async () => {
+test("the OpenAPI document names every verb, with path, parameters, body, answer and the form of a refusal", async () => {
   const { client } = await serve(refuseAll);
   const text = await client().get("/api/v1/openapi.json");
   const { openapi, paths, components } = JSON.parse(text) as {
@@ -283,7 +283,7 @@ test("AM-7 the OpenAPI document names every verb, with path, parameters, body, a
   expect(paths["/healthz"]?.["get"]).toMatchObject({ security: [], summary: expect.stringMatching(/./u) as string });
 });
 
-test("AM-2 AM-3 whatever a body, a path or a query is, it is judged, and refused in one form", async () => {
+test("AM-2 whatever a body, a path or a query is, it is judged, and refused in one form", async () => {
   const { url, asked } = await serve(refuseAll);
   const authorization = `Bearer ${token}`;
   const ask = async (method: string, path: string, type?: string, body?: string): Promise<string> => {
@@ -330,7 +330,7 @@ function tlsTo(url: string): TLSSocket {
   return connect({ host, port: Number(port), rejectUnauthorized: false }).on("error", () => undefined);
 }
 
-test("AM-9 T45 what is no request, or too much of one, is told what is wrong with it", async () => {
+test("T45 what is no request, or too much of one, is told what is wrong with it", async () => {
   const { url, asked, broken } = await serve(refuseAll);
   const json = { authorization: `Bearer ${token}`, "content-type": "application/json" };
   const post = (body: string, headers: Record<string, string> = json): ReturnType<typeof raw> =>
@@ -363,7 +363,7 @@ test("AM-9 T45 what is no request, or too much of one, is told what is wrong wit
 
 const bodyOf = (text: string): { readonly body: string } => ({ body: text.slice(text.indexOf("\r\n\r\n") + 4) });
 
-test("AM-9 what breaks is told to the log, and nothing of it to the caller", async () => {
+test("what breaks is told to the log, and nothing of it to the caller", async () => {
   const { client, broken } = await serve(() => {
     throw new Error("a secret detail");
   });
@@ -390,7 +390,7 @@ test("SV-18 T45 connections above the bound are closed unread, and places come f
   );
 });
 
-test("AM-10 T45 T54 a server closes although somebody is connected and says nothing", async () => {
+test("SV-6 T45 T54 a server closes although somebody is connected and says nothing", async () => {
   const { url } = await serve(refuseAll);
   const silent = connectPlain({ host: "127.0.0.1", port: Number(new URL(url).port) });
   silent.on("error", () => undefined);

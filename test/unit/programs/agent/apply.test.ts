@@ -155,7 +155,7 @@ test("RS-4 a dry run touches nothing and shows what would change, also below a f
   expect(pending.ids()).toEqual([]);
 });
 
-test("RS-5 a root that is not there is the error of the run", async () => {
+test("a root that is not there is the error of the run", async () => {
   const missing = join(tempFolder(), "missing");
   const { error, counts } = await applyIn(missing, [a("file")]);
   expect(error).toMatch(/^ROOT_BAD: .*mkdir -p/);
@@ -163,7 +163,7 @@ test("RS-5 a root that is not there is the error of the run", async () => {
   expect(await resultsIn("/", [a("file")])).toEqual(["error ROOT_BAD"]);
 });
 
-test("RS-5 a stopped run ends its program, skips the rest and returns", async () => {
+test("a stopped run ends its program, skips the rest and returns", async () => {
   const stop = new AbortController();
   const root = tempFolder();
   mkdirSync(join(root, "x"));
@@ -186,7 +186,7 @@ test("RS-6 a run tells of files what changed, never what they hold", async () =>
   rmSync(join(root, "key"));
 });
 
-test("RS-18 the machine fills in what only it knows, unescapes braces last, and ids go along", async () => {
+test("the machine fills in what only it knows, unescapes braces last, and ids go along", async () => {
   const root = tempFolder();
   const content = "{{ envoy.hostname }} {{envoy.os}} {{ envoy.arch }} {{{{ envoy.os }}\n";
   const catalog = [
@@ -197,7 +197,7 @@ test("RS-18 the machine fills in what only it knows, unescapes braces last, and 
   expect(readFileSync(join(root, "web-1.example"), "utf8")).toBe("web-1.example linux x64 {{ envoy.os }}\n");
 });
 
-test("RS-18 a name without a value, two resources that became one, and a broken order touch nothing", async () => {
+test("a name without a value, two resources that became one, and a broken order touch nothing", async () => {
   const root = tempFolder();
   const first = a("file", { path: "/first" });
   expect(await resultsIn(root, [first, a("file", { content: "{{ port }}" })])).toEqual(["error VARIABLE_UNKNOWN"]);

@@ -90,7 +90,7 @@ class Machine {
   }
 }
 
-test("AU-2 AU-4 AU-6 AU-14 T13 whatever a bolt puts together, the machine stays as its authors signed", async () => {
+test("AU-2 AU-4 AU-6 T13 whatever a bolt puts together, the machine stays as its authors signed", async () => {
   const machine = await Machine.holding();
   for (const [what, offer] of Object.entries(wrongOffers()))
     expect([what, await machine.after(served(offer))]).toEqual([what, "web 50"]);
@@ -121,7 +121,7 @@ test("AU-7 AU-17 after 40 changes of the list one check-in makes a machine curre
   expect(await machine.after(unsigned)).toBe("web 7");
 });
 
-test("AU-16 AU-17 a list that came after authors were off does not count as pinned", async () => {
+test("AU-16 a list that came after authors were off does not count as pinned", async () => {
   const machine = new Machine();
   savePin(machine.state, { list: firstList.hash, number: 0 });
   await machine.after(served(offerOf(held)));
@@ -132,7 +132,7 @@ test("AU-16 AU-17 a list that came after authors were off does not count as pinn
   expect(loadAuthors(machine.state.folder)).toMatchObject({ isPinned: false });
 });
 
-test("AU-12 other bytes for a signed source are not written", async () => {
+test("FI-10 other bytes for a signed source are not written", async () => {
   const machine = await Machine.holding();
   const source = { path: "files/a", digest: sha256Hex(Buffer.from("good")), size: 4 };
   const policy = policySaying("new", { ...motd, path: "/a", source });
@@ -182,7 +182,7 @@ test("AU-16 a machine with a pin takes nothing before that release, and an old p
   expect(await machine.after(served(offerOf(released(49, today))))).toBe("web 50");
 });
 
-test("AU-3 what was signed for its old name is not applied under the new one", async () => {
+test("AU-2 what was signed for its old name is not applied under the new one", async () => {
   const machine = new Machine();
   new AuthorsGate(machine.state.folder).pass(served(offerOf(held, db1)) as Served, db1, null);
   expect(await machine.after(same)).toBeNull();

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { runCatalog } from "../../../../src/programs/agent/catalog-run.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 
-test("CV-1 PO-1 a policy of a newer build touches nothing, and upgrading is advised", async () => {
+test("a policy of a newer build touches nothing, and upgrading is advised", async () => {
   const root = tempFolder();
   const machine = { root, hostname: "web1.example.com", stateFolder: root, refreshesFile: join(root, "owed") };
   const catalog = { fingerprint: "0".repeat(32), bytes: Uint8Array.of(1, 99) };

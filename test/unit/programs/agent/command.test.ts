@@ -22,7 +22,7 @@ const guards: readonly (readonly [string, Partial<CommandResource>, boolean])[] 
   ["when one guard of several says no", { onlyIf: "true", unless: "true" }, false],
   ["on refresh only, without one", { refreshOnly: true }, false],
 ];
-test.each(guards)("RS-14 a command runs %s: %j %j", async (_name, says, runs) => {
+test.each(guards)("a command runs %s: %j %j", async (_name, says, runs) => {
   const root = tempFolder();
   writeFileSync(join(root, "there"), "");
   symlinkSync("/nothing", join(root, "dangling"));
@@ -33,7 +33,7 @@ test.each(guards)("RS-14 a command runs %s: %j %j", async (_name, says, runs) =>
   expect(existsSync(join(root, "made"))).toBe(runs);
 });
 
-test("RS-14 a command runs in its folder, with an environment that holds nothing of the agent's", async () => {
+test("a command runs in its folder, with an environment that holds nothing of the agent's", async () => {
   const root = tempFolder();
   mkdirSync(join(root, "srv"));
   process.env["VIGO_TEST_SECRET"] = "hunter2";
@@ -54,7 +54,7 @@ test("RS-14 a command runs in its folder, with an environment that holds nothing
   ]);
 });
 
-test("RS-14 without a root a command begins in / and knows of none", async () => {
+test("without a root a command begins in / and knows of none", async () => {
   const out = join(tempFolder(), "out");
   await resultsIn(null, [a("command", { run: `{ pwd; env; } > ${out}` })]);
   expect(readFileSync(out, "utf8")).toMatch(/^\/\n/);
@@ -69,16 +69,16 @@ test.each([
     "printf 'a\\033[31m\\000b'; exit 1",
     "COMMAND_FAILED: The command ended with code 1 and said: a\\u001b[31m\\u0000b. ",
   ],
-])("RS-14 how %j ended is told, harmless to show", async (run, told) => {
+])("how %j ended is told, harmless to show", async (run, told) => {
   expect((await outcomeIn(tempFolder(), a("command", { run })))?.detail).toContain(told);
 });
 
-test("RS-14 a folder that is not there fails the command before it runs", async () => {
+test("a folder that is not there fails the command before it runs", async () => {
   expect(await resultsIn(tempFolder(), [a("command", { cwd: "/missing" })])).toEqual(["failed NO_FOLDER"]);
   expect(await resultsIn(tempFolder(), [a("command", { cwd: "/../" })])).toEqual(["failed PATH_BAD"]);
 });
 
-test("RS-14 T52 of endless output the end is kept, and the rest is not held", async () => {
+test("T52 of endless output the end is kept, and the rest is not held", async () => {
   const run = createProgramRunner(null);
   const ended = await run(["/bin/sh", "-c", "seq 1 200000; exit 1"], { timeoutS: 60 });
   if (ended.type !== "exit") throw new Error(`it ended by ${ended.type}`);
@@ -103,7 +103,7 @@ test("RS-14 a guard whose time is up fails the resource, and the command is not 
   expect(existsSync(join(root, "made"))).toBe(false);
 });
 
-test("RS-14 what a command leaves in the background goes on, and is not waited for", async () => {
+test("what a command leaves in the background goes on, and is not waited for", async () => {
   const root = tempFolder();
   expect(await resultsIn(root, [a("command", { run: "sleep 600 & echo $! > pid" })])).toEqual(["changed"]);
   const pid = Number(readFileSync(join(root, "pid"), "utf8"));
@@ -135,7 +135,7 @@ async function until(holds: () => boolean): Promise<void> {
   while (!holds()) await new Promise((resolve) => setTimeout(resolve, 5));
 }
 
-test("RS-14 commands have the home of their user also where nobody has told the agent, as under systemd", async () => {
+test("commands have the home of their user also where nobody has told the agent, as under systemd", async () => {
   vi.stubEnv("HOME", undefined);
   onTestFinished(() => void vi.unstubAllEnvs());
   const command = a("command", { run: `test "$HOME" = "${userInfo().homedir}"` });

@@ -19,7 +19,7 @@ const wait: AgentReply = {
 };
 const removed: AgentReply = { type: "refused", refusal: { code: "ENVOY_REMOVED", message: "It was taken\nout." } };
 
-test("AG-13 status says since when the agent is served, or why not, and whether it runs", () => {
+test("status says since when the agent is served, or why not, and whether it runs", () => {
   const state = new StateDir(join(tempFolder(), "state"), () => undefined);
   const said = (): string => statusText(state, "table");
   expect(said()).toMatch(/^agent: +does not run\ncontact: +-\n/mu);
@@ -46,7 +46,7 @@ test("AG-13 status says since when the agent is served, or why not, and whether 
   expect(said()).toMatch(/^agent: +does not run\n/mu);
 });
 
-test("AG-13 T52 a note that cannot be written or read ends nothing", () => {
+test("T52 a note that cannot be written or read ends nothing", () => {
   const state = new StateDir(join(tempFolder(), "state"), () => undefined);
   state.lock()();
   writeFileSync(join(state.folder, "contact"), "yesterday");
@@ -58,7 +58,7 @@ test("AG-13 T52 a note that cannot be written or read ends nothing", () => {
   notes.onNoAnswer(home, "east:1530 does not answer");
 });
 
-test("AG-15 the status of an agent is as its schema says, before anything happened and after", () => {
+test("CL-17 the status of an agent is as its schema says, before anything happened and after", () => {
   const state = new StateDir(join(tempFolder(), "state"), () => undefined);
   expect(readAgentStatus(statusText(state, "json"))).toMatchObject({ state: "not enrolled", contact: null });
   const release = state.lock();

@@ -48,7 +48,7 @@ test.each<[string, Says, string]>([
     { path: "/etc/ssh/ssh_config", line: "Host a", continued: true, ...absent },
     "Host b\n",
   ],
-])("RS-91 a setting is taken whole: %j %j", async (before, says, wanted) => {
+])("RS-24 a setting is taken whole: %j %j", async (before, says, wanted) => {
   expect(await after(before, says)).toBe(wanted);
 });
 
@@ -70,7 +70,7 @@ test.each<[string, Says, string]>([
   ["#Exec=old \\\nUser=x\n", { ...unit, replaces: "#Exec" }, "Exec=new\nUser=x\n"],
   ["Exec=x \\\n  -a \\\n  -b\n", { line: "  -a \\", ...absent }, "Exec=x \\\n  -b\n"],
   ["ip = 1\n  2\n  3\n", { path: jail.path, line: "  2", ...absent }, "ip = 1\n  3\n"],
-])("RS-91 one line is meant: %j %j", async (before, says, wanted) => {
+])("RS-24 one line is meant: %j %j", async (before, says, wanted) => {
   expect(await after(before, says)).toBe(wanted);
 });
 
@@ -88,10 +88,10 @@ test.each<[string, Says]>([
   ["a=C:\\\nb=1\n", other],
   ["Exec=x \\\n  -a \\\n  -b\n", { line: "  -a 1", replaces: "  -a" }],
   ["Exec=x \\\n  -a\nUser=x\n", { line: "  -a", ...absent }],
-])("RS-91 it is unclear, and nothing is changed: %j %j", async (before, says) => {
+])("RS-24 it is unclear, and nothing is changed: %j %j", async (before, says) => {
   expect(await after(before, says)).toBe("failed LINE_UNCLEAR");
 });
 
-test("RS-91 a policy may write the rest of a setting line by line", async () => {
+test("RS-24 a policy may write the rest of a setting line by line", async () => {
   expect(await after("ip = 1\n  2\n", jail, { path: jail.path, line: "  8", after: "ip" })).toBe("ip = 9\n  8\n");
 });

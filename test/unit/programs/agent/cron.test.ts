@@ -8,7 +8,7 @@ import { tempFolder } from "../../../support/temp-folder.ts";
 
 const job = a("cron", { name: "clean-up", schedule: "*/5 0-6 * JAN mon", user: "nobody", command: "find /tmp -x %" });
 
-test("RS-17 a job is a file that cron reads: one line, a mode that is not too wide, a name without dots", async () => {
+test("a job is a file that cron reads: one line, a mode that is not too wide, a name without dots", async () => {
   const root = tempFolder();
   expect(await resultsIn(root, [job])).toEqual(["changed"]);
   const path = join(root, "etc/cron.d/vigo-clean-up");
@@ -20,14 +20,11 @@ test("RS-17 a job is a file that cron reads: one line, a mode that is not too wi
   expect(await resultsIn(root, [job])).toEqual(["ok"]);
 });
 
-test.each(["0,30-59/5 0-23 1,31 feb-DEC 0-7", "@reboot", "* * * * SUN,mon-5"])(
-  "RS-17 cron reads %j",
-  async (schedule) => {
-    expect(await resultsIn(tempFolder(), [{ ...job, schedule }])).toEqual(["changed"]);
-  },
-);
+test.each(["0,30-59/5 0-23 1,31 feb-DEC 0-7", "@reboot", "* * * * SUN,mon-5"])("cron reads %j", async (schedule) => {
+  expect(await resultsIn(tempFolder(), [{ ...job, schedule }])).toEqual(["changed"]);
+});
 
-test("RS-17 a job that changed is told, one edited by hand is put back, an absent one goes", async () => {
+test("a job that changed is told, one edited by hand is put back, an absent one goes", async () => {
   const root = tempFolder();
   const dry = await outcomeIn(root, job, { dryRun: true });
   expect(dry?.detail).toContain("\n*/5 0-6 * JAN mon nobody find /tmp -x %");
@@ -66,20 +63,20 @@ const bad: readonly Partial<CronResource>[] = [
   { command: "a\nb" },
   { command: "" },
 ];
-test.each(bad)("RS-17 a job with %j is refused", async (says) => {
+test.each(bad)("a job with %j is refused", async (says) => {
   const root = tempFolder();
   expect(await resultsIn(root, [{ ...job, ...says }])).toEqual(["failed CRON_BAD"]);
   expect(readdirSync(root)).toEqual([]);
 });
 
-test("RS-17 a command that is too long for cron is refused", async () => {
+test("a command that is too long for cron is refused", async () => {
   expect(await resultsIn(tempFolder(), [{ ...job, command: "x".repeat(998) }])).toEqual(["changed"]);
   expect((await resultsIn(tempFolder(), [{ ...job, command: "x".repeat(999) }]))[0]).toMatch(/^failed/u);
 });
 
 const hasCron = process.geteuid?.() === 0 && existsSync("/etc/cron.d");
 if (!hasCron) process.stderr.write("\n*** SKIPPED: no /etc/cron.d, or not root; users of jobs were NOT tested ***\n\n");
-test.skipIf(!hasCron)("RS-17 a user given by number gets the name that cron looks for, or is refused", async () => {
+test.skipIf(!hasCron)("a user given by number gets the name that cron looks for, or is refused", async () => {
   const dry = { dryRun: true } as const;
   const named = { ...job, name: "vigo-test" };
   for (const user of ["0", "root"]) {

@@ -49,7 +49,7 @@ async function reportOf(jobs: DryRunJobs, resources: readonly Resource[]): Promi
   return report;
 }
 
-test("DY-10 a guard that hangs is ended, and the rest is unknown", async () => {
+test("a guard that hangs is ended, and the rest is unknown", async () => {
   const report = await reportOf(jobsIn(tempFolder(), { machineMs: 100 }), [
     a("command", { unless: "sleep 600" }),
     a("file"),
@@ -58,13 +58,13 @@ test("DY-10 a guard that hangs is ended, and the rest is unknown", async () => {
   expect(report?.error).toMatch(/^DRY_RUN_CUT: .* at command command;/u);
 });
 
-test("DY-10 beside a run that goes on, the agent says that it is busy", async () => {
+test("beside a run that goes on, the agent says that it is busy", async () => {
   const jobs = jobsIn(tempFolder(), { turnMs: 1 });
   void jobs.inTurn(() => new Promise(() => undefined));
   expect(await reportOf(jobs, [a("file")])).toBeNull();
 });
 
-test("DY-11 of many changes all are counted, and the failure at their end is named", async () => {
+test("of many changes all are counted, and the failure at their end is named", async () => {
   const files = Array.from({ length: 400 }, (_, at) => a("file", { path: `/${at}`, content: "ü".repeat(300) }));
   const report = await reportOf(jobsIn(tempFolder()), [...files, a("package")]);
   expect(report?.counts).toMatchObject({ changed: 400, failed: 1 });

@@ -27,7 +27,7 @@ if (!isRoot) process.stderr.write("\n*** SKIPPED: not root, owners of files were
 
 const modeOf = (path: string): number => statSync(path).mode & 0o7777;
 
-test("RS-10 a file keeps the mode that is not given, and is not written when it is as it should be", async () => {
+test("a file keeps the mode that is not given, and is not written when it is as it should be", async () => {
   const root = tempFolder();
   const path = join(root, "file");
   writeFileSync(path, "old");
@@ -39,7 +39,7 @@ test("RS-10 a file keeps the mode that is not given, and is not written when it 
   expect(statSync(path).mtimeMs).toBe(1_000);
 });
 
-test("RS-10 a file is removed when it is to be absent, and nothing is left beside it", async () => {
+test("a file is removed when it is to be absent, and nothing is left beside it", async () => {
   const root = tempFolder();
   const gone = a("file", { ensure: "absent" });
   expect(await resultsIn(root, [a("file"), gone].slice(0, 1))).toEqual(["changed"]);
@@ -69,17 +69,14 @@ test("RS-28 a file with a check replaces the old one only when the command accep
   expect(await resultsIn(root, [named("false %s", "good")])).toEqual(["ok"]);
 });
 
-test.each(["pay$$", "a$&b", "a$`b", "a$'b"])(
-  "RS-89 a check gets the path of the new file in the folder %s",
-  async (name) => {
-    const root = tempFolder();
-    mkdirSync(join(root, name));
-    const file = a("file", { path: `/${name}/app.conf`, content: "good", check: "grep -q good %s" });
-    expect(await resultsIn(root, [file])).toEqual(["changed"]);
-  },
-);
+test.each(["pay$$", "a$&b", "a$`b", "a$'b"])("a check gets the path of the new file in the folder %s", async (name) => {
+  const root = tempFolder();
+  mkdirSync(join(root, name));
+  const file = a("file", { path: `/${name}/app.conf`, content: "good", check: "grep -q good %s" });
+  expect(await resultsIn(root, [file])).toEqual(["changed"]);
+});
 
-test("RS-28 RS-4 a dry run says who has to accept the file, and asks nobody", async () => {
+test("RS-4 a dry run says who has to accept the file, and asks nobody", async () => {
   const root = tempFolder();
   const check = `touch ${join(root, "asked")}; test -e %s`;
   const told = await outcomeIn(root, a("file", { content: "new\n", check }), { dryRun: true });
@@ -88,7 +85,7 @@ test("RS-28 RS-4 a dry run says who has to accept the file, and asks nobody", as
   expect(readdirSync(root)).toEqual([]);
 });
 
-test("RS-10 a file with a second name is written under the one name only", async () => {
+test("a file with a second name is written under the one name only", async () => {
   const root = tempFolder();
   writeFileSync(join(root, "other"), "precious", { mode: 0o600 });
   linkSync(join(root, "other"), join(root, "file"));
@@ -97,7 +94,7 @@ test("RS-10 a file with a second name is written under the one name only", async
   expect(modeOf(join(root, "file"))).toBe(0o644);
 });
 
-test("RS-10 contents that are no text, and large ones, are compared byte by byte", async () => {
+test("contents that are no text, and large ones, are compared byte by byte", async () => {
   const root = tempFolder();
   writeFileSync(join(root, "file"), Buffer.from([0, 255, 1]));
   const told = await outcomeIn(root, a("file", { content: "text" }), { dryRun: true });
@@ -108,7 +105,7 @@ test("RS-10 contents that are no text, and large ones, are compared byte by byte
   expect(readFileSync(join(root, "file"), "utf8")).toBe(content);
 });
 
-test.skipIf(!isRoot)("RS-19 owners are given by name or number, kept when not given, and told", async () => {
+test.skipIf(!isRoot)("owners are given by name or number, kept when not given, and told", async () => {
   const root = tempFolder();
   const path = join(root, "file");
   const told = await outcomeIn(root, a("file", { owner: "nobody", group: "1234", mode: "6755" }));
@@ -139,7 +136,7 @@ test.each([
 });
 
 test.skipIf(!isRoot)(
-  "RS-19 RS-1 an ordinary user is refused what only root may give, and what it may give stays",
+  "RS-19 an ordinary user is refused what only root may give, and what it may give stays",
   async () => {
     const root = tempFolder();
     writeFileSync(join(root, "of-root"), "old");
@@ -187,7 +184,7 @@ test("RS-11 a folder gets its mode, keeps what is in it, and is removed only whe
   expect(readdirSync(root)).toEqual([]);
 });
 
-test("RS-12 a link is made, led elsewhere and removed; what it leads to is not touched", async () => {
+test("a link is made, led elsewhere and removed; what it leads to is not touched", async () => {
   const root = tempFolder();
   mkdirSync(join(root, "deep/er"), { recursive: true });
   const link = (target: string) => a("symlink", { path: "/deep/er/link", target });
@@ -201,7 +198,7 @@ test("RS-12 a link is made, led elsewhere and removed; what it leads to is not t
 });
 
 test.each(["../../file", "/../file", "a/../../../file", "", "a\0b"])(
-  "RS-12 T42 in a root the target %j is refused",
+  "RS-7 T42 in a root the target %j is refused",
   async (target) => {
     const root = tempFolder();
     const told = await outcomeIn(root, a("symlink", { target }));

@@ -13,7 +13,7 @@ const file = (path: string, says = {}): Resource => a("file", { path, ...says })
 const gone = { ensure: "absent" } as const;
 const idsOf = (resources: readonly Resource[]): string[] => foldersFirst(resources).map(resourceId);
 
-test("RS-29 whatever the order, folders are made before what lies in them and removed after it", async () => {
+test("whatever the order, folders are made before what lies in them and removed after it", async () => {
   const root = tempFolder();
   const catalog = [
     a("command", { run: "ls page", cwd: "/srv/current", dependsOn: ["file /srv/current/page"] }),
@@ -35,7 +35,7 @@ test("RS-29 whatever the order, folders are made before what lies in them and re
   expect(readdirSync(join(root, "srv")).sort()).toEqual(["current", "releases"]);
 });
 
-test("RS-29 all else stays in its order, and relations count more than folders", () => {
+test("all else stays in its order, and relations count more than folders", () => {
   const right = [folder("/a"), file("/a/x"), a("package", { name: "p" }), folder("/b"), file("/b/x")];
   expect(foldersFirst(right)).toEqual(right);
   const late = [a("package", { name: "p" }), file("/b/x"), a("service", { name: "s" }), folder("/b")];
@@ -48,7 +48,7 @@ test("RS-29 all else stays in its order, and relations count more than folders",
   expect(idsOf(links).sort()).toEqual(["symlink /x", "symlink /y"]);
 });
 
-test("RS-30 a directory is made with the missing ones above it, which others can enter and not write", async () => {
+test("a directory is made with the missing ones above it, which others can enter and not write", async () => {
   const root = tempFolder();
   const deep = a("directory", { path: "/srv/shop/conf", mode: "0700" });
   const said = "new folder, mode 0700, and /srv, /srv/shop above it";
@@ -62,7 +62,7 @@ test("RS-30 a directory is made with the missing ones above it, which others can
   expect(await resultsIn(root, catalog)).toEqual(["changed", "changed"]);
 });
 
-test("RS-30 a folder that another resource is to make is not made along", async () => {
+test("a folder that another resource is to make is not made along", async () => {
   const missing = "failed NO_FOLDER";
   const deep = folder("/srv/shop/conf");
   const owned = folder("/srv/shop", { owner: "no-such-user" });
@@ -72,7 +72,7 @@ test("RS-30 a folder that another resource is to make is not made along", async 
   expect(await resultsIn(tempFolder(), [clone, deep])).toEqual(["failed COMMAND_FAILED", missing]);
 });
 
-test.skipIf(!isRoot)("RS-30 in a folder that belongs to others nothing is made along", async () => {
+test.skipIf(!isRoot)("in a folder that belongs to others nothing is made along", async () => {
   const root = tempFolder();
   chmodSync(root, 0o755);
   mkdirSync(join(root, "home"));
@@ -82,7 +82,7 @@ test.skipIf(!isRoot)("RS-30 in a folder that belongs to others nothing is made a
   expect(readdirSync(join(root, "home"))).toEqual([]);
 });
 
-test("RS-30 of a missing way the first folder that is missing is named", async () => {
+test("of a missing way the first folder that is missing is named", async () => {
   const root = tempFolder();
   mkdirSync(join(root, "etc"));
   for (const resource of [file("/etc/nginx/conf.d/x"), a("line", { path: "/etc/nginx/conf.d/x" })]) {

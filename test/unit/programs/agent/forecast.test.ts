@@ -49,7 +49,7 @@ test.each<Case>([
   ],
   ["an owner to come", [first("true"), a("file", { owner: "no-such-user" })], "changed, unknown"],
   ["what nothing mends", [first("true"), a("package")], "changed, failed PACKAGE_IN_ROOT"],
-])("DY-2 %s", holds);
+])("%s", holds);
 
 test.each<Case>([
   ["a guard on a new file", [a("file"), a("command", { onlyIf: 'test -f "$VIGO_ROOT/file"' })], "changed, unknown"],
@@ -59,15 +59,15 @@ test.each<Case>([
   ["a refresh", [a("file", { notify }), reload], "changed, changed"],
   ["no refresh", [first("true"), reload], "changed, ok"],
   ["perhaps a refresh", [first("echo line > file"), a("line", { notify }), reload], "changed, unknown, unknown"],
-])("DY-3 %s", holds);
+])("%s", holds);
 
-test("DY-2 what is unknown names the cause, and shows what it can", async () => {
+test("what is unknown names the cause, and shows what it can", async () => {
   const catalog = [first("mkdir a"), a("file", { path: "/a/b", content: "new\n" })];
   const { outcomes } = await applyIn(tempFolder(), catalog, { dryRun: true });
   expect(outcomes[1]?.detail).toMatch(/^command first comes first and may make \/a\n.*: new file.*\+new$/su);
 });
 
-test.skipIf(!hasApt)("DY-4 packages are seen together, and what they bring is not guessed", async () => {
+test.skipIf(!hasApt)("packages are seen together, and what they bring is not guessed", async () => {
   const machine = new AptMachine({ "lib 1": "", "shop 1": "Depends: lib", "rival 1": "Conflicts: shop" });
   const packages = ["shop", "lib", "rival", "later"].map((name) => a("package", { name }));
   const told = await machine.apply(
@@ -79,7 +79,7 @@ test.skipIf(!hasApt)("DY-4 packages are seen together, and what they bring is no
 });
 
 test.skipIf(process.geteuid?.() !== 0 || !existsSync("/etc/skel/.profile"))(
-  "DY-2 a new user owns what follows, and its home is not taken for empty",
+  "a new user owns what follows, and its home is not taken for empty",
   async () => {
     const name = "vigo-foreseen";
     const home = join(tempFolder(), "home");
@@ -89,7 +89,7 @@ test.skipIf(process.geteuid?.() !== 0 || !existsSync("/etc/skel/.profile"))(
   },
 );
 
-test("DY-12 a job that the policy drops is named with the time that it has left", async () => {
+test("a job that the policy drops is named with the time that it has left", async () => {
   const root = tempFolder();
   const stateFolder = tempFolder();
   await applyIn(root, [a("cron")], { stateFolder });

@@ -123,7 +123,7 @@ test.skipIf(!canMount)(
 );
 
 test.skipIf(!canMount).each([10, 300])(
-  "RS-55 what frees a full disk is done, and a refresh with a name of %i stays owed",
+  "RS-3 what frees a full disk is done, and a refresh with a name of %i stays owed",
   async (length) => {
     const disk = smallDisk("1m");
     fill(disk.path);

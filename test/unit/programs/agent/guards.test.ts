@@ -48,7 +48,7 @@ test.each([
   ["./db | cat; seq 20000", "GUARD_FAILED"],
   ["sh -c 'kill -TERM $$'", "GUARD_FAILED"],
   ["! sh -c 'kill -KILL $$'", "GUARD_FAILED"],
-])("RS-14 the guard %j gives no answer, and nothing is run: %s", async (guard, code) => {
+])("the guard %j gives no answer, and nothing is run: %s", async (guard, code) => {
   const root = rootWithData();
   const both = [a("command", { name: "a", unless: guard }), a("command", { name: "b", onlyIf: guard })];
   const failures = [`failed ${code}`, `failed ${code}`];
@@ -57,7 +57,7 @@ test.each([
   expect(readdirSync(root)).toEqual(["db"]);
 });
 
-test("RS-14 where sh is bash, its words are answers", async () => {
+test("where sh is bash, its words are answers", async () => {
   const all = ofBash.map((unless) => a("command", { name: unless, unless }));
   expect(await resultsIn(rootWithData(), all, withShell("bash"))).toEqual(ofBash.map(() => "ok"));
 });
@@ -82,12 +82,12 @@ test.each([
   ["case source in\nsource) true;; esac", "ok"],
   ["grep -q x <<END\n[[ x ]]\nEND", "ok"],
   [`HOSTNAME=a; [ "$HOSTNAME" = "\${UNSET:-a}" ]`, "ok"],
-])("RS-14 the guard %j is an answer: %s", async (unless, result) => {
+])("the guard %j is an answer: %s", async (unless, result) => {
   const outcome = await outcomeIn(rootWithData(), a("command", { unless }), withShell("dash"));
   expect(outcome).toEqual(result === "ok" ? null : { id: "command command", result, detail: "ran" });
 });
 
-test.each([true, false])("RS-14 a program that is not found is told, and counts as no; dry: %s", async (dryRun) => {
+test.each([true, false])("a program that is not found is told, and counts as no; dry: %s", async (dryRun) => {
   const catalog = [
     a("command", { name: "typo", onlyIf: "gerp -q data db" }),
     a("command", { name: "silent", onlyIf: "gerp -q data db 2>/dev/null", dependsOn: ["command typo"] }),
@@ -101,12 +101,12 @@ test.each([true, false])("RS-14 a program that is not found is told, and counts 
   ]);
 });
 
-test("RS-14 a command that is not run for want of that program is counted as ok", async () => {
+test("a command that is not run for want of that program is counted as ok", async () => {
   const { counts, outcomes } = await applyIn(tempFolder(), [a("command", { onlyIf: "gerp" })]);
   expect([counts, outcomes.length]).toEqual([{ ok: 1, changed: 0, failed: 0, skipped: 0 }, 1]);
 });
 
-test("RS-14 a program that may not be executed counts as no where the command makes it executable", async () => {
+test("a program that may not be executed counts as no where the command makes it executable", async () => {
   const root = tempFolder();
   writeFileSync(join(root, "tool"), "#!/bin/sh\n");
   const other = a("command", { name: "other", run: "chmod +x toolbox", unless: "./tool --version" });
@@ -134,7 +134,7 @@ test.each<[string, readonly Resource[], string]>([
     [key, { ...broken, notify: ["command build"] }, a("command", { name: "build", refreshOnly: true, notify })],
     "file /missing/cert failed",
   ],
-])("RS-3 a refresh stays owed while a resource that notifies it %s", async (_name, others, why) => {
+])("RS-101 a refresh stays owed while a resource that notifies it %s", async (_name, others, why) => {
   const root = tempFolder();
   const refreshes = refreshesInMemory();
   for (const dryRun of [true, false, true, false]) {
@@ -147,7 +147,7 @@ test.each<[string, readonly Resource[], string]>([
   expect(readFileSync(join(root, "restarts"), "utf8")).toBe("\n");
 });
 
-test("RS-3 a failure keeps nothing back that is not owed, or that runs by its guards", async () => {
+test("RS-101 a failure keeps nothing back that is not owed, or that runs by its guards", async () => {
   const always = a("command", { name: "always" });
   const catalog = [{ ...broken, notify: [...notify, "command always"] }, restart, always];
   expect(await resultsIn(tempFolder(), catalog)).toEqual(["failed NO_FOLDER", "ok", "changed"]);

@@ -13,7 +13,7 @@ function rootWithFile(): string {
   return root;
 }
 
-test("RS-70 a folder is walked to once while it is held", () => {
+test("a folder is walked to once while it is held", () => {
   const root = rootWithFile();
   const tree = FileTree.open(root, null);
   const read = (): string => tree.within("/old/a", (at) => readFileSync(at.systemPath("a"), "utf8"));
@@ -25,7 +25,7 @@ test("RS-70 a folder is walked to once while it is held", () => {
   expect(read).toThrow(MissingFolder);
 });
 
-test("RS-70 a change goes where its path leads by then", async () => {
+test("a change goes where its path leads by then", async () => {
   const root = rootWithFile();
   mkdirSync(join(root, "new"));
   symlinkSync("old", join(root, "current"));
@@ -38,7 +38,7 @@ test.each([
   ["ok", "ä", [0xc3, 0xa4]],
   ["changed", "ab", [0x61, 0x63]],
   ["changed", "\ufffd", [0xf0, 0x90, 0x80]],
-])("RS-10 a file of the wanted length is compared byte for byte: %s for %s", async (result, content, bytes) => {
+])("a file of the wanted length is compared byte for byte: %s for %s", async (result, content, bytes) => {
   const root = tempFolder();
   writeFileSync(join(root, "file"), Buffer.from(bytes));
   expect(await resultsIn(root, [a("file", { content })], { stateFolder: tempFolder() })).toEqual([result]);

@@ -15,7 +15,7 @@ const job = (name: string): Resource => a("cron", { name });
 const jobsIn = (root: string): string[] => readdirSync(join(root, "etc/cron.d")).sort();
 const at = (minutes: number, boot = "first"): object => ({ uptime: () => ({ boot, ms: minutes * 60_000 }) });
 
-test("RS-63 a job goes after an hour that the machine has run, which begins anew when it was back", async () => {
+test("a job goes after an hour that the machine has run, which begins anew when it was back", async () => {
   const root = tempFolder();
   const stateFolder = tempFolder();
   const apply = (resources: Resource[], when: object): Promise<string[]> =>
@@ -30,7 +30,7 @@ test("RS-63 a job goes after an hour that the machine has run, which begins anew
   expect([jobsIn(root), readdirSync(stateFolder)]).toEqual([[], []]);
 });
 
-test("RS-64 jobs of older agents, files of others and what another resource keeps stay", async () => {
+test("jobs of older agents, files of others and what another resource keeps stay", async () => {
   const root = tempFolder();
   const stateFolder = tempFolder();
   await applyIn(root, ["old", "adopted"].map(job));
@@ -42,7 +42,7 @@ test("RS-64 jobs of older agents, files of others and what another resource keep
   expect(jobsIn(root)).toEqual(["vigo-kept", "vigo-old", "vigo-replaced"]);
 });
 
-test("RS-64 the jobs of a machine that gets no policy any more go too", async () => {
+test("the jobs of a machine that gets no policy any more go too", async () => {
   const root = tempFolder();
   const state = enrolledState(join(tempFolder(), "state"));
   await applyIn(root, [job("a")], { stateFolder: state.folder });

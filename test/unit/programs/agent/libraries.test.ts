@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { build } from "esbuild";
 import { expect, test } from "vitest";
 
-test("AG-24 an ordinary run loads few libraries", async () => {
+test("an ordinary run loads few libraries", async () => {
   const entryPoints = ["src/programs/agent/main.ts", "transports/grpc/agent-connections.ts"];
   const { metafile } = await build({
     absWorkingDir: join(import.meta.dirname, "../../../.."),

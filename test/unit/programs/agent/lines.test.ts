@@ -52,7 +52,7 @@ const words: readonly (readonly [string, string, ...string[]])[] = [
   ["server-", "server-1", "server 1"],
   ["10.0.0.", "10.0.0.12 web", "10.0.10.1 web"],
 ];
-test.each(words)("RS-23 what is replaced ends where a word ends: %j means %j", async (replaces, meant, ...others) => {
+test.each(words)("what is replaced ends where a word ends: %j means %j", async (replaces, meant, ...others) => {
   const root = tempFolder();
   const path = join(root, "file");
   for (const end of ["\n", "\r\n"]) {
@@ -82,7 +82,7 @@ test.each([
   expect(await resultsIn(root, [others, resource])).toEqual(["changed", before.includes("p=1") ? "ok" : "changed"]);
 });
 
-test("RS-13 a file that is not there is made for its line; no line, and huge files, are refused", async () => {
+test("a file that is not there is made for its line; no line, and huge files, are refused", async () => {
   const root = tempFolder();
   expect(await resultsIn(root, [a("line", { line: "a" })])).toEqual(["changed"]);
   expect(readFileSync(join(root, "file"), "utf8")).toBe("a\n");
@@ -127,7 +127,7 @@ const places: readonly (readonly [string, Partial<LineResource>, string, string]
   ["behind a byte order mark", { line: "x", before: "a" }, "\u00ef\u00bb\u00bfa\n", "\u00ef\u00bb\u00bfx\na\n"],
   ["with the end of its neighbour", { line: "x", after: "b" }, "a\nb\r\nc\n", "a\nb\r\nx\r\nc\n"],
 ];
-test.each(places)("RS-32 a line with a place goes %s", async (_name, says, before, after) => {
+test.each(places)("a line with a place goes %s", async (_name, says, before, after) => {
   const root = tempFolder();
   writeFileSync(join(root, "file"), before, "latin1");
   const resource = a("line", says);
@@ -136,7 +136,7 @@ test.each(places)("RS-32 a line with a place goes %s", async (_name, says, befor
   expect(await resultsIn(root, [resource])).toEqual(["ok"]);
 });
 
-test("RS-32 without the line that it comes after, a line is refused and the file stays", async () => {
+test("without the line that it comes after, a line is refused and the file stays", async () => {
   const root = tempFolder();
   writeFileSync(join(root, "file"), ini);
   const resource = a("line", { line: "x", after: "[three]" });
@@ -145,20 +145,17 @@ test("RS-32 without the line that it comes after, a line is refused and the file
   expect(await resultsIn(root, [a("line", { line: "[three]" }), resource])).toEqual(["changed", "changed"]);
 });
 
-test.each([{ after: "auth" }, { before: "auth" }])(
-  "RS-32 lines with one place, %j, keep their order",
-  async (place) => {
-    const root = tempFolder();
-    writeFileSync(join(root, "file"), "auth 0\nend\n");
-    const catalog = ["auth 1", "auth 2", "auth 3"].map((line) => a("line", { line, ...place }));
-    expect(await resultsIn(root, catalog)).toEqual(["changed", "changed", "changed"]);
-    const added = "auth 1\nauth 2\nauth 3\n";
-    expect(readFileSync(join(root, "file"), "utf8")).toBe(
-      "after" in place ? `auth 0\n${added}end\n` : `${added}auth 0\nend\n`,
-    );
-    expect(await resultsIn(root, catalog)).toEqual(["ok", "ok", "ok"]);
-  },
-);
+test.each([{ after: "auth" }, { before: "auth" }])("lines with one place, %j, keep their order", async (place) => {
+  const root = tempFolder();
+  writeFileSync(join(root, "file"), "auth 0\nend\n");
+  const catalog = ["auth 1", "auth 2", "auth 3"].map((line) => a("line", { line, ...place }));
+  expect(await resultsIn(root, catalog)).toEqual(["changed", "changed", "changed"]);
+  const added = "auth 1\nauth 2\nauth 3\n";
+  expect(readFileSync(join(root, "file"), "utf8")).toBe(
+    "after" in place ? `auth 0\n${added}end\n` : `${added}auth 0\nend\n`,
+  );
+  expect(await resultsIn(root, catalog)).toEqual(["ok", "ok", "ok"]);
+});
 
 const sshd = "/etc/ssh/sshd_config";
 const match = "Match Group sftp\n  ForceCommand internal-sftp\n";
@@ -178,7 +175,7 @@ const ends: readonly (readonly [string, string, Partial<LineResource>, string, s
   ["below the block of all hosts", "/etc/ssh/ssh_config", { line: "x" }, "Host b\nHost *\n", "Host b\nHost *\nx\n"],
   ["to the end elsewhere", "/etc/other", no, match, `${match}${no.line}\n`],
 ];
-test.each(ends)("RS-33 a line without a place goes %s", async (_name, path, says, before, after) => {
+test.each(ends)("a line without a place goes %s", async (_name, path, says, before, after) => {
   const root = tempFolder();
   mkdirSync(join(root, dirname(path)), { recursive: true });
   writeFileSync(join(root, path), before);
@@ -188,7 +185,7 @@ test.each(ends)("RS-33 a line without a place goes %s", async (_name, path, says
   if (after !== null) expect(await resultsIn(root, [resource])).toEqual(["ok"]);
 });
 
-test("RS-33 what a policy writes below a Match line of its own stays below it", async () => {
+test("what a policy writes below a Match line of its own stays below it", async () => {
   const root = tempFolder();
   mkdirSync(join(root, "etc/ssh"), { recursive: true });
   writeFileSync(join(root, sshd), "Port 22\n");
@@ -229,7 +226,7 @@ test.each<readonly [Partial<LineResource>, string, string]>([
   [inSection, "[ab]\r\np=1", "[ab]\r\np=1\r\n[a]\r\np=2"],
   [{ ...inSection, ensure: "absent" }, "p=0\n[a]\np=1\n[b]\np=1\n", "p=0\n[a]\n[b]\np=1\n"],
   [{ line: " X no", section: "Match User b" }, "match user b\nMatch User B\n", "match user b\n X no\nMatch User B\n"],
-])("RS-48 a line %j keeps to its section of %j", expectSettled);
+])("a line %j keeps to its section of %j", expectSettled);
 
 test.each<readonly [Partial<LineResource>, string, string]>([
   [{ line: "p = 2" }, "[a]\n;p = 1\nx\n[b]\n", "[a]\n;p = 1\nx\np = 2\n[b]\n"],
@@ -237,9 +234,9 @@ test.each<readonly [Partial<LineResource>, string, string]>([
   [{ path: "/etc/my.cnf", line: "port=1" }, "[mysqld]\n[mysqldump]\n", "[mysqld]\nport=1\n[mysqldump]\n"],
   [{ path: "/etc/my.cnf", line: "quick" }, "[mysqld]\n[mysqldump]\n", "[mysqld]\n[mysqldump]\nquick\n"],
   [{ path: "/etc/ssh/sshd_config", line: "UseDNS no", replaces: "UseDNS" }, "usedns yes\n", "UseDNS no\n"],
-])("RS-49 a line %j without a place goes where it holds in %j", expectSettled);
+])("a line %j without a place goes where it holds in %j", expectSettled);
 
-test("RS-85 a line that begins a section stands in none", async () => {
+test("a line that begins a section stands in none", async () => {
   const headings = [
     a("line", { line: "[a]", section: "a" }),
     a("line", { line: "Match all", section: "Match User b" }),
@@ -251,6 +248,6 @@ test.each([
   ["  UseDNS yes\nMatch User b\n  UseDNS yes\n", "UseDNS no\nMatch User b\n  UseDNS yes\n"],
   ["\tUseDNS yes\n", "UseDNS no\n"],
   ["usedns no\n UseDNS no\nUseDNS no\n", "usedns no\n UseDNS no\nUseDNS no\n"],
-])("RS-86 a setting for all is found in %j as sshd finds it", (before, after) =>
+])("a setting for all is found in %j as sshd finds it", (before, after) =>
   expectSettled({ path: "/etc/ssh/sshd_config", line: "UseDNS no", replaces: "UseDNS" }, before, after),
 );

@@ -150,7 +150,7 @@ test.skipIf(!isRoot)("RS-21 T42 a folder of root's is not given away where other
   expect(await resultsIn(root, given)).toEqual(["changed", "changed"]);
 });
 
-test("RS-22 T42 a command begins in the folder that was looked up, whatever has its name by then", async () => {
+test("RS-9 T42 a command begins in the folder that was looked up, whatever has its name by then", async () => {
   const root = tempFolder();
   mkdirSync(join(root, "work"));
   mkdirSync(join(root, "elsewhere"));

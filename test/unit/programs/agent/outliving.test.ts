@@ -58,7 +58,7 @@ test("RS-27 packages that change when the agent is killed go on", async () => {
   await comes(root, "done");
 });
 
-test("RS-14 what a command leaves in the background may go on printing", async () => {
+test("what a command leaves in the background may go on printing", async () => {
   const root = tempFolder();
   const worker = "{ while [ ! -e go ]; do sleep 0.05; done; echo one; echo two; touch done; } &";
   expect((await applyIn(root, [a("command", { run: worker })])).counts).toMatchObject({ changed: 1 });

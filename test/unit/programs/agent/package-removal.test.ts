@@ -121,7 +121,7 @@ test.skipIf(!hasApt)("RS-25 another version that drives others out is refused, u
   ]);
 });
 
-test.skipIf(!hasApt)("RS-25 RS-15 a name means a package for every architecture, or for the one it names", async () => {
+test.skipIf(!hasApt)("RS-25 a name means a package for every architecture, or for the one it names", async () => {
   const own = nativeArchitecture();
   const other = foreignArchitecture;
   const both = "Multi-Arch: same";
@@ -157,34 +157,28 @@ test.skipIf(!hasApt)("RS-25 what nothing needs any more stays, and so do essenti
   expect(machine.installed()).toBe("base 1.0, lib 1.0");
 });
 
-test.skipIf(!hasApt)(
-  "RS-15 another apt that is half way through is waited for, not taken for a broken machine",
-  async () => {
-    const machine = new AptMachine({ "lib 1.0": "", "shop 1.0": "Depends: lib", "till 1.0": "" });
-    machine.apt("install", "shop");
-    machine.dpkg("--force-depends", "--remove", "lib");
-    // Apt waits in this question; the other one is done when it answers.
-    machine.onRun = (words) => {
-      if (words.includes("check")) machine.apt("install", "-f");
-    };
-    expect(await machine.apply([wanted("till")])).toEqual(["changed: installed"]);
-    expect(machine.installed()).toBe("lib 1.0, shop 1.0, till 1.0");
-  },
-);
+test.skipIf(!hasApt)("another apt that is half way through is waited for, not taken for a broken machine", async () => {
+  const machine = new AptMachine({ "lib 1.0": "", "shop 1.0": "Depends: lib", "till 1.0": "" });
+  machine.apt("install", "shop");
+  machine.dpkg("--force-depends", "--remove", "lib");
+  // Apt waits in this question; the other one is done when it answers.
+  machine.onRun = (words) => {
+    if (words.includes("check")) machine.apt("install", "-f");
+  };
+  expect(await machine.apply([wanted("till")])).toEqual(["changed: installed"]);
+  expect(machine.installed()).toBe("lib 1.0, shop 1.0, till 1.0");
+});
 
-test.skipIf(!hasApt)(
-  "RS-25 RS-15 what dpkg left half done is finished, and takes no other package with it",
-  async () => {
-    const machine = new AptMachine({ "lib 1.0": "", "shop 1.0": "Depends: lib" });
-    machine.apt("install", "lib");
-    machine.unpack("shop 1.0");
-    expect((await machine.apply([gone("lib")]))[0]).toMatch(/^failed: PACKAGE_REMOVES: .* Namely: shop 1/);
-    expect(await machine.apply([wanted("shop")])).toEqual(["changed: 1.0 (broken) -> installed"]);
-    machine.unpack("lib 1.0");
-    expect((await machine.apply([gone("lib")]))[0]).toMatch(/^failed: PACKAGE_REMOVES: .* Namely: shop 1/);
-    expect(machine.installed()).toBe("lib 1.0, shop 1.0");
-  },
-);
+test.skipIf(!hasApt)("RS-25 what dpkg left half done is finished, and takes no other package with it", async () => {
+  const machine = new AptMachine({ "lib 1.0": "", "shop 1.0": "Depends: lib" });
+  machine.apt("install", "lib");
+  machine.unpack("shop 1.0");
+  expect((await machine.apply([gone("lib")]))[0]).toMatch(/^failed: PACKAGE_REMOVES: .* Namely: shop 1/);
+  expect(await machine.apply([wanted("shop")])).toEqual(["changed: 1.0 (broken) -> installed"]);
+  machine.unpack("lib 1.0");
+  expect((await machine.apply([gone("lib")]))[0]).toMatch(/^failed: PACKAGE_REMOVES: .* Namely: shop 1/);
+  expect(machine.installed()).toBe("lib 1.0, shop 1.0");
+});
 
 test.skipIf(!hasApt)("RS-25 a resource lets others go by name, and none that the policy wants", async () => {
   const machine = new AptMachine({ "lib 1.0": "", "shop 1.0": "Depends: lib", "till 1.0": "Depends: shop" });

@@ -19,7 +19,7 @@ function countUpdates(machine: AptMachine): () => number {
   return () => count;
 }
 
-test.skipIf(!hasApt)("RS-34 a version that its source has replaced is looked for again in new lists", async () => {
+test.skipIf(!hasApt)("a version that its source has replaced is looked for again in new lists", async () => {
   const machine = new AptMachine({ "tool 1.0": "Depends: lib", "lib 1.0": "", "other 1.0": "", "late 1.0": "" });
   const updates = countUpdates(machine);
   // As after a security update of what it depends on.
@@ -31,7 +31,7 @@ test.skipIf(!hasApt)("RS-34 a version that its source has replaced is looked for
   expect((await machine.apply([wanted("late")]))[0]).toMatch(/^failed: PACKAGE_UNKNOWN: /);
 });
 
-test.skipIf(!hasApt)("RS-34 lists that explain why apt cannot do it are fetched again", async () => {
+test.skipIf(!hasApt)("lists that explain why apt cannot do it are fetched again", async () => {
   const machine = new AptMachine({ "lib 2.0": "", "lib-dev 1.0": "Depends: lib (= 1.0)" });
   machine.offer("lib-dev 2.0", "Depends: lib (= 2.0)");
   const [foreseen] = await machine.apply([wanted("lib-dev")], true);
@@ -40,7 +40,7 @@ test.skipIf(!hasApt)("RS-34 lists that explain why apt cannot do it are fetched 
   expect(machine.installed()).toBe("lib 2.0, lib-dev 2.0");
 });
 
-test.skipIf(!hasApt)("RS-15 a package on hold is left at its version, and apt's reason is told", async () => {
+test.skipIf(!hasApt)("a package on hold is left at its version, and apt's reason is told", async () => {
   const machine = new AptMachine({ "db 1.0": "", "db 2.0": "" });
   const updates = countUpdates(machine);
   machine.apt("install", "db=1.0");
@@ -50,23 +50,20 @@ test.skipIf(!hasApt)("RS-15 a package on hold is left at its version, and apt's 
   expect([machine.installed(), updates()]).toEqual(["db 1.0", 0]);
 });
 
-test.skipIf(!hasApt)(
-  "RS-34 a source that does not answer keeps back no package of the others, and is told",
-  async () => {
-    const machine = new AptMachine({ "tool 1.0": "" });
-    const updates = countUpdates(machine);
-    machine.offer("late 1.0", "");
-    writeFileSync(machine.path("etc/apt/sources.list.d/vendor.list"), nowhere);
-    const told = await machine.apply([wanted("late"), wanted("tool"), wanted("vendor-tool"), wanted("vendor-lib")]);
-    expect(told.slice(0, 2)).toEqual([installed, installed]);
-    for (const one of told.slice(2)) {
-      expect(one).toMatch(/^failed: PACKAGE_SOURCES: .*no-such-source.*\(vendor-(tool|lib)\); next: apt-get update$/);
-    }
-    expect(updates()).toBe(1);
-  },
-);
+test.skipIf(!hasApt)("a source that does not answer keeps back no package of the others, and is told", async () => {
+  const machine = new AptMachine({ "tool 1.0": "" });
+  const updates = countUpdates(machine);
+  machine.offer("late 1.0", "");
+  writeFileSync(machine.path("etc/apt/sources.list.d/vendor.list"), nowhere);
+  const told = await machine.apply([wanted("late"), wanted("tool"), wanted("vendor-tool"), wanted("vendor-lib")]);
+  expect(told.slice(0, 2)).toEqual([installed, installed]);
+  for (const one of told.slice(2)) {
+    expect(one).toMatch(/^failed: PACKAGE_SOURCES: .*no-such-source.*\(vendor-(tool|lib)\); next: apt-get update$/);
+  }
+  expect(updates()).toBe(1);
+});
 
-test.skipIf(!hasApt)("RS-34 a source that a run has added counts in that run, also for what others offer", async () => {
+test.skipIf(!hasApt)("a source that a run has added counts in that run, also for what others offer", async () => {
   const vendor = new AptMachine({ "vendor-tool 2.0": "", "web 2.0": "" });
   const machine = new AptMachine({ "web 1.0": "" });
   machine.offer("first 1.0", "");
@@ -76,7 +73,7 @@ test.skipIf(!hasApt)("RS-34 a source that a run has added counts in that run, al
   expect(machine.installed()).toBe("first 1.0, vendor-tool 2.0, web 2.0");
 });
 
-test.skipIf(!hasApt)("RS-35 whatever dpkg left half done is finished before another package comes", async () => {
+test.skipIf(!hasApt)("whatever dpkg left half done is finished before another package comes", async () => {
   const machine = new AptMachine({ "slow 1.0": "", "tool 1.0": "", "shop 1.0": "Depends: lib", "lib 1.0": "" });
   machine.unpack("slow 1.0");
   // With an entry in this journal apt refuses everything.
@@ -93,7 +90,7 @@ test.skipIf(!hasApt)("RS-35 whatever dpkg left half done is finished before anot
 });
 
 const locks = ["lib/apt/lists/lock", "cache/apt/archives/lock", "lib/dpkg/lock-frontend", "lib/dpkg/lock"];
-test.skipIf(!hasApt).each(locks)("RS-36 another program that holds %s is waited for", async (name) => {
+test.skipIf(!hasApt).each(locks)("another program that holds %s is waited for", async (name) => {
   const machine = new AptMachine({});
   machine.offer("tool 1.0", "");
   const release = await machine.lock(`var/${name}`);
@@ -109,7 +106,7 @@ test.skipIf(!hasApt).each(locks)("RS-36 another program that holds %s is waited 
   expect(machine.installed()).toBe("tool 1.0");
 });
 
-test.skipIf(!hasApt)("RS-36 a run waits so long and no longer, and says who is in the way", async () => {
+test.skipIf(!hasApt)("a run waits so long and no longer, and says who is in the way", async () => {
   const machine = new AptMachine({ "tool 1.0": "" });
   await machine.lock("var/lib/dpkg/lock-frontend");
   const apt = new Apt(machine.run, 1);
@@ -120,7 +117,7 @@ test.skipIf(!hasApt)("RS-36 a run waits so long and no longer, and says who is i
   }
 });
 
-test.skipIf(!hasApt)("RS-51 a name means what it means to apt", async () => {
+test.skipIf(!hasApt)("a name means what it means to apt", async () => {
   const own = nativeArchitecture();
   const other = foreignArchitecture;
   const same = "Multi-Arch: same";
@@ -137,7 +134,7 @@ test.skipIf(!hasApt)("RS-51 a name means what it means to apt", async () => {
   expect((await machine.apply([wanted("mta")], true))[0]).toMatch(/^failed: PACKAGE_VIRTUAL: .*exim/u);
 });
 
-test.skipIf(!hasApt)("RS-52 a hold keeps others away, and not the policy", async () => {
+test.skipIf(!hasApt)("a hold keeps others away, and not the policy", async () => {
   const machine = new AptMachine({ "db 1.0": "", "db 2.0": "" });
   const held = (version: string): PackageResource[] => [a("package", { name: "db", version, hold: true })];
   expect(await machine.apply(held("1.0"))).toEqual(["changed: 1.0; put on hold"]);
@@ -149,7 +146,7 @@ test.skipIf(!hasApt)("RS-52 a hold keeps others away, and not the policy", async
   expect(machine.installed()).toBe("");
 });
 
-test.skipIf(!hasApt)("RS-80 a provider will do for a virtual package, and not for a real one", async () => {
+test.skipIf(!hasApt)("a provider will do for a virtual package, and not for a real one", async () => {
   const machine = new AptMachine({ "exim 4.9": "Provides: mail, post, mta (= 1)", "mail 1.0": "", "post 1.0": "" });
   const all = ["exim", "mta", "mail"].map(wanted);
   expect((await machine.apply(all, true))[1]).toMatch(/^unknown/u);
@@ -164,25 +161,22 @@ test.skipIf(!hasApt)("RS-80 a provider will do for a virtual package, and not fo
   }
 });
 
-test.skipIf(!hasApt)(
-  "RS-87 a package that dpkg cannot finish fails itself and what needs it, and no other",
-  async () => {
-    const machine = new AptMachine({ "bad 1.0": "", "tool 1.0": "", "shop 1.0": "Depends: bad" });
-    machine.unpack("bad 1.0");
-    writeFileSync(machine.path("var/lib/dpkg/info/bad.postinst"), "#!/bin/sh\nexit 1\n", { mode: 0o755 });
-    const failed: unknown = expect.stringMatching(/^failed: PACKAGE_FAILED/u);
-    expect(await machine.apply([wanted("tool"), wanted("bad")])).toEqual([
-      "changed: installed; dpkg cannot finish bad",
-      failed,
-    ]);
-    expect(await machine.apply([a("package", { name: "tool", ensure: "absent" }), wanted("shop")])).toEqual([
-      "changed: removed, it was 1.0; dpkg cannot finish bad",
-      failed,
-    ]);
-  },
-);
+test.skipIf(!hasApt)("a package that dpkg cannot finish fails itself and what needs it, and no other", async () => {
+  const machine = new AptMachine({ "bad 1.0": "", "tool 1.0": "", "shop 1.0": "Depends: bad" });
+  machine.unpack("bad 1.0");
+  writeFileSync(machine.path("var/lib/dpkg/info/bad.postinst"), "#!/bin/sh\nexit 1\n", { mode: 0o755 });
+  const failed: unknown = expect.stringMatching(/^failed: PACKAGE_FAILED/u);
+  expect(await machine.apply([wanted("tool"), wanted("bad")])).toEqual([
+    "changed: installed; dpkg cannot finish bad",
+    failed,
+  ]);
+  expect(await machine.apply([a("package", { name: "tool", ensure: "absent" }), wanted("shop")])).toEqual([
+    "changed: removed, it was 1.0; dpkg cannot finish bad",
+    failed,
+  ]);
+});
 
-test.skipIf(!hasApt)("RS-88 what a package notifies is refreshed though apt fails after it has come", async () => {
+test.skipIf(!hasApt)("RS-3 what a package notifies is refreshed though apt fails after it has come", async () => {
   const machine = new AptMachine(
     { "tool 1.0": "" },
     'DPkg::Post-Invoke { "touch $DPKG_ADMINDIR/updates/0001; false"; };',

@@ -23,16 +23,16 @@ const names: readonly Partial<PackageResource>[] = [
   { name: "hello", version: "-1" },
   { name: "hello", version: "1 --purge" },
 ];
-test.each(names)("RS-15 %j, which apt would take for something else, is refused", async (says) => {
+test.each(names)("%j, which apt would take for something else, is refused", async (says) => {
   expect(await resultsIn(null, [a("package", says)])).toEqual(["failed PACKAGE_NAME"]);
 });
 
-test("RS-15 packages are not touched inside a root", async () => {
+test("packages are not touched inside a root", async () => {
   const told = await outcomeIn(tempFolder(), a("package", { name: "hello" }));
   expect(told?.detail).toMatch(/^PACKAGE_IN_ROOT: Packages belong to the whole machine; .*\(hello\)/);
 });
 
-test.skipIf(!isDebian)("RS-15 what is there in any version, and what is absent, is ok", async () => {
+test.skipIf(!isDebian)("what is there in any version, and what is absent, is ok", async () => {
   const version = execFileSync("dpkg-query", ["-W", "-f", "$" + "{Version}", "dpkg"]).toString();
   const catalog = [a("package", { name: "dpkg" }), a("package", { name: "no-such-package", ensure: "absent" })];
   expect(await resultsIn(null, catalog)).toEqual(["ok", "ok"]);
@@ -42,26 +42,23 @@ test.skipIf(!isDebian)("RS-15 what is there in any version, and what is absent, 
   else expect(other?.detail).toMatch(/^NEEDS_ROOT/);
 });
 
-test.skipIf(!hasApt)(
-  "RS-15 a package is installed, found so, removed, and refused in a version nobody has",
-  async () => {
-    const machine = new AptMachine({ "hello 2.10": "" });
-    const present = a("package", { name: "hello" });
-    const gone = a("package", { name: "hello", ensure: "absent" });
-    expect(await machine.apply([present], true)).toEqual(["changed: installed"]);
-    expect(machine.installed()).toBe("");
-    expect(await machine.apply([present])).toEqual(["changed: installed"]);
-    expect(machine.installed()).toBe("hello 2.10");
-    expect(await machine.apply([present])).toEqual(["ok"]);
-    expect(await machine.apply([gone])).toEqual(["changed: removed, it was 2.10"]);
-    expect(await machine.apply([gone])).toEqual(["ok"]);
-    const [unknown] = await machine.apply([a("package", { name: "hello", version: "0.0.1" })]);
-    expect(unknown).toMatch(/^failed: PACKAGE_UNKNOWN: .*\(hello=0\.0\.1\); next: apt-cache policy hello/);
-    expect(machine.installed()).toBe("");
-  },
-);
+test.skipIf(!hasApt)("a package is installed, found so, removed, and refused in a version nobody has", async () => {
+  const machine = new AptMachine({ "hello 2.10": "" });
+  const present = a("package", { name: "hello" });
+  const gone = a("package", { name: "hello", ensure: "absent" });
+  expect(await machine.apply([present], true)).toEqual(["changed: installed"]);
+  expect(machine.installed()).toBe("");
+  expect(await machine.apply([present])).toEqual(["changed: installed"]);
+  expect(machine.installed()).toBe("hello 2.10");
+  expect(await machine.apply([present])).toEqual(["ok"]);
+  expect(await machine.apply([gone])).toEqual(["changed: removed, it was 2.10"]);
+  expect(await machine.apply([gone])).toEqual(["ok"]);
+  const [unknown] = await machine.apply([a("package", { name: "hello", version: "0.0.1" })]);
+  expect(unknown).toMatch(/^failed: PACKAGE_UNKNOWN: .*\(hello=0\.0\.1\); next: apt-cache policy hello/);
+  expect(machine.installed()).toBe("");
+});
 
-test.skipIf(!isDebian)("RS-15 a package of which apt tells a lot is offered all the same", async () => {
+test.skipIf(!isDebian)("a package of which apt tells a lot is offered all the same", async () => {
   const really = createProgramRunner(null);
   // Such descriptions are not everywhere, and nothing is installed here.
   const run: RunProgram = ([program, ...words], options) => {
@@ -75,13 +72,13 @@ test.skipIf(!isDebian)("RS-15 a package of which apt tells a lot is offered all 
   await look.apply();
 });
 
-test.skipIf(!hasApt)("RS-15 a virtual package is refused with the names of those that provide it", async () => {
+test.skipIf(!hasApt)("a virtual package is refused with the names of those that provide it", async () => {
   const machine = new AptMachine({ "postfix 3.7": "Provides: mta", "exim 4.9": "Provides: mta" });
   const [told] = await machine.apply([a("package", { name: "mta" })]);
   expect(told).toMatch(/^failed: PACKAGE_VIRTUAL: .* that provides it: (exim, postfix|postfix, exim)\. \(mta\)/);
 });
 
-test.skipIf(!hasApt)("RS-15 a package for all architectures is there by every name that apt takes", async () => {
+test.skipIf(!hasApt)("a package for all architectures is there by every name that apt takes", async () => {
   const machine = new AptMachine({ "tool 1.0": "" });
   const name = `tool:${execFileSync("dpkg", ["--print-architecture"]).toString().trim()}`;
   expect(await machine.apply([a("package", { name })])).toEqual(["changed: installed"]);

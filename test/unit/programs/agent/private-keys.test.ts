@@ -153,12 +153,12 @@ test("SC-10 the server gives pages and scripts no key, also none that a variable
   expect(JSON.stringify(told)).not.toContain("QQQ");
 });
 
-test("SC-10 no problem of stacks/ quotes a key", () => {
+test("SC-8 no problem of stacks/ quotes a key", () => {
   const found = readStacksFolder(stacksWith({ resources: [{ file: "/key", content: `${pem}{{` }] }));
   expect(found.ok ? "" : found.problems.map(problemText).join()).toMatch(/^[^Q]*Two braces[^Q]*$/u);
 });
 
-test("SC-10 a source that others cannot read is warned of, unless the whole folder is like that", () => {
+test("a source that others cannot read is warned of, unless the whole folder is like that", () => {
   const folder = stacksWith({ resources: [{ file: "/a", source: "files/a" }] }, "password");
   expect(warningsOf(folder)).toBe("");
   chmodSync(join(folder, "files/a"), 0o600);
@@ -174,7 +174,7 @@ test.each<[object, RegExp]>([
   [{ line: "a", in: "/a", check: "if nginx -t" }, /\.check: \/bin\/sh cannot parse this/u],
   [{ command: "c", run: "true", unless: "no-such-tool '{{ envoy.hostname }}' | grep -q {{ envoy.os }}" }, /^$/u],
   [{ command: "c", run: "true", unless: "id $UID", env: { UID: "1" } }, /^$/u],
-])("RS-14 a publish names guards and checks that sh does not understand: %j", (resource, warning) => {
+])("a publish names guards and checks that sh does not understand: %j", (resource, warning) => {
   expect(warningsOf(stacksWith({ variables: { guard: "id a &>/dev/null" }, resources: [resource] }))).toMatch(warning);
 });
 

@@ -7,7 +7,7 @@ import { StateDir } from "../../../../src/programs/agent/state-dir.ts";
 import { east } from "../../../support/agent-bench.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 
-test("UP-10 a running agent asks for no proof once the file is removed, until it has had one again", () => {
+test("a running agent asks for no proof once the file is removed, until it has had one again", () => {
   const state = new StateDir(tempFolder(), () => undefined);
   const proven = provenBoltsIn(state);
   proven.add(east);

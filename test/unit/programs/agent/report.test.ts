@@ -15,7 +15,7 @@ function runOf(report: ApplyReport, error: string | null = null): Run {
   return { ...head, startedMs: 1_800_000_000_000, tookMs: 600_000_000, counts, outcomes, error };
 }
 
-test("RS-6 all are counted, the ok ones are not listed, the order is the run's", () => {
+test("all are counted, the ok ones are not listed, the order is the run's", () => {
   const report = new ApplyReport();
   const results: readonly ResourceResult[] = ["ok", "skipped", "failed", "ok", "changed"];
   for (const [at, result] of results.entries()) report.add(`r${at}`, result, result === "ok" ? "" : `d${at}`);
@@ -23,14 +23,14 @@ test("RS-6 all are counted, the ok ones are not listed, the order is the run's",
   expect(report.outcomes().map(({ id }) => id)).toEqual(["r1", "r2", "r4"]);
 });
 
-test("RS-6 one that is ok with a remark is counted as ok, and listed for its remark", () => {
+test("one that is ok with a remark is counted as ok, and listed for its remark", () => {
   const report = new ApplyReport();
   report.add("command fill", "ok", "tool was not found");
   expect(report.counts()).toMatchObject({ ok: 1, skipped: 0 });
   expect(report.outcomes()).toEqual([{ id: "command fill", result: "skipped", detail: "tool was not found" }]);
 });
 
-test("RS-6 of too many outcomes failures stay first, then changes, then skips", () => {
+test("RS-102 of too many outcomes failures stay first, then changes, then skips", () => {
   const report = new ApplyReport();
   for (let at = 0; at < 900; at++)
     report.add(`r${at}`, (["skipped", "changed", "failed"] as const)[at % 3] ?? "ok", "d");
@@ -49,7 +49,7 @@ test.each([
   ["long ids of many bytes a character", 1_000, 600, 2_500],
   ["one of each", 1, 600, 20_000],
   ["details that just fit", 20, 10, 2_300],
-])("RS-6 the largest run of %s can be told", (_name, count, idLength, detailLength) => {
+])("RS-102 the largest run of %s can be told", (_name, count, idLength, detailLength) => {
   const report = new ApplyReport();
   for (let at = 0; at < count; at++) report.add(`${at}${"ü".repeat(idLength)}`, "failed", "語".repeat(detailLength));
   const run = runOf(report, "e".repeat(runLimits.errorBytes));
@@ -59,7 +59,7 @@ test.each([
   for (const { detail } of run.outcomes) expect(detail).toMatch(/^語+\.\.\.$/u);
 });
 
-test("RS-6 short details are kept whole beside long ones", () => {
+test("RS-102 short details are kept whole beside long ones", () => {
   const report = new ApplyReport();
   for (let at = 0; at < 100; at++) report.add(`r${at}`, "failed", at % 2 === 0 ? "short enough" : "x".repeat(2_000));
   const outcomes = report.outcomes();

@@ -18,7 +18,7 @@ import { tempFolder } from "../../../support/temp-folder.ts";
 const log = createLoggers({ level: "error", format: "json" }).of("agent");
 const enrolled = (): StateDir => enrolledState(join(tempFolder(), "state"));
 
-test("AG-5 EV-10 T52 an agent goes on although it cannot write down how often and to whom it may come", async () => {
+test("AG-19 T52 an agent goes on although it cannot write down how often and to whom it may come", async () => {
   const state = enrolled();
   const fallback = signFallback({ genesis, issuer: owner.id, rank: 1, endpoints: [] }, owner);
   let asked = 0;
@@ -55,7 +55,7 @@ test("AG-5 EV-10 T52 an agent goes on although it cannot write down how often an
   expect(failed).toEqual([]);
 });
 
-test("SK-5 AG-13 vigo status says that the policy is too new, until a bolt serves one that can be read", async () => {
+test("SK-5 vigo status says that the policy is too new, until a bolt serves one that can be read", async () => {
   const state = enrolled();
   const held = { fingerprint: "", bytes: encodeCatalog([]) };
   state.saveWork({ policy: { version: 1, catalog: held }, queue: [], last: null });
@@ -86,7 +86,7 @@ test("SK-5 AG-13 vigo status says that the policy is too new, until a bolt serve
   await expect.poll(said).not.toContain("refused:");
 });
 
-test("EV-15 AG-2 a process that dies in a run leaves word of it, and the next one waits for its bolt", async () => {
+test("EV-15 a process that dies in a run leaves word of it, and the next one waits for its bolt", async () => {
   const state = enrolled();
   const catalog = { fingerprint: "", bytes: Uint8Array.of(1) };
   state.saveWork({ policy: { version: 1, catalog }, queue: [], last: null });

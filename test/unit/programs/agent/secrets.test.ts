@@ -41,7 +41,7 @@ function catalogOf(files: SourceFile[]): readonly Resource[] {
   return policy.lines.map((one) => lineResources(policy, one)).flatMap((one) => (one.ok ? one.resources : []));
 }
 
-test("SC-1 a secret reaches files, templates, lines and commands as it was written", async () => {
+test("a secret reaches files, templates, lines and commands as it was written", async () => {
   const value = 'a "b" $(c) {{ envoy.os }} {{{ \\ é';
   const template = '{file: /made, content: "pw={{ pw }}", template: true}';
   const all = [file, line, template, command('printf %s "pw=$PW" > said')].join();
@@ -69,7 +69,7 @@ test.each([
   expect(told).not.toContain("XYZZY");
 });
 
-test("SC-2 no slip makes a problem quote a secret", () => {
+test("SC-8 no slip makes a problem quote a secret", () => {
   const slips = ["&XYZZY", "!XYZZY", "|XYZZY", "*XYZZY", "[XYZZY]", "{XYZZY}", '"\\UXYZZY"', "'a'XYZZY", "]XYZZY"];
   const crates = ["secrets: XYZZY", "secret: {pw: XYZZY}", "- secrets: {pw: XYZZY}", "secrets:\n  pw:XYZZY"];
   for (const files of [
@@ -82,7 +82,7 @@ test("SC-2 no slip makes a problem quote a secret", () => {
   }
 });
 
-test("SC-3 files are shown without secrets, however these are written", () => {
+test("SC-8 files are shown without secrets, however these are written", () => {
   const hidden = filesOf("(secret)", file, "secrets: {pw: (secret)}");
   for (const written of ["x", "0123", "'it''s'", '"a\\tb"', "|\n    one\n    two", "one\n    two"])
     expect(hideSecrets(filesOf(written, file, "secrets: {pw: y}"))).toEqual(hidden);
@@ -90,7 +90,7 @@ test("SC-3 files are shown without secrets, however these are written", () => {
   expect(hideSecrets(filesOf("hunter22 # hunter22"))).toEqual(filesOf("(secret) # (secret)"));
 });
 
-test("SC-3 a line that leaves the policy is named without its secret", () => {
+test("SC-8 a line that leaves the policy is named without its secret", () => {
   const before = new LivePolicy(policyOf(filesOf("XYZZY", line)), 1, "");
   const { stays } = leavingOf(before, policyOf(filesOf("XYZZY")), new Map([["web" as Hostname, true]]));
   expect(stays.resources[0]?.removeWith).toContain("pw={{ pw }}");

@@ -13,39 +13,36 @@ const service = (says: object) => a("service", { name: "probe", ...says });
 const sleeper = (seconds: number) =>
   a("file", { path: unitPath("probe"), content: unit(`/bin/sleep ${seconds}`), notify: ["service probe"] });
 
-test.skipIf(!canRunSystemd)(
-  "RS-16 RS-3 a service is started, enabled, restarted by what it is of, and stopped",
-  async () => {
-    const machine = await SystemdMachine.start();
-    const state = (): string => `${machine.ask("systemctl", "is-active", "probe")} ${invocation()}`;
-    const invocation = (): string => machine.ask("systemctl", "show", "--property=InvocationID", "--value", "probe");
-    const kept = service({ running: true, enabled: true, dependsOn: [`file ${unitPath("probe")}`] });
+test.skipIf(!canRunSystemd)("a service is started, enabled, restarted by what it is of, and stopped", async () => {
+  const machine = await SystemdMachine.start();
+  const state = (): string => `${machine.ask("systemctl", "is-active", "probe")} ${invocation()}`;
+  const invocation = (): string => machine.ask("systemctl", "show", "--property=InvocationID", "--value", "probe");
+  const kept = service({ running: true, enabled: true, dependsOn: [`file ${unitPath("probe")}`] });
 
-    const [, foreseen] = machine.apply([sleeper(1_000), kept], true);
-    expect(foreseen).toMatch(/^unknown: the run changes \/etc\/systemd first/);
-    expect(machine.apply([sleeper(1_000), kept])[1]).toBe("changed: enable; start");
-    const started = state();
-    expect(started).toMatch(/^active [0-9a-f]{32}$/);
-    expect(machine.ask("systemctl", "is-enabled", "probe")).toBe("enabled");
-    expect(machine.apply([sleeper(1_000), kept])).toEqual(["ok", "ok"]);
-    expect(state()).toBe(started);
+  const [, foreseen] = machine.apply([sleeper(1_000), kept], true);
+  expect(foreseen).toMatch(/^unknown: the run changes \/etc\/systemd first/);
+  expect(machine.apply([sleeper(1_000), kept])[1]).toBe("changed: enable; start");
+  const started = state();
+  expect(started).toMatch(/^active [0-9a-f]{32}$/);
+  expect(machine.ask("systemctl", "is-enabled", "probe")).toBe("enabled");
+  expect(machine.apply([sleeper(1_000), kept])).toEqual(["ok", "ok"]);
+  expect(state()).toBe(started);
 
-    // Another unit file is taken up, and the service runs by it.
-    expect(machine.apply([sleeper(2_000), kept])).toEqual(["changed: content +1 -1 lines", "changed: restart"]);
-    expect(state()).not.toBe(started);
-    expect(machine.ask("systemctl", "show", "--property=ExecStart", "probe")).toContain("sleep 2000");
+  // Another unit file is taken up, and the service runs by it.
+  expect(machine.apply([sleeper(2_000), kept])).toEqual(["changed: content +1 -1 lines", "changed: restart"]);
+  expect(state()).not.toBe(started);
+  expect(machine.ask("systemctl", "show", "--property=ExecStart", "probe")).toContain("sleep 2000");
 
-    machine.ask("systemctl", "stop", "probe");
-    expect(machine.apply([sleeper(2_000), kept])).toEqual(["ok", "changed: start"]);
-    // What is left out stays as it is; a service that does not run is not restarted.
-    expect(machine.apply([service({ running: false })])).toEqual(["changed: stop"]);
-    expect(machine.apply([sleeper(3_000), service({})])[1]).toBe("ok");
-    expect(machine.apply([service({ enabled: false })])).toEqual(["changed: disable"]);
-    expect(machine.apply([service({ running: false, enabled: false })])).toEqual(["ok"]);
-  },
-);
+  machine.ask("systemctl", "stop", "probe");
+  expect(machine.apply([sleeper(2_000), kept])).toEqual(["ok", "changed: start"]);
+  // What is left out stays as it is; a service that does not run is not restarted.
+  expect(machine.apply([service({ running: false })])).toEqual(["changed: stop"]);
+  expect(machine.apply([sleeper(3_000), service({})])[1]).toBe("ok");
+  expect(machine.apply([service({ enabled: false })])).toEqual(["changed: disable"]);
+  expect(machine.apply([service({ running: false, enabled: false })])).toEqual(["ok"]);
+});
 
-test.skipIf(!canRunSystemd)("RS-16 what systemd cannot do is told with a code, and the run goes on", async () => {
+test.skipIf(!canRunSystemd)("what systemd cannot do is told with a code, and the run goes on", async () => {
   const machine = await SystemdMachine.start();
   const write = (name: string, content: string) => a("file", { path: unitPath(name), content });
   const told = machine.apply([
@@ -76,7 +73,7 @@ test.skipIf(!canRunSystemd)("RS-16 what systemd cannot do is told with a code, a
 });
 
 test.skipIf(!canRunSystemd)(
-  "RS-16 a service that ends as soon as it is started has failed, also while systemd tries again",
+  "a service that ends as soon as it is started has failed, also while systemd tries again",
   async () => {
     const machine = await SystemdMachine.start();
     const kept = [
@@ -92,7 +89,7 @@ test.skipIf(!canRunSystemd)(
   },
 );
 
-test.skipIf(!canRunSystemd)("RS-14 what a command left in the background outlives a restart of the agent", async () => {
+test.skipIf(!canRunSystemd)("what a command left in the background outlives a restart of the agent", async () => {
   const machine = await SystemdMachine.start();
   const script = bootstrapScript({ url: "https://east:8443", tlsPin: "ab", version: "1", files: [] });
   const killMode = required(/^KillMode=.*$/mu.exec(script)?.[0], "the unit of the agent says it");
@@ -107,7 +104,7 @@ test.skipIf(!canRunSystemd)("RS-14 what a command left in the background outlive
 });
 
 test.skipIf(!canRunSystemd)(
-  "RS-16 a service that did its work and rests until systemd starts it again is as it should be",
+  "a service that did its work and rests until systemd starts it again is as it should be",
   async () => {
     const machine = await SystemdMachine.start();
     const unit = `[Unit]\nDefaultDependencies=no\n[Service]\nRestart=always\nRestartSec=300\nExecStart=/bin/sleep 3\n`;
@@ -125,7 +122,7 @@ test.skipIf(!canRunSystemd)(
 );
 
 test.skipIf(!canRunSystemd)(
-  "RS-37 a one-shot service runs once, again when it is refreshed, and again after it has failed",
+  "a one-shot service runs once, again when it is refreshed, and again after it has failed",
   async () => {
     const machine = await SystemdMachine.start();
     const job = (command: string, more = "") =>
@@ -157,60 +154,57 @@ test.skipIf(!canRunSystemd)(
   },
 );
 
-test.skipIf(!canRunSystemd)("RS-3 a service is started, but not restarted, while what notifies it fails", async () => {
+test.skipIf(!canRunSystemd)(
+  "RS-101 a service is started, but not restarted, while what notifies it fails",
+  async () => {
+    const machine = await SystemdMachine.start();
+    const notify = ["service pair"];
+    const pair = (key: string, check: string) => [
+      a("file", { path: unitPath("pair"), content: unit("/bin/sleep 600", "Type=exec\n") }),
+      a("file", { path: "/run/pair.key", content: key, notify }),
+      a("file", { path: "/run/pair.crt", check: `${check} %s`, notify }),
+      a("service", { name: "pair", running: true }),
+    ];
+    const owed = "its refresh stays owed, since file /run/pair.crt failed";
+    expect(machine.apply(pair("one", "false"))[3]).toBe(`changed: start; ${owed}`);
+    expect(machine.apply(pair("two", "false"))[3]).toBe(`skipped: ${owed}`);
+    expect(machine.apply(pair("two", "true"))[3]).toBe("changed: restart");
+  },
+);
+
+test.skipIf(!canRunSystemd)("a service that ends some seconds after each start has failed, in every run", async () => {
   const machine = await SystemdMachine.start();
-  const notify = ["service pair"];
-  const pair = (key: string, check: string) => [
-    a("file", { path: unitPath("pair"), content: unit("/bin/sleep 600", "Type=exec\n") }),
-    a("file", { path: "/run/pair.key", content: key, notify }),
-    a("file", { path: "/run/pair.crt", check: `${check} %s`, notify }),
-    a("service", { name: "pair", running: true }),
+  const weak = (name: string, end: string, more: string) =>
+    a("file", { path: unitPath(name), content: unit(`/bin/sh -c 'sleep 2; ${end}'`, more) });
+  const kept = [
+    weak("again", "exit 1", "Restart=always\nRestartSec=1\n"),
+    weak("once", "exit 1", ""),
+    weak("well", "exit 0", ""),
+    ...["again", "once", "well"].map((name) => a("service", { name, running: true })),
   ];
-  const owed = "its refresh stays owed, since file /run/pair.crt failed";
-  expect(machine.apply(pair("one", "false"))[3]).toBe(`changed: start; ${owed}`);
-  expect(machine.apply(pair("two", "false"))[3]).toBe(`skipped: ${owed}`);
-  expect(machine.apply(pair("two", "true"))[3]).toBe("changed: restart");
+  for (const file of ["changed", "ok"]) {
+    const [first, , , again, once, well] = machine.apply(kept);
+    expect(first).toContain(file);
+    for (const told of [again, once]) expect(told).toMatch(/^failed: SERVICE_FAILED: .* ended by itself right after/);
+    expect(well).toMatch(/^failed: SERVICE_FAILED: .* it ended without an error, or .* needs `Type=oneshot`/);
+  }
 });
 
-test.skipIf(!canRunSystemd)(
-  "RS-37 a service that ends some seconds after each start has failed, in every run",
-  async () => {
-    const machine = await SystemdMachine.start();
-    const weak = (name: string, end: string, more: string) =>
-      a("file", { path: unitPath(name), content: unit(`/bin/sh -c 'sleep 2; ${end}'`, more) });
-    const kept = [
-      weak("again", "exit 1", "Restart=always\nRestartSec=1\n"),
-      weak("once", "exit 1", ""),
-      weak("well", "exit 0", ""),
-      ...["again", "once", "well"].map((name) => a("service", { name, running: true })),
-    ];
-    for (const file of ["changed", "ok"]) {
-      const [first, , , again, once, well] = machine.apply(kept);
-      expect(first).toContain(file);
-      for (const told of [again, once]) expect(told).toMatch(/^failed: SERVICE_FAILED: .* ended by itself right after/);
-      expect(well).toMatch(/^failed: SERVICE_FAILED: .* it ended without an error, or .* needs `Type=oneshot`/);
-    }
-  },
-);
+test.skipIf(!canRunSystemd)("another name of a service means the service, also while it is disabled", async () => {
+  const machine = await SystemdMachine.start();
+  const content = `${unit("/bin/sleep 1000")}Alias=first.service other.service\n`;
+  const file = a("file", { path: unitPath("real"), content });
+  const other = (says: object) => a("service", { name: "other", ...says });
+  const isEnabled = (): string => machine.ask("sh", "-c", "systemctl is-enabled real || true");
+  expect(machine.apply([file, other({ enabled: false })])[1]).toBe("ok");
+  expect(machine.apply([other({ enabled: true, running: true })])).toEqual(["changed: enable; start"]);
+  expect([...machine.apply([other({ enabled: true, running: true })]), isEnabled()]).toEqual(["ok", "enabled"]);
+  expect(machine.apply([other({ enabled: false, running: false })])).toEqual(["changed: disable; stop"]);
+  expect([...machine.apply([other({ enabled: false, running: false })]), isEnabled()]).toEqual(["ok", "disabled"]);
+  expect(machine.apply([a("service", { name: "othe.", enabled: false })])[0]).toMatch(/^failed: SERVICE_UNKNOWN/);
+});
 
-test.skipIf(!canRunSystemd)(
-  "RS-37 another name of a service means the service, also while it is disabled",
-  async () => {
-    const machine = await SystemdMachine.start();
-    const content = `${unit("/bin/sleep 1000")}Alias=first.service other.service\n`;
-    const file = a("file", { path: unitPath("real"), content });
-    const other = (says: object) => a("service", { name: "other", ...says });
-    const isEnabled = (): string => machine.ask("sh", "-c", "systemctl is-enabled real || true");
-    expect(machine.apply([file, other({ enabled: false })])[1]).toBe("ok");
-    expect(machine.apply([other({ enabled: true, running: true })])).toEqual(["changed: enable; start"]);
-    expect([...machine.apply([other({ enabled: true, running: true })]), isEnabled()]).toEqual(["ok", "enabled"]);
-    expect(machine.apply([other({ enabled: false, running: false })])).toEqual(["changed: disable; stop"]);
-    expect([...machine.apply([other({ enabled: false, running: false })]), isEnabled()]).toEqual(["ok", "disabled"]);
-    expect(machine.apply([a("service", { name: "othe.", enabled: false })])[0]).toMatch(/^failed: SERVICE_UNKNOWN/);
-  },
-);
-
-test.skipIf(!canRunSystemd)("RS-54 a long job goes on, once, and what depends on it waits", async () => {
+test.skipIf(!canRunSystemd)("a long job goes on, once, and what depends on it waits", async () => {
   const machine = await SystemdMachine.start();
   const work = "/bin/sh -c 'echo ran >> /run/ran; until test -e /run/go; do sleep 0.2; done'";
   machine.apply([a("file", { path: unitPath("job"), content: unit(work, "Type=oneshot\n") })]);
@@ -228,7 +222,7 @@ test.skipIf(!canRunSystemd)("RS-54 a long job goes on, once, and what depends on
 });
 
 test.skipIf(!canRunSystemd)(
-  "RS-37 a service that keeps ending has failed, however soon systemd starts it again",
+  "a service that keeps ending has failed, however soon systemd starts it again",
   async () => {
     const machine = await SystemdMachine.start();
     const content = unit("/bin/sh -c 'sleep 3; exit 1'", "Restart=always\nRestartSec=0\n");

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { a, outcomeIn, resultsIn } from "../../../support/apply-catalog.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 
-test("RS-16 services are not touched inside a root, and names that are none are refused", async () => {
+test("services are not touched inside a root, and names that are none are refused", async () => {
   const told = await outcomeIn(tempFolder(), a("service", { name: "nginx", running: true }));
   expect(told?.detail).toMatch(/^SERVICE_IN_ROOT: Services belong to the whole machine; .*\(nginx\)/);
   for (const name of ["-H host", "a b", "", "a/b", "--now"]) {
@@ -12,7 +12,7 @@ test("RS-16 services are not touched inside a root, and names that are none are 
   }
 });
 
-test.skipIf(existsSync("/run/systemd/system"))("RS-16 a machine without systemd says so", async () => {
+test.skipIf(existsSync("/run/systemd/system"))("a machine without systemd says so", async () => {
   const told = await outcomeIn(null, a("service", { name: "nginx", running: true }));
   expect(told?.detail).toMatch(/^NO_SYSTEMD: This machine is not run by systemd; .*\(nginx\)/);
 });

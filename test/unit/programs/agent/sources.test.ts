@@ -49,7 +49,7 @@ function from(bolts: readonly Answering[], shutdown = new AbortController().sign
   return { download: (source) => downloads.fetch(source) };
 }
 
-test("FI-8 a dry run tells by the digest what would change, and shows lines only of text that is here", async () => {
+test("a dry run tells by the digest what would change, and shows lines only of text that is here", async () => {
   const root = tempFolder();
   const stateFolder = tempFolder();
   const dry = async (file: TestFile): Promise<string | undefined> =>
@@ -66,7 +66,7 @@ test("FI-8 a dry run tells by the digest what would change, and shows lines only
   expect(await dry(binary)).toBe("content, not text\n4 bytes -> 1 bytes, not text");
 });
 
-test("FI-9 drift is repaired from sound copies without a bolt, and other copies go", async () => {
+test("EV-6 drift is repaired from sound copies without a bolt, and other copies go", async () => {
   const root = tempFolder();
   const stateFolder = tempFolder();
   const offline = (...files: TestFile[]): Promise<string[]> =>
@@ -85,7 +85,7 @@ test("FI-9 drift is repaired from sound copies without a bolt, and other copies 
   expect(await offline(text)).toEqual(["failed SOURCE_UNREACHABLE"]);
 });
 
-test("FI-9 without any copy a file is still written, checked, and given its mode", async () => {
+test("EV-6 without any copy a file is still written, checked, and given its mode", async () => {
   const root = tempFolder();
   const stateFolder = tempFolder();
   writeFileSync(join(stateFolder, "files"), "in the way");

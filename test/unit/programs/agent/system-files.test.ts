@@ -34,7 +34,7 @@ const hasSudo = existsSync("/usr/sbin/visudo");
 if (!hasSshd || !hasSudo)
   process.stderr.write("\n*** SKIPPED: no sshd (.ci/unpack-sshd) or no visudo here; its check was NOT tested ***\n\n");
 
-test.skipIf(!canMount || !hasSshd)("RS-50 a slip is kept from sshd, and nothing else is", () => {
+test.skipIf(!canMount || !hasSshd)("a slip is kept from sshd, and nothing else is", () => {
   const ssh = "/etc/ssh/sshd_config.d/vt.conf";
   play([
     [`[ -x /usr/sbin/sshd ] || tar -C '${unpacked}' -c sbin lib | tar -C /usr -x --skip-old-files`, ""],
@@ -47,7 +47,7 @@ test.skipIf(!canMount || !hasSshd)("RS-50 a slip is kept from sshd, and nothing 
   ]);
 });
 
-test.skipIf(!canMount || !hasSudo)("RS-50 a slip is kept from sudo, and nothing else is", () => {
+test.skipIf(!canMount || !hasSudo)("a slip is kept from sudo, and nothing else is", () => {
   const sudo = "/etc/sudoers.d/vt";
   play([
     [a("file", { path: sudo, content: "bob ALL=(ALL NOPASSWD ALL\n" }), "failed CHECK_FAILED"],
@@ -58,7 +58,7 @@ test.skipIf(!canMount || !hasSudo)("RS-50 a slip is kept from sudo, and nothing 
   ]);
 });
 
-test.skipIf(!canMount)("RS-53 a job is not as it should be while no cron would run it", () => {
+test.skipIf(!canMount)("a job is not as it should be while no cron would run it", () => {
   play([
     ["rm -f /usr/sbin/cron; mkdir -p /etc/cron.d", ""],
     [a("cron"), "failed NO_CRON"],
@@ -68,7 +68,7 @@ test.skipIf(!canMount)("RS-53 a job is not as it should be while no cron would r
   ]);
 });
 
-test.skipIf(!canMount)("RS-56 a mounted file is written over only where that is said", () => {
+test.skipIf(!canMount)("a mounted file is written over only where that is said", () => {
   const path = "/etc/vt-hosts";
   play([
     [`echo a > /etc/vt-real; touch ${path}; mount --bind /etc/vt-real ${path}`, ""],
@@ -100,7 +100,7 @@ function cutOff(tool: string, call: string, nth: number): Step {
   return [`echo '${script}' > /usr/local/sbin/${tool}; chmod +x /usr/local/sbin/${tool}`, ""];
 }
 
-test.skipIf(!canMount || !hasStrace)("RS-81 an account is finished, wherever its tool was cut off", () => {
+test.skipIf(!canMount || !hasStrace)("AG-22 an account is finished, wherever its tool was cut off", () => {
   const cuts = [1, 2, 3, 4].map((nth) => cutOff("useradd", "^rename", nth));
   cuts.push(
     cutOff("useradd", "^mkdir", 1),
@@ -127,7 +127,7 @@ test.skipIf(!canMount || !hasStrace)("RS-81 an account is finished, wherever its
   ]);
 });
 
-test.skipIf(!canMount)("RS-90 of an account whose removal was cut off no password, membership or range stays", () => {
+test.skipIf(!canMount)("AG-22 of an account whose removal was cut off no password, membership or range stays", () => {
   const gone = [a("user", { name: "vt-gone", ensure: "absent" }), a("group", { name: "vt-team", ensure: "absent" })];
   play([
     ["groupadd vt-team; useradd -p hash -G adm vt-gone", ""],
@@ -142,7 +142,7 @@ test.skipIf(!canMount)("RS-90 of an account whose removal was cut off no passwor
   ]);
 });
 
-test.skipIf(!canMount)("RS-82 locks that a crash has left are removed, and one that may be held is not", () => {
+test.skipIf(!canMount)("locks that a crash has left are removed, and one that may be held is not", () => {
   play([
     ["cd /etc; : > group.lock; printf x > shadow.lock; printf 1 > passwd.lock", ""],
     [a("user"), "failed ACCOUNT_FAILED"],
@@ -151,7 +151,7 @@ test.skipIf(!canMount)("RS-82 locks that a crash has left are removed, and one t
   ]);
 });
 
-test.skipIf(!canMount)("RS-83 no account gets by chance a number that the policy gives to a later one", () => {
+test.skipIf(!canMount)("RS-44 no account gets by chance a number that the policy gives to a later one", () => {
   const any = [a("group"), a("user"), a("user", { name: "vt-app", system: true })];
   const numbered = [
     ...[5_001, 5_003, 499].map((uid) => a("user", { name: `vt-u${uid}`, uid })),

@@ -56,7 +56,7 @@ test.each([
   ["a command without a guard", [file, edit], 2, 1, "two\n"],
   ["a command before the file", [edit, file], 3, 1, "one\n"],
   ["a file after a guarded command", [{ ...edit, unless: "grep two run/x" }, file], 3, 0, "one\n"],
-])("RS-60 RS-61 %s: told, and nothing is restarted any more", async (_what, resources, runs, changed, content) => {
+])("%s: told, and nothing is restarted any more", async (_what, resources, runs, changed, content) => {
   const machine = new Machine(resources);
   const { outcomes } = await machine.run(runs);
   expect(outcomes.find(({ result }) => result === "failed")?.detail).toMatch(/^POLICY_CONFLICT: .* is undone by /u);
@@ -68,7 +68,7 @@ test.each([
   expect(machine.text("run/x")).toBe(content);
 });
 
-test("RS-60 what is undone once, or by somebody else, is put right and no fault", async () => {
+test("what is undone once, or by somebody else, is put right and no fault", async () => {
   const once = { ...edit, run: `${edit.run}; touch done`, creates: "/done" };
   const machine = new Machine([file, once, a("command", { name: "always" })]);
   expect((await machine.run()).outcomes[0]?.detail).toContain("; then undone by command command");
@@ -78,7 +78,7 @@ test("RS-60 what is undone once, or by somebody else, is put right and no fault"
   }
 });
 
-test("RS-62 once the cause is gone the resource holds again, and notifies", async () => {
+test("once the cause is gone the resource holds again, and notifies", async () => {
   const machine = new Machine([file, a("file", { path: "/var/x" })]);
   await machine.run(2);
   rmSync(join(machine.root, "var"));

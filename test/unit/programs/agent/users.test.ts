@@ -8,7 +8,7 @@ import { canMount, tempFolder } from "../../../support/temp-folder.ts";
 const keysIn = (home: string): string[] =>
   readFileSync(`${home}/.ssh/authorized_keys`, "utf8").match(/^[^#\n].*/gmu) ?? [];
 
-test.skipIf(!canMount)("RS-47 RS-43 accounts come before what they own, in a dry run as in a run", async () => {
+test.skipIf(!canMount)("accounts come before what they own, in a dry run as in a run", async () => {
   const { home, apply, sh } = await machine();
   const all = [
     a("file", { path: `${home}/.ssh/config`, owner: "vt-alice", group: "vt-alice" }),
@@ -70,7 +70,7 @@ test.skipIf(!canMount)("RS-46 keys come and go with the policy, and those of oth
   expect(keysIn(home)).toEqual([key("a")]);
 });
 
-test.skipIf(!canMount)("RS-46 keys are written through no link", async () => {
+test.skipIf(!canMount)("keys are written through no link", async () => {
   const { folder, home, apply, sh } = await machine();
   const user = [a("user", { home, authorizedKeys: [key("a")] })];
   await apply(user);
@@ -85,7 +85,7 @@ test.skipIf(!canMount)("RS-46 keys are written through no link", async () => {
   }
 });
 
-test.skipIf(!canMount)("RS-84 keys in a home that everybody can write in are kept up, and are not ok", async () => {
+test.skipIf(!canMount)("keys in a home that everybody can write in are kept up, and are not ok", async () => {
   const { home, apply, sh } = await machine();
   await apply([a("user", { home, authorizedKeys: [key("a")] })]);
   sh("chmod 777 alice");
@@ -101,35 +101,32 @@ const gone = a("user", { ensure: "absent" });
 /** Its password, the day on which it ends, and its groups. */
 const account = "getent shadow vt-alice | cut -d: -f2,8; id -Gn vt-alice";
 
-test.skipIf(!canMount)(
-  "RS-43 an absent user with a process is closed, and is as before when it is put back",
-  async () => {
-    const { home, run, sh, occupy } = await machine();
-    // Userdel sees the processes of tests that run meanwhile, so no other test has this number.
-    const alice = a("user", { home, uid: 47_113, groups: ["sudo"], authorizedKeys: [key("a")] });
-    await run(alice);
-    sh(`usermod -p '$6$salt$hash' -e 40000 -aG adm vt-alice; echo '${key("b")}' >> alice/.ssh/authorized_keys`);
-    const open = sh(account);
-    const end = await occupy("vt-alice");
-    expect([await run(gone), await run(gone)]).toEqual(Array(2).fill(["failed ACCOUNT_FAILED"]));
-    expect([sh(account), keysIn(home)]).toEqual(["!$6$salt$hash:2\nvt-alice", [key("b")]]);
-    expect([await run(alice), await run(alice)]).toEqual([["changed"], ["ok"]]);
-    expect([sh(account), keysIn(home)]).toEqual([open, [key("b"), key("a")]]);
+test.skipIf(!canMount)("an absent user with a process is closed, and is as before when it is put back", async () => {
+  const { home, run, sh, occupy } = await machine();
+  // Userdel sees the processes of tests that run meanwhile, so no other test has this number.
+  const alice = a("user", { home, uid: 47_113, groups: ["sudo"], authorizedKeys: [key("a")] });
+  await run(alice);
+  sh(`usermod -p '$6$salt$hash' -e 40000 -aG adm vt-alice; echo '${key("b")}' >> alice/.ssh/authorized_keys`);
+  const open = sh(account);
+  const end = await occupy("vt-alice");
+  expect([await run(gone), await run(gone)]).toEqual(Array(2).fill(["failed ACCOUNT_FAILED"]));
+  expect([sh(account), keysIn(home)]).toEqual(["!$6$salt$hash:2\nvt-alice", [key("b")]]);
+  expect([await run(alice), await run(alice)]).toEqual([["changed"], ["ok"]]);
+  expect([sh(account), keysIn(home)]).toEqual([open, [key("b"), key("a")]]);
 
-    sh("usermod -L -e 1 vt-alice");
-    const shutByHand = sh(account);
-    expect(await run(alice)).toEqual(["ok"]);
-    await run(gone);
-    await run(alice);
-    expect(sh(account)).toBe(shutByHand);
+  sh("usermod -L -e 1 vt-alice");
+  const shutByHand = sh(account);
+  expect(await run(alice)).toEqual(["ok"]);
+  await run(gone);
+  await run(alice);
+  expect(sh(account)).toBe(shutByHand);
 
-    await run(gone);
-    await end();
-    expect([await run(gone), await run(gone), keysIn(home)]).toEqual([["changed"], ["ok"], []]);
-  },
-);
+  await run(gone);
+  await end();
+  expect([await run(gone), await run(gone), keysIn(home)]).toEqual([["changed"], ["ok"], []]);
+});
 
-test.skipIf(!canMount)("RS-45 the next user of a name gets no key of the last one, and none is lost", async () => {
+test.skipIf(!canMount)("the next user of a name gets no key of the last one, and none is lost", async () => {
   const { home, run, sh } = await machine();
   const alice = a("user", { home, authorizedKeys: [key("a")] });
   const other = a("user", { home });
@@ -158,7 +155,7 @@ test.skipIf(!canMount)("RS-45 the next user of a name gets no key of the last on
   ]);
 });
 
-test.skipIf(!canMount)("RS-45 the keys in a home stay while another user has it", async () => {
+test.skipIf(!canMount)("the keys in a home stay while another user has it", async () => {
   const { home, run, sh } = await machine();
   await run(a("user", { home, uid: 4_711, authorizedKeys: [key("a")] }));
   sh(`useradd -o -u 4711 -d ${home} vt-bob`);
@@ -180,7 +177,7 @@ test.skipIf(!canMount)("RS-46 a key that goes or is restricted goes from authori
   expect([await run(only), sh("ls alice/.ssh; cat alice/mine")]).toEqual([["changed"], `authorized_keys\n${key("c")}`]);
 });
 
-test.skipIf(!canMount)("RS-84 a line that works is not replaced by one that sshd passes over", async () => {
+test.skipIf(!canMount)("a line that works is not replaced by one that sshd passes over", async () => {
   const { home, run, sh } = await machine();
   await run(a("user", { home, authorizedKeys: [key("a"), key("b")] }));
   const unquoted = a("user", { authorizedKeys: [`from=10.0.0.1 ${key("a")}`] });
@@ -196,7 +193,7 @@ test.skipIf(!canMount)("RS-84 a line that works is not replaced by one that sshd
   expect([await run(unknown), keysIn(home)]).toEqual([["changed"], unknown.authorizedKeys]);
 });
 
-test.skipIf(!canMount)("RS-84 a home is unsafe as sshd judges it", async () => {
+test.skipIf(!canMount)("a home is unsafe as sshd judges it", async () => {
   const { home, run, sh } = await machine();
   const alice = a("user", { home, authorizedKeys: [key("a")] });
   await run(alice);
@@ -215,7 +212,7 @@ test.skipIf(!canMount)("RS-84 a home is unsafe as sshd judges it", async () => {
   }
 });
 
-test.skipIf(!canMount)("RS-84 it is told where sshd reads keys from other files than the policy keeps", async () => {
+test.skipIf(!canMount)("it is told where sshd reads keys from other files than the policy keeps", async () => {
   const { home, run, details, sh } = await machine();
   const alice = a("user", { home, authorizedKeys: [key("a")] });
   await run(alice);
@@ -233,7 +230,7 @@ test.skipIf(!canMount)("RS-84 it is told where sshd reads keys from other files 
   }
 });
 
-test.skipIf(!canMount)("RS-43 a user without a password has none that could run out", async () => {
+test.skipIf(!canMount)("a user without a password has none that could run out", async () => {
   const { home, run, sh } = await machine();
   const maxDays = "getent shadow vt-alice | cut -d: -f5";
   sh("echo PASS_MAX_DAYS 60 >> /etc/login.defs");

@@ -124,7 +124,7 @@ test.each([
   ["{line: a, in: /a, check: nginx -t}", 5],
   ["{line: a, in: /a, continued: false}", 5],
   ['{file: /a, content: "", check: nginx -t -c %s}', 2],
-])("RS-92 SK-3 %s reaches agents from level %i on", (resource, level) => {
+])("SK-3 %s reaches agents from level %i on", (resource, level) => {
   const crate = { path: "configcrates/a.vgo", text: `resources: [${resource}]` };
   const read = readStacks([crate, { path: "envoys.vgo", text: '- {match: "*", crates: [a]}' }], "stacks");
   const resources = read.ok ? (read.policy.crates[0]?.resources ?? []) : [];

@@ -24,7 +24,7 @@ function file(path: string, notify: readonly string[] = []): Resource {
   };
 }
 
-test("PO-33 it ends before its next resource, says why, and the next run makes the refresh that it owes", async () => {
+test("it ends before its next resource, says why, and the next run makes the refresh that it owes", async () => {
   const root = tempFolder();
   const stateFolder = tempFolder();
   const machine = { root, hostname: "web1.example.com", stateFolder, refreshesFile: join(stateFolder, "owed") };

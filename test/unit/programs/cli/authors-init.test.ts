@@ -26,7 +26,7 @@ test("AU-19 a bolt that denies its authors gets no successor of their list", asy
   expect(await init("--yes", false, released(1))).toContain("AUTHORS_ON");
 });
 
-test("AU-7 a change of authors is refused that would drop the list which a machine holds", async () => {
+test("a change of authors is refused that would drop the list which a machine holds", async () => {
   const lists = [firstList];
   while (lists.length < 64) lists.push(listOf(lists.slice(-1), [anna, spare]));
   const policy = json({ type: "policy-export", version: 1, bytes: encodePolicy(released(1, { lists })), unseen: null });

@@ -30,7 +30,7 @@ function looks(...states: readonly Partial<MoveReport>[]): Answers {
 const drained = { state: "drained", left: 0, underway: 0, plan: [] } as const;
 const on = { pause: async () => true };
 
-test("CL-15 drain shows its plan: envoys by target and why; a dry run says what it would do", async () => {
+test("drain shows its plan: envoys by target and why; a dry run says what it would do", async () => {
   const { code, out, err, asked } = await runAt("spanner bolt drain west-1 --dry-run --rate 20/s", looks());
   expect(code).toBe(0);
   expect(asked[0]).toEqual({ verb: "drain", input: { bolt: "west-1", to: null, rate: 20, dryRun: true } });
@@ -47,19 +47,19 @@ test("CL-15 drain shows its plan: envoys by target and why; a dry run says what 
   expect(json.asked[0]?.input).toMatchObject({ to: "east-1", rate: 50 });
 });
 
-test("CL-15 --wait ends with 0 once all envoys have arrived, and shows only the end", async () => {
+test("--wait ends with 0 once all envoys have arrived, and shows only the end", async () => {
   const { code, out, err } = await runAt("spanner bolt drain west-1 --wait", looks({}, { left: 1 }, drained), on);
   expect([code, out.match(/state:/gu)?.length]).toEqual([0, 1]);
   expect(out).toMatch(/state: +drained\n/u);
   expect(err).toContain("all envoys have arrived");
 });
 
-test("CL-15 --watch shows each change until the drain is done", async () => {
+test("--watch shows each change until the drain is done", async () => {
   const { code, out } = await runAt("spanner bolt drain west-1 --watch", looks({}, {}, { left: 1 }, drained), on);
   expect([code, out.match(/state:/gu)?.length]).toEqual([0, 3]);
 });
 
-test("CL-15 waiting ends with 5 at its time, with 3 when interrupted, with 6 when it was stopped", async () => {
+test("waiting ends with 5 at its time, with 3 when interrupted, with 6 when it was stopped", async () => {
   const stragglers = [{ envoy, hostname, why: "TARGET_UNAVAILABLE" }];
   const nowMs = [0, 5_000, 61_000];
   const late = await runAt("spanner bolt drain west-1 --wait --timeout 1m", looks({ left: 1, stragglers }), {
@@ -80,7 +80,7 @@ test("CL-15 waiting ends with 5 at its time, with 3 when interrupted, with 6 whe
   expect([paused.code, paused.err.includes("DRAIN_STOPPED")]).toEqual([6, true]);
 });
 
-test("CL-15 CL-11 a dry run of fencing says whether the bolt is fenced already", async () => {
+test("a dry run of fencing says whether the bolt is fenced already", async () => {
   const fenced = (row: typeof genesis | null): Answers => {
     return (verb) => (verb === "status" ? statusAnswer() : json({ type: "fenced", target: west, row, dryRun: true }));
   };
@@ -89,7 +89,7 @@ test("CL-15 CL-11 a dry run of fencing says whether the bolt is fenced already",
   expect((await runAt(line, fenced(genesis))).err).toContain("would leave west-1 fenced, as it is");
 });
 
-test("CL-15 a server that restarts does not end the waiting", async () => {
+test("a server that restarts does not end the waiting", async () => {
   let looked = 0;
   const answers: Answers = (verb) => {
     if (verb === "status") return statusAnswer();
@@ -103,7 +103,7 @@ test("CL-15 a server that restarts does not end the waiting", async () => {
   expect((await runAt("spanner bolt drain west-1 --wait", ready, on)).code).toBe(0);
 });
 
-test("CL-15 pause, resume, cancel and activate are orders to that bolt", async () => {
+test("pause, resume, cancel and activate are orders to that bolt", async () => {
   for (const verb of ["drain-pause", "drain-resume", "drain-cancel", "activate"] as const) {
     const { code, asked, out } = await runAt(`spanner bolt ${verb} west-1 --dry-run`, looks());
     expect([code, asked[0]]).toEqual([0, { verb, input: { bolt: "west-1", dryRun: true } }]);
@@ -114,7 +114,7 @@ test("CL-15 pause, resume, cancel and activate are orders to that bolt", async (
   expect((await runAt("spanner bolt drain-cancel west-1", refused)).code).toBe(6);
 });
 
-test("CL-15 a rate is a whole number a second", async () => {
+test("a rate is a whole number a second", async () => {
   for (const rate of ["0", "fast", "1001/s", "2/min"]) {
     const { code, asked, err } = await runAt(`spanner bolt drain west-1 --rate ${rate}`, looks());
     expect([code, asked]).toEqual([2, []]);
@@ -122,7 +122,7 @@ test("CL-15 a rate is a whole number a second", async () => {
   }
 });
 
-test("CL-15 T36 reassign says where the envoy goes, and ends with 6 when another bolt serves it", async () => {
+test("T36 reassign says where the envoy goes, and ends with 6 when another bolt serves it", async () => {
   const placement = { fence: 0, generation: 2, owner: west };
   const moved: Answers = (verb) =>
     verb === "status" ? statusAnswer() : json({ type: "reassigned", envoy, hostname, placement, dryRun: false });
@@ -136,7 +136,7 @@ test("CL-15 T36 reassign says where the envoy goes, and ends with 6 when another
   expect([lost.code, lost.out]).toEqual([6, ""]);
 });
 
-test("CL-15 a rebalance that finds nobody to move says so, and one that does is under way", async () => {
+test("a rebalance that finds nobody to move says so, and one that does is under way", async () => {
   const order = (left: number): Answers => {
     const report = { bolt: west, state: "rebalancing", left, underway: 0, plan: [], stragglers: [] } as const;
     const bolts = [{ bolt: west, name: "west-1", report, missing: null }];
@@ -147,7 +147,7 @@ test("CL-15 a rebalance that finds nobody to move says so, and one that does is 
   expect((await runAt("spanner rebalance", order(1))).err).toContain("It is under way");
 });
 
-test("CL-15 pins are set, shown with what they mean now, and taken away", async () => {
+test("pins are set, shown with what they mean now, and taken away", async () => {
   const pin = {
     hostname,
     bolt: west,

@@ -244,7 +244,7 @@ const lines: Readonly<Record<string, readonly [line: string, would: string]>> = 
 /** What was done, in the words that tell it. */
 const indicative = /\b(is removed|removed|joins|leaves|founded|is withdrawn|is installed|reaches|revoked|is minted)\b/u;
 
-test("CL-11 CL-3 every command that has a dry run is here", () => {
+test("CL-3 every command that has a dry run is here", () => {
   const paths = commandsOf().flatMap(({ command, path }) =>
     command.options.some(({ long }) => long === "--dry-run") ? [path] : [],
   );
@@ -254,7 +254,7 @@ test("CL-11 CL-3 every command that has a dry run is here", () => {
   expect(paths.sort()).toEqual([...Object.keys(lines), "backup restore", "config propose", ...signing].sort());
 });
 
-test.each(outputFormats)("CL-11 a dry run as %s says what it would do, and nothing as done", async (format) => {
+test.each(outputFormats)("a dry run as %s says what it would do, and nothing as done", async (format) => {
   const { folder } = await serverFolder();
   mkdirSync(join(folder, "data/license"));
   writeFileSync(join(folder, "data/license/authority.pub"), authorityText(authorityKey.publicKey));
@@ -284,7 +284,7 @@ test.each(outputFormats)("CL-11 a dry run as %s says what it would do, and nothi
   }
 });
 
-test("CL-11 what is meant is told as done, and would is null", async () => {
+test("what is meant is told as done, and would is null", async () => {
   const done: Answers = () => json({ type: "left", row: genesis, dryRun: false });
   const { out, err } = await runAt("spanner leave --yes -o json", done);
   expect(JSON.parse(out)).toEqual({ row: genesis, dryRun: false, would: null });

@@ -23,13 +23,13 @@ async function upgrade(options: string, endOf: (at: number) => UpgradeState = ()
   return { code, ...(JSON.parse(out || "{}") as object), begun: [...begun.values()] };
 }
 
-test("UP-3 the rate holds over all bolts, and those under way grow with the successes", async () => {
+test("the rate holds over all bolts, and those under way grow with the successes", async () => {
   const begun = Array.from({ length: 20 }, (_, at) => at * 10_000);
   expect(await upgrade("--rate 6/min --yes")).toMatchObject({ code: 0, counts: { upgraded: 20 }, begun });
   expect((await upgrade("--rate 100 --yes")).begun.slice(0, 4)).toEqual([0, 5_000, 5_010, 10_000]);
 });
 
-test("UP-3 UP-7 it stops after so many failures at any rate, and skipped agents are none", async () => {
+test("it stops after so many failures at any rate, and skipped agents are none", async () => {
   expect(await upgrade("--rate 100 --yes", () => "failed")).toMatchObject({
     code: 1,
     counts: { failed: 3, pending: 17 },
@@ -40,7 +40,7 @@ test("UP-3 UP-7 it stops after so many failures at any rate, and skipped agents 
 });
 
 test.each(["", "--yes --rate 0", "--yes --rate 1/d", "--yes --max-failures 0", "--yes --checksums sums"])(
-  "UP-3 '%s' is refused before any order",
+  "'%s' is refused before any order",
   async (options) => {
     const { code, begun } = await upgrade(options);
     expect([code > 1, begun]).toEqual([true, []]);

@@ -48,7 +48,7 @@ function listing(over: Parameters<typeof envoys>[0]): Answers {
     verb === "expected" ? json({ type: "expected", envoys: [], more: false, missing: [] }) : envoys(over);
 }
 
-test("QU-10 envoys count shows the total and each axis, and sends the filters of a list", async () => {
+test("envoys count shows the total and each axis, and sends the filters of a list", async () => {
   const counts = (over: object = {}): AnswerJson =>
     json({ type: "envoy-counts", ...envoyCounts, complete: true, vector: "ea:7.9", bolts: [live], ...over });
   const { code, out, asked } = await runAt("envoys count web-* --status failed --misplaced --policy 3", () => counts());
@@ -69,7 +69,7 @@ test("QU-10 envoys count shows the total and each axis, and sends the filters of
   expect([partial.code, partial.err]).toEqual([3, expect.stringContaining("west-1")]);
 });
 
-test("QU-12 runs failures shows resources with their number of envoys, and says when there are more", async () => {
+test("runs failures shows resources with their number of envoys, and says when there are more", async () => {
   const { envoy, hostname } = envoyReport(1);
   const failure = { resource: "file:/etc/motd", envoys: 12, example: { envoy, hostname, number: 7 }, sinceMs: 0 };
   const failures = [
@@ -90,7 +90,7 @@ test("QU-12 runs failures shows resources with their number of envoys, and says 
   expect(JSON.parse((await runAt("runs failures -o json", () => answered())).out)).toMatchObject({ failing: 13 });
 });
 
-test("QU-7 QU-15 envoys are rows with status, drift, reachability and where they are served", async () => {
+test("envoys are rows with status, drift, reachability and where they are served", async () => {
   const lastSeen = { [envoyReport(1).envoy]: Date.UTC(2026, 2, 1, 21) };
   const { code, out, err } = await runAt("envoys list", listing({ lastSeen }));
   expect([code, err]).toEqual([0, ""]);
@@ -106,7 +106,7 @@ test("QU-7 QU-15 envoys are rows with status, drift, reachability and where they
   expect(lines.map((line) => (JSON.parse(line) as EnvoyReport).hostname)).toHaveLength(2);
 });
 
-test("CL-19 the wide list shows what each agent runs, and what is not known", async () => {
+test("the wide list shows what each agent runs, and what is not known", async () => {
   const of = [{ version: "0.3.0", level: 2 }, { version: null, level: 1 }, undefined];
   const list = of.map((_, at) => envoyReport(at + 1));
   const agents = new Map(list.flatMap(({ envoy }, at) => (of[at] === undefined ? [] : [[envoy, of[at]] as const])));
@@ -131,7 +131,7 @@ test("CL-19 the wide list shows what each agent runs, and what is not known", as
   expect((await runAt("envoys list -o wide", older)).out).toMatch(/ \? +\?\n/u);
 });
 
-test("SK-9 a list remarks that an agent is too old for its policy", async () => {
+test("a list remarks that an agent is too old for its policy", async () => {
   const one = envoyReport(1);
   const agents = new Map([[one.envoy, { version: "0.1.0", level: 1, isTooOld: true }]]);
   const { out } = await runAt("envoys list", () => envoys({ envoys: [one], agents }));
@@ -140,7 +140,7 @@ test("SK-9 a list remarks that an agent is too old for its policy", async () => 
   expect(JSON.parse(json)).toMatchObject({ envoys: [{ agent: { isTooOld: true } }] });
 });
 
-test("QU-7 a part that is not live is named with its age, and one that is not good enough ends with 3", async () => {
+test("a part that is not live is named with its age, and one that is not good enough ends with 3", async () => {
   const partial = await runAt("envoys list", () => envoys({ complete: false, bolts: [live, old] }));
   expect(partial.code).toBe(3);
   expect(partial.out).toMatch(/^cache: +west-1, 95 s old \(unreachable\)$/mu);
@@ -150,7 +150,7 @@ test("QU-7 a part that is not live is named with its age, and one that is not go
   expect(cached.out).toContain("95 s old");
 });
 
-test("QU-7 a bolt whose copy is good enough is not called silent because another one is", async () => {
+test("a bolt whose copy is good enough is not called silent because another one is", async () => {
   const good: EnvoySource = { bolt: west, name: "north-1", source: "cache", ageMs: 400, version: stand, why: null };
   const { code, err } = await runAt("envoys list --require fresh", () =>
     envoys({ complete: false, bolts: [live, good, old] }),
@@ -159,7 +159,7 @@ test("QU-7 a bolt whose copy is good enough is not called silent because another
   expect(err).toMatch(/^ANSWERS_MISSING: 1 of the bolts did not answer.* Value: "west-1"\./u);
 });
 
-test("EN-7 T5 a token is revoked by its text, which does not leave this machine", async () => {
+test("T5 a token is revoked by its text, which does not leave this machine", async () => {
   const signatures = createEd25519();
   const signer = signerOf(signatures, signatures.generate(new Uint8Array(32).fill(7)));
   const said = { issuer: signer.id, pattern: "*.east.example.com", count: 5, expiresMs: 7 };
@@ -177,7 +177,7 @@ test("EN-7 T5 a token is revoked by its text, which does not leave this machine"
   expect(spoilt.err).toContain("TOKEN_CORRUPT");
 });
 
-test("LI-18 a list of all envoys says that others enrolled and never came; a filtered one does not ask", async () => {
+test("a list of all envoys says that others enrolled and never came; a filtered one does not ask", async () => {
   const one = envoyReport(3);
   const told = json({ type: "expected", envoys: [{ ...one, why: "enrolled" }], more: false, missing: [] });
   const answers: Answers = (verb) => (verb === "expected" ? told : envoys());
@@ -192,7 +192,7 @@ test("LI-18 a list of all envoys says that others enrolled and never came; a fil
   expect([listed.code, listed.err]).toEqual([0, "Whether others are on the way to a bolt was not answered: BUSY.\n"]);
 });
 
-test("QU-7 what is typed is what is asked; the bolt puts envoys in order", async () => {
+test("what is typed is what is asked; the bolt puts envoys in order", async () => {
   const words = "--status failed --misplaced --bolt west --limit 20 --source fanout --max-age 30s --require fresh";
   const { asked } = await runAt(`envoys list ${words} --hostname web* --policy 3 --sort-by -last-run`, () => envoys());
   expect(asked).toEqual([
@@ -224,7 +224,7 @@ test("QU-7 what is typed is what is asked; the bolt puts envoys in order", async
   expect(of.asked).toMatchObject([{ verb: "envoys", input: { bolt: "west-1" } }]);
 });
 
-test("QU-7 a page that is not the last says how to go on, and --all goes on", async () => {
+test("a page that is not the last says how to go on, and --all goes on", async () => {
   const pages = (_verb: unknown, input: unknown): AnswerJson => {
     const { cursor } = input as { cursor: string | null };
     return cursor === null ? envoys({ next: "aa" }) : envoys({ envoys: [envoyReport(3)] });
@@ -237,7 +237,7 @@ test("QU-7 a page that is not the last says how to go on, and --all goes on", as
   expect(all.asked).toHaveLength(2);
 });
 
-test("QU-7 T31 control characters of a hostname never reach the terminal raw", async () => {
+test("CN-3 T31 control characters of a hostname never reach the terminal raw", async () => {
   const evil = envoyReport(1, { hostname: "web\u001b[2J\nx" as Hostname });
   for (const format of ["table", "json", "jsonl", "yaml", "name"]) {
     const { out } = await runAt(`envoys list -o ${format}`, () => envoys({ envoys: [evil] }));
@@ -246,7 +246,7 @@ test("QU-7 T31 control characters of a hostname never reach the terminal raw", a
   }
 });
 
-test("QU-7 envoys show tells one envoy with what only its bolt knows", async () => {
+test("envoys show tells one envoy with what only its bolt knows", async () => {
   const shown = (over: object = {}): AnswerJson => {
     const known = { envoy: envoyReport(1), token: "cd".repeat(32), seenMs: Date.UTC(2026, 2, 2) };
     return json({ type: "envoy", ...known, complete: true, vector: "ea:7.9", bolts: [live], ...over });
@@ -266,7 +266,7 @@ test("QU-7 envoys show tells one envoy with what only its bolt knows", async () 
   expect(partial.out).toContain("unreachable");
 });
 
-test("QU-7 QU-8 runs are rows, one run is its facts with what became of each resource", async () => {
+test("runs are rows, one run is its facts with what became of each resource", async () => {
   const list = (over: object = {}): AnswerJson =>
     json({ type: "runs", runs: [runReport(4), runReport(3)], next: null, complete: true, bolts: [live], ...over });
   const { code, out, asked } = await runAt("runs --status failed --since 1h --envoy web-1 --limit 5", () => list());
@@ -290,7 +290,7 @@ test("QU-7 QU-8 runs are rows, one run is its facts with what became of each res
   expect(one.out).toMatch(/^failed: +file:\/etc\/motd: no space\\u001b/mu);
 });
 
-test("QU-13 a moving envoy has its remark, and is not told of a second time below the list", async () => {
+test("a moving envoy has its remark, and is not told of a second time below the list", async () => {
   const envoy = envoyReport(3, { moving: { from: west, fromName: "west-1", sinceMs: 1_000 } });
   const told = json({ type: "expected", envoys: [{ ...envoy, why: "moved" }], more: false, missing: [] });
   const listed = await runAt("envoys list", (verb) => (verb === "expected" ? told : envoys({ envoys: [envoy] })));

@@ -16,7 +16,7 @@ function page(numbers: readonly number[], follow: string, next: string | null = 
   return json({ type: "journal-entries", entries, next, follow, complete: true, bolts: [], withoutJournal: [] });
 }
 
-test("JO-10 --watch prints each entry once, and goes on where it was after the server was away", async () => {
+test("--watch prints each entry once, and goes on where it was after the server was away", async () => {
   const pages = [page([2, 1], "a"), null, null, page([3], "b"), page([], "b")];
   const away = new ClientRefused({ code: "UNREACHABLE", message: "It is down." });
   const host = { pause: async () => pages.length > 0 };
@@ -32,7 +32,7 @@ test("JO-11 an export reads all pages, and text stays text in CSV", async () => 
   expect(lines.map((line) => line.includes(String.raw`,"'=1,""\u000a",`))).toEqual([true, true, true]);
 });
 
-test("JO-10 later entries stand under the header of the first ones", async () => {
+test("later entries stand under the header of the first ones", async () => {
   const pages = [page([1], "a"), page([2], "b")];
   const { out } = await runAt("events --watch", () => pages.shift() ?? page([], "b"), {
     pause: async () => pages.length > 0,
@@ -49,7 +49,7 @@ test.each([
   ["audit export --verb publish", 2, "Did you mean config-publish?"],
   ["audit log --result forbidden", 2, "in capitals"],
   ["events --verb started", 0, "No entry fits"],
-])("JO-14 %s, which finds nothing", async (line, code, says) => {
+])("%s, which finds nothing", async (line, code, says) => {
   const outcome = await runAt(line, () => page([], "a"));
   expect([outcome.code, outcome.err]).toEqual([code, expect.stringContaining(says)]);
 });

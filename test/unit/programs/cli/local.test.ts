@@ -17,7 +17,7 @@ import { commandsOf } from "../../../support/command-tree.ts";
 import { localToken, serverFolder } from "../../../support/server-folder.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 
-test("CL-1 the local server is found by server.yaml: its port, its pin, its token", async () => {
+test("the local server is found by server.yaml: its port, its pin, its token", async () => {
   const { folder, pin } = await serverFolder();
   const wanted = { server: "https://127.0.0.1:9443", trust: { pin }, token: localToken };
   const here = await run("spanner status", () => statusAnswer(), { workingFolder: folder });
@@ -28,13 +28,13 @@ test("CL-1 the local server is found by server.yaml: its port, its pin, its toke
   expect((await run("spanner status", () => statusAnswer(), { environment })).targets).toEqual([wanted]);
 });
 
-test("CL-1 --data-dir alone means the default port and the certificate there", async () => {
+test("--data-dir alone means the default port and the certificate there", async () => {
   const { folder, pin } = await serverFolder();
   const { targets } = await run(`spanner status --data-dir ${folder}/data`, () => statusAnswer());
   expect(targets).toEqual([{ server: "https://127.0.0.1:8443", trust: { pin }, token: localToken }]);
 });
 
-test("CL-1 with --config and --data-dir the port is of the one and the files of the other", async () => {
+test("with --config and --data-dir the port is of the one and the files of the other", async () => {
   const { folder, pin } = await serverFolder("[::]:9000");
   const config = join(tempFolder(), "other.yaml");
   writeFileSync(config, 'server: {data_dir: elsewhere, api_listen: "[::]:9000", hostname: east-1.example.com}\n');
@@ -42,7 +42,7 @@ test("CL-1 with --config and --data-dir the port is of the one and the files of 
   expect(targets).toEqual([{ server: "https://[::1]:9000", trust: { pin }, token: localToken }]);
 });
 
-test("CL-1 where no server ever ran nothing is asked, and the way out is named", async () => {
+test("where no server ever ran nothing is asked, and the way out is named", async () => {
   const { code, err, targets } = await run("spanner status", undefined, { workingFolder: tempFolder() });
   expect([code, targets]).toEqual([1, []]);
   expect(err).toContain("NO_LOCAL_SERVER");
@@ -50,7 +50,7 @@ test("CL-1 where no server ever ran nothing is asked, and the way out is named",
   expect([missing.code, missing.err.split(":")[0]]).toEqual([2, "CONFIG_MISSING"]);
 });
 
-test("CL-1 a server elsewhere needs a login, and a URL is https with a host alone", async () => {
+test("a server elsewhere needs a login, and a URL is https with a host alone", async () => {
   const { code, err, targets } = await run("spanner status --server https://far.test:8443", undefined, {
     homeFolder: tempFolder(),
   });
@@ -122,7 +122,7 @@ test("CL-6 T50 a login that fails, or is a dry run, keeps nothing, and a file ot
   expect([pinless.code, pinless.targets]).toEqual([2, []]);
 });
 
-test("CL-7 the fingerprint is this machine's, and makes the TLS CA when there is none", async () => {
+test("the fingerprint is this machine's, and makes the TLS CA when there is none", async () => {
   const folder = tempFolder();
   writeFileSync(join(folder, "server.yaml"), "server: {data_dir: data, hostname: east-1.example.com}\n");
   const host = { workingFolder: folder, nowMs: () => Date.now() };
@@ -134,7 +134,7 @@ test("CL-7 the fingerprint is this machine's, and makes the TLS CA when there is
   expect((await run("license fingerprint", undefined, host)).out).toBe(first.out);
 });
 
-test("CL-7 a good license is installed and in force; one that is not good here is refused and not kept", async () => {
+test("a good license is installed and in force; one that is not good here is refused and not kept", async () => {
   const { folder } = await serverFolder();
   const host = { workingFolder: folder, nowMs: () => Date.UTC(2026, 2, 2) };
   const caPem = readFileSync(join(folder, "data/tls/ca"), "utf8");
@@ -157,7 +157,7 @@ test("CL-7 a good license is installed and in force; one that is not good here i
   expect((await run("license install absent.lic", undefined, host)).err).toContain("FILE_MISSING");
 });
 
-test("CL-7 before the first start, without a data directory, status says what a server would begin on", async () => {
+test("before the first start, without a data directory, status says what a server would begin on", async () => {
   const folder = tempFolder();
   writeFileSync(join(folder, "server.yaml"), "server: {data_dir: data, hostname: east-1.example.com}\n");
   const { code, out, err } = await run("license status", undefined, { workingFolder: folder });
@@ -165,7 +165,7 @@ test("CL-7 before the first start, without a data directory, status says what a 
   expect(out).toContain("built in: free, 100 nodes");
 });
 
-test("CL-7 without a sufficient license status in spanner mode ends with 4", async () => {
+test("without a sufficient license status in spanner mode ends with 4", async () => {
   const { folder } = await serverFolder();
   const yaml = "server: {data_dir: data, hostname: east-1.example.com}\nspanner: {mode: spanner, spanner_id: prod}\n";
   writeFileSync(join(folder, "server.yaml"), yaml);
@@ -175,7 +175,7 @@ test("CL-7 without a sufficient license status in spanner mode ends with 4", asy
   expect(out).toContain("in force:");
 });
 
-test("CL-10 config validate shows every problem with its line and ends with 2, a good file with 0", async () => {
+test("config validate shows every problem with its line and ends with 2, a good file with 0", async () => {
   const folder = tempFolder();
   writeFileSync(join(folder, "bad.yaml"), "server: {data_dirr: x}\nspanner: {mode: both}\n");
   const bad = await run("config validate bad.yaml", undefined, { workingFolder: folder });
@@ -214,14 +214,14 @@ const freeTier = {
   blockedAtMs: null,
 };
 
-test("CL-20 doctor says when the server judges by a later time than its clock's, and what to do", async () => {
+test("doctor says when the server judges by a later time than its clock's, and what to do", async () => {
   const { folder } = await serverFolder();
   const late = await run("doctor", doctored({}, [], Date.UTC(2028, 5, 1)), { workingFolder: folder });
   expect(late.out).toMatch(/^time +warning +the server goes by 2028-06-01T00:00:00Z, .* 2026-06-01.* --trust-clock$/mu);
   expect((await run("doctor", doctored(), { workingFolder: folder })).out).not.toMatch(/^time/mu);
 });
 
-test("CL-10 doctor looks at everything and passes when all is well", async () => {
+test("doctor looks at everything and passes when all is well", async () => {
   const { folder } = await serverFolder();
   const { code, out } = await run("doctor", doctored(), { workingFolder: folder });
   expect(code).toBe(0);
@@ -242,13 +242,13 @@ test("CL-10 doctor looks at everything and passes when all is well", async () =>
   expect(out).toMatch(/^peer west-1 +ok/mu);
 });
 
-test("CL-10 AC-3 doctor finds a damaged file of tokens before the next start does", async () => {
+test("doctor finds a damaged file of tokens before the next start does", async () => {
   const { folder } = await serverFolder();
   writeFileSync(join(folder, "data/secrets/tokens.json"), "{", { mode: 0o600 });
   expect((await run("doctor", doctored(), { workingFolder: folder })).out).toMatch(/^tokens +failed +AUTH_TOKENS_C/mu);
 });
 
-test("CL-10 doctor names what fails and what to do: modes, peers, clocks, a server that is down", async () => {
+test("doctor names what fails and what to do: modes, peers, clocks, a server that is down", async () => {
   const { folder } = await serverFolder();
   execFileSync("chmod", ["644", join(folder, "data/secrets/admin.token")]);
   const host: Partial<CliHost> = { workingFolder: folder, dial: async () => false };
@@ -264,7 +264,7 @@ test("CL-10 doctor names what fails and what to do: modes, peers, clocks, a serv
   expect(down.out).toMatch(/^port 9443 +failed +nothing listens there +start vigosrv/mu);
 });
 
-test("CL-10 CO-6 doctor tries each address of a peer, and warns of a server that has a short name", async () => {
+test("doctor tries each address of a peer, and warns of a server that has a short name", async () => {
   const { folder } = await serverFolder();
   const addresses = { grpc: ["west-1.example.com:1530", "west-1:1530"], api: [] };
   const own = boltReport({ name: "east-1", marks: ["this bolt"], addresses: { grpc: ["east-1:1530"], api: [] } });
@@ -277,7 +277,7 @@ test("CL-10 CO-6 doctor tries each address of a peer, and warns of a server that
   expect(out).toMatch(/^hostname +warning +others are told east-1,/mu);
 });
 
-test("CL-10 doctor fails on a disk that takes no writes, and says what to look at", async () => {
+test("doctor fails on a disk that takes no writes, and says what to look at", async () => {
   const { folder } = await serverFolder();
   const host = { workingFolder: folder };
   const full = await run("doctor", doctored({ storeFailed: "full" }), host);
@@ -296,7 +296,7 @@ test("CL-10 doctor fails on a disk that takes no writes, and says what to look a
   }
 });
 
-test("CL-10 PO-17 doctor names a version that no bolt may serve, why, and what agents get instead", async () => {
+test("PO-17 doctor names a version that no bolt may serve, why, and what agents get instead", async () => {
   const { folder } = await serverFolder();
   const version = { row: null, author: null, authorName: null, tree: "ab".repeat(32), comment: "", wallMs: 0 };
   const live = { ...version, version: 6, isLive: true, isHeld: true, refusedFor: null };
@@ -310,7 +310,7 @@ test("CL-10 PO-17 doctor names a version that no bolt may serve, why, and what a
   expect(mended.out).toMatch(/^policy +ok +version 8 is live +-$/mu);
 });
 
-test("CL-8 every command and group has help with an example that names it", async () => {
+test("every command and group has help with an example that names it", async () => {
   for (const { path, command } of commandsOf()) {
     const { code, out } = await run(`${path} --help`);
     expect(code).toBe(0);
@@ -320,13 +320,13 @@ test("CL-8 every command and group has help with an example that names it", asyn
   }
 });
 
-test("CL-8 a group without its command shows its help and ends with 2", async () => {
+test("a group without its command shows its help and ends with 2", async () => {
   const { code, err } = await run("spanner bolt");
   expect(code).toBe(2);
   expect(err).toContain("invite");
 });
 
-test("CL-8 completion knows every command and every option, global ones anywhere", async () => {
+test("completion knows every command and every option, global ones anywhere", async () => {
   const [program, ...commands] = commandsOf();
   for (const { path, command } of commands) {
     const known = path === "" ? completion : completion.commands.get(path);

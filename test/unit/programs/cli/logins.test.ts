@@ -46,7 +46,7 @@ test("CL-22 beside a local server every command asks the one of --server, or is 
   expect((await run("license status --server localhost:9443", undefined, host)).code).toBe(0);
 });
 
-test("CL-23 the command line comes first, then VIGO_SERVER, the local server, the last login", async () => {
+test("the command line comes first, then VIGO_SERVER, the local server, the last login", async () => {
   const host = await laptop("a.test", "b.test:1");
   expect(await asked("", host)).toBe("https://b.test:1");
   await run("login a.test", () => identity, host);
@@ -59,7 +59,7 @@ test("CL-23 the command line comes first, then VIGO_SERVER, the local server, th
   expect(await asked("--server HTTPS://A.test/", variable)).toBe("https://a.test:8443");
 });
 
-test("CL-24 a server without a port is at 8443, unless only 443 has it", async () => {
+test("a server without a port is at 8443, unless only 443 has it", async () => {
   const host = await laptop("a.test");
   expect(await asked("--server a.test:443", host)).toBe("NO_LOGIN");
   expect((await run("spanner status --server b.test", undefined, host)).err).toContain("login https://b.test:8443 ");
@@ -69,7 +69,7 @@ test("CL-24 a server without a port is at 8443, unless only 443 has it", async (
   expect(await asked("--server https://b.test", host)).toBe("https://b.test:443");
 });
 
-test("CL-25 logins are listed without tokens, and after a logout no other becomes the default", async () => {
+test("logins are listed without tokens, and after a logout no other becomes the default", async () => {
   const host = await laptop("a.test", "b.test", "c.test");
   writeFileSync(join(host.homeFolder, ".config/vigo/logins/a.test:8443.json"), "{");
   await run("logout --all --dry-run", undefined, host);

@@ -26,7 +26,7 @@ function fleet(source: EnvoySource["source"] = "live"): Answers {
   };
 }
 
-test("CL-29 a look takes any beginning that fits one envoy, and names several that fit", async () => {
+test("a look takes any beginning that fits one envoy, and names several that fit", async () => {
   const shown = async (name: string): Promise<string> => {
     const { out, err } = await runAt(`envoys show ${name} -o name`, fleet());
     return (out + err).trim();
@@ -38,7 +38,7 @@ test("CL-29 a look takes any beginning that fits one envoy, and names several th
   expect(await shown("w*")).toMatch(/^ENVOY_UNKNOWN/u);
 });
 
-test("CL-29 an order takes whole labels, and none while envoys are unknown", async () => {
+test("an order takes whole labels, and none while envoys are unknown", async () => {
   const removed = async (name: string, answers = fleet()): Promise<unknown> => {
     const { asked } = await runAt(`envoys remove ${name} --yes`, answers);
     return asked.find(({ verb }) => verb === "envoy-remove")?.input;
@@ -52,13 +52,13 @@ test("CL-29 an order takes whole labels, and none while envoys are unknown", asy
   expect(await removed("web1", fleet("missing"))).toBeUndefined();
 });
 
-test("CL-29 the runs of a misspelled name are refused, not empty", async () => {
+test("the runs of a misspelled name are refused, not empty", async () => {
   expect((await runAt("runs list --envoy web1", fleet())).code).toBe(0);
   expect((await runAt("runs list --envoy wbe1", fleet())).err).toMatch(/^ENVOY_UNKNOWN/u);
   expect((await runAt("runs list --envoy web1.east.test.", fleet())).err).toContain("must not end with a dot");
 });
 
-test("CL-8 envoys are completed as arguments and as values, and a path is left to the shell", async () => {
+test("envoys are completed as arguments and as values, and a path is left to the shell", async () => {
   for (const words of ["envoys show web", "runs list --envoy web", "runs list --envoy=web", "force-push mail web"]) {
     const { out } = await runAt(`complete -- ${words}`, fleet());
     expect(out).toBe("web1.east.test\tconverged, online\nweb10.east.test\tconverged, online\n:4\n");
@@ -66,13 +66,13 @@ test("CL-8 envoys are completed as arguments and as values, and a path is left t
   expect((await run("complete -- config validate s")).out).toBe(":0\n");
 });
 
-test("CL-27 people read ages, and scripts the moment", async () => {
+test("people read ages, and scripts the moment", async () => {
   expect((await runAt("envoys list", fleet())).out).toContain(" 24 h ");
   for (const form of ["-o wide", "--no-headers"])
     expect((await runAt(`envoys list ${form}`, fleet())).out).toContain(" 2026-03-01T00:00:00Z ");
 });
 
-test("CL-28 moments get their text at any depth, and spans none", async () => {
+test("moments get their text at any depth, and spans none", async () => {
   const given = { startedMs: 1_500, blockedAtMs: null, lastRunMs: 0, expiresMs: 9e15, tookMs: 4, staleAfterMs: 9 };
   const texts = { startedAt: "1970-01-01T00:00:01.500Z", blockedAt: null, lastRunAt: null, expiresAt: null };
   expect(withMomentTexts({ rows: [given] })).toEqual({ rows: [{ ...given, ...texts }] });
@@ -80,7 +80,7 @@ test("CL-28 moments get their text at any depth, and spans none", async () => {
     expect((await runAt(`envoys list -o ${form}`, fleet())).out).toMatch(/lastRunAt\W+2026-03-01T00:00:00.000Z/u);
 });
 
-test("CL-30 help goes to any depth and names allowed values; status and version stand at the top", async () => {
+test("help goes to any depth and names allowed values; status and version stand at the top", async () => {
   const { code, out } = await run("help envoys list");
   expect([code, out]).toEqual([0, (await run("envoys list --help")).out]);
   expect(out.replace(/\s+/gu, " ")).toContain("allowed: no-data, converged, degraded, failed");

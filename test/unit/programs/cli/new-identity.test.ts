@@ -30,7 +30,7 @@ async function stopped(): Promise<Here> {
   return { folder, dataDir, key, type: (line) => run(line, undefined, { workingFolder: folder }) };
 }
 
-test("CL-12 a key that was never admitted is refused; with --lost it is replaced, and the old one kept", async () => {
+test("a key that was never admitted is refused; with --lost it is replaced, and the old one kept", async () => {
   const { dataDir, key, type } = await stopped();
   const old = key();
   const refused = await type("spanner identity --new --yes");
@@ -61,7 +61,7 @@ test.each([
   ["--stolen --keep ca", "secrets/.master.key secrets/admin.token tls/key"],
   ["--stolen", "secrets/.master.key secrets/admin.token tls/key tls/ca_key"],
   ["--stolen --dry-run", ""],
-])("SY-19 %s replaces: %s", async (options, expected) => {
+])("%s replaces: %s", async (options, expected) => {
   const { dataDir, type } = await stopped();
   const files = ["secrets/.master.key", "secrets/admin.token", "tls/key", "tls/ca_key"];
   const read = (file: string): string => readFileSync(join(dataDir, file), "hex");
@@ -72,14 +72,14 @@ test.each([
   for (const file of replaced) expect(read(`retired/1/${file}`)).toBe(before.get(file));
 });
 
-test("SY-19 a certificate of the operator's stays, with a word about it", async () => {
+test("a certificate of the operator's stays, with a word about it", async () => {
   const { dataDir, type } = await stopped();
   rmSync(join(dataDir, "tls/ca_key"));
   expect((await type("spanner identity --new --stolen --yes")).err).toContain("was not made here and stays");
   expect(existsSync(join(dataDir, "retired/1/tls"))).toBe(false);
 });
 
-test("CL-12 a damaged key is replaced with --lost alone", async () => {
+test("a damaged key is replaced with --lost alone", async () => {
   const { dataDir, key, type } = await stopped();
   for (const path of [identityPath(dataDir), `${identityPath(dataDir)}.previous`]) writeFileSync(path, "spoilt");
   const refused = await type("spanner identity --new --yes");
@@ -88,7 +88,7 @@ test("CL-12 a damaged key is replaced with --lost alone", async () => {
   expect(out).toMatch(new RegExp(`^new key: ${key()}\nold key: -\nphase: +unreadable: `, "u"));
 });
 
-test("CL-12 what an earlier run began is finished, whatever the key was", async () => {
+test("what an earlier run began is finished, whatever the key was", async () => {
   const { dataDir, key, type } = await stopped();
   const old = key();
   writeFileSync(join(dataDir, "retiring"), "7\n");
@@ -97,7 +97,7 @@ test("CL-12 what an earlier run began is finished, whatever the key was", async 
   expect(existsSync(join(dataDir, "retiring"))).toBe(false);
 });
 
-test("CL-12 it is refused while a server runs, elsewhere, in standalone mode, and where none ever ran", async () => {
+test("it is refused while a server runs, elsewhere, in standalone mode, and where none ever ran", async () => {
   const { folder, dataDir, type } = await stopped();
   const lock = lockDataDir(dataDir);
   const busy = await type("spanner identity --new --lost --yes");
@@ -119,14 +119,14 @@ test("CL-12 it is refused while a server runs, elsewhere, in standalone mode, an
   expect(existsSync(join(empty, "nowhere"))).toBe(false);
 });
 
-test("CL-12 the options of --new without it are bad usage", async () => {
+test("the options of --new without it are bad usage", async () => {
   for (const option of ["--lost", "--dry-run", "--yes"]) {
     const { code, err, asked } = await runAt(`spanner identity ${option}`);
     expect([code, asked, err.includes("belong to --new")]).toEqual([2, [], true]);
   }
 });
 
-test("CL-12 the advice repeats the command with all its options", async () => {
+test("the advice repeats the command with all its options", async () => {
   const { folder, dataDir, type } = await stopped();
   const lock = lockDataDir(dataDir);
   const { err } = await type("spanner identity --new --stolen --keep ca tls --dry-run --config server.yaml");

@@ -121,7 +121,7 @@ const cases: readonly Case[] = [
   },
 ];
 
-test.skipIf(!isRoot).each(cases)("SY-18 CL-18 $what: $result", async ({ result, options = "", variable, change }) => {
+test.skipIf(!isRoot).each(cases)("CL-18 $what: $result", async ({ result, options = "", variable, change }) => {
   const parent = tempFolder();
   for (const name of ["own", "real"]) {
     renameSync((await serverFolder()).folder, join(parent, name));
@@ -134,7 +134,7 @@ test.skipIf(!isRoot).each(cases)("SY-18 CL-18 $what: $result", async ({ result, 
   expect([err.split(":")[0], targets.length]).toEqual(result === "asked" ? ["", 1] : [result, 0]);
 });
 
-test.skipIf(!isRoot)("SY-18 what is said names who can write there, and how to use the file all the same", async () => {
+test.skipIf(!isRoot)("CL-18 what is said names who can write there, and how to use the file all the same", async () => {
   const { folder } = await serverFolder();
   chownSync(folder, bob, bob);
   const host = { workingFolder: folder };

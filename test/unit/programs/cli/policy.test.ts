@@ -22,7 +22,7 @@ function published(changes: Partial<Extract<AdminAnswer, { type: "published" }>>
   };
 }
 
-test("CL-16 what changes is shown and asked about, and published when it is confirmed", async () => {
+test("what changes is shown and asked about, and published when it is confirmed", async () => {
   const asked: string[] = [];
   const confirm = async (question: string): Promise<boolean> => asked.push(question) > 0;
   const done = await runAt("config publish --message motd", published(), { canConfirm: true, confirm });
@@ -43,7 +43,7 @@ test("CL-16 what changes is shown and asked about, and published when it is conf
   expect(same.err).toContain("says the same and is live already");
 });
 
-test("SK-7 CL-16 the question names who would keep the policy before, and bolts are left when told to", async () => {
+test("the question names who would keep the policy before, and bolts are left when told to", async () => {
   const behind = { bolts: ["west-1"], machines: ["old1.example.com" as Hostname], more: true, unknown: ["north-1"] };
   const asked: string[] = [];
   const confirm = async (question: string): Promise<boolean> => asked.push(question) > 0;
@@ -60,7 +60,7 @@ test("SK-7 CL-16 the question names who would keep the policy before, and bolts 
   expect(JSON.parse(told.out)).toMatchObject({ behind });
 });
 
-test("CL-16 all that is wrong with stacks/ of the server is told line by line", async () => {
+test("all that is wrong with stacks/ of the server is told line by line", async () => {
   const details = ["stacks/envoys.vgo:2:12 CONFIG_INVALID x", "stacks/configcrates/a.vgo:1:1 CONFIG_INVALID y\u001b"];
   const refusal = { code: "CONFIG_INVALID", message: "2 problems found.", value: "stacks", details } as const;
   const refused: Answers = () => json({ type: "refused", refusal, row: null });
@@ -71,7 +71,7 @@ test("CL-16 all that is wrong with stacks/ of the server is told line by line", 
   expect(JSON.parse(told.err)).toMatchObject({ error: { code: "CONFIG_INVALID", details } });
 });
 
-test("CL-16 status names the version at each bolt, and who did not answer", async () => {
+test("status names the version at each bolt, and who did not answer", async () => {
   const live = { version: 4, row, tree };
   const bolts = [
     { bolt: west, name: "west-1", serves: { version: 3, row: null, tree: "cd".repeat(32) }, missing: null },
@@ -102,7 +102,7 @@ test("CL-16 status names the version at each bolt, and who did not answer", asyn
   expect(history.out).toMatch(/3 versions not shown[^]*2 .* gone +motd\n4 .* live +motd\n5 .* refused +motd\n/u);
 });
 
-test("CL-16 stacks are judged without a server, by themselves or beside server.yaml", async () => {
+test("stacks are judged without a server, by themselves or beside server.yaml", async () => {
   const workingFolder = tempFolder();
   const stacks = join(workingFolder, "data", "stacks");
   mkdirSync(join(stacks, "configcrates"), { recursive: true });
@@ -128,7 +128,7 @@ test("CL-16 stacks are judged without a server, by themselves or beside server.y
   expect(JSON.parse(both.out)).toMatchObject({ valid: false, problems: [{ line: 1, column: 20 }] });
 });
 
-test("PO-22 what stays and what goes is shown in a dry run, before the question and after a publish", async () => {
+test("what stays and what goes is shown in a dry run, before the question and after a publish", async () => {
   const group = (resource: string, removeWith: string): LeavingGroup => ({
     count: 1,
     machines: 3,
@@ -148,7 +148,7 @@ test("PO-22 what stays and what goes is shown in a dry run, before the question 
   }
 });
 
-test("PO-27 an unsigned publish through a login says whose stacks/ it read", async () => {
+test("an unsigned publish through a login says whose stacks/ it read", async () => {
   expect((await runAt("config publish --yes", published())).err).toContain("the server's own stacks/");
   const local = await run("config publish --yes", published(), { workingFolder: (await serverFolder()).folder });
   expect(local.err).toContain("Version 4 is published");

@@ -20,7 +20,7 @@ const pushed = (over: Partial<Pushed> = {}): Pushed => ({
   ...over,
 });
 
-test("CV-13 CL-8 envoys are pushed by name or pattern, and each is told what became of it", async () => {
+test("envoys are pushed by name or pattern, and each is told what became of it", async () => {
   const byName = await run("envoys push web1.example.com web2.example.com", () => pushed());
   expect(byName.code).toBe(0);
   expect(byName.asked).toEqual([
@@ -42,13 +42,13 @@ test("CV-13 CL-8 envoys are pushed by name or pattern, and each is told what bec
   expect(ofBolt.out).toBe("web1.example.com\nweb2.example.com\n");
 });
 
-test("CV-15 CL-11 a dry run says whom it would push", async () => {
+test("a dry run says whom it would push", async () => {
   const dry = await run("envoys push --pattern *.example.com --dry-run", () => pushed({ dryRun: true }));
   expect(dry.out).toContain("would apply policy on 2 envoys");
   expect(dry.err).toContain("nothing was changed");
 });
 
-test("CV-15 bolts that did not answer end it as partial, unknown names as failed", async () => {
+test("bolts that did not answer end it as partial, unknown names as failed", async () => {
   const missing = [{ bolt: "c".repeat(64), name: "west-1", why: "UNREACHABLE" }];
   const partial = await run("envoys push web1.example.com", () => pushed({ missing } as unknown as Partial<Pushed>));
   expect([partial.code, partial.out.includes("web1.example.com")]).toEqual([3, true]);
@@ -60,7 +60,7 @@ test("CV-15 bolts that did not answer end it as partial, unknown names as failed
   expect(unknown.err).toContain("web9.example.com");
 });
 
-test("CL-8 a push without envoys, and one that is watched, is refused before anything is asked", async () => {
+test("a push without envoys, and one that is watched, is refused before anything is asked", async () => {
   const nobody = await run("envoys push", () => pushed());
   const watched = await run("spanner bolt push east-1 --watch", () => pushed());
   expect([nobody.code, nobody.asked, watched.code, watched.asked]).toEqual([2, [], 2, []]);

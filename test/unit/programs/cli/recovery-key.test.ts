@@ -52,7 +52,7 @@ test.each([
   ["", true, "CONFIRMATION_NEEDED", false],
   ["--send-key", false, "CONFIRMATION_NEEDED", false],
   ["--yes --sign-here", false, "BOLT_TOO_OLD", false],
-])("KE-11 at an older server, with '%s'; a terminal says no: %s", async (options, canConfirm, says, isSent) => {
+])("KE-101 at an older server, with '%s'; a terminal says no: %s", async (options, canConfirm, says, isSent) => {
   const outcome = await remove(unknown, options, canConfirm);
   expect(outcome.err).toContain(says);
   expect(outcome.isSent).toBe(isSent);

@@ -39,7 +39,7 @@ const removedIn = (asked: readonly { verb: string; input: unknown }[]): readonly
     verb === "envoy-remove" ? [Number.parseInt((input as { envoy: string }).envoy, 16)] : [],
   );
 
-test("CL-21 those that were silent for so long are taken out, on all pages, and no others", async () => {
+test("those that were silent for so long are taken out, on all pages, and no others", async () => {
   const line = "envoys remove --reachability offline --since 7d";
   const { code, out, err, asked } = await runAt(`${line} --yes`, fleet([8, 6.9, null, 30, 7, 90], 5));
   expect([code, removedIn(asked)]).toEqual([0, [0, 3, 4]]);
@@ -50,7 +50,7 @@ test("CL-21 those that were silent for so long are taken out, on all pages, and 
   expect([none.code, JSON.parse(none.out)]).toEqual([0, { envoys: [], dryRun: false, would: null }]);
 });
 
-test("CL-21 CL-11 a dry run asks the server what would go, and needs no confirmation", async () => {
+test("a dry run asks the server what would go, and needs no confirmation", async () => {
   const dry = await runAt("envoys remove --status converged --dry-run -o json", fleet([null, null]));
   expect(dry.code).toBe(0);
   expect(dry.asked.slice(1).map(({ input }) => input)).toEqual([
@@ -60,7 +60,7 @@ test("CL-21 CL-11 a dry run asks the server what would go, and needs no confirma
   expect(JSON.parse(dry.out)).toMatchObject({ dryRun: true, would: "take 2 envoys out of the fleet" });
 });
 
-test("CL-21 CL-3 without a filter, with a name beside one, or unconfirmed nothing is asked", async () => {
+test("CL-3 without a filter, with a name beside one, or unconfirmed nothing is asked", async () => {
   const lines = {
     "envoys remove --yes": "BAD_USAGE",
     "envoys remove web-1 --status failed --yes": "BAD_USAGE",
@@ -75,7 +75,7 @@ test("CL-21 CL-3 without a filter, with a name beside one, or unconfirmed nothin
   }
 });
 
-test("CL-21 CL-3 at a terminal the question says whom it is about, and no leaves all of them", async () => {
+test("CL-3 at a terminal the question says whom it is about, and no leaves all of them", async () => {
   const questions: string[] = [];
   const confirm = async (question: string): Promise<boolean> => {
     questions.push(question);
@@ -91,7 +91,7 @@ test("CL-21 CL-3 at a terminal the question says whom it is about, and no leaves
   ]);
 });
 
-test("CL-21 one refusal does not keep the others; a server that is gone ends it with what was done", async () => {
+test("one refusal does not keep the others; a server that is gone ends it with what was done", async () => {
   const answers = fleet([9, 9, 9]);
   const failing =
     (error: Error): Answers =>

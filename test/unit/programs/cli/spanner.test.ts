@@ -33,7 +33,7 @@ const founding: Answers = (verb, input) => {
   return founded((input as { dryRun: boolean }).dryRun);
 };
 
-test("CL-5 init shows spanner, genesis and the recovery key once, with the advice on stderr", async () => {
+test("init shows spanner, genesis and the recovery key once, with the advice on stderr", async () => {
   const { code, out, err, asked } = await runAt("spanner init", founding);
   expect(code).toBe(0);
   expect(asked[0]).toEqual({ verb: "init", input: { dryRun: false, recoveryKey: expect.any(String) as string } });
@@ -44,7 +44,7 @@ test("CL-5 init shows spanner, genesis and the recovery key once, with the advic
   expect(err).not.toContain(seed);
 });
 
-test("CL-5 the recovery key is shown also when the server does not answer a second time", async () => {
+test("the recovery key is shown also when the server does not answer a second time", async () => {
   const answers: Answers = (verb) =>
     verb === "init" ? founded() : Promise.reject(new ClientRefused({ code: "UNREACHABLE", message: "Gone." }));
   const { code, out } = await runAt("spanner init", answers);
@@ -52,7 +52,7 @@ test("CL-5 the recovery key is shown also when the server does not answer a seco
   expect(out).toContain(seed);
 });
 
-test("CL-5 init as JSON has the recovery seed", async () => {
+test("init as JSON has the recovery seed", async () => {
   const { out } = await runAt("spanner init -o json", founding);
   expect(JSON.parse(out)).toEqual({
     spannerId: "alexander4-prod",
@@ -64,7 +64,7 @@ test("CL-5 init as JSON has the recovery seed", async () => {
   });
 });
 
-test("CL-5 with --recovery-out the key goes to a file of mode 0600 and not to stdout", async () => {
+test("with --recovery-out the key goes to a file of mode 0600 and not to stdout", async () => {
   const folder = tempFolder();
   const { code, out, err } = await runAt("spanner init --recovery-out r.key", founding, { workingFolder: folder });
   expect(code).toBe(0);
@@ -73,7 +73,7 @@ test("CL-5 with --recovery-out the key goes to a file of mode 0600 and not to st
   expect(statSync(join(folder, "r.key")).mode & 0o777).toBe(0o600);
 });
 
-test("CL-5 an existing recovery file is refused before anything is asked, and a refused init leaves none", async () => {
+test("an existing recovery file is refused before anything is asked, and a refused init leaves none", async () => {
   const folder = tempFolder();
   writeFileSync(join(folder, "r.key"), "old");
   const there = await runAt("spanner init --recovery-out r.key", founding, { workingFolder: folder });
@@ -90,7 +90,7 @@ test("CL-5 an existing recovery file is refused before anything is asked, and a 
   expect(existsSync(join(folder, "new.key"))).toBe(false);
 });
 
-test("CL-5 an init whose answer is late still shows the recovery key", async () => {
+test("an init whose answer is late still shows the recovery key", async () => {
   const late: Answers = () => {
     throw new ClientRefused({ code: "TIMEOUT", message: "The server did not answer in time." }, true, true);
   };
@@ -163,7 +163,7 @@ test("CL-3 a removal takes cuts and the recovery key from a file that only its o
   expect(out).toMatch(/by: +the recovery key\n/u);
 });
 
-test("CL-2 leaving with half a successor is bad usage", async () => {
+test("leaving with half a successor is bad usage", async () => {
   const { code, err, asked } = await runAt(`spanner leave --successor ${west}`, left);
   expect([code, asked]).toEqual([2, []]);
   expect(err).toContain("--successor and --consent go together");
@@ -180,14 +180,14 @@ const minted: Answers = () => ({
   dryRun: false,
 });
 
-test("CL-4 an invite is its text on stdout and nothing else there", async () => {
+test("an invite is its text on stdout and nothing else there", async () => {
   const { out, err, asked, code } = await runAt("spanner bolt invite --ttl 2h", minted);
   expect([code, out]).toEqual([0, "vigo1-abc\n"]);
   expect(err).not.toContain("vigo1-abc");
   expect(asked[0]?.input).toEqual({ ttl: "2h", bound: null, dryRun: false });
 });
 
-test("CL-4 an invite goes to a file of mode 0600 with --out, and may be bound to a key", async () => {
+test("an invite goes to a file of mode 0600 with --out, and may be bound to a key", async () => {
   const folder = tempFolder();
   const line = `spanner bolt invite --out i.txt --for ${west} --name west-1 --patterns a.example.com,b.example.com`;
   const { out, asked } = await runAt(line, minted, { workingFolder: folder });
@@ -201,7 +201,7 @@ test("CL-4 an invite goes to a file of mode 0600 with --out, and may be bound to
 
 const joined: Answers = () => json({ type: "joined", bolt: west, sponsor: east, admit: genesis, dryRun: false });
 
-test("CL-4 join takes the invite from an argument, a file or stdin, and from exactly one of them", async () => {
+test("join takes the invite from an argument, a file or stdin, and from exactly one of them", async () => {
   const folder = tempFolder();
   writeFileSync(join(folder, "i.txt"), " vigo1-abc\n");
   for (const source of ["--code vigo1-abc", "--code-file i.txt", "--code-file -"]) {
@@ -218,7 +218,7 @@ test("CL-4 join takes the invite from an argument, a file or stdin, and from exa
   expect((await runAt("spanner bolt join --code-file absent", joined)).err).toContain("FILE_MISSING");
 });
 
-test("CL-4 T24 an invite on stdin or in a file that does not end is refused, and no more of it is read", async () => {
+test("T24 an invite on stdin or in a file that does not end is refused, and no more of it is read", async () => {
   let read = 0;
   async function* endless(): AsyncGenerator<Uint8Array> {
     for (;;) {
@@ -238,7 +238,7 @@ test("CL-4 T24 an invite on stdin or in a file that does not end is refused, and
   expect(file.err).toContain("FILE_TOO_LARGE");
 });
 
-test("CL-2 the other verbs ask what was typed and show the answer", async () => {
+test("the other verbs ask what was typed and show the answer", async () => {
   const identity = await runAt("spanner identity -o name", () =>
     json({ type: "identity", key: east, name: "east-1", patterns: [], tlsPin: "cd" }),
   );
@@ -265,7 +265,7 @@ test("CL-2 the other verbs ask what was typed and show the answer", async () => 
   expect(revoke.out).toContain("revoked");
 });
 
-test("CL-2 route explain shows owner, reason and what would change it", async () => {
+test("route explain shows owner, reason and what would change it", async () => {
   const route = {
     hostname: "web-1.west.example.com",
     owner: west,
@@ -316,7 +316,7 @@ test("CL-2 refusals go to stderr with code, value and next, or as JSON, and deci
   expect(JSON.parse(shown.err)).toEqual({ error: refusal });
 });
 
-test("CL-2 a server that does not answer in time ends with 5, one that cannot be reached with 1", async () => {
+test("a server that does not answer in time ends with 5, one that cannot be reached with 1", async () => {
   const failing = (isTimeout: boolean): Answers => {
     const refusal = { code: isTimeout ? "TIMEOUT" : "UNREACHABLE", message: "No answer." } as const;
     return () => Promise.reject(new ClientRefused(refusal, isTimeout));
@@ -344,7 +344,7 @@ test("CL-2 usage errors are refusals with exit 2, and name the help to read", as
   expect(late.err).toContain("Next: vigocli spanner bolt join --help\n");
 });
 
-test("CL-2 an input that the server refuses names the help of the command that was typed", async () => {
+test("an input that the server refuses names the help of the command that was typed", async () => {
   const refusal = { code: "REQUEST_INVALID", message: "ttl: This duration is too short; allowed: 1m to 30d." } as const;
   const answers: Answers = () => ({ answer: "refused", refusal: { ...refusal, next: apiDescription }, row: null });
   const { code, err } = await runAt("spanner bolt invite --ttl 5s", answers);
@@ -356,7 +356,7 @@ test("CL-2 --quiet leaves out remarks, never errors", async () => {
   expect((await runAt("spanner leave --quiet")).err).toContain("CONFIRMATION_NEEDED");
 });
 
-test.each(["drain", "spanner drain", "envoys drain"])("CL-31 %s names the group that has the command", async (line) => {
+test.each(["drain", "spanner drain", "envoys drain"])("%s names the group that has the command", async (line) => {
   const { code, err } = await runAt(`${line} west-1`);
   expect([code, err]).toEqual([2, expect.stringContaining("Next: vigocli spanner bolt drain --help")]);
 });

@@ -7,7 +7,7 @@ import { processHost } from "../../../../src/programs/cli/host.ts";
 import { refusalOf } from "../../../support/refusal-of.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 
-test("AU-9 a key that others can read is refused with its mode and the cure", () => {
+test("a key that others can read is refused with its mode and the cure", () => {
   const host = { ...processHost, canConfirm: false, environment: { PATH: process.env["PATH"] } };
   const file = join(tempFolder(), "my key");
   const key = makeKey(host, file);

@@ -26,7 +26,7 @@ function diffOf(before: string, after: string): Promise<string> {
 
 const sourced = "resources: [{file: /a, source: files/a}]";
 
-test("PO-26 changed contents, commands, variables and sources are shown, whole and harmless", async () => {
+test("changed contents, commands, variables and sources are shown, whole and harmless", async () => {
   const version = (word: string): string =>
     stacksWith(
       `variables: {v: ${word}}\nresources:\n- {file: /a, source: files/a}\n` +
@@ -41,7 +41,7 @@ test("PO-26 changed contents, commands, variables and sources are shown, whole a
   expect(text).not.toContain("private");
 });
 
-test("PO-26 no secret is shown: a changed one, an unused one, or one that stood in the open before", async () => {
+test("SC-8 no secret is shown: a changed one, an unused one, or one that stood in the open before", async () => {
   const open = stacksWith("resources: [{file: /a, content: pw=hunter-1}]");
   const hidden = (at: number): string =>
     stacksWith(`secrets: {pw: hunter-${at}, idle: hunter-idle}\nresources: [{file: /a, content: "pw={{ pw }}"}]`);
@@ -50,7 +50,7 @@ test("PO-26 no secret is shown: a changed one, an unused one, or one that stood 
   expect(text).not.toContain("hunter");
 });
 
-test("PO-28 a pull makes the same policy, keeps what gives way, and does all or nothing", async () => {
+test("a pull makes the same policy, keeps what gives way, and does all or nothing", async () => {
   const theirs = stacksWith(sourced, { "files/a": "a" });
   const ours = stacksWith("mine", { "configcrates/b.vgo": "mine too", ".git/HEAD": "main" });
   const policy = readOwnStacks(theirs).policy;
@@ -79,7 +79,7 @@ test.each(["", "configcrates", "configcrates/a.vgo", "files/a"])(
   },
 );
 
-test("PO-28 a pull puts no secret into a file that all users can read", async () => {
+test("a pull puts no secret into a file that all users can read", async () => {
   const theirs = stacksWith("secrets: {pw: hunter2}\nresources: []");
   const ours = stacksWith("mine");
   const crate = join(ours, "configcrates/a.vgo");

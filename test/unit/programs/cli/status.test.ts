@@ -13,7 +13,7 @@ import {
   west,
 } from "../../../support/cli-world.ts";
 
-test("CL-9 status shows every bolt with key, marks, age, path and envoys below the state of this one", async () => {
+test("status shows every bolt with key, marks, age, path and envoys below the state of this one", async () => {
   const { code, out, err } = await runAt("spanner status", () => statusAnswer());
   expect([code, err]).toEqual([0, ""]);
   expect(out).toMatch(/^server: +east-1 \(eaeaeaeaea\)\nkey: +(ea){32}\nmode: +spanner\nphase: +member\n/u);
@@ -25,7 +25,7 @@ test("CL-9 status shows every bolt with key, marks, age, path and envoys below t
   expect(out).toMatch(/west-1 +eeeeeeeeee +online +350 ms +multicast +12/u);
 });
 
-test("CL-9 columns and states are named as on the pages; --filter and --sort-by take the old names too", async () => {
+test("columns and states are named as on the pages; --filter and --sort-by take the old names too", async () => {
   const bolts = [
     boltReport({ id: east, name: "east-1", ageMs: 900 }),
     boltReport({ marks: ["contested"], ageMs: 300 }),
@@ -41,7 +41,7 @@ test("CL-9 columns and states are named as on the pages; --filter and --sort-by 
   expect(await named("--sort-by -last-seen")).toBe("east-1 west-1");
 });
 
-test("CL-9 status says what is off: marks, isolation, contests, alarms, multicast, foreign spanners", async () => {
+test("status says what is off: marks, isolation, contests, alarms, multicast, foreign spanners", async () => {
   const contest = { winner: east, winnerPattern: "*.a", loser: west, loserPattern: "x.*", witness: "x.a" };
   const { out } = await runAt("spanner status", () =>
     statusAnswer({
@@ -64,7 +64,7 @@ test("CL-9 status says what is off: marks, isolation, contests, alarms, multicas
   expect(out).toContain("10.0.0.9:1534");
 });
 
-test("CL-9 the envoys of a dead bolt, which others adopt, are told apart and not counted twice", async () => {
+test("the envoys of a dead bolt, which others adopt, are told apart and not counted twice", async () => {
   const dead = boltReport({ marks: ["stale", "link down", "fenced"] });
   const { out } = await runAt("spanner status", () => statusAnswer({ bolts: [boltReport({ id: east }), dead] }));
   expect(out).toMatch(/^envoys: +12: 11 converged, 1 failed\nfenced: +west-1 is out and had 12 envoys; /mu);
@@ -72,7 +72,7 @@ test("CL-9 the envoys of a dead bolt, which others adopt, are told apart and not
   expect((await runAt("spanner status", () => statusAnswer({ bolts: [back] }))).out).toMatch(/^envoys: +12: /mu);
 });
 
-test("CL-9 what was undone is counted in status and told by -o wide, twenty at most", async () => {
+test("what was undone is counted in status and told by -o wide, twenty at most", async () => {
   const undone = Array.from({ length: 21 }, (_, at) => ({ row: genesis, by: genesis, says: `claim ${at}` }));
   const few = await runAt("spanner status", () => statusAnswer({ rows: 1, undone: undone.slice(0, 1) }));
   expect(few.out).toMatch(/^members: +1 row, digest /mu);
@@ -83,7 +83,7 @@ test("CL-9 what was undone is counted in status and told by -o wide, twenty at m
   expect((await runAt("spanner status", () => statusAnswer())).out).not.toContain("undone");
 });
 
-test("CL-9 an unadmitted server is told both next commands, a standalone one nothing of spanners", async () => {
+test("an unadmitted server is told both next commands, a standalone one nothing of spanners", async () => {
   const changes = { phase: "unadmitted", bolts: [], genesis: null, digest: null, multicastWorks: null } as const;
   const { out } = await runAt("spanner status", () => statusAnswer(changes));
   expect(out).toContain("vigocli spanner init");
@@ -94,12 +94,12 @@ test("CL-9 an unadmitted server is told both next commands, a standalone one not
   expect(alone.out).not.toContain("spanner:");
 });
 
-test("CL-9 status as JSON is the report", async () => {
+test("status as JSON is the report", async () => {
   const { out } = await runAt("spanner status -o json", () => statusAnswer());
   expect(JSON.parse(out)).toMatchObject(statusReport());
 });
 
-test("CL-9 T31 a name from elsewhere cannot steer the terminal", async () => {
+test("CN-3 T31 a name from elsewhere cannot steer the terminal", async () => {
   const { out } = await runAt("spanner status", () => statusAnswer({ bolts: [boltReport({ name: "a\u001b[2J\nb" })] }));
   expect(out).toContain("a\\u001b[2J\\u000ab");
   expect(out).not.toContain("\u001b");
@@ -119,7 +119,7 @@ function views(missing: string | null): AnswerJson {
   });
 }
 
-test("CL-9 all views are a matrix of who sees whom how old; a bolt that does not answer makes it 3", async () => {
+test("all views are a matrix of who sees whom how old; a bolt that does not answer makes it 3", async () => {
   const json = await runAt("spanner status --all-views", () => views(null));
   expect(json.code).toBe(0);
   expect(json.asked[0]?.verb).toBe("views");
@@ -131,7 +131,7 @@ test("CL-9 all views are a matrix of who sees whom how old; a bolt that does not
   expect(partial.err).toContain('Value: "west-1"');
 });
 
-test("CL-9 the rows of all views and of verify do not depend on who answered first", async () => {
+test("the rows of all views and of verify do not depend on who answered first", async () => {
   const answer = views(null);
   const turned = await runAt("spanner status --all-views", () =>
     "views" in answer ? { ...answer, views: answer.views.toReversed() } : answer,
@@ -159,7 +159,7 @@ function verified(equal: boolean, missing: string | null): AnswerJson {
   });
 }
 
-test("CL-9 verify ends with 0 when equal, 1 naming the first differing row, 3 when a bolt did not answer", async () => {
+test("verify ends with 0 when equal, 1 naming the first differing row, 3 when a bolt did not answer", async () => {
   const equal = await runAt("spanner status --verify", () => verified(true, null));
   expect([equal.code, equal.err]).toEqual([0, "The member lists of all bolts are equal.\n"]);
   const differing = await runAt("spanner status --verify", () => verified(false, null));
@@ -172,7 +172,7 @@ test("CL-9 verify ends with 0 when equal, 1 naming the first differing row, 3 wh
   expect((await runAt("spanner status --verify --all-views")).code).toBe(2);
 });
 
-test("CN-5 a watch away from terminals writes again only when more than ages changed", async () => {
+test("a watch away from terminals writes again only when more than ages changed", async () => {
   let round = 0;
   const answers = (): AnswerJson =>
     statusAnswer({ bolts: [boltReport({ ageMs: round, marks: round < 2 ? [] : ["stale"] })] });
@@ -187,7 +187,7 @@ test("CN-5 a watch away from terminals writes again only when more than ages cha
   ).toEqual(["online", "stale"]);
 });
 
-test("CN-5 a watch on a terminal redraws in place", async () => {
+test("a watch on a terminal redraws in place", async () => {
   let round = 0;
   const pause = async (): Promise<boolean> => ++round < 2;
   const answers = (): AnswerJson => statusAnswer({ bolts: [boltReport({ ageMs: 1_000 + 5_000 * round })] });
@@ -198,7 +198,7 @@ test("CN-5 a watch on a terminal redraws in place", async () => {
   expect(then.join("")).not.toContain("alexander4-prod");
 });
 
-test("CN-2 bolts are listed by name for scripts, sorted and filtered", async () => {
+test("bolts are listed by name for scripts, sorted and filtered", async () => {
   const bolts = [boltReport({ name: "c", ageMs: 9_000 }), boltReport({ name: "a", ageMs: 20_000, marks: ["stale"] })];
   const list = (options: string): Promise<string> =>
     runAt(`spanner bolt list -o name ${options}`, () => statusAnswer({ bolts })).then(({ out }) => out);
@@ -207,7 +207,7 @@ test("CN-2 bolts are listed by name for scripts, sorted and filtered", async () 
   expect(await list("--filter status=stale")).toBe("a\n");
 });
 
-test("CL-9 one bolt is shown with all that is known of it", async () => {
+test("one bolt is shown with all that is known of it", async () => {
   const { out, asked } = await runAt("spanner bolt show west-1", () =>
     json({ type: "bolt", status: statusReport(), bolt: west }),
   );
@@ -217,7 +217,7 @@ test("CL-9 one bolt is shown with all that is known of it", async () => {
   expect(out).toContain("+4 ms");
 });
 
-test("CL-9 evidence is listed with its time and the bolt it is about, of all or of one", async () => {
+test("evidence is listed with its time and the bolt it is about, of all or of one", async () => {
   const evidence = [{ about: west, wallMs: Date.UTC(2026, 2, 1), text: "duplicate: a\u001b[2J" }];
   const answers = (verb: string): AnswerJson =>
     verb === "evidence" ? json({ type: "evidence", evidence }) : statusAnswer();
@@ -233,7 +233,7 @@ test("CL-9 evidence is listed with its time and the bolt it is about, of all or 
   expect([none.code, none.out, none.err]).toEqual([0, "", "No security events.\n"]);
 });
 
-test("FT-11 counts that are not known are no zeros", async () => {
+test("counts that are not known are no zeros", async () => {
   const bolts = [boltReport({ ageMs: null, rowsAgeMs: null, marks: ["stale", "fenced"] })];
   const { out } = await runAt("spanner status -o wide", () => statusAnswer({ bolts }));
   expect(out).toMatch(/west-1 had \? envoys.*( +\?){8}/su);

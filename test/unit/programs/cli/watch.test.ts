@@ -36,7 +36,7 @@ const lines = [
   "login https://a.test --pin x --token-file t --dry-run",
   "completion bash",
 ];
-/** These begin something long and follow it themselves, with --watch too (CL-15). */
+/** These begin something long and follow it themselves, with --watch too. */
 const followed = /^spanner (?:bolt drain|rebalance) /u;
 /** These have no dry run, but do more than look: they sign, make a file or a link, or write for a program. */
 const makers =
@@ -73,7 +73,7 @@ test("CL-13 every command is one that looks or one that does not", () => {
   expect(leaves.filter((path) => !tried.some((line) => `${line} `.startsWith(`${path} `)))).toEqual([]);
 });
 
-test("CL-13 what only looks is looked at again until interrupted, and shown once while nothing changes", async () => {
+test("what only looks is looked at again until interrupted, and shown once while nothing changes", async () => {
   const workingFolder = folderHere();
   for (const line of looks) {
     let pauses = 0;
@@ -98,7 +98,7 @@ test("CL-13 on every other command --watch is refused before anything is asked",
   }
 });
 
-test("CL-13 a server that goes away and comes back is told once each, and its answer is shown again", async () => {
+test("a server that goes away and comes back is told once each, and its answer is shown again", async () => {
   let round = 0;
   const away: Answers = () => {
     if (round === 1 || round === 2) throw new ClientRefused({ code: "UNREACHABLE", message: "It is down." });
@@ -110,7 +110,7 @@ test("CL-13 a server that goes away and comes back is told once each, and its an
   expect([code, out, err]).toEqual([0, "west-1\n\nwest-1\n", "UNREACHABLE: It is down.\n"]);
 });
 
-test("CL-13 on a terminal the remark is part of what is redrawn", async () => {
+test("on a terminal the remark is part of what is redrawn", async () => {
   const silent = { bolt: west, name: "west-1", view: null, missing: "unreachable" };
   const views: Answers = () => json({ type: "all-views", views: [silent], names: {}, complete: false });
   const host = { outIsTerminal: true, pause: async () => false };
@@ -119,7 +119,7 @@ test("CL-13 on a terminal the remark is part of what is redrawn", async () => {
   expect(out).toContain("ANSWERS_MISSING");
 });
 
-test("CL-13 what no later look can mend ends the watch with its own exit code", async () => {
+test("what no later look can mend ends the watch with its own exit code", async () => {
   const refused = (code: ErrorCode): Answers => {
     return () => json({ type: "refused", refusal: { code, message: "No." }, row: null });
   };
@@ -131,7 +131,7 @@ test("CL-13 what no later look can mend ends the watch with its own exit code", 
   expect((await runAt("spanner status --watch", fooled, forever)).code).toBe(4);
 });
 
-test("CL-14 sorting or filtering one thing is refused before anything is asked", async () => {
+test("sorting or filtering one thing is refused before anything is asked", async () => {
   const single = ["spanner bolt show west-1", "spanner identity", "spanner route explain a.b", ...deeds];
   for (const line of single) {
     for (const option of ["--sort-by name", "--filter name=x"]) {
@@ -142,7 +142,7 @@ test("CL-14 sorting or filtering one thing is refused before anything is asked",
   }
 });
 
-test("CL-14 one thing without headers is its values, one a line", async () => {
+test("one thing without headers is its values, one a line", async () => {
   const identity = json({ type: "identity", key: east, name: "east-1", patterns: [], tlsPin: "ab" });
   const { out } = await runAt("spanner identity --no-headers", () => identity);
   expect(out).toBe(`${east}\neast-1\n-\nab\n`);

@@ -21,7 +21,7 @@ function storeIn(dataDir: string): (operation: FileOperation) => Promise<FileOut
   return (operation) => new Promise((resolve) => store.perform(operation, resolve));
 }
 
-test("FI-11 disk and memory answer alike, and only whole files outlast a restart", async () => {
+test("disk and memory answer alike, and only whole files outlast a restart", async () => {
   const dataDir = tempFolder();
   const perform = storeIn(dataDir);
   const memory = new StoredFiles();
@@ -57,7 +57,7 @@ test("FI-11 disk and memory answer alike, and only whole files outlast a restart
   expect([new FileStore(dataDir).saved, readdirSync(fileStoreFolder(dataDir)).sort()]).toEqual([whole, whole]);
 });
 
-test("FI-11 a damaged file is given to nobody, and an import brings it back unless it has changed", async () => {
+test("PO-9 a damaged file is given to nobody, and an import brings it back unless it has changed", async () => {
   const dataDir = tempFolder();
   const perform = storeIn(dataDir);
   const damage = (): void => writeFileSync(join(fileStoreFolder(dataDir), one.source.digest), "damaged");

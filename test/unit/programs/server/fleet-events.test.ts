@@ -34,7 +34,7 @@ function journal(unended: readonly string[] = []) {
   return { events, see, unended: () => log.fleet.unended() };
 }
 
-test("CK-1 failed and degraded envoys are a warning, at a server alone and at whichever bolt they are", () => {
+test("failed and degraded envoys are a warning, at a server alone and at whichever bolt they are", () => {
   expect(convergenceOf(here({ converged: 4_000, offline: 3 }))).toMatchObject({ result: "ok" });
   expect(convergenceOf(here({ degraded: 1 }))).toMatchObject({ result: "warning", count: 1 });
   expect(convergenceOf(here({ envoys: 0 }), there({ failed: 2 }, ["stale"]))).toMatchObject({ count: 2 });
@@ -44,13 +44,13 @@ test("CK-1 failed and degraded envoys are a warning, at a server alone and at wh
   );
 });
 
-test.each(["failed", "degraded"])("CK-1 the pages lead from the warning to the envoys that are %s", (state) => {
+test.each(["failed", "degraded"])("the pages lead from the warning to the envoys that are %s", (state) => {
   const status = statusReport({ bolts: [here({}), there({ [state]: 1 })] });
   const notices = noticesOf({ ...status, findings: runChecks(status, {}) });
   expect(notices).toMatchObject([{ title: "Envoys are failing", link: { to: `/envoys?status=${state}` } }]);
 });
 
-test("CK-2 the journal hears that envoys begin to fail, that twice as many do, and that it has ended", () => {
+test("the journal hears that envoys begin to fail, that twice as many do, and that it has ended", () => {
   const { events, see } = journal();
   for (const [step, failed] of [0, 2, 3, 4, 1, 2, 0, 0].entries()) see(step * minuteMs, { failed });
   expect(events.map((event) => event.replace(/ of 5000.*/u, ""))).toEqual([
@@ -62,7 +62,7 @@ test("CK-2 the journal hears that envoys begin to fail, that twice as many do, a
 test.each([
   ["failed", "convergence"],
   ["offline", "fleet"],
-])("CK-2 envoys that are %s on and off for hours make few events, and the last one is true", (state, check) => {
+])("envoys that are %s on and off for hours make few events, and the last one is true", (state, check) => {
   const { events, see } = journal();
   for (let step = 0; step < 1_080; step++) see(step * 10_000, { [state]: [0, 1, 40, 3_000][step % 4] });
   // Three hours: three at once and six more, each of beginnings, doublings and ends.
@@ -74,7 +74,7 @@ test.each([
   expect(events.at(-1)).toMatch(/^check-warning/u);
 });
 
-test("CK-2 a restart neither repeats the event nor ends it before all bolts are heard, and its end still comes", () => {
+test("a restart neither repeats the event nor ends it before all bolts are heard, and its end still comes", () => {
   const before = journal();
   before.see(0, { failed: 9 });
   const { events, see, unended } = journal(before.unended());

@@ -63,7 +63,7 @@ async function server(pattern = "*.east.example.com") {
 
 const like = (...forms: RegExp[]): unknown[] => forms.map((form): unknown => expect.stringMatching(form));
 
-test("CK-1 CK-11 doctor, status, log, metrics and the overview have the same problems", async () => {
+test("doctor, status, log, metrics and the overview have the same problems", async () => {
   const { monitor, lines } = await server("db*.west.example.com");
   const peer = {
     name: "frankfurt-am-main-dc2-rack17",
@@ -107,7 +107,7 @@ test("CK-1 CK-11 doctor, status, log, metrics and the overview have the same pro
   expect(table.split("\n").filter((line) => line.length > 100)).toEqual([]);
 });
 
-test("CK-2 CK-3 each stage of the license is logged once, again at a start, and so is its end", async () => {
+test("each stage of the license is logged once, again at a start, and so is its end", async () => {
   const { problems, lines, start } = await server();
   for (const stage of ["within", "warning", "warning", "grace", "blocked", "blocked"] as const)
     problems(license(stage));
@@ -124,7 +124,7 @@ test("CK-2 CK-3 each stage of the license is logged once, again at a start, and 
   );
 });
 
-test("CK-2 more machines are logged, fewer are not; a certificate is logged every day", async () => {
+test("more machines are logged, fewer are not; a certificate is logged every day", async () => {
   const { logs, lines } = await server();
   const log = new FindingLog(logs.of("bolt"));
   const certificate: Finding = { check: "certificate", result: "warning", says: "ends", next: "" };
@@ -141,7 +141,7 @@ test("CK-2 more machines are logged, fewer are not; a certificate is logged ever
   expect(lines).toEqual(like(/ends/u, /fleet: 1/u, /fleet: 3/u, /fleet: 2/u, /ends/u));
 });
 
-test("CK-2 the journal hears once of envoys that fail across restarts, and of the end once all are heard", async () => {
+test("the journal hears once of envoys that fail across restarts, and of the end once all are heard", async () => {
   const { problems, events, start } = await server();
   const failing = beside({ counters: { ...noEnvoys, envoys: 2, failed: 1 } });
   problems(failing);
@@ -154,7 +154,7 @@ test("CK-2 the journal hears once of envoys that fail across restarts, and of th
   expect(events).toEqual(["check-warning", "check-ok"]);
 });
 
-test("CK-4 the ends of certificate and CA warn and then fail, and so do files that are not in use", async () => {
+test("the ends of certificate and CA warn and then fail, and so do files that are not in use", async () => {
   const { problems, clock, tls, config } = await server();
   const at = (ms: number): string[] => ((clock.ms = ms), problems());
   expect(at(endOf(tls.certPem) - 29 * dayMs)).toEqual(like(/^certificate warning: ends at 2028/u));
@@ -166,7 +166,7 @@ test("CK-4 the ends of certificate and CA warn and then fail, and so do files th
   expect(problems()).toEqual(like(/^certificate failed: TLS_MISMATCH/u));
 });
 
-test("SY-22 a running server renews its certificate and its own CA under their keys", async () => {
+test("SY-8 a running server renews its certificate and its own CA under their keys", async () => {
   const { problems, clock, tls, config, monitor, logs } = await server();
   const running = {
     setTls: monitor.setTls.bind(monitor),
@@ -193,7 +193,7 @@ test("SY-22 a running server renews its certificate and its own CA under their k
   }
 });
 
-test("CK-5 peers get time after a start; then a silent one is named with the cause, and isolation alone", async () => {
+test("peers get time after a start; then a silent one is named with the cause, and isolation alone", async () => {
   const { problems, links, clock } = await server();
   const cut = { ...beside({ marks: ["stale", "link down"], linkUp: false }), isolated: true, multicastWorks: false };
   expect(problems(cut)).toEqual([]);
@@ -207,7 +207,7 @@ test("CK-5 peers get time after a start; then a silent one is named with the cau
   expect(problems()).toEqual([]);
 });
 
-test("CK-6 a drain is forgotten after an hour, restarts between or not, or when the drained bolt is back", async () => {
+test("a drain is forgotten after an hour, restarts between or not, or when the drained bolt is back", async () => {
   const { problems, clock, start } = await server();
   const drained = { marks: ["draining"], counters: noEnvoys } as const;
   const forgotten = like(/^drain of west-1 warning: drained since 2026-03-02T00:00:00Z.* activate west-1$/u);
@@ -218,14 +218,14 @@ test("CK-6 a drain is forgotten after an hour, restarts between or not, or when 
   expect([problems(), problems(beside(drained))]).toEqual([[], []]);
 });
 
-test("CK-7 the clock that differs from most is named, also when it is this server's", async () => {
+test("the clock that differs from most is named, also when it is this server's", async () => {
   const { problems } = await server();
   const north = { id: "ab".repeat(32) as BoltId, name: "north", skewMs: -600_000 };
   expect(problems(beside({}, north))).toEqual(like(/^clock of north warning: is 10 min behind/u));
   expect(problems(beside({ skewMs: -600_100 }, north))).toEqual(like(/^clock warning: is 10 min ahead/u));
 });
 
-test("CK-9 CK-10 refused patterns stay an error until claimed, and are found while the server is down", async () => {
+test("refused patterns stay an error until claimed, and are found while the server is down", async () => {
   const { problems, lines, folder, monitor } = await server("db*.west.example.com");
   expect(problems()).toEqual(
     like(/^patterns failed: .*of west-1 both match "db.west.example.com".*Still in use: \*.east/u),
@@ -239,7 +239,7 @@ test("CK-9 CK-10 refused patterns stay an error until claimed, and are found whi
   expect(problems({ bolts: [{ ...own, patterns: ["db*.west.example.com"] }] })).toEqual([]);
 });
 
-test("GS-29 AD-26 the failed disk of a peer, and an accepted name that two members have, are findings", async () => {
+test("the failed disk of a peer, and an accepted name that two members have, are findings", async () => {
   const { problems } = await server();
   expect(problems(beside({ marks: ["disk failed"] }))).toEqual(like(/^peer \S+ failed: its disk takes no writes/u));
   const twins = statusReport(beside({ name: "east-1" }));

@@ -35,7 +35,7 @@ function problems(pair: PairJson, over: Partial<StatusJson> = {}): string {
   return found.map(({ check, result, next }) => `${check} ${result}: ${next}`).join("\n");
 }
 
-test("CK-17 each problem of a pair is found, with its next step", () => {
+test("each problem of a pair is found, with its next step", () => {
   expect(problems(primary({}))).toBe("");
   expect(problems(primary({}, "one-sided"))).toContain("warning: put peers: {standby_of: [east-1]} into");
   for (const lagMs of [null, 60_000]) expect(problems(primary({ lagMs }))).toMatch(/^copy warning/u);
@@ -46,28 +46,28 @@ test("CK-17 each problem of a pair is found, with its next step", () => {
   expect(problems(standingBy.pair, { bolts: [boltReport({ marks: ["fenced"] })] })).toContain("peer return west-1");
 });
 
-test("SB-40 server.yaml is not blamed while the agreement is on its way, or cannot come", () => {
+test("server.yaml is not blamed while the agreement is on its way, or cannot come", () => {
   const pair = primary({}, "one-sided");
   expect(problemsOf(pairFindings({ ...statusReport(), pair }, { awaited: new Set([west]) }))).toEqual([]);
   expect(problems(primary({ state: "seeding" }, "one-sided"))).toMatch(/^copy warning/u);
   expect(problems(pair, { bolts: [boltReport({ linkUp: false })] })).toMatch(/^standby west-1 failed: start/u);
 });
 
-test("SB-40 the age of a last beacon is not given as the length of a short silence", () => {
+test("the age of a last beacon is not given as the length of a short silence", () => {
   const said = (ageMs: number, ...marks: "stale"[]): string =>
     pairLines({ ...statusReport(), bolts: [boltReport({ linkUp: false, ageMs, marks })] }, standingBy.pair).join();
   expect(said(34_000)).toContain("not linked, version");
   expect(said(600_000, "stale")).toContain("not linked, heard 10 m");
 });
 
-test("SB-21 a standby warns while its license has no room for the machines of its primary", () => {
+test("a standby warns while its license has no room for the machines of its primary", () => {
   const withEnvoys = (envoys: number): string =>
     problems(standingBy.pair, { bolts: [boltReport({ counters: { ...noEnvoys, envoys } })] });
   expect(withEnvoys(5_000)).not.toContain("license");
   expect(withEnvoys(5_001)).toContain("license for west-1 warning");
 });
 
-test("SB-34 a lag or an age that is not known has no series", async () => {
+test("a lag or an age that is not known has no series", async () => {
   const seriesOf = async (pair: PairJson | undefined): Promise<string[]> => {
     const registry = new Registry();
     addPairGauges([registry], () => pair);

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { readinessOf } from "../../../../src/programs/server/readiness.ts";
 
-test("SV-10 GR-1 a server is ready while its disk takes writes, one by itself once it has founded", () => {
+test("a server is ready while its disk takes writes, one by itself once it has founded", () => {
   expect(readinessOf(null, { mode: "spanner", rows: 0 }).ready).toBe(true);
   expect(readinessOf(null, { mode: "standalone", rows: 0 }).ready).toBe(false);
   expect(readinessOf(null, { mode: "standalone", rows: 1 }).ready).toBe(true);

@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { openRecording } from "../../../../src/programs/server/recording.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 
-test("SV-11 each segment is a file of its own, and the oldest make room", () => {
+test("each segment is a file of its own, and the oldest make room", () => {
   const folder = join(tempFolder(), "recording");
   const sink = openRecording(folder, () => undefined);
   for (let segment = 1; segment <= 10; segment++) {
@@ -17,7 +17,7 @@ test("SV-11 each segment is a file of its own, and the oldest make room", () => 
   expect(readFileSync(join(folder, "00000010.rec"), "utf8")).toBe("head 10\nstep 10\n");
 });
 
-test("SV-11 a disk that fails ends the recording, which is said once, and nothing else", () => {
+test("a disk that fails ends the recording, which is said once, and nothing else", () => {
   const folder = join(tempFolder(), "recording");
   const told: string[] = [];
   const sink = openRecording(folder, (why) => told.push(why));

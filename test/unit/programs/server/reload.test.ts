@@ -78,7 +78,7 @@ class Bench {
   }
 }
 
-test("LI-19 a server that started before the interface of its license takes it once that is there", async () => {
+test("a server that started before the interface of its license takes it once that is there", async () => {
   const bench = new Bench({ id: "large" });
   bench.machines = [];
   expect(await bench.look()).toBeUndefined();
@@ -88,7 +88,7 @@ test("LI-19 a server that started before the interface of its license takes it o
   expect(await bench.look()).toBeUndefined();
 });
 
-test("LI-8 the license that followed one ended by a wrong clock gives way again once the clock is right", async () => {
+test("the license that followed one ended by a wrong clock gives way again once the clock is right", async () => {
   const bench = new Bench({ id: "large" }, { id: "small", nodes: 200, expiresMs: noonMs + 900 * dayMs });
   expect(await bench.look()).toBeUndefined();
   bench.nowMs += 730 * dayMs;

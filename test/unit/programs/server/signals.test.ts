@@ -2,7 +2,7 @@
 import { expect, onTestFinished, test } from "vitest";
 import { Signals } from "../../../../src/programs/server/signals.ts";
 
-test("SV-17 a HUP that comes while a server begins anew is obeyed once it serves, and not again", () => {
+test("a HUP that comes while a server begins anew is obeyed once it serves, and not again", () => {
   const before = process.listeners("SIGHUP");
   const signals = new Signals();
   const [added] = process.listeners("SIGHUP").filter((listener) => !before.includes(listener));

@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { tarOf } from "../../../../src/programs/server/tar.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 
-test("AM-11 files of any size and name come out of tar as they went in, and equal files give equal bytes", () => {
+test("files of any size and name come out of tar as they went in, and equal files give equal bytes", () => {
   const long = `${"folder/".repeat(20)}${"n".repeat(90)}.js`;
   const sizes = [0, 1, 511, 512, 513, 100_000];
   const files = [

@@ -14,7 +14,7 @@ function listen(text: string): ListenAddress {
   return typeof parsed === "string" ? expect.fail(parsed) : parsed;
 }
 
-test("AM-22 a server without the files of its pages serves, and says why it shows none", async () => {
+test("a server without the files of its pages serves, and says why it shows none", async () => {
   const errors: unknown[][] = [];
   const log = { error: (...said: unknown[]) => void errors.push(said) } as unknown as Log;
   const readNothing = (): ReturnType<typeof readWebFiles> => readWebFiles(join(tempFolder(), "web"));
@@ -30,7 +30,7 @@ test("AM-22 a server without the files of its pages serves, and says why it show
   expect(await openPages()).toBe(0);
 });
 
-test("AM-22 a link names the address where browsers find the pages, also one that only this machine reaches", () => {
+test("a link names the address where browsers find the pages, also one that only this machine reaches", () => {
   const ports = { api: 8_443, web: 443 };
   const url = (api: string, web: string | null, hostname = "east.example.com"): string =>
     webUrlOf({ advertise: {}, hostname, apiListen: listen(api), webListen: web === null ? null : listen(web) }, ports);

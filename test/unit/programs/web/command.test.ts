@@ -25,7 +25,7 @@ function wordsOf(command: string): string[] {
   return execFileSync("/bin/sh", ["-c", script], { encoding: "utf8" }).split("\0").slice(0, -1);
 }
 
-test("PG-5 T41 text of others is one word of the command on a page, and no option", () => {
+test("PG-3 T41 text of others is one word of the command on a page, and no option", () => {
   for (const text of harm) {
     expect(wordsOf(commandFor("vigocli envoys show", text))).toEqual(["envoys", "show", text]);
     expect(wordsOf(`vigocli runs list${optionText("envoy", text)}`)).toEqual(["runs", "list", "--envoy", text]);

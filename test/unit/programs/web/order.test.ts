@@ -8,7 +8,7 @@ interface Row {
   readonly failed: number;
 }
 
-test("AM-21 news changes rows where they stand, and says how many would stand elsewhere", () => {
+test("news changes rows where they stand, and says how many would stand elsewhere", () => {
   const rowsOf = (text: string): Row[] => [...text].map((id, at) => ({ id, failed: at }));
   const value = signal<{ readonly rows: readonly Row[] } | null>(null);
   let asked = 0;

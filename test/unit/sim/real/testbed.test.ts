@@ -26,17 +26,17 @@ test.each([
   [[...two, "- {at: 61m, do: verify, on: b1}"], "more than an hour"],
   [["bolts: {count: 33}", "steps: []"], "2:16 This makes 33 servers"],
   [["bolts: {count: 1, spanner_id: 'no id!'}", "steps: []"], "vigosrv would refuse spanner.spanner_id of b1"],
-])("RW-2 what cannot be played is refused with its place: %#", (lines, problem) => {
+])("what cannot be played is refused with its place: %#", (lines, problem) => {
   expect(problemsOf(lines)).toEqual([expect.stringContaining(problem)]);
 });
 
-test("RW-2 faults of links are refused on loopback alone", () => {
+test("faults of links are refused on loopback alone", () => {
   const lines = ["network: {latency: 50ms..60ms}", ...two, "- {at: 1s, fault: isolate, bolts: b1}"];
   expect(problemsOf(lines, "loopback")).toEqual([expect.stringMatching(/^2:.*netns/u), expect.stringMatching(/^6:/u)]);
   expect([problemsOf(lines, "netns"), problemsOf(lines)]).toEqual([[], []]);
 });
 
-test("RW-4 actions keep their order however long each takes, and lost time is not made up for", async () => {
+test("actions keep their order however long each takes, and lost time is not made up for", async () => {
   const schedule = new Schedule(new AbortController().signal);
   const done: string[] = [];
   let slowEndedMs = 0;
@@ -55,7 +55,7 @@ test("RW-4 actions keep their order however long each takes, and lost time is no
   expect(performance.now() - slowEndedMs).toBeGreaterThan(50);
 });
 
-test("RW-4 work is waited for without the scenario's time passing, and its failure ends the run", async () => {
+test("work is waited for without the scenario's time passing, and its failure ends the run", async () => {
   const schedule = new Schedule(new AbortController().signal);
   schedule.begin(schedule.pause(30).then(() => Promise.reject(new Error("broken"))));
   await schedule.finishWork(Infinity);
@@ -63,14 +63,14 @@ test("RW-4 work is waited for without the scenario's time passing, and its failu
   await expect(schedule.advance(1)).rejects.toThrow("broken");
 });
 
-test("RW-5 the winner of a race is not compared, and what all seeds agree on is", () => {
+test("the winner of a race is not compared, and what all seeds agree on is", () => {
   const { finalState } = rehearse(shippedScenario("admission/two-holders-one-minter.yaml"), 1);
   expect([finalState.get("the phase of b1"), finalState.has("the members on b1")]).toEqual(["member", false]);
   const real = new Map([...finalState, ["the phase of b1", "down"], ["the members on b1", "whoever"]]);
   expect(differences(finalState, real)).toEqual(["the phase of b1: down; in the simulator: member"]);
 });
 
-test("RW-9 a clock jumps, drifts and stands still, each from where it was", () => {
+test("a clock jumps, drifts and stands still, each from where it was", () => {
   const ahead = changedClock(trueClock, { jumpMs: 500 }, 1_000);
   const fast = changedClock(ahead, { ppm: 100_000 }, 2_000);
   const frozen = changedClock(fast, { isFrozen: true }, 3_000);

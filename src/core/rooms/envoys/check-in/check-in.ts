@@ -120,7 +120,7 @@ function standbyMark({ pair }: EnvoysRoom): Pick<ServedReply, "hasStandby"> {
   return pair.listed === null ? {} : { hasStandby: true };
 }
 
-/** Stores the next batch of last-seen times, when it is due (CV-9). */
+/** Stores the next batch of last-seen times, when it is due. */
 export function storePresence(room: EnvoysRoom, ctx: EnvoysContext): void {
   const batchAt = room.served.batchAt();
   if (batchAt !== null && batchAt <= ctx.world.now) storeBatch(room, ctx);

@@ -168,7 +168,7 @@ function whyInvalid(envoy: EnvoyId, request: CheckIn, { self, roster }: World): 
   return issuer === self || view.byId.has(issuer) ? null : "no bolt that is known here placed it there";
 }
 
-/** A fenced bolt, or one that is no member, adopts no envoys. A drained one does, and hands them on (DR-9). */
+/** A fenced bolt, or one that is no member, adopts no envoys. A drained one does, and hands them on. */
 function isAdopting({ phase, roster, self }: World): boolean {
   return phase === "member" && self !== null && !roster.view().fenced.has(self);
 }

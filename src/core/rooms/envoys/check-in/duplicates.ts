@@ -1,5 +1,5 @@
 /**
- * Marks envoys whose key two machines use (HN-6). The owner's transport notices that, and the owner notifies the linked
+ * Marks envoys whose key two machines use. The owner's transport notices that, and the owner notifies the linked
  * bolts again and again while it lasts. So nothing is stored, and a mark expires by itself.
  */
 import { compareKeys } from "../../../fleet-model/fleet-row.ts";

@@ -10,9 +10,9 @@ import { accepts } from "../../accepted-bolts.ts";
 const enough = 3;
 
 /**
- * At most `most` endpoints: this bolt, its standby (SB-18), then members whose TLS pin is known. Each bolt chooses
+ * At most `most` endpoints: this bolt, its standby, then members whose TLS pin is known. Each bolt chooses
  * a different order, so that the agents of a dead one do not all turn to the same few. Drained bolts come late, because
- * they hand on what they adopt (DR-9). An agent trusts all of them, so only accepted bolts are named (KE-9).
+ * they hand on what they adopt. An agent trusts all of them, so only accepted bolts are named (KE-8).
  */
 export function endpointsOf(world: World, most: number): readonly BoltEndpoint[] {
   const self = required(world.self, "a bolt that enrolls agents has no key");

@@ -1,5 +1,5 @@
 /**
- * The fallback list: the bolts an agent may turn to when its owner is gone, signed by this one (PL-17). It is renewed
+ * The fallback list: the bolts an agent may turn to when its owner is gone, signed by this one. It is renewed
  * when endpoints have changed and an agent needs it; an agent keeps the one with the highest rank.
  *
  *   current --roster or profiles changed--> stale --an agent asks, endpoints differ--> signing --> current
@@ -38,7 +38,7 @@ export function fallbackFor(
   ctx: EnvoysContext,
 ): SignedFallback | null {
   const { pair } = room;
-  // An agent may keep a list that another bolt signed, unless this one accepts only some bolts (KE-9) or has a standby.
+  // An agent may keep a list that another bolt signed, unless this one accepts only some bolts (KE-8) or has a standby.
   const rank =
     hasForeignList === true && (ctx.world.config.policyAccept !== null || pair.listed !== null) ? 0 : fallback;
   const list = fallbackAbove(room, rank, ctx);

@@ -13,8 +13,8 @@ import { isFull, type Redirect } from "../records/record-writer.ts";
 import type { EnvoysRoom } from "../state.ts";
 
 /**
- * The redirect to the target of the envoy's hand-over. The target itself gives it (PL-27), and so does any other bolt
- * that knows of the move (PL-28). Returns null when the record decides as usual.
+ * The redirect to the target of the envoy's hand-over. The target itself gives it, and so does any other bolt
+ * that knows of the move. Returns null when the record decides as usual.
  */
 export function redirectToTarget(room: EnvoysRoom, presented: PresentedPlacement, world: World): Redirect | null {
   const { envoy, hostname, held, adoptionRequest } = presented;

@@ -1,5 +1,5 @@
 /**
- * Gives an envoy another hostname under the same key (HN-1 to HN-5). The agent asks its owner, and shows an operator's
+ * Gives an envoy another hostname under the same key (HN-3). The agent asks its owner, and shows an operator's
  * token for the new name. The bolt that owns the new name then decides as it would for an enrollment.
  *
  *   held --the name is this bolt's--> granted, under the new name --agent checks in--> held

@@ -31,7 +31,7 @@ export function placedReply({ state }: EnvoyRecord, assignment: SignedAssignment
 }
 
 /**
- * Tells an agent that another bolt owns it, with that bolt's address, which may have changed (EV-11). If the owner is
+ * Tells an agent that another bolt owns it, with that bolt's address, which may have changed. If the owner is
  * out of the spanner the reply says so: this may be the same server under a new key, and the agent must learn it
  * (PL-26).
  */
@@ -42,7 +42,7 @@ export function elsewhereReply(held: Placement, world: World): Extract<AgentRepl
     : refusals.ownerElsewhere(owner);
   const intervalMs = Math.round(toMs(world.config.checkinUs));
   const spreadMs = spreadOf(Math.max(1, world.fleetOf(held.owner)?.size ?? 0), intervalMs);
-  // The agent comes back sooner if its owner has a standby, which may be promoted at any moment (SB-31).
+  // The agent comes back sooner if its owner has a standby, which may be promoted at any moment.
   const isSoon = world.roster.view().standbys.has(held.owner);
   const answer = waitReply(refusal, isSoon ? Math.min(spreadMs, intervalMs) : retryMsMax(intervalMs, spreadMs));
   const ownerAt = endpointOf(held.owner, world);

@@ -1,7 +1,7 @@
 /**
  * Agents that were placed by a bolt which is out of the spanner. The key of a removed bolt may be stolen and can sign
- * any placement, so its assignment counts only for a machine that was known before (KE-4 to KE-6). Any other machine is
- * "unconfirmed" and waits for an operator. A bolt that has left of its own accord is believed (KE-16).
+ * any placement, so its assignment counts only for a machine that was known before (KE-4). Any other machine is
+ * "unconfirmed" and waits for an operator. A bolt that has left of its own accord is believed.
  *
  *   asks --on record here, or in a fleet--> taken over         --its hostname has another key--> refused
  *        --else--> unconfirmed, in memory --an operator admits it--> on record --asks again--> taken over

@@ -340,7 +340,7 @@ export function onRevoked(
 }
 
 /**
- * At a start, recovers the revocations that were lost with the database (AD-28): from this bolt's PROFILE, or without
+ * At a start, recovers the revocations that were lost with the database: from this bolt's PROFILE, or without
  * one from `config.former`. Only the ids of the tokens are known, so they are kept like expired ones.
  */
 export function recallRevoked(room: EnvoysRoom, { config, roster, self }: World): void {

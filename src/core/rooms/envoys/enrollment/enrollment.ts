@@ -1,5 +1,5 @@
 /**
- * Enrollment (EN-1 to EN-6): an agent asks any bolt, and the owner of its hostname decides and uses up its token. A key
+ * Enrollment (EN-2 to EN-5): an agent asks any bolt, and the owner of its hostname decides and uses up its token. A key
  * on record gets its placement again. An agent that asks again may be on record elsewhere, because an answer was lost;
  * so all bolts are asked first, for routing may lead to another one by now (EN-3).
  *
@@ -254,7 +254,7 @@ function aboveAnyKnown(last: Placement | null, { token }: EnrollmentRequest, { w
 
 /**
  * `envoys expected`: envoys that enrolled or were handed over, and have not checked in at their bolt. No bolt serves
- * them. Those that enrolled are in no list of the fleet, but count for the license (LI-18).
+ * them. Those that enrolled are in no list of the fleet, but count for the license.
  */
 export function listExpected(room: EnvoysRoom, call: CallId, ctx: EnvoysContext): void {
   const own = expectedReply(room, ctx.world);

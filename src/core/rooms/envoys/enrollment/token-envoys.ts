@@ -1,4 +1,4 @@
-/** Lists the envoys that enrolled with a given token, from the records of all bolts (KE-14). */
+/** Lists the envoys that enrolled with a given token, from the records of all bolts. */
 import { compareText } from "../../../kernel/collections.ts";
 import type { EnvoyRecord } from "../../../fleet-model/record.ts";
 import type { TokenEnvoys } from "../../../protocol/enrollment-tokens.ts";

@@ -1,5 +1,5 @@
 /**
- * Draining this bolt (DR-1 to DR-7), and the targets of envoys that leave it. A drain is on disk and in the PROFILE, so
+ * Draining this bolt (DR-1 to DR-6), and the targets of envoys that leave it. A drain is on disk and in the PROFILE, so
  * it goes on after a restart. Each envoy is handed over as usual; one that cannot be is tried again, and named in
  * reports.
  *
@@ -148,7 +148,7 @@ export function drainReport(room: EnvoysRoom, drain: Drain | null, plan: MoveRep
   return { bolt, state: stateOf(drain, left, underway), left, underway, ...began, plan, stragglers: stragglers(room) };
 }
 
-/** Served envoys, and expected ones unless their target is too old to take them (DR-10). */
+/** Served envoys, and expected ones unless their target is too old to take them. */
 function leftToDrain(room: EnvoysRoom, world: World): number {
   const isLeft = (envoy: EnvoyId): boolean =>
     !isTargetTooOld(room, envoy) && isMovable(room, room.ledger.get(envoy)?.record, world);
@@ -170,7 +170,7 @@ export function isBackedOff(room: EnvoysRoom, envoy: EnvoyId, now: Micros): bool
   return refused !== undefined && refused.until > now;
 }
 
-/** A target and the reason for it (DR-2, RE-1). */
+/** A target and the reason for it. */
 export interface MoveTarget {
   readonly to: BoltId;
   readonly reason: MoveReason;
@@ -199,7 +199,7 @@ export function drainTarget(
   refusals = 0,
 ): MoveTarget | null {
   if (to !== null) return others.has(to) ? { to, reason: "ordered" } : null;
-  // Routing leaves this bolt out, so that the plan shown before the drain is the one carried out (DR-2).
+  // Routing leaves this bolt out, so that the plan shown before the drain is the one carried out.
   const owned = world.roster.routing().route(hostname, world.self);
   const owner = owned?.owner.bolt;
   if (owner !== undefined && others.has(owner)) {
@@ -216,7 +216,7 @@ export function homeTarget({ hostname, placedBy }: EnvoyRecord, world: World): M
   return wrong === null || !accepts(world, wrong.to) ? null : { to: wrong.to, reason: wrong.by };
 }
 
-/** Envoys that could not be handed over, then those that were and have not arrived (DR-3). */
+/** Envoys that could not be handed over, then those that were and have not arrived. */
 export function stragglers(room: EnvoysRoom): MoveReport["stragglers"] {
   const named: { envoy: EnvoyId; hostname: Hostname; why: string }[] = [];
   for (const [envoy, { why }] of room.moves.refused) {

@@ -1,5 +1,5 @@
 /**
- * Hand-over of an envoy (PL-11 to PL-14). The source serves it until the target has stored the offer; then the source
+ * Hand-over of an envoy (PL-11, PL-13). The source serves it until the target has stored the offer; then the source
  * stores *moved*, and answers the agent with a signed redirect. An offer without a reply changes nothing: the grant it
  * may have left at the target serves no agent. The source remembers the envoy until it has arrived at the target.
  *
@@ -193,7 +193,7 @@ function policyBehind(offered: PolicyReference | null, world: World): Refusal | 
 }
 
 function whyNotTake(room: EnvoysRoom, from: BoltId, offered: OfferedEnvoy, world: World): Refusal | null {
-  // The receipt may be of another spanner: that of an envoy that has not checked in since its bolt joined (GR-6).
+  // The receipt may be of another spanner: that of an envoy that has not checked in since its bolt joined (GR-5).
   const { placement, envoy, hostname } = offered;
   if (placement.owner !== from) {
     return refusals.statementInvalid("the receipt does not name the bolt that offers");
@@ -270,7 +270,7 @@ export function answerReassigned(caller: OperatorCaller, { envoy, record, dryRun
 }
 
 /**
- * Asks each target which envoys have arrived, a page at a time and once an interval while any are under way (PL-14).
+ * Asks each target which envoys have arrived, a page at a time and once an interval while any are under way.
  * The agents of an unreachable target may be with other bolts by now, so a random one of those is asked instead.
  */
 export function checkArrivals(room: EnvoysRoom, ctx: EnvoysContext): void {

@@ -1,6 +1,6 @@
 /**
  * The hand-overs ("moves") between any two bolts that this bolt knows of, in memory alone, and how they correct lists
- * of envoys (PL-30, QU-13). An arrival is kept until the copies of both fleets have had time to show it.
+ * of envoys (QU-13). An arrival is kept until the copies of both fleets have had time to show it.
  *
  *   promised (the target has stored the offer) --> moving (the source has let go) --> arrived, or removed
  *
@@ -178,7 +178,7 @@ export function openMove(room: Room, envoy: EnvoyId, world: World): MoveNotice |
   return move !== undefined && isOpen(room, move, world) && !isOvertaken(room, move, world) ? move : null;
 }
 
-/** Whether this bolt may hand the envoy over: it serves or expects it, and no other bolt may still serve it (PL-29). */
+/** Whether this bolt may hand the envoy over: it serves or expects it, and no other bolt may still serve it. */
 export function isMovable(room: Room, record: EnvoyRecord | undefined, world: World): record is EnvoyRecord {
   if (record?.state.type !== "granted") return record?.state.type === "held";
   if (isEnrolling(record.state) || record.state.how === "followed") return true;

@@ -1,7 +1,7 @@
 /**
- * Tells all linked bolts of the moves from and to this one (PL-30): when a record changes, when a stream opens, and
+ * Tells all linked bolts of the moves from and to this one: when a record changes, when a stream opens, and
  * every five minutes while they last. Each replies which of the envoys it serves, so a source learns of an arrival at
- * any bolt. An older bolt refuses the message, and is asked for arrivals as before (PL-14).
+ * any bolt. An older bolt refuses the message, and is asked for arrivals as before.
  */
 import { canRise, compareHeights, type Placement } from "../../../fleet-model/placement.ts";
 import type { EnvoyRecord } from "../../../fleet-model/record.ts";

@@ -1,5 +1,5 @@
 /**
- * Rebalance (RE-1 to RE-4): hands misplaced envoys to the bolts where they belong. Like a drain it is on disk until it
+ * Rebalance: hands misplaced envoys to the bolts where they belong. Like a drain it is on disk until it
  * is done; while this bolt is drained it waits. Also the requests and reports that drains and rebalances share.
  *
  *   idle --rebalance--> moving: each served envoy once, refused ones again --none left--> idle
@@ -154,7 +154,7 @@ export function rebalanceReport(
   };
 }
 
-/** Envoys counted for a report in one step, so that none takes long (DR-8). */
+/** Envoys counted for a report in one step, so that none takes long. */
 const pageMax = 1_000;
 
 /** Makes a report for the caller, after those that were requested before. */

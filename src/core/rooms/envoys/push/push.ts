@@ -1,6 +1,6 @@
 /**
  * Pushes: envoys are to check in and apply their policy now. A push is stored first, then the agent is told over its
- * open stream, and each of its check-ins is answered with the push until it has arrived (CV-13, CV-14). A job takes its
+ * open stream, and each of its check-ins is answered with the push until it has arrived (CV-13). A job takes its
  * envoys page by page, so that no step takes long.
  *
  *   left --page--> being stored --stored--> sent --acknowledged, or not--> counted      all counted: answered
@@ -8,7 +8,7 @@
  *                                   +------------------------------------> counted
  *
  * A request for one bolt is carried out there. One for envoys by name or pattern goes to all members, because only the
- * bolt that serves an envoy knows that; the operator is answered when all have replied (CV-15).
+ * bolt that serves an envoy knows that; the operator is answered when all have replied.
  */
 import type { EnvoyRecord } from "../../../fleet-model/record.ts";
 import { assertNever, required } from "../../../kernel/assert.ts";

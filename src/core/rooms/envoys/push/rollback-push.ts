@@ -1,5 +1,5 @@
 /**
- * The push of a rollback: each bolt asks those of its agents to check in whose catalog the rollback changes (PO-32).
+ * The push of a rollback: each bolt asks those of its agents to check in whose catalog the rollback changes.
  *
  * Unlike an operator's push it is not stored and has no time limit. A changed catalog causes a run by itself, and
  * an agent that is not reached has no stream, so it checks in when it opens one.

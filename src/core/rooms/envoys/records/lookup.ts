@@ -90,7 +90,7 @@ export function toLocated(records: readonly EnvoyRecord[]): readonly EnvoyLocati
   });
 }
 
-/** Fills in the last known records of missing bolts (RE-5). */
+/** Fills in the last known records of missing bolts. */
 export function withLastKnown(replies: readonly MemberReply[], text: string, world: World): readonly MemberReply[] {
   return replies.map((one) => {
     const found = one.reply === null ? world.locationsFrom(one.bolt, text) : [];

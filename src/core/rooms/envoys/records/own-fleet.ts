@@ -1,6 +1,6 @@
 /**
  * This bolt's own fleet as other bolts see it: a row for each served envoy. Changes are noted as they come and applied
- * when the fleet is read, so that many of them make one version (FT-4). Also counts the served envoys by status.
+ * when the fleet is read, so that many of them make one version. Also counts the served envoys by status.
  */
 import { FleetHistory, type HistoryImage } from "../../../fleet-model/fleet-history.ts";
 import type { FleetRow } from "../../../fleet-model/fleet-row.ts";
@@ -101,7 +101,7 @@ const driftFields = { none: null, changed: "changed", diverged: "diverged" } as 
   Record<Drift, keyof Counters | null>
 >;
 
-/** Numbers of served envoys by status, kept up with each change and never counted again from scratch (CV-10). */
+/** Numbers of served envoys by status, kept up with each change and never counted again from scratch. */
 export class StatusCounts {
   readonly #counts: { -readonly [Field in keyof Counters]: number } = { ...noEnvoys };
   #snapshot: Counters | null = null;

@@ -119,7 +119,7 @@ export function isOfThisSpanner(
   return isOfSpanner(held, context) && (receipt === null || isOfSpanner(receipt.message, context));
 }
 
-/** Grants the next placement here, when the record or the agent's receipt is of another spanner (GR-5, GR-8). */
+/** Grants the next placement here, when the record or the agent's receipt is of another spanner (GR-5). */
 function grantInThisSpanner(record: EnvoyRecord, { self }: PlacementContext): PlacementDecision {
   const base = placementOf(record);
   const state: Granted = { type: "granted", how: "followed", placement: handedTo(base, self), base };

@@ -1,6 +1,6 @@
 /**
  * Tracks each served envoy's health, when it was last seen, and whether a push waits for it. The counts are updated
- * with each change (CV-10). Health is stored with its run, and all else in batches (CV-9). The "cadence" of an envoy is
+ * with each change. Health is stored with its run, and all else in batches. The "cadence" of an envoy is
  * the observed interval between its check-ins.
  *
  *   reachable --silent for 2.5 of its own cadence, while this bolt could hear--> offline --check-in--> reachable
@@ -23,7 +23,7 @@ import type { Ledger } from "./ledger.ts";
 import { StatusCounts } from "./own-fleet.ts";
 import { ServedEnvoyEntry, loadedEnvoy, never, type ServedEnvoy, type ServedEnvoyState } from "./served-envoy.ts";
 
-/** Silence, in cadences of the envoy, after which it counts as offline (CV-8). */
+/** Silence, in cadences of the envoy, after which it counts as offline. */
 const timeout = 2.5;
 /** The time for an agent to restart and connect after its stream is lost, on top of the span for reconnections. */
 const comeBackMs = 10_000;
@@ -108,7 +108,7 @@ export class ServedEnvoys {
     return { envoys, dirty: [], batchAt: null, listensSince: 0 };
   }
 
-  /** Starts the timers. An agent's silence counts only from now on, when this bolt can hear it (CV-9). */
+  /** Starts the timers. An agent's silence counts only from now on, when this bolt can hear it. */
   start(now: Micros, interval: Micros): void {
     this.#listensSince = wholeMs(now);
     const intervalMs = wholeMs(interval);
@@ -182,7 +182,7 @@ export class ServedEnvoys {
     return entry;
   }
 
-  /** The stream of an agent that would open another one within `spreadMs` has ended (CK-8). */
+  /** The stream of an agent that would open another one within `spreadMs` has ended. */
   onVanished(envoy: EnvoyId, now: Micros, spreadMs: number): void {
     const entry = this.#served.get(envoy);
     if (entry === undefined || entry.dueAt === never || entry.seenAt === never) return;

@@ -59,7 +59,7 @@ export function reconcileOnce({ reconciliation }: EnvoysRoom, { world }: EnvoysC
   reconciliation.nextAt = micros(Math.min(at, reconciliation.nextAt ?? at));
 }
 
-/** Plans to ask about the envoys that stay away after a start: the disk may be old without any peer knowing (PL-32). */
+/** Plans to ask about the envoys that stay away after a start: the disk may be old without any peer knowing (PL-18). */
 export function reconcileUnheard({ reconciliation, served }: EnvoysRoom, { now, config }: World): void {
   if (served.counters().envoys === 0) return;
   reconciliation.isForUnheard = true;

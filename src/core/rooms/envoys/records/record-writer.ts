@@ -58,7 +58,7 @@ function orderOf(answer: PendingAnswer): CallId | null {
   return caller.type === "own" ? null : caller.call;
 }
 
-/** Whether no record of this envoy can be written now: one is being stored, or too many others are (PL-5). */
+/** Whether no record of this envoy can be written now: one is being stored, or too many others are (PL-101). */
 export function mustWait({ writing }: EnvoysRoom, envoy: EnvoyId): boolean {
   return writing.has(envoy) || writing.size() >= envoysLimits.writing;
 }

@@ -1,5 +1,5 @@
 /**
- * What a bolt of a pair does by itself: it has its agents fetch the list that names a new standby (SB-18), and looks
+ * What a bolt of a pair does by itself: it has its agents fetch the list that names a new standby, and looks
  * for hostnames that both bolts have given away (SB-17).
  */
 import { isServedRow } from "../../../fleet-model/fleet-row.ts";

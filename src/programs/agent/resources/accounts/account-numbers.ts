@@ -1,6 +1,6 @@
 /**
  * Keeps useradd and groupadd from assigning a number that is reserved: for an account that the policy creates later
- * (RS-83), or by the home that a removed user has left (RS-45).
+ * (RS-44), or by the home that a removed user has left (RS-45).
  */
 import { existsSync, lstatSync, readdirSync } from "node:fs";
 import type { GroupResource, UserResource } from "../../../../core/policy/resource.ts";

@@ -1,4 +1,4 @@
-/** Users and groups come before what needs them, whatever the order of a policy (RS-47). */
+/** Users and groups come before what needs them, whatever the order of a policy. */
 import { isAbsent } from "../../../../core/policy/merge.ts";
 import type { GroupResource, Resource, UserResource } from "../../../../core/policy/resource.ts";
 import { foldersAbove, accountsOf } from "../../../../core/policy/subject.ts";

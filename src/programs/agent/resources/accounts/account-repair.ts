@@ -1,5 +1,5 @@
 /**
- * Finishes the work of useradd and related tools after a crash (RS-81). They replace one table after the other and make
+ * Finishes the work of useradd and related tools after a crash (AG-22). They replace one table after the other and make
  * the home last, so a new user has a marker in place of its password until the home is complete:
  *
  *   passwd -> shadow, with the mark -> group -> gshadow -> home, as root's -> its owner -> /etc/skel -> no mark
@@ -62,7 +62,7 @@ export function checkGroupRemovalRest(name: string, ctx: ResourceContext): Check
   return isLeftInShadow("group", name) ? removalAnew("group", name, [], ctx) : ok;
 }
 
-/** No tool takes one line out of a shadow file, so the account is made, locked, and removed whole (RS-90). */
+/** No tool takes one line out of a shadow file, so the account is made, locked, and removed whole (AG-22). */
 function removalAnew(kind: AccountKind, name: string, options: readonly string[], ctx: ResourceContext): CheckResult {
   const summary = `finished an interrupted ${kind}del`;
   const added = changeBy({ tool: `${kind}add`, options: ["--system", "--password=!", ...options], name }, summary, ctx);

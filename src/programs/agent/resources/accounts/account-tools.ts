@@ -43,7 +43,7 @@ export function changeBy(
 }
 
 /**
- * Removes the lock file that a tool complained of, if a crash has left it (RS-82): it names no process, or one that has
+ * Removes the lock file that a tool complained of, if a crash has left it: it names no process, or one that has
  * that id by chance. A tool complains only once it holds /etc/.pwd.lock, so no other account tool is running.
  */
 function removeStaleLock(result: ProgramResult): boolean {

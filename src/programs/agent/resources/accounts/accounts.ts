@@ -3,7 +3,7 @@
  * service. Numbers are kept for one run.
  *
  * `getent` says "not found" also while the directory is down. So whoever is about to act on a missing name asks
- * `requireMissing` first, which knows the names that the directory had, and asks whether it answers at all (RS-44).
+ * `requireMissing` first, which knows the names that the directory had, and asks whether it answers at all.
  */
 import { closeSync, constants, fstatSync, openSync, readFileSync } from "node:fs";
 import { Refused, systemCode } from "../../../../adapters/os/refused.ts";

@@ -154,7 +154,7 @@ function checkUnreadGone({ home }: User, ctx: ResourceContext): CheckResult {
   return { type: "differs", summary: `${path} removed`, leaves: [{ kind: "absent", path }], apply };
 }
 
-/** Why the keys of the policy would let nobody in, or are not written (RS-84). The home is left as it is. */
+/** Why the keys of the policy would let nobody in, or are not written. The home is left as it is. */
 export function keysObjection({ authorizedKeys = [] }: UserResource, user: User, ctx: ResourceContext): Refused | null {
   if (authorizedKeys.length === 0) return null;
   const home = homeStatus(user.home, ctx);

@@ -1,6 +1,6 @@
 /**
  * The keys in the home of a removed user. The home stays, and the next user with that name or number gets it. So the
- * keys of the policy are removed, and those that others added are moved to where sshd does not look (RS-45).
+ * keys of the policy are removed, and those that others added are moved to where sshd does not look.
  */
 import { lstatSync, renameSync, statfsSync } from "node:fs";
 import { unlessRefused } from "../../dry-run/planned-tree.ts";

@@ -1,5 +1,5 @@
 /**
- * Finds keys that this machine's sshd is sure to ignore: a line with a fault, and all keys in an unsafe home (RS-84).
+ * Finds keys that this machine's sshd is sure to ignore: a line with a fault, and all keys in an unsafe home.
  */
 import { readdirSync, type Stats } from "node:fs";
 import { resolve } from "node:path";

@@ -1,5 +1,5 @@
 /**
- * A user who is `absent` (RS-43). Userdel refuses one that has a process, so such an account is closed until it can go:
+ * A user who is `absent`. Userdel refuses one that has a process, so such an account is closed until it can go:
  *
  *   open --userdel--> gone, and its keys with it
  *     |  refused      ^

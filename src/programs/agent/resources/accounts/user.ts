@@ -1,5 +1,5 @@
 /**
- * A user of the machine (RS-43, RS-45): its account, then its home, then its keys. All three are checked before any is
+ * A user of the machine (RS-45): its account, then its home, then its keys. All three are checked before any is
  * changed, and what a resource leaves out stays as it is. A problem that the agent cannot mend is reported beside the
  * changes. It fails the resource only once nothing else is left to do, so that it never keeps a key from being removed.
  */

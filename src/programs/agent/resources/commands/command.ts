@@ -1,5 +1,5 @@
 /**
- * A shell command, with guards that decide whether it is needed (RS-14). Guards also run in a dry run, so they must
+ * A shell command, with guards that decide whether it is needed. Guards also run in a dry run, so they must
  * change nothing.
  */
 import { homedir } from "node:os";
@@ -64,7 +64,7 @@ function exists(path: string, ctx: ResourceContext): boolean {
 
 async function runCommand(resource: CommandResource, ctx: ResourceContext): Promise<void> {
   const result = await runInFolder(resource.run, resource, ctx, { isChange: true });
-  // It restarts this very agent, which happens once the run has ended (RS-26).
+  // It restarts this very agent, which happens once the run has ended.
   if (result.type === "awaits-agent") return;
   requireEnded(result);
   if (result.type === "exit" && result.code === 0) return;

@@ -1,5 +1,5 @@
 /**
- * The guards of a command, `unless` and `only_if` (RS-14). A guard answers by its exit code, but the shell has codes
+ * The guards of a command, `unless` and `only_if`. A guard answers by its exit code, but the shell has codes
  * for its own troubles too, and a command that ran for one of those might destroy what the guard was to protect.
  *
  *   has words of bash that this sh lacks, or cannot be parsed -> GUARD_BAD, until the policy is corrected

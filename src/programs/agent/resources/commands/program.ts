@@ -2,7 +2,7 @@
  * Runs a program of the machine with limits on its output and its time; after the timeout its whole process group is
  * ended (RS-14). It gets a fixed environment and nothing of the agent's own.
  *
- * A program that changes the machine outlives this process where it has to (RS-26, RS-27):
+ * A program that changes the machine outlives this process where it has to (RS-27):
  *
  *   runs --ends by itself---------------------------> exit, signal
  *    |---timeout------------------------------------> killed with its group: timed-out

@@ -1,5 +1,5 @@
 /**
- * Files in which a mistake locks everybody out are checked even if their resource names no check (RS-50). Such a check
+ * Files in which a mistake locks everybody out are checked even if their resource names no check. Such a check
  * refuses only what is certain: a line that the program itself rejects, in a file that had no such line before.
  */
 import { Refused } from "../../../../adapters/os/refused.ts";

@@ -1,6 +1,5 @@
 /**
- * The difference of two contents as a dry run shows it: a unified diff of bounded size, with unsafe characters escaped
- * (RS-4).
+ * The difference of two contents as a dry run shows it: a unified diff of bounded size, with unsafe characters escaped.
  */
 import { createTwoFilesPatch, diffLines } from "diff";
 import { escapeUnsafe } from "../../../../core/kernel/text.ts";

@@ -115,7 +115,7 @@ export function writeEntry(location: EntryLocation, bytes: Uint8Array, rights: R
   replaceEntry(location, (temporary) => makeNew(location, temporary, bytes, rights, like));
 }
 
-/** As `writeEntry`, but a mount point, which cannot be replaced, is written over (RS-56). */
+/** As `writeEntry`, but a mount point, which cannot be replaced, is written over. */
 export function writeMountedEntry(location: EntryLocation, bytes: Uint8Array, rights: Rights): void {
   try {
     return writeEntry(location, bytes, rights);

@@ -131,8 +131,7 @@ export class FileTree {
   }
 
   /**
-   * Keeps the last folder open until `release`, so that its other entries need no walk. Only for checks, not changes
-   * (RS-70).
+   * Keeps the last folder open until `release`, so that its other entries need no walk. Only for checks, not changes.
    */
   hold(): void {
     this.#isHolding = true;

@@ -1,4 +1,4 @@
-/** A file with its content, mode and owner (RS-10). */
+/** A file with its content, mode and owner. */
 import type { Stats } from "node:fs";
 import { resourceLimits } from "../../../../core/policy/resource-limits.ts";
 import type { FileResource } from "../../../../core/policy/resource.ts";

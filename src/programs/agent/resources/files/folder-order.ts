@@ -1,6 +1,6 @@
 /**
- * Orders resources so that a folder is created before its content and removed after it, whatever the order of a policy
- * (RS-29). Agents do this and not bolts, because only agents know all paths, and the catalog of a policy stays the same
+ * Orders resources so that a folder is created before its content and removed after it, whatever the order of a policy.
+ * Agents do this and not bolts, because only agents know all paths, and the catalog of a policy stays the same
  * for all releases.
  */
 import { resourceId, kindOf, type Resource } from "../../../../core/policy/resource.ts";

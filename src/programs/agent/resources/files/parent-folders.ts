@@ -1,5 +1,5 @@
 /**
- * The missing folders above a directory, which are made along with it where that does no harm (RS-30). They belong to
+ * The missing folders above a directory, which are made along with it where that does no harm. They belong to
  * the user of the agent, anyone may pass and nobody else may write. So they are not made
  *
  *   - in a folder that others can write in or own: what is there should be theirs, and only the policy knows whose;

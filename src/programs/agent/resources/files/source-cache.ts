@@ -1,6 +1,6 @@
 /**
  * Keeps copies of the catalog's `source` files in the state directory, by digest, so that drift is repaired without a
- * bolt (FI-9). A copy is used only if it matches its digest. The cache is optional: no resource fails because a copy
+ * bolt (EV-6). A copy is used only if it matches its digest. The cache is optional: no resource fails because a copy
  * cannot be written.
  */
 import { createHash } from "node:crypto";

@@ -1,5 +1,5 @@
 /**
- * A file whose content is a `source` (FI-8). Digest and size tell whether it is as it should be, so bytes are needed
+ * A file whose content is a `source`. Digest and size tell whether it is as it should be, so bytes are needed
  * only to write it: from the file itself when only its rights differ, else from the agent's copy, else from a bolt.
  */
 import type { Stats } from "node:fs";

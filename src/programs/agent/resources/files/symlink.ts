@@ -1,5 +1,5 @@
 /**
- * A symbolic link with its target (RS-12). In a root a link leads where it would lead if the root were `/`: an absolute
+ * A symbolic link with its target. In a root a link leads where it would lead if the root were `/`: an absolute
  * target is written as the relative one that ends at the same place below the root, and one that climbs out is refused.
  */
 import type { SymlinkResource } from "../../../../core/policy/resource.ts";

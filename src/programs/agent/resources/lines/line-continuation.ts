@@ -1,5 +1,5 @@
 /**
- * Finds the extent of settings that span several lines (RS-91). Replacing half of a setting is worse than keeping the
+ * Finds the extent of settings that span several lines (RS-24). Replacing half of a setting is worse than keeping the
  * old one, and so is removing a line that only looked like its continuation. So a setting is changed whole where its
  * extent is certain, and else not at all:
  *

@@ -1,5 +1,5 @@
 /**
- * Finds the part of a file that a line belongs to (RS-32, RS-33). The rest of the file is ignored, since the same words
+ * Finds the part of a file that a line belongs to. The rest of the file is ignored, since the same words
  * may mean something else in another section.
  */
 import type { LineResource, Resource } from "../../../../core/policy/resource.ts";
@@ -86,7 +86,7 @@ export function lineTests(
   resource: LineResource,
 ): Readonly<Record<"isWanted" | "isReplaced", (line: TextLine) => boolean>> {
   const { path, replaces, section } = resource;
-  // Ssh takes its keywords in any case and however indented, and the first line that has one counts (RS-86).
+  // Ssh takes its keywords in any case and however indented, and the first line that has one counts.
   const ssh = replaces === null ? undefined : endings.find((one) => one.section !== null && one.path.test(path));
   const end = ssh === undefined || isIndented(resource) ? 0 : lines.findIndex(({ text }) => ssh.begins.test(text));
   const forAll = new Set(end < 0 ? lines : lines.slice(0, end));

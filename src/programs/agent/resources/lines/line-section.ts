@@ -1,4 +1,4 @@
-/** The sections of a file: `[name]` as in INI files and units, or `Match` and `Host` of ssh and sshd (RS-48, RS-49). */
+/** The sections of a file: `[name]` as in INI files and units, or `Match` and `Host` of ssh and sshd. */
 import type { LineResource } from "../../../../core/policy/resource.ts";
 import { Refused } from "../../../../adapters/os/refused.ts";
 import { inBytes, type TextLine } from "./text-lines.ts";

@@ -1,4 +1,4 @@
-/** One line of a text file, with the rest of its setting (RS-91); every other byte stays as it is (RS-13). */
+/** One line of a text file, with the rest of its setting (RS-24); every other byte stays as it is (RS-13). */
 import { quoted } from "../../../../core/kernel/text.ts";
 import type { LineResource, Resource } from "../../../../core/policy/resource.ts";
 import { Refused } from "../../../../adapters/os/refused.ts";

@@ -1,5 +1,5 @@
 /**
- * Apt and dpkg of the machine for the time of one run (RS-34 to RS-36): waits for other programs that change packages,
+ * Apt and dpkg of the machine for the time of one run: waits for other programs that change packages,
  * finishes what dpkg left half done, and fetches the lists of packages again where that may help.
  */
 import { readdirSync } from "node:fs";
@@ -109,7 +109,7 @@ export class Apt {
 
   /**
    * Packages of which only some files are there: dpkg cannot configure them, and apt takes them for installed. Their
-   * removal is finished, or they are unpacked again (RS-71). Returns whether there were any.
+   * removal is finished, or they are unpacked again (AG-22). Returns whether there were any.
    */
   async #finishTorn(): Promise<boolean> {
     const torn = (await this.#states()).filter(

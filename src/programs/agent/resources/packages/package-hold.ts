@@ -1,4 +1,4 @@
-/** The hold of a package, which keeps upgrades by others away from it (RS-52). */
+/** The hold of a package, which keeps upgrades by others away from it. */
 import type { PackageResource } from "../../../../core/policy/resource.ts";
 import type { CheckResult, ResourceContext } from "../context.ts";
 import { requireSuccess, StillRunning } from "../commands/program-result.ts";

@@ -1,4 +1,4 @@
-/** A package of the machine, by apt and dpkg (RS-15); package-plan.ts checks the other removals of a change. */
+/** A package of the machine, by apt and dpkg; package-plan.ts checks the other removals of a change. */
 import type { PackageResource } from "../../../../core/policy/resource.ts";
 import { Refused } from "../../../../adapters/os/refused.ts";
 import { isWhole, keepFiles } from "./apt.ts";
@@ -70,7 +70,7 @@ export async function checkPackage(
 }
 
 /**
- * Checks for work that an interrupted change has left: dpkg runs triggers and other packages after this one (RS-71).
+ * Checks for work that an interrupted change has left: dpkg runs triggers and other packages after this one (AG-22).
  */
 async function checkRest(name: string, { apt }: ResourceContext): Promise<CheckResult> {
   if (!(await apt.hasOldWork())) return ok;
@@ -92,7 +92,7 @@ async function isProvided(
 }
 
 /**
- * A virtual package is satisfied by its provider (RS-80), unless a list that is not fetched yet has a real one of that
+ * A virtual package is satisfied by its provider, unless a list that is not fetched yet has a real one of that
  * name.
  */
 async function checkVirtual(
@@ -259,7 +259,7 @@ async function foresee(
 
 /**
  * Makes the change. The lists of packages are fetched, at most once in a run, when a source has
- * none yet, the package is in none, or apt fails in a way that outdated ones explain (RS-34).
+ * none yet, the package is in none, or apt fails in a way that outdated ones explain.
  */
 async function applyChange(
   change: PackageChange,
@@ -291,7 +291,7 @@ async function applyChange(
   }
   requireAsPlanned(change, result);
   if (stuckBefore.length > 0 && result.type === "exit" && result.code !== 0) {
-    // Apt retries unfinished packages with every change, and exits with their failure (RS-87).
+    // Apt retries unfinished packages with every change, and exits with their failure.
     const stuck = await ctx.apt.unfinished();
     const isTheirs = stuck.length > 0 && stuck.every((name) => stuckBefore.includes(name));
     if (isTheirs && isAsWanted(resource, await installed(resource, ctx))) return { plan, stuck };

@@ -1,4 +1,4 @@
-/** Whether anything runs the jobs of cron (RS-53): other packages bring /etc/cron.d to machines that have no cron. */
+/** Whether anything runs the jobs of cron: other packages bring /etc/cron.d to machines that have no cron. */
 import { existsSync } from "node:fs";
 import type { CronResource } from "../../../../core/policy/resource.ts";
 import { Refused } from "../../../../adapters/os/refused.ts";

@@ -1,5 +1,5 @@
 /**
- * A cron job, as a file of its own in /etc/cron.d (RS-17). That is safer than a user's crontab: the file is written
+ * A cron job, as a file of its own in /etc/cron.d. That is safer than a user's crontab: the file is written
  * whole or not at all, no other lines are parsed, it names its user, and it works under a root like any other file.
  */
 import { resourceLimits } from "../../../../core/policy/resource-limits.ts";

@@ -1,4 +1,4 @@
-/** A service of systemd (RS-16, RS-37); systemd-unit.ts reads its state. */
+/** A service of systemd; systemd-unit.ts reads its state. */
 import { existsSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
 import type { ErrorCode } from "../../../../core/kernel/errors/catalog.ts";
@@ -120,7 +120,7 @@ function runSystemctl(args: readonly string[], ctx: ResourceContext): Promise<Pr
 }
 
 function requireDone(result: ProgramResult, verb: string, name: string): void {
-  // The change stops this very agent too; systemd finishes it alone (RS-26).
+  // The change stops this very agent too; systemd finishes it alone.
   if (result.type === "awaits-agent") return;
   requireSuccess(result, "SERVICE_FAILED", `systemctl ${verb} failed`, name, journalOf(name));
 }

@@ -1,4 +1,4 @@
-/** Reads the state of a unit from systemd and from the unit's file (RS-16, RS-37). */
+/** Reads the state of a unit from systemd and from the unit's file. */
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import type { ServiceResource } from "../../../../core/policy/resource.ts";

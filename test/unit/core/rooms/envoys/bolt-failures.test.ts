@@ -38,15 +38,15 @@ function drainToDying(ms: number, ...more: readonly string[]): unknown {
 
 const drained = [{ report: { state: "drained", underway: 0, stragglers: [] } }, { envoys: [] }];
 
-test("DR-3 PL-14 a drain ends although a target died for good: others serve whom it had", () => {
+test("a drain ends although a target died for good: others serve whom it had", () => {
   expect(drainToDying(2_050)).toMatchObject(drained);
 });
 
-test("DR-3 PL-14 a drain ends when a target that died before anybody came is back", () => {
+test("a drain ends when a target that died before anybody came is back", () => {
   expect(drainToDying(1_010, "  - {at: 330s, do: return, on: b1, bolt: b2}")).toMatchObject(drained);
 });
 
-test("PL-16 LI-14 a bolt that is back hears who has left it, also from one it is linked to only later", () => {
+test("PL-18 a bolt that is back hears who has left it, also from one it is linked to only later", () => {
   const verdict = playLines([
     "name: linked later",
     ...four,
@@ -62,7 +62,7 @@ test("PL-16 LI-14 a bolt that is back hears who has left it, also from one it is
   expect(askSim(verdict, "b1", { type: "licence" })).toMatchObject({ licence: { counted: 1 } });
 });
 
-test("PL-16 PL-19 who was taken out of a dead bolt stays out when who remembers it is away at its return", () => {
+test("PL-19 who was taken out of a dead bolt stays out when who remembers it is away at its return", () => {
   const verdict = playLines([
     "name: away at the return",
     ...four,
@@ -80,7 +80,7 @@ test("PL-16 PL-19 who was taken out of a dead bolt stays out when who remembers 
   expect(ownersOf(verdict)).toEqual([""]);
 });
 
-test("QU-6 a machine that was installed anew again and again is found at a bolt that is fenced and alive", () => {
+test("a machine that was installed anew again and again is found at a bolt that is fenced and alive", () => {
   const envoy = "web1.b2.example.com";
   const lives = Array.from({ length: 10 }, (_, life) => [
     ...(life === 0 ? [] : [`  - {at: ${22 + 20 * life}s, do: take-out, on: b2, envoy: ${envoy}}`]),
@@ -98,7 +98,7 @@ test("QU-6 a machine that was installed anew again and again is found at a bolt 
   expect(askSim(verdict, "b1", { type: "envoy-show", envoy, readPreference: local })).toMatchObject({ type: "envoy" });
 });
 
-test("FT-4 PL-19 a fenced bolt that lives does not tell of all whom it ever took out", () => {
+test("a fenced bolt that lives does not tell of all whom it ever took out", () => {
   const idOf = (text: string): never => sha256Hex(encodeUtf8(text), 64) as never;
   const self = idOf("self");
   const entries = Array.from({ length: 1_000 }, (_, at): LedgerEntry => {
@@ -116,7 +116,7 @@ test("FT-4 PL-19 a fenced bolt that lives does not tell of all whom it ever took
   expect(rows.upToDate(world).tree.size).toBe(0);
 });
 
-test("EV-14 PL-7 who was let in again finds its place by an older disk that names its bolt of then", () => {
+test("PL-7 who was let in again finds its place by an older disk that names its bolt of then", () => {
   const hostname = "web1.b2.example.com";
   for (const isDead of [true, false]) {
     const verdict = playLines([
@@ -143,7 +143,7 @@ test("EV-14 PL-7 who was let in again finds its place by an older disk that name
   }
 });
 
-test("QU-6 a machine that was installed anew again and again, and moved each time, is found", () => {
+test("a machine that was installed anew again and again, and moved each time, is found", () => {
   const envoy = "web1.b1.example.com";
   const lives = Array.from({ length: 20 }, (_, life) => [
     ...(life === 0 ? [] : [`  - {at: ${20 + 40 * life}s, do: take-out, on: b1, envoy: ${envoy}}`]),

@@ -31,7 +31,7 @@ function policyOf({ run }: Verdict, name: string): readonly [string, boolean] {
   return [policyText(policy?.policy ?? null), policy !== null && policy.row !== null];
 }
 
-test("GR-1 a standalone server takes any hostname and says nothing to anyone", () => {
+test("a standalone server takes any hostname and says nothing to anyone", () => {
   const verdict = playLines([...lone, ...served]);
   expect(verdict.violations).toEqual([]);
   expect(verdict.run.bolt("b1").status()).toMatchObject({ phase: "standalone", genesis: null, digest: null });
@@ -50,7 +50,7 @@ test("GR-2 unadmitted it serves whom it has, and takes nobody new", () => {
   expect(listOf(verdict, "b1", { readPreference: local })).toMatchObject({ complete: true, envoys: [{}, {}, {}] });
 });
 
-test("EN-7 a token of the spanner a server was in before is listed nowhere: it lets nobody in any more", () => {
+test("a token of the spanner a server was in before is listed nowhere: it lets nobody in any more", () => {
   const tokens = (...more: string[]): unknown => {
     const answer = askSim(playLines([...grown, ...more, ...served]), "b1", { type: "token-list" });
     return answer.type === "token-list" ? answer.tokens.map(({ pattern }) => pattern) : answer;
@@ -60,7 +60,7 @@ test("EN-7 a token of the spanner a server was in before is listed nowhere: it l
   expect(tokens("  - {at: 60s, do: found, on: b1}", again)).toEqual(["web9.b1.example.com"]);
 });
 
-test("GR-3 GR-5 PO-16 wherever the server dies while it founds, its envoys and its policy come along", () => {
+test("GR-3 GR-5 PO-14 wherever the server dies while it founds, its envoys and its policy come along", () => {
   for (let number = 0; number < 16; number++) {
     const verdict = playLines([
       ...grown,
@@ -109,7 +109,7 @@ test("GR-5 a server put back to a backup of its standalone days, which joins aga
   expect(haveFollowed(verdict)).toEqual([true, true, true]);
 });
 
-test("GR-4 GR-6 a bolt alone in its spanner joins another; an envoy is handed over before it has followed", () => {
+test("GR-4 GR-5 a bolt alone in its spanner joins another; an envoy is handed over before it has followed", () => {
   const verdict = playLines([
     "name: two founders",
     "bolts: {count: 3, tier1: 5s, checkin: 300s}",

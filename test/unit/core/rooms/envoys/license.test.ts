@@ -25,7 +25,7 @@ function licenseOf(verdict: Verdict, bolt: string): LicenseReport {
   return found;
 }
 
-test("LI-12 local counts own envoys, aggregate all that are known, those of a silent bolt too with their age", () => {
+test("local counts own envoys, aggregate all that are known, those of a silent bolt too with their age", () => {
   const story = [
     ...two("license_mode: aggregate, nodes: 50, each: {b1: {license_mode: local}}"),
     enroll(20, "b1", 3),
@@ -57,7 +57,7 @@ test("LI-13 T57 a peer's limit is believed by a real signature, in bytes, and af
   expect(licenseOf(verdict, "b1").bolts[1]).toMatchObject({ name: "b2", limit: 7, weighed: 4 });
 });
 
-test("LI-14 LI-15 what moved counts once, and a full license stops no hand-over and no check-in", () => {
+test("LI-15 what moved counts once, and a full license stops no hand-over and no check-in", () => {
   const verdict = playLines([
     ...two("nodes: 4, license_mode: aggregate"),
     enroll(20, "b1", 4),
@@ -70,12 +70,12 @@ test("LI-14 LI-15 what moved counts once, and a full license stops no hand-over 
   expect(verdict.run.bolt("b2").bolt()?.ledger.held()).toBe(1);
 });
 
-test("LI-15 a herd that comes at once does not get in past the limit", () => {
+test("LI-101 a herd that comes at once does not get in past the limit", () => {
   const verdict = playLines([...two("nodes: 20"), enroll(20, "b1", 100), "settle: 100s"]);
   expect(licenseOf(verdict, "b1")).toMatchObject({ counted: 22, stage: "blocked" });
 });
 
-test("LI-16 since when it is full survives a restart", () => {
+test("since when it is full survives a restart", () => {
   const verdict = playLines([
     ...two("nodes: 10"),
     enroll(20, "b1", 10),
@@ -88,7 +88,7 @@ test("LI-16 since when it is full survives a restart", () => {
   expect(reachedMs).toBeLessThan(130_000);
 });
 
-test("LI-17 T56 a clock set back before the start revives nothing where most others are ahead", () => {
+test("BO-3 T56 a clock set back before the start revives nothing where most others are ahead", () => {
   const verdict = playLines([
     "name: back",
     "bolts: {count: 4, tier1: 5s, each: {b4: {clock: -400d, license_ends: 60s}}}",

@@ -27,7 +27,7 @@ test("PL-23 T24 envoys that are gone take no room from those that come; those th
   expect(room()).toEqual([0, 1]);
 });
 
-test("PL-5 while the record of an envoy is being written, it is told to come back and no second one is", () => {
+test("PL-101 while the record of an envoy is being written, it is told to come back and no second one is", () => {
   const bench = new Bench("north");
   const north = bench.bolt("north");
   const replies: AgentReply[] = [];
@@ -55,7 +55,7 @@ test("PL-5 an agent whose removal is being written is not served meanwhile, and 
   expect(replies[1]).toMatchObject({ type: "refused", refusal: { code: "ENVOY_REMOVED" } });
 });
 
-test("PL-5 T24 while a disk keeps too many waiting, who is served is served on and others come back", () => {
+test("T24 while a disk keeps too many waiting, who is served is served on and others come back", () => {
   const targets = Array.from({ length: 41 }, (_, at) => `bolt${at}`);
   const { bench, bolt } = boltAfterHandOvers(targets.length * envoysLimits.arrivals, targets);
   const asking = (name: string): readonly AgentReply[] => {

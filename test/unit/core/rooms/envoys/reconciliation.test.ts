@@ -49,7 +49,7 @@ function fenceAndReturn(verdict: Verdict, envoy: SimEnvoy): void {
   advance(verdict, 140);
 }
 
-test("PL-16 PL-19 who was let in again after an order to take it out stays, also when its bolt was away", () => {
+test("PL-19 who was let in again after an order to take it out stays, also when its bolt was away", () => {
   const { verdict, envoy } = letInAgain();
   fenceAndReturn(verdict, envoy);
   expect(serversOf(verdict, envoy)).toEqual(["b3"]);
@@ -65,7 +65,7 @@ test("PL-10 PL-19 who was let in again after an order to take it out is adopted 
   expect(serversOf(verdict, envoy)).toHaveLength(1);
 });
 
-test("PL-18 PL-21 LI-14 whom others took before a disk was put back takes no seat there, nor does its name", () => {
+test("PL-18 PL-21 whom others took before a disk was put back takes no seat there, nor does its name", () => {
   const verdict = playLines([
     "name: put back",
     ...three,
@@ -83,7 +83,7 @@ test("PL-18 PL-21 LI-14 whom others took before a disk was put back takes no sea
   expect([ledger.enrolling(), ledger.holderOf("web1.b2.example.com" as never)]).toEqual([0, undefined]);
 });
 
-test("PL-20 PL-16 a machine that was replaced while its bolt was away comes in there with the token it had", () => {
+test("a machine that was replaced while its bolt was away comes in there with the token it had", () => {
   const verdict = playLines([
     "name: replaced",
     ...three,
@@ -101,7 +101,7 @@ test("PL-20 PL-16 a machine that was replaced while its bolt was away comes in t
   expect([installedAnew.refusal, serversOf(verdict, installedAnew)]).toEqual([null, ["b2"]]);
 });
 
-test("AG-16 EN-3 PL-10 who asks for its place anew while its bolt is away waits for it, wherever routing leads", () => {
+test("EN-3 PL-10 who asks for its place anew while its bolt is away waits for it, wherever routing leads", () => {
   const verdict = playLines([
     "name: asks anew",
     ...three,
@@ -119,7 +119,7 @@ test("AG-16 EN-3 PL-10 who asks for its place anew while its bolt is away waits 
   expect(serversOf(verdict, envoy)).toEqual(["b2"]);
 });
 
-test("PL-19 PL-16 who was let in again while all who remember its removal were away stays when they are back", () => {
+test("PL-19 who was let in again while all who remember its removal were away stays when they are back", () => {
   const hostname = "web1.b1.example.com";
   const verdict = playLines([
     "name: nobody remembers",
@@ -179,7 +179,7 @@ test("PL-19 who is let in again and again while some are away always begins abov
   expect(heights[1]).toBeGreaterThan(heights[0] ?? 0);
 });
 
-test("EN-3 AG-16 who asks for its place anew has it at a bolt that was taken for dead and answers", () => {
+test("EN-3 who asks for its place anew has it at a bolt that was taken for dead and answers", () => {
   const hostname = "web1.b2.example.com";
   const verdict = playLines([
     "name: fenced alive",

@@ -27,7 +27,7 @@ const marksOf = (verdict: Verdict, on: string): readonly string[] =>
     .status()
     ?.bolts.find(({ name }) => name === "b1")?.marks ?? [];
 
-test("PL-17 every agent holds a list of all bolts, and a new one when a bolt has joined", () => {
+test("every agent holds a list of all bolts, and a new one when a bolt has joined", () => {
   const before = playLines([...three, "settle: 40s"]);
   const doors = (verdict: Verdict): number[] =>
     verdict.run.world.envoys.map(({ saved }) => saved?.fallback?.message.endpoints.length ?? 0);
@@ -37,7 +37,7 @@ test("PL-17 every agent holds a list of all bolts, and a new one when a bolt has
   expect(new Set(doors(after))).toEqual(new Set([4]));
 });
 
-test("PL-17 a list names the owner, then active bolts, then drained ones", () => {
+test("a list names the owner, then active bolts, then drained ones", () => {
   for (const drained of ["b2", "b3"]) {
     const active = drained === "b2" ? "b3" : "b2";
     const there = three.map((line) => line.replace("enrol, on: b2", "enrol, on: b1"));
@@ -49,7 +49,7 @@ test("PL-17 a list names the owner, then active bolts, then drained ones", () =>
   }
 });
 
-test("PL-17 the first agent has a list with its enrollment, and is adopted though its owner dies at once", () => {
+test("the first agent has a list with its enrollment, and is adopted though its owner dies at once", () => {
   const verdict = playLines([
     ...three.slice(0, -1),
     "  - {at: 30s, do: enrol, on: b2, hostname: web.b1.example.com}",
@@ -61,7 +61,7 @@ test("PL-17 the first agent has a list with its enrollment, and is adopted thoug
   expect(ownersOf(verdict)).toEqual([expect.stringMatching(/^b[23]$/u)]);
 });
 
-test("DR-9 agents that know no bolt but a drained one are adopted there, and handed on to one they do not know", () => {
+test("agents that know no bolt but a drained one are adopted there, and handed on to one they do not know", () => {
   const verdict = playLines([
     "name: last resort",
     "bolts: {count: 3, tier1: 2s, checkin: 5s}",
@@ -79,7 +79,7 @@ test("DR-9 agents that know no bolt but a drained one are adopted there, and han
   expect(ownersOf(verdict)).toEqual(Array(10).fill("b3"));
 });
 
-test("PL-17 EV-3 in bytes with real signatures, and through a restart of the owner, the list stays what it was", () => {
+test("in bytes with real signatures, and through a restart of the owner, the list stays what it was", () => {
   const restart = "  - {at: 60s, fault: restart, bolt: b1}";
   const verdict = playLines([...three, restart, "settle: 60s"], { inBytes: true, realCrypto: true });
   expect(verdict.violations).toEqual([]);
@@ -88,7 +88,7 @@ test("PL-17 EV-3 in bytes with real signatures, and through a restart of the own
   expect(ranks).toEqual(before.run.world.envoys.map(({ saved }) => saved?.fallback?.message.rank));
 });
 
-test("AD-20 PL-10 PL-16 a dead bolt: its agents are adopted, it steps back, and takes envoys after its return", () => {
+test("PL-10 PL-18 a dead bolt: its agents are adopted, it steps back, and takes envoys after its return", () => {
   const back = [crash("240s"), takeover("80s"), "  - {at: 300s, do: return, on: b3, bolt: b1, id: back}"];
   const verdict = playLines([...three, ...back, "settle: 120s"]);
   expect(verdict.violations).toEqual([]);
@@ -143,7 +143,7 @@ test("PL-16 PL-3 a bolt that is cut off but alive keeps the agents beside it; ea
   expect(heldAt(away, "b1")).toBe(0);
 });
 
-test("AD-21 VI-20 twin takeovers on two sides are lifted by one return", () => {
+test("VI-20 twin takeovers on two sides are lifted by one return", () => {
   const four = three.map((line) => line.replace("count: 3", "count: 4").replace("[b2, b3]", "[b2, b3, b4]"));
   const verdict = playLines([
     ...four,
@@ -181,7 +181,7 @@ test("PL-16 a fenced bolt takes no offers, and a drain of one that is gone tells
   expect(verdict.run.answers.get("offer")).toBe("TARGET_FENCED");
 });
 
-test("PL-26 AD-20 a removed bolt's agents are adopted without a takeover, and one that is ordered says so", () => {
+test("PL-26 a removed bolt's agents are adopted without a takeover, and one that is ordered says so", () => {
   const removal = "  - {at: 60s, do: remove, on: b2, bolt: b1, id: young}";
   const elder = three.map((line) =>
     line.replace("found, on: b1", "found, on: b2").replace("[b2, b3], by: b1", "[b1, b3], by: b2"),
@@ -193,7 +193,7 @@ test("PL-26 AD-20 a removed bolt's agents are adopted without a takeover, and on
   expect(ownersOf(verdict).every((owner) => owner === "b2" || owner === "b3")).toBe(true);
 });
 
-test("AD-23 PL-26 PL-18 a bolt whose removal is undone hears of it, and counts those alone who are still there", () => {
+test("PL-26 PL-18 a bolt whose removal is undone hears of it, and counts those alone who are still there", () => {
   const story = [
     ...three.slice(0, 4),
     "  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}",

@@ -71,7 +71,7 @@ test("GS-14 a beacon of this very incarnation that was never sent is proof at on
   expect(isMarked(east, east)).toBe(true);
 });
 
-test("GS-14 own beacons that come back from the group are nothing", () => {
+test("own beacons that come back from the group are nothing", () => {
   const { bench, east, west } = pair();
   bench.run(3_000);
   for (const say of east.sent.flatMap((sent) => (sent.say?.type === "beacon" ? [sent.say] : []))) {
@@ -82,7 +82,7 @@ test("GS-14 own beacons that come back from the group are nothing", () => {
   expect(livesOf(east)).toBe(1);
 });
 
-test("GS-14 T16 old beacons that someone replays for a minute mark nobody", () => {
+test("T16 old beacons that someone replays for a minute mark nobody", () => {
   const { bench, east, west } = pair();
   const place = { incarnation: east.incarnation - 100, wallMs: bench.wallMs - 3_600_000 };
   for (let number = 0; number < 60; number++) {
@@ -96,7 +96,7 @@ test("GS-14 T16 old beacons that someone replays for a minute mark nobody", () =
   expect(livesOf(east)).toBe(1);
 });
 
-test("GS-14 a bolt that restarts again and again is no duplicate", () => {
+test("a bolt that restarts again and again is no duplicate", () => {
   const { bench, east, west } = pair();
   for (let life = 0; life < 10; life++) {
     east.restart();
@@ -107,7 +107,7 @@ test("GS-14 a bolt that restarts again and again is no duplicate", () => {
   expect(isMarked(east, east)).toBe(false);
 });
 
-test("GS-14 a bolt restored from a backup that nobody can tell is lower for long, and no duplicate", () => {
+test("a bolt restored from a backup that nobody can tell is lower for long, and no duplicate", () => {
   const { bench, east, west } = pair();
   const old = east.disk.image();
   for (let life = 0; life < 2; life++) {
@@ -121,7 +121,7 @@ test("GS-14 a bolt restored from a backup that nobody can tell is lower for long
   expect(west.sees(east).marks).toEqual(["stale", "link down"]);
 });
 
-test("GS-14 beacons that were late around a jump mark nobody", () => {
+test("beacons that were late around a jump mark nobody", () => {
   const { bench, east, west } = pair();
   const late = Array.from({ length: 5 }, (_, number) => east.beacon({ number: 500 + number }));
   bench.run(200);
@@ -135,7 +135,7 @@ test("GS-14 beacons that were late around a jump mark nobody", () => {
   expect(isMarked(west, east)).toBe(false);
 });
 
-test("GS-6 an incarnation near the end of numbers makes nobody jump off it", () => {
+test("an incarnation near the end of numbers makes nobody jump off it", () => {
   const { east } = pair();
   east.receiveBeacon(east.beacon({ incarnation: Number.MAX_SAFE_INTEGER - 1, number: 1 }));
   expect(livesOf(east)).toBe(1);

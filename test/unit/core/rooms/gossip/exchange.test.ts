@@ -140,7 +140,7 @@ test("GS-13 every tier-2 interval one linked bolt is asked though digests look e
   expect(audits).toBeLessThanOrEqual(7);
 });
 
-test("GS-17 an exchange that breaks off is tried again, each time later", () => {
+test("an exchange that breaks off is tried again, each time later", () => {
   const { bench, first, second } = settled(2, { multicast: false, ...rarely });
   bench.cut(first, second);
   bench.cut(second, first);
@@ -155,7 +155,7 @@ test("GS-17 an exchange that breaks off is tried again, each time later", () => 
   expect(rostersOn(bench)).toBe(1);
 });
 
-test("GS-17 an exchange that moves nothing though digests differ comes ever more seldom", () => {
+test("an exchange that moves nothing though digests differ comes ever more seldom", () => {
   const { bench, first, second } = settled(2, { multicast: false, ...rarely });
   const before = second.count("reconcile");
   // It tells a digest that its roster does not have, as one of another version might.
@@ -168,7 +168,7 @@ test("GS-17 an exchange that moves nothing though digests differ comes ever more
   expect(tries).toBeLessThanOrEqual(12);
 });
 
-test("GS-26 T25 an exchange of which no row is taken asks no further, and rests", () => {
+test("T25 an exchange of which no row is taken asks no further, and rests", () => {
   const { bench, first, second } = settled(2, { multicast: false });
   bench.setLink(first, second, false);
   tokens(bench, rowRate.burst);
@@ -186,7 +186,7 @@ test("GS-26 T25 an exchange of which no row is taken asks no further, and rests"
   expect(rostersOn(bench)).toBe(1);
 });
 
-test("GS-17 a row whose ancestors are missing makes the bolt ask for them", () => {
+test("a row whose ancestors are missing makes the bolt ask for them", () => {
   const { bench, first, last } = settled(3, rarely);
   bench.carries = (_, to) => to !== last;
   for (let at = 0; at < 2; at++) {
@@ -201,7 +201,7 @@ test("GS-17 a row whose ancestors are missing makes the bolt ask for them", () =
   expect(last.roster.get(row.message.id)).toBeDefined();
 });
 
-test("GS-8 a bolt that was away exchanges as soon as its streams open", () => {
+test("GS-11 a bolt that was away exchanges as soon as its streams open", () => {
   const { bench, first, second, last } = settled(3, rarely);
   last.crash();
   tokens(bench, 30);
@@ -212,7 +212,7 @@ test("GS-8 a bolt that was away exchanges as soon as its streams open", () => {
   expect(rostersOn(bench)).toBe(1);
 });
 
-test("GS-23 the image of a room in the middle of things is plain and has the same future", () => {
+test("BO-6 the image of a room in the middle of things is plain and has the same future", () => {
   const { bench, first, second } = settled(4, { multicast: false });
   writeRow(first);
   reload(second, { tlsPin: "1".repeat(64) });

@@ -4,14 +4,14 @@ import { runningBolts } from "../../../../support/bench-gossip.ts";
 
 const names = ["east", "north", "south", "west"] as const;
 
-test("GS-10 beacons that come in time cost no pull", () => {
+test("beacons that come in time cost no pull", () => {
   const { bench } = runningBolts(names);
   bench.link();
   bench.run(30_000);
   for (const bolt of bench.bolts.values()) expect(bolt.count("newest-beacon")).toBe(0);
 });
 
-test("GS-10 at half of stale_after the author is asked once over its stream", () => {
+test("at half of stale_after the author is asked once over its stream", () => {
   const { bench, east, north, south, west } = runningBolts(names, { multicast: false });
   west.receiveBeacon(east.beacon({ number: 1 }));
   west.linked(east.id, true);
@@ -27,7 +27,7 @@ test("GS-10 at half of stale_after the author is asked once over its stream", ()
   expect(west.sees(east).ageMs).toBeLessThan(200);
 });
 
-test("GS-10 a bolt without a stream to the author stays informed through two others", () => {
+test("a bolt without a stream to the author stays informed through two others", () => {
   const { bench, east, north, south, west } = runningBolts(names);
   bench.carries = (from, to) => !(from === east && to === west) && !(from === west && to === east);
   bench.link(north, south, east);
@@ -43,7 +43,7 @@ test("GS-10 a bolt without a stream to the author stays informed through two oth
   expect(west.count("newest-beacon", east)).toBe(0);
 });
 
-test("GS-10 a relay counts with the time it was held", () => {
+test("a relay counts with the time it was held", () => {
   const { bench, east, north, west } = runningBolts(names, { multicast: false });
   north.receiveBeacon(east.beacon({ number: 4 }));
   bench.run(1_000);
@@ -55,7 +55,7 @@ test("GS-10 a relay counts with the time it was held", () => {
   expect(west.sees(east).ageMs).toBe(1_599);
 });
 
-test("GS-10 rounds that bring nothing come ever more seldom, and never end", () => {
+test("rounds that bring nothing come ever more seldom, and never end", () => {
   const { bench, east, north, west } = runningBolts(names);
   bench.link();
   bench.run(5_000);
@@ -70,7 +70,7 @@ test("GS-10 rounds that bring nothing come ever more seldom, and never end", () 
   expect(west.sees(east).marks).toEqual(["stale", "link down"]);
 });
 
-test("GS-10 a bolt never heard is looked for as well", () => {
+test("a bolt never heard is looked for as well", () => {
   const { bench, east, north, west } = runningBolts(names, { multicast: false });
   bench.link(east, north);
   bench.run(5_000);
@@ -79,7 +79,7 @@ test("GS-10 a bolt never heard is looked for as well", () => {
   expect(west.sees(east)).toMatchObject({ heardBy: "relay", marks: ["link down"] });
 });
 
-test("GS-10 an answer with a beacon of someone else is no answer", () => {
+test("an answer with a beacon of someone else is no answer", () => {
   const { bench, east, north, south, west } = runningBolts(names, { multicast: false });
   bench.responders.set(north.id, ({ request, end }) => {
     const stray = request.type === "newest-beacon" && request.author === east.id ? north : east;
@@ -91,7 +91,7 @@ test("GS-10 an answer with a beacon of someone else is no answer", () => {
   for (const bolt of [east, south, north]) expect(west.sees(bolt).ageMs).toBeNull();
 });
 
-test("GS-20 a bolt with peers of which none is fresh is isolated, and alone it is not", () => {
+test("a bolt with peers of which none is fresh is isolated, and alone it is not", () => {
   const { bench, east, north, south, west } = runningBolts(names);
   bench.link();
   bench.run(3_000);

@@ -13,7 +13,7 @@ const leave = (bolt: BenchBolt): unknown => bolt.ask({ type: "leave", successor:
 const keepsStreams = (bolt: BenchBolt): boolean => bolt.machine.keyring().peers.length > 0;
 const standingOf = (viewer: BenchBolt, of: BenchBolt): unknown => viewer.roster.view().byId.get(of.id)?.standing.status;
 
-test("GS-18 an own row goes to the group three times, at 0, 50 and 150 ms", () => {
+test("an own row goes to the group three times, at 0, 50 and 150 ms", () => {
   const { bench, first } = settled(2);
   writeRow(first);
   bench.run(1);
@@ -22,7 +22,7 @@ test("GS-18 an own row goes to the group three times, at 0, 50 and 150 ms", () =
   expect(copiesOf(first).map((time) => time - at)).toEqual([0, 50, 150]);
 });
 
-test("GS-18 T23 what a datagram holds is what wire says, and a longer row goes by exchange", () => {
+test("T23 what a datagram holds is what wire says, and a longer row goes by exchange", () => {
   expect(pushedRowBytesMax).toBe(fitsDatagram);
   const { bench, first } = settled(2);
   const rows = first.roster.size();
@@ -33,7 +33,7 @@ test("GS-18 T23 what a datagram holds is what wire says, and a longer row goes b
   expect(rostersOn(bench)).toBe(1);
 });
 
-test("GS-18 an own row is told over streams to those who do not hear the group, and only to them", () => {
+test("an own row is told over streams to those who do not hear the group, and only to them", () => {
   const { bench, first, second: hears, last: deaf } = settled(3);
   bench.carries = (_from, to, _say, way) => way === "stream" || to !== deaf;
   bench.run(8_000);
@@ -44,7 +44,7 @@ test("GS-18 an own row is told over streams to those who do not hear the group, 
   expect(rostersOn(bench)).toBe(1);
 });
 
-test("GS-18 a row that came by stream is passed on to the group by one bolt, not by all", () => {
+test("a row that came by stream is passed on to the group by one bolt, not by all", () => {
   const { bench, last: far } = settled(12);
   const near = [...bench.bolts.values()].filter((bolt) => bolt !== far);
   bench.carries = (from, to, _say, way) => way === "stream" || (from !== far && to !== far);
@@ -58,14 +58,14 @@ test("GS-18 a row that came by stream is passed on to the group by one bolt, not
   expect(rostersOn(bench)).toBe(1);
 });
 
-test("GS-18 a row that the group has heard is not passed on", () => {
+test("a row that the group has heard is not passed on", () => {
   const { bench, first } = settled(8);
   writeRow(first);
   bench.run(3_000);
   for (const bolt of bench.bolts.values()) expect(copiesOf(bolt)).toHaveLength(bolt === first ? 3 : 0);
 });
 
-test("GS-18 a bolt that catches up pushes nothing", () => {
+test("a bolt that catches up pushes nothing", () => {
   const { bench, last } = settled(3);
   for (let at = 0; at < 10; at++) bench.script.mint("b0", `token ${at}`);
   last.receiveRows(bench.script.rows);
@@ -73,14 +73,14 @@ test("GS-18 a bolt that catches up pushes nothing", () => {
   expect(copiesOf(last)).toEqual([]);
 });
 
-test("GS-18 T26 a kind that this version does not know is not passed on hot", () => {
+test("T26 a kind that this version does not know is not passed on hot", () => {
   const { bench, last } = settled(3);
   last.receiveRows([bench.script.unknown("b0", 90)]);
   bench.run(2_000);
   expect(copiesOf(last)).toEqual([]);
 });
 
-test("GS-18 a row of another spanner is not taken", () => {
+test("a row of another spanner is not taken", () => {
   const { bench, first, last } = settled(2);
   const row = new Bench("x").script.mint("x", "one");
   last.receive({ type: "row", row });
@@ -90,7 +90,7 @@ test("GS-18 a row of another spanner is not taken", () => {
   expect(last.roster.get(row.message.id)).toBeUndefined();
 });
 
-test("GS-18 T13 what a removed bolt goes on pushing makes no log grow", () => {
+test("T13 what a removed bolt goes on pushing makes no log grow", () => {
   const { bench, first, last } = settled(3);
   first.receiveRows([bench.script.remove("b0", "b2")]);
   const say = { type: "row", row: bench.script.mint("b2", "beyond") } as const;

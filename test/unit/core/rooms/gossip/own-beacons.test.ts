@@ -20,7 +20,7 @@ function beaconsOf(bolt: BenchBolt): SignedBeacon["message"][] {
   return toGroup(bolt).flatMap(({ say }) => (say?.type === "beacon" ? [say.beacon.message] : []));
 }
 
-test("GS-1 a beacon goes out every interval, give or take a tenth", () => {
+test("a beacon goes out every interval, give or take a tenth", () => {
   const { bench, east } = runningBolts(names);
   bench.run(30_500);
   const times = toGroup(east).map(({ at }) => at / 1_000);
@@ -33,7 +33,7 @@ test("GS-1 a beacon goes out every interval, give or take a tenth", () => {
   expect(new Set(gaps).size).toBeGreaterThan(20);
 });
 
-test("GS-1 numbers of an incarnation grow by one, also over beacons given to who asks", () => {
+test("numbers of an incarnation grow by one, also over beacons given to who asks", () => {
   const { bench, east, north } = runningBolts(names);
   bench.run(3_000);
   const reply = east.askAsPeer({ type: "bolt", bolt: north.id }, { type: "newest-beacon", author: east.id });
@@ -43,7 +43,7 @@ test("GS-1 numbers of an incarnation grow by one, also over beacons given to who
   expect(all).toEqual(all.map((_, index) => index));
 });
 
-test("GS-1 a bolt without a seat says nothing", () => {
+test("a bolt without a seat says nothing", () => {
   const bench = new Bench("east", "north");
   const stranger = start(bench, "stranger");
   const empty = start(bench, "empty", {}, []);
@@ -53,7 +53,7 @@ test("GS-1 a bolt without a seat says nothing", () => {
   expect(empty.machine.deadline()?.why).toBe("licence count");
 });
 
-test("GS-2 a change of own state is told within 200 ms, once a second at most", () => {
+test("a change of own state is told within 200 ms, once a second at most", () => {
   const { bench, east } = runningBolts(names);
   bench.run(5_300);
   const before = toGroup(east).length;
@@ -70,7 +70,7 @@ test("GS-2 a change of own state is told within 200 ms, once a second at most", 
   expect(toGroup(east).length).toBeGreaterThan(before + 1);
 });
 
-test("GS-2 a reload with another interval is told at once and followed", () => {
+test("a reload with another interval is told at once and followed", () => {
   const { bench, east } = runningBolts(names);
   bench.run(5_000);
   const before = toGroup(east).length;
@@ -81,7 +81,7 @@ test("GS-2 a reload with another interval is told at once and followed", () => {
   expect(toGroup(east)).toHaveLength(before + 1);
 });
 
-test("GS-3 an incarnation is on disk before its first beacon", () => {
+test("an incarnation is on disk before its first beacon", () => {
   const { bench, east } = runningBolts(names);
   const { incarnation } = east;
   expect(east.sent).toEqual([]);
@@ -93,7 +93,7 @@ test("GS-3 an incarnation is on disk before its first beacon", () => {
   expect(beaconsOf(east)[0]).toMatchObject({ incarnation, number: 0 });
 });
 
-test("GS-3 T52 with a disk that takes nothing a bolt speaks all the same", () => {
+test("T52 with a disk that takes nothing a bolt speaks all the same", () => {
   const { bench, east, north } = runningBolts(names);
   east.breakDisk("full");
   east.restart();
@@ -167,7 +167,7 @@ test("GS-7 a replay of the newest beacon by multicast does not keep up the appea
   expect(north.sees(east)).toMatchObject({ heardBy: "stream", marks: [] });
 });
 
-test("GS-22 T54 the last beacon says that the bolt stops, and marks are on disk before it ends", () => {
+test("SV-6 T54 the last beacon says that the bolt stops, and marks are on disk before it ends", () => {
   const { bench, east, north } = runningBolts(names);
   bench.link(east, north);
   bench.run(5_000);

@@ -65,7 +65,7 @@ test("GS-4 T16 a datagram replayed after a restart is not believed, a relay of t
   expect(west.sees(east).ageMs).toBe(400);
 });
 
-test("GS-27 T16 who was put back while this bolt was restarted is believed on its own stream alone", () => {
+test("T16 who was put back while this bolt was restarted is believed on its own stream alone", () => {
   const { bench, east, west } = pair();
   const old = east.disk.image();
   east.restart();
@@ -119,7 +119,7 @@ test("GS-6 T22 a datagram is never answered", () => {
   expect(west.sent).toHaveLength(sent);
 });
 
-test("GS-6 T55 a bolt restored from a backup is shown its newest beacon and jumps above it", () => {
+test("GS-101 T55 a bolt restored from a backup is shown its newest beacon and jumps above it", () => {
   const { bench, east, west } = runningBolts(["east", "west"]);
   const old = east.disk.image();
   east.restart();
@@ -135,7 +135,7 @@ test("GS-6 T55 a bolt restored from a backup is shown its newest beacon and jump
   expect(east.disk.saved().highWater).toContainEqual(expect.objectContaining({ author: east.id, incarnation }));
 });
 
-test("GS-6 a lower beacon on a stream gets the newest, at most once a second", () => {
+test("GS-101 a lower beacon on a stream gets the newest, at most once a second", () => {
   const { bench, east, west } = pair();
   const { incarnation } = east;
   west.receiveBeacon(east.beacon({ incarnation: incarnation + 9, number: 7 }));
@@ -147,7 +147,7 @@ test("GS-6 a lower beacon on a stream gets the newest, at most once a second", (
   expect(west.count("newest") - shown).toBeLessThanOrEqual(1);
 });
 
-test("GS-8 on a new stream each side shows the other's newest beacon and says whether it hears the group", () => {
+test("on a new stream each side shows the other's newest beacon and says whether it hears the group", () => {
   const { east, west } = pair();
   const newest = east.beacon({ number: 7 });
   west.receiveBeacon(newest);
@@ -201,7 +201,7 @@ test("GS-9 stale_after follows the interval an author states, unless configured,
   expect(west.sees(east).staleAfterMs).toBe(5_000);
 });
 
-test("GS-9 a closed stream shows at once", () => {
+test("a closed stream shows at once", () => {
   const { bench, east, west } = pair();
   bench.link();
   bench.run(1_000);

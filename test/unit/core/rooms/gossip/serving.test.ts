@@ -29,7 +29,7 @@ function admitted(bench: Bench, name: string): BenchBolt {
   return start(bench, name, { multicast: false });
 }
 
-test("GS-16 only bolts on the roster are answered", () => {
+test("BO-16 only bolts on the roster are answered", () => {
   const { bench, east, west } = pair();
   const nobody: PeerCaller = { type: "bolt", bolt: keyOf("nobody") };
   const requests: PeerRequest[] = [
@@ -86,7 +86,7 @@ test("GS-16 GS-21 a row that waits for others is not acknowledged, so who leaves
   expect(east.disk.saved().rows.map(({ message }) => message.id)).toContain(leave.message.id);
 });
 
-test("GS-16 beacon-of gives a fresh own beacon, the one held, or none", () => {
+test("beacon-of gives a fresh own beacon, the one held, or none", () => {
   const { bench, east, west } = pair();
   bench.run(200);
   expect(west.askAsPeer(as(east), { type: "newest-beacon", author: west.id })).toMatchObject({
@@ -106,7 +106,7 @@ test("GS-16 beacon-of gives a fresh own beacon, the one held, or none", () => {
   });
 });
 
-test("GS-15 T13 a removed bolt is refused with the row that says so, and takes it over", () => {
+test("T13 a removed bolt is refused with the row that says so, and takes it over", () => {
   const { bench, east, west } = pair();
   bench.link();
   bench.run(2_000);
@@ -172,7 +172,7 @@ test("GS-15 T21 a stranger with rows of its own making keeps nobody from showing
   expect(present("late", late.roster.image().rows)).toBe("accepted");
 });
 
-test("GS-15 T21 presentations are bounded in bytes: a stranger may sign long rows", () => {
+test("T21 presentations are bounded in bytes: a stranger may sign long rows", () => {
   const { bench, west } = pair();
   const long = bench.script.claim(
     "east",
@@ -186,7 +186,7 @@ test("GS-15 T21 presentations are bounded in bytes: a stranger may sign long row
   expect(pages).toBe(Math.floor(gossipLimits.presentedBytes / (5 * rowBytes(long))));
 });
 
-test("GS-15 T21 presentations are bounded: many at once, too many rows", () => {
+test("T21 presentations are bounded: many at once, too many rows", () => {
   const { bench, west } = pair();
   const page: PeerRequest = { type: "present-ancestry", rows: bench.script.rows, more: true };
   const answers = Array.from({ length: 6 }, (_, at) =>
@@ -203,7 +203,7 @@ test("GS-15 T21 presentations are bounded: many at once, too many rows", () => {
   expect(pages).toContain("BUSY");
 });
 
-test("GS-19 repoint keeps an address that the keyring sees at once and a restart finds again", () => {
+test("repoint keeps an address that the keyring sees at once and a restart finds again", () => {
   const { east, west } = pair();
   const addresses = (): readonly string[] | undefined => west.machine.keyring().peers[0]?.grpc;
   const before = addresses();
@@ -221,7 +221,7 @@ test("GS-19 repoint keeps an address that the keyring sees at once and a restart
   expect(addresses()).toEqual(["east2.example:1530", ...(before ?? [])]);
 });
 
-test("GS-19 repoint refuses an unknown bolt, itself, one that is gone, a bad address, a failed disk", () => {
+test("repoint refuses an unknown bolt, itself, one that is gone, a bad address, a failed disk", () => {
   const { bench, west } = pair();
   const order = (bolt: string, address = "10.0.0.7:1530", dryRun = false): string =>
     codeOf(west.execute({ type: "repoint", bolt, address, dryRun }));
@@ -254,7 +254,7 @@ test("GS-19 repoint refuses an unknown bolt, itself, one that is gone, a bad add
   expect(order("east")).toBe("BOLT_GONE");
 });
 
-test("GS-20 a report names every seat, oldest first, with what its newest beacon and its profile say", () => {
+test("a report names every seat, oldest first, with what its newest beacon and its profile say", () => {
   const { bench, east, west } = pair();
   west.receiveRows([], [makeProfile("east", bench.script.genesis, { softwareVersion: "9.9", state: "draining" })]);
   west.receiveBeacon(east.beacon({ number: 3, digest: "ab".repeat(16), stopping: true }));
@@ -277,7 +277,7 @@ test("GS-20 a report names every seat, oldest first, with what its newest beacon
   expect(own).toMatchObject({ id: west.id, marks: ["this bolt"], ageMs: 0, linkUp: null, skewMs: null });
 });
 
-test("GS-20 a bolt never heard says so, and contested claims show on both", () => {
+test("a bolt never heard says so, and contested claims show on both", () => {
   const bench = new Bench("east", "north");
   bench.script.join("east", "west", ["north-*"]);
   const west = start(bench, "west", { patterns: ["north-*"] });
@@ -289,7 +289,7 @@ test("GS-20 a bolt never heard says so, and contested claims show on both", () =
   ]);
 });
 
-test("GS-20 a bolt whose log forks is marked forked, not contested, by itself and by others", () => {
+test("a bolt whose log forks is marked forked, not contested, by itself and by others", () => {
   const { bench, east, west } = pair();
   const first = bench.script.claim("east", ["one-*"]);
   const rows = [first, bench.script.claim("east", ["two-*"])];
@@ -303,7 +303,7 @@ test("GS-20 a bolt whose log forks is marked forked, not contested, by itself an
 
 const spannerOf = (number: number): RowId => `${number}`.padStart(64, "0") as RowId;
 
-test("GS-24 foreign spanners of the same name are remembered, the last sixteen, noted once, and forgotten", () => {
+test("foreign spanners of the same name are remembered, the last sixteen, noted once, and forgotten", () => {
   const { bench, west } = pair();
   const hear = (at: number): void => west.driver.onForeign(genesisTagOf(spannerOf(at)), "10.0.0.1:5000");
   for (let at = 0; at < 20; at++) hear(at);

@@ -201,7 +201,7 @@ test.each([
   ["shortened", -2],
   ["rewritten", 0],
   ["rewritten", 3],
-])("JO-7 JO-9 JO-13 a journal that was %s (%i entries more) is found, also after it has grown", (fault, more) => {
+])("JO-7 JO-9 a journal that was %s (%i entries more) is found, also after it has grown", (fault, more) => {
   const { bench, east, west } = pair();
   note(west, 5);
   bench.run(1_000);
@@ -232,7 +232,7 @@ test.each([
   expect(verdictOnWest(east)?.breaks).toMatchObject([{ fault, witness: null }]);
 });
 
-test.each([true, false])("JO-8 pages give each entry once although a clock went back (forward: %s)", (isForward) => {
+test.each([true, false])("pages give each entry once although a clock went back (forward: %s)", (isForward) => {
   const { bench, east, west } = pair();
   for (const aheadMs of [5_000, -9_000, 1_000]) {
     bench.setClocks(aheadMs);
@@ -251,7 +251,7 @@ test.each([true, false])("JO-8 pages give each entry once although a clock went 
   expect(() => list(east, { cursor: "f.nonsense" })).toThrow("CURSOR_INVALID");
 });
 
-test("JO-8 a bolt of an older release has no journal, and a silent one is missing", () => {
+test("a bolt of an older release has no journal, and a silent one is missing", () => {
   const bench = new Bench("east", "west");
   const east = bench.bolt("east");
   const west = bench.bolt("west");

@@ -49,11 +49,11 @@ test.each([
   [peer(300, 200, 5_000, 30), 200],
   [peer(50, 200, 5_000, 60), 0],
   [own(1_200), 1_200],
-])("LI-13 LI-14 T57 a bolt weighs at most its own signed limit: %o", (claimed, weighed) => {
+])("LI-13 T57 a bolt weighs at most its own signed limit: %o", (claimed, weighed) => {
   expect(countBolt(claimed).weighed).toBe(weighed);
 });
 
-test("LI-12 the sum is of all bolts, each with its age and why", () => {
+test("the sum is of all bolts, each with its age and why", () => {
   const report = reportOf(countOf([own(10), peer(20, 200, 3_600_000)]));
   expect(report).toMatchObject({ counted: 30, nodes: 1_000, stage: "within", blockedAtMs: null });
   expect(report.bolts.map(({ ageMs, why }) => [ageMs, why])).toEqual([
@@ -69,7 +69,7 @@ test.each([
   [1_099, nowMs - graceMs + 1, "grace", null],
   [1_100, nowMs, "blocked", "LICENSE_LIMIT"],
   [1_000, nowMs - graceMs, "blocked", "LICENSE_LIMIT"],
-] as const)("LI-15 LI-16 at %d counted, full since %o: %s", (envoys, fullSinceMs, stage, code) => {
+] as const)("LI-101 at %d counted, full since %o: %s", (envoys, fullSinceMs, stage, code) => {
   const count = countOf([own(envoys)], { fullSinceMs });
   expect(reportOf(count).stage).toBe(stage);
   const refusal = enrollmentRefusal(count);
@@ -77,7 +77,7 @@ test.each([
   if (refusal !== null) expect(refusal).toMatchObject({ value: String(envoys), next: "vigocli license explain" });
 });
 
-test("LI-15 who was promised a place counts before it is seen, and the free tier has no grace", () => {
+test("LI-101 who was promised a place counts before it is seen, and the free tier has no grace", () => {
   expect(enrollmentRefusal(countOf([own(1_090)], { expected: 9 }))).toBeNull();
   expect(enrollmentRefusal(countOf([own(1_090)], { expected: 10 }))).toMatchObject({
     code: "LICENSE_LIMIT",
@@ -91,7 +91,7 @@ test("LI-15 who was promised a place counts before it is seen, and the free tier
   expect(enrollmentRefusal({ ...free, bolts: [countBolt(own(99))] })).toBeNull();
 });
 
-test("LI-16 T56 an end that is near warns with the moment, one that has come blocks whatever is counted", () => {
+test("LI-101 T56 an end that is near warns with the moment, one that has come blocks whatever is counted", () => {
   const ends = (inMs: number): Count => countOf([own(1)], { allowance: { ...allowance, expiresMs: nowMs + inMs } });
   expect(reportOf(ends(warningMs + 1)).stage).toBe("within");
   expect(reportOf(ends(warningMs))).toMatchObject({ stage: "warning", blockedAtMs: nowMs + warningMs });
@@ -100,7 +100,7 @@ test("LI-16 T56 an end that is near warns with the moment, one that has come blo
   expect(enrollmentRefusal(ends(0))).toMatchObject({ code: "LICENSE_EXPIRED" });
 });
 
-test("LI-16 since when it is full is forgotten below nine tenths only, so that grace is not had twice", () => {
+test("since when it is full is forgotten below nine tenths only, so that grace is not had twice", () => {
   const after = (fullSinceMs: number | null, envoys: number, expected = 0): number | null =>
     nextFullSince(countOf([own(envoys)], { fullSinceMs, expected }));
   expect(after(null, 999)).toBeNull();

@@ -83,7 +83,7 @@ test("LI-5 all parts that differ are named, and an incomplete fingerprint matche
   expect(judged({ machine: null }, { machines: [], mode: "standalone" })).toMatchObject({ isOurs: true });
 });
 
-test("LI-19 a license that lacks only an interface or the machine id is awaited, others are not", () => {
+test("a license that lacks only an interface or the machine id is awaited, others are not", () => {
   const without = (part: string): LicenseContext["machines"] => [
     machineFingerprint({ ...machineParts, [part]: "other" }),
   ];
@@ -121,7 +121,7 @@ test.each([
   ["community", { tier: "community" }],
   ["unlimited", { tier: "unlimited" }],
   ["unbound", { machine: null }],
-] as const)("LI-6 LI-20 a license that is %s serves standalone but not spanner mode", (_what, terms) => {
+] as const)("LI-6 a license that is %s serves standalone but not spanner mode", (_what, terms) => {
   expect(licenseInForce([judged(terms)], "spanner").ok).toBe(false);
   const standalone = licenseInForce([judged(terms, { mode: "standalone" })], "standalone");
   expect(standalone).toMatchObject({ ok: true, value: { nodes: 5_000 } });
@@ -143,7 +143,7 @@ test("LI-7 T56 a license from the future starts, and says to check the clock", (
   expect(early.checks.find(({ check }) => check === "time")?.says).toContain("check the clock");
 });
 
-test("LI-8 the best license counts: current, then more nodes, then a later end, then its id", () => {
+test("the best license counts: current, then more nodes, then a later end, then its id", () => {
   const nowMs = noonMs + 10 * dayMs;
   const expired = judged({ id: "expired", nodes: 9_000, expiresMs: noonMs + dayMs }, { nowMs });
   const small = judged({ id: "small", nodes: 200 }, { nowMs });
@@ -163,7 +163,7 @@ test("LI-8 the best license counts: current, then more nodes, then a later end, 
   expect(chosen(checkLicense(signedLicense({ nodes: 99_999 }, strangerKey), benchOf({ nowMs })), small)).toBe("small");
 });
 
-test("LI-8 standalone without a better license has the built-in free tier", () => {
+test("standalone without a better license has the built-in free tier", () => {
   const builtIn = { ok: true, value: { license: null, tier: "free", nodes: 100, expiresMs: null, isCurrent: true } };
   expect(licenseInForce([], "standalone")).toMatchObject(builtIn);
   expect(licenseInForce([judged({ nodes: freeNodes }, { mode: "standalone" })], "standalone")).toMatchObject(builtIn);

@@ -31,7 +31,7 @@ function installation(): string {
   return dataDir;
 }
 
-test("LI-9 without any files a standalone server is free, and spanner mode is refused", () => {
+test("without any files a standalone server is free, and spanner mode is refused", () => {
   const dataDir = tempFolder();
   expect(openLicenses(orderFor(dataDir, "standalone"))).toMatchObject({
     authority: null,
@@ -42,7 +42,7 @@ test("LI-9 without any files a standalone server is free, and spanner mode is re
   expect(openLicenses(orderFor(dataDir)).inForce).toMatchObject({ refusal: { code: "LICENSE_REFUSED" } });
 });
 
-test("LI-9 an installed license is in force", () => {
+test("an installed license is in force", () => {
   const dataDir = installation();
   expect(installLicense(dataDir, signedLicense())).toBe("lic-1.lic");
   expect(openLicenses(orderFor(dataDir)).inForce).toMatchObject({ ok: true, value: { nodes: 5_000 } });
@@ -50,7 +50,7 @@ test("LI-9 an installed license is in force", () => {
   expect(openLicenses(orderFor(dataDir))).toMatchObject({ entries: [{}], inForce: { value: { nodes: 6_000 } } });
 });
 
-test("LI-9 T42 bad files are reported beside the good one, and links are not followed", () => {
+test("T42 bad files are reported beside the good one, and links are not followed", () => {
   const dataDir = installation();
   const folder = join(dataDir, "license");
   installLicense(dataDir, signedLicense());
@@ -77,7 +77,7 @@ test("LI-9 T42 bad files are reported beside the good one, and links are not fol
   expect(inForce).toMatchObject({ ok: true, value: { nodes: 5_000 } });
 });
 
-test("LI-9 when the only license is spoilt, that is told and not that there is none", () => {
+test("when the only license is spoilt, that is told and not that there is none", () => {
   const dataDir = installation();
   writeFileSync(join(dataDir, "license", "mine.lic"), "hello");
   expect(openLicenses(orderFor(dataDir)).inForce).toMatchObject({
@@ -88,7 +88,7 @@ test("LI-9 when the only license is spoilt, that is told and not that there is n
   });
 });
 
-test("LI-9 a bad authority.pub is told, and nothing is believed", () => {
+test("a bad authority.pub is told, and nothing is believed", () => {
   const dataDir = installation();
   installLicense(dataDir, signedLicense());
   writeFileSync(join(dataDir, "license", "authority.pub"), "vigo-authority-1 zz\n");

@@ -6,7 +6,7 @@ import { authorityKey, goodTerms, licenseSignatures, signedFile, thisMachine } f
 
 const text = decodeUtf8(signedFile()) ?? "";
 
-test("LI-1 a license is lines that people can read, and comes back as it was", () => {
+test("a license is lines that people can read, and comes back as it was", () => {
   expect(text.split("\n").slice(0, 8)).toEqual([
     "vigo-licence-1",
     "id: lic-1",
@@ -49,13 +49,13 @@ test.each([
   ["a control character", text.replace("Example", "Exam\u0007ple")],
   ["a mirrored customer", text.replace("Example", "Exam\u202eple")],
   ["blanks at an end", text.replace("Example Ltd", "Example Ltd ")],
-])("LI-1 T56 %s is LICENSE_CORRUPT", (_what, changed) => {
+])("LI-2 T56 %s is LICENSE_CORRUPT", (_what, changed) => {
   expect(changed).not.toBe(text);
   const parsed = parseLicense(encodeUtf8(changed));
   expect(parsed).toMatchObject({ ok: false, refusal: { code: "LICENSE_CORRUPT" } });
 });
 
-test("LI-1 T56 bytes that are no text, and too many, are LICENSE_CORRUPT", () => {
+test("LI-2 T56 bytes that are no text, and too many, are LICENSE_CORRUPT", () => {
   expect(parseLicense(Uint8Array.of(0xff, 0xfe))).toMatchObject({ refusal: { code: "LICENSE_CORRUPT" } });
   expect(parseLicense(new Uint8Array(8_193).fill(65))).toMatchObject({ refusal: { code: "LICENSE_CORRUPT" } });
 });
@@ -95,10 +95,10 @@ test.each([
   [{ issuedMs: 1 }, "The times"],
   [{ expiresMs: Number.NaN }, "The times"],
   [{ expiresMs: goodTerms.issuedMs }, "A license expires"],
-])("LI-3 terms with %j are not signed", (changes, sentence) => {
+])("terms with %j are not signed", (changes, sentence) => {
   expect(termsFault({ ...goodTerms, ...changes })).toContain(sentence);
 });
 
-test("LI-3 good terms have no fault", () => {
+test("good terms have no fault", () => {
   expect(termsFault(goodTerms)).toBeUndefined();
 });

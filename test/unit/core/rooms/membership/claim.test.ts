@@ -13,7 +13,7 @@ const patternsOf = (bolt: BenchBolt): string[] =>
 /** The settings that apply. */
 const settingsOf = (bolt: BenchBolt): BoltConfig => bolt.machine.image().world.config;
 
-test("AD-14 a reload with another certificate is told in the PROFILE and in invites", () => {
+test("a reload with another certificate is told in the PROFILE and in invites", () => {
   const east = found(new Bench(), "east");
   const tlsPin = "1".repeat(64);
   expect(east.roster.profile(east.id)?.message.tlsPin).not.toBe(tlsPin);
@@ -22,21 +22,21 @@ test("AD-14 a reload with another certificate is told in the PROFILE and in invi
   expect(invite(east).bundle.pin).toBe(tlsPin);
 });
 
-test("AD-14 a reload with other patterns claims them, then applies", () => {
+test("a reload with other patterns claims them, then applies", () => {
   const east = found(new Bench(), "east");
   expect(east.execute(reload(["*.new.example"]))).toEqual({ type: "reconfigured", claimed: true, dryRun: false });
   expect(patternsOf(east)).toEqual(["*.new.example"]);
   expect(settingsOf(east).patterns).toEqual(["*.new.example"]);
 });
 
-test("AD-14 a reload with the same patterns writes no row", () => {
+test("a reload with the same patterns writes no row", () => {
   const east = found(new Bench(), "east");
   const rows = east.rows().length;
   expect(east.execute(reload(east.config.patterns))).toMatchObject({ claimed: false });
   expect(east.rows()).toHaveLength(rows);
 });
 
-test("AD-14 T7 a reload with an overlapping pattern is refused whole: PATTERN_OVERLAP", () => {
+test("T7 a reload with an overlapping pattern is refused whole: PATTERN_OVERLAP", () => {
   const [east, west] = spanner(new Bench(), "east", "west");
   const wanted = reload([...west.config.patterns, "a.east.example.com"], { license: Uint8Array.of(1) });
   expect(codeOf(west.execute(wanted))).toBe("PATTERN_OVERLAP");
@@ -45,7 +45,7 @@ test("AD-14 T7 a reload with an overlapping pattern is refused whole: PATTERN_OV
   expect(patternsOf(east)).toEqual(east.config.patterns);
 });
 
-test("AD-14 a pattern that stands in a row is kept although it is contested", () => {
+test("a pattern that stands in a row is kept although it is contested", () => {
   const bench = new Bench();
   const [east, west] = spanner(bench, "east", "west");
   for (const bolt of [east, west]) bolt.execute(reload([...bolt.config.patterns, "*.both.example"]));
@@ -54,7 +54,7 @@ test("AD-14 a pattern that stands in a row is kept although it is contested", ()
   expect(patternsOf(west)).toEqual(["*.both.example", "*.more.example"]);
 });
 
-test("AD-14 patterns changed while the server was down are claimed at its start", () => {
+test("patterns changed while the server was down are claimed at its start", () => {
   const bench = new Bench();
   const east = found(bench, "east");
   east.config = { ...east.config, patterns: ["*.later.example"] };
@@ -63,7 +63,7 @@ test("AD-14 patterns changed while the server was down are claimed at its start"
   expect(patternsOf(east)).toEqual(["*.later.example"]);
 });
 
-test("AD-14 an overlap at start is noted, and the old claim stands", () => {
+test("an overlap at start is noted, and the old claim stands", () => {
   const bench = new Bench();
   const [east, west] = spanner(bench, "east", "west");
   const before = patternsOf(west);
@@ -76,11 +76,11 @@ test("AD-14 an overlap at start is noted, and the old claim stands", () => {
   expect(west.phase).toBe("member");
 });
 
-test("AD-14 a malformed pattern is refused: CLAIM_INVALID", () => {
+test("a malformed pattern is refused: CLAIM_INVALID", () => {
   expect(codeOf(found(new Bench(), "east").execute(reload(["UPPER_CASE"])))).toBe("CLAIM_INVALID");
 });
 
-test("AD-14 a server outside any spanner takes settings without a claim", () => {
+test("a server outside any spanner takes settings without a claim", () => {
   const one = new Bench().bolt("one");
   expect(one.execute(reload(["*.one.example", "*.more.example"]))).toMatchObject({ claimed: false });
   expect(settingsOf(one).patterns).toHaveLength(2);
@@ -94,14 +94,14 @@ test("AD-1 a dry run of a reload says whether it would claim", () => {
   expect(settingsOf(east).patterns).toEqual(east.config.patterns);
 });
 
-test("AD-15 a changed license is registered in the profile", () => {
+test("a changed license is registered in the profile", () => {
   const east = found(new Bench(), "east");
   const license = Uint8Array.of(1, 2, 3);
   east.execute(reload(east.config.patterns, { license }));
   expect(east.roster.profile(east.id)?.message).toMatchObject({ seq: 2, license });
 });
 
-test("AD-14 AD-4 of two reloads in a row the later one wins, also where it takes the patterns back", () => {
+test("AD-4 of two reloads in a row the later one wins, also where it takes the patterns back", () => {
   const bench = new Bench();
   const east = found(bench, "east");
   const before = east.config.patterns;

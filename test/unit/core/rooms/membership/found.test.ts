@@ -11,7 +11,7 @@ import { keyOf, signerOf } from "../../../../support/toy-signatures.ts";
 
 const init = { type: "init", dryRun: false } as const;
 
-test("AD-8 init writes one GENESIS row and hands the recovery secret out once", () => {
+test("init writes one GENESIS row and hands the recovery secret out once", () => {
   const east = new Bench().bolt("east");
   const recoverySeed = { label: "recovery-key" };
   expect(east.execute(init)).toMatchObject({ type: "founded", recoveryKey: keyOf("recovery"), recoverySeed });
@@ -22,7 +22,7 @@ test("AD-8 init writes one GENESIS row and hands the recovery secret out once", 
   expect(inspect(east.machine.image(), { depth: null })).not.toContain("recovery-key");
 });
 
-test("AD-8 who belongs to a spanner founds none: ALREADY_MEMBER", () => {
+test("who belongs to a spanner founds none: ALREADY_MEMBER", () => {
   expect(codeOf(found(new Bench(), "east").execute(init))).toBe("ALREADY_MEMBER");
 });
 
@@ -33,7 +33,7 @@ test("AD-1 a dry run of init changes nothing", () => {
   expect(east.phase).toBe("unadmitted");
 });
 
-test("AD-18 founding shows while it lasts, and nothing else may begin meanwhile: CEREMONY_UNDER_WAY", () => {
+test("founding shows while it lasts, and nothing else may begin meanwhile: CEREMONY_UNDER_WAY", () => {
   const bench = new Bench();
   const west = found(bench, "west");
   const ticket = invite(west);
@@ -46,7 +46,7 @@ test("AD-18 founding shows while it lasts, and nothing else may begin meanwhile:
   expect(east.status()).toMatchObject({ phase: "member", phaseWhy: "Founded the spanner." });
 });
 
-test("AD-8 a full disk founds nothing and says so: STORAGE_READONLY", () => {
+test("a full disk founds nothing and says so: STORAGE_READONLY", () => {
   const east = new Bench().bolt("east");
   east.breakDisk("full");
   expect(codeOf(east.execute(init))).toBe("STORAGE_READONLY");
@@ -54,19 +54,19 @@ test("AD-8 a full disk founds nothing and says so: STORAGE_READONLY", () => {
   expect(east.rows()).toHaveLength(0);
 });
 
-test("AD-8 a failed fsync of the founding leaves it open what happened: STORAGE_UNCERTAIN", () => {
+test("a failed fsync of the founding leaves it open what happened: STORAGE_UNCERTAIN", () => {
   const east = new Bench().bolt("east");
   east.breakDisk("fsync");
   expect(codeOf(east.execute(init))).toBe("STORAGE_UNCERTAIN");
 });
 
-test("AD-1 a standalone server has no spanner to speak of: NOT_IN_SPANNER_MODE", () => {
+test("a standalone server has no spanner to speak of: NOT_IN_SPANNER_MODE", () => {
   const lone = new Bench().bolt("lone", { mode: "standalone" });
   expect(codeOf(lone.execute(init))).toBe("NOT_IN_SPANNER_MODE");
   expect(lone.execute({ type: "identity" })).toMatchObject({ type: "identity", name: "lone" });
 });
 
-test("GR-1 a standalone server is alone in a roster of its own, found again after a restart", () => {
+test("a standalone server is alone in a roster of its own, found again after a restart", () => {
   const bench = new Bench();
   const lone = bench.bolt("lone", { mode: "standalone" });
   bench.settle();
@@ -99,7 +99,7 @@ test("GR-3 in spanner mode its roster counts as none, until what it founds takes
   expect(east.rows()).toHaveLength(1);
 });
 
-test("AD-15 a founder registers its profile, and again when what it says has changed", () => {
+test("a founder registers its profile, and again when what it says has changed", () => {
   const bench = new Bench();
   const east = found(bench, "east");
   const first = { seq: 1, tlsPin: east.config.tlsPin, state: "active", incarnation: east.incarnation };
@@ -114,7 +114,7 @@ test("AD-15 a founder registers its profile, and again when what it says has cha
   expect(east.roster.profile(east.id)?.message).toMatchObject({ seq: 1, tlsPin: "1".repeat(64), incarnation });
 });
 
-test("AD-15 a profile signed by a later incarnation makes the bolt jump above it first", () => {
+test("a profile signed by a later incarnation makes the bolt jump above it first", () => {
   const bench = new Bench();
   const east = found(bench, "east");
   const own = required(east.roster.profile(east.id), "a founder has no profile").message;

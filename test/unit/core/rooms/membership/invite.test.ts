@@ -35,7 +35,7 @@ test("AD-10 T5 an invite publishes the public half of its token key only", () =>
   expect(inspect(east.machine.image(), { depth: null })).not.toContain("token-key");
 });
 
-test("AD-10 an invite lives from one minute to 30 days: TTL_INVALID", () => {
+test("an invite lives from one minute to 30 days: TTL_INVALID", () => {
   const east = found(new Bench(), "east");
   for (const ttlMs of [0, 59_999, 30 * 24 * hourMs + 1, 0.5, Number.NaN]) {
     expect(codeOf(east.execute({ ...order, ttlMs }))).toBe("TTL_INVALID");
@@ -43,7 +43,7 @@ test("AD-10 an invite lives from one minute to 30 days: TTL_INVALID", () => {
   expect(codeOf(east.execute({ ...order, ttlMs: 30 * 24 * hourMs }))).toBe("invited");
 });
 
-test("AD-10 only a member invites: NOT_A_MEMBER", () => {
+test("only a member invites: NOT_A_MEMBER", () => {
   expect(codeOf(new Bench().bolt("one").execute(order))).toBe("NOT_A_MEMBER");
 });
 
@@ -57,7 +57,7 @@ test("AD-1 a dry run of invite and of revoke changes nothing", () => {
   expect(east.rows()).toHaveLength(rows);
 });
 
-test("AD-10 a key-bound invite that could never be used is refused when it is asked for", () => {
+test("a key-bound invite that could never be used is refused when it is asked for", () => {
   const [east, west] = spanner(new Bench(), "east", "west");
   const ask = (key: BoltId, name: string, patterns: string[]): string =>
     codeOf(east.execute({ ...order, bound: { key, name, patterns } }));
@@ -68,7 +68,7 @@ test("AD-10 a key-bound invite that could never be used is refused when it is as
   expect(ask(keyOf("new"), "new", ["*.new.example.com"])).toBe("invited");
 });
 
-test("AD-10 invites are listed with what became of them, and found by the beginning of their id", () => {
+test("invites are listed with what became of them, and found by the beginning of their id", () => {
   const bench = new Bench();
   const [east, west] = spanner(bench, "east", "west");
   const one = bench.bolt("one");
@@ -95,7 +95,7 @@ test("AD-10 invites are listed with what became of them, and found by the beginn
     expect(codeOf(east.execute({ type: "invite-show", invite: text }))).toBe("INVITE_UNKNOWN");
 });
 
-test("AD-10 only the minter revokes, and only what is unspent: NOT_THE_MINTER, TOKEN_SPENT", () => {
+test("only the minter revokes, and only what is unspent: NOT_THE_MINTER, TOKEN_SPENT", () => {
   const bench = new Bench();
   const [east, west] = spanner(bench, "east", "west");
   const ticket = invite(east);

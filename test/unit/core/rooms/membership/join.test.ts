@@ -20,7 +20,7 @@ import { keyOf } from "../../../../support/toy-signatures.ts";
 const thief = "https://thief.example";
 const genesisOf = (bolt: BenchBolt): SignedRow => required(bolt.rows()[0], "no genesis");
 
-test("AD-11 a joiner becomes a member, registers its profile and can invite", () => {
+test("a joiner becomes a member, registers its profile and can invite", () => {
   const bench = new Bench();
   const east = found(bench, "east");
   const one = bench.bolt("one", { tlsPin: "1".repeat(64) });
@@ -33,20 +33,20 @@ test("AD-11 a joiner becomes a member, registers its profile and can invite", ()
   expect(bench.bolt("two").execute(joinRequest(invite(one), one))).toMatchObject({ type: "joined", sponsor: one.id });
 });
 
-test("AD-11 without --from the bundle's own addresses are asked", () => {
+test("without --from the bundle's own addresses are asked", () => {
   const bench = new Bench();
   const east = found(bench, "east");
   expect(codeOf(bench.bolt("one").execute(joinRequest(invite(east))))).toBe("joined");
 });
 
-test("AD-11 the same join asked again is answered with the same admission", () => {
+test("the same join asked again is answered with the same admission", () => {
   const { bench, east, ticket } = founderWithInvite();
   const one = bench.bolt("one");
   const first = one.execute(joinRequest(ticket, east));
   expect(one.execute(joinRequest(ticket, east))).toEqual(first);
 });
 
-test("AD-11 GR-4 a member joins nothing else: ALREADY_MEMBER, unless it is alone in its spanner", () => {
+test("GR-4 a member joins nothing else: ALREADY_MEMBER, unless it is alone in its spanner", () => {
   const bench = new Bench();
   const [east, other] = spanner(bench, "east", "other");
   const west = found(bench, "west");
@@ -175,7 +175,7 @@ test("AD-6 T4 the minter itself, by its pin, knows the invite no more: TOKEN_VOI
   expect(codeOf(one.execute(joinRequest(invite(east))))).toBe("joined");
 });
 
-test("AD-11 nobody answers: TOKEN_UNVERIFIABLE; an answer lost: TOKEN_UNCERTAIN until it is settled", () => {
+test("nobody answers: TOKEN_UNVERIFIABLE; an answer lost: TOKEN_UNCERTAIN until it is settled", () => {
   const bench = new Bench();
   const east = found(bench, "east");
   const order = joinRequest(invite(east), east);
@@ -190,7 +190,7 @@ test("AD-11 nobody answers: TOKEN_UNVERIFIABLE; an answer lost: TOKEN_UNCERTAIN 
   expect(codeOf(one.execute(order))).toBe("joined");
 });
 
-test("AD-11 the joiner's own disk fails after it was admitted: the same key joins once it is mended", () => {
+test("the joiner's own disk fails after it was admitted: the same key joins once it is mended", () => {
   const { bench, east, ticket } = founderWithInvite();
   const one = bench.bolt("one");
   one.breakDisk("full");
@@ -201,13 +201,13 @@ test("AD-11 the joiner's own disk fails after it was admitted: the same key join
   expect(codeOf(one.execute(joinRequest(ticket, east)))).toBe("joined");
 });
 
-test("AD-11 no address at all: NO_ADDRESS", () => {
+test("no address at all: NO_ADDRESS", () => {
   const bench = new Bench();
   const east = found(bench, "east", { addresses: { grpc: [], api: [] } });
   expect(codeOf(bench.bolt("one").execute(joinRequest(invite(east))))).toBe("NO_ADDRESS");
 });
 
-test("AD-18 a bolt whose admission stopped counting is orphaned and returns with a key-bound invite", () => {
+test("a bolt whose admission stopped counting is orphaned and returns with a key-bound invite", () => {
   const bench = new Bench();
   const [east, west] = spanner(bench, "east", "west");
   const one = bench.bolt("one");
@@ -222,7 +222,7 @@ test("AD-18 a bolt whose admission stopped counting is orphaned and returns with
   expect(one.phase).toBe("member");
 });
 
-test("AD-11 AD-13 a successor shows any invite of the spanner and is given the LEAVE that names it", () => {
+test("AD-11 a successor shows any invite of the spanner and is given the LEAVE that names it", () => {
   const bench = new Bench();
   const [east, west] = spanner(bench, "east", "west");
   const heir = bench.bolt("heir");
@@ -236,7 +236,7 @@ test("AD-11 AD-13 a successor shows any invite of the spanner and is given the L
   });
 });
 
-test("CK-5 the second answer that does not come in time names the MTU", () => {
+test("the second answer that does not come in time names the MTU", () => {
   const bench = new Bench();
   const order = { ...joinRequest(invite(found(bench, "east"))), from: [thief] };
   const one = bench.bolt("one");

@@ -8,7 +8,7 @@ import { keyOf } from "../../../../support/toy-signatures.ts";
 
 const leave = { type: "leave", successor: null, dryRun: false } as const;
 
-test("AD-13 a member leaves for good", () => {
+test("a member leaves for good", () => {
   const bench = new Bench();
   const [, west] = spanner(bench, "east", "west");
   const box = west.ask(leave);
@@ -21,7 +21,7 @@ test("AD-13 a member leaves for good", () => {
   expect(west.phase).toBe("left");
 });
 
-test("AD-13 the last member may leave, too", () => {
+test("the last member may leave, too", () => {
   expect(codeOf(found(new Bench(), "east").execute(leave))).toBe("left");
 });
 
@@ -31,14 +31,14 @@ test("AD-1 a dry run of leave changes nothing", () => {
   expect(east.phase).toBe("member");
 });
 
-test("AD-13 a full disk keeps the member a member: STORAGE_READONLY", () => {
+test("a full disk keeps the member a member: STORAGE_READONLY", () => {
   const east = found(new Bench(), "east");
   east.breakDisk("full");
   expect(codeOf(east.execute(leave))).toBe("STORAGE_READONLY");
   expect(east.phase).toBe("member");
 });
 
-test("AD-13 a successor was never admitted: ALREADY_MEMBER, KEY_REJECTED", () => {
+test("a successor was never admitted: ALREADY_MEMBER, KEY_REJECTED", () => {
   const [east, west] = spanner(new Bench(), "east", "west");
   const consent = new Uint8Array(64);
   const codeFor = (key: BoltId): string => codeOf(west.execute({ ...leave, successor: { key, consent } }));
@@ -47,7 +47,7 @@ test("AD-13 a successor was never admitted: ALREADY_MEMBER, KEY_REJECTED", () =>
   expect(codeFor(keyOf("recovery"))).toBe("KEY_REJECTED");
 });
 
-test("AD-13 the successor takes over name, place and patterns", () => {
+test("the successor takes over name, place and patterns", () => {
   const bench = new Bench();
   const [east, west, north] = spanner(bench, "east", "west", "north");
   const heir = bench.bolt("heir");
@@ -57,7 +57,7 @@ test("AD-13 the successor takes over name, place and patterns", () => {
   expect(members[1]).toMatchObject({ name: "west", patterns: [{ pattern: "*.west.example.com" }] });
 });
 
-test("AD-14 AD-13 a successor keeps inherited patterns through starts and reloads, until its file changes", () => {
+test("a successor keeps inherited patterns through starts and reloads, until its file changes", () => {
   const bench = new Bench();
   const [, west] = spanner(bench, "east", "west", "north");
   const heir = bench.bolt("heir");
@@ -78,7 +78,7 @@ test("AD-14 AD-13 a successor keeps inherited patterns through starts and reload
   expect(patterns()).toEqual(["*.new.example"]);
 });
 
-test("AD-13 only a server that was never a member consents", () => {
+test("only a server that was never a member consents", () => {
   const bench = new Bench();
   const east = found(bench, "east");
   const genesis = required(east.roster.view().genesis, "no genesis");

@@ -93,7 +93,7 @@ test("AD-29 T8 the proof of a return is worth nothing while its member is connec
   expect(codeOf(west.execute(request))).toBe("joined");
 });
 
-test("AD-28 EN-7 a token that it had revoked stays revoked when it is back, and after its next start", () => {
+test("a token that it had revoked stays revoked when it is back, and after its next start", () => {
   const bench = new Bench();
   const [east, west] = spanner(bench, "east", "west");
   west.execute({ type: "token-create", pattern: "*", count: 1, ttlMs: 600_000, dryRun: false });

@@ -85,7 +85,7 @@ test("SB-14 SB-30 the standby alone is promoted, once no stream is open, and has
   expect([ownerOf(a, "a-web"), ownerOf(a, "pinned")]).toEqual(["a", "a"]);
 });
 
-test("SB-15 SB-31 a third bolt has an agent come back soon, then sends it to the standby, and adopts it last", () => {
+test("SB-15 a third bolt has an agent come back soon, then sends it to the standby, and adopts it last", () => {
   const { bench, a, b, c } = three();
   const request = checkInOf(a, "web");
   cutOff(bench, a);
@@ -100,7 +100,7 @@ test("SB-15 SB-31 a third bolt has an agent come back soon, then sends it to the
   expect(plead(c, request)).toMatchObject(placedAt(c));
 });
 
-test("SB-41 a promoted standby counts the machines that have come, before its primary is stale", () => {
+test("a promoted standby counts the machines that have come, before its primary is stale", () => {
   const { bench, a, b } = three();
   const request = checkInOf(a, "web");
   for (const name of ["web", "db"]) checkIn(a, name);
@@ -116,7 +116,7 @@ test("SB-41 a promoted standby counts the machines that have come, before its pr
   expect(b.execute({ type: "status" })).toMatchObject({ status: { adopted: { [a.id]: 1 } } });
 });
 
-test("SB-18 whichever bolt is the standby comes first, also for an agent with the list of another", () => {
+test("whichever bolt is the standby comes first, also for an agent with the list of another", () => {
   const { bench, a, c } = three();
   c.execute(reload(["c-*"], standingBy("a")));
   for (const name of ["c", "b"]) {
@@ -131,7 +131,7 @@ test("SB-18 whichever bolt is the standby comes first, also for an agent with th
   }
 });
 
-test("SB-31 an agent that loses a bolt with a standby asks that one at the first failure, each time", () => {
+test("an agent that loses a bolt with a standby asks that one at the first failure, each time", () => {
   const bench = new agents.AgentBench({ saved: agents.savedAt(firstPlacement(agents.east)) });
   for (let round = 0; round < 2; round++) {
     bench.next();
@@ -144,7 +144,7 @@ test("SB-31 an agent that loses a bolt with a standby asks that one at the first
   }
 });
 
-test("EV-19 SB-31 an agent that began in a hurry waits as long as the standby says, and goes back to its bolt", () => {
+test("EV-4 an agent that began in a hurry waits as long as the standby says, and goes back to its bolt", () => {
   const saved = agents.savedAt(firstPlacement(agents.east));
   const bench = new agents.AgentBench({ saved, isOnce: true });
   const wait = { type: "wait", retryMs: 10_000, refusal: ownerElsewhere("east") } as const;
@@ -162,7 +162,7 @@ test("EV-19 SB-31 an agent that began in a hurry waits as long as the standby sa
   }
 });
 
-test("SB-22 a standalone pair has two seats and one count of machines, and a fenced server gives its seat up", () => {
+test("a standalone pair has two seats and one count of machines, and a fenced server gives its seat up", () => {
   const bench = new Bench();
   const alone = { mode: "standalone", multicast: false } as const;
   const a = bench.bolt("a", { ...alone, ...naming("b") });

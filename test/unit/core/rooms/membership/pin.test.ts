@@ -8,7 +8,7 @@ import { codeOf, spanner } from "../../../../support/bench-membership.ts";
 const pin = (bolt: BenchBolt, hostname: string, to: string | null, dryRun = false): AdminAnswer =>
   bolt.execute({ type: "pin", hostname, to, dryRun });
 
-test("AD-19 a pin is a row that everyone counts; the same one again writes nothing", () => {
+test("a pin is a row that everyone counts; the same one again writes nothing", () => {
   const bench = new Bench();
   const [east, west] = spanner(bench, "east", "west");
   const first = pin(east, "Web-1.example.com", "west");
@@ -22,7 +22,7 @@ test("AD-19 a pin is a row that everyone counts; the same one again writes nothi
   expect(west.roster.view().pins.size).toBe(0);
 });
 
-test("AD-19 AD-1 what is no hostname, no member or not pinned is refused, and a dry run changes nothing", () => {
+test("AD-1 what is no hostname, no member or not pinned is refused, and a dry run changes nothing", () => {
   const bench = new Bench();
   const [east] = spanner(bench, "east", "west");
   const rows = east.rows().length;
@@ -34,7 +34,7 @@ test("AD-19 AD-1 what is no hostname, no member or not pinned is refused, and a 
   expect(east.rows()).toHaveLength(rows);
 });
 
-test("AD-19 T24 past 1,024 pinned names no other is pinned, and those that are may be moved or unpinned", () => {
+test("T24 past 1,024 pinned names no other is pinned, and those that are may be moved or unpinned", () => {
   const [east] = spanner(new Bench(), "east", "west");
   for (let number = 0; number < 1_024; number++) pin(east, `web-${number}`, "west");
   expect(codeOf(pin(east, "web-x", "west"))).toBe("TOO_MANY_PINS");

@@ -18,7 +18,7 @@ function replace({ script }: Bench, bolt: BenchBolt, key = "second"): string {
   return outcome(bolt, { type: "recovery-replace", ...keys, cut: [], consent: null, dryRun: false });
 }
 
-test("KE-12 the oldest bolt replaces a lost key, which can then only remove that bolt as of before", () => {
+test("the oldest bolt replaces a lost key, which can then only remove that bolt as of before", () => {
   const bench = new Bench("a", "b");
   const a = bench.bolt("a");
   const b = bench.bolt("b");

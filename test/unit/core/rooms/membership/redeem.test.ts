@@ -108,7 +108,7 @@ test("AD-5 T7 overlapping patterns are refused before the token is spent, naming
   expect(codeOf(bench.bolt("one").execute(joinRequest(ticket, east)))).toBe("joined");
 });
 
-test("AD-26 the name of a member is refused before the token is spent", () => {
+test("the name of a member is refused before the token is spent", () => {
   const { bench, east, ticket } = founderWithInvite();
   expect(codeOf(bench.bolt("copy", { name: "east" }).execute(joinRequest(ticket, east)))).toBe("NAME_TAKEN");
   expect(codeOf(bench.bolt("one").execute(joinRequest(ticket, east)))).toBe("joined");
@@ -241,7 +241,7 @@ test("AD-2 a racer whose rival is refused gets its chance", () => {
   expect(answers.map(({ answer }) => codeOf(answer))).toEqual(["joined", "PATTERN_OVERLAP", "joined"]);
 });
 
-test("AD-6 a key-bound invite is redeemed by any member, also after a restart of both", () => {
+test("AD-101 a key-bound invite is redeemed by any member, also after a restart of both", () => {
   const bench = new Bench();
   const [east, west] = spanner(bench, "east", "west");
   const one = bench.bolt("one");
@@ -254,7 +254,7 @@ test("AD-6 a key-bound invite is redeemed by any member, also after a restart of
   expect(answer).toMatchObject({ type: "joined", sponsor: west.id });
 });
 
-test("AD-6 a key-bound invite serves its key, name and patterns alone", () => {
+test("AD-101 a key-bound invite serves its key, name and patterns alone", () => {
   const bench = new Bench();
   const east = found(bench, "east");
   const one = bench.bolt("one");
@@ -275,7 +275,7 @@ test("AD-6 a bearer invite of a bolt that left is void", () => {
   expect(codeOf(show(west, ticket, bench.bolt("two")))).toBe("NOT_A_MEMBER");
 });
 
-test("AD-9 a long ancestry comes in pages that every holder cuts alike", () => {
+test("a long ancestry comes in pages that every holder cuts alike", () => {
   const bench = new Bench();
   const east = found(bench, "east");
   for (let at = 0; at < 40; at++) {

@@ -28,7 +28,7 @@ test("AD-7 T2 a bundle shown to another member is forwarded to the minter", () =
   expect(keysAdmittedBy(ticket.bundle.mint, west.rows())).toEqual([one.id]);
 });
 
-test("AD-7 the relay stores the rows before it passes them on", () => {
+test("the relay stores the rows before it passes them on", () => {
   const { bench, west, one, ticket } = pair();
   const box = one.ask(joinRequest(ticket, west));
   bench.until((next) => next.type === "reply" && next.call.caller === west).perform();
@@ -81,13 +81,13 @@ test("AD-3 any member holding the ADMIT of that key for that token answers with 
   expect(one.execute(joinRequest(ticket, west))).toMatchObject({ type: "joined", sponsor: east.id });
 });
 
-test("AD-7 the minter's refusal comes through the relay as it is", () => {
+test("the minter's refusal comes through the relay as it is", () => {
   const { bench, west, one, ticket } = pair(60_000);
   bench.setClocks(100_000);
   expect(codeOf(one.execute(joinRequest(ticket, west)))).toBe("TOKEN_EXPIRED");
 });
 
-test("AD-7 a bolt that is asked by a relay does not relay again", () => {
+test("a bolt that is asked by a relay does not relay again", () => {
   const { east, west, one, ticket } = pair();
   const request = { type: "redeem", proof: proofOf(ticket, one), page: 0 } as const;
   expect(codeOf(west.askAsPeer({ type: "bolt", bolt: east.id }, request))).toBe("TOKEN_UNVERIFIABLE");

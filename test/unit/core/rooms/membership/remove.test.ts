@@ -55,7 +55,7 @@ test("AD-16 T11 a cut of the operator's own undoes what came after: admissions b
   expect([kept, undone].map((mint) => east.roster.view().counts(mint))).toEqual([true, false]);
 });
 
-test("AD-16 an operator's cut must be rows of the target: CUT_INVALID", () => {
+test("an operator's cut must be rows of the target: CUT_INVALID", () => {
   const [east] = spanner(new Bench(), "east", "west");
   const foreign = required(east.roster.view().genesis, "no genesis");
   for (const cut of [[], [foreign], [keyOf("nothing") as string as RowId]]) {
@@ -63,32 +63,32 @@ test("AD-16 an operator's cut must be rows of the target: CUT_INVALID", () => {
   }
 });
 
-test("AD-17 a younger bolt has the oldest linked elder do it", () => {
+test("a younger bolt has the oldest linked elder do it", () => {
   const [east, west, north] = spanner(new Bench(), "east", "west", "north");
   expect(north.execute(remove("west"))).toMatchObject({ type: "removed", by: east.id, target: west.id });
   expect(east.roster.view().byId.get(west.id)?.standing.status).toBe("removed");
 });
 
-test("AD-17 an unreachable elder is passed over for the next", () => {
+test("an unreachable elder is passed over for the next", () => {
   const bench = new Bench();
   const [east, west, north, south] = spanner(bench, "east", "west", "north", "south");
   bench.cut(south, east);
   expect(south.execute(remove("north"))).toMatchObject({ type: "removed", by: west.id, target: north.id });
 });
 
-test("AD-17 an elder whose disk takes no writes is passed over for the next", () => {
+test("an elder whose disk takes no writes is passed over for the next", () => {
   const [east, west, north, south] = spanner(new Bench(), "east", "west", "north", "south");
   east.breakDisk("full");
   expect(south.execute(remove("north"))).toMatchObject({ type: "removed", by: west.id, target: north.id });
 });
 
-test("AD-17 nobody older is linked: REMOVE_NEEDS_ELDER with the recovery line", () => {
+test("nobody older is linked: REMOVE_NEEDS_ELDER with the recovery line", () => {
   const [, west] = spanner(new Bench(), "east", "west");
   const next = "the same command with --recovery-key-file FILE";
   expect(west.execute(remove("east"))).toMatchObject({ refusal: { code: "REMOVE_NEEDS_ELDER", next } });
 });
 
-test("AD-17 an elder refuses strangers, and targets that are not younger than itself", () => {
+test("an elder refuses strangers, and targets that are not younger than itself", () => {
   const [east, west, north] = spanner(new Bench(), "east", "west", "north");
   const ask = (to: BenchBolt, from: string, target: BenchBolt): string =>
     codeOf(to.askAsPeer({ type: "bolt", bolt: keyOf(from) }, { type: "remove", target: target.id, cut: null }));
@@ -98,7 +98,7 @@ test("AD-17 an elder refuses strangers, and targets that are not younger than it
   expect(ask(west, "east", north)).toBe("removed");
 });
 
-test("AD-17 the answer of an elder lost on its way: REMOVE_UNCERTAIN", () => {
+test("the answer of an elder lost on its way: REMOVE_UNCERTAIN", () => {
   const bench = new Bench();
   const [, west, north] = spanner(bench, "east", "west", "north");
   const box = north.ask(remove("west"));
@@ -107,7 +107,7 @@ test("AD-17 the answer of an elder lost on its way: REMOVE_UNCERTAIN", () => {
   expect(west.phase).toBe("member");
 });
 
-test("AD-17 the recovery key removes the founder itself, in a log of its own", () => {
+test("the recovery key removes the founder itself, in a log of its own", () => {
   const [east, west] = spanner(new Bench(), "east", "west", "north");
   const answer = west.execute({ ...remove("east"), recovery });
   expect(answer).toMatchObject({ type: "removed", by: keyOf("recovery"), target: east.id });
@@ -116,13 +116,13 @@ test("AD-17 the recovery key removes the founder itself, in a log of its own", (
   expect(west.roster.view().alarms).toEqual([]);
 });
 
-test("AD-17 another key is not the recovery key: KEY_REJECTED", () => {
+test("another key is not the recovery key: KEY_REJECTED", () => {
   const [, west] = spanner(new Bench(), "east", "west");
   const other = { publicKey: keyOf("other"), seed: secretOf(keyOf("other")) };
   expect(codeOf(west.execute({ ...remove("east"), recovery: other }))).toBe("KEY_REJECTED");
 });
 
-test("AD-16 refusals of remove: itself, unknown, removed before", () => {
+test("refusals of remove: itself, unknown, removed before", () => {
   const bench = new Bench();
   const [east] = spanner(bench, "east", "west");
   expect(codeOf(east.execute(remove("east")))).toBe("REMOVE_SELF");
@@ -144,7 +144,7 @@ test("AD-1 a dry run of remove shows who would do it and with what cut", () => {
   expect(west.phase).toBe("member");
 });
 
-test("AD-18 crossed removals: the elder's counts, and the younger is removed", () => {
+test("crossed removals: the elder's counts, and the younger is removed", () => {
   const bench = new Bench();
   const [east, west, north] = spanner(bench, "east", "west", "north");
   expect(codeOf(west.execute(remove("north")))).toBe("removed");
@@ -182,7 +182,7 @@ test("AD-25 the row of an elder that cannot be had: REMOVE_UNCERTAIN", () => {
   }
 });
 
-test("AD-25 AD-21 another bolt is back when its RETURN is here too, else it is RETURN_UNCERTAIN", () => {
+test("AD-25 another bolt is back when its RETURN is here too, else it is RETURN_UNCERTAIN", () => {
   const bench = new Bench();
   const [east, west] = spanner(bench, "east", "west");
   const back = { type: "return", bolt: "west", dryRun: false } as const;

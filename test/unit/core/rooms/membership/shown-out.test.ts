@@ -14,14 +14,14 @@ const three = [
   "  - {at: 40s, do: remove, on: b1, bolt: b3}",
 ];
 
-test("AD-24 a bolt that nobody talks to believes the row by which it is out, though it lacks what that names", () => {
+test("a bolt that nobody talks to believes the row by which it is out, though it lacks what that names", () => {
   const verdict = playLines([...three, "  - {at: 80s, do: invite, on: b3, as: late, id: late}", "settle: 40s"]);
   expect(verdict.violations).toEqual([]);
   expect(verdict.run.answers.get("late")).toBe("NOT_A_MEMBER");
   expect(verdict.run.bolt("b3").status()?.phase).toBe("removed");
 });
 
-test("AD-24 once a stream is open the roster alone decides: a removal that was undone is none", () => {
+test("once a stream is open the roster alone decides: a removal that was undone is none", () => {
   const verdict = playLines([
     ...three,
     "  - {at: 50s, fault: partition, groups: [[b1, b3], [b2]], until: 100s}",
@@ -35,7 +35,7 @@ test("AD-24 once a stream is open the roster alone decides: a removal that was u
   expect(verdict.violations).toEqual([]);
 });
 
-test.each([false, true])("AD-27 two that were removed together both learn it; by recovery key: %s", (recovery) => {
+test.each([false, true])("two that were removed together both learn it; by recovery key: %s", (recovery) => {
   const { violations, run } = playLines([
     "name: two at once\nbolts: {count: 4, tier1: 2s}\nsettle: 40s\nsteps:",
     "  - {at: 0s, do: found, on: b1}",

@@ -70,7 +70,7 @@ class Spanner {
   }
 }
 
-test("AU-4 AU-15 AU-18 T13 a bolt serves the highest release of its own authors, whatever rows come later", () => {
+test("AU-4 AU-15 T13 a bolt serves the highest release of its own authors, whatever rows come later", () => {
   const spanner = new Spanner();
   const ours = listOf([firstList], [anna, bob]);
   const theirs = listOf([firstList], [anna, eve]);
@@ -85,7 +85,7 @@ test("AU-4 AU-15 AU-18 T13 a bolt serves the highest release of its own authors,
   expect(spanner.hear(released(1, { lists: [...lists, theirs, listOf([ours, theirs], [anna, bob])] }))).toBe("1");
 });
 
-test("AU-1 signatures on another policy, and a line with another hash, are served to nobody", () => {
+test("AU-15 signatures on another policy, and a line with another hash, are served to nobody", () => {
   const spanner = new Spanner();
   const good = released(1);
   spanner.hear(good);
@@ -101,7 +101,7 @@ test("AU-1 signatures on another policy, and a line with another hash, are serve
   expect(servedRelease(spanner.bolt.machine.policy)?.fits(web1)).toBe(false);
 });
 
-test("AU-15 AU-17 AU-21 AU-22 what no machine would take is refused, until authors sign that they are off", () => {
+test("AU-15 AU-17 what no machine would take is refused, until authors sign that they are off", () => {
   const spanner = new Spanner();
   expect(spanner.publish(released(5), { sent: "release" })).toBe("AUTHORS_OFF");
   expect(spanner.publish(released(5), { sent: "first" })).toBe("published");
@@ -143,7 +143,7 @@ test("PO-27 what was published elsewhere is undone only by force, also after a r
   expect(savedBase({ ...spanner.bolt.disk.saved(), settings: new Map() })).toBeNull();
 });
 
-test("AU-17 a server with authors joins no other spanner, and keeps them in one that it founds", () => {
+test("a server with authors joins no other spanner, and keeps them in one that it founds", () => {
   const bench = new Bench();
   const east = bench.bolt("east", { mode: "standalone" });
   const west = found(bench, "west");

@@ -7,7 +7,7 @@ import { checkIn } from "../../../../support/bench-agents.ts";
 import { Bench } from "../../../../support/bench.ts";
 import { keyOf } from "../../../../support/toy-signatures.ts";
 
-test("PO-23 machines of other bolts count at once, a silent bolt is named, and old agents keep their jobs", () => {
+test("machines of other bolts count at once, a silent bolt is named, and old agents keep their jobs", () => {
   const bench = new Bench("b", "c", "d");
   bench.responders.set(keyOf("d"), ({ end }) => end({ ok: false, why: "unreachable", perhapsDone: false }));
   const b = bench.bolt("b");

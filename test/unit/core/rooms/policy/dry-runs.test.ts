@@ -63,7 +63,7 @@ test("DY-5 an envoy gets the live version or a kept one, a stranger none, and no
   expect([west.machine.served.image(), west.disk.saved()]).toEqual(before);
 });
 
-test.each(["east", "west"])("DY-8 asked at %s, a catalog of several pages reaches its agent alone", (name) => {
+test.each(["east", "west"])("asked at %s, a catalog of several pages reaches its agent alone", (name) => {
   const { bench, west, order, ask } = spanner();
   const content = "0123456".repeat(20_000);
   const box = order(bench.byName(name), content);
@@ -81,7 +81,7 @@ test.each(["east", "west"])("DY-8 asked at %s, a catalog of several pages reache
   for (const bolt of bench.bolts.values()) expect(bolt.disk.saved().policies).toEqual([]);
 });
 
-test("DY-8 a stream between the bolts that is soon back costs no dry run", () => {
+test("a stream between the bolts that is soon back costs no dry run", () => {
   const { bench, east, west, order, ask } = spanner();
   bench.cut(east, west);
   const box = order(east);
@@ -91,7 +91,7 @@ test("DY-8 a stream between the bolts that is soon back costs no dry run", () =>
   expect(box.answer).toMatchObject({ on: report });
 });
 
-test("DY-9 a machine that is off or too old, or whose bolt is cut off, is refused", () => {
+test("a machine that is off or too old, or whose bolt is cut off, is refused", () => {
   const { bench, east, west, order } = spanner();
   const box = order(east);
   west.pushes.pop()?.end(false);
@@ -106,7 +106,7 @@ test("DY-9 a machine that is off or too old, or whose bolt is cut off, is refuse
   expect(west.pushes).toEqual([]);
 });
 
-test("DY-9 DY-5 no guard runs of a bolt whose policies are not accepted", () => {
+test("PO-8 no guard runs of a bolt whose policies are not accepted", () => {
   const { bench, east, west, order, ask } = spanner({ policyAccept: [] });
   expect(order(east).answer).toMatchObject(refusal("POLICY_NOT_ACCEPTED"));
   east.execute(publishing("theirs"));
@@ -117,7 +117,7 @@ test("DY-9 DY-5 no guard runs of a bolt whose policies are not accepted", () => 
   expect(west.pushes).toHaveLength(1);
 });
 
-test("DY-10 dry runs are few, and end when their agent falls silent", () => {
+test("dry runs are few, and end when their agent falls silent", () => {
   const { bench, east, west, order } = spanner();
   const boxes = Array.from({ length: dryRunLimits.jobs }, () => order(east));
   for (const bolt of [east, west]) expect(order(bolt).answer).toMatchObject(refusal("BUSY"));

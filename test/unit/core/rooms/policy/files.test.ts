@@ -85,7 +85,7 @@ test("FI-3 a publish keeps its files when another version goes live while they a
   }
 });
 
-test("PO-24 a start knows the files of large policies without their bytes, and a policy is read once", () => {
+test("a start knows the files of large policies without their bytes, and a policy is read once", () => {
   const { bench, first, second } = settled(2);
   const many = Array.from({ length: 20 }, (_, at) => testFile(`${at}${"x".repeat(2_000)}`, 8));
   publish(first, ...many, long);
@@ -104,7 +104,7 @@ test("PO-24 a start knows the files of large policies without their bytes, and a
   }
 });
 
-test("DY-10 a file that is asked for again later does not put off the end of a dry run", () => {
+test("a file that is asked for again later does not put off the end of a dry run", () => {
   const state = PolicyPublishing.initial({ policies: [], settings: new Map() }, []);
   const on = { asker: keyOf("east"), envoy: envoyOf("web1"), hostname: hostOf("web1") };
   state.dryRuns.jobs.set(1, { ...on, parts: [], received: 0, call: null, until: micros(1) });
@@ -112,7 +112,7 @@ test("DY-10 a file that is asked for again later does not put off the end of a d
   expect(new PolicyPublishing(state).deadline()?.at).toBe(1);
 });
 
-test("FI-4 a bolt that was off gets the files of all versions with their publisher gone, and can go back", () => {
+test("a bolt that was off gets the files of all versions with their publisher gone, and can go back", () => {
   const { bench, first, second, last } = settled(3);
   last.crash();
   publish(first, long, empty);
@@ -128,7 +128,7 @@ test("FI-4 a bolt that was off gets the files of all versions with their publish
   expect(second.machine.policy?.version).toBe(3);
 });
 
-test("FI-4 a version waits for files that are on their way", () => {
+test("a version waits for files that are on their way", () => {
   const { bench, first, second } = settled(2);
   first.ask(requestOf(first, [long]));
   const part = bench.until((next) => next.type === "reply" && next.reply.type === "file-part");
@@ -140,7 +140,7 @@ test("FI-4 a version waits for files that are on their way", () => {
   expect([second.machine.policy?.version, heldBy(second)]).toEqual([1, digests(long)]);
 });
 
-test("FI-4 wrong bytes are not taken: the version is served without that file, which comes later", () => {
+test("PO-9 wrong bytes are not taken: the version is served without that file, which comes later", () => {
   const { bench, first, second, last } = settled(3);
   first.disk.files.held.set(long.source.digest, new Uint8Array(long.source.size));
   publish(first, long, short);
@@ -155,7 +155,7 @@ test("FI-4 wrong bytes are not taken: the version is served without that file, w
   expect(heldBy(second)).toEqual(digests(long, short));
 });
 
-test("FI-4 after publishes, crashes and cut links at any moment, all bolts serve one version with its files", () => {
+test("after publishes, crashes and cut links at any moment, all bolts serve one version with its files", () => {
   const step = fc.record({
     what: fc.constantFrom("publish", "publish", "crash", "cut", "link"),
     on: fc.constantFrom("b0", "b1", "b2"),
@@ -184,7 +184,7 @@ test("FI-4 after publishes, crashes and cut links at any moment, all bolts serve
   fc.assert(converges, { numRuns: 20 });
 });
 
-test("FI-5 a file goes from every bolt with the last kept version that names it", () => {
+test("a file goes from every bolt with the last kept version that names it", () => {
   const { bench, first, second } = settled(2);
   const files = Array.from({ length: keptPolicies + 1 }, (_, at) => testFile(`v${at}`, 8));
   for (const file of files) {
@@ -196,7 +196,7 @@ test("FI-5 a file goes from every bolt with the last kept version that names it"
   for (const bolt of [first, second]) expect(heldBy(bolt)).toEqual(digests(...files.slice(1), short));
 });
 
-test("FI-5 the oldest versions give way at 256 MiB, and the publish says which", () => {
+test("the oldest versions give way at 256 MiB, and the publish says which", () => {
   const { first, second } = settled(2);
   second.crash();
   // The core goes by the sizes that a policy tells.
@@ -244,7 +244,7 @@ test("FI-7 while the disk is busy with parts, more are put off and a check-in is
   expect(replies).toEqual(["wait", "same"]);
 });
 
-test("FI-11 a file that the disk has lost is fetched anew while the agent waits", () => {
+test("a file that the disk has lost is fetched anew while the agent waits", () => {
   const { bench, first } = settled(2);
   publish(first, short);
   checkIn(first, "web1");

@@ -72,7 +72,7 @@ test("SK-7 bolts that cannot read it keep it from being published, also in a dry
   expect(bolt.machine.policy?.version).toBe(1);
 });
 
-test("SK-7 machines are named whose own line uses something that their agents do not know", () => {
+test("machines are named whose own line uses something that their agents do not know", () => {
   const many = Array.from({ length: 450 }, (_, at) => `db${at}.example.com`);
   const { bolt, asked } = beside({ c: { level: softwareLevel, agents: [...many, "web9.example.com"] } });
   for (const name of ["web1", "db1"]) checkIn(bolt, name, old);
@@ -86,7 +86,7 @@ test("SK-7 machines are named whose own line uses something that their agents do
   expect(named()).toMatchObject({ behind: { ...behind, machines: ["web9.example.com"] } });
 });
 
-test("SK-9 an envoy whose agent is too old for its policy is marked until that is upgraded", () => {
+test("an envoy whose agent is too old for its policy is marked until that is upgraded", () => {
   const { bolt } = beside({});
   publish(bolt, policy);
   const readPreference = { source: "local", maxAgeMs: null, fresh: false } as const;
@@ -109,7 +109,7 @@ test("SK-7 a policy that uses nothing new asks nobody", () => {
   expect(asked).toEqual([]);
 });
 
-test("SK-7 machines that were not heard since the start of their bolt are named apart, until they are", () => {
+test("machines that were not heard since the start of their bolt are named apart, until they are", () => {
   const { bolt } = beside({});
   for (const name of ["web1", "web2", "db1"]) checkIn(bolt, name, old);
   bolt.crash();

@@ -140,7 +140,7 @@ test("PO-9 bytes come in pages, and wrong ones cost only the bolt that sent them
   expect(heldBy(stage.bolt)).toEqual([policyDigest(long)]);
 });
 
-test("PO-9 nobody is linked: asked again after a pause, and at once when a row comes", () => {
+test("nobody is linked: asked again after a pause, and at once when a row comes", () => {
   const stage = boltB();
   const { bolt, asked } = stage;
   for (const other of ["a", "c"]) bolt.linked(keyOf(other), false);
@@ -174,7 +174,7 @@ test("PO-6 T42 what must not be served is stored for others, and the one before 
   expect(publish(bolt, evil, true)).toMatchObject({ type: "refused", refusal: { code: "POLICY_INVALID" } });
 });
 
-test("PO-19 what a version changed is told against what was served before it, while both are held", () => {
+test("what a version changed is told against what was served before it, while both are held", () => {
   const stage = boltB();
   const { bolt } = stage;
   const withCrate = (name: string, running: boolean): Uint8Array => {
@@ -200,7 +200,7 @@ test("PO-19 what a version changed is told against what was served before it, wh
   expect(diff("25")).toMatchObject({ before: 24, changes: [] });
 });
 
-test("PO-19 everything is new in the first version of a spanner whose founder had published others before", () => {
+test("everything is new in the first version of a spanner whose founder had published others before", () => {
   const stage = boltB();
   const resources = [{ ...service, name: "ssh" }];
   take(stage, "a", encodePolicy({ lines: [], crates: [{ name: "a", variables: [], resources }], sources: [] }), 3);
@@ -222,7 +222,7 @@ test("PO-17 a start names the live version that is beyond what it may serve, why
   expect(note?.detail).toMatch(/^version 2: a text .* 4096; version 1 is served until it is mended in stacks/u);
 });
 
-test("PO-11 a start serves the newest policy it holds, and fetches the newer one", () => {
+test("a start serves the newest policy it holds, and fetches the newer one", () => {
   const stage = boltB();
   const { bolt } = stage;
   take(stage, "a", first);
@@ -237,7 +237,7 @@ test("PO-11 a start serves the newest policy it holds, and fetches the newer one
   expect(bolt.machine.policy?.version).toBe(3);
 });
 
-test("PO-13 the last 20 can be published again, older ones are dropped", () => {
+test("the last 20 can be published again, older ones are dropped", () => {
   const stage = boltB();
   const { bolt } = stage;
   const all = Array.from({ length: 23 }, (_, at) => somePolicy(`policy ${at}`));
@@ -269,7 +269,7 @@ test("PO-10 an order goes to the writer of rows with its bytes, and is answered 
   expect(publish(bolt, first)).toMatchObject({ refusal: { code: "NOT_A_MEMBER" } });
 });
 
-test("PO-15 a live version that is not here yet is named, because what of it would go cannot be told", () => {
+test("a live version that is not here yet is named, because what of it would go cannot be told", () => {
   const stage = boltB();
   hear(stage, "a", first);
   expect(publish(stage.bolt, second, true)).toMatchObject({ type: "published", unseen: 1 });
@@ -277,7 +277,7 @@ test("PO-15 a live version that is not here yet is named, because what of it wou
   expect(publish(stage.bolt, second, true)).toMatchObject({ type: "published", unseen: null });
 });
 
-test("PO-14 a server alone publishes to itself, and keeps that history", () => {
+test("a server alone publishes to itself, and keeps that history", () => {
   const stage = boltB({ mode: "standalone" }, false);
   const { bolt } = stage;
   expect(publish(bolt, first)).toMatchObject({ type: "published", version: 1, row: null, isNew: true });

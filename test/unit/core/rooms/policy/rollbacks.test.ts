@@ -199,7 +199,7 @@ test("PO-30 with authors a signed folder is held to a signed rollback", () => {
   expect([release(4, "bad"), release(5, "better")]).toEqual([refusedFor(2, "at east"), "published"]);
 });
 
-test("PO-31 own versions that came after a backup are undone only by force", () => {
+test("PO-27 own versions that came after a backup are undone only by force", () => {
   const { bench, east, west } = spanner();
   const backup = east.disk.image();
   publish(east, saying("newer"));
@@ -215,14 +215,14 @@ test("PO-31 own versions that came after a backup are undone only by force", () 
   expect(publish(east, saying("next"))).toBe("published");
 });
 
-test("PO-31 a database that is taken back from a standby gets the base of the one before", () => {
+test("PO-27 a database that is taken back from a standby gets the base of the one before", () => {
   const { east } = spanner();
   const former = east.disk.saved();
   publish(east, saying("newer"));
   expect(savedBase(withFormerBase(east.disk.saved(), former, 2))).toEqual({ ...savedBase(former), restoredAt: 2 });
 });
 
-test("PO-32 every bolt pushes the machines that a rollback changes; none without a push, or for a publish", () => {
+test("every bolt pushes the machines that a rollback changes; none without a push, or for a publish", () => {
   const { bench, east, west } = spanner();
   checkIn(east, "web1");
   for (const name of ["web2", "db1"]) checkIn(west, name);
@@ -236,7 +236,7 @@ test("PO-32 every bolt pushes the machines that a rollback changes; none without
   expect(pushed()).toEqual([[], []]);
 });
 
-test("PO-32 a bolt that hears of a rollback only with a later version pushes all the same", () => {
+test("a bolt that hears of a rollback only with a later version pushes all the same", () => {
   const { bench, east, west } = spanner();
   checkIn(west, "web2");
   west.crash();
@@ -251,7 +251,7 @@ test("PO-32 a bolt that hears of a rollback only with a later version pushes all
   expect([west.machine.policy?.version, west.pushes.map(({ to }) => to)]).toEqual([6, [envoyOf("web2")]]);
 });
 
-test("PO-32 the push goes at 1,500 agents a second, whether they acknowledge or not", () => {
+test("the push goes at 1,500 agents a second, whether they acknowledge or not", () => {
   const { bench, east } = spanner();
   for (let at = 0; at < 600; at++) east.sendAsAgent(envoyOf(`web${at}`), checkInOf(east, `web${at}`), () => undefined);
   bench.settle();
@@ -262,7 +262,7 @@ test("PO-32 the push goes at 1,500 agents a second, whether they acknowledge or 
   expect(east.pushes).toHaveLength(600);
 });
 
-test("PO-33 a reply with a catalog names the withdrawn versions", () => {
+test("a reply with a catalog names the withdrawn versions", () => {
   const { bench, east } = spanner();
   expect(checkIn(east, "web1")).not.toHaveProperty("withdrawn");
   rollBack(bench, east, 1, { push: false });

@@ -11,7 +11,7 @@ const knownOf = ({ envoys, agents }: EnvoysAnswer): string[] => [
   ...new Set(envoys.flatMap(({ envoy, boltName }) => (agents?.has(envoy) === true ? [boltName] : []))),
 ];
 
-test.each([false, true])("QU-9 any bolt tells what all agents run by asking theirs, in bytes: %s", (inBytes) => {
+test.each([false, true])("any bolt tells what all agents run by asking theirs, in bytes: %s", (inBytes) => {
   const verdict = playLines([...threeBolts, "settle: 60s"], { inBytes });
   expect(verdict.violations).toEqual([]);
   for (const on of names) {
@@ -23,7 +23,7 @@ test.each([false, true])("QU-9 any bolt tells what all agents run by asking thei
   }
 });
 
-test("QU-9 QU-2 no copy has it, and at a vector nobody tells it, so that all tell the same", () => {
+test("QU-2 no copy has it, and at a vector nobody tells it, so that all tell the same", () => {
   const verdict = playLines([...threeBolts, "settle: 60s"]);
   for (const on of names) expect(knownOf(listOf(verdict, on, { readPreference: local }))).toEqual([on]);
   const { vector: at } = listOf(verdict, "b1", { readPreference: fanOut });

@@ -66,7 +66,7 @@ function mixed(...steps: readonly string[]): Verdict {
   return verdict;
 }
 
-test("QU-10 counts are those of the lists that each choice in an axis would give, at every bolt", () => {
+test("counts are those of the lists that each choice in an axis would give, at every bolt", () => {
   const verdict = mixed();
   const filters: Partial<EnvoyFilter>[] = [
     {},
@@ -90,7 +90,7 @@ test("QU-10 counts are those of the lists that each choice in an axis would give
   expect(countsOf(verdict, "b1", {}, { bolt: "b2" }).total).toBe(7);
 });
 
-test("QU-10 envoys of a dead bolt count where they are now, and counts at a vector are those of then", () => {
+test("envoys of a dead bolt count where they are now, and counts at a vector are those of then", () => {
   const verdict = mixed();
   const before = countsOf(verdict, "b1");
   verdict.run.bolt("b3").crash(false);
@@ -107,7 +107,7 @@ test("QU-10 envoys of a dead bolt count where they are now, and counts at a vect
   expect(countsOf(verdict, "b1", {}, { at: before.vector })).toMatchObject({ total: 18, status: before.status });
 });
 
-test("QU-10 no bolt is asked for counts: one that hears no other answers at once, and says how old they are", () => {
+test("no bolt is asked for counts: one that hears no other answers at once, and says how old they are", () => {
   const verdict = playLines([...three, "settle: 30s"]);
   for (const name of ["b2", "b3"]) verdict.run.bolt(name).crash(false);
   advance(verdict, 60);
@@ -123,7 +123,7 @@ test("QU-10 no bolt is asked for counts: one that hears no other answers at once
   expect(bolts[1]?.ageMs).toBeGreaterThan(50_000);
 });
 
-test("QU-10 a pattern, a bolt or a vector that is none is refused with its code", () => {
+test("a pattern, a bolt or a vector that is none is refused with its code", () => {
   const verdict = playLines([...three, "settle: 5s"]);
   const code = (over: Partial<Extract<AdminRequest, { type: "envoy-counts" }>>): unknown => {
     const answer = askSim(verdict, "b1", { type: "envoy-counts", bolt: null, filter: allEnvoys, at: null, ...over });

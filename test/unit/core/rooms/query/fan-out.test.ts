@@ -36,7 +36,7 @@ test("QU-1 any bolt tells all envoys, and of each bolt that it was asked now", (
   expect(lists[0]?.envoys.every(({ hostname, boltName }) => hostname.includes(`.${boltName}.`))).toBe(true);
 });
 
-test("QU-4 filters and orders hold over all bolts", () => {
+test("filters and orders hold over all bolts", () => {
   const verdict = playLines([
     ...three,
     "  - {at: 60s, do: reassign, on: b1, envoy: web3.b1.example.com, from: b1, to: b2}",
@@ -76,7 +76,7 @@ test("QU-5 pages follow each other without a gap at any bolt, in any order", () 
   }
 });
 
-test("QU-5 a cursor, a vector, a pattern or a bolt that is none is refused with its code", () => {
+test("a cursor, a vector, a pattern or a bolt that is none is refused with its code", () => {
   const verdict = playLines([...three, quiet]);
   const code = (over: Parameters<typeof listOrder>[0]): string => {
     const answer = askSim(verdict, "b1", listOrder(over));
@@ -92,7 +92,7 @@ test("QU-5 a cursor, a vector, a pattern or a bolt that is none is refused with 
   expect(code({ bolt: "b9" })).toBe("BOLT_UNKNOWN");
 });
 
-test("QU-3 who does not answer is named, and the next page does not wait for it again", () => {
+test("QU-1 who does not answer is named, and the next page does not wait for it again", () => {
   const verdict = playLines([...three, quiet]);
   const { world } = verdict.run;
   verdict.run.bolt("b3").crash(false);
@@ -114,7 +114,7 @@ test("QU-3 who does not answer is named, and the next page does not wait for it 
   expect(world.loop.nowUs - before).toBeLessThanOrEqual(800_000);
 });
 
-test("QU-6 one envoy is found by name, by key and by the beginning of a key, at any bolt", () => {
+test("one envoy is found by name, by key and by the beginning of a key, at any bolt", () => {
   const verdict = playLines([...three, quiet]);
   const show = (envoy: string): unknown => askSim(verdict, "b2", { type: "envoy-show", envoy, readPreference: fanOut });
   const shown = show("web3.b1.example.com");
@@ -145,7 +145,7 @@ test("QU-2 at the versions that an answer tells, later questions give the same e
   }
 });
 
-test("FT-4 every bolt is told version and root of every fleet, and they change with it", () => {
+test("every bolt is told version and root of every fleet, and they change with it", () => {
   expect(noFleet.root).toBe(FleetTree.empty.root());
   const verdict = playLines([...three, quiet]);
   const b1 = verdict.run.bolt("b1");

@@ -17,7 +17,7 @@ const lost = [
   "  - {at: 130s, do: admit, bolts: b4, by: b1}",
 ];
 
-test("FT-9 FT-10 FT-11 the envoys of a dead bolt outlive a restart of all others, and reach a new bolt", () => {
+test("FT-9 the envoys of a dead bolt outlive a restart of all others, and reach a new bolt", () => {
   const verdict = playLines(lost, { inBytes: true });
   for (const name of ["b1", "b2", "b4"]) {
     const status = verdict.run.bolt(name).status();
@@ -29,7 +29,7 @@ test("FT-9 FT-10 FT-11 the envoys of a dead bolt outlive a restart of all others
   }
 });
 
-test("FT-10 the last fleet of a removed bolt is kept, and is in no list", () => {
+test("the last fleet of a removed bolt is kept, and is in no list", () => {
   const removed = ['  - {at: 50s, fault: agent-crash, envoys: "*"}', "  - {at: 110s, do: remove, on: b1, bolt: b3}"];
   const verdict = playLines([...lost, ...removed, "  - {at: 150s, fault: restart, bolt: b2}"]);
   for (const name of ["b2", "b4"]) {

@@ -201,11 +201,11 @@ function aheadOfBeacons(incarnation: number): Ground {
   return ground;
 }
 
-test("FT-12 a copy that has overtaken the beacons of its author is no rollback", () => {
+test("a copy that has overtaken the beacons of its author is no rollback", () => {
   expect(aheadOfBeacons(stand.incarnation).noted()).toEqual([]);
 });
 
-test("FT-12 a relayed copy of a higher incarnation gives way to an author that does not jump above it", () => {
+test("a relayed copy of a higher incarnation gives way to an author that does not jump above it", () => {
   const ground = aheadOfBeacons(stand.incarnation + 1);
   for (let round = 0; round < 3; round++) ground.round();
   ground.answer(changes(rows));

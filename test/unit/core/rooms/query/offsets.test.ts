@@ -33,7 +33,7 @@ const three = [
   "settle: 60s",
 ];
 
-test("QU-11 a page at an offset is that part of the list, in every order, with every filter and at a vector", () => {
+test("a page at an offset is that part of the list, in every order, with every filter and at a vector", () => {
   const verdict = playLines(three);
   const { vector } = listOf(verdict, "b2", { readPreference: local });
   const orders = envoySorts.flatMap((sort) => [false, true].map((descending) => ({ sort, descending })));
@@ -51,7 +51,7 @@ test("QU-11 a page at an offset is that part of the list, in every order, with e
   }
 });
 
-test("QU-11 for an offset no bolt is asked, and envoys of a dead one are where they are now", () => {
+test("for an offset no bolt is asked, and envoys of a dead one are where they are now", () => {
   const verdict = playLines(three);
   verdict.run.bolt("b3").crash(false);
   advance(verdict, 30);
@@ -73,7 +73,7 @@ test("QU-11 for an offset no bolt is asked, and envoys of a dead one are where t
   expect(listOf(verdict, "b1", { readPreference: local }).envoys.some(({ boltName }) => boltName === "b3")).toBe(false);
 });
 
-test("QU-11 an offset beside a cursor or source=fanout is refused, and says what to leave out", () => {
+test("an offset beside a cursor or source=fanout is refused, and says what to leave out", () => {
   const verdict = playLines(three);
   const { next: cursor } = listOf(verdict, "b1", { limit: 5 });
   const ask = (over: Parameters<typeof listOrder>[0]): unknown =>
@@ -111,7 +111,7 @@ function rowsOf(name: string, size: number, random: Random): FleetRow[] {
   });
 }
 
-test("QU-11 the row before an offset is found by counting, a part of the rows at a time, also among equal ones", () => {
+test("the row before an offset is found by counting, a part of the rows at a time, also among equal ones", () => {
   const random = new Random({ seed: 11, counter: 0 });
   const bolts = ["east", "west", "north"].map((name, place) => ({
     bolt: idOf(name),

@@ -50,7 +50,7 @@ test("FT-5 changes follow, removals too; who was away for longer than the window
   expectEqualCopies(verdict);
 });
 
-test("QU-3 the envoys of a bolt that is gone are told from the copy, which says how old it is, and is named", () => {
+test("QU-1 the envoys of a bolt that is gone are told from the copy, which says how old it is, and is named", () => {
   const verdict = playLines([...threeBolts, "settle: 60s"]);
   const { world } = verdict.run;
   verdict.run.bolt("b3").crash(false);
@@ -77,7 +77,7 @@ test("QU-3 the envoys of a bolt that is gone are told from the copy, which says 
   });
 });
 
-test("QU-3 a bolt of which nothing is held yet is asked itself, also by who wants what is held", () => {
+test("QU-1 a bolt of which nothing is held yet is asked itself, also by who wants what is held", () => {
   const slow = threeBolts.map((line) => line.replace("tier1: 5s", "tier1: 60s"));
   const verdict = playLines([...slow, "settle: 200s"]);
   const b1 = verdict.run.bolt("b1");

@@ -36,7 +36,7 @@ function failing(number: number, names: readonly string[], over: Partial<Run> = 
   return runOf(number, { counts, outcomes: [...outcomes, skipped], ...over });
 }
 
-test("QU-12 resources are counted over the newest run of each envoy, wherever it is served", () => {
+test("resources are counted over the newest run of each envoy, wherever it is served", () => {
   const verdict = three(4);
   report(verdict, "web1.b1.example.com", "b1", failing(2, ["file:/a", "file:/b"]));
   report(verdict, "web2.b1.example.com", "b1", failing(3, ["file:/a"]));
@@ -82,7 +82,7 @@ test("QU-12 resources are counted over the newest run of each envoy, wherever it
   }
 });
 
-test("QU-12 a bolt that does not answer is named, and its envoys are failing ones that are not counted", () => {
+test("a bolt that does not answer is named, and its envoys are failing ones that are not counted", () => {
   const verdict = three(2);
   report(verdict, "web1.b1.example.com", "b1", failing(2, ["file:/a"]));
   report(verdict, "app1.b2.example.com", "b2", failing(3, ["file:/a"]));
@@ -94,7 +94,7 @@ test("QU-12 a bolt that does not answer is named, and its envoys are failing one
   expect(bolts.map(({ source }) => source)).toEqual(["live", "missing", "live"]);
 });
 
-test("QU-12 further pages are read while failing envoys are missing, up to a number, and the answer says so", () => {
+test("further pages are read while failing envoys are missing, up to a number, and the answer says so", () => {
   const verdict = three(3);
   // The newest run of one envoy is older than several pages of another's, whose runs are long.
   report(verdict, "web1.b1.example.com", "b1", failing(2, ["file:/old"]));
@@ -112,7 +112,7 @@ test("QU-12 further pages are read while failing envoys are missing, up to a num
   expect([part.more, part.failures.length, part.failing]).toEqual([true, 20, 2]);
 });
 
-test("SB-20 QU-8 the failures of a lost bolt are read from its copy, and its runs stay under its name", () => {
+test("the failures of a lost bolt are read from its copy, and its runs stay under its name", () => {
   const verdict = three(1, "{b1: {peers: {standby: b2}}}");
   const envoy = "web1.b1.example.com";
   const run = failing(2, ["file:/a"]);

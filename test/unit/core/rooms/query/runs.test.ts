@@ -44,7 +44,7 @@ function told(): Verdict {
   return verdict;
 }
 
-test("QU-8 runs of all bolts come newest first from every bolt, and without their outcomes", () => {
+test("runs of all bolts come newest first from every bolt, and without their outcomes", () => {
   const verdict = told();
   const lists = ["b1", "b2", "b3"].map((on) => runs(verdict, on));
   for (const list of lists) {
@@ -56,7 +56,7 @@ test("QU-8 runs of all bolts come newest first from every bolt, and without thei
   }
 });
 
-test("QU-8 filters by envoy, bolt, status and time", () => {
+test("filters by envoy, bolt, status and time", () => {
   const verdict = told();
   const numbers = (...given: [Partial<RunsOrder["query"]>, Partial<RunsOrder>?]): number[] =>
     runs(verdict, "b3", ...given).runs.map(({ number }) => number);
@@ -67,7 +67,7 @@ test("QU-8 filters by envoy, bolt, status and time", () => {
   expect(numbers({ sinceMs: runOf(4).startedMs, beforeMs: runOf(7).startedMs })).toEqual([6, 5, 4]);
 });
 
-test("QU-8 QU-5 pages of runs follow each other at any bolt", () => {
+test("QU-5 pages of runs follow each other at any bolt", () => {
   const verdict = told();
   const paged: number[] = [];
   let cursor: string | null = null;
@@ -83,7 +83,7 @@ test("QU-8 QU-5 pages of runs follow each other at any bolt", () => {
   expect(askSim(verdict, "b1", { ...order, query })).toMatchObject({ refusal: { code: "CURSOR_INVALID" } });
 });
 
-test("QU-8 one run is told with what became of each resource, the newest unless a number is given", () => {
+test("one run is told with what became of each resource, the newest unless a number is given", () => {
   const verdict = told();
   const show = (envoy: string, number: number | null): AdminAnswer =>
     askSim(verdict, "b3", { type: "run-show", envoy, number });
@@ -95,7 +95,7 @@ test("QU-8 one run is told with what became of each resource, the newest unless 
   expect(show("web1.b1.example.com", 99)).toMatchObject({ refusal: { code: "RUN_UNKNOWN" } });
 });
 
-test("QU-8 runs stay with the bolt that took them, are found after a hand-over, and told once", () => {
+test("runs stay with the bolt that took them, are found after a hand-over, and told once", () => {
   const verdict = told();
   const move = { type: "reassign", envoy: "web1.b1.example.com", from: "b1", to: "b3", dryRun: false } as const;
   expect(askSim(verdict, "b1", move).type).toBe("reassigned");
@@ -107,7 +107,7 @@ test("QU-8 runs stay with the bolt that took them, are found after a hand-over, 
   expect(list.runs.map(({ number }) => number)).toEqual([8, 6, 4, 2]);
 });
 
-test("QU-8 QU-3 who does not answer is named, nothing stands in for it, and the next page does not wait for it", () => {
+test("QU-1 who does not answer is named, nothing stands in for it, and the next page does not wait for it", () => {
   const verdict = told();
   verdict.run.bolt("b2").crash(false);
   const first = runs(verdict, "b1", { limit: 2 });
@@ -121,7 +121,7 @@ test("QU-8 QU-3 who does not answer is named, nothing stands in for it, and the 
   expect(verdict.run.world.loop.nowUs - before).toBeLessThanOrEqual(200_000);
 });
 
-test("QU-8 PL-20 runs of a machine that was replaced at a dead bolt are found by its hostname", () => {
+test("runs of a machine that was replaced at a dead bolt are found by its hostname", () => {
   const hostname = "db1.b3.example.com";
   const dead = [
     `  - {at: 30s, do: enrol, on: b1, hostname: ${hostname}}`,

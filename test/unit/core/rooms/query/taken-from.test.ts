@@ -4,7 +4,7 @@ import { allEnvoys, envoySorts } from "../../../../../src/core/protocol/envoys.t
 import { askSim, fanOut, listOf, local, advance } from "../../../../support/sim-fleet.ts";
 import { playLines } from "../../../../support/play-lines.ts";
 
-test("QU-2 the envoys of a dead bolt are told by who took them alone, in any order and with any filter", () => {
+test("QU-13 the envoys of a dead bolt are told by who took them alone, in any order and with any filter", () => {
   const verdict = playLines([
     "name: adopted",
     "bolts: {count: 3, tier1: 5s, checkin: 5s}",
@@ -31,7 +31,7 @@ test("QU-2 the envoys of a dead bolt are told by who took them alone, in any ord
   }
 });
 
-test("QU-2 envoys that have just gone to others are told once, by bolts that died in a drain and by live ones", () => {
+test("QU-13 envoys that have just gone to others are told once, by bolts that died in a drain and by live ones", () => {
   const five = [
     "name: on their way",
     "bolts: {count: 3, tier1: 30s, checkin: 5s}",

@@ -7,7 +7,7 @@ import { statusListing, statusText } from "../../../../../src/adapters/terminal/
 import { playLines } from "../../../../support/play-lines.ts";
 import { askSim } from "../../../../support/sim-fleet.ts";
 
-test("CK-6 CL-9 a drained bolt is named to its new machines, and of a dead one status tells who has moved", () => {
+test("a drained bolt is named to its new machines, and of a dead one status tells who has moved", () => {
   const verdict = playLines([
     "name: out of service",
     "bolts: {count: 3, tier1: 5s, checkin: 10s}",

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { Bench } from "../../../../support/bench.ts";
 
-test("BO-11 what a cut leaves out is told with the removal that did it, by name; before it, nothing", () => {
+test("what a cut leaves out is told with the removal that did it, by name; before it, nothing", () => {
   const bench = new Bench("north", "west");
   const { script } = bench;
   const head = script.lastOf("west");

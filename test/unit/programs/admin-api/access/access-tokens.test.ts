@@ -44,7 +44,7 @@ test("AC-3 a token is kept as a hash, with role, end and last use", () => {
   expect([caller?.isValid(), tokens.use(text, "a"), tokens.list()[1]?.state]).toEqual([false, null, "expired"]);
 });
 
-test("AC-3 names are given once, tokens are bounded, and a dry run changes nothing", () => {
+test("names are given once, tokens are bounded, and a dry run changes nothing", () => {
   const { dataDir, tokens, text, reopen } = withAlice();
   for (const name of ["alice", "admin", "local"])
     expect(() => tokens.create({ ...alice, name })).toThrow("AUTH_TOKEN_EXISTS");
@@ -98,7 +98,7 @@ test("AC-6 a file of tokens opens nothing under another key", () => {
   expect(accessTokens("other", { dataDir, server: "west", nowMs: () => 0 }).use(text, "a")).toBeNull();
 });
 
-test("AC-7 the admin token is an owner's, and is replaced in its file but never revoked", () => {
+test("the admin token is an owner's, and is replaced in its file but never revoked", () => {
   const { dataDir, tokens } = withAlice();
   const old = tokens.use("break-glass", "a");
   const local = tokens.local("bob");
@@ -110,12 +110,12 @@ test("AC-7 the admin token is an owner's, and is replaced in its file but never 
   expect([old?.isValid(), local.isValid(), tokens.use(token ?? "", "a")?.isValid()]).toEqual([false, false, true]);
 });
 
-test("AC-3 no token is named as the id of another, which would take its revocation", () => {
+test("no token is named as the id of another, which would take its revocation", () => {
   const { tokens } = withAlice();
   for (const { id } of tokens.list()) expect(() => tokens.create({ ...alice, name: id })).toThrow("REQUEST_INVALID");
 });
 
-test("AC-4 a token that came from another is found through a revoked one, and after rotating itself", () => {
+test("a token that came from another is found through a revoked one, and after rotating itself", () => {
   const { tokens } = withAlice();
   tokens.create({ ...alice, name: "bob", by: "alice" });
   tokens.create({ ...alice, name: "carol", by: "bob" });

@@ -51,7 +51,7 @@ async function spanner() {
   return { bench, east, west };
 }
 
-test("AC-4 a revocation names all that the token made, and --cascade revokes that and nothing else", async () => {
+test("a revocation names all that the token made, and --cascade revokes that and nothing else", async () => {
   const { east } = await spanner();
   await east.owner("alice", "bob");
   await east.envoyToken("bob", "bobs.*");
@@ -77,7 +77,7 @@ test("AC-4 a revocation names all that the token made, and --cascade revokes tha
   expect(entries.map(({ verb }) => verb)).toEqual(expect.arrayContaining(["invite-revoke", "token-revoke"]));
 });
 
-test("AC-4 the lists of every bolt say who made an invite or envoy token, and still filter by the bolt", async () => {
+test("the lists of every bolt say who made an invite or envoy token, and still filter by the bolt", async () => {
   const { bench, east, west } = await spanner();
   await east.order("alice", "invite");
   await east.envoyToken("alice", "*");
@@ -88,7 +88,7 @@ test("AC-4 the lists of every bolt say who made an invite or envoy token, and st
   }
 });
 
-test("AC-4 a token is in the line for as long as a text that the line drew opens it", async () => {
+test("a token is in the line for as long as a text that the line drew opens it", async () => {
   const { bench, east } = await spanner();
   for (const name of ["rotated", "graceful", "reused"]) await east.owner("alice", name);
   const { info } = fieldsOf("auth-token-create", await east.owner("admin", "taken"));
@@ -106,7 +106,7 @@ test("AC-4 a token is in the line for as long as a text that the line drew opens
   expect(await east.made()).toEqual(lasting);
 });
 
-test("AC-4 a cascade leaves the caller's token and the admin token, and outlasts a caller who ends", async () => {
+test("a cascade leaves the caller's token and the admin token, and outlasts a caller who ends", async () => {
   const { east } = await spanner();
   await east.owner("alice", "bob");
   await east.order("alice", "auth-token-rotate", { name: "admin" });
@@ -115,7 +115,7 @@ test("AC-4 a cascade leaves the caller's token and the admin token, and outlasts
   expect(await east.made({ name: "bob", cascade: true }, "bob")).toEqual(["revoked carol at east"]);
 });
 
-test("AC-4 what the name has at another bolt is named and left, and a bolt that is away is named", async () => {
+test("what the name has at another bolt is named and left, and a bolt that is away is named", async () => {
   const { bench, east, west } = await spanner();
   await west.owner("admin", "alice");
   await west.envoyToken("alice", "kept");
@@ -130,7 +130,7 @@ test("AC-4 what the name has at another bolt is named and left, and a bolt that 
   expect((await east.revoke()).gaps).toEqual([expect.stringMatching(/^west did not answer/u)]);
 });
 
-test.each(["standalone", "spanner"] as const)("AC-4 a new server in %s mode misses no list", async (mode) => {
+test.each(["standalone", "spanner"] as const)("a new server in %s mode misses no list", async (mode) => {
   const bench = new Bench("east");
   const alone = serverOf(bench, "alone", bench.bolt("alone", { mode }, []));
   await alone.owner("admin", "alice");
@@ -139,7 +139,7 @@ test.each(["standalone", "spanner"] as const)("AC-4 a new server in %s mode miss
   expect([made?.map(({ state }) => state), gaps]).toEqual([mode === "standalone" ? ["revoked"] : [], []]);
 });
 
-test("AC-4 what has no entry in the journal is named as unknown, and is not revoked", async () => {
+test("what has no entry in the journal is named as unknown, and is not revoked", async () => {
   const { east } = await spanner();
   east.bolt.execute({ type: "token-create", pattern: "*", count: 1, ttlMs: 60_000, dryRun: false });
   east.bolt.execute({ type: "invite", ttlMs: 60_000, bound: null, dryRun: false });
@@ -148,7 +148,7 @@ test("AC-4 what has no entry in the journal is named as unknown, and is not revo
   expect((await east.cli("envoys token list")).out).toMatch(/ open .* \?\n/u);
 });
 
-test("AC-4 an envoy token is found behind more newer ones than a list or a page of the journal holds", async () => {
+test("an envoy token is found behind more newer ones than a list or a page of the journal holds", async () => {
   const { east } = await spanner();
   await east.envoyToken("alice", "oldest");
   for (let count = 0; count < enrollmentTokenLimits.listed; count++) await east.envoyToken("admin", "*");
@@ -157,7 +157,7 @@ test("AC-4 an envoy token is found behind more newer ones than a list or a page 
   expect(await east.revoke()).toMatchObject({ made: [], gaps: [] });
 });
 
-test("AC-4 a revocation that fails is named with its cause, and holds up no other", async () => {
+test("a revocation that fails is named with its cause, and holds up no other", async () => {
   const { east } = await spanner();
   await east.envoyToken("alice", "*");
   await east.owner("alice", "bob");

@@ -129,7 +129,7 @@ test("AC-5 an order whose token is revoked while its body comes is refused", asy
   expect([response.resume().statusCode, server.tokens.list().length]).toEqual([401, 2]);
 });
 
-test("AC-5 a viewer who signs in again and again signs nobody else out", async () => {
+test("a viewer who signs in again and again signs nobody else out", async () => {
   const server = await serveWeb();
   const ask = quickAsker(server);
   const cookie = await signedIn(server);

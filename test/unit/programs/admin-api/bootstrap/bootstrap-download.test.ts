@@ -78,7 +78,7 @@ async function site(files: AgentFile[], downloads = new Downloads(), onRefused =
   return { app, at, give, run, runLine, url };
 }
 
-test("PK-1 a server hands out the files of its own version as they are now", async () => {
+test("a server hands out the files of its own version as they are now", async () => {
   const folder = tempFolder();
   mkdirSync(join(folder, "agents"));
   const put = (version: string, kind: AgentKind, text: string): void =>
@@ -95,7 +95,7 @@ test("PK-1 a server hands out the files of its own version as they are now", asy
   }
 });
 
-test("PK-2 a file is sent whole or from where it is asked for", async () => {
+test("a file is sent whole or from where it is asked for", async () => {
   const { app } = await site([agentFileOf("script", { bytes: Buffer.from("abcdef"), sha256: "0f" })]);
   const url = "/bootstrap/agent.tgz";
   const manifest = { version: softwareVersion, files: [{ kind: "script", path: url, sha256: "0f", size: 6 }] };
@@ -111,7 +111,7 @@ test("PK-2 a file is sent whole or from where it is asked for", async () => {
   expect((await app.inject("/bootstrap/vigo-linux-x64.tgz")).json()).toMatchObject({ code: "FILE_MISSING" });
 });
 
-test("PK-3 200 downloads share one part in a turn, and one that stalls loses its place", async () => {
+test("200 downloads share one part in a turn, and one that stalls loses its place", async () => {
   const agent = agentOf("script");
   let inTurn = 0;
   let most = 0;
@@ -132,7 +132,7 @@ test("PK-3 200 downloads share one part in a turn, and one that stalls loses its
   await expect.poll(() => narrow.open(agent, whole, nat)).not.toBeNull();
 });
 
-test("PK-3 an address has all places only until another asks, and then its share", async () => {
+test("an address has all places only until another asks, and then its share", async () => {
   const agent = agentOf("linux-x64");
   const downloads = new Downloads({ atOnce: 5, stallMs: 600_000 });
   const held = [1, 2, 3, 4, 5].map((host) => required(downloads.open(agent, whole, `2001:db8::${host}`), "no place"));
@@ -147,7 +147,7 @@ test("PK-3 an address has all places only until another asks, and then its share
   expect((await app.inject({ url, remoteAddress: "192.0.2.2" })).statusCode).toBe(200);
 });
 
-test("PK-4 a machine gets the script if its Node will do, else the file for its processor", async () => {
+test("a machine gets the script if its Node will do, else the file for its processor", async () => {
   const files = agentKinds.map((kind) => agentOf(kind));
   const { at, give, run } = await site(files);
   expect(await run()).toContain("linux-x64 enrol");
@@ -168,7 +168,7 @@ test("PK-4 a machine gets the script if its Node will do, else the file for its 
   expect(await run()).toContain("on Linux riscv64 the agent needs Node");
 });
 
-test("PK-4 a Node outside of engines is taken only where it works and there is no other agent", async () => {
+test("a Node outside of engines is taken only where it works and there is no other agent", async () => {
   const { engines } = JSON.parse(readFileSync("package.json", "utf8")) as { engines: { node: string } };
   const files = [agentOf("script"), agentOf("linux-x64")];
   const { at, give, run } = await site(files);
@@ -185,7 +185,7 @@ test("PK-4 a Node outside of engines is taken only where it works and there is n
   expect([await isTaken("21.7.3"), await isTaken("22.2.0"), await isTaken("22.3.0")]).toEqual([false, false, true]);
 });
 
-test("PK-13 the line ends with 0 only when the machine is enrolled", async () => {
+test("the line ends with 0 only when the machine is enrolled", async () => {
   const files = [agentOf("linux-x64", '[ "$1" != enrol ] || exit 5')];
   const { app, at, give, runLine, url } = await site(files);
   expect(await runLine()).toBe(5);
@@ -203,7 +203,7 @@ test("PK-13 the line ends with 0 only when the machine is enrolled", async () =>
   }
 });
 
-test("PK-5 a curl that shows no headers of a refusal waits at a busy server too", async () => {
+test("a curl that shows no headers of a refusal waits at a busy server too", async () => {
   const agent = agentOf("linux-x64");
   const downloads = new Downloads({ atOnce: 1, stallMs: 600_000 });
   const other = downloads.open(agent, whole, nat);
@@ -212,7 +212,7 @@ test("PK-5 a curl that shows no headers of a refusal waits at a busy server too"
   expect(await run()).toMatch(/linux-x64 enrol.*busy; going on in 1\d s/su);
 });
 
-test("PK-5 the script comes back when it is told to, and goes on where a download broke off", async () => {
+test("the script comes back when it is told to, and goes on where a download broke off", async () => {
   const agent = agentOf("linux-x64");
   const asked: number[] = [];
   const read: AgentFile["read"] = (at, length) =>
@@ -224,7 +224,7 @@ test("PK-5 the script comes back when it is told to, and goes on where a downloa
   expect(asked.lastIndexOf(0)).toBe(0);
 });
 
-test("PK-5 what an earlier run left is completed, or fetched anew when it is damaged", async () => {
+test("what an earlier run left is completed, or fetched anew when it is damaged", async () => {
   const agent = agentOf("linux-x64");
   const { at, run } = await site([agent]);
   for (const left of [await agent.read(0, 100), await agent.read(0, agent.size), Buffer.alloc(100)]) {

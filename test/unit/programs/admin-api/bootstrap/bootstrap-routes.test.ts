@@ -3,7 +3,7 @@ import fastify from "fastify";
 import { expect, test } from "vitest";
 import { addBootstrap } from "../../../../../src/programs/admin-api/bootstrap/bootstrap-routes.ts";
 
-test("AM-11 T42 the script fetches from where it was asked, and at loopback from where others are to ask", async () => {
+test("T42 the script fetches from where it was asked, and at loopback from where others are to ask", async () => {
   const app = fastify();
   const agents = (): Promise<[]> => Promise.resolve([]);
   const told = "https://east.example.com:8443";

@@ -126,7 +126,7 @@ test.skipIf(!isRoot)("AG-17 an ordinary user runs any node, for it is no other's
   expect(await bootstrap(folder, [], bob)).toContain(fetches);
 });
 
-test("AM-11 T42 a server whose name could leave its quotes has no script", () => {
+test("T42 a server whose name could leave its quotes has no script", () => {
   const facts = { url: "https://east:8443", tlsPin: "ab".repeat(32), version: "1", files: [] };
   expect(bootstrapScript(facts)).toContain("server='https://east:8443'");
   for (const url of ["https://x';reboot;'", "https://x\nreboot", "https://$(reboot)"]) {

@@ -12,7 +12,7 @@ test("AM-1 a 401 says how to authenticate", async () => {
   });
 });
 
-test("AM-7 CL-28 the longest described question is taken, the join port is described, moments have texts", async () => {
+test("the longest described question is taken, the join port is described, moments have texts", async () => {
   const { ask } = await serveWeb();
   const longest = await ask("GET", `/api/v1/envoys?at=${"a".repeat(60_000)}&cursor=${"a".repeat(40_000)}`, headers);
   expect(longest.status).toBe(200);

@@ -18,7 +18,7 @@ const answer = fc.record(
   { requiredKeys: ["answer"] },
 ) as fc.Arbitrary<Json>;
 
-test("AM-17 the old answer with its changes is the new one, over any way that JSON takes", () => {
+test("the old answer with its changes is the new one, over any way that JSON takes", () => {
   fc.assert(
     fc.property(answer, answer, (from, to) => {
       const change = changeBetween(from, to, 0);
@@ -28,7 +28,7 @@ test("AM-17 the old answer with its changes is the new one, over any way that JS
   );
 });
 
-test("AM-17 fields that users name come and go, also under names that every object has", () => {
+test("fields that users name come and go, also under names that every object has", () => {
   const names = ["constructor", "toString", "__proto__"];
   const none = { variables: {} };
   for (const name of names) {
@@ -43,7 +43,7 @@ test("AM-17 fields that users name come and go, also under names that every obje
   }
 });
 
-test("AM-17 a change of one row leaves all others the same objects, also when rows come and go", () => {
+test("a change of one row leaves all others the same objects, also when rows come and go", () => {
   const envoys = Array.from({ length: 100 }, (_, at) => ({ envoy: `e${at}`, status: "converged", patterns: ["a"] }));
   const from = { answer: "envoys", envoys };
   const moved = [{ envoy: "new", status: "failed" }, ...envoys.slice(50), ...envoys.slice(0, 49)];
@@ -58,7 +58,7 @@ test("AM-17 a change of one row leaves all others the same objects, also when ro
   expect(told.envoys.filter((one) => envoys.includes(one as (typeof envoys)[0]))).toHaveLength(98);
 });
 
-test("AM-17 ages that only went on are no change, and go on without one", () => {
+test("ages that only went on are no change, and go on without one", () => {
   const from = {
     bolts: [
       { id: "a", ageMs: 0 },

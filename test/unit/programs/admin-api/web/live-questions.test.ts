@@ -16,7 +16,7 @@ function questionsOf(): { questions: LiveQuestions; asked: string[]; answerAll: 
   return { questions, asked, answerAll: () => open.splice(0).forEach((resolve) => resolve(answer)) };
 }
 
-test("AM-18 a page that scrolls through many questions has only those asked that it stays at", async () => {
+test("a page that scrolls through many questions has only those asked that it stays at", async () => {
   const { questions, asked, answerAll } = questionsOf();
   const told: string[] = [];
   const at = (place: number): string => `/envoys?offset=${place}`;
@@ -32,13 +32,13 @@ test("AM-18 a page that scrolls through many questions has only those asked that
   await expect.poll(() => told).toEqual([at(99)]);
 });
 
-test("AM-18 an answer that does not come holds up no other question for long", async () => {
+test("an answer that does not come holds up no other question for long", async () => {
   const { questions, asked } = questionsOf();
   for (const address of ["/a", "/b", "/c"]) questions.follow(address, () => undefined);
   await expect.poll(() => asked).toEqual(["/a", "/b", "/c"]);
 });
 
-test("AM-18 a question is not asked again when its last follower leaves at being told", async () => {
+test("a question is not asked again when its last follower leaves at being told", async () => {
   const { questions, asked, answerAll } = questionsOf();
   const isTold = new Promise<void>((resolve) => {
     const follower = (): void => {

@@ -64,7 +64,7 @@ function heldOf({ news }: Page, id: number): Json {
     );
 }
 
-test("AM-17 a page is told an answer as REST gives it, and then only what changed", async () => {
+test("a page is told an answer as REST gives it, and then only what changed", async () => {
   let rows = 1;
   let ageMs = 1_000;
   const from = performance.now();
@@ -101,7 +101,7 @@ test("AM-17 a page is told an answer as REST gives it, and then only what change
   await expect.poll(() => JSON.stringify(page.news.at(-1)?.change)).toContain('"ageMs"');
 });
 
-test("AM-18 equal questions of several pages are asked once for all of them, and not when nobody follows", async () => {
+test("equal questions of several pages are asked once for all of them, and not when nobody follows", async () => {
   const server = await serveWeb();
   const cookie = await signedIn(server);
   const pages = await Promise.all([1, 2, 3, 4, 5].map(() => open(server, { cookie })));
@@ -134,7 +134,7 @@ test("AM-19 T39 T40 only a page of this server with a session opens a socket, wh
   expect(await page.closed).toBe(4_401);
 });
 
-test("AM-19 T45 sockets, questions and messages are bounded, and orders are no questions", async () => {
+test("AM-102 T45 sockets, questions and messages are bounded, and orders are no questions", async () => {
   const server = await serveWeb(undefined, { connectionsMax: 8 });
   const cookie = await signedIn(server);
   const follow = (id: number): object => ({ follow: id, address: "/spanner/status" });
@@ -174,7 +174,7 @@ function openRaw({ port }: WebServer, cookie: string, version = "13"): Promise<D
   });
 }
 
-test("AM-19 T45 bytes that are no frame end their own socket and no other", async () => {
+test("T45 bytes that are no frame end their own socket and no other", async () => {
   const server = await serveWeb();
   const cookie = await signedIn(server);
   const page = await open(server, { cookie });
@@ -198,7 +198,7 @@ test("AM-19 T45 bytes that are no frame end their own socket and no other", asyn
   await expect.poll(() => page.news.filter(({ of }) => of === 1)).toHaveLength(1);
 });
 
-test("AM-19 what a page says after its misuse is asked of nobody", async () => {
+test("what a page says after its misuse is asked of nobody", async () => {
   const server = await serveWeb();
   const page = await open(server, { cookie: await signedIn(server) });
   page.send("{");
@@ -207,7 +207,7 @@ test("AM-19 what a page says after its misuse is asked of nobody", async () => {
   expect(server.orders).toEqual([]);
 });
 
-test("AM-19 AM-22 open pages at an address of their own leave connections for others to load", async () => {
+test("open pages at an address of their own leave connections for others to load", async () => {
   const place = { at: "apart", files: webFiles } as const;
   const server = await serveWeb(undefined, { connectionsMax: 16, web: { place } });
   const port = await server.openPages();
@@ -218,14 +218,14 @@ test("AM-19 AM-22 open pages at an address of their own leave connections for ot
   expect((await apart.ask("GET", "/")).status).toBe(200);
 });
 
-test("AM-10 AM-19 a server that closes tells its pages", async () => {
+test("a server that closes tells its pages", async () => {
   const server = await serveWeb();
   const page = await open(server, { cookie: await signedIn(server) });
   await server.close();
   expect(await page.closed).toBe(1_001);
 });
 
-test("AM-20 a page that takes nothing for a while is brought up to date in one step", async () => {
+test("a page that takes nothing for a while is brought up to date in one step", async () => {
   let rows = 0;
   const phaseWhy = "more than a connection holds ".repeat(500_000);
   const server = await serveWeb(() => ({ type: "status", status: { ...statusReport(), rows: ++rows, phaseWhy } }));
@@ -242,7 +242,7 @@ test("AM-20 a page that takes nothing for a while is brought up to date in one s
   expect(status.rows).toBeGreaterThan(3);
 });
 
-test("AM-20 a page is told nothing of a change that was undone before its turn came", async () => {
+test("a page is told nothing of a change that was undone before its turn came", async () => {
   // The long text makes it rest for three seconds.
   const long = "x".repeat(3 * liveLimits.bytesPerS);
   const whys = ["first", long, "undone", long, long, long];
@@ -256,7 +256,7 @@ test("AM-20 a page is told nothing of a change that was undone before its turn c
   expect(heldOf(page, 1)).toMatchObject({ status: { phaseWhy: "last" } });
 });
 
-test("AC-2 AC-5 JO-3 T44 a page is not told the answer of another role; its socket ends with its token", async () => {
+test("AC-2 AC-5 T44 a page is not told the answer of another role; its socket ends with its token", async () => {
   const server = await serveWeb();
   const cookie = await signedIn(server, tokenFor(server, "viewer"));
   const owner = await open(server, { cookie: await signedIn(server) });

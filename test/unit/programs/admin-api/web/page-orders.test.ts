@@ -65,7 +65,7 @@ test("OR-1 each role gives the orders of pages that it allows, and a session no 
   }
 });
 
-test("OR-2 an order without a preview, with another input, or after a long time is refused", async () => {
+test("an order without a preview, with another input, or after a long time is refused", async () => {
   const { world, signIn, post } = await browser();
   expect(await post(push)).toBe("PLAN_UNKNOWN");
   await post(push, dry);

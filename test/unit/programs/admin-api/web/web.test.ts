@@ -26,7 +26,7 @@ test("AM-14 T39 a session reads, founds nothing, and its cookie alone opens noth
   expect((await ask("GET", "/api/v1/spanner/status", { ...own, cookie })).status).toBe(401);
 });
 
-test("AM-14 a browser is signed in at two servers behind one address, and out of one alone", async () => {
+test("a browser is signed in at two servers behind one address, and out of one alone", async () => {
   const servers = [await serveWeb(), await serveWeb(undefined, { web: { sessions: new WebSessions("be57") } })];
   const jar = new Map<string, string>();
   const visit = async (at: number, method: string, body?: object): Promise<number> => {
@@ -41,7 +41,7 @@ test("AM-14 a browser is signed in at two servers behind one address, and out of
   expect([await visit(0, "GET"), await visit(1, "GET")]).toEqual([200, 401]);
 });
 
-test("AM-14 a link signs one browser in, and an admin sees and ends what it began", async () => {
+test("AM-101 a link signs one browser in, and an admin sees and ends what it began", async () => {
   const { ask } = await serveWeb();
   const authorization = `Bearer ${token}`;
   const link = JSON.parse((await ask("POST", "/api/v1/web/links", { authorization }, {})).body) as { url: string };
@@ -89,7 +89,7 @@ test("AM-16 T42 pages and their files are served by exact names, compressed, und
   }
 });
 
-test("AM-14 T49 sessions and codes end by their time, and the one used longest ago gives way", () => {
+test("AM-101 T49 sessions and codes end by their time, and the one used longest ago gives way", () => {
   let nowMs = 0;
   const sessions = new WebSessions("ea57", () => nowMs);
   const by = accessTokens(token).local(null);
@@ -125,7 +125,7 @@ test("AM-12 T49 guesses at the sign-in page wait ever longer, by token and by co
   expect(answered).toBeLessThan(guesses);
 });
 
-test("AM-22 pages at an address of their own have the questions of the API there, for sessions alone", async () => {
+test("pages at an address of their own have the questions of the API there, for sessions alone", async () => {
   let port = 0;
   const place = { at: "apart", files: webFiles } as const;
   const server = await serveWeb(undefined, { web: { place, url: () => `https://localhost:${port}` } });
@@ -149,7 +149,7 @@ test("AM-22 pages at an address of their own have the questions of the API there
   expect((await server.ask("GET", "/api/v1/spanner/status", { ...own, cookie })).status).toBe(401);
 });
 
-test("AM-22 pages that are off are nowhere, and a link to them is refused with the setting", async () => {
+test("pages that are off are nowhere, and a link to them is refused with the setting", async () => {
   const { ask } = await serveWeb(undefined, { web: { place: { at: "off", why: pagesOff } } });
   expect(await ask("GET", "/envoys")).toMatchObject({
     status: 404,

@@ -37,11 +37,11 @@ test.each([
   ["id: no, do: drain, on: b1, bolt: b2, to: b3"],
   [`do: pin, on: b3, hostname: ${web}, to: b3`, "do: rebalance, on: b2"],
   [`do: rename, on: b2, envoys: ${web}, to: web.b3.example.com`],
-])("KE-8 KE-9 nobody leaves by %s", (...steps) => {
+])("KE-8 nobody leaves by %s", (...steps) => {
   expect(ownersAfter(...steps)).toEqual(["b2"]);
 });
 
-test.each(["do: drain, on: b1, bolt: b2", "do: remove, on: b3, bolt: b2"])("KE-9 all go to b1 by %s", (step) => {
+test.each(["do: drain, on: b1, bolt: b2", "do: remove, on: b3, bolt: b2"])("KE-8 all go to b1 by %s", (step) => {
   expect(ownersAfter(step)).toEqual(["b1"]);
 });
 

@@ -64,7 +64,7 @@ function runsOf({ disk }: BenchBolt, name: string): readonly StoredRun[] {
   return page.type === "runs" ? page.runs : [];
 }
 
-test("CV-11 an agent is told its catalog when it holds another, and nothing more once it has it", () => {
+test("an agent is told its catalog when it holds another, and nothing more once it has it", () => {
   const { bolt } = served("web1", "db1");
   expect(checkIn(bolt, "web1", { fingerprint: "ab".repeat(16) })).toMatchObject({ type: "same" });
   const catalog = required(publish(bolt, "one").catalogFor(hostOf("web1")), "no line is for it");
@@ -105,7 +105,7 @@ test("CV-4 a run is on disk with the envoy's health before it is acknowledged", 
   expect(bolt.disk.saved().health).toMatchObject([{ health: { status: "degraded", lastNumber: 1 } }]);
 });
 
-test("CV-4 T30 a run told again is acknowledged and taken once, and an older number is told the newest", () => {
+test("CV-101 T30 a run told again is acknowledged and taken once, and an older number is told the newest", () => {
   const { bolt } = served("web1");
   for (const run of [runOf(4), runOf(5, changing), runOf(5, changing)]) {
     expect(report(bolt, "web1", run)).toEqual({ type: "noted", last: run.number });
@@ -119,7 +119,7 @@ test("CV-4 T30 a run told again is acknowledged and taken once, and an older num
   expect(runsOf(bolt, "web1")[0]?.run.startedMs).toBe(9_000_000);
 });
 
-test("CV-4 T30 while a run is on its way to disk the same agent is told to come back", () => {
+test("CV-101 T30 while a run is on its way to disk the same agent is told to come back", () => {
   const { bolt } = served("web1", "web2");
   const first = reporting(bolt, "web1", runOf(1));
   expect(reporting(bolt, "web1", runOf(1))).toMatchObject([{ type: "wait", refusal: { code: "BUSY" } }]);
@@ -127,7 +127,7 @@ test("CV-4 T30 while a run is on its way to disk the same agent is told to come 
   expect(first).toEqual([{ type: "noted", last: 1 }]);
 });
 
-test("CV-4 PL-3 a run is refused unless the agent presents exactly its placement, and nothing is written", () => {
+test("PL-3 a run is refused unless the agent presents exactly its placement, and nothing is written", () => {
   const { bolt } = served("web1");
   const other = handedTo(firstPlacement(bolt.id), bolt.id);
   const misplaced = bolt.askAsAgent(envoyOf("web1"), reportOf(bolt, "web1", runOf(1), other));
@@ -148,7 +148,7 @@ test("CV-4 T52 a run that the disk does not take is not acknowledged", () => {
   expect(bolt.machine.counters()).toMatchObject({ noData: 1, converged: 0 });
 });
 
-test("CV-12 who does not know the run told last asks for it", () => {
+test("who does not know the run told last asks for it", () => {
   const { bolt } = served("web1");
   report(bolt, "web1", runOf(3));
   expect(checkIn(bolt, "web1", { reported: 3 })).toMatchObject({ type: "same", wantsRun: false });
@@ -160,7 +160,7 @@ test("CV-12 who does not know the run told last asks for it", () => {
   expect(checkIn(bolt, "web1", { reported: 3 })).toMatchObject({ wantsRun: false });
 });
 
-test("CV-10 counters count those that are served, by what is known of each", () => {
+test("counters count those that are served, by what is known of each", () => {
   const { bolt } = served("web1", "web2", "web3", "web4");
   const { machine } = bolt;
   const error = { ...changing, error: "no space" };

@@ -29,7 +29,7 @@ const fleetOf = (verdict: Verdict): string[] =>
     ({ hostname, boltName }) => `${hostname.replace(".example.com", "")} at ${boltName}`,
   );
 
-test("HN-1 a machine is renamed at its bolt, to another one and back, and its tokens stay spent", () => {
+test("a machine is renamed at its bolt, to another one and back, and its tokens stay spent", () => {
   const verdict = played(rename(30, "web.b1", "db.b1"), rename(40, "db.b1", "db.b2"), rename(50, "db.b2", "web.b1"));
   expect(fleetOf(verdict)).toEqual(["web.b1 at b1"]);
   const { id, enrollment } = required(verdict.run.world.envoys[0], "nobody enrolled");
@@ -39,7 +39,7 @@ test("HN-1 a machine is renamed at its bolt, to another one and back, and its to
   expect(decodeEnvoy(encodeEnvoy(entry))).toHaveProperty("record.earlierTokens.length", 2);
 });
 
-test("HN-2 a name that is taken, nobody's or not the token's changes nothing", () => {
+test("EN-4 a name that is taken, nobody's or not the token's changes nothing", () => {
   const others = [enroll(10, "db.b1"), enroll(10, "db.b2")];
   const pin = "at: 20s, do: pin, on: b1, hostname: db.b2.example.com, to: b3";
   const tries = [
@@ -66,7 +66,7 @@ test("HN-3 while the owner of the new name is away the machine keeps the old one
   expect(fleetOf(verdict)).toEqual(["web.b1 at b1"]);
 });
 
-test("HN-4 the old name is free at a bolt that had handed the envoy over, and was down at the rename", () => {
+test("the old name is free at a bolt that had handed the envoy over, and was down at the rename", () => {
   const verdict = played(
     "at: 20s, do: reassign, on: b1, envoy: web.b1.example.com, from: b1, to: b2",
     "at: 35s, fault: crash, bolt: b1, until: 60s",

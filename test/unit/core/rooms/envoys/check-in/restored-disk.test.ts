@@ -53,7 +53,7 @@ test("PL-21 a bolt that was put back asks who has gone, though no peer has its f
   expect(asked).toContain("reconcile-envoys");
 });
 
-test("PL-32 two intervals after its start a bolt asks once about the envoys that have stayed away", () => {
+test("PL-18 two intervals after its start a bolt asks once about the envoys that have stayed away", () => {
   const { bench, east, west } = runningBolts(["east", "west"], { checkinUs: ofMs(10_000) });
   const asked: unknown[] = [];
   bench.responders.set(west.id, (call) => {

@@ -50,7 +50,7 @@ function admit(bolt: BenchBolt, envoy: string, dryRun = false): string {
   return answer.type === "refused" ? answer.refusal.code : answer.type;
 }
 
-test("KE-16 a bolt that left is believed, with a note, until it is removed", () => {
+test("a bolt that left is believed, with a note, until it is removed", () => {
   const { north } = spanner("left");
   expect([ask(north, "web"), ask(north, "late"), ask(north, "thief", "db")]).toEqual([
     "placed",
@@ -64,7 +64,7 @@ test("KE-16 a bolt that left is believed, with a note, until it is removed", () 
   expect(ask(north, "thief")).toBe("ENVOY_UNCONFIRMED");
 });
 
-test("KE-4 KE-5 T11 only its last fleet is taken over, also after a restart", () => {
+test("KE-4 EN-4 T11 only its last fleet is taken over, also after a restart", () => {
   const { north, east } = spanner();
   north.restart();
   for (const owner of [atWest.owner, north.id]) {
@@ -80,7 +80,7 @@ test("KE-4 KE-5 T11 only its last fleet is taken over, also after a restart", ()
   expect(ask(north, "web")).toBe("placed");
 });
 
-test("KE-6 an operator sees who waits and admits one key, at any bolt", () => {
+test("an operator sees who waits and admits one key, at any bolt", () => {
   const { north, east } = spanner();
   for (const key of ["late", "thief"]) ask(north, key, "late");
   expect([north.status().unconfirmed?.length, east.status().unconfirmed]).toEqual([2, undefined]);
@@ -98,7 +98,7 @@ test("KE-6 an operator sees who waits and admits one key, at any bolt", () => {
   expect(north.machine.image().rooms.envoys.unconfirmed.size).toBe(1_000);
 });
 
-test("KE-7 one that was taken out does not come back by the last fleet, at any bolt", () => {
+test("PL-19 one that was taken out does not come back by the last fleet, at any bolt", () => {
   const { bench, north, east } = spanner();
   ask(north, "web");
   const order = { type: "take-out", envoy: hostOf("web"), kind: "remove", dryRun: false } as const;
@@ -108,7 +108,7 @@ test("KE-7 one that was taken out does not come back by the last fleet, at any b
   for (const bolt of [north, east]) expect(ask(bolt, "web", "web", { ...atWest, fence: 9 })).toBe("ENVOY_UNCONFIRMED");
 });
 
-test("KE-6 a machine that came in its bolt's last moments is served once it is admitted", () => {
+test("a machine that came in its bolt's last moments is served once it is admitted", () => {
   const lines = [
     "name: late",
     "settle: 60s",

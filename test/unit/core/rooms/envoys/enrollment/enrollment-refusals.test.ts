@@ -51,7 +51,7 @@ test("EN-5 what passes by itself is waited for, what does not ends the enrollmen
   expect(toldAfter(held)).toEqual([{ type: "refused", refusal: held }]);
 });
 
-test("EN-5 EN-8 a token of a bolt that nobody has heard of is waited for, one of another spanner is refused", () => {
+test("EN-5 a token of a bolt that nobody has heard of is waited for, one of another spanner is refused", () => {
   const { bench, bolt } = besideWest();
   const told = (genesis: RowId): readonly AgentReply[] =>
     enroll(bolt, "north-1", enrollmentTokenOf(bench, { genesis, issuer: keyOf("young") }), true);
@@ -59,7 +59,7 @@ test("EN-5 EN-8 a token of a bolt that nobody has heard of is waited for, one of
   expect(told("0".repeat(64) as RowId)).toMatchObject([{ type: "refused", refusal: { code: "VOUCHER_REFUSED" } }]);
 });
 
-test("EN-8 T5 agents that want in leave half of the questions to all bolts to operators", () => {
+test("T5 agents that want in leave half of the questions to all bolts to operators", () => {
   const { bench, bolt } = besideWest();
   const token = enrollmentTokenOf(bench);
   const agents = Array.from({ length: 100 }, (_, at) => enroll(bolt, `north-${at}`, token, true));

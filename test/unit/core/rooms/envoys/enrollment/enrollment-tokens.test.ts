@@ -84,7 +84,7 @@ test("EN-7 T24 T28 of revoked tokens that have expired a bolt remembers the newe
   expect(revoked.filter(({ expiresMs }) => expiresMs === Infinity)).toHaveLength(29);
 });
 
-test("EN-7 what nobody made is unknown, and a maker that is away is named", () => {
+test("what nobody made is unknown, and a maker that is away is named", () => {
   const verdict = three();
   expect(codeOf(askSim(verdict, "b1", { type: "token-revoke", token: "zz", terms: null, dryRun: false }))).toBe(
     "VOUCHER_UNKNOWN",
@@ -135,7 +135,7 @@ test("EN-7 with its text a token is revoked while its maker is away, and stays s
   expect(comes("web4.b1.example.com")).toBe(false);
 });
 
-test("EN-7 a bolt has so many open tokens and no more", () => {
+test("a bolt has so many open tokens and no more", () => {
   const verdict = three();
   const make = (): string =>
     codeOf(askSim(verdict, "b3", { type: "token-create", pattern: "a", count: 1, ttlMs: 600_000, dryRun: false }));
@@ -154,7 +154,7 @@ test("EN-7 a token counts as revoked once that is on disk, however often it is o
   expect(told.map(({ answer }) => answer?.type)).toEqual(["token-revoked", "token-revoked"]);
 });
 
-test("LI-18 EN-7 who enrolled and never came is named at any bolt, holds a seat, and uses its token", () => {
+test("who enrolled and never came is named at any bolt, holds a seat, and uses its token", () => {
   const verdict = three();
   const { run } = verdict;
   const [first] = run.world.envoys;
@@ -184,7 +184,7 @@ test("LI-18 EN-7 who enrolled and never came is named at any bolt, holds a seat,
   expect([expectedAt("b1"), seatsAt("b1")]).toMatchObject([{ envoys: [] }, { licence: { expected: 0 } }]);
 });
 
-test("LI-18 as many of a bolt as one answer holds are named, and only beyond that there are said to be more", () => {
+test("as many of a bolt as one answer holds are named, and only beyond that there are said to be more", () => {
   const told = (count: number): unknown => {
     const bolt = new Bench("north").bolt("north");
     bolt.crash();

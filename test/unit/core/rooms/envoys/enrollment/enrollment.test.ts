@@ -20,13 +20,13 @@ function served(verdict: Verdict): number {
   return envoys.filter((envoy) => servingBolts(envoy, processes).length === 1).length;
 }
 
-test("EN-1 PL-3 agents that ask any bolt are served by the owner of their hostname", () => {
+test("PL-3 agents that ask any bolt are served by the owner of their hostname", () => {
   const verdict = playLines([...three, enroll("30s", "b1", "web{n}.b3.example.com", ", envoys: 30"), "settle: 60s"]);
   expect(verdict.violations).toEqual([]);
   expect(verdict.run.bolt("b3").bolt()?.ledger.held()).toBe(30);
 });
 
-test("EN-1 WI-15 in bytes with real signatures it is the same", () => {
+test("WI-5 in bytes with real signatures it is the same", () => {
   const story = [...three, enroll("30s", "b1", "web{n}.b3.example.com", ", envoys: 5"), "settle: 60s"];
   const verdict = playLines(story, { inBytes: true, realCrypto: true });
   expect(verdict.violations).toEqual([]);
@@ -98,7 +98,7 @@ test("EN-5 T35 an owner that is down: nothing is half enrolled, and the agent ge
   expect(verdict.violations).toEqual([]);
 });
 
-test("EN-6 T31 hostile and ownerless hostnames never get in", () => {
+test("T31 hostile and ownerless hostnames never get in", () => {
   for (const hostname of [
     "web..b1.example.com",
     "-web.b1.example.com",
@@ -125,7 +125,7 @@ test("EN-2 a token lets in as many as it says and not one more", () => {
   expect(b1.bolt()?.ledger.held()).toBe(3);
 });
 
-test("GS-1 a bolt speaks no oftener for agents that arrive one after the other", () => {
+test("a bolt speaks no oftener for agents that arrive one after the other", () => {
   const seldom = three.map((line) => line.replace("tier1: 5s", "tier1: 30s"));
   const arrivals = Array.from({ length: 100 }, (_, at) => enroll(`${120 + at}s`, "b1", `web${at}.b1.example.com`));
   const { run } = playLines([...seldom, ...arrivals, "settle: 80s"]);

@@ -3,14 +3,14 @@ import { expect, test } from "vitest";
 import { boltAfterHandOvers } from "../../../../../support/bench-agents.ts";
 import { envoyOf } from "../../../../../support/toy-signatures.ts";
 
-test("PL-14 machines that never come keep no other from being seen at their target", () => {
+test("machines that never come keep no other from being seen at their target", () => {
   const there = new Set(Array.from({ length: 450 }, (_, at) => envoyOf(`web${450 + at}`)));
   const { bench, bolt } = boltAfterHandOvers(900, ["west"], (envoy) => there.has(envoy));
   bench.run(40 * 30_000);
   expect(bolt.machine.ledger.underway()).toBe(450);
 });
 
-test("PL-14 DR-3 thousands that have arrived are seen at once, and few questions an interval are asked then", () => {
+test("thousands that have arrived are seen at once, and few questions an interval are asked then", () => {
   const { bench, bolt } = boltAfterHandOvers(4_000, ["west"]);
   bench.run(30_000);
   expect([bolt.machine.ledger.underway(), bolt.count("arrived")]).toEqual([0, 10]);

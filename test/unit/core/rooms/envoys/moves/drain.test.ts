@@ -40,7 +40,7 @@ function report(verdict: Verdict, on = "b3"): MoveReport {
   return answer.report;
 }
 
-test("DR-1 DR-2 DR-3 everyone is handed over, spread over the others, and the drain ends when all have arrived", () => {
+test("everyone is handed over, spread over the others, and the drain ends when all have arrived", () => {
   const verdict = playLines([...four, drain(), "settle: 120s"]);
   expect(verdict.violations).toEqual([]);
   expect(served(verdict, "b1")).toBe(0);
@@ -55,7 +55,7 @@ test("DR-1 DR-2 DR-3 everyone is handed over, spread over the others, and the dr
   expect(seen?.marks).toContain("draining");
 });
 
-test("DR-2 to one bolt when the order says so, and the plan says it before", () => {
+test("to one bolt when the order says so, and the plan says it before", () => {
   const verdict = playLines([...four, "settle: 30s"]);
   const { world } = verdict.run;
   const b3 = verdict.run.bolt("b3");
@@ -72,7 +72,7 @@ test("DR-2 to one bolt when the order says so, and the plan says it before", () 
   expect(served(carried, "b3")).toBe(60);
 });
 
-test("DR-2 envoys whose hostname another active bolt claims go there", () => {
+test("envoys whose hostname another active bolt claims go there", () => {
   const joins = "  - {at: 50s, do: admit, bolts: [b4], by: b2}";
   const claim = "  - {at: 45s, do: claim, bolt: b1, patterns: ['db*.b1.example.com']}";
   const verdict = playLines([...four, claim, joins, drain(), "settle: 120s"]);
@@ -81,7 +81,7 @@ test("DR-2 envoys whose hostname another active bolt claims go there", () => {
   expect(served(verdict, "b1")).toBe(0);
 });
 
-test("DR-1 DR-3 wherever the drained bolt dies, its drain goes on and nobody is lost", () => {
+test("DR-1 wherever the drained bolt dies, its drain goes on and nobody is lost", () => {
   for (let number = 0; number < 60; number += 3) {
     const death = `  - {at: 60s, fault: crash-at-effect, bolt: b1, number: ${number}, until: 70s}`;
     const verdict = playLines([...four, death, drain(", rate: 10"), "settle: 120s"]);
@@ -121,7 +121,7 @@ test("DR-3 machines that one bolt refuses hold up no others, and where nobody cl
   );
 });
 
-test("DR-3 who was handed over and does not come is named, and the drain is not done", () => {
+test("who was handed over and does not come is named, and the drain is not done", () => {
   const hostname = "web1.b1.example.com";
   const dead = `  - {at: 59s, fault: agent-crash, envoys: ${hostname}}`;
   const verdict = playLines([...four, dead, drain(), "settle: 60s"]);
@@ -129,7 +129,7 @@ test("DR-3 who was handed over and does not come is named, and the drain is not 
   expect(report(verdict)).toMatchObject({ state: "draining", left: 0, underway: 1, stragglers });
 });
 
-test("DR-4 a draining bolt takes no offers and no new hostnames", () => {
+test("a draining bolt takes no offers and no new hostnames", () => {
   const request = "  - {at: 90s, do: reassign, on: b2, envoy: db1.b2.example.com, from: b2, to: b1, id: back}";
   const own = '  - {at: 40s, do: enrol, on: b2, envoys: 1, hostname: "db{n}.b2.example.com"}';
   const late = '  - {at: 95s, do: enrol, on: b2, envoys: 1, hostname: "late{n}.b1.example.com"}';
@@ -138,7 +138,7 @@ test("DR-4 a draining bolt takes no offers and no new hostnames", () => {
   expect(verdict.run.envoys.get("late1.b1.example.com")?.saved).toBeNull();
 });
 
-test("DR-5 DR-7 paused and resumed at another bolt, at the rate ordered, and activated again", () => {
+test("paused and resumed at another bolt, at the rate ordered, and activated again", () => {
   const pause = "  - {at: 65s, do: drain-order, on: b3, bolt: b1, order: pause}";
   const paused = playLines([...four, drain(", rate: 2"), pause, "settle: 60s"]);
   expect(paused.violations).toEqual([]);
@@ -185,7 +185,7 @@ test("DR-6 T37 drains that lead nowhere are refused, and nothing changes", () =>
   expect(report(verdict, "b1")).toMatchObject({ state: "active", left: 60 });
 });
 
-test("DR-1 T52 how a drain stands is told though the disk takes no writes; nothing else is ordered then", () => {
+test("T52 how a drain stands is told though the disk takes no writes; nothing else is ordered then", () => {
   const bolt = new Bench("north").bolt("north");
   bolt.breakDisk("read-only");
   checkIn(bolt, "web");
@@ -197,7 +197,7 @@ test("DR-1 T52 how a drain stands is told though the disk takes no writes; nothi
   expect(answerTo("pause")).toMatchObject({ type: "refused", refusal: { code: "STORAGE_READONLY" } });
 });
 
-test("DR-8 a report on very many envoys is made in pieces, and agents are answered in between", () => {
+test("a report on very many envoys is made in pieces, and agents are answered in between", () => {
   const bench = new Bench("north", "west");
   const [north] = bench.boot(["north", "west"]) as [BenchBolt];
   bench.link();
@@ -221,7 +221,7 @@ test("DR-8 a report on very many envoys is made in pieces, and agents are answer
   }
 });
 
-test("DR-8 DR-2 a plan made in pieces counts everyone once", () => {
+test("a plan made in pieces counts everyone once", () => {
   const many = [
     ...four.slice(0, 5),
     '  - {at: 30s, do: enrol, on: b2, envoys: 1100, hostname: "web{n}.b1.example.com"}',

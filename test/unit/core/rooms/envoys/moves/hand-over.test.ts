@@ -25,7 +25,7 @@ function ownerOf(verdict: Verdict, hostname: string): string[] {
   return envoy === undefined ? [] : servingBolts(envoy, verdict.run.world.processes).map(({ name }) => name);
 }
 
-test("PL-11 PL-14 an envoy is handed over, its agent follows, and the source learns that it arrived", () => {
+test("PL-11 an envoy is handed over, its agent follows, and the source learns that it arrived", () => {
   const verdict = playLines([...three, request, "settle: 60s"]);
   expect(verdict.violations).toEqual([]);
   expect(verdict.run.answers.get("moved")).toBe("reassigned");
@@ -36,14 +36,14 @@ test("PL-11 PL-14 an envoy is handed over, its agent follows, and the source lea
   expect(left?.record.state).toMatchObject({ type: "moved", agent: "arrived" });
 });
 
-test("PL-25 an agent with an open stream is at its next bolt within seconds, however seldom it checks in", () => {
+test("an agent with an open stream is at its next bolt within seconds, however seldom it checks in", () => {
   const seldom = three.map((line) => line.replace("checkin: 5s", "checkin: 1h"));
   const verdict = playLines([...seldom, request, "settle: 5s"]);
   expect(verdict.violations).toEqual([]);
   expect(ownerOf(verdict, "web1.b1.example.com")).toEqual(["b3"]);
 });
 
-test("CV-13 PL-25 a push that waits when its envoy is handed over goes with the word where to go", () => {
+test("CV-13 a push that waits when its envoy is handed over goes with the word where to go", () => {
   const hostname = "web1.b1.example.com";
   const down = [
     `  - {at: 55s, fault: agent-crash, envoys: ${hostname}}`,
@@ -58,7 +58,7 @@ test("CV-13 PL-25 a push that waits when its envoy is handed over goes with the 
   expect(waiting(down.slice(0, 1))).toMatchObject({ type: "moved", agent: "underway" });
 });
 
-test("LI-18 PL-25 who was handed over and is down is among the expected; who came is not", () => {
+test("who was handed over and is down is among the expected; who came is not", () => {
   const expectedAfter = (...faults: string[]): AdminAnswer =>
     askSim(playLines([...three, ...faults, request, "settle: 20s"]), "b2", { type: "expected" });
   const hostname = "web1.b1.example.com";
@@ -68,7 +68,7 @@ test("LI-18 PL-25 who was handed over and is down is among the expected; who cam
   expect(expectedAfter()).toMatchObject({ envoys: [] });
 });
 
-test("LI-18 PL-10 who was promised a place by two bolts and took one is expected by nobody", () => {
+test("PL-10 who was promised a place by two bolts and took one is expected by nobody", () => {
   const hostname = "web1.b3.example.com";
   const verdict = playLines([
     ...three,
@@ -146,7 +146,7 @@ test("PL-6 a target that was put back to before the offer takes its envoy by the
   expect(ownerOf(verdict, "web1.b1.example.com")).toEqual(["b3"]);
 });
 
-test("PL-12 PL-13 T36 two operators at once: one of the orders is carried out, the other changes nothing", () => {
+test("PL-13 T36 two operators at once: one of the orders is carried out, the other changes nothing", () => {
   const other = "  - {at: 60s, do: reassign, on: b3, envoy: web1.b1.example.com, from: b1, to: b2, id: other}";
   const verdict = playLines([...three, request, other, "settle: 60s"]);
   expect(verdict.violations).toEqual([]);

@@ -46,7 +46,7 @@ function totals(verdict: Verdict): unknown[] {
   return answers.map((answer) => ("total" in answer ? answer.total : answer));
 }
 
-test("QU-13 PL-30 a machine that is off is moving in every list, once, for as long as it takes", () => {
+test("QU-13 a machine that is off is moving in every list, once, for as long as it takes", () => {
   const verdict = site(off);
   reassign(verdict, "b1", "b2");
   for (const seconds of [0, 20, 20, 1_200]) {
@@ -62,7 +62,7 @@ test("QU-13 PL-30 a machine that is off is moving in every list, once, for as lo
   expectListed(verdict, all, "b2");
 });
 
-test("QU-13 PL-30 an arrival is known everywhere within a second, and never unknown afterwards", () => {
+test("QU-13 an arrival is known everywhere within a second, and never unknown afterwards", () => {
   const verdict = site();
   reassign(verdict, "b1", "b2");
   advance(verdict, 1);
@@ -80,7 +80,7 @@ test("QU-13 PL-30 an arrival is known everywhere within a second, and never unkn
   }
 });
 
-test("QU-13 PL-30 a move outlives its source and a restart of all others", () => {
+test("QU-13 a move outlives its source and a restart of all others", () => {
   const verdict = site(off);
   reassign(verdict, "b1", "b2");
   for (const name of all) verdict.run.bolt(name).crash(false);
@@ -89,7 +89,7 @@ test("QU-13 PL-30 a move outlives its source and a restart of all others", () =>
   expectListed(verdict, ["b2", "b3"], "b1 to b2");
 });
 
-test("QU-13 PL-29 PL-13 a moving envoy is reassigned at its target, and is in no list once it is taken out", () => {
+test("QU-13 a moving envoy is reassigned at its target, and is in no list once it is taken out", () => {
   const verdict = site(off);
   reassign(verdict, "b1", "b2");
   expect(reassign(verdict, "b1", "b3")).toMatchObject({
@@ -103,7 +103,7 @@ test("QU-13 PL-29 PL-13 a moving envoy is reassigned at its target, and is in no
   expect(totals(verdict)).toEqual([1, 1, 1]);
 });
 
-test("PL-27 an offer whose answer came too late moves nobody while its source is there", () => {
+test("an offer whose answer came too late moves nobody while its source is there", () => {
   const verdict = site(
     "  - {at: 100s, fault: delay, by: 6s..6s, from: b2, to: b1, until: 102s}",
     `  - {at: 100s, do: reassign, on: b1, envoy: ${hostname}, from: b1, to: b2, id: late}`,
@@ -116,7 +116,7 @@ test("PL-27 an offer whose answer came too late moves nobody while its source is
   expect(reassign(verdict, "b2", "b3")).toMatchObject({ refusal: { code: "PLACEMENT_CHANGED" } });
 });
 
-test("PL-28 DR-10 a drain hands a moving envoy on, and a third bolt sends its agent to a target it never knew", () => {
+test("a drain hands a moving envoy on, and a third bolt sends its agent to a target it never knew", () => {
   const verdict = site(
     off,
     "  - {at: 110s, do: admit, bolts: [new], by: b1}",

@@ -43,7 +43,7 @@ function ask(verdict: Verdict, on: string, request: AdminRequest): AdminAnswer {
 const status = { type: "rebalance", request: { type: "rebalance-status" } } as const;
 const dry = { type: "rebalance", request: { type: "rebalance", perS: 5, dryRun: true } } as const;
 
-test("RE-1 RE-2 after a drain is ended everyone stays, is listed as misplaced, and a rebalance brings all home", () => {
+test("after a drain is ended everyone stays, is listed as misplaced, and a rebalance brings all home", () => {
   const before = playLines([...away, "settle: 30s"]);
   expect(servedBy(before, "b1")).toBe(0);
   const planned = ask(before, "b3", dry);
@@ -65,7 +65,7 @@ test("RE-1 RE-2 after a drain is ended everyone stays, is listed as misplaced, a
   }
 });
 
-test("RE-2 DR-1 wherever a bolt dies in the middle, the rebalance is ended all the same", () => {
+test("DR-1 wherever a bolt dies in the middle, the rebalance is ended all the same", () => {
   for (let number = 0; number < 30; number += 3) {
     const death = `  - {at: 100s, fault: crash-at-effect, bolt: b2, number: ${number}, until: 115s}`;
     const verdict = playLines([...away, death, home, "settle: 120s"]);
@@ -75,7 +75,7 @@ test("RE-2 DR-1 wherever a bolt dies in the middle, the rebalance is ended all t
   }
 });
 
-test("RE-1 whom an operator reassigned stays, until a pin says otherwise", () => {
+test("whom an operator reassigned stays, until a pin says otherwise", () => {
   const request = "  - {at: 50s, do: reassign, on: b2, envoy: web1.b1.example.com, from: b1, to: b3}";
   const go = "  - {at: 70s, do: rebalance, on: b2}";
   const kept = playLines([...three, request, go, "settle: 60s"]);
@@ -86,7 +86,7 @@ test("RE-1 whom an operator reassigned stays, until a pin says otherwise", () =>
   expect([servedBy(moved, "b3"), servedBy(moved, "b2"), servedBy(moved, "b1")]).toEqual([0, 1, 19]);
 });
 
-test("RE-2 RE-3 a bolt that is down is named, and who belongs there is served on and named until it is back", () => {
+test("DR-3 a bolt that is down is named, and who belongs there is served on and named until it is back", () => {
   const down = "  - {at: 90s, fault: crash, bolt: b1, until: 150s}";
   const verdict = playLines([...away, "settle: 20s"]);
   const { world } = verdict.run;
@@ -109,7 +109,7 @@ test("RE-2 RE-3 a bolt that is down is named, and who belongs there is served on
   expect(servedBy(healed, "b1")).toBe(20);
 });
 
-test("RE-4 a bolt that is drained has no part in a rebalance", () => {
+test("a bolt that is drained has no part in a rebalance", () => {
   const verdict = playLines([...three, "  - {at: 50s, do: drain, on: b2, bolt: b1, rate: 1}", "settle: 5s"]);
   const told = ask(verdict, "b2", dry);
   if (told.type !== "rebalance") throw new Error(JSON.stringify(told));
@@ -117,7 +117,7 @@ test("RE-4 a bolt that is drained has no part in a rebalance", () => {
   expect([drained?.name, drained?.missing]).toEqual(["b1", "DRAINING"]);
 });
 
-test("RE-5 WI-15 any bolt says where an envoy is, whoever has moved it, and names who did not answer", () => {
+test("any bolt says where an envoy is, whoever has moved it, and names who did not answer", () => {
   const request = "  - {at: 50s, do: reassign, on: b2, envoy: web1.b1.example.com, from: b1, to: b3}";
   const verdict = playLines([...three, request, "settle: 30s"], { inBytes: true });
   const b3 = verdict.run.bolt("b3").id;
@@ -135,13 +135,13 @@ test("RE-5 WI-15 any bolt says where an envoy is, whoever has moved it, and name
   });
 });
 
-test("RE-2 ordered again and again, faster than it begins hand-overs, a rebalance goes on all the same", () => {
+test("ordered again and again, faster than it begins hand-overs, a rebalance goes on all the same", () => {
   const again = Array.from({ length: 40 }, (_, at) => `  - {at: ${100_000 + at * 500}ms, do: rebalance, on: b3}`);
   const verdict = playLines([...away, ...again, "expect:", "  - {at: 119s, expect: {on: b1, serves: 20}}"]);
   expect(verdict.violations).toEqual([]);
 });
 
-test("RE-2 an order that comes while the one before ends is on disk once it was answered", () => {
+test("DR-1 an order that comes while the one before ends is on disk once it was answered", () => {
   const bench = new Bench("north");
   const bolt = bench.bolt("north");
   const onDisk = (): unknown => savedMoves(bolt.disk.saved().settings).rebalance;

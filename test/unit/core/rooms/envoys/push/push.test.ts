@@ -107,7 +107,7 @@ test("CV-13 reached or not, an agent is told at its next check-in, until it has 
   expect(pushedOnDisk(bolt)).toBe(0);
 });
 
-test("CV-13 CV-9 a push that goes to disk while a batch of last-seen times follows it is on disk all the same", () => {
+test("CV-13 a push that goes to disk while a batch of last-seen times follows it is on disk all the same", () => {
   const { bench, bolt } = served("web1", "web2");
   bench.run(599_999);
   bench.now = required(bolt.machine.served.batchAt(), "who was heard is to come to disk");
@@ -147,7 +147,7 @@ test("CV-13 T52 a push that the disk does not take is refused, and no agent is a
   expect(bolt.pushes).toEqual([]);
 });
 
-test("CV-14 many envoys go in pages, and after ten seconds the rest is left to check-ins", () => {
+test("many envoys go in pages, and after ten seconds the rest is left to check-ins", () => {
   const { bench, bolt } = served(...Array.from({ length: 1_200 }, (_, at) => `web${at}`));
   const told = bolt.ask(all);
   for (const acknowledge of [[], ["web700"]]) {
@@ -163,7 +163,7 @@ test("CV-14 many envoys go in pages, and after ten seconds the rest is left to c
   expect(pushedOnDisk(bolt)).toBe(1_200);
 });
 
-test("CV-14 a bolt restored from its image goes on with a push", () => {
+test("BO-6 a bolt restored from its image goes on with a push", () => {
   const { bench, bolt } = served(...Array.from({ length: 700 }, (_, at) => `web${at}`));
   const asked = { from: { type: "admin", user: "test" }, request: { admin: all }, timeout: ofMs(30_000) } as const;
   const effects = [...bolt.machine.step({ type: "request", call: 5_000, ...asked }, bench.now)];
@@ -182,7 +182,7 @@ test("CV-14 a bolt restored from its image goes on with a push", () => {
   expect(effects.at(-1)).toMatchObject({ type: "respond", call: 5_000, answer: { report: { counts } } });
 });
 
-test("CV-15 envoys are chosen by name or pattern, and names that nobody knows are named", () => {
+test("envoys are chosen by name or pattern, and names that nobody knows are named", () => {
   const { bench, bolt } = served("web1", "web2", "db1");
   const named = bolt.ask(orderOf({ type: "names", names: [hostOf("web1"), envoyOf("db1"), "nobody.example.com"] }));
   endTries(bench, bolt, "web1", "db1");
@@ -198,7 +198,7 @@ test("CV-15 envoys are chosen by name or pattern, and names that nobody knows ar
   expect(empty).toMatchObject({ type: "refused", refusal: { code: "COUNT_INVALID" } });
 });
 
-test("CV-15 a dry run counts who is meant, and changes nothing", () => {
+test("a dry run counts who is meant, and changes nothing", () => {
   const { bolt } = served("web1", "web2");
   const { report, dryRun } = toldOf(bolt.execute(orderOf({ type: "pattern", pattern: "web1.*" }, true)));
   expect([pushedOnDisk(bolt), bolt.pushes]).toEqual([0, []]);
@@ -207,7 +207,7 @@ test("CV-15 a dry run counts who is meant, and changes nothing", () => {
   expect(checkIn(bolt, "web1")).toMatchObject({ push: 0 });
 });
 
-test("CV-13 T24 more pushes at once than a bolt takes are refused", () => {
+test("T24 more pushes at once than a bolt takes are refused", () => {
   const { bolt } = served("web1");
   const told = Array.from({ length: 17 }, () => bolt.ask(all)).map(({ answer }) => answer);
   expect(told.pop()).toMatchObject({ refusal: { code: "BUSY" } });

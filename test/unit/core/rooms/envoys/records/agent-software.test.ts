@@ -16,7 +16,7 @@ function known(bolt: BenchBolt, name: string): Software | undefined {
 }
 const runs = (version: string | null, level: number): Partial<CheckIn> => ({ software: { version, level } });
 
-test("FT-8 the last check-in counts, the first one too, and nothing of it is on disk", () => {
+test("the last check-in counts, the first one too, and nothing of it is on disk", () => {
   const bolt = new Bench("north").bolt("north");
   checkIn(bolt, "web1", runs("0.3.0", 2));
   checkIn(bolt, "web2", runs(null, 1));
@@ -34,14 +34,14 @@ test("FT-8 the last check-in counts, the first one too, and nothing of it is on 
   expect(known(bolt, "web2")).toBeUndefined();
 });
 
-test("FT-8 BO-6 a bolt restored from its image knows it as before", () => {
+test("BO-6 a bolt restored from its image knows it as before", () => {
   const bolt = new Bench("north").bolt("north");
   checkIn(bolt, "web1", runs("0.3.0", 2));
   const restored = Bolt.restore(bolt.machine.image());
   expect(restored.served.get(envoyOf("web1"))?.software).toEqual({ version: "0.3.0", level: 2 });
 });
 
-test("FT-8 HO-6 check-ins as older builds recorded them leave a state as those builds had it", () => {
+test("check-ins as older builds recorded them leave a state as those builds had it", () => {
   const bolt = new Bench("north").bolt("north");
   checkIn(bolt, "web1");
   checkIn(bolt, "web1", withoutStatements);

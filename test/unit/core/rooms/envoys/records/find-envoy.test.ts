@@ -25,7 +25,7 @@ const [web, db] = ["web", "db"].map((name) => {
   return enrolledRecord(undefined, newcomer, "v1", idOf("east"));
 }) as [ReturnType<typeof enrolledRecord>, ReturnType<typeof enrolledRecord>];
 
-test("EN-3 EN-4 whether a whole key or a hostname is on record is one look-up, however many envoys there are", () => {
+test("whether a whole key or a hostname is on record is one look-up, however many envoys there are", () => {
   const ledger = new Counting([web, db].map((record) => ({ record, assignment: null })));
   const found = (text: string): unknown => {
     const one = findEnvoy(ledger, text);

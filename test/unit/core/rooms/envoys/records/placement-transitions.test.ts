@@ -107,7 +107,7 @@ test("PL-10 adoption needs a request to this bolt and a fenced owner, at that mo
   });
 });
 
-test("PL-12 a repeated offer writes nothing, and one that comes too late is told why", () => {
+test("a repeated offer writes nothing, and one that comes too late is told why", () => {
   const offer = { receipt: receiptOf(first), by: "operator" } as const;
   const decision = onOffer(undefined, offer, west);
   if (decision.type !== "took" || decision.write === null) throw new Error("not taken");

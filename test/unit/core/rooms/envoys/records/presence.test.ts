@@ -20,7 +20,7 @@ function north(): { readonly bench: Bench; readonly bolt: BenchBolt } {
   return { bench, bolt: bench.bolt("north") };
 }
 
-test("CV-8 silent for 2.5 of its cadence an envoy is offline, and heard again it is not", () => {
+test("silent for 2.5 of its cadence an envoy is offline, and heard again it is not", () => {
   const { bench, bolt } = north();
   checkIn(bolt, "web1");
   checkIn(bolt, "web2");
@@ -36,7 +36,7 @@ test("CV-8 silent for 2.5 of its cadence an envoy is offline, and heard again it
   expect(bolt.machine.counters()).toMatchObject({ envoys: 2, offline: 2 });
 });
 
-test("CV-8 the cadence is its own: who comes seldom is waited for, and bursts do not count", () => {
+test("the cadence is its own: who comes seldom is waited for, and bursts do not count", () => {
   const { bench, bolt } = north();
   for (let times = 0; times < 20; times++) {
     checkIn(bolt, "slow");
@@ -72,7 +72,7 @@ test("CV-8 a bolt that stood still blames nobody for its own deafness", () => {
   expect(offline(bolt)).toBe(50);
 });
 
-test("CV-8 a bolt is woken for envoys only when one may have fallen silent", () => {
+test("a bolt is woken for envoys only when one may have fallen silent", () => {
   const { bench, bolt } = north();
   /** Number of wake-ups for envoys in an hour. */
   const woken = (): number => {
@@ -95,7 +95,7 @@ test("CV-8 a bolt is woken for envoys only when one may have fallen silent", () 
   expect(offline(bolt)).toBe(1);
 });
 
-test("CV-9 what was heard reaches the disk within ten minutes, each envoy once a batch", () => {
+test("what was heard reaches the disk within ten minutes, each envoy once a batch", () => {
   const { bench, bolt } = north();
   for (const name of ["web1", "web2"]) checkIn(bolt, name);
   for (let times = 0; times < 4; times++) {
@@ -108,7 +108,7 @@ test("CV-9 what was heard reaches the disk within ten minutes, each envoy once a
   expect(ages).toEqual([2 * minute, 10 * minute]);
 });
 
-test("CV-9 an orderly end brings everything to disk, in batches", () => {
+test("an orderly end brings everything to disk, in batches", () => {
   const { bench, bolt } = north();
   for (let number = 0; number < 1_500; number++) checkIn(bolt, `web${number}`);
   const effects = Bolt.restore(bolt.machine.image()).step({ type: "stop", grace: ofMs(minute) }, bench.now);
@@ -119,7 +119,7 @@ test("CV-9 an orderly end brings everything to disk, in batches", () => {
   expect(bolt.disk.saved().presence).toHaveLength(1_500);
 });
 
-test("CV-9 after a start nobody is offline at once but who was, and last-seen is as the disk has it", () => {
+test("CV-8 after a start nobody is offline at once but who was, and last-seen is as the disk has it", () => {
   const { bench, bolt } = north();
   checkIn(bolt, "gone");
   bench.run(30 * minute);
@@ -138,7 +138,7 @@ test("CV-9 after a start nobody is offline at once but who was, and last-seen is
   expect(offline(bolt)).toBe(1);
 });
 
-test("CV-8 CV-9 a bolt restored from its image has the same future", () => {
+test("BO-6 a bolt restored from its image has the same future", () => {
   const { bench, bolt } = north();
   for (const [at, name] of ["web1", "web2", "web3"].entries()) {
     checkIn(bolt, name);
@@ -156,7 +156,7 @@ test("CV-8 CV-9 a bolt restored from its image has the same future", () => {
   expect(restored.counters()).toMatchObject({ offline: 3 });
 });
 
-test("CV-8 the wheel gives everyone back when the time has come, and nobody twice or early", () => {
+test("the wheel gives everyone back when the time has come, and nobody twice or early", () => {
   const moments = fc.array(fc.nat({ max: 40_000 }), { maxLength: 60 });
   const looks = fc.array(fc.nat({ max: 9_000 }), { maxLength: 30 });
   fc.assert(
@@ -187,7 +187,7 @@ test("CV-8 the wheel gives everyone back when the time has come, and nobody twic
 test.each([
   { checkin: "60s", checkinMs: 4_000, silentS: 15, reachability: "offline" },
   { checkin: "4s", checkinMs: 60_000, silentS: 15, reachability: "online" },
-])("CO-9 CV-8 a reload from $checkin to $checkinMs ms: envoys are judged by what they are told", (one) => {
+])("a reload from $checkin to $checkinMs ms: envoys are judged by what they are told", (one) => {
   const verdict = playLines([
     "name: reload",
     `bolts: {count: 1, tier1: 5s, checkin: ${one.checkin}}`,
@@ -207,7 +207,7 @@ test.each([
   expect(listOf(verdict, "b1").envoys).toMatchObject([{ reachability: one.reachability }]);
 });
 
-test("CK-8 a vanished envoy has the whole span that it was told, also beyond 2.5 intervals of silence", () => {
+test("a vanished envoy has the whole span that it was told, also beyond 2.5 intervals of silence", () => {
   const { bench, bolt } = north();
   checkIn(bolt, "web1");
   bench.run(4 * minute);

@@ -33,7 +33,7 @@ test("PL-19 PL-6 an envoy is taken out at a third bolt, and its agent's receipt 
   expect(verdict.run.bolt("b1").bolt()?.counters().envoys).toBe(0);
 });
 
-test("PL-19 EN-4 T32 a hostname is kept for an envoy that moved; once it is out another key comes in", () => {
+test("EN-4 T32 a hostname is kept for an envoy that moved; once it is out another key comes in", () => {
   const verdict = playLines([...three, moved, another("70s"), out("100s", "b2", "out"), "settle: 120s"]);
   expect(verdict.violations).toEqual([]);
   const before = playLines([...three, moved, another("70s"), "settle: 60s"]);
@@ -42,7 +42,7 @@ test("PL-19 EN-4 T32 a hostname is kept for an envoy that moved; once it is out 
   expect(ownersOf(verdict)).toEqual(["", "b1"]);
 });
 
-test("PL-19 without the serving bolt nothing is changed; another one that is away is asked later", () => {
+test("without the serving bolt nothing is changed; another one that is away is asked later", () => {
   const crash = (bolt: string): string => `  - {at: 65s, fault: crash, bolt: ${bolt}, until: 90s}`;
   const without = playLines([...three, moved, crash("b3"), out("80s", "b2", "out"), "settle: 60s"]);
   expect(without.violations).toEqual([]);
@@ -54,7 +54,7 @@ test("PL-19 without the serving bolt nothing is changed; another one that is awa
   expect(ownersOf(rest)).toEqual(["", "b1"]);
 });
 
-test("PL-20 a machine that was installed anew comes in with the token it had, once its old key was replaced", () => {
+test("a machine that was installed anew comes in with the token it had, once its old key was replaced", () => {
   const verdict = playLines([...three, "settle: 20s"]);
   const { world } = verdict.run;
   const [first] = world.envoys;
@@ -74,7 +74,7 @@ test("PL-20 a machine that was installed anew comes in with the token it had, on
 
 const gone = (at: string, on: string, id: string): string => out(at, on, id).replace(name, "web1.b3.example.com");
 
-test("PL-19 LI-14 QU-2 who belonged to a dead bolt is out everywhere, adopted or gone as well", () => {
+test("PL-19 who belonged to a dead bolt is out everywhere, adopted or gone as well", () => {
   for (const isGone of [false, true]) {
     const verdict = playLines([
       "name: out of a dead bolt",
@@ -122,7 +122,7 @@ test("PL-19 PL-21 who was taken out of a dead bolt stays out when the bolt that 
   expect(listOf(verdict, "b1", { readPreference: local }).envoys).toEqual([]);
 });
 
-test("CV-15 PL-19 a push does not know who was taken out of a dead bolt", () => {
+test("a push does not know who was taken out of a dead bolt", () => {
   const verdict = playLines([...outOfDead, "settle: 20s"]);
   const choice = { type: "names", names: ["web1.b3.example.com"] } as const;
   expect(askSim(verdict, "b1", { type: "push", bolt: null, choice, dryRun: false }, 40)).toMatchObject({
@@ -130,7 +130,7 @@ test("CV-15 PL-19 a push does not know who was taken out of a dead bolt", () => 
   });
 });
 
-test("PL-19 LI-14 who was taken out of a dead bolt and is in again counts, also when its new bolt dies", () => {
+test("who was taken out of a dead bolt and is in again counts, also when its new bolt dies", () => {
   const pin = "  - {at: 125s, do: pin, on: b4, hostname: web1.b3.example.com, to: b1}";
   const verdict = playLines([...outOfDead, pin, "settle: 20s"]);
   const { world } = verdict.run;
@@ -177,7 +177,7 @@ test("PL-19 who was taken out of a dead bolt stays out when bolts restart, all a
   }
 });
 
-test("QU-6 PL-19 PL-13 a machine named in hex digits is not mistaken for the key of another one", () => {
+test("a machine named in hex digits is not mistaken for the key of another one", () => {
   const story = (name: string): readonly string[] => [
     "name: three",
     "bolts: {count: 3, tier1: 5s, checkin: 5s, each: {b1: {patterns: ['*.b1.example.com', '????']}}}",
