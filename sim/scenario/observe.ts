@@ -7,7 +7,7 @@ import { servingBolts } from "../check/placements.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { ObservedBolt, ObservedRun, Serving } from "./observed.ts";
 import { policyText } from "./publish.ts";
-import { codeOf, type ScenarioRun } from "./scenario-run.ts";
+import type { ScenarioRun } from "./scenario-run.ts";
 
 export function observe(run: ScenarioRun): ObservedRun {
   const boltOf = memoized((process: SimProcess) => observeBolt(run, process));

@@ -1,5 +1,5 @@
 /**
- * The version of this build, such as 0.1.0+20261225072103.g3e3ae24e, which .ci/version.mjs writes here once the
+ * The version of this build, such as 0.1.0+20261225072103.g3e3ae24e, which the build writes here once the
  * programs are joined. The core gets the version from its host, so no simulation depends on the commit.
  */
 export const softwareVersion: string = "0.1.0+0.unknown";

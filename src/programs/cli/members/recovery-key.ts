@@ -63,7 +63,12 @@ export async function removeByRecoveryKey(
   if (removal.dryRun && !("payload" in drafted)) return drafted;
   if (removal.dryRun || !("payload" in drafted)) {
     const message = "The server confused a removal with its dry run; nothing was signed.";
-    throw new Refused({ code: "ANSWER_INVALID", message, value: removal.bolt, next: "ask another bolt, with --server" });
+    throw new Refused({
+      code: "ANSWER_INVALID",
+      message,
+      value: removal.bolt,
+      next: "ask another bolt, with --server",
+    });
   }
   const { payload, notAsked } = drafted;
   const bytes = new Uint8Array(Buffer.from(payload, "hex"));
