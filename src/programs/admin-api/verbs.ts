@@ -54,12 +54,16 @@ export type AnswerJson = VerbAnswer<VerbName> | RefusedJson;
 
 type Without<Value, Field extends string> = Value extends unknown ? Omit<Value, Field> : never;
 
+/** A refusal of any verb may carry a row. This line compiles only if its schema names all fields of that row. */
+const _refusedRowFits: [Misfit<CoreAnswer<"refused">["row"], RefusedJson["row"]>] extends [never] ? true : false = true;
+
 /** Why the core's answer to a verb does not fit the verb's output; `never` if it fits. */
-type MisfitOf<Name extends VerbName> =
-  | Misfit<CoreAnswer<"refused">["row"], RefusedJson["row"]>
-  | (Declared[Name] extends { request: unknown; json?: (answer: never) => infer Fields }
-      ? Misfit<Without<Fields, "type">, Without<VerbAnswer<Name>, "answer">>
-      : never);
+type MisfitOf<Name extends VerbName> = Declared[Name] extends {
+  request: unknown;
+  json?: (answer: never) => infer Fields;
+}
+  ? Misfit<Without<Fields, "type">, Without<VerbAnswer<Name>, "answer">>
+  : never;
 
 /**
  * If this line does not compile, an answer of the core and the output of its verb differ, and the error names the verb
