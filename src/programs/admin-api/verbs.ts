@@ -7,7 +7,7 @@ import type { Json } from "../../adapters/status/json.ts";
 import type { AdminAnswer } from "../../core/protocol/admin.ts";
 import { fieldNamesOf, keepNamed, type FieldNames, type Misfit } from "./named-fields.ts";
 import { refusedJson } from "./refusal-json.ts";
-import { answersOf, type CoreAnswer, type Verb } from "./verb.ts";
+import { answersOf, type Verb } from "./verb.ts";
 import { accessVerbs } from "./verbs/access.ts";
 import { authorVerbs } from "./verbs/authors.ts";
 import { enrollmentVerbs } from "./verbs/enrollment.ts";
@@ -55,11 +55,12 @@ export type AnswerJson = VerbAnswer<VerbName> | RefusedJson;
 type Without<Value, Field extends string> = Value extends unknown ? Omit<Value, Field> : never;
 
 /** Why the core's answer to a verb does not fit the verb's output; `never` if it fits. */
-type MisfitOf<Name extends VerbName> =
-  | Misfit<CoreAnswer<"refused">["row"], RefusedJson["row"]>
-  | (Declared[Name] extends { request: unknown; json?: (answer: never) => infer Fields }
-      ? Misfit<Without<Fields, "type">, Without<VerbAnswer<Name>, "answer">>
-      : never);
+type MisfitOf<Name extends VerbName> = Declared[Name] extends {
+  request: unknown;
+  json?: (answer: never) => infer Fields;
+}
+  ? Misfit<Without<Fields, "type">, Without<VerbAnswer<Name>, "answer">>
+  : never;
 
 /**
  * If this line does not compile, an answer of the core and the output of its verb differ, and the error names the verb

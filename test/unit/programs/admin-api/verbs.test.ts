@@ -6,8 +6,9 @@ import { z } from "zod";
 import type { AdminAnswer } from "../../../../src/core/protocol/admin.ts";
 import { fieldNamesOf, keepNamed, type Misfit } from "../../../../src/programs/admin-api/named-fields.ts";
 import { routesSource } from "../../../../src/programs/admin-api/routes-source.ts";
-import { answersOf, type Verb } from "../../../../src/programs/admin-api/verb.ts";
+import { answersOf, type CoreAnswer, type Verb } from "../../../../src/programs/admin-api/verb.ts";
 import { answerJson, verbs, type VerbAnswer } from "../../../../src/programs/admin-api/verbs.ts";
+import type { RefusedJson } from "../../../../src/programs/admin-api/verbs/refusal.ts";
 import { boltReport, statusReport } from "../../../support/cli-world.ts";
 import { parse, resolve } from "../../../tidy/source.ts";
 
@@ -69,6 +70,10 @@ test("the compiler names a field that a schema would drop, also an optional one 
   >().toEqualTypeOf<"the schema does not name .rows.rare">();
   expectTypeOf<Misfit<{ rows: { id: number }[] }, Json>>().not.toBeNever();
   expectTypeOf<VerbAnswer<"token-list">["answer"]>().toEqualTypeOf<"vouchers">();
+});
+
+test("the schema of a refusal names every field of every kind of row", () => {
+  expectTypeOf<Misfit<CoreAnswer<"refused">["row"], RefusedJson["row"]>>().toBeNever();
 });
 
 test("verbs that answer with one kind share its schema and its mapping, and no two share a route", () => {
