@@ -78,7 +78,9 @@ const nothing: AnswerJson = json({
 
 /** An answer as it travels. */
 export function json(answer: AdminAnswer): AnswerJson {
-  return answerJson(answer);
+  return answerJson(answer, (field) => {
+    throw new Error(`no schema names the field ${field} of ${answer.type}`);
+  });
 }
 
 export const east: BoltId = boltIdOf(new Uint8Array(32).fill(0xea));

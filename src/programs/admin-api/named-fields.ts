@@ -6,6 +6,7 @@
  * fields into the order of the schema, where scripts see the order of the answer.
  */
 import { z } from "zod";
+import { Bug } from "../../core/kernel/assert.ts";
 import { toHex } from "../../core/kernel/hex.ts";
 
 /** The names of the fields that may stand in an object, each with the names below it. Arrays are looked through. */
@@ -14,7 +15,9 @@ export type FieldNames = Map<string | typeof anyKey, FieldNames>;
 /** Stands for the keys of a record. */
 const anyKey = Symbol("any key");
 
-/** The names in a schema. A union has the names of all its options. */
+const scalarTypes: ReadonlySet<string> = new Set(["string", "number", "boolean", "null", "literal", "enum"]);
+
+/** The names in a schema. A union has the names of all its options. Throws for a schema that hides its fields. */
 export function fieldNamesOf(schema: z.core.$ZodType, names: FieldNames = new Map()): FieldNames {
   const add = (name: string | typeof anyKey, field: z.core.$ZodType): unknown =>
     names.set(name, fieldNamesOf(field, names.get(name)));
@@ -24,6 +27,9 @@ export function fieldNamesOf(schema: z.core.$ZodType, names: FieldNames = new Ma
   else if (schema instanceof z.ZodUnion) for (const option of schema.options) fieldNamesOf(option, names);
   else if (schema instanceof z.ZodArray) fieldNamesOf(schema.element, names);
   else if ("innerType" in schema._zod.def) fieldNamesOf(schema._zod.def.innerType as z.ZodType, names);
+  else if (!scalarTypes.has(schema._zod.def.type)) {
+    throw new Bug(`the output of a verb cannot use a schema of the type ${schema._zod.def.type}`);
+  }
   return names;
 }
 
@@ -32,13 +38,20 @@ export function keepNamed(value: unknown, names: FieldNames, onUnnamed: (field: 
   if (typeof value !== "object" || value === null) return value;
   if (value instanceof Uint8Array) return toHex(value);
   if (Array.isArray(value)) return value.map((item) => keepNamed(item, names, onUnnamed));
-  const kept: [string, unknown][] = [];
-  for (const [name, field] of Object.entries(value)) {
+  const kept: Record<string, unknown> = {};
+  for (const name of Object.keys(value)) {
+    const field = (value as Record<string, unknown>)[name];
     const below = names.get(name) ?? names.get(anyKey);
-    if (below !== undefined) kept.push([name, keepNamed(field, below, onUnnamed)]);
+    if (below !== undefined) setField(kept, name, keepNamed(field, below, onUnnamed));
     else if (field !== undefined) onUnnamed(name);
   }
-  return Object.fromEntries(kept);
+  return kept;
+}
+
+/** The keys of a record may be users' text, and assigning to `__proto__` would set no field. */
+function setField(object: Record<string, unknown>, name: string, value: unknown): void {
+  if (name === "__proto__") Object.defineProperty(object, name, { value, enumerable: true });
+  else object[name] = value;
 }
 
 /** Branded text and numbers are objects to the compiler, so the types below take them out first. */

@@ -29,6 +29,18 @@ test("an internal field of a core's answer is left out and reported, at any dept
   expect(unnamed).toEqual(["socket", "seed"]);
 });
 
+test("a schema whose fields cannot be seen is refused, because its object would leave empty", () => {
+  const part = z.object({ a: z.number() });
+  for (const hiding of [z.tuple([part]), z.lazy(() => part), part.and(part), part.transform((same) => same)]) {
+    expect(() => fieldNamesOf(z.object({ hiding }))).toThrow("cannot use a schema of the type");
+  }
+});
+
+test("a key of a record stays a key, whatever it is called", () => {
+  const text = '{"__proto__":{"a":1}}';
+  expect(kept(z.record(z.string(), z.object({ a: z.number() })), JSON.parse(text))).toEqual({ text, unnamed: [] });
+});
+
 test("an answer of the core that no verb declares gives only its kind", () => {
   const answer: AdminAnswer = { type: "reconfigured", claimed: true, dryRun: false };
   expect(answerJson(answer)).toEqual({ answer: "reconfigured" });
