@@ -1,4 +1,5 @@
 /** Plays the random scenario of one seed, perhaps again with an aimed fault, and shrinks a failure of a new cause. */
+import { inspect } from "node:util";
 import { required } from "../../src/core/kernel/assert.ts";
 import { reportOf, type RunReport } from "../cli/report.ts";
 import {
@@ -51,6 +52,9 @@ interface Played {
   readonly report: RunReport;
 }
 
+/** Shrinking ends after so long with what it has. Otherwise its seed would count as hung, and hide the violation. */
+const shrinkMs = 240_000;
+
 const timelessHost: SeedHost = { nowMs: () => 0, isStopped: () => false };
 
 export async function playSeed(order: SeedOrder, host = timelessHost): Promise<SeedResult> {
@@ -100,13 +104,15 @@ function playOnce(scenario: Scenario, { seed, inBytes, realCrypto = false }: See
     return { moments, report: reportOf("", verdict, host.nowMs() - startedMs) };
   } catch (caught) {
     // An exception is a finding like any other: a shard that ended here could never be resumed.
-    return { moments, report: abortedRun(scenario, seed, "exception", String(caught)) };
+    // Its stack comes second, because the first text decides which failures count as the same.
+    const stack = inspect(caught).split("\n").slice(1).join(" ").replace(/\s+/gu, " ").trim();
+    return { moments, report: abortedRun(scenario, seed, "exception", String(caught), stack) };
   }
 }
 
 /** The report of a run that reached no verdict. */
-function abortedRun({ name }: Scenario, seed: number, oracle: string, text: string): RunReport {
-  const violations = [{ oracle, atUs: 0, event: 0, bolt: "", text }];
+function abortedRun({ name }: Scenario, seed: number, oracle: string, ...texts: string[]): RunReport {
+  const violations = texts.filter((text) => text !== "").map((text) => ({ oracle, atUs: 0, event: 0, bolt: "", text }));
   return reportOf(
     "",
     { scenario: name, seed, ok: false, violations, refusals: [], events: 0, simulatedMs: 0, fingerprint: "" },
@@ -126,8 +132,9 @@ async function judge(
   const known = findCause(order.known, key, kindsOf(generated));
   if (known !== undefined) return { failure: { ...known, ...onceIn(generated) }, report, shrunk: null };
   let shrunk = report;
+  const untilMs = host.nowMs() + shrinkMs;
   const small = await shrink(generated, (smaller) => {
-    const scenario = host.isStopped() ? null : loadShrunk(smaller);
+    const scenario = host.isStopped() || host.nowMs() > untilMs ? null : loadShrunk(smaller);
     const tried = scenario === null ? null : playOnce(scenario, order, host).report;
     if (tried !== null && failureKeyOf(tried.violations) === key) shrunk = tried;
     return Promise.resolve(shrunk === tried);

@@ -28,7 +28,7 @@ export interface CheckFacts extends SpannerFacts, SlipFacts, DatabaseFacts {
   readonly dataDir?: string | undefined;
   readonly versions?: readonly VersionState[] | undefined;
   readonly time?: Parameters<typeof timeWarning>[0] | undefined;
-  /** The names of the bolts whose journals were shortened or rewritten. */
+  /** The names of the bolts whose journals were found broken. */
   readonly brokenJournals?: readonly string[];
   /** Hostnames of this bolt's envoys that went offline last. */
   readonly offline?: readonly string[];

@@ -16,6 +16,10 @@ const root = process.cwd();
 const buildDir = join(root, ".build");
 const [step, ...sourceFolders] = process.argv.slice(2);
 
+// The lock on .build is the parent's. Once the parent is gone, another build may begin, and this one must not write.
+const parent = process.ppid;
+setInterval(() => process.ppid === parent || process.exit(1), 50).unref();
+
 if (step === "version") stampVersion(root, [...sourceFolders, "package-lock.json"]);
 else await joinAll();
 

@@ -2,7 +2,7 @@
  * `npm run check`: all that can be said about the sources without running the product. Types, lint, format and the
  * rules of the house (test/tidy) all run, whichever of them fails.
  */
-import { outcomeOf, runSteps, vitest, type Step } from "./steps.ts";
+import { outcomeOf, runSteps, type Step } from "./steps.ts";
 
 const lint = ["--type-aware", "--report-unused-disable-directives-severity=error"];
 /** Files that did not change are not looked at again. */
@@ -12,7 +12,7 @@ await runSteps("check", [
   step("types", [".ci/ready.mjs", "--types"]),
   step("lint", ["node_modules/oxlint/bin/oxlint", ...lint]),
   step("format", ["node_modules/prettier/bin/prettier.cjs", "--check", "--log-level=warn", ".", ...cache]),
-  step("tidy", [vitest, "run", "--project=tidy"]),
+  step("tidy", ["--import=tsx", "src/packaging/ci/test.ts", "--project=tidy"]),
 ]);
 
 function step(name: string, words: readonly string[]): Step {

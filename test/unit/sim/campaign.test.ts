@@ -99,3 +99,16 @@ test.each([
   expect((await playSeed({ ...order, aimBy: null })).cells).not.toContain(cell);
   expect((await playSeed({ ...order, aimBy })).cells).toContain(cell);
 });
+
+test("an exception is reported with its stack", async () => {
+  let readings = 0;
+  // The second reading of the clock is at the end of the first run, where an exception counts as one of that run.
+  const nowMs = (): number => {
+    if (++readings === 2) throw new TypeError("planted");
+    return 0;
+  };
+  const order = { topic: "invites", seed: 1, inBytes: false, aimBy: null, known: [] } as const;
+  const { failure, report } = await playSeed(order, { nowMs, isStopped: () => true });
+  expect(failure?.message).toBe("exception: TypeError: planted");
+  expect(report.violations[1]?.text).toMatch(/^at .*playOnce/u);
+});
