@@ -4,7 +4,7 @@
  */
 import { closestWord } from "../../../core/kernel/text.ts";
 import { noteTexts } from "../../../core/rooms/context.ts";
-import { verbs } from "../../admin-api/verbs.ts";
+import { routes } from "../../admin-api/gen/routes.ts";
 import { badUsage } from "../session.ts";
 
 /** The verbs of entries that servers write outside of REST verbs and the notes of rooms. */
@@ -26,7 +26,7 @@ const ofServers = [
 
 /** Call this only when the filter matched nothing, because a newer server may know more words. */
 export function requireKnownWords({ verb, result }: { readonly verb?: string; readonly result?: string }): void {
-  const known = [...Object.keys(verbs), ...Object.values(noteTexts), ...ofServers];
+  const known = [...Object.keys(routes), ...Object.values(noteTexts), ...ofServers];
   if (verb !== undefined && !known.includes(verb)) {
     const longer = known.filter((one) => one.endsWith(`-${verb}`));
     const near = longer.length > 0 ? longer.join(" or ") : closestWord(verb, known);
