@@ -1,8 +1,9 @@
 /**
  * How a bolt is doing, in the words and shapes that people read: the worst of its marks decides the shape. One function
- * for every page, so that no two of them disagree about a bolt.
+ * for every page, so that no two of them disagree about a bolt. It also adds up the counters of bolts.
  */
 import type { BoltJson, SightingJson } from "./status-json.ts";
+import { noEnvoys } from "../../core/protocol/fleet.ts";
 
 /** Told apart by form as well as by color: circle, triangle, cross, ring, dash, arrow. */
 export type Shape = "good" | "warn" | "fail" | "none" | "gone" | "moves";
@@ -49,4 +50,14 @@ export function boltState(bolt: SeenBolt): BoltState {
   }
   const isKnown = isSelf || linkUp !== null || ageMs !== null;
   return isKnown ? { words: ["online"], shape: "good" } : { words: ["never connected"], shape: "none" };
+}
+
+export type Counters = BoltJson["counters"];
+
+/** The counters of these bolts added up, however old each is. */
+export function totalOf(bolts: readonly BoltJson[]): Counters {
+  const total: { -readonly [Name in keyof Counters]: number } = { ...noEnvoys };
+  for (const { counters } of bolts)
+    for (const name of Object.keys(total) as (keyof Counters)[]) total[name] += counters[name];
+  return total;
 }

@@ -2,13 +2,12 @@
  * A status report as rows and heading lines. People look here first, so it says what to do about problems.
  */
 import { ageText, countText, shortId, skewText } from "../wording/amount-text.ts";
-import { boltState } from "../status/bolt-state.ts";
+import { boltState, totalOf, type Counters } from "../status/bolt-state.ts";
 import type { Tone } from "./colors.ts";
 import type { Column, HeadingLine, Listing } from "./listing.ts";
 import { findingsOf } from "../checks/checks.ts";
 import { problemsOf, checkName } from "../status/finding.ts";
 import { diskText, isDead, rosterTroubles, nameOf } from "../status/trouble-text.ts";
-import { noEnvoys } from "../../core/protocol/fleet.ts";
 import type { BoltJson, SightingJson, StatusJson } from "../status/status-json.ts";
 
 /** Columns of bolts, wherever they are listed. */
@@ -155,7 +154,7 @@ function headingOf(status: StatusJson, isWide: boolean): readonly HeadingLine[] 
   if (digest !== null) lines.push(["members", `${countText(rows, "row")}, digest ${digest}`]);
   if (status.multicastWorks !== null && !isolated) lines.push(["multicast", multicastText(status.multicastWorks)]);
   const dead = status.bolts.filter(isDead);
-  const total = totalOf(status.bolts.filter((bolt) => !dead.includes(bolt)).map(({ counters }) => counters));
+  const total = totalOf(status.bolts.filter((bolt) => !dead.includes(bolt)));
   if (total.envoys > 0) lines.push(["envoys", totalText(total)]);
   for (const { id, name: of, counters, ageMs } of dead) {
     if (ageMs === null) lines.push(["fenced", `${of} had ? envoys: no copy of its fleet is held`]);
@@ -187,15 +186,6 @@ function fencedText(name: string, envoys: number, adopted: number | undefined): 
   if (adopted === undefined) return `${name} is out and had ${all}; how many of them have moved is not known here`;
   const unheard = Math.max(0, envoys - adopted);
   return `${name} is out: ${adopted} of its ${all} moved to other bolts, ${unheard} not heard since`;
-}
-
-type Counters = BoltJson["counters"];
-
-/** The counters of all bolts added up, however old each is. */
-function totalOf(all: readonly Counters[]): Counters {
-  const total: { -readonly [Name in keyof Counters]: number } = { ...noEnvoys };
-  for (const one of all) for (const name of Object.keys(total) as (keyof Counters)[]) total[name] += one[name];
-  return total;
 }
 
 function totalText({ envoys, converged, degraded, failed, noData, changed, diverged, offline }: Counters): string {

@@ -10,8 +10,8 @@ import { boltName } from "./orders/moves.tsx";
 import { Head, momentText, State, Waiting } from "./parts.tsx";
 import { printable } from "./printable.ts";
 import { Table, type Column } from "./table.tsx";
-import { useLive } from "./use-live.ts";
 import { follow, show, view } from "./view.ts";
+import { useLive } from "./live.ts";
 
 type Entry = VerbAnswer<"audit-log">["entries"][number];
 

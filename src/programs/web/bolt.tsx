@@ -3,8 +3,7 @@ import type { JSX } from "preact";
 import { boltState } from "../../adapters/status/bolt-state.ts";
 import { skewText } from "../../adapters/wording/amount-text.ts";
 import { commandFor } from "./command.ts";
-import { Loading } from "./loading.tsx";
-import { Age, Facts, Head, State } from "./parts.tsx";
+import { Age, Blank, Facts, Head, Loading, State } from "./parts.tsx";
 import { Roster } from "./roster.tsx";
 import { status } from "./shell.tsx";
 import { Drain } from "./drain.tsx";
@@ -13,7 +12,7 @@ import { BoltActions } from "./orders/bolt-orders.tsx";
 export function Bolt({ id, isDrain }: { id: string; isDrain: boolean }): JSX.Element {
   const current = status.value.value;
   const cli = (key: string): string => commandFor("vigocli spanner bolt show", key);
-  if (current === null) return <Loading title="Bolt" cli={cli(id)} columns={["Hostname"]} />;
+  if (current === null) return <Loading title="Bolt" cli={cli(id)} columns={["Hostname"]} about={status} />;
   const found = current.bolts.filter((bolt) => bolt.id.startsWith(id) || bolt.name === id);
   const [bolt] = found;
   if (bolt === undefined || found.length > 1) return <Unknown id={id} />;
@@ -64,13 +63,10 @@ export function Bolt({ id, isDrain }: { id: string; isDrain: boolean }): JSX.Ele
 
 function Unknown({ id }: { id: string }): JSX.Element {
   return (
-    <div class="blank">
-      <p>
-        <b>There is no bolt {id}.</b>
-      </p>
+    <Blank title={`There is no bolt ${id}.`}>
       <p>
         <a href="/spanner">View all bolts</a>
       </p>
-    </div>
+    </Blank>
   );
 }

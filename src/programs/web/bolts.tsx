@@ -1,15 +1,14 @@
 /** The page `/spanner`: the bolts that serve the fleet, and what is known of each. */
 import type { JSX } from "preact";
 import { countText } from "../../adapters/wording/amount-text.ts";
-import { boltState } from "../../adapters/status/bolt-state.ts";
+import { boltState, totalOf, type Counters } from "../../adapters/status/bolt-state.ts";
 import type { BoltJson, StatusJson } from "../../adapters/status/status-json.ts";
 import { boltPath, noticesOf } from "./attention.ts";
 import { Basis } from "./basis.tsx";
 import { Connectivity } from "./connectivity.tsx";
-import { linkOf, sumOf, type Counters } from "./counters.tsx";
-import { Loading } from "./loading.tsx";
+import { linkOf } from "./counters.tsx";
 import { Notices } from "./overview.tsx";
-import { Age, Cli, Definitions, Head, ShareBar, State, countOf } from "./parts.tsx";
+import { Age, Blank, Cli, Definitions, Head, Loading, ShareBar, State, countOf } from "./parts.tsx";
 import { status } from "./shell.tsx";
 import { Action } from "./orders/action.tsx";
 import { addBolt } from "./orders/enrollment-orders.tsx";
@@ -20,7 +19,8 @@ const cli = "vigocli spanner status -o wide";
 
 export function Bolts(): JSX.Element {
   const current = status.value.value;
-  if (current === null) return <Loading title="Bolts" cli={cli} columns={["Bolt", "State", "Last seen", "Envoys"]} />;
+  if (current === null)
+    return <Loading title="Bolts" cli={cli} columns={["Bolt", "State", "Last seen", "Envoys"]} about={status} />;
   const online = current.bolts.filter((bolt) => boltState(bolt).shape === "good").length;
   const count = countText(current.bolts.length, "bolt");
   return (
@@ -61,19 +61,13 @@ function Outside({ status }: { status: StatusJson }): JSX.Element {
   const { name, phase, lostDatabase } = status;
   if (lostDatabase !== undefined) return <Notices notices={noticesOf(status)} />;
   const isNew = phase === "unadmitted";
+  const how = phase === "left" ? "left" : "been removed from";
   return (
-    <div class="blank">
-      <p>
-        <b>
-          {isNew
-            ? `${name} is not in a spanner yet.`
-            : `${name} has ${phase === "left" ? "left" : "been removed from"} its spanner.`}
-        </b>
-      </p>
+    <Blank title={isNew ? `${name} is not in a spanner yet.` : `${name} has ${how} its spanner.`}>
       <p>{isNew ? "Create a new spanner, or join one with an invite." : "To join again it needs a new key."}</p>
       <Cli>{isNew ? "vigocli spanner init" : "vigocli spanner identity --new"}</Cli>
       {isNew && <Cli>vigocli spanner bolt join --code-file invite.txt</Cli>}
-    </div>
+    </Blank>
   );
 }
 
@@ -92,7 +86,7 @@ const scales = [1, 5, 20, 100];
 function Table({ bolts }: { bolts: readonly BoltJson[] }): JSX.Element {
   const worst = Math.max(...bolts.map(({ counters }) => percentOff(counters)));
   const scale = scales.find((one) => one >= worst) ?? 100;
-  const total = sumOf(bolts.map(({ counters }) => counters));
+  const total = totalOf(bolts);
   return (
     <section class="part">
       <h2 class="unseen">All bolts</h2>

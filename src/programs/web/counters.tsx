@@ -1,27 +1,9 @@
-/** Envoys by state: as a bar on each axis, whose parts are filters. */
+/** The states of envoys: as words with shapes, and counted in a bar for each axis, whose parts are filters. */
 import type { JSX } from "preact";
-import type { Shape } from "../../adapters/status/bolt-state.ts";
-import type { BoltJson } from "../../adapters/status/status-json.ts";
+import type { Shape, Counters } from "../../adapters/status/bolt-state.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { Definitions, Mix, State, countOf } from "./parts.tsx";
 import { follow, view } from "./view.ts";
-
-export type Counters = BoltJson["counters"];
-
-/** The counters of all bolts added up, however old each is. */
-export function sumOf(all: readonly Counters[]): Counters {
-  const add = (field: keyof Counters): number => all.reduce((sum, one) => sum + one[field], 0);
-  return {
-    envoys: add("envoys"),
-    converged: add("converged"),
-    degraded: add("degraded"),
-    failed: add("failed"),
-    noData: add("noData"),
-    changed: add("changed"),
-    diverged: add("diverged"),
-    offline: add("offline"),
-  };
-}
 
 /** Envoys by state on each axis: those of a filter, or the totals of bolts. */
 export type Counts = Pick<VerbAnswer<"envoy-counts">, "status" | "drift" | "reachability">;
@@ -36,36 +18,30 @@ export function countsOf(counters: Counters): Counts {
   };
 }
 
-/** The worst first. */
-const axes: readonly (readonly [title: string, axis: keyof Counts, values: readonly (readonly [string, Shape])[]])[] = [
-  [
-    "Status",
-    "status",
-    [
-      ["failed", "fail"],
-      ["degraded", "warn"],
-      ["no-data", "none"],
-      ["converged", "good"],
-    ],
-  ],
-  [
-    "Drift",
-    "drift",
-    [
-      ["diverged", "warn"],
-      ["changed", "moves"],
-      ["none", "good"],
-    ],
-  ],
-  [
-    "Reachability",
-    "reachability",
-    [
-      ["offline", "gone"],
-      ["online", "good"],
-    ],
-  ],
-];
+/** The states that are left out, `none` and `online`, need no attention. */
+const shapes: Readonly<Record<string, Shape>> = {
+  converged: "good",
+  degraded: "warn",
+  failed: "fail",
+  "no-data": "none",
+  changed: "moves",
+  diverged: "warn",
+  offline: "gone",
+};
+
+/** `no-data` of JSON is two words to people. */
+export function EnvoyState({ of }: { of: string }): JSX.Element {
+  const shape = shapes[of];
+  const word = of.replace("-", " ");
+  return shape === undefined ? <>{word}</> : <State shape={shape}>{word}</State>;
+}
+
+/** The values of each axis, the worst first. */
+const axes = [
+  ["Status", "status", ["failed", "degraded", "no-data", "converged"]],
+  ["Drift", "drift", ["diverged", "changed", "none"]],
+  ["Reachability", "reachability", ["offline", "online"]],
+] as const;
 
 /** `at`: the page of envoys that the parts lead to. */
 export function Axes({ counts, at }: { counts: Counts; at: string }): JSX.Element {
@@ -74,7 +50,7 @@ export function Axes({ counts, at }: { counts: Counts; at: string }): JSX.Elemen
     <section class="axes" aria-label="Envoys by state">
       {axes.map(([title, axis, values]) => {
         const known: Readonly<Record<string, number>> = counts[axis];
-        const parts = values.map(([value, shape]) => ({ value, shape, count: known[value] ?? 0 }));
+        const parts = values.map((value) => ({ value, shape: shapes[value] ?? "good", count: known[value] ?? 0 }));
         return <Axis key={axis} title={title} axis={axis} parts={parts} at={at} chosen={chosen} />;
       })}
       <Definitions />

@@ -6,7 +6,7 @@ import type { BoltJson } from "../../adapters/status/status-json.ts";
 import { ask } from "./ask.ts";
 import { boltPath } from "./attention.ts";
 import { commandFor, optionText } from "./command.ts";
-import { live } from "./live.ts";
+import { live, useLive } from "./live.ts";
 import { Action } from "./orders/action.tsx";
 import { drainStep, failOverText, FenceAction, isSilent } from "./orders/bolt-orders.tsx";
 import { boltName, Delayed, otherBolts, rateField, reasons, Remaining, type Moves } from "./orders/moves.tsx";
@@ -15,7 +15,6 @@ import type { Order } from "./orders/use-order.ts";
 import { countOf, Head, Mix, State, Waiting } from "./parts.tsx";
 import { status } from "./shell.tsx";
 import { Table } from "./table.tsx";
-import { useLive } from "./use-live.ts";
 
 const license = live(() => ask("licence", {}));
 

@@ -7,10 +7,10 @@ import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { ask } from "./ask.ts";
 import { commandFor } from "./command.ts";
 import { live, type Live } from "./live.ts";
-import { Age, Cli, Facts, Head, Mix, State, Trouble, Waiting, momentText } from "./parts.tsx";
-import { EnvoyState } from "./roster.tsx";
+import { Age, Cli, Facts, Head, Headings, Loading, Mix, Part, State, Trouble, Waiting, momentText } from "./parts.tsx";
 import { duplicateText, newKeyCommand } from "../../adapters/wording/duplicate-text.ts";
 import { EnvoyActions } from "./orders/envoy-orders.tsx";
+import { EnvoyState } from "./counters.tsx";
 
 const historyRows = 20;
 
@@ -25,12 +25,7 @@ export function EnvoyPage({ id }: { id: string }): JSX.Element {
   const current = envoy.value.value;
   if (current === null) {
     const cli = commandFor("vigocli envoys show", id);
-    return (
-      <>
-        <Head title="Envoy" basis="" cli={cli} about={envoy} />
-        <Waiting columns={["Outcome", "Resource"]} about={envoy} />
-      </>
-    );
+    return <Loading title="Envoy" cli={cli} columns={["Outcome", "Resource"]} about={envoy} />;
   }
   const { hostname, duplicate, moving, boltName } = current.envoy;
   return (
@@ -162,12 +157,7 @@ function RunReport({ run }: { run: Run }): JSX.Element {
       )}
       {sorted.length > 0 && (
         <table class="outcomes">
-          <thead>
-            <tr>
-              <th scope="col">Outcome</th>
-              <th scope="col">Resource</th>
-            </tr>
-          </thead>
+          <Headings of={{ Outcome: "", Resource: "" }} />
           <tbody>
             {sorted.map(({ id, result, detail }) => (
               <tr key={id}>
@@ -192,11 +182,7 @@ function History(props: { runs: Live<VerbAnswer<"runs">>; at: number; keeper: st
   const current = runs.value.value;
   const isKeeperMissing = current?.bolts.some(({ name, source }) => name === keeper && source === "missing") === true;
   return (
-    <section class="part">
-      <header>
-        <h2>Run history</h2>
-        <span class="muted">with changes or another outcome than before</span>
-      </header>
+    <Part title="Run history" note="with changes or another outcome than before">
       <Trouble about={runs} />
       {current === null ? (
         <Waiting columns={3} about={runs} />
@@ -206,15 +192,7 @@ function History(props: { runs: Live<VerbAnswer<"runs">>; at: number; keeper: st
         <p class="muted">No runs are kept.</p>
       ) : (
         <table class="runs">
-          <thead>
-            <tr>
-              <th scope="col">Started (UTC)</th>
-              <th scope="col">Outcome</th>
-              <th scope="col" class="num">
-                Policy
-              </th>
-            </tr>
-          </thead>
+          <Headings of={{ "Started (UTC)": "", Outcome: "", Policy: "num" }} />
           <tbody>
             {current.runs.map(({ number, startedMs, status, policyVersion }) => (
               <tr key={number} class={number === at ? "at" : ""}>
@@ -232,7 +210,7 @@ function History(props: { runs: Live<VerbAnswer<"runs">>; at: number; keeper: st
           </tbody>
         </table>
       )}
-    </section>
+    </Part>
   );
 }
 
@@ -240,10 +218,7 @@ function Details({ of }: { of: Envoy }): JSX.Element {
   const { envoy, drift, placedBy, fence, generation, agent, misplaced } = of.envoy;
   const why = { route: "by its hostname", operator: "by an operator", drain: "by a drain" }[placedBy];
   return (
-    <section class="part">
-      <header>
-        <h2>Details</h2>
-      </header>
+    <Part title="Details">
       <Facts
         kind="stack"
         of={[
@@ -255,6 +230,6 @@ function Details({ of }: { of: Envoy }): JSX.Element {
           ["Agent", agent?.version ?? "–"],
         ]}
       />
-    </section>
+    </Part>
   );
 }

@@ -1,7 +1,6 @@
 /** The page `/envoys`, which lists and finds the machines of all bolts. */
 import type { JSX } from "preact";
 import { Basis } from "./basis.tsx";
-import { sumOf } from "./counters.tsx";
 import { NoEnvoys } from "./overview.tsx";
 import { Head, countOf } from "./parts.tsx";
 import { listCommand } from "./roster-filter.tsx";
@@ -10,10 +9,11 @@ import { status } from "./shell.tsx";
 import { view } from "./view.ts";
 import { Action } from "./orders/action.tsx";
 import { addMachine } from "./orders/enrollment-orders.tsx";
+import { totalOf } from "../../adapters/status/bolt-state.ts";
 
 export function Envoys(): JSX.Element {
   const current = status.value.value;
-  const envoys = current === null ? null : sumOf(current.bolts.map(({ counters }) => counters)).envoys;
+  const envoys = current === null ? null : totalOf(current.bolts).envoys;
   return (
     <>
       <Head

@@ -4,7 +4,7 @@ import { useMemo } from "preact/hooks";
 import { countText } from "../../adapters/wording/amount-text.ts";
 import { ask } from "./ask.ts";
 import { live } from "./live.ts";
-import { Trouble, Waiting, countOf, momentText } from "./parts.tsx";
+import { Headings, Part, Trouble, Waiting, countOf, momentText } from "./parts.tsx";
 
 const everyMs = 10_000;
 const rows = 5;
@@ -14,36 +14,15 @@ export function Failures(): JSX.Element | null {
   const current = answer.value.value;
   if (current !== null && current.failures.length === 0) return null;
   const missing = (current?.bolts ?? []).filter(({ source }) => source === "missing").map(({ name }) => name);
+  const silent = missing.length === 0 ? "" : `; ${missing.join(", ")} did not respond`;
   return (
-    <section class="part">
-      <header>
-        <h2>Failing resources</h2>
-        {current !== null && (
-          <span class="muted">
-            on {countText(current.failing, "envoy")}
-            {missing.length > 0 && `; ${missing.join(", ")} did not respond`}
-          </span>
-        )}
-      </header>
+    <Part title="Failing resources" note={current !== null && `on ${countText(current.failing, "envoy")}${silent}`}>
       <Trouble about={answer} />
       {current === null ? (
         <Waiting columns={["Resource", "Envoys"]} about={answer} />
       ) : (
         <table>
-          <thead>
-            <tr>
-              <th scope="col">Resource</th>
-              <th scope="col" class="num">
-                Envoys
-              </th>
-              <th scope="col" class="mid">
-                Since (UTC)
-              </th>
-              <th scope="col" class="mid">
-                For example
-              </th>
-            </tr>
-          </thead>
+          <Headings of={{ Resource: "", Envoys: "num", "Since (UTC)": "mid", "For example": "mid" }} />
           <tbody>
             {current.failures.slice(0, rows).map(({ resource, envoys, example, detail, sinceMs }) => (
               <tr key={resource}>
@@ -62,6 +41,6 @@ export function Failures(): JSX.Element | null {
           </tbody>
         </table>
       )}
-    </section>
+    </Part>
   );
 }

@@ -7,7 +7,7 @@ import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { ask } from "./ask.ts";
 import { boltPath } from "./attention.ts";
 import { live, type Live } from "./live.ts";
-import { Age, Cli, Facts, Head, State, Trouble, Waiting, countOf, momentText } from "./parts.tsx";
+import { Age, Cli, Facts, Head, Headings, Part, State, Trouble, Waiting, countOf, momentText } from "./parts.tsx";
 
 type License = VerbAnswer<"licence">["licence"];
 
@@ -72,31 +72,9 @@ function ByBolt({ license }: { license: Live<License> }): JSX.Element {
   if (current === null)
     return <Waiting columns={["Bolt", "Envoys", "Counted", "Limit", "Last seen"]} about={license} />;
   return (
-    <section class="part">
-      <header>
-        <h2>Counted by bolt</h2>
-      </header>
+    <Part title="Counted by bolt">
       <table class="snug">
-        <thead>
-          <tr>
-            <th scope="col">Bolt</th>
-            <th scope="col" class="num">
-              Envoys
-            </th>
-            <th scope="col" class="num">
-              Counted
-            </th>
-            <th scope="col" class="num mid">
-              Limit
-            </th>
-            <th scope="col" class="num">
-              Last seen
-            </th>
-            <th scope="col" class="mid">
-              Why
-            </th>
-          </tr>
-        </thead>
+        <Headings of={{ Bolt: "", Envoys: "num", Counted: "num", Limit: "num mid", "Last seen": "num", Why: "mid" }} />
         <tbody>
           {current.bolts.map(({ bolt, name, envoys, weighed, limit, ageMs, why }) => (
             <tr key={bolt}>
@@ -114,7 +92,7 @@ function ByBolt({ license }: { license: Live<License> }): JSX.Element {
           ))}
         </tbody>
       </table>
-    </section>
+    </Part>
   );
 }
 
@@ -123,15 +101,11 @@ function Renewal(): JSX.Element {
   const fingerprint = useMemo(() => live(() => ask("license-fingerprint", {}), 600_000), []);
   const current = fingerprint.value.value;
   return (
-    <section class="part">
-      <header>
-        <h2>New license</h2>
-        <span class="muted">issued for this fingerprint, which is safe to mail</span>
-      </header>
+    <Part title="New license" note="issued for this fingerprint, which is safe to mail">
       <Trouble about={fingerprint} />
       {current !== null && <Cli kind="text">{current.fingerprint}</Cli>}
       <p>On this server, install the file:</p>
       <Cli>vigocli license install FILE</Cli>
-    </section>
+    </Part>
   );
 }

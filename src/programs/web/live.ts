@@ -4,6 +4,7 @@
  * answer stays, with its age.
  */
 import { signal, type ReadonlySignal } from "@preact/signals";
+import { useEffect, useMemo } from "preact/hooks";
 import { RefusedByServer, askBy } from "./ask.ts";
 import { Feed, type Followed } from "./feed.ts";
 
@@ -40,6 +41,13 @@ const feed = new Feed();
 /** With a pause of its own it is asked that often, and not followed. */
 export function live<Value>(question: () => Promise<Value>, pauseMs: number | null = null): Live<Value> {
   return new Asked(question, pauseMs);
+}
+
+/** A live answer for as long as a part of the page shows it. It asks anew when `key` changes. */
+export function useLive<Value>(question: () => Promise<Value>, key: string): Live<Value> {
+  const answer = useMemo(() => live(question), [key]);
+  useEffect(() => answer.leave, [answer]);
+  return answer;
 }
 
 const looked = new Set<Live<unknown>>();

@@ -1,19 +1,20 @@
 /** The page `/`, which shows whether anything is wrong. */
 import type { JSX } from "preact";
 import { noticesOf, type Notice } from "./attention.ts";
-import { Axes, countsOf, sumOf } from "./counters.tsx";
+import { Axes, countsOf } from "./counters.tsx";
 import { Failures } from "./failures.tsx";
-import { Loading } from "./loading.tsx";
-import { Head, State, countOf } from "./parts.tsx";
+import { Blank, Head, Loading, Part, State, countOf } from "./parts.tsx";
 import { status } from "./shell.tsx";
 import { Basis } from "./basis.tsx";
 import { FenceAction, isSilent } from "./orders/bolt-orders.tsx";
 import { Pair } from "./pair.tsx";
+import { totalOf } from "../../adapters/status/bolt-state.ts";
 
 export function Overview(): JSX.Element {
   const current = status.value.value;
-  if (current === null) return <Loading title="Overview" cli="vigocli spanner status" columns={["Needs attention"]} />;
-  const total = sumOf(current.bolts.map(({ counters }) => counters));
+  if (current === null)
+    return <Loading title="Overview" cli="vigocli spanner status" columns={["Needs attention"]} about={status} />;
+  const total = totalOf(current.bolts);
   return (
     <>
       <Head
@@ -36,12 +37,7 @@ export function Overview(): JSX.Element {
 
 export function Notices({ notices }: { notices: readonly Notice[] }): JSX.Element {
   return (
-    <section class="part">
-      <header>
-        <h2>Needs attention</h2>
-      </header>
-      {notices.length === 0 ? <p>No issues.</p> : <NoticeList notices={notices} />}
-    </section>
+    <Part title="Needs attention">{notices.length === 0 ? <p>No issues.</p> : <NoticeList notices={notices} />}</Part>
   );
 }
 
@@ -65,10 +61,7 @@ function NoticeList({ notices }: { notices: readonly Notice[] }): JSX.Element {
 
 export function NoEnvoys(): JSX.Element {
   return (
-    <div class="blank">
-      <p>
-        <b>No envoys yet.</b>
-      </p>
+    <Blank title="No envoys yet.">
       <p>
         <a href="/enrollment">Create an enrollment token</a>, then run the install command on each machine. Machines
         appear here after their first check-in.
@@ -76,6 +69,6 @@ export function NoEnvoys(): JSX.Element {
       <div class="cli">
         <code>vigocli envoys token create '*.example.com' --count 50 --ttl 7d</code>
       </div>
-    </div>
+    </Blank>
   );
 }

@@ -6,17 +6,14 @@ import type { StatusJson } from "../../adapters/status/status-json.ts";
 import { commandFor } from "./command.ts";
 import { Action } from "./orders/action.tsx";
 import type { Order } from "./orders/use-order.ts";
-import { Cli, Facts } from "./parts.tsx";
+import { Cli, Facts, Part } from "./parts.tsx";
 
 export function Pair({ status }: { status: StatusJson }): JSX.Element | null {
   const { pair } = status;
   if (pair === undefined) return null;
   const paired = pair.primaries.filter(({ state }) => state === "paired");
   return (
-    <section class="part">
-      <header>
-        <h2>Standby</h2>
-      </header>
+    <Part title="Standby">
       <Facts kind="stack" of={capitalized(pairLines(status, pair))} />
       <p class="acts">
         {paired.map((primary) => (
@@ -24,7 +21,7 @@ export function Pair({ status }: { status: StatusJson }): JSX.Element | null {
         ))}
       </p>
       <Cli>vigocli peer status</Cli>
-    </section>
+    </Part>
   );
 }
 

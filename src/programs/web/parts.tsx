@@ -87,6 +87,47 @@ export function Head(props: {
   );
 }
 
+/** A section of a page. `note` stands beside its title. */
+export function Part(props: { title: string; note?: string | false; children: ComponentChildren }): JSX.Element {
+  const { title, note = false, children } = props;
+  return (
+    <section class="part">
+      <header>
+        <h2>{title}</h2>
+        {note !== false && <span class="muted">{note}</span>}
+      </header>
+      {children}
+    </section>
+  );
+}
+
+/** A message in place of content that is missing; the children say what to do. */
+export function Blank(props: { title: string; role?: "status"; children: ComponentChildren }): JSX.Element {
+  return (
+    <div class="blank" role={props.role}>
+      <p>
+        <b>{props.title}</b>
+      </p>
+      {props.children}
+    </div>
+  );
+}
+
+/** The head of a table: the title of each column, with its classes. */
+export function Headings({ of }: { of: Readonly<Record<string, string>> }): JSX.Element {
+  return (
+    <thead>
+      <tr>
+        {Object.entries(of).map(([title, kind]) => (
+          <th key={title} scope="col" class={kind || undefined}>
+            {title}
+          </th>
+        ))}
+      </tr>
+    </thead>
+  );
+}
+
 /** Says why the data is no longer updated, and how old it is. Shows nothing while updates come. */
 export function Trouble({ about }: { about: Omit<Live<unknown>, "leave"> }): JSX.Element | null {
   const trouble = about.trouble.value;
@@ -131,17 +172,7 @@ export function Waiting(props: { columns: number | readonly string[]; about?: Li
   const count = typeof columns === "number" ? columns : columns.length;
   return (
     <table class="waiting" aria-busy="true" aria-label="Loading">
-      {names.length > 0 && (
-        <thead>
-          <tr>
-            {names.map((name) => (
-              <th key={name} scope="col">
-                {name}
-              </th>
-            ))}
-          </tr>
-        </thead>
-      )}
+      {names.length > 0 && <Headings of={Object.fromEntries(names.map((name) => [name, ""]))} />}
       <tbody>
         {[0, 1, 2].map((row) => (
           <tr key={row}>
@@ -154,6 +185,21 @@ export function Waiting(props: { columns: number | readonly string[]; about?: Li
         ))}
       </tbody>
     </table>
+  );
+}
+
+/** A page until its first answer has come. It stays when the server does not answer. */
+export function Loading(props: {
+  title: string;
+  cli: string;
+  columns: readonly string[];
+  about: Live<unknown>;
+}): JSX.Element {
+  return (
+    <>
+      <Head title={props.title} basis="" cli={props.cli} about={props.about} />
+      <Waiting columns={props.columns} about={props.about} />
+    </>
   );
 }
 

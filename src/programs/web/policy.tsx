@@ -8,7 +8,7 @@ import { ask } from "./ask.ts";
 import { boltPath } from "./attention.ts";
 import { commandFor, optionText } from "./command.ts";
 import { live, type Live } from "./live.ts";
-import { Cli, Facts, Head, State, Trouble, Waiting, momentText } from "./parts.tsx";
+import { Blank, Cli, Facts, Head, Headings, Part, State, Trouble, Waiting, momentText } from "./parts.tsx";
 import { printable } from "./printable.ts";
 import { Action } from "./orders/action.tsx";
 import type { Order } from "./orders/use-order.ts";
@@ -97,23 +97,12 @@ function stateOf({ serves, missing }: Serving["bolts"][number], current: Serving
 function ByBolt({ serving }: { serving: Live<Serving> }): JSX.Element {
   const current = serving.value.value;
   return (
-    <section class="part">
-      <header>
-        <h2>Version by bolt</h2>
-      </header>
+    <Part title="Version by bolt">
       {current === null ? (
         <Waiting columns={["Bolt", "Version", "State"]} about={serving} />
       ) : (
         <table>
-          <thead>
-            <tr>
-              <th scope="col">Bolt</th>
-              <th scope="col" class="num">
-                Version
-              </th>
-              <th scope="col">State</th>
-            </tr>
-          </thead>
+          <Headings of={{ Bolt: "", Version: "num", State: "" }} />
           <tbody>
             {current.bolts.map((bolt) => {
               const { shape, word } = stateOf(bolt, current.live);
@@ -132,23 +121,18 @@ function ByBolt({ serving }: { serving: Live<Serving> }): JSX.Element {
           </tbody>
         </table>
       )}
-    </section>
+    </Part>
   );
 }
 
 function Chosen({ version }: { version: string }): JSX.Element {
   const changes = useMemo(() => live(() => ask("config-diff", { version }), changesEveryMs), [version]);
   const current = changes.value.value;
+  const note =
+    current !== null &&
+    (current.before === null ? "the first: everything is new" : `changes since version ${current.before}`);
   return (
-    <section class="part">
-      <header>
-        <h2>Version {current?.version.version ?? version}</h2>
-        {current !== null && (
-          <span class="muted">
-            {current.before === null ? "the first: everything is new" : `changes since version ${current.before}`}
-          </span>
-        )}
-      </header>
+    <Part title={`Version ${current?.version.version ?? version}`} note={note}>
       <Trouble about={changes} />
       {current !== null ? (
         <ChangeTable of={current} />
@@ -156,7 +140,7 @@ function Chosen({ version }: { version: string }): JSX.Element {
         <Waiting columns={["Change", "Crate, line or file"]} about={changes} />
       )}
       <Cli>{commandFor("vigocli config diff", version)}</Cli>
-    </section>
+    </Part>
   );
 }
 
@@ -235,12 +219,7 @@ function ChangeTable({ of: { changes, more } }: { of: Pick<Changes, "changes" | 
   return (
     <>
       <table class="outcomes">
-        <thead>
-          <tr>
-            <th scope="col">Change</th>
-            <th scope="col">Crate or line</th>
-          </tr>
-        </thead>
+        <Headings of={{ Change: "", "Crate or line": "" }} />
         <tbody>
           {groups.map(({ what, of, name }) => (
             <tr key={`${of} ${name}`}>
@@ -276,28 +255,13 @@ function History(props: { history: Live<VerbAnswer<"config-history">>; chosen: s
   const { history, chosen } = props;
   const current = history.value.value;
   return (
-    <section class="part">
-      <header>
-        <h2>History</h2>
-        {current !== null && current.older > 0 && <span class="muted">{current.older} older versions not listed</span>}
-      </header>
+    <Part title="History" note={current !== null && current.older > 0 && `${current.older} older versions not listed`}>
       <Trouble about={history} />
       {current === null ? (
         <Waiting columns={["Version", "Published (UTC)", "By", "Message"]} about={history} />
       ) : (
         <table>
-          <thead>
-            <tr>
-              <th scope="col">Version</th>
-              <th scope="col" class="mid">
-                Published (UTC)
-              </th>
-              <th scope="col" class="mid">
-                By
-              </th>
-              <th scope="col">Message</th>
-            </tr>
-          </thead>
+          <Headings of={{ Version: "", "Published (UTC)": "mid", By: "mid", Message: "" }} />
           <tbody>
             {current.versions.toReversed().map((version) => (
               <HistoryRow key={version.row ?? version.version} of={version} all={current.versions} chosen={chosen} />
@@ -305,7 +269,7 @@ function History(props: { history: Live<VerbAnswer<"config-history">>; chosen: s
           </tbody>
         </table>
       )}
-    </section>
+    </Part>
   );
 }
 
@@ -338,12 +302,9 @@ function HistoryRow(props: { of: Version; all: readonly Version[]; chosen: strin
 
 function Nothing(): JSX.Element {
   return (
-    <div class="blank">
-      <p>
-        <b>No policy yet.</b>
-      </p>
+    <Blank title="No policy yet.">
       <p>Write it in the folder stacks of a server, then publish it there. Machines get it at their next check-in.</p>
       <Cli>vigocli config publish --dry-run</Cli>
-    </div>
+    </Blank>
   );
 }

@@ -4,7 +4,7 @@ import type { Query } from "./ask.ts";
 import { optionText } from "./command.ts";
 import { linkOf } from "./counters.tsx";
 import { PushShown } from "./orders/envoy-orders.tsx";
-import { countOf } from "./parts.tsx";
+import { Blank, countOf } from "./parts.tsx";
 import { printable } from "./printable.ts";
 import { follow, show } from "./view.ts";
 
@@ -77,10 +77,7 @@ export function Search(props: { total: number | null; chosen: URLSearchParams; b
 export function Empty({ chosen }: { chosen: URLSearchParams }): JSX.Element {
   const isFiltered = chosen.has("q") || filters.some((name) => chosen.has(name));
   return (
-    <div class="blank">
-      <p>
-        <b>{isFiltered ? "No envoys match." : "No envoys."}</b>
-      </p>
+    <Blank title={isFiltered ? "No envoys match." : "No envoys."}>
       {isFiltered && (
         <p>
           <a href={location.pathname} onClick={follow}>
@@ -88,6 +85,6 @@ export function Empty({ chosen }: { chosen: URLSearchParams }): JSX.Element {
           </a>
         </p>
       )}
-    </div>
+    </Blank>
   );
 }

@@ -5,14 +5,12 @@
 import type { JSX, RefObject } from "preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { EnvoyJson } from "../../adapters/status/envoy-json.ts";
-import type { Shape } from "../../adapters/status/bolt-state.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { ask, type Query } from "./ask.ts";
-import { Axes, linkOf } from "./counters.tsx";
-import { useLive } from "./use-live.ts";
-import type { Live } from "./live.ts";
+import { Axes, EnvoyState, linkOf } from "./counters.tsx";
+import { useLive, type Live } from "./live.ts";
 import { order, type Ordered } from "./order.ts";
-import { Age, State, Trouble, Waiting, countOf, momentText } from "./parts.tsx";
+import { Age, Trouble, Waiting, countOf, momentText } from "./parts.tsx";
 import { status as boltStatus } from "./shell.tsx";
 import { follow, view } from "./view.ts";
 import { Empty, filterOf, Search } from "./roster-filter.tsx";
@@ -243,23 +241,6 @@ function Columns({ chosen, withBolt }: { chosen: URLSearchParams; withBolt: bool
       </thead>
     </>
   );
-}
-
-const shapes: Readonly<Record<string, Shape>> = {
-  converged: "good",
-  degraded: "warn",
-  failed: "fail",
-  "no-data": "none",
-  changed: "moves",
-  diverged: "warn",
-  offline: "gone",
-};
-
-/** `no-data` of JSON is two words to people. */
-export function EnvoyState({ of }: { of: string }): JSX.Element {
-  const shape = shapes[of];
-  const word = of.replace("-", " ");
-  return shape === undefined ? <>{word}</> : <State shape={shape}>{word}</State>;
 }
 
 /** `envoy` is undefined until its row has been loaded. */

@@ -6,11 +6,10 @@ import { toMs } from "../../core/kernel/time.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { ask } from "./ask.ts";
 import { optionText } from "./command.ts";
-import { linkOf } from "./counters.tsx";
+import { EnvoyState, linkOf } from "./counters.tsx";
 import { live } from "./live.ts";
-import { Head, Waiting, momentText } from "./parts.tsx";
+import { Blank, Head, Headings, Waiting, momentText } from "./parts.tsx";
 import { printable } from "./printable.ts";
-import { EnvoyState } from "./roster.tsx";
 
 const pageRows = 100;
 const statuses = ["failed", "degraded", "converged"] as const;
@@ -65,14 +64,11 @@ export function RunLink({ run }: { run: string }): JSX.Element {
     location.replace(`/envoys/${encodeURIComponent(envoy)}?run=${number}`);
   }
   return (
-    <div class="blank">
-      <p>
-        <b>{envoy === undefined ? "This is no run." : "One moment."}</b>
-      </p>
+    <Blank title={envoy === undefined ? "This is no run." : "One moment."}>
       <p>
         <a href="/runs">View all runs</a>
       </p>
-    </div>
+    </Blank>
   );
 }
 
@@ -131,43 +127,30 @@ function Filters(): JSX.Element {
 function Empty(): JSX.Element {
   const isFiltered = filters.some((name) => chosen.has(name));
   return (
-    <div class="blank" role="status">
-      <p>
-        <b>{isFiltered ? "No runs match." : "No runs yet."}</b>
-      </p>
+    <Blank title={isFiltered ? "No runs match." : "No runs yet."} role="status">
       {isFiltered && (
         <p>
           <a href="/runs">Clear all filters</a>
         </p>
       )}
-    </div>
+    </Blank>
   );
 }
 
 function Table({ runs: shown }: { runs: VerbAnswer<"runs">["runs"] }): JSX.Element {
   return (
     <table aria-label="Runs">
-      <thead>
-        <tr>
-          <th scope="col">Envoy</th>
-          <th scope="col" class="mid">
-            Outcome
-          </th>
-          <th scope="col">Started (UTC)</th>
-          <th scope="col" class="num mid">
-            Resources failed
-          </th>
-          <th scope="col" class="num mid">
-            Changed
-          </th>
-          <th scope="col" class="num mid">
-            Policy
-          </th>
-          <th scope="col" class="wide">
-            Bolt
-          </th>
-        </tr>
-      </thead>
+      <Headings
+        of={{
+          Envoy: "",
+          Outcome: "mid",
+          "Started (UTC)": "",
+          "Resources failed": "num mid",
+          Changed: "num mid",
+          Policy: "num mid",
+          Bolt: "wide",
+        }}
+      />
       <tbody>
         {shown.map(({ envoy, hostname, number, status, startedMs, counts, policyVersion, boltName }) => (
           <tr key={`${envoy} ${number}`}>

@@ -1,7 +1,7 @@
 /** Short tables, and sections that show one live answer. */
 import type { ComponentChildren, JSX } from "preact";
 import type { Live } from "./live.ts";
-import { Trouble, Waiting } from "./parts.tsx";
+import { Headings, Part, Trouble, Waiting } from "./parts.tsx";
 
 /** `kind`: classes of its cells, `num` for numbers, `mid` for what phones leave out. */
 export type Column<Row> = readonly [title: string, cell: (row: Row) => ComponentChildren, kind?: string];
@@ -16,15 +16,7 @@ export function Table<Row>(props: {
   if (rows.length === 0) return empty === undefined ? null : <p class="muted">{empty}</p>;
   return (
     <table class="list">
-      <thead>
-        <tr>
-          {columns.map(([title, , kind]) => (
-            <th key={title} scope="col" class={kind}>
-              {title}
-            </th>
-          ))}
-        </tr>
-      </thead>
+      <Headings of={Object.fromEntries(columns.map(([title, , kind = ""]) => [title, kind]))} />
       <tbody>
         {rows.map((row, place) => (
           <tr key={place}>
@@ -54,13 +46,10 @@ export function Section<Value>(props: {
   const { title, of, children } = props;
   const current = of.value.value;
   return (
-    <section class="part">
-      <header>
-        <h2>{title}</h2>
-      </header>
+    <Part title={title}>
       <Trouble about={of} />
       {current === null ? <Waiting columns={3} about={of} /> : children(current)}
-    </section>
+    </Part>
   );
 }
 

@@ -9,10 +9,10 @@ import { boltPath } from "../attention.ts";
 import { commandFor, optionText } from "../command.ts";
 import { Cli, State, Trouble } from "../parts.tsx";
 import { session } from "../session.ts";
-import { useLive } from "../use-live.ts";
 import { boltName } from "./moves.tsx";
 import { ShownOnce, ttlField } from "./shown-once.tsx";
 import type { Order } from "./use-order.ts";
+import { useLive } from "../live.ts";
 
 export const addMachine: Order<"token-create"> = {
   verb: "token-create",

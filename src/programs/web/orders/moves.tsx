@@ -8,9 +8,9 @@ import { ask } from "../ask.ts";
 import { countOf, Trouble } from "../parts.tsx";
 import { status } from "../shell.tsx";
 import { Silent, Table } from "../table.tsx";
-import { useLive } from "../use-live.ts";
 import { Action } from "./action.tsx";
 import type { Field, Order } from "./use-order.ts";
+import { useLive } from "../live.ts";
 
 export type Moves = VerbAnswer<"drain">["report"];
 
