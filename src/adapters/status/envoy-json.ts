@@ -56,7 +56,6 @@ export const envoyPageSchema = z.object({
     .describe("By key, the last check-in in ms since 1970, of the envoys whose own bolt was asked."),
   next: z.string().nullable().describe("The cursor of the next page; null after the last."),
 });
-export type EnvoyPageJson = Json<typeof envoyPageSchema>;
 
 export const sourceSchema = z
   .object({

@@ -4,7 +4,7 @@ import { refusalSchema, type Json } from "./json.ts";
 
 const sync = z.enum(["none", "one"]);
 
-export const partnerSchema = z
+const partnerSchema = z
   .object({
     name: z.string(),
     bolt: z.string().nullable().describe("Null while no server has that name."),
@@ -28,7 +28,7 @@ const copySchema = z.object({
   problem: refusalSchema.nullable(),
 });
 
-export const primarySchema = z
+const primarySchema = z
   .object({
     ...partnerSchema.shape,
     asking: z.number().describe("How many of its agents have asked here since it was last linked."),
@@ -37,7 +37,7 @@ export const primarySchema = z
   .meta({ id: "Primary" });
 export type PrimaryJson = Json<typeof primarySchema>;
 
-export const sendingSchema = z
+const sendingSchema = z
   .object({
     standby: z.string().nullable(),
     isLinked: z.boolean(),

@@ -3,18 +3,9 @@ import { z } from "zod";
 import { duplicateSchema } from "./envoy-json.ts";
 import { refusalSchema, strings, type Json } from "./json.ts";
 import { pairSchema } from "./pair-json.ts";
+import { allPhases, beaconSources } from "../../core/protocol/status.ts";
 
-const phase = z.enum([
-  "standalone",
-  "unadmitted",
-  "founding",
-  "joining",
-  "member",
-  "orphaned",
-  "leaving",
-  "left",
-  "removed",
-]);
+const phase = z.enum(allPhases);
 
 const mark = z.enum([
   "this bolt",
@@ -35,7 +26,7 @@ const mark = z.enum([
 
 export const addressesSchema = z.object({ grpc: strings, api: strings });
 
-export const boltSchema = z
+const boltSchema = z
   .object({
     id: z.string(),
     name: z.string(),
@@ -56,7 +47,7 @@ export const boltSchema = z
     rowsAgeMs: z.number().nullable().describe("The age of the copy of its fleet; null without one, 0 for this bolt."),
     staleAfterMs: z.number(),
     intervalMs: z.number().nullable(),
-    heardBy: z.enum(["multicast", "stream", "relay", "none"]),
+    heardBy: z.enum(beaconSources),
     linkUp: z.boolean().nullable().describe("Whether a stream to it is open; null for this bolt."),
     skewMs: z.number().nullable().describe("Its clock less ours at its newest beacon, transit time included."),
     version: z.string().nullable(),
@@ -74,7 +65,6 @@ export const policySchema = z
     tree: z.string().describe("SHA-256 of its bytes."),
   })
   .meta({ id: "Policy", description: "The policy that a bolt gives its agents." });
-export type PolicyJson = Json<typeof policySchema>;
 
 export const findingSchema = z
   .object({
@@ -165,7 +155,7 @@ export const statusSchema = z
 export type StatusJson = Json<typeof statusSchema>;
 
 /** One bolt as another one sees it. */
-export const sightingSchema = boltSchema.pick({ id: true, marks: true, ageMs: true, heardBy: true, linkUp: true });
+const sightingSchema = boltSchema.pick({ id: true, marks: true, ageMs: true, heardBy: true, linkUp: true });
 export type SightingJson = Json<typeof sightingSchema>;
 
 export const sightSchema = z

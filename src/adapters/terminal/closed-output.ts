@@ -5,7 +5,7 @@
 import { codedLine } from "../../core/kernel/refusal.ts";
 
 /** 128 + SIGPIPE, as shells report it. Not 0, because the command did not finish. */
-export const lostReaderCode = 141;
+const lostReaderCode = 141;
 
 /** Exits at once when stdout or stderr is closed, or takes nothing for another reason, such as a full disk. */
 export function exitOnClosedOutput(): void {

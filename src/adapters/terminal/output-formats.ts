@@ -130,21 +130,14 @@ export interface ErrorJson {
     readonly message: string;
     readonly value: string | null;
     readonly next: string | null;
-    readonly retryAfterS?: number;
-    readonly details?: readonly string[];
+    readonly retryAfterS?: number | undefined;
+    readonly details?: readonly string[] | undefined;
   };
 }
 
 export function refusalJson({ code, message, value, next, retryAfterS, details }: Refusal): string {
-  const wait = retryAfterS === undefined ? {} : { retryAfterS };
+  // The fields that are undefined here are left out of the JSON text.
   return jsonText({
-    error: {
-      code,
-      message,
-      value: value ?? null,
-      next: next ?? null,
-      ...wait,
-      ...(details === undefined ? {} : { details }),
-    },
+    error: { code, message, value: value ?? null, next: next ?? null, retryAfterS, details },
   } satisfies ErrorJson);
 }

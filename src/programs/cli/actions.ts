@@ -29,6 +29,15 @@ export function attach<Options extends object>(command: Command, host: CliHost, 
   });
 }
 
+/** Like `attach`, for an action that changes something: the command gets --dry-run and --yes as its last options. */
+export function attachMutation<Options extends object>(
+  command: Command,
+  host: CliHost,
+  action: Action<Options & MutationOptions>,
+): void {
+  attach(asMutation(command), host, action);
+}
+
 /** Runs an action that starts a long operation and shows rows; the action itself handles --watch. */
 export function attachLongRunning<Options extends object>(
   command: Command,
@@ -106,7 +115,8 @@ export function wideOnly({ format, options }: Session, line: HeadingLine): reado
 /* The report of a mutation or its dry run, which differ in every output format. */
 
 export interface MutationReport {
-  readonly isDryRun: boolean;
+  /** Given only where the server's answer decides it; otherwise --dry-run does. */
+  readonly isDryRun?: boolean;
   /** The change in words that follow "would": `remove west-1 from the spanner`. */
   readonly would: string;
   /** The sentence once it is done. */
@@ -120,7 +130,8 @@ export interface MutationReport {
 }
 
 /** Prints the facts of a mutation on stdout, and the sentence about it on stderr. */
-export function showOutcome(session: Session, { isDryRun, would, done, facts, json, name }: MutationReport): void {
+export function showOutcome(session: Session, report: MutationReport): void {
+  const { isDryRun = session.options.dryRun === true, would, done, facts, json, name } = report;
   const more = dryRunFields(isDryRun, would);
   session.showFacts([...dryRunLine(more), ...facts], { ...json, ...more }, name);
   session.note(isDryRun ? dryRunNote(would) : done);

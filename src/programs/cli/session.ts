@@ -18,7 +18,6 @@ import type { Refusal } from "../../core/kernel/refusal.ts";
 import { sanitizeForTerminal } from "../../core/kernel/text.ts";
 import { toMs } from "../../core/kernel/time.ts";
 import type { AnswerJson, VerbAnswer, VerbInput, VerbName } from "../admin-api/verbs.ts";
-import type { RefusalJson } from "../../adapters/status/json.ts";
 import { ClientRefused } from "../admin-api/client.ts";
 import type { Ask, CliHost } from "./host.ts";
 import { chosenServer, targetOf } from "./target.ts";
@@ -41,6 +40,7 @@ export interface GlobalOptions {
   readonly color: string;
   readonly watch: boolean;
   readonly yes?: boolean;
+  readonly dryRun?: boolean;
 }
 
 /** What the server answers to a verb, without the field `answer` that names its kind. */
@@ -161,23 +161,13 @@ export class Session {
 
 /** The fields of the verb's answer. Throws `Refused` for a refusal, and ANSWER_INVALID for the answer to another verb. */
 export function fieldsOf<Name extends VerbName>(verb: Name, json: AnswerJson): Answer<Name> {
-  if (json.answer === "refused") throw refusedBy(json.refusal);
+  if (json.answer === "refused") throw new Refused(json.refusal);
   const { answer, ...fields } = json;
   const expected: readonly string[] = routes[verb].answers;
   // Beyond the kind of its answer, the server is trusted to keep to the verb's schema.
   if (expected.includes(answer)) return fields as unknown as Answer<Name>;
   const message = `The server gave an unexpected answer (${expected.join(" or ")}).`;
   throw new Refused({ code: "ANSWER_INVALID", message, value: String(answer) });
-}
-
-/** The server's refusal as an error. */
-function refusedBy({ code, message, value, next, retryAfterS, details }: RefusalJson): Refused {
-  const refusal: { -readonly [Field in keyof Refusal]: Refusal[Field] } = { code, message };
-  if (value !== undefined) refusal.value = value;
-  if (next !== undefined) refusal.next = next;
-  if (retryAfterS !== undefined) refusal.retryAfterS = retryAfterS;
-  if (details !== undefined) refusal.details = details;
-  return new Refused(refusal);
 }
 
 function formatOf(text: string): OutputFormat {

@@ -9,7 +9,7 @@ import { encodeToken } from "../../../core/wire/token-text.ts";
 import { answer, verb } from "../verb.ts";
 import { createdBy, dryRun, envoy, hex, key, maybe, noInput } from "./fields.ts";
 
-export const voucherSchema = z
+const voucherSchema = z
   .object({
     id: z.string().describe("SHA-256 of its bytes, 64 hex digits."),
     issuer: z.string(),

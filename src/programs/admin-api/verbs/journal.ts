@@ -42,7 +42,7 @@ const breakSchema = z.object({
   witness: z.string().nullable(),
 });
 
-export const verdictSchema = z
+const verdictSchema = z
   .object({
     bolt: z.string(),
     name: z.string(),

@@ -16,7 +16,7 @@ const shareSchema = z.object({
   why: z.string().describe("One sentence."),
 });
 
-export const licenseSchema = z
+const licenseSchema = z
   .object({
     mode: z.enum(["local", "aggregate"]),
     id: z.string().nullable().describe("Null: the built-in free tier."),

@@ -16,7 +16,7 @@ import { bolt, createdBy, cut, dryRun, hex, key, maybe, noInput, rowId, writtenR
 import { removedSchema, weakRecoveryKey } from "./recovery.ts";
 import { boundSchema } from "./refusal.ts";
 
-export const inviteSchema = z
+const inviteSchema = z
   .object({
     id: z.string(),
     minter: z.string(),
@@ -31,7 +31,7 @@ export const inviteSchema = z
   .meta({ id: "Invite" });
 export type InviteJson = Json<typeof inviteSchema>;
 
-export const bundleSchema = z
+const bundleSchema = z
   .object({
     genesis: z.string(),
     spannerId: z.string(),

@@ -16,7 +16,7 @@ const pinTargetSchema = z.object({
 
 const claimSchema = z.object({ bolt: z.string(), name: z.string(), pattern: z.string() });
 
-export const routeSchema = z
+const routeSchema = z
   .object({
     hostname: z.string(),
     owner: z.string().nullable(),
@@ -31,9 +31,8 @@ export const routeSchema = z
     wouldChange: strings,
   })
   .meta({ id: "Route", description: "Which bolt a hostname goes to, and why." });
-export type RouteJson = Json<typeof routeSchema>;
 
-export const placementSchema = z
+const placementSchema = z
   .object({
     fence: z.number().describe("Raised by one when a bolt adopts the envoy of a dead one."),
     generation: z.number().describe("Raised by one with each hand-over; 0 after an adoption."),
@@ -57,13 +56,12 @@ const foundSchema = z.object({
     .describe("Where routing would put it; null if it is there."),
 });
 
-export const whereSchema = z.object({
+const whereSchema = z.object({
   found: foundSchema.nullable().describe("Null if no bolt that answered knows the envoy."),
   missing: strings.describe("The bolts that did not answer."),
 });
-export type WhereJson = Json<typeof whereSchema>;
 
-export const movesSchema = z
+const movesSchema = z
   .object({
     bolt: z.string(),
     state: z.enum(["active", "draining", "paused", "drained", "rebalancing"]),

@@ -16,21 +16,20 @@ import { answer, serverVerb, verb } from "../verb.ts";
 import { hexOfBytes } from "../words.ts";
 import { askedBolt, dryRun, noInput } from "./fields.ts";
 
-export const changeSchema = z
+const changeSchema = z
   .object({
     what: z.enum(["added", "removed", "changed"]),
     of: z.enum(["line", "crate", "resource", "file", "rendering"]),
     name: z.string().describe("A pattern, the name of a crate, `crate: resource`, or a path below stacks/."),
   })
   .meta({ id: "Change", description: "One difference between two versions of the policy." });
-export type ChangeJson = Json<typeof changeSchema>;
 
 const rollbackSchema = z.object({
   to: z.number().describe("The version that the rollback goes back to."),
   push: z.boolean().describe("Whether the machines that it changes are pushed."),
 });
 
-export const signaturesSchema = z.object({
+const signaturesSchema = z.object({
   state: z
     .enum(["signed", "unsigned", "waiting", "closed", "beside", "foreign"])
     .describe(
@@ -40,7 +39,7 @@ export const signaturesSchema = z.object({
   missing: z.number().describe("How many more authors have to sign, at least."),
 });
 
-export const versionSchema = z
+const versionSchema = z
   .object({
     row: z.string().nullable().describe("Null on a standalone server."),
     author: z.string().nullable(),
@@ -64,7 +63,6 @@ export const versionSchema = z
     signatures: signaturesSchema.exactOptional().describe("Only if it is held here, and there are or were authors."),
   })
   .meta({ id: "Version", description: "One published version of the policy." });
-export type VersionJson = Json<typeof versionSchema>;
 
 const undoneSchema = z.object({
   version: z.number(),
@@ -77,7 +75,7 @@ const undoneSchema = z.object({
   isAfterBackup: z.boolean().exactOptional().describe("It came after the backup that this server was restored from."),
 });
 
-export const previewSchema = z
+const previewSchema = z
   .object({
     after: z.string().describe("The digest of the policy that it was compared with; empty without one."),
     texts: z
@@ -93,9 +91,8 @@ export const previewSchema = z
     lacking: strings.describe("The digests of its files that the bolt does not have."),
   })
   .meta({ id: "Preview" });
-export type PreviewJson = Json<typeof previewSchema>;
 
-export const machineDryRunSchema = z
+const machineDryRunSchema = z
   .object({
     envoy: z.string(),
     hostname: z.string(),

@@ -14,7 +14,7 @@ const outcomeSchema = z.object({
   detail: z.string().describe("What was changed, or why it failed or was skipped. The machine wrote it: escape it."),
 });
 
-export const runSchema = z
+const runSchema = z
   .object({
     envoy: z.string(),
     hostname: z.string().nullable(),
@@ -51,7 +51,6 @@ const runFailuresSchema = z.object({
   failing: z.number().describe("How many envoys failed or are degraded, by the copies of the asked bolt."),
   more: z.boolean().describe("Not all of these envoys are counted in `failures`, or not all resources are listed."),
 });
-export type RunFailuresJson = Json<typeof runFailuresSchema>;
 
 export const runVerbs = {
   runs: verb({

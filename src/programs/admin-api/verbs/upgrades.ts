@@ -1,6 +1,5 @@
 /** The verbs that upgrade agents. */
 import { z } from "zod";
-import type { Json } from "../../../adapters/status/json.ts";
 import { upgradeLimits } from "../../../core/fleet-model/upgrade.ts";
 import { Malformed } from "../../../core/kernel/bytes.ts";
 import { fromHex } from "../../../core/kernel/hex.ts";
@@ -17,7 +16,6 @@ const upgradesSchema = answer("upgrades", {
     z.object({ envoy: z.string(), state: z.enum(["started", "upgraded", "failed", "skipped"]), why: z.string() }),
   ),
 });
-export type UpgradesJson = Json<typeof upgradesSchema>;
 
 export const upgradeVerbs = {
   upgrades: verb({

@@ -30,7 +30,7 @@ export const liveLimits = {
 } as const;
 
 /** The reasons for closing a socket that browsers receive. */
-export const liveEnds = { sessionEnded: 4_401, misused: 1_008, stopping: 1_001 } as const;
+const liveEnds = { sessionEnded: 4_401, misused: 1_008, stopping: 1_001 } as const;
 
 export interface LiveOptions {
   /** The session that may open a socket by this request, or why it may not. */

@@ -5,8 +5,8 @@
  *   token or code -> session --15 min idle | 12 h | signed out | ended by an owner | end of its token--> gone
  */
 import { randomBytes } from "node:crypto";
-import type { Role } from "../../../core/protocol/access.ts";
 import { hashOf, type Caller } from "../access/caller.ts";
+import type { WebSessionJson } from "../access/access-json.ts";
 
 export const webSessionLimits = {
   idleMs: 15 * 60_000,
@@ -18,28 +18,13 @@ export const webSessionLimits = {
   codes: 16,
 } as const;
 
-export interface WebSession {
-  /** Identifies the session in lists, and is no secret. */
-  readonly id: string;
-  /** The name of the token that signed in. */
-  readonly name: string;
-  readonly role: Role;
-  /** The address it was begun from. */
-  readonly source: string;
-  /** The browser, as it calls itself. */
-  readonly browser: string;
-  /** How long ago it was begun, and last used. */
-  readonly ageMs: number;
-  readonly idleMs: number;
-}
-
 /** A session or a code: it has the rights of whoever asked for it, as long as those last. */
 interface Grant {
   readonly by: Caller;
   usedMs: number;
 }
 
-interface OpenSession extends Grant, Pick<WebSession, "id" | "source" | "browser"> {
+interface OpenSession extends Grant, Pick<WebSessionJson, "id" | "source" | "browser"> {
   readonly beganMs: number;
 }
 
@@ -100,7 +85,7 @@ export class WebSessions {
     for (const [hash, session] of this.#sessions) if (id === null || session.id === id) this.#sessions.delete(hash);
   }
 
-  list(): readonly WebSession[] {
+  list(): readonly WebSessionJson[] {
     this.#forget();
     const nowMs = this.#now();
     return [...this.#sessions.values()].map(({ by, beganMs, usedMs, ...session }) => {

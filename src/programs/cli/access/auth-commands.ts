@@ -10,9 +10,8 @@ import type { AccessTokenJson, MadeJson } from "../../admin-api/access/access-js
 import { tokenLifetime, tokenName } from "../../admin-api/words.ts";
 import { ageColumn, endColumn } from "../../../adapters/terminal/moments.ts";
 import {
-  asMutation,
-  attach,
   attachList,
+  attachMutation,
   attachShow,
   dryRunFields,
   showOutcome,
@@ -84,39 +83,33 @@ const columns: readonly Column<AccessTokenJson>[] = [
 ];
 
 function addCreate(group: Command, host: CliHost): void {
-  const create = asMutation(
-    group
-      .command("create")
-      .description("Make a token. Only its text goes to stdout, and it is shown this once.")
-      .argument("<name>", "who or what will use it")
-      .addOption(new Option("--role <role>", "what it allows, see below").choices(roles).makeOptionMandatory())
-      .option("--ttl <duration>", `how long it may be used, ${ttlRange}`, tokenLifetime.usual)
-      .option(...outOption)
-      .addHelpText("after", rolesHelp),
-  );
+  const create = group
+    .command("create")
+    .description("Make a token. Only its text goes to stdout, and it is shown this once.")
+    .argument("<name>", "who or what will use it")
+    .addOption(new Option("--role <role>", "what it allows, see below").choices(roles).makeOptionMandatory())
+    .option("--ttl <duration>", `how long it may be used, ${ttlRange}`, tokenLifetime.usual)
+    .option(...outOption)
+    .addHelpText("after", rolesHelp);
   withExample(
     create,
     "vigocli auth token create alice --role operator --out alice.token",
     "vigocli auth token create prometheus --role metrics --ttl never",
   );
-  attach<IssueOptions & { readonly role: Role }>(create, host, async (session, options, args) => {
+  attachMutation<IssueOptions & { readonly role: Role }>(create, host, async (session, options, args) => {
     const input = { name: nameIn(args), role: options.role, ...ttlOf(options), dryRun: options.dryRun };
     await issue(session, options, `make the token ${input.name}`, () => session.ask("auth-token-create", input));
   });
 }
 
 function addRevoke(group: Command, host: CliHost): void {
-  const revoke = asMutation(
-    group
-      .command("revoke")
-      .description(
-        "End a token at once, sign its browsers out, and name the invites and tokens that were made with it.",
-      )
-      .argument(...nameArgument)
-      .option("--cascade", "revoke those too, also after the token itself; exit 3 when something may be left", false),
-  );
+  const revoke = group
+    .command("revoke")
+    .description("End a token at once, sign its browsers out, and name the invites and tokens that were made with it.")
+    .argument(...nameArgument)
+    .option("--cascade", "revoke those too, also after the token itself; exit 3 when something may be left", false);
   withExample(revoke, "vigocli auth token revoke alice", "vigocli auth token revoke alice --cascade --dry-run");
-  attach<MutationOptions & { readonly cascade: boolean }>(revoke, host, async (session, { cascade, dryRun }, args) => {
+  attachMutation<{ readonly cascade: boolean }>(revoke, host, async (session, { cascade, dryRun }, args) => {
     const name = nameIn(args);
     const also = cascade ? " and what was made with it" : "";
     await session.confirm(`Revoke the token ${name}${also} for good?`, dryRun);
@@ -125,7 +118,6 @@ function addRevoke(group: Command, host: CliHost): void {
     const revoked = await session.ask("auth-token-revoke", input);
     const { info, created, made, admitted, gaps } = revoked;
     showOutcome(session, {
-      isDryRun: dryRun,
       would: `revoke the token ${info.name}${also}`,
       done: `The token ${info.name} opens nothing any more. Tokens of that name at other servers are their own.`,
       facts: factsOf(info),
@@ -167,17 +159,15 @@ function incomplete(value: string): Refusal {
 }
 
 function addRotate(group: Command, host: CliHost): void {
-  const rotate = asMutation(
-    group
-      .command("rotate")
-      .description("Give a token a new text and end the old one; the name admin means secrets/admin.token.")
-      .argument(...nameArgument)
-      .option("--ttl <duration>", `how long from now on, ${ttlRange}; as long as the last time unless given`)
-      .option("--grace <duration>", "how long the old text still counts, up to 7d", "0s")
-      .option(...outOption),
-  );
+  const rotate = group
+    .command("rotate")
+    .description("Give a token a new text and end the old one; the name admin means secrets/admin.token.")
+    .argument(...nameArgument)
+    .option("--ttl <duration>", `how long from now on, ${ttlRange}; as long as the last time unless given`)
+    .option("--grace <duration>", "how long the old text still counts, up to 7d", "0s")
+    .option(...outOption);
   withExample(rotate, "vigocli auth token rotate prometheus --grace 1h", "vigocli auth token rotate admin");
-  attach<IssueOptions & { readonly grace: string }>(rotate, host, async (session, options, args) => {
+  attachMutation<IssueOptions & { readonly grace: string }>(rotate, host, async (session, options, args) => {
     const input = { name: nameIn(args), ...ttlOf(options), grace: options.grace, dryRun: options.dryRun };
     await session.confirm(`Replace the text of the token ${input.name}?`, input.dryRun);
     const { server } = session.options;

@@ -1,15 +1,7 @@
 /** `logins` and `logout`: the servers that this user is logged in to. Neither asks a server. */
 import type { Command } from "commander";
 import type { Column } from "../../../adapters/terminal/listing.ts";
-import {
-  asMutation,
-  attach,
-  attachList,
-  showOutcome,
-  withExample,
-  type DryRunFields,
-  type MutationOptions,
-} from "../actions.ts";
+import { attachList, attachMutation, showOutcome, withExample, type DryRunFields } from "../actions.ts";
 import type { CliHost } from "../host.ts";
 import { defaultServer, findLogin, loggedInServers, loginPath, noLogin, removeLogin, serverUrls } from "./logins.ts";
 import { badUsage, refusalIn, type Session } from "../session.ts";
@@ -46,22 +38,19 @@ export function addLoginCommands(root: Command, host: CliHost): void {
     session.show({ rows, columns, nameOf: ({ server }) => server, json: (shown) => shown });
     if (rows.length === 0) session.note("There is no login. Next: vigocli login HOST --pin SHA256 --token-file FILE");
   });
-  const logout = asMutation(
-    root
-      .command("logout")
-      .description("Forget the login of a server. Its token stays valid until it is revoked.")
-      .argument("[url]", "the server; the default one unless given")
-      .option("--all", "every server", false),
-  );
+  const logout = root
+    .command("logout")
+    .description("Forget the login of a server. Its token stays valid until it is revoked.")
+    .argument("[url]", "the server; the default one unless given")
+    .option("--all", "every server", false);
   withExample(logout, "vigocli logout", "vigocli logout east-1.example.com");
-  attach<MutationOptions & { readonly all: boolean }>(logout, host, (session, { dryRun, all }, [url]) => {
+  attachMutation<{ readonly all: boolean }>(logout, host, (session, { dryRun, all }, [url]) => {
     const named = url ?? session.namedServer;
     if (all && named !== undefined) throw badUsage("Give a server or --all, not both.", named, "vigocli logins");
     const servers = all ? loggedInServers(host) : [loggedInAs(serverArgument(session, url), host)];
     if (!dryRun) for (const server of servers) removeLogin(host, server);
     const names = servers.join(", ") || "no server";
     showOutcome(session, {
-      isDryRun: dryRun,
       would: `log out of ${names}`,
       done: `Logged out of ${names}. A token stays valid until vigocli auth token revoke.`,
       facts: servers.map((server) => ["server", server] as const),

@@ -4,7 +4,7 @@ import { resolve } from "node:path";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { ClientRefused, type TlsTarget, type Trust } from "../../admin-api/client.ts";
 import { unquoted } from "../../../core/kernel/pasted-text.ts";
-import { asMutation, attach, showOutcome, withExample, type DryRunFields, type MutationOptions } from "../actions.ts";
+import { attachMutation, showOutcome, withExample, type DryRunFields, type MutationOptions } from "../actions.ts";
 import type { CliHost } from "../host.ts";
 import { serverArgument } from "./login-commands.ts";
 import { loginFor, loginPath, serverUrls, setDefaultServer, storeLogin } from "./logins.ts";
@@ -25,17 +25,15 @@ interface LoginOptions extends MutationOptions {
 const example = "vigocli login east-1.example.com --pin SHA256 --token-file alice.token";
 
 export function addLogin(root: Command, host: CliHost): void {
-  const command = asMutation(
-    root
-      .command("login")
-      .description("Save pin or CA and token of a remote server, and make it the default where no local one is set up.")
-      .argument("[url]", "HOST or HOST:PORT of its API; alone, it makes a saved login the default")
-      .option("--pin <sha256>", "its pin, from vigocli spanner identity there")
-      .option("--ca-file <file>", "or the certificate of its CA")
-      .option("--token-file <file>", "a file with a token from vigocli auth token create there"),
-  );
+  const command = root
+    .command("login")
+    .description("Save pin or CA and token of a remote server, and make it the default where no local one is set up.")
+    .argument("[url]", "HOST or HOST:PORT of its API; alone, it makes a saved login the default")
+    .option("--pin <sha256>", "its pin, from vigocli spanner identity there")
+    .option("--ca-file <file>", "or the certificate of its CA")
+    .option("--token-file <file>", "a file with a token from vigocli auth token create there");
   withExample(command, example, "vigocli spanner status");
-  attach<LoginOptions>(command, host, async (session, options, [url]) => {
+  attachMutation<LoginOptions>(command, host, async (session, options, [url]) => {
     const { target, name, key } = await firstAnswering(targetsOf(serverArgument(session, url), options, host), session);
     const { server } = target;
     const path = loginPath(host, server);
@@ -45,7 +43,6 @@ export function addLogin(root: Command, host: CliHost): void {
     }
     const next = chosenServer({}, host) === server ? "vigocli" : `vigocli --server ${server}`;
     showOutcome(session, {
-      isDryRun: options.dryRun,
       would: `keep trust and token of ${server} in ${path}`,
       done: `Kept in ${path}. Next: ${next} spanner status`,
       facts: Object.entries({ server, name, key: key ?? "-" }),

@@ -9,6 +9,7 @@ import { Refused, storageRefusal, systemCode } from "../../../adapters/os/refuse
 import { quoted } from "../../../core/kernel/text.ts";
 import type { CliHost } from "../host.ts";
 import type { Session } from "../session.ts";
+import { shortNameWarning } from "../../../adapters/status/trouble-text.ts";
 
 interface Delivered<Result> {
   readonly answer: Result;
@@ -37,6 +38,12 @@ export async function askForSecret<Result>(
   if (secret !== null && file?.write(secret) === true) return { answer, shown: null, keptIn: file.path };
   if (secret !== null && session.isTable) session.host.out(`${secret}\n`);
   return { answer, shown: secret, keptIn: null };
+}
+
+/** Prints the warning, if it applies, for a token or an invite with these addresses. */
+export function noteShortName(session: Session, addresses: readonly string[] | undefined): void {
+  const warning = shortNameWarning(addresses);
+  if (warning !== null) session.note(`Warning: ${warning.says}; ${warning.next}.`);
 }
 
 export interface SecretOutput {

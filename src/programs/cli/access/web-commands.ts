@@ -3,15 +3,7 @@ import type { Command } from "commander";
 import { ageText, countText } from "../../../adapters/wording/amount-text.ts";
 import type { Column } from "../../../adapters/terminal/listing.ts";
 import type { WebSessionJson } from "../../admin-api/access/access-json.ts";
-import {
-  asMutation,
-  attach,
-  attachList,
-  showOutcome,
-  withExample,
-  type Mutation,
-  type MutationOptions,
-} from "../actions.ts";
+import { attach, attachList, attachMutation, showOutcome, withExample, type Mutation } from "../actions.ts";
 import type { CliHost } from "../host.ts";
 import { badUsage, type Answer } from "../session.ts";
 
@@ -58,21 +50,18 @@ export function addWebCommands(root: Command, host: CliHost): void {
 }
 
 function addEnd(web: Command, host: CliHost): void {
-  const command = asMutation(
-    web
-      .command("end")
-      .description("Sign a browser out.")
-      .argument("[id]", "the session, from vigocli web sessions")
-      .option("--all", "every browser", false),
-  );
+  const command = web
+    .command("end")
+    .description("Sign a browser out.")
+    .argument("[id]", "the session, from vigocli web sessions")
+    .option("--all", "every browser", false);
   withExample(command, "vigocli web end 4f2a91c0de", "vigocli web end --all");
-  attach<MutationOptions & { readonly all: boolean }>(command, host, async (session, { dryRun, all }, [id]) => {
+  attachMutation<{ readonly all: boolean }>(command, host, async (session, { dryRun, all }, [id]) => {
     if ((id === undefined) !== all)
       throw badUsage("Give the id of a session, or --all.", id ?? "", "vigocli web sessions");
     const { sessions } = await session.ask("web-sessions-end", { session: id ?? null, dryRun });
     const count = countText(sessions.length, "browser");
     showOutcome(session, {
-      isDryRun: dryRun,
       would: `sign ${count} out`,
       done: `${count} signed out.`,
       facts: [["browsers", String(sessions.length)]],

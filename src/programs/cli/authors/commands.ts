@@ -10,6 +10,7 @@ import {
   asMutation,
   attach,
   attachList,
+  attachMutation,
   showOutcome,
   withExample,
   type DryRunFields,
@@ -89,15 +90,16 @@ export function addAuthorsCommands(root: Command, host: CliHost): void {
 }
 
 function addPinCommands(group: Command, host: CliHost): void {
-  const trust = asMutation(group.command("trust"))
+  const trust = group
+    .command("trust")
     .description("Tell vigocli on this machine which authors the server has, as in CI or after they were replaced.")
     .argument("<pin>", "as vigocli authors shows it on the machine of an author");
   withExample(trust, 'vigocli authors trust "$PIN"');
-  attach<MutationOptions>(trust, host, (session, { dryRun }, [text = ""]) => {
+  attachMutation(trust, host, (session, { dryRun }, [text = ""]) => {
     const pin = pinOf(text);
     if (!dryRun) trustPin(session, pin);
     const would = "accept from this server only what these authors have signed";
-    showOutcome(session, { isDryRun: dryRun, would, done: `From now on vigocli will ${would}.`, ...pinOutput(pin) });
+    showOutcome(session, { would, done: `From now on vigocli will ${would}.`, ...pinOutput(pin) });
   });
   const reset = asMutation(group.command("reset"))
     .description("Make this one bolt follow another list, after authors init --anew. Machines do not follow it.")
@@ -109,12 +111,7 @@ function addPinCommands(group: Command, host: CliHost): void {
     await session.confirm("Make this bolt follow other authors?", dryRun, "This bolt would follow other authors");
     await session.ask("authors-reset", { pin: pinText(pin), dryRun });
     if (!dryRun) remember(session, pinned(pin));
-    showOutcome(session, {
-      isDryRun: dryRun,
-      would,
-      done: "Next: vigo authors reset on each of its machines.",
-      ...pinOutput(pin),
-    });
+    showOutcome(session, { would, done: "Next: vigo authors reset on each of its machines.", ...pinOutput(pin) });
   });
 }
 

@@ -1,6 +1,6 @@
 /** `vigocli backup`: its commands and their help. The work is loaded when one of them runs. */
 import type { Command } from "commander";
-import { asMutation, attach, withExample, type DryRunFields } from "../actions.ts";
+import { attach, attachMutation, withExample, type DryRunFields } from "../actions.ts";
 import type { CliHost } from "../host.ts";
 import type { BackupJson, PassphraseOptions } from "./backup-file.ts";
 import type { RestoreOptions } from "./destination.ts";
@@ -44,7 +44,7 @@ export function addBackupCommands(root: Command, host: CliHost): void {
     .option("--keep-config", "use the server.yaml that is here, not that of the backup", false)
     .option("--owner <user>", "the user that vigosrv runs as; else the data directory's, else as in the backup")
     .option("--force", "restore although the original server still answers", false);
-  attach<RestoreOptions>(asMutation(restore), host, async (session, options, [file = ""]) =>
+  attachMutation<RestoreOptions>(restore, host, async (session, options, [file = ""]) =>
     (await import("./restore.ts")).restoreBackup(session, file, options),
   );
 }

@@ -175,7 +175,6 @@ function finish(session: Session, unpacked: Unpacked, destination: Destination, 
   const json: RestoredJson = { ...unpacked.json, dataDir, configFile, owner: owner.name, keptIn, needsLicense };
   const places = { data: dataDir, config: configFile, owner: owner.name, "old data": keptIn ?? "-" };
   showOutcome(session, {
-    isDryRun,
     would: `restore ${json.name} into ${dataDir}`,
     done: `${json.name} is restored. Access tokens are as in the backup: revoke again those you have revoked since.`,
     facts: [...unpacked.facts, ...Object.entries(places)],

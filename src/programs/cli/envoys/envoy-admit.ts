@@ -1,7 +1,7 @@
 /** `envoys admit` lets in a machine that waits for an operator, because only a since removed bolt has placed it. */
 import type { Command } from "commander";
 import { envoyNames } from "./envoy-names.ts";
-import { asMutation, attach, showOutcome, withExample, type Mutation, type MutationOptions } from "../actions.ts";
+import { attachMutation, showOutcome, withExample, type Mutation } from "../actions.ts";
 import type { CliHost } from "../host.ts";
 
 export interface Outputs {
@@ -9,23 +9,20 @@ export interface Outputs {
 }
 
 export function addEnvoyAdmit(group: Command, host: CliHost): void {
-  const command = asMutation(
-    group
-      .command("admit")
-      .description("Let a machine of a removed bolt in that envoys expected shows as unconfirmed.")
-      .argument("<envoy>", envoyNames),
-  );
+  const command = group
+    .command("admit")
+    .description("Let a machine of a removed bolt in that envoys expected shows as unconfirmed.")
+    .argument("<envoy>", envoyNames);
   withExample(
     command,
     "vigocli envoys admit web-1.east.example.com --dry-run",
     "vigocli envoys admit 3f9a61c0de --yes",
   );
-  attach<MutationOptions>(command, host, async (session, { dryRun }, [text = ""]) => {
+  attachMutation(command, host, async (session, { dryRun }, [text = ""]) => {
     const { envoy, hostname } = await session.ask("envoy-admit", { envoy: text, dryRun: true });
     await session.confirm(`Admit ${hostname}? vigo status on that machine has to show the key ${envoy}.`, dryRun);
     if (!dryRun) await session.ask("envoy-admit", { envoy, hostname });
     showOutcome(session, {
-      isDryRun: dryRun,
       would: `admit ${hostname}, which then gets the policy of that name`,
       done: `${hostname} is admitted; a bolt takes it over when its agent asks again.`,
       facts: [

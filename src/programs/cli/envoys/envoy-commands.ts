@@ -234,7 +234,7 @@ const columns: readonly Column<Expected>[] = [
  * Notes below a list of all envoys how many expected ones are not in it. Sends no request when notes are not shown. An
  * error here does not fail the command, because the list is complete.
  */
-export async function noteExpected(session: Session, { envoys, next }: Listed): Promise<void> {
+async function noteExpected(session: Session, { envoys, next }: Listed): Promise<void> {
   if (session.options.quiet || session.options.watch) return;
   const answer = await session.ask("expected", {}).catch(refusalIn);
   if ("code" in answer)
@@ -250,7 +250,7 @@ export async function noteExpected(session: Session, { envoys, next }: Listed): 
   );
 }
 
-export function addEnvoysExpected(envoys: Command, host: CliHost): void {
+function addEnvoysExpected(envoys: Command, host: CliHost): void {
   const command = envoys
     .command("expected")
     .description(

@@ -2,7 +2,7 @@
 import type { Command } from "commander";
 import { shortId } from "../../../adapters/wording/amount-text.ts";
 import type { TakeOutKind } from "../../../core/fleet-model/record.ts";
-import { asMutation, attach, showOutcome, withExample, type DryRunFields, type MutationOptions } from "../actions.ts";
+import { asMutation, attach, attachMutation, showOutcome, withExample, type DryRunFields } from "../actions.ts";
 import type { CliHost } from "../host.ts";
 import {
   isRemovalFiltered,
@@ -60,11 +60,9 @@ export function addEnvoyOutCommands(group: Command, host: CliHost): void {
     if (!isRemovalFiltered(options)) return takeOut(session, "remove", envoy, options.dryRun);
     throw badUsage("Either one envoy is named or a filter is given.", envoy, "vigocli envoys remove --help");
   });
-  const replace = asMutation(group.command("replace").description(words.replace.about).argument("<envoy>", envoyNames));
+  const replace = group.command("replace").description(words.replace.about).argument("<envoy>", envoyNames);
   withExample(replace, "vigocli envoys replace web-1.east.example.com", "vigocli envoys replace 3f9a61c0de --dry-run");
-  attach<MutationOptions>(replace, host, (session, { dryRun }, [envoy = ""]) =>
-    takeOut(session, "replace", envoy, dryRun),
-  );
+  attachMutation(replace, host, (session, { dryRun }, [envoy = ""]) => takeOut(session, "replace", envoy, dryRun));
 }
 
 async function takeOut(session: Session, kind: TakeOutKind, name: string, dryRun: boolean): Promise<void> {
@@ -75,16 +73,14 @@ async function takeOut(session: Session, kind: TakeOutKind, name: string, dryRun
   const out = await session.ask(`envoy-${kind}`, { envoy, dryRun });
   const { dryRun: _dryRun, ...json } = out;
   const { hostname, missing } = out;
-  const facts = [
-    ["envoy", `${hostname} (${shortId(out.envoy)})`],
-    ["was at", `${out.name} (${shortId(out.bolt)})`],
-    ...(missing.length === 0 ? [] : [["not asked", missing.join(", ")] as const]),
-  ] as const;
   showOutcome(session, {
-    isDryRun: dryRun,
     would: would(hostname),
     done: done(hostname),
-    facts,
+    facts: [
+      ["envoy", `${hostname} (${shortId(out.envoy)})`],
+      ["was at", `${out.name} (${shortId(out.bolt)})`],
+      ...(missing.length === 0 ? [] : [["not asked", missing.join(", ")] as const]),
+    ],
     json,
     name: hostname,
   });

@@ -11,9 +11,8 @@ import { Refused } from "../../../adapters/os/refused.ts";
 import { decodeToken, isTokenText } from "../../../core/wire/token-text.ts";
 import { endColumn } from "../../../adapters/terminal/moments.ts";
 import {
-  asMutation,
-  attach,
   attachList,
+  attachMutation,
   dryRunFields,
   dryRunNote,
   showOutcome,
@@ -24,9 +23,8 @@ import {
 } from "../actions.ts";
 import { badUsage, type Answer, type Session } from "../session.ts";
 import type { CliHost } from "../host.ts";
-import { noteShortName } from "../members/short-name.ts";
 import { compareText } from "../../../core/kernel/collections.ts";
-import { askForSecret } from "../access/secret-output.ts";
+import { askForSecret, noteShortName } from "../access/secret-output.ts";
 
 export interface Outputs {
   readonly "envoys token create": Mutation<"token-create", "voucher" | "doors" | "token">;
@@ -44,27 +42,23 @@ interface CreateOptions extends MutationOptions {
 export function addEnvoyTokenCommands(envoys: Command, host: CliHost): void {
   const group = envoys.command("token").description("Tokens that let agents enroll.");
   withExample(group, "vigocli envoys token create '*.east.example.com' --count 50 --ttl 7d > token.txt");
-  const create = asMutation(
-    group
-      .command("create")
-      .description(
-        "Make an envoy token. Only its text goes to stdout: anyone who has it may enroll matching hostnames.",
-      )
-      .argument("<hostname>", "a hostname, or a pattern of hostnames, that may enroll with it")
-      .option("--count <n>", "how many agents it lets in at each owner; a hostname has one", "1")
-      .option(
-        "--ttl <duration>",
-        `how long it may be used, ${enrollmentTokenLimits.lifetime.min} to ${enrollmentTokenLimits.lifetime.max}`,
-        "24h",
-      )
-      .option("--out <file>", "write it to a new file (0600) instead of stdout"),
-  );
+  const create = group
+    .command("create")
+    .description("Make an envoy token. Only its text goes to stdout: anyone who has it may enroll matching hostnames.")
+    .argument("<hostname>", "a hostname, or a pattern of hostnames, that may enroll with it")
+    .option("--count <n>", "how many agents it lets in at each owner; a hostname has one", "1")
+    .option(
+      "--ttl <duration>",
+      `how long it may be used, ${enrollmentTokenLimits.lifetime.min} to ${enrollmentTokenLimits.lifetime.max}`,
+      "24h",
+    )
+    .option("--out <file>", "write it to a new file (0600) instead of stdout");
   withExample(
     create,
     "vigocli envoys token create web1.east.example.com",
     "vigocli envoys token create '*.east.example.com' --count 50 --ttl 7d > token.txt",
   );
-  attach<CreateOptions>(create, host, createToken);
+  attachMutation<CreateOptions>(create, host, createToken);
   addList(group, host);
   addUses(group, host);
   addRevoke(group, host);
@@ -134,29 +128,25 @@ function addUses(group: Command, host: CliHost): void {
 }
 
 function addRevoke(group: Command, host: CliHost): void {
-  const revoke = asMutation(
-    group
-      .command("revoke")
-      .description("Withdraw a token: nobody can enroll with it any more. Enrolled machines stay.")
-      .argument("<token>", "its id or the beginning of it; or its text, while the bolt that made it is away"),
-  );
+  const revoke = group
+    .command("revoke")
+    .description("Withdraw a token: nobody can enroll with it any more. Enrolled machines stay.")
+    .argument("<token>", "its id or the beginning of it; or its text, while the bolt that made it is away");
   withExample(revoke, "vigocli envoys token revoke 4f2a", 'vigocli envoys token revoke "$(cat token.txt)"');
-  attach<MutationOptions>(revoke, host, async (session, { dryRun }, [argument = ""]) => {
+  attachMutation(revoke, host, async (session, { dryRun }, [argument = ""]) => {
     const terms = isTokenText(argument) ? termsOf(argument) : null;
     const token = terms?.id ?? argument;
     await session.confirm(`Withdraw the token ${terms === null ? token : shortId(token)} for good?`, dryRun);
     const { voucher } = await session.ask("token-revoke", { token, terms, dryRun });
-    const facts = [
-      ["id", voucher.id],
-      ["hostnames", voucher.pattern],
-      ["made by", `${voucher.issuerName} (${shortId(voucher.issuer)})`],
-      ["expires", wallText(voucher.expiresMs)],
-    ] as const;
     showOutcome(session, {
-      isDryRun: dryRun,
       would: `withdraw the token ${shortId(voucher.id)} for ${voucher.pattern}`,
       done: `Nobody enrolls with token ${shortId(voucher.id)} any more, at each bolt as soon as it has heard of it.`,
-      facts,
+      facts: [
+        ["id", voucher.id],
+        ["hostnames", voucher.pattern],
+        ["made by", `${voucher.issuerName} (${shortId(voucher.issuer)})`],
+        ["expires", wallText(voucher.expiresMs)],
+      ],
       json: { voucher },
       name: voucher.id,
     });

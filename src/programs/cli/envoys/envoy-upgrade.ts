@@ -7,8 +7,7 @@ import type { Column } from "../../../adapters/terminal/listing.ts";
 import { whyNotUpgradable } from "../../../core/fleet-model/upgrade.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
 import {
-  asMutation,
-  attach,
+  attachMutation,
   dryRunFields,
   dryRunLine,
   dryRunNote,
@@ -60,11 +59,11 @@ export function addEnvoysUpgrade(group: Command, host: CliHost): void {
     .option("--checksums <file>", "with authors: the SHA256SUMS of the release, which they sign")
     .option("--key <file>", "with authors: an SSH key to sign with, may be repeated", repeated);
   withExample(
-    asMutation(command),
+    command,
     "vigocli envoys upgrade --pattern '*.east.example.com' --dry-run",
     "vigocli envoys upgrade --pattern '*.east.example.com' --rate 10/min --yes",
   );
-  attach<Options>(command, host, upgradeAll);
+  attachMutation<Options>(command, host, upgradeAll);
 }
 
 async function upgradeAll(session: Session, options: Options): Promise<void> {

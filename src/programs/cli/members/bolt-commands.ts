@@ -7,9 +7,8 @@ import type { BoltJson } from "../../../adapters/status/status-json.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { loadRecoveryKey, removeByRecoveryKey, type Removed } from "./recovery-key.ts";
 import {
-  asMutation,
-  attach,
   attachList,
+  attachMutation,
   attachShow,
   dryRunFields,
   dryRunNote,
@@ -28,13 +27,12 @@ import { badUsage, type Answer, type Session } from "../session.ts";
 import { boltColumns, counterText, statusText } from "../../../adapters/terminal/status-listing.ts";
 import { askStatus } from "./status.ts";
 import type { CliHost } from "../host.ts";
-import { noteShortName } from "./short-name.ts";
 import { nameOf } from "../../../adapters/status/trouble-text.ts";
 import type { InviteJson } from "../../admin-api/verbs/members.ts";
 import { joinAgain } from "./join-again.ts";
 import { repeated } from "../option-values.ts";
 import { addBoltPush } from "../runs/push-commands.ts";
-import { askForSecret } from "../access/secret-output.ts";
+import { askForSecret, noteShortName } from "../access/secret-output.ts";
 import type { HeadingLine } from "../../../adapters/terminal/listing.ts";
 
 export interface Outputs {
@@ -133,24 +131,22 @@ function addInvite(group: Command, host: CliHost): void {
       .map((pattern) => pattern.trim())
       .filter((pattern) => pattern !== ""),
   ];
-  const command = asMutation(
-    group
-      .command("invite")
-      .description(
-        "Mint an invite. Only its text goes to stdout: anyone who has it may join, unless it is bound with --for.",
-      )
-      .option("--ttl <duration>", "how long it may be used, 1m to 30d", "24h")
-      .option("--for <key>", "bind it to this key, from vigocli spanner identity on the joiner")
-      .option("--name <name>", "with --for: the joiner's name")
-      .option("--patterns <patterns>", "with --for: the joiner's patterns, with commas between", split, [])
-      .option("--out <file>", "write it to a new file (0600) instead of stdout"),
-  );
+  const command = group
+    .command("invite")
+    .description(
+      "Mint an invite. Only its text goes to stdout: anyone who has it may join, unless it is bound with --for.",
+    )
+    .option("--ttl <duration>", "how long it may be used, 1m to 30d", "24h")
+    .option("--for <key>", "bind it to this key, from vigocli spanner identity on the joiner")
+    .option("--name <name>", "with --for: the joiner's name")
+    .option("--patterns <patterns>", "with --for: the joiner's patterns, with commas between", split, [])
+    .option("--out <file>", "write it to a new file (0600) instead of stdout");
   withExample(
     command,
     "vigocli spanner bolt invite --ttl 2h > invite.txt",
     "vigocli spanner bolt invite --for KEY --name west-1 --patterns '*.west.example.com'",
   );
-  attach<InviteOptions>(command, host, (session, options) => invite(session, options, noteJoin));
+  attachMutation<InviteOptions>(command, host, (session, options) => invite(session, options, noteJoin));
 }
 
 function noteJoin(session: Session, { mode, minterName }: InviteJson): void {
@@ -199,14 +195,12 @@ export interface JoinOptions extends MutationOptions {
 }
 
 export function withJoinOptions(command: Command): Command {
-  return asMutation(
-    command
-      .option("--from <url>", "a member to ask instead of those in the invite; may be repeated", repeated, [])
-      .option("--allow-address", "ask also link-local addresses, where clouds answer with a machine's secrets", false)
-      .option("--code <text>", "the invite")
-      .option("--code-file <file>", "a file with the invite, - for stdin")
-      .option("--again", "without an invite, for a member that has lost its database; on its own host", false),
-  );
+  return command
+    .option("--from <url>", "a member to ask instead of those in the invite; may be repeated", repeated, [])
+    .option("--allow-address", "ask also link-local addresses, where clouds answer with a machine's secrets", false)
+    .option("--code <text>", "the invite")
+    .option("--code-file <file>", "a file with the invite, - for stdin")
+    .option("--again", "without an invite, for a member that has lost its database; on its own host", false);
 }
 
 /** Reads the invite, and returns a function that sends the join. `words` is the command's name, for refusals. */
@@ -233,20 +227,18 @@ function addJoin(group: Command, host: CliHost): void {
     "vigocli spanner bolt join --code-file invite.txt",
     "ssh east-1 vigocli spanner bolt invite | vigocli spanner bolt join --code-file -",
   );
-  attach<JoinOptions>(command, host, async (session, options) => {
+  attachMutation<JoinOptions>(command, host, async (session, options) => {
     const { dryRun } = options;
     const join = await prepareJoin(session, options, "spanner bolt join");
     const { bolt, sponsor, admit } = await join();
-    const facts = [
-      ["bolt", bolt],
-      ["sponsor", sponsor ?? "-"],
-      ["admission", admit ?? "-"],
-    ] as const;
     showOutcome(session, {
-      isDryRun: dryRun,
       would: "make this server join the spanner",
       done: "This server joins the spanner.",
-      facts,
+      facts: [
+        ["bolt", bolt],
+        ["sponsor", sponsor ?? "-"],
+        ["admission", admit ?? "-"],
+      ],
       json: { bolt, sponsor, admit },
       name: bolt,
     });
@@ -280,44 +272,37 @@ interface RemoveOptions extends MutationOptions {
 
 function addRemove(group: Command, host: CliHost): void {
   const collect = (value: string, before: readonly string[]): readonly string[] => [...before, value.toLowerCase()];
-  const command = asMutation(
-    group
-      .command("remove")
-      .description("Remove a bolt for good. Its key can never come back.")
-      .argument("<bolt>")
-      .option(
-        "--cut <row>",
-        "the last row of it that still counts; may be repeated; all rows held unless given",
-        collect,
-        [],
-      )
-      .option(
-        "--recovery-key-file <file>",
-        "a file with the recovery key, which only servers of older releases are sent",
-      )
-      .option("--sign-here", "never send the recovery key, whatever the server says of its release", false)
-      .option("--send-key", "with --server and without a question: send it to a server of an older release", false),
-  );
+  const command = group
+    .command("remove")
+    .description("Remove a bolt for good. Its key can never come back.")
+    .argument("<bolt>")
+    .option(
+      "--cut <row>",
+      "the last row of it that still counts; may be repeated; all rows held unless given",
+      collect,
+      [],
+    )
+    .option("--recovery-key-file <file>", "a file with the recovery key, which only servers of older releases are sent")
+    .option("--sign-here", "never send the recovery key, whatever the server says of its release", false)
+    .option("--send-key", "with --server and without a question: send it to a server of an older release", false);
   withExample(
     command,
     "vigocli spanner bolt remove west-1 --dry-run",
     "vigocli spanner bolt remove west-1 --recovery-key-file /media/usb/recovery.key --yes",
   );
-  attach<RemoveOptions>(command, host, async (session, options, [bolt = ""]) => {
-    const { recoveryKeyFile, dryRun } = options;
+  attachMutation<RemoveOptions>(command, host, async (session, options, [bolt = ""]) => {
+    const { recoveryKeyFile } = options;
     const removed = await removeBolt(session, bolt, options);
-    const facts = [
-      ["bolt", removed.target],
-      ["row", removed.row ?? "-"],
-      ["by", recoveryKeyFile === undefined ? (removed.by ?? "-") : "the recovery key"],
-      ["rows kept", removed.cut.map(shortId).join(", ")],
-      ["not asked", removed.notAsked.join(", ")],
-    ] as const;
     showOutcome(session, {
-      isDryRun: dryRun,
       would: `remove ${bolt} from the spanner for good`,
       done: `${bolt} is removed from the spanner; the others take its envoys over as they check in.`,
-      facts,
+      facts: [
+        ["bolt", removed.target],
+        ["row", removed.row ?? "-"],
+        ["by", recoveryKeyFile === undefined ? (removed.by ?? "-") : "the recovery key"],
+        ["rows kept", removed.cut.map(shortId).join(", ")],
+        ["not asked", removed.notAsked.join(", ")],
+      ],
       json: removed,
       name: removed.target,
     });
@@ -332,32 +317,24 @@ export async function removeBolt(session: Session, bolt: string, options: Remove
   return key === null ? session.ask("remove", input) : removeByRecoveryKey(session, input, key, options);
 }
 
-interface RepointOptions extends MutationOptions {
-  readonly address: string;
-}
-
 function addRepoint(group: Command, host: CliHost): void {
-  const command = asMutation(
-    group
-      .command("repoint")
-      .description("Give this bolt, and no other, the new address of a bolt that moved.")
-      .argument("<bolt>")
-      .requiredOption("--address <address>", "host:port of its gRPC port"),
-  );
+  const command = group
+    .command("repoint")
+    .description("Give this bolt, and no other, the new address of a bolt that moved.")
+    .argument("<bolt>")
+    .requiredOption("--address <address>", "host:port of its gRPC port");
   withExample(command, "vigocli spanner bolt repoint west-1 --address west-1.example.com:1530");
-  attach<RepointOptions>(command, host, async (session, { address, dryRun }, [bolt = ""]) => {
+  attachMutation<{ readonly address: string }>(command, host, async (session, { address, dryRun }, [bolt = ""]) => {
     const repointed = await session.ask("repoint", { bolt, address, dryRun });
     const status = await askStatus(session);
     const name = nameOf(status, repointed.bolt);
-    const facts = [
-      ["bolt", `${name} (${shortId(repointed.bolt)})`],
-      ["address", repointed.address],
-    ] as const;
     showOutcome(session, {
-      isDryRun: dryRun,
       would: `reach ${name} at ${repointed.address} from this bolt`,
       done: `This bolt reaches ${name} at ${repointed.address}.`,
-      facts,
+      facts: [
+        ["bolt", `${name} (${shortId(repointed.bolt)})`],
+        ["address", repointed.address],
+      ],
       json: { bolt: repointed.bolt, address: repointed.address },
       name,
     });

@@ -6,16 +6,7 @@ import type { Column, HeadingLine } from "../../../adapters/terminal/listing.ts"
 import { wallText } from "../../../core/kernel/time.ts";
 import type { InviteJson } from "../../admin-api/verbs/members.ts";
 import { endColumn } from "../../../adapters/terminal/moments.ts";
-import {
-  asMutation,
-  attach,
-  attachList,
-  attachShow,
-  showOutcome,
-  withExample,
-  type Mutation,
-  type MutationOptions,
-} from "../actions.ts";
+import { attachList, attachMutation, attachShow, showOutcome, withExample, type Mutation } from "../actions.ts";
 import type { CliHost } from "../host.ts";
 import type { Answer } from "../session.ts";
 
@@ -63,18 +54,15 @@ export function addInviteCommands(spanner: Command, host: CliHost): void {
 }
 
 function addRevoke(group: Command, host: CliHost): void {
-  const revoke = asMutation(
-    group
-      .command("revoke")
-      .description("Withdraw an invite: nobody can join with it any more.")
-      .argument("<invite>", "its id or the beginning of it"),
-  );
+  const revoke = group
+    .command("revoke")
+    .description("Withdraw an invite: nobody can join with it any more.")
+    .argument("<invite>", "its id or the beginning of it");
   withExample(revoke, "vigocli spanner invite revoke 4f2a --yes");
-  attach<MutationOptions>(revoke, host, async (session, { dryRun }, [invite = ""]) => {
+  attachMutation(revoke, host, async (session, { dryRun }, [invite = ""]) => {
     await session.confirm(`Withdraw the invite ${invite} for good?`, dryRun);
     const { invite: found } = await session.ask("invite-revoke", { invite, dryRun });
     showOutcome(session, {
-      isDryRun: dryRun,
       would: `withdraw the invite ${shortId(found.id)} for good`,
       done: `Invite ${shortId(found.id)} is withdrawn.`,
       facts: factsOf(found),

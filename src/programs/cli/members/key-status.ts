@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { StatusJson } from "../../../adapters/status/status-json.ts";
 import { standingIn } from "../../../core/rooms/membership/standing.ts";
 import { boltIdOf, type BoltId } from "../../../core/kernel/id.ts";
-import type { Refusal, RefusalCode } from "../../../core/kernel/refusal.ts";
+import type { RefusalCode } from "../../../core/kernel/refusal.ts";
 import { Roster } from "../../../core/roster/roster.ts";
 import type { RosterView } from "../../../core/roster/view.ts";
 import { loadMemberMark } from "../../../adapters/config/member-mark.ts";
@@ -40,8 +40,8 @@ export async function readKeyStatus(dataDir: string): Promise<KeyStatus> {
       return { key, phase: "unadmitted", why: "It has lost its database.", hasLostDatabase: true };
     return { key, ...standingIn(view, key), hasLostDatabase: mark?.key === key && mark.hasLostDatabase };
   } catch (caught) {
-    const refusal = refusalOf(caught);
-    if (refusal === null) throw caught;
+    if (!(caught instanceof Refused || caught instanceof StoreRefused)) throw caught;
+    const { refusal } = caught;
     if (!damage.has(refusal.code)) throw new Refused(refusal, caught);
     return { key, phase: "unreadable", why: refusal.message };
   }
@@ -58,8 +58,4 @@ async function readView(dataDir: string): Promise<RosterView> {
   } finally {
     await database.close();
   }
-}
-
-function refusalOf(caught: unknown): Refusal | null {
-  return caught instanceof Refused || caught instanceof StoreRefused ? caught.refusal : null;
 }

@@ -6,6 +6,7 @@ import { ClientRefused } from "../../admin-api/client.ts";
 import {
   asMutation,
   attach,
+  attachMutation,
   attachShow,
   showOutcome,
   withExample,
@@ -46,14 +47,12 @@ export interface InitOptions extends MutationOptions {
 }
 
 function addInit(spanner: Command, host: CliHost): void {
-  const command = asMutation(
-    spanner
-      .command("init")
-      .description("Found a spanner with this server as its first bolt. Shows the recovery key, this once.")
-      .option("--recovery-out <file>", "write the recovery key to a new file (0600) instead of showing it"),
-  );
+  const command = spanner
+    .command("init")
+    .description("Found a spanner with this server as its first bolt. Shows the recovery key, this once.")
+    .option("--recovery-out <file>", "write the recovery key to a new file (0600) instead of showing it");
   withExample(command, "vigocli spanner init --dry-run", "vigocli spanner init --recovery-out /media/usb/recovery.key");
-  attach<InitOptions>(command, host, init);
+  attachMutation<InitOptions>(command, host, init);
 }
 
 interface Founding {
@@ -100,16 +99,14 @@ async function init(session: Session, options: InitOptions): Promise<void> {
   const spannerId = await spannerIdOf(session);
   const json = { spannerId, ...founding };
   const unknown = dryRun ? "-" : "founded, but the server did not answer the next request";
-  const facts = [
-    ["spanner", spannerId ?? unknown],
-    ["genesis", genesis ?? "-"],
-    ["recovery key", key],
-  ] as const;
   showOutcome(session, {
-    isDryRun: dryRun,
     would: "found a spanner with this server as its first bolt",
     done: "This server founded a spanner.",
-    facts,
+    facts: [
+      ["spanner", spannerId ?? unknown],
+      ["genesis", genesis ?? "-"],
+      ["recovery key", key],
+    ],
     json,
     name: spannerId ?? genesis ?? "",
   });
@@ -167,21 +164,19 @@ function addIdentity(spanner: Command, host: CliHost): void {
   });
 }
 
-interface LeaveOptions extends MutationOptions {
+interface LeaveOptions {
   readonly successor?: string;
   readonly consent?: string;
 }
 
 function addLeave(spanner: Command, host: CliHost): void {
-  const command = asMutation(
-    spanner
-      .command("leave")
-      .description("Leave the spanner for good. This server's key can never come back.")
-      .option("--successor <key>", "the key that takes over patterns and age; needs --consent")
-      .option("--consent <hex>", "from vigocli spanner consent on the successor"),
-  );
+  const command = spanner
+    .command("leave")
+    .description("Leave the spanner for good. This server's key can never come back.")
+    .option("--successor <key>", "the key that takes over patterns and age; needs --consent")
+    .option("--consent <hex>", "from vigocli spanner consent on the successor");
   withExample(command, "vigocli spanner leave --dry-run", "vigocli spanner leave --successor KEY --consent HEX --yes");
-  attach<LeaveOptions>(command, host, async (session, { successor: key, consent, dryRun }) => {
+  attachMutation<LeaveOptions>(command, host, async (session, { successor: key, consent, dryRun }) => {
     if ((key === undefined) !== (consent === undefined)) {
       const message = "--successor and --consent go together.";
       const next = "vigocli spanner consent --genesis ROW --leaver KEY, on the successor";
@@ -193,7 +188,6 @@ function addLeave(spanner: Command, host: CliHost): void {
     const { row } = await session.ask("leave", { successor, dryRun });
     const heir = successor === null ? "" : `, with ${shortId(successor.key)} as its successor`;
     showOutcome(session, {
-      isDryRun: dryRun,
       would: `make this server leave the spanner for good${heir}`,
       done: "This server leaves the spanner.",
       facts: [["leave row", row ?? "-"]],

@@ -100,19 +100,17 @@ async function replace(
   const isNewTls = !isDryRun && plan?.replaced.includes("tls") === true;
   const pin = isNewTls ? (await openTls(tls, { hostname, sans, nowMs: session.host.nowMs() })).pin : null;
   const key = isDryRun ? null : freshKey(dataDir);
-  const facts = [
-    ["new key", key ?? "-"],
-    ["old key", oldKey ?? "-"],
-    ["phase", `${phase}: ${why}`],
-    ["kept in", keptIn],
-    ["also", plan?.replaced.join(", ") ?? "-"],
-    ["new pin", pin ?? "-"],
-  ] as const;
   showOutcome(session, {
-    isDryRun,
     would: `give this server a new key, and keep the old one with its member list in ${keptIn}`,
     done: "This server has a new key and belongs to no spanner.",
-    facts,
+    facts: [
+      ["new key", key ?? "-"],
+      ["old key", oldKey ?? "-"],
+      ["phase", `${phase}: ${why}`],
+      ["kept in", keptIn],
+      ["also", plan?.replaced.join(", ") ?? "-"],
+      ["new pin", pin ?? "-"],
+    ],
     json: { key, oldKey, phase, keptIn, replaced: plan?.replaced ?? null, pin } satisfies NewIdentityJson,
     name: key ?? "",
   });

@@ -9,8 +9,7 @@ import type { BoltId, RowId } from "../../../core/kernel/id.ts";
 import { wallText } from "../../../core/kernel/time.ts";
 import { replacementBytes, replacementDomain } from "../../../core/roster/row-codec.ts";
 import {
-  asMutation,
-  attach,
+  attachMutation,
   attachShow,
   showOutcome,
   withExample,
@@ -44,16 +43,14 @@ export function addRecoveryCommands(spanner: Command, host: CliHost): void {
     .option("--recovery-key-file <file>", "also check that this file holds the key; it is not sent");
   withExample(show, "vigocli spanner recovery show --recovery-key-file /media/usb/recovery.key");
   attachShow<Pick<ReplaceOptions, "recoveryKeyFile">>(show, host, showKey);
-  const replace = asMutation(
-    group
-      .command("replace")
-      .description("Make a new recovery key on this machine. Ask the oldest bolt, while all bolts are up.")
-      .requiredOption("--recovery-out <file>", "a new file (0600) for the new key")
-      .option("--recovery-key-file <file>", "the key until now, which is void afterwards")
-      .option("--lost", "without that key; whoever has it can still undo this, by removing the oldest bolt", false),
-  );
+  const replace = group
+    .command("replace")
+    .description("Make a new recovery key on this machine. Ask the oldest bolt, while all bolts are up.")
+    .requiredOption("--recovery-out <file>", "a new file (0600) for the new key")
+    .option("--recovery-key-file <file>", "the key until now, which is void afterwards")
+    .option("--lost", "without that key; whoever has it can still undo this, by removing the oldest bolt", false);
   withExample(replace, example);
-  attach<ReplaceOptions>(replace, host, replaceKey);
+  attachMutation<ReplaceOptions>(replace, host, replaceKey);
 }
 
 function askRecovery(session: Session): Promise<Answer<"recovery-show">> {
@@ -104,7 +101,6 @@ async function replaceKey(session: Session, options: ReplaceOptions): Promise<vo
   }
   const key = dryRun ? null : next.id;
   showOutcome(session, {
-    isDryRun: dryRun,
     would: `replace the recovery key by a new one in ${recoveryOut}`,
     done: `The recovery key is replaced; the new one is in ${recoveryOut}. Keep it offline.`,
     facts: [

@@ -108,14 +108,7 @@ async function showVerified(session: Session): Promise<void> {
   session.note("The member lists of all bolts are equal.");
 }
 
-interface Difference {
-  readonly row: string;
-  readonly heldBy: readonly string[];
-  readonly missingAt: readonly string[];
-  readonly says: string;
-}
-
-function differing(first: Difference | null): Refused {
+function differing(first: Answer<"verify">["firstDifference"]): Refused {
   const code = "ROSTERS_DIFFER";
   const next =
     "vigocli spanner status --verify again after a minute; they come together by themselves when bolts are linked";

@@ -11,9 +11,9 @@ import type { StatusJson } from "../../../adapters/status/status-json.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import {
   asMutation,
-  attach,
   attachList,
   attachLongRunning,
+  attachMutation,
   dryRunFields,
   dryRunLine,
   dryRunNote,
@@ -122,24 +122,18 @@ function addDrain(group: Command, host: CliHost): void {
   });
 }
 
-interface Words {
-  readonly would: (bolt: string) => string;
-  readonly done: (bolt: string) => string;
-}
-
 function addOrder(
   group: Command,
   host: CliHost,
   [verb, about]: readonly [verb: "drain-pause" | "drain-resume" | "drain-cancel" | "activate", about: string],
-  { would, done }: Words,
+  { would, done }: Readonly<Record<"would" | "done", (bolt: string) => string>>,
 ): void {
-  const command = asMutation(group.command(verb).description(about).argument("<bolt>"));
+  const command = group.command(verb).description(about).argument("<bolt>");
   withExample(command, `vigocli spanner bolt ${verb} west-1`);
-  attach<MutationOptions>(command, host, async (session, { dryRun }, [bolt = ""]) => {
+  attachMutation(command, host, async (session, { dryRun }, [bolt = ""]) => {
     const { report } = await session.ask(verb, { bolt, dryRun });
     const name = nameOf(await askStatus(session), report.bolt);
     showOutcome(session, {
-      isDryRun: dryRun,
       would: would(name),
       done: done(name),
       facts: headingOf(report, name),
@@ -165,42 +159,36 @@ async function takeOver(
   }
   const { target, row } = await session.ask("takeover", { bolt, dryRun });
   const name = nameOf(await askStatus(session), target);
-  const facts = [
-    ["bolt", `${name} (${shortId(target)})`],
-    ["failover", row ?? "-"],
-  ] as const;
   showOutcome(session, {
-    isDryRun: dryRun,
     // The answer to a dry run has a row only when the bolt is fenced already.
     would: row === null ? `fail over from ${name}, so that others adopt its envoys` : `leave ${name} fenced, as it is`,
     done: `${name} is fenced: its envoys fail over as they ask. When it is back: vigocli spanner bolt return ${name}`,
-    facts,
+    facts: [
+      ["bolt", `${name} (${shortId(target)})`],
+      ["failover", row ?? "-"],
+    ],
     json: { target, row },
     name,
   });
 }
 
 function addReturn(group: Command, host: CliHost): void {
-  const command = asMutation(
-    group
-      .command("return")
-      .description("A bolt that was fenced is back: it takes envoys again, and those that moved stay where they are.")
-      .argument("<bolt>"),
-  );
+  const command = group
+    .command("return")
+    .description("A bolt that was fenced is back: it takes envoys again, and those that moved stay where they are.")
+    .argument("<bolt>");
   withExample(command, "vigocli spanner bolt return west-1", "vigocli spanner rebalance");
-  attach<MutationOptions>(command, host, async (session, { dryRun }, [boltArgument = ""]) => {
+  attachMutation(command, host, async (session, { dryRun }, [boltArgument = ""]) => {
     const { bolt, row, takeovers } = await session.ask("return", { bolt: boltArgument, dryRun });
     const name = nameOf(await askStatus(session), bolt);
-    const facts = [
-      ["bolt", `${name} (${shortId(bolt)})`],
-      ["return", row ?? "-"],
-      ["lifts", takeovers.map(shortId).join(", ")],
-    ] as const;
     showOutcome(session, {
-      isDryRun: dryRun,
       would: `lift the fence of ${name}`,
       done: `${name} takes envoys again; vigocli spanner rebalance brings back the envoys that belong there.`,
-      facts,
+      facts: [
+        ["bolt", `${name} (${shortId(bolt)})`],
+        ["return", row ?? "-"],
+        ["lifts", takeovers.map(shortId).join(", ")],
+      ],
       json: { bolt, row, takeovers },
       name,
     });

@@ -5,15 +5,13 @@ import type { Column, HeadingLine } from "../../../adapters/terminal/listing.ts"
 import { nameOf } from "../../../adapters/status/trouble-text.ts";
 import { ageColumn } from "../../../adapters/terminal/moments.ts";
 import {
-  asMutation,
-  attach,
   attachList,
+  attachMutation,
   attachShow,
   showOutcome,
   wideOnly,
   withExample,
   type Mutation,
-  type MutationOptions,
 } from "../actions.ts";
 import type { CliHost } from "../host.ts";
 import type { Answer, Session } from "../session.ts";
@@ -31,60 +29,49 @@ export interface Outputs {
   readonly "spanner route pins": Answer<"pins">["pins"];
 }
 
-interface ReassignOptions extends MutationOptions {
+interface ReassignOptions {
   readonly from: string;
   readonly to: string;
 }
 
 export function addReassign(group: Command, host: CliHost): void {
-  const command = asMutation(
-    group
-      .command("reassign")
-      .description("Hand one envoy over. Changes nothing when --from does not serve it any more (exit 6).")
-      .argument("<envoy>", envoyNames)
-      .requiredOption("--from <bolt>", "the bolt that serves it")
-      .requiredOption("--to <bolt>", "the bolt it moves to"),
-  );
+  const command = group
+    .command("reassign")
+    .description("Hand one envoy over. Changes nothing when --from does not serve it any more (exit 6).")
+    .argument("<envoy>", envoyNames)
+    .requiredOption("--from <bolt>", "the bolt that serves it")
+    .requiredOption("--to <bolt>", "the bolt it moves to");
   withExample(command, "vigocli spanner bolt reassign web-1.east.example.com --from east-1 --to west-1");
-  attach<ReassignOptions>(command, host, async (session, { from, to, dryRun }, [name = ""]) => {
+  attachMutation<ReassignOptions>(command, host, async (session, { from, to, dryRun }, [name = ""]) => {
     const envoy = await nameForOrder(session, name);
     const moved = await session.ask("reassign", { envoy, from, to, dryRun });
     const { hostname, placement } = moved;
     const target = nameOf(await askStatus(session), placement.owner);
-    const facts = [
-      ["envoy", `${hostname} (${shortId(moved.envoy)})`],
-      ["to", `${target} (${shortId(placement.owner)})`],
-      ...wideOnly(session, ["placement", `fence ${placement.fence}, generation ${placement.generation}`]),
-    ] as const;
     showOutcome(session, {
-      isDryRun: dryRun,
       would: `hand ${hostname} over to ${target}`,
       done: `${hostname} belongs to ${target}; its agent goes there now, or at its next check-in.`,
-      facts,
+      facts: [
+        ["envoy", `${hostname} (${shortId(moved.envoy)})`],
+        ["to", `${target} (${shortId(placement.owner)})`],
+        ...wideOnly(session, ["placement", `fence ${placement.fence}, generation ${placement.generation}`]),
+      ],
       json: { envoy: moved.envoy, hostname, placement },
       name: hostname,
     });
   });
 }
 
-interface PinOptions extends MutationOptions {
-  readonly to: string;
-}
-
 export function addPinCommands(spanner: Command, host: CliHost): void {
-  const pin = asMutation(
-    spanner
-      .command("pin")
-      .description("Assign a hostname to a bolt; a pin overrides patterns on every bolt.")
-      .argument("<hostname>")
-      .requiredOption("--to <bolt>", "the bolt it belongs to"),
-  );
+  const pin = spanner
+    .command("pin")
+    .description("Assign a hostname to a bolt; a pin overrides patterns on every bolt.")
+    .argument("<hostname>")
+    .requiredOption("--to <bolt>", "the bolt it belongs to");
   withExample(pin, "vigocli spanner pin web-1.east.example.com --to west-1", "vigocli spanner rebalance");
-  attach<PinOptions>(pin, host, async (session, { to, dryRun }, [hostname = ""]) => {
+  attachMutation<{ readonly to: string }>(pin, host, async (session, { to, dryRun }, [hostname = ""]) => {
     const pinned = await session.ask("pin", { hostname, to, dryRun });
     const name = nameOf(await askStatus(session), pinned.bolt ?? "");
     showOutcome(session, {
-      isDryRun: dryRun,
       would: `pin ${pinned.hostname} to ${name}`,
       done: `${pinned.hostname} belongs to ${name}; vigocli spanner rebalance moves it there when it is elsewhere.`,
       facts: [
@@ -96,14 +83,14 @@ export function addPinCommands(spanner: Command, host: CliHost): void {
       name: pinned.hostname,
     });
   });
-  const unpin = asMutation(
-    spanner.command("unpin").description("Let patterns decide again where a hostname belongs.").argument("<hostname>"),
-  );
+  const unpin = spanner
+    .command("unpin")
+    .description("Let patterns decide again where a hostname belongs.")
+    .argument("<hostname>");
   withExample(unpin, "vigocli spanner unpin web-1.east.example.com");
-  attach<MutationOptions>(unpin, host, async (session, { dryRun }, [given = ""]) => {
+  attachMutation(unpin, host, async (session, { dryRun }, [given = ""]) => {
     const { hostname, row } = await session.ask("unpin", { hostname: given, dryRun });
     showOutcome(session, {
-      isDryRun: dryRun,
       would: `let patterns decide where ${hostname} belongs`,
       done: `Patterns decide again where ${hostname} belongs.`,
       facts: [

@@ -8,15 +8,13 @@ import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
 import type { Column, HeadingLine } from "../../../adapters/terminal/listing.ts";
 import { pushLimits } from "../../../core/protocol/push.ts";
 import {
-  asMutation,
-  attach,
+  attachMutation,
   dryRunFields,
   dryRunLine,
   dryRunNote,
   showReport,
   withExample,
   type DryRunFields,
-  type MutationOptions,
 } from "../actions.ts";
 import type { CliHost } from "../host.ts";
 import type { Answer, Session } from "../session.ts";
@@ -33,10 +31,6 @@ type PushedJson = Pushed["report"] & Pick<Pushed, "missing"> & DryRunFields;
 type Pushed = Answer<"envoys-push">;
 type Envoy = Pushed["report"]["envoys"][number];
 
-interface EnvoysOptions extends MutationOptions {
-  readonly pattern?: string;
-}
-
 const about =
   "Envoys check in and apply their policy now, whichever bolt serves them; the others do so at their next check-in.";
 
@@ -47,14 +41,12 @@ export function addEnvoysPush(root: Command, envoys: Command, host: CliHost): vo
 }
 
 function addTo(command: Command, words: string, host: CliHost): void {
-  asMutation(
-    command
-      .description(about)
-      .argument("[envoy...]", `each by ${envoyNames}`)
-      .option("--pattern <pattern>", "all whose hostname matches, instead of single ones"),
-  );
+  command
+    .description(about)
+    .argument("[envoy...]", `each by ${envoyNames}`)
+    .option("--pattern <pattern>", "all whose hostname matches, instead of single ones");
   withExample(command, `${words} web-1.east.example.com`, `${words} --pattern '*.east.example.com' --dry-run`);
-  attach<EnvoysOptions>(command, host, async (session, { pattern, dryRun }, names) => {
+  attachMutation<{ readonly pattern?: string }>(command, host, async (session, { pattern, dryRun }, names) => {
     if (names.length === 0 && pattern === undefined) {
       const next = `${words} --help`;
       throw new Refused({ code: "BAD_USAGE", message: "No envoy is named and no pattern is given.", next });
@@ -67,11 +59,12 @@ function addTo(command: Command, words: string, host: CliHost): void {
 }
 
 export function addBoltPush(group: Command, host: CliHost): void {
-  const command = asMutation(
-    group.command("push").description("The envoys of one bolt check in and apply their policy now.").argument("<bolt>"),
-  );
+  const command = group
+    .command("push")
+    .description("The envoys of one bolt check in and apply their policy now.")
+    .argument("<bolt>");
   withExample(command, "vigocli spanner bolt push west-1");
-  attach<MutationOptions>(command, host, async (session, { dryRun }, [bolt = ""]) => {
+  attachMutation(command, host, async (session, { dryRun }, [bolt = ""]) => {
     show(session, await session.ask("bolt-push", { bolt, dryRun }));
   });
 }

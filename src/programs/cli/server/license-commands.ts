@@ -35,6 +35,7 @@ import {
   asMutation,
   attach,
   attachList,
+  attachMutation,
   showOutcome,
   withExample,
   type DryRunFields,
@@ -76,11 +77,12 @@ export function addLicenseCommands(root: Command, host: CliHost): void {
     .description("All installed licenses, the one in force, and why others are not. Exit 4 when none is valid.");
   withExample(status, "vigocli license status -o wide");
   attachList(status, host, showStatus);
-  const install = asMutation(
-    group.command("install").description("Install a license file, if it is good here.").argument("<file>"),
-  );
+  const install = group
+    .command("install")
+    .description("Install a license file, if it is good here.")
+    .argument("<file>");
   withExample(install, "vigocli license install east.lic --dry-run", "vigocli license install east.lic");
-  attach<MutationOptions>(install, host, installFile);
+  attachMutation(install, host, installFile);
   addLicenseCounts(group, host);
   const fingerprint = group
     .command("fingerprint")
@@ -237,19 +239,17 @@ function installFile(session: Session, { dryRun }: MutationOptions, [file = ""]:
   const name = dryRun ? `${license.value.id}.lic` : installLicense(config.dataDir, license.value);
   const { id, customer, tier, nodes, expiresMs } = license.value;
   const expires = wallText(expiresMs);
-  const facts = [
-    ["file", `license/${name}`],
-    ["id", id],
-    ["customer", customer],
-    ["tier", tier],
-    ["nodes", String(nodes)],
-    ["expires", expires],
-  ] as const;
   showOutcome(session, {
-    isDryRun: dryRun,
     would: `install license ${id}`,
     done: `License ${id} is installed.`,
-    facts,
+    facts: [
+      ["file", `license/${name}`],
+      ["id", id],
+      ["customer", customer],
+      ["tier", tier],
+      ["nodes", String(nodes)],
+      ["expires", expires],
+    ],
     json: { file: name, id, customer, tier, nodes, expires },
     name: id,
   });
@@ -289,7 +289,7 @@ const countColumns: readonly Column<LicenseJson["bolts"][number]>[] = [
   { name: "WHY", of: ({ why }) => why },
 ];
 
-export function addLicenseCounts(group: Command, host: CliHost): void {
+function addLicenseCounts(group: Command, host: CliHost): void {
   const explain = group
     .command("explain")
     .description("What counts against the license of a running server, bolt by bolt, and what follows for new envoys.");
@@ -350,7 +350,6 @@ async function updateLocal(session: Session, { dryRun, trustClock }: UpdateOptio
   const taking = trustClock ? ` and take ${clock} for the time` : "";
   const takes = trustClock ? ` and takes ${clock} for the time` : "";
   showOutcome(session, {
-    isDryRun: dryRun,
     would: `have process ${pid} read its files again${taking}`,
     done: `Process ${pid} reads its files again${takes}. ${outcome}`,
     facts: [["process", String(pid)]],

@@ -178,7 +178,7 @@ function keysOf({ config, requireOwn, mayBeRedirected }: LocalServer): Omit<TlsT
 }
 
 /** https://host:port of the local API. */
-export function localUrl({ apiListen: { host, port } }: ServerConfig): string {
+function localUrl({ apiListen: { host, port } }: ServerConfig): string {
   if (port === 0) {
     const message = "server.api_listen lets the system choose the port, so server.yaml does not tell it.";
     throw new Refused({ code: "NO_LOCAL_SERVER", message, next: "vigocli --server https://127.0.0.1:PORT" });

@@ -4,9 +4,8 @@ import { Refused } from "../../../adapters/os/refused.ts";
 import type { Column } from "../../../adapters/terminal/listing.ts";
 import type { ScanCursor } from "../../../core/protocol/copy.ts";
 import {
-  asMutation,
-  attach,
   attachList,
+  attachMutation,
   showOutcome,
   withExample,
   type Mutation,
@@ -32,7 +31,7 @@ export function addCopyCommands(peer: Command, host: CliHost): void {
   const check = peer.command("check").description("On the primary: compare every record with the standby's copy.");
   attachList(withExample(check, "vigocli peer check"), host, checkCopy);
   const reseed = peer.command("reseed").description("On the primary: replace the standby's copy by a new one.");
-  attach(withExample(asMutation(reseed), "vigocli peer reseed --dry-run"), host, reseedCopy);
+  attachMutation(withExample(reseed, "vigocli peer reseed --dry-run"), host, reseedCopy);
 }
 
 async function checkCopy(session: Session): Promise<void> {
@@ -73,7 +72,6 @@ async function reseedCopy(session: Session, { dryRun }: MutationOptions): Promis
   await session.confirm(question, dryRun, "This gives up what only the copy has");
   const { position, replaces } = dryRun ? plan : await session.ask("peer-reseed", { dryRun });
   showOutcome(session, {
-    isDryRun: dryRun,
     would,
     done: "The seed has begun; vigocli peer status says when the copy is whole.",
     facts: [

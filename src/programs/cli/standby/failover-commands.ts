@@ -11,6 +11,7 @@ import type { MovesJson } from "../../admin-api/verbs/placement.ts";
 import {
   asMutation,
   attach,
+  attachMutation,
   showOutcome,
   withExample,
   type DryRunFields,
@@ -42,15 +43,13 @@ const temporaryCodes: ReadonlySet<RefusalCode> = new Set(["NOT_DEAD", "BUSY", "U
 export function addFailoverCommands(root: Command, peer: Command, host: CliHost): void {
   const server = root.command("server").description("The role of this server.");
   withExample(server, "vigocli server promote");
-  const command = asMutation(
-    server
-      .command("promote")
-      .description("On a standby: take over from its primary, which does not answer.")
-      .argument("[primary]", "needed when it stands by for several")
-      .option("--without-copy", "also without a whole copy: runs are missing, removed machines may come back", false),
-  );
+  const command = server
+    .command("promote")
+    .description("On a standby: take over from its primary, which does not answer.")
+    .argument("[primary]", "needed when it stands by for several")
+    .option("--without-copy", "also without a whole copy: runs are missing, removed machines may come back", false);
   withExample(command, "vigocli server promote --dry-run", "vigocli server promote east-1 --yes");
-  attach(command, host, inPairWords(promote));
+  attachMutation(command, host, inPairWords(promote));
   for (const [word, about, action] of [
     ["switchover", "Hand all machines of a living primary to its standby, as before maintenance.", switchOver],
     ["return", "After a promotion or a switchover: let the primary serve, and bring all machines home.", bringBack],
@@ -80,7 +79,6 @@ async function promote(session: Session, options: PromoteOptions, [bolt]: readon
   await session.confirm(`Take over from ${name}?`, !isAsked, `This moves all machines of ${name}`);
   const { row } = dryRun ? checked : await session.ask("promote", { bolt: target, withoutCopy });
   showOutcome(session, {
-    isDryRun: dryRun,
     would: row === null ? `take over from ${name}` : `go on serving in place of ${name}`,
     done: `${status.name} serves the machines of ${name} as they ask. When that is back: vigocli peer return ${name}`,
     facts: isAsked ? [] : facts,
@@ -130,7 +128,6 @@ async function switchOver(session: Session, { rate, dryRun }: MoveOptions, [text
   const ask = async (): Promise<readonly MovesJson[]> => [(await session.ask("drain-status", { bolt })).report];
   if (!dryRun) await awaitMoves(session, ask);
   showOutcome(session, {
-    isDryRun: dryRun,
     would: `hand ${moves}`,
     done: `${name} serves nobody, and may be stopped. Afterwards: vigocli peer return ${name}`,
     facts: [["moves", moves]],
@@ -167,7 +164,6 @@ async function bringBack(session: Session, { rate, dryRun }: MoveOptions, [text]
     await awaitMoves(session, async () => reportsOf(await session.ask("rebalance-status", {})));
   }
   showOutcome(session, {
-    isDryRun: dryRun,
     would: `let ${name} take machines again, and move all that are not where they belong`,
     done: `${name} serves its machines.`,
     facts: [["primary", name]],

@@ -7,8 +7,7 @@ import { pairFindings } from "../../../adapters/checks/pair-checks.ts";
 import { pairLines } from "../../../adapters/status/pair-text.ts";
 import { sanitizeForTerminal } from "../../../core/kernel/text.ts";
 import {
-  asMutation,
-  attach,
+  attachMutation,
   attachShow,
   showOutcome,
   withExample,
@@ -76,16 +75,14 @@ function addStatus(peer: Command, host: CliHost): void {
 type PeerInviteOptions = InitOptions & Pick<InviteOptions, "ttl" | "out">;
 
 function addInvite(peer: Command, host: CliHost): void {
-  const command = asMutation(
-    peer
-      .command("invite")
-      .description("Invite the other server. Only the invite goes to stdout; the first one comes with a recovery key.")
-      .option("--ttl <duration>", "how long it may be used, 1m to 30d", "24h")
-      .option("--out <file>", "write it to a new file (0600) instead of stdout")
-      .option("--recovery-out <file>", "write the recovery key to a new file (0600) instead of showing it"),
-  );
+  const command = peer
+    .command("invite")
+    .description("Invite the other server. Only the invite goes to stdout; the first one comes with a recovery key.")
+    .option("--ttl <duration>", "how long it may be used, 1m to 30d", "24h")
+    .option("--out <file>", "write it to a new file (0600) instead of stdout")
+    .option("--recovery-out <file>", "write the recovery key to a new file (0600) instead of showing it");
   withExample(command, "vigocli peer invite --recovery-out /media/usb/recovery.key > invite.txt");
-  attach<PeerInviteOptions>(command, host, inPairWords(invitePeer));
+  attachMutation<PeerInviteOptions>(command, host, inPairWords(invitePeer));
 }
 
 async function invitePeer(session: Session, options: PeerInviteOptions): Promise<void> {
@@ -102,7 +99,7 @@ async function invitePeer(session: Session, options: PeerInviteOptions): Promise
     if (options.dryRun) {
       const would = `invite ${pair.standby.name}; ${tokensEnd}`;
       const json = { invite: null, bundle: null, code: null };
-      return showOutcome(session, { isDryRun: true, would, done: "", facts: [], json, name: "" });
+      return showOutcome(session, { would, done: "", facts: [], json, name: "" });
     }
   } else if (options.recoveryOut !== undefined) session.note("The recovery key stays the same; no file was written.");
   await invite(session, { ...options, patterns: [] }, () => {
@@ -135,7 +132,6 @@ function addJoin(peer: Command, host: CliHost): void {
     const { bolt, sponsor, admit } = await send();
     if (!options.dryRun) await awaitPairing(session);
     showOutcome(session, {
-      isDryRun: options.dryRun,
       would: `make ${name} join the server that invited it`,
       done: `${name} has joined. Next: vigocli peer status`,
       facts: [["server", `${name} (${shortId(bolt)})`]],
@@ -143,7 +139,7 @@ function addJoin(peer: Command, host: CliHost): void {
       name,
     });
   };
-  attach(command, host, inPairWords(join));
+  attachMutation(command, host, inPairWords(join));
 }
 
 /**
@@ -158,13 +154,11 @@ async function awaitPairing(session: Session): Promise<void> {
 }
 
 function addRemove(peer: Command, host: CliHost): void {
-  const command = asMutation(
-    peer
-      .command("remove")
-      .description("Remove a lost server for good, which frees its place and its name. Its key can never come back.")
-      .argument("<server>")
-      .option("--recovery-key-file <file>", "a file with the recovery key, needed to remove the older of the two"),
-  );
+  const command = peer
+    .command("remove")
+    .description("Remove a lost server for good, which frees its place and its name. Its key can never come back.")
+    .argument("<server>")
+    .option("--recovery-key-file <file>", "a file with the recovery key, needed to remove the older of the two");
   withExample(
     command,
     "vigocli peer remove two",
@@ -177,7 +171,6 @@ function addRemove(peer: Command, host: CliHost): void {
   ) => {
     const { target, row } = await removeBolt(session, bolt, { ...options, cut: [], signHere: true });
     showOutcome(session, {
-      isDryRun: options.dryRun,
       would: `remove ${bolt} for good`,
       done: `${bolt} is removed. Next, for its replacement: vigocli peer invite`,
       facts: [["server", `${bolt} (${shortId(target)})`]],
@@ -185,5 +178,5 @@ function addRemove(peer: Command, host: CliHost): void {
       name: target,
     });
   };
-  attach(command, host, inPairWords(remove));
+  attachMutation(command, host, inPairWords(remove));
 }
