@@ -9,7 +9,7 @@ import { Roster } from "../../../core/roster/roster.ts";
 import type { RosterView } from "../../../core/roster/view.ts";
 import { loadMemberMark } from "../../../adapters/config/member-mark.ts";
 import { createEd25519 } from "../../../adapters/crypto/ed25519.ts";
-import { StoreRefused, openSqliteStore } from "../../../adapters/sqlite/store.ts";
+import { openSqliteStore } from "../../../adapters/sqlite/store.ts";
 import { hasIdentity, openIdentity } from "../../../adapters/crypto/identity.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { openMasterKey } from "../../../adapters/os/secrets.ts";
@@ -61,5 +61,5 @@ async function readView(dataDir: string): Promise<RosterView> {
 }
 
 function refusalOf(caught: unknown): Refusal | null {
-  return caught instanceof Refused || caught instanceof StoreRefused ? caught.refusal : null;
+  return caught instanceof Refused ? caught.refusal : null;
 }

@@ -10,7 +10,6 @@ import type { ServerConfig } from "../../../adapters/config/server-config.ts";
 import { requireDisk } from "../../../adapters/os/data-disk.ts";
 import { lockHolder } from "../../../adapters/os/lockfile.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
-import { StoreRefused } from "../../../adapters/sqlite/store.ts";
 import { failedBy, type Finding } from "../../../adapters/status/finding.ts";
 import { withScratch } from "../backup/backup-file.ts";
 
@@ -44,7 +43,7 @@ async function databaseFinding(config: ServerConfig): Promise<Finding | null> {
       : "vigocli backup restore FILE --replace; without a backup, start vigosrv: vigocli doctor then says more";
     return failedBy(check, { code: "DATABASE_LOST", message, value: folder, next });
   } catch (caught) {
-    if (!(caught instanceof Refused || caught instanceof StoreRefused)) throw caught;
+    if (!(caught instanceof Refused)) throw caught;
     const { refusal } = caught;
     if (refusal.code === "DATA_DISK_MISSING") return failedBy("disk", refusal);
     if (hasTrait(refusal.code, "database")) return failedBy(check, withWaysBack({ ...refusal, value: folder }, config));
