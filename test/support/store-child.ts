@@ -4,8 +4,9 @@
  * "swell" commits large settings until that fails, "throw" has a bug in its first outcome.
  */
 import { writeSync } from "node:fs";
+import { Refused } from "../../src/adapters/os/refused.ts";
 import type { StoreFailure } from "../../src/core/protocol/durable.ts";
-import { StoreRefused, type SqliteStore } from "../../src/adapters/sqlite/store.ts";
+import type { SqliteStore } from "../../src/adapters/sqlite/store.ts";
 import { rowWrite, settingWrite, someRows } from "./durable-writes.ts";
 import { openDatabaseAt } from "./store-disks.ts";
 
@@ -19,7 +20,7 @@ try {
   else if (task === "throw") throwOnce(opened);
   else process.stdin.resume().on("end", () => void opened.close());
 } catch (caught) {
-  say(caught instanceof StoreRefused ? caught.refusal.code : String(caught));
+  say(caught instanceof Refused ? caught.refusal.code : String(caught));
 }
 
 /** Keeps several commits under way; each holds both halves of a pair, some hold rows beside it. */

@@ -14,7 +14,7 @@ import { openSqliteStore } from "../sqlite/store.ts";
 /**
  * Returns the state that a start would load from this `db/`. Opening upgrades a database's layout, and this one may
  * belong to an older server, so a copy is opened in `scratch`, a folder that is made and removed here. Rejects with
- * `StoreRefused`, or the system's error.
+ * `Refused`, or the system's error.
  */
 export async function loadCopyOf(folder: string, scratch: string): Promise<SavedState> {
   mkdirSync(scratch, { mode: secretFolderMode });

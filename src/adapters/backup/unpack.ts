@@ -14,7 +14,6 @@ import { hasIdentity, openIdentity } from "../crypto/identity.ts";
 import { digestOfOpen, openFileMode, secretFileMode, secretFolderMode, syncFolder } from "../os/files.ts";
 import { Refused } from "../os/refused.ts";
 import { openMasterKey } from "../os/secrets.ts";
-import { StoreRefused } from "../sqlite/store.ts";
 import type { Archive, Contents, Entry } from "./archive.ts";
 import { loadCopyOf } from "./database-health.ts";
 import { damaged } from "./frames.ts";
@@ -71,7 +70,7 @@ export async function checkUnpacked(folder: string): Promise<Checked> {
     const damagedFiles = [...(await findDamaged(files)), ...absent];
     return { key: toHex(key.publicKey), envoys: served.length, policies: saved.policies.length, damagedFiles };
   } catch (caught) {
-    if (!(caught instanceof Refused || caught instanceof StoreRefused)) throw caught;
+    if (!(caught instanceof Refused)) throw caught;
     const { code, message } = caught.refusal;
     if (hasTrait(code, "storage")) throw new Refused(caught.refusal);
     if (code === "DATABASE_NEWER")

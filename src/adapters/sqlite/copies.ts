@@ -11,9 +11,9 @@ import { assertNever } from "../../core/kernel/assert.ts";
 import type { BoltId } from "../../core/kernel/id.ts";
 import type { CopyOperation, CopyOutcome, LoadPage, Write } from "../../core/protocol/durable.ts";
 import { hasRoomFor, makeFolder, secretFolderMode, syncFolder } from "../os/files.ts";
-import { storageRefusal } from "../os/refused.ts";
+import { Refused, storageRefusal } from "../os/refused.ts";
 import { reserveBytesFor } from "../os/reserve.ts";
-import { openSqliteStore, StoreRefused, type SqliteOptions, type SqliteStore } from "./store.ts";
+import { openSqliteStore, type SqliteOptions, type SqliteStore } from "./store.ts";
 
 export interface CopiesOptions extends SqliteOptions {
   /** Made with the first seed. */
@@ -148,7 +148,7 @@ class Copy {
     try {
       if (existsSync(this.#path)) this.#open.copy = await openSqliteStore(this.#path, this.#options);
     } catch (caught) {
-      if (!(caught instanceof StoreRefused) || caught.refusal.code !== "DATABASE_DAMAGED") throw caught;
+      if (!(caught instanceof Refused) || caught.refusal.code !== "DATABASE_DAMAGED") throw caught;
       setAside(this.#path, "damaged");
     }
     return { type: "opened", saved: this.#open.copy?.saved ?? null, bytes: this.#bytes() };

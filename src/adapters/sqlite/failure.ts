@@ -4,6 +4,8 @@
  */
 import { accessSync, constants, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
+import { quoted } from "../../core/kernel/text.ts";
+import { systemCode } from "../os/refused.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import type { StoreFailure } from "../../core/protocol/durable.ts";
 import { DamagedRecord } from "./columns.ts";
@@ -147,13 +149,3 @@ const sentences: ReadonlyMap<string, number> = new Map([
   ["unable to open database file", sqlite.cannotOpen],
   ["file is not a database", sqlite.notDatabase],
 ]);
-
-function systemCode(caught: unknown): string | undefined {
-  if (!(caught instanceof Error) || !("code" in caught)) return undefined;
-  return typeof caught.code === "string" ? caught.code : undefined;
-}
-
-/** A path as one word of a shell. */
-function quoted(path: string): string {
-  return /^[\w@%+=:,./-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`;
-}

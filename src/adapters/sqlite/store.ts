@@ -7,6 +7,7 @@
  * A failed store stays failed. `checkRecovery` says when another one can be opened in its place.
  */
 import { Worker } from "node:worker_threads";
+import { Refused } from "../os/refused.ts";
 import { assertNever, required } from "../../core/kernel/assert.ts";
 import { idBytes } from "../../core/kernel/id.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
@@ -19,17 +20,6 @@ import { openRefusal } from "./failure.ts";
 import type { StoreResponse, StoredRecords, CommitFailure, StoreRequest, WorkerOptions } from "./messages.ts";
 import { LiveCopy } from "./live-copy.ts";
 import { pageOf, plainOf, savedOf } from "./records.ts";
-
-/** The database cannot be opened; `refusal` says why and what to do. The message is "CODE: sentence". */
-export class StoreRefused extends Error {
-  override readonly name: string = "StoreRefused";
-  readonly refusal: Refusal;
-
-  constructor(refusal: Refusal) {
-    super(`${refusal.code}: ${refusal.message}`);
-    this.refusal = refusal;
-  }
-}
 
 export interface SqliteOptions {
   /** Checks the proofs in rows of kinds that were unknown when they were stored. */
@@ -76,7 +66,7 @@ const busyMsDefault = 2_000;
 
 /**
  * Opens the database at the path, or makes it when there is none; the folder must be there. Rejects with a
- * `StoreRefused`: DATABASE_BUSY, DATABASE_DAMAGED, DATABASE_FOREIGN, DATABASE_NEWER, STORAGE_READONLY, STORAGE_DENIED,
+ * `Refused`: DATABASE_BUSY, DATABASE_DAMAGED, DATABASE_FOREIGN, DATABASE_NEWER, STORAGE_READONLY, STORAGE_DENIED,
  * STORAGE_FAILED.
  */
 export async function openSqliteStore(path: string, options: SqliteOptions): Promise<SqliteStore> {
@@ -98,7 +88,7 @@ export async function openSqliteStore(path: string, options: SqliteOptions): Pro
     };
   } catch (caught) {
     await store.close();
-    throw new StoreRefused(openRefusal(caught, path));
+    throw new Refused(openRefusal(caught, path));
   }
 }
 
@@ -144,9 +134,7 @@ function opening(thread: Worker): Promise<StoredRecords> {
     });
     // No effect once the promise is resolved.
     thread.once("error", reject);
-    thread.once("exit", () =>
-      reject(refusal === undefined ? new Error("the thread ended") : new StoreRefused(refusal)),
-    );
+    thread.once("exit", () => reject(refusal === undefined ? new Error("the thread ended") : new Refused(refusal)));
   });
 }
 

@@ -3,7 +3,8 @@
  * stacks/ is based on. This file carries that over from the replaced database (PO-27).
  */
 import { existsSync } from "node:fs";
-import { openSqliteStore, StoreRefused, type SqliteStore } from "../../adapters/sqlite/store.ts";
+import { Refused } from "../../adapters/os/refused.ts";
+import { openSqliteStore, type SqliteStore } from "../../adapters/sqlite/store.ts";
 import type { SavedState } from "../../core/protocol/durable.ts";
 import { savedHistory } from "../../core/rooms/policy/publish.ts";
 import { withFormerBase } from "../../core/rooms/policy/stacks-base.ts";
@@ -17,7 +18,7 @@ export async function readFormerState(databaseFile: string, verifier: Verifier):
     await former.close();
     return former.saved;
   } catch (caught) {
-    if (caught instanceof StoreRefused) return null;
+    if (caught instanceof Refused) return null;
     throw caught;
   }
 }

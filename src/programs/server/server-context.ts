@@ -12,7 +12,7 @@ import { machineFingerprint, type MachineFingerprint } from "../../core/rooms/li
 import { toHex } from "../../core/kernel/hex.ts";
 import { boltIdOf } from "../../core/kernel/id.ts";
 import type { StoreFailure } from "../../core/protocol/durable.ts";
-import { openSqliteStore, StoreRefused, type SqliteStore } from "../../adapters/sqlite/store.ts";
+import { openSqliteStore, type SqliteStore } from "../../adapters/sqlite/store.ts";
 import { wallMs } from "../../adapters/os/clock.ts";
 
 import { withWaysBack } from "../../adapters/backup/database-health.ts";
@@ -120,7 +120,7 @@ async function openLocked(options: OpenServerOptions, lock: DataDirLock): Promis
   };
   const files = new FileStore(dataDir);
   const opened = await openSqliteStore(databaseFile, { verifier: signatures, onCommitted }).catch((caught: unknown) => {
-    throw caught instanceof StoreRefused ? new Refused(withWaysBack(caught.refusal, config)) : caught;
+    throw caught instanceof Refused ? new Refused(withWaysBack(caught.refusal, config)) : caught;
   });
   const database = withFormerState(opened, former);
   const copies = new SqliteCopies({ folder: join(dataDir, "copies"), self, databaseFile, verifier: signatures });

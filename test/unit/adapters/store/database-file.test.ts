@@ -12,9 +12,9 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { Refused } from "../../../../src/adapters/os/refused.ts";
 import { loadBinding, type Connection } from "../../../../src/adapters/sqlite/binding.ts";
 import { openDatabase } from "../../../../src/adapters/sqlite/open.ts";
-import { StoreRefused } from "../../../../src/adapters/sqlite/store.ts";
 import { copiedTables, type CopiedTable } from "../../../../src/core/protocol/copy.ts";
 import type { LoadPage } from "../../../../src/core/protocol/durable.ts";
 import {
@@ -379,11 +379,7 @@ function copyOf(sound: string): string {
 }
 
 /** Damages the file, and expects it to be refused and to be left exactly as it was. */
-async function expectRefused(
-  code: string,
-  path: string,
-  damage: (path: string) => void,
-): Promise<StoreRefused["refusal"]> {
+async function expectRefused(code: string, path: string, damage: (path: string) => void): Promise<Refused["refusal"]> {
   damage(path);
   const bytes = readFileSync(path);
   const refusal = await refusalAt(path);
@@ -392,9 +388,9 @@ async function expectRefused(
   return refusal;
 }
 
-async function refusalAt(path: string): Promise<StoreRefused["refusal"]> {
+async function refusalAt(path: string): Promise<Refused["refusal"]> {
   const caught: unknown = await openDatabaseAt(path, { busyMs: 0 }).catch((error: unknown) => error);
-  if (!(caught instanceof StoreRefused)) throw new Error(`not refused: ${String(caught)}`);
+  if (!(caught instanceof Refused)) throw new Error(`not refused: ${String(caught)}`);
   return caught.refusal;
 }
 
