@@ -147,18 +147,18 @@ export class RealObserver implements ObservedRun {
   }
 
   async #viewOf(server: RealServer): Promise<View | null> {
-    const status = (await server.ask("status", {}, "status"))?.status;
+    const status = (await server.ask("status", {}))?.status;
     if (status === undefined) return null;
     const isAsked = (field: string): boolean => this.#states.some((state) => field in state);
     const unanswered: string[] = [];
-    const ask: RealServer["ask"] = async (verb, input, kind) => {
-      const answer = await server.ask(verb, input, kind);
+    const ask: RealServer["ask"] = async (verb, input) => {
+      const answer = await server.ask(verb, input);
       if (answer === null) unanswered.push(verb);
       return answer;
     };
-    const own = this.#run.envoys.size > 0 ? await ask("envoys", { bolt: server.id, source: "local" }, "envoys") : null;
-    const invites = isAsked("token") || isAsked("invite") ? await ask("invite-list", {}, "invites") : null;
-    const evidence = isAsked("evidence") ? await ask("evidence", {}, "evidence") : null;
+    const own = this.#run.envoys.size > 0 ? await ask("envoys", { bolt: server.id, source: "local" }) : null;
+    const invites = isAsked("token") || isAsked("invite") ? await ask("invite-list", {}) : null;
+    const evidence = isAsked("evidence") ? await ask("evidence", {}) : null;
     const view = {
       status,
       envoys: own?.envoys.filter(({ moving }) => moving === undefined) ?? [],
@@ -177,11 +177,11 @@ export class RealObserver implements ObservedRun {
 
   async #askFor(state: State, server: RealServer, ask: RealServer["ask"], view: View): Promise<void> {
     if ("runs" in state && view.envoys.some(({ hostname }) => hostname === state.envoy)) {
-      const page = await ask("runs", { bolt: server.id, envoy: state.envoy, limit: runPageMax }, "runs");
+      const page = await ask("runs", { bolt: server.id, envoy: state.envoy, limit: runPageMax });
       view.runs.set(state.envoy, page?.runs.length ?? 0);
     }
     if ("owner_of" in state && state.on === server.name) {
-      const explained = await server.ask("route-explain", { hostname: state.owner_of }, "route");
+      const explained = await server.ask("route-explain", { hostname: state.owner_of });
       view.owners.set(state.owner_of, explained?.route.ownerName ?? null);
     }
     if ("holds_of" in state && state.on === server.name) {
@@ -189,7 +189,7 @@ export class RealObserver implements ObservedRun {
       if (bolt === undefined) return;
       // The query may rightly be refused for a bolt that is no member, so it does not count as unanswered then.
       const asked = view.status.bolts.some(({ id }) => id === bolt) ? { ask } : server;
-      view.holds.set(bolt, (await asked.ask("envoy-counts", { bolt }, "envoy-counts"))?.total ?? 0);
+      view.holds.set(bolt, (await asked.ask("envoy-counts", { bolt }))?.total ?? 0);
     }
   }
 
@@ -202,7 +202,7 @@ export class RealObserver implements ObservedRun {
   async #readPolicy(server: RealServer, { policy }: StatusJson): Promise<void> {
     if (policy === null || this.#policyTexts.has(policy.tree)) return;
     const version = policy.row ?? String(policy.version);
-    const bytes = (await server.ask("config-export", { version }, "policy-export"))?.bytes ?? null;
+    const bytes = (await server.ask("config-export", { version }))?.bytes ?? null;
     const decoded = bytes === null ? null : decodePolicy(fromHex(bytes));
     if (decoded !== null && !(decoded instanceof Malformed)) this.#policyTexts.set(policy.tree, policyText(decoded));
   }

@@ -79,7 +79,7 @@ export function realOperator(run: RealRun, success: string): Operator<RealAgent>
           if (json !== null) onResult({ key: json.key, consent: fromHex(json.consent) });
         });
       };
-      schedule.begin(leaving.ask("status", {}, "status").then((answer) => askSuccessor(answer?.status.genesis ?? "")));
+      schedule.begin(leaving.ask("status", {}).then((answer) => askSuccessor(answer?.status.genesis ?? "")));
     },
     reload: (server, id, change) => schedule.begin(reload(run, run.server(server), id, change)),
     compareAnswers: (on, id, source) =>
@@ -147,7 +147,7 @@ function reload(run: RealRun, server: RealServer, id: string | undefined, change
   else server.settings = { ...settings, peers: { ...(settings.peers ?? noPeers), ...change } };
   const order = orderOf("reconfigure", "reconfigured", id);
   const reloads = async (): Promise<{ count: number; refusal: { code: string } | null } | undefined> =>
-    (await server.ask("status", {}, "status"))?.status.reloads;
+    (await server.ask("status", {}))?.status.reloads;
   return noteOrder(run, server, order, async () => {
     const before = (await reloads())?.count ?? 0;
     server.reload();
@@ -163,12 +163,12 @@ function reload(run: RealRun, server: RealServer, id: string | undefined, change
 
 /** Complete answers at one vector are equal, whoever gives them and how (I13). */
 async function compareAnswers(run: RealRun, on: string, firstSource: ReadSource): Promise<string> {
-  const first = await run.server(on).ask("envoys", { source: firstSource }, "envoys");
+  const first = await run.server(on).ask("envoys", { source: firstSource });
   const texts = new Map<string, string>();
   let count = 0;
   for (const server of first === null ? [] : run.servers.values()) {
     for (const source of server.isPaused ? [] : (["local", "fanout"] as const)) {
-      const answer = await server.ask("envoys", { source, at: first?.vector ?? null }, "envoys");
+      const answer = await server.ask("envoys", { source, at: first?.vector ?? null });
       if (answer?.complete !== true) continue;
       // Only an envoy's own bolt knows its agent.
       texts.set(

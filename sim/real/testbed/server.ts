@@ -10,7 +10,7 @@ import { openMasterKey } from "../../../src/adapters/os/secrets.ts";
 import { durationText } from "../../../src/adapters/yaml/units.ts";
 import { required } from "../../../src/core/kernel/assert.ts";
 import { boltIdOf, type BoltId } from "../../../src/core/kernel/id.ts";
-import type { AnswerJson, VerbInput, VerbName } from "../../../src/programs/admin-api/verbs.ts";
+import type { VerbAnswer, VerbInput, VerbName } from "../../../src/programs/admin-api/verbs.ts";
 import { AdminClient, ClientRefused } from "../../../src/programs/admin-api/client.ts";
 import { localSocketPath } from "../../../src/programs/admin-api/http/local-socket.ts";
 import { readConfig, type Licenser } from "../../../src/programs/trial/trial.ts";
@@ -244,14 +244,11 @@ export class RealServer {
     }).ended;
   }
 
-  /** Sends a request to the local socket, which no network fault affects. Null without an answer of that kind. */
-  async ask<Name extends VerbName, Kind extends AnswerJson["answer"]>(
-    verb: Name,
-    input: VerbInput<Name>,
-    kind: Kind,
-  ): Promise<Extract<AnswerJson, { answer: Kind }> | null> {
+  /** Sends a request to the local socket, which no network fault affects. Null if refused or unanswered. */
+  async ask<Name extends VerbName>(verb: Name, input: VerbInput<Name>): Promise<VerbAnswer<Name> | null> {
     const answer = await this.#client().ask(verb, input).catch(unanswered);
-    return answer?.answer === kind ? (answer as Extract<AnswerJson, { answer: Kind }>) : null;
+    // The compiler does not narrow a union that depends on a type parameter.
+    return answer?.answer === "refused" ? null : (answer as VerbAnswer<Name> | null);
   }
 
   /** A plain page, such as /metrics; null without an answer. */
