@@ -120,10 +120,6 @@ export class Checker {
     this.#contacts.onRestored(process);
   }
 
-  isExempt(process: SimProcess): boolean {
-    return this.#exempt.has(process);
-  }
-
   /** Reports the registered secrets that appear in a text for people (I10). */
   checkText(process: SimProcess, text: string): void {
     for (const { label, forms } of this.#secrets) {

@@ -66,9 +66,4 @@ export class Loop {
   lastScheduled(): number {
     return this.#sequence;
   }
-
-  /** The number of events that are scheduled. */
-  waiting(): number {
-    return this.#queue.size();
-  }
 }

@@ -1,4 +1,5 @@
 /** Answers "why did X not get Y by this moment" from the history of a run. */
+import { append } from "../../src/core/kernel/collections.ts";
 import {
   acceptField,
   changeAt,
@@ -282,12 +283,7 @@ function faultsSince({ faults }: History, fromUs: number, untilUs: number): Find
 
 function grouped<Item>(items: readonly Item[], keyOf: (item: Item) => string): [string, Item[]][] {
   const groups = new Map<string, Item[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [item]);
-    else group.push(item);
-  }
+  for (const item of items) append(groups, keyOf(item), item);
   return [...groups];
 }
 

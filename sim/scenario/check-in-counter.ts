@@ -6,11 +6,11 @@ export class CheckInCounter<Server> {
   /** The number of check-ins, by server and then by second of the run. */
   readonly #seconds = new Map<Server, Map<number, number>>();
 
-  add(by: Server, nowUs: number, count = 1): void {
+  add(by: Server, nowUs: number): void {
     const counts = this.#seconds.get(by) ?? new Map<number, number>();
     this.#seconds.set(by, counts);
     const second = Math.floor(nowUs / secondUs);
-    counts.set(second, (counts.get(second) ?? 0) + count);
+    counts.set(second, (counts.get(second) ?? 0) + 1);
   }
 
   /** The number of check-ins in the server's busiest second since that moment. */

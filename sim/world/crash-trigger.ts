@@ -36,10 +36,6 @@ export class CrashTrigger {
     this.#point = null;
   }
 
-  get isArmed(): boolean {
-    return this.#point !== null;
-  }
-
   /** Called before every effect. */
   firesAtEffect(): boolean {
     if (this.#point?.type !== "effect" || this.#effectsLeft-- > 0) return false;

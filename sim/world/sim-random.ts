@@ -2,7 +2,7 @@
  * Randomness by counter: every draw is a hash of (seed, stream, entity, counter), so a scenario with one fault less
  * keeps all other draws.
  */
-import { hashText, mix32 } from "../../src/core/kernel/random.ts";
+import { mix32 } from "../../src/core/kernel/random.ts";
 
 export class SimRandom {
   readonly #seed: number;
@@ -29,11 +29,6 @@ export class SimRandom {
   /** True with the given chance in a million. */
   chance(stream: RandomStream, entity: number, perMillion: number): boolean {
     return perMillion > 0 && this.below(stream, entity, 1_000_000) < perMillion;
-  }
-
-  /** A separate seed for each name. */
-  seedFor(name: string): number {
-    return mix32(this.#seed, hashText(name), 0x51ed270b);
   }
 
   /** Random-looking bytes for keys, a stream per entity. */

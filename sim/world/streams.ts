@@ -125,11 +125,6 @@ export class Streams {
     return connection?.isOpen === true && connection.cutSinceUs === null;
   }
 
-  /** The number of open streams. */
-  openCount(): number {
-    return this.#open.size;
-  }
-
   #current(from: Endpoint, to: BoltId): Connection | undefined {
     const connection = this.#links.get(from.index)?.current.get(to);
     return connection?.ends[connection.sideOf(from.index)].isUp === true ? connection : undefined;

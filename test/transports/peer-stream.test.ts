@@ -27,7 +27,7 @@ function stuck(
   const stream = new PeerStream({
     identity: { peer: keyOf("flood"), process: "", dialledByUs: false },
     isStranger,
-    pipe: new Pipe("flood:1", duplex, () => undefined),
+    pipe: new Pipe(duplex, () => undefined),
     events: { onMessage: () => undefined, onRequest, onRefused: () => "", onEnded: () => undefined },
     strangerReply,
     busyReply,

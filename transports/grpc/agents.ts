@@ -166,7 +166,6 @@ export class Agents {
     const openedMs = performance.now();
     let unvouch: (() => void) | null = null;
     const stream: AgentStream = new AgentStream({
-      envoy,
       call,
       ask: (bytes, answer) =>
         this.#onStreamRequest(envoy, bytes, (reply, says) => {
@@ -257,7 +256,6 @@ function busyWait(): number {
 export type Pushed = (isDelivered: boolean) => void;
 
 export interface AgentStreamOptions {
-  readonly envoy: EnvoyId;
   readonly call: ServerDuplexStream<Buffer, Buffer>;
   /** Serves a request, at once or later; `answer` is called once. */
   ask(bytes: Uint8Array, answer: (reply: Uint8Array) => void): void;
@@ -271,7 +269,6 @@ const aheadMax = 4;
 const pushesMax = 16;
 
 export class AgentStream {
-  readonly envoy: EnvoyId;
   /** HOST:PORT. */
   readonly remote: string;
   readonly #options: AgentStreamOptions;
@@ -283,7 +280,6 @@ export class AgentStream {
   #firstTimer: NodeJS.Timeout | null;
 
   constructor(options: AgentStreamOptions) {
-    this.envoy = options.envoy;
     this.remote = options.call.getPeer();
     this.#options = options;
     this.#firstTimer = setTimeout(

@@ -64,15 +64,11 @@ function connect(
     });
     const remote = address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`;
     const client = new Client(`${address.includes(":") ? "ipv6" : "ipv4"}:${remote}`, credentials, dialOptions);
-    const pipe = new Pipe(
-      remote,
-      client.makeBidiStreamRequest<PeerMessage, PeerMessage>(streamPath, encode, decode),
-      () => {
-        client.close();
-        credentials.destroy();
-        finish(() => reject(new Error(late ?? pipe.why)));
-      },
-    );
+    const pipe = new Pipe(client.makeBidiStreamRequest<PeerMessage, PeerMessage>(streamPath, encode, decode), () => {
+      client.close();
+      credentials.destroy();
+      finish(() => reject(new Error(late ?? pipe.why)));
+    });
     let late: string | undefined;
     const timer = setTimeout(() => {
       late = credentials.isConnected ? hangs.tls : "it does not answer";

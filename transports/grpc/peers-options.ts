@@ -53,7 +53,6 @@ export interface PeersStats {
   readonly open: number;
   readonly strangers: number;
   readonly greetings: number;
-  readonly connections: number;
   /** One-way messages dropped because a peer was too slow. */
   readonly dropped: number;
 }

@@ -147,7 +147,6 @@ export class Peers {
       open: open.length,
       strangers: open.filter(({ isStranger }) => isStranger).length,
       greetings: this.#greetings.count,
-      connections: this.#port.connectionCount(),
       dropped: this.#dropped + [...open, ...this.#fading.keys()].reduce((sum, { dropped }) => sum + dropped, 0),
     };
   }
@@ -251,7 +250,7 @@ export class Peers {
     const remote = call.getPeer();
     const endGreeting = this.#greetings.begin(remote, call);
     if (endGreeting === null) return;
-    const pipe = new Pipe(remote, call, () => this.#port.cut(remote));
+    const pipe = new Pipe(call, () => this.#port.cut(remote));
     // From here on the port leaves the connection alone: the timeouts of the hello and of the stream watch it.
     call.once("close", this.#port.connections.hold(remote));
     const begin = (done: (result: HandshakeResult) => void): ((message: PeerMessage) => void) =>

@@ -25,16 +25,13 @@ export interface Reader {
 const lingerMs = 1_000;
 
 export class Pipe {
-  /** Address and port of the other end, for people. */
-  readonly remote: string;
   readonly #duplex: Duplex;
   readonly #destroy: () => void;
   #reader: Reader | null = null;
   #endedBy: string | null = null;
 
   /** `destroy` closes the underlying connection, and may be called more than once. */
-  constructor(remote: string, duplex: Duplex, destroy: () => void) {
-    this.remote = remote;
+  constructor(duplex: Duplex, destroy: () => void) {
     this.#duplex = duplex;
     this.#destroy = destroy;
     duplex.on("error", (error) => this.#ended(plain(error)));

@@ -29,7 +29,6 @@ export interface GroupOptions {
 
 export interface GroupStats {
   readonly sent: number;
-  readonly received: number;
   /** Datagrams that could not be sent: not joined, too large, or refused by the system. */
   readonly failed: number;
   /** Datagrams that arrived and were dropped: too large, over the budget of their source, overrun by newer ones. */
@@ -64,7 +63,6 @@ export class MulticastGroup {
   #failures = 0;
   #isClosed = false;
   #sent = 0;
-  #received = 0;
   #failed = 0;
   #oversize = 0;
 
@@ -75,9 +73,7 @@ export class MulticastGroup {
     this.#intake = new Intake(
       intakeLimits,
       (bytes, source) => {
-        if (this.#isClosed) return;
-        this.#received++;
-        options.onDatagram(bytes, source);
+        if (!this.#isClosed) options.onDatagram(bytes, source);
       },
       () => performance.now(),
     );
@@ -107,7 +103,6 @@ export class MulticastGroup {
     const { overBudget, overrun } = this.#intake;
     return {
       sent: this.#sent,
-      received: this.#received,
       failed: this.#failed,
       oversize: this.#oversize,
       overBudget,

@@ -2,6 +2,7 @@
  * Declarations that cannot both hold on one machine: they contradict each other, or would undo each
  * other in every run. What only the machine knows, such as where links lead, is found by the run.
  */
+import { append } from "../../core/kernel/collections.ts";
 import { isAbsent, mergePair } from "../../core/policy/merge.ts";
 import { keyOf, kindOf, type LineResource, type Resource } from "../../core/policy/resource.ts";
 import { neededBy, subjectKey } from "../../core/policy/subject.ts";
@@ -128,11 +129,4 @@ function removes(one: LineResource, other: LineResource, isSectioned: boolean): 
   const isSamePart = after === other.after && before === other.before && section === other.section;
   if (one.ensure === "present") return isReplaced && isSamePart && !isSectioned && one.line !== other.line;
   return (isReplaced || one.line === other.line) && (isSamePart || (after ?? before ?? section) === undefined);
-}
-
-/** Adds a value to the list of its key. */
-export function append<T>(lists: Map<string, T[]>, key: string, value: T): void {
-  const list = lists.get(key);
-  if (list === undefined) lists.set(key, [value]);
-  else list.push(value);
 }

@@ -2,12 +2,12 @@
  * Reviews a policy before a publish for mistakes that machines would accept: a key that sshd ignores, a guard that sh
  * cannot parse. Only a folder is reviewed, so no stored version and no rollback is ever refused.
  */
+import { append } from "../../core/kernel/collections.ts";
 import { fillResource } from "../../core/policy/live.ts";
 import type { PolicyLine, Variables } from "../../core/policy/policy.ts";
 import type { Resource } from "../../core/policy/resource.ts";
 import type { Complaint, Path, Problem } from "../yaml/problem.ts";
 import type { LoadedCrate } from "./stacks-check.ts";
-import { append } from "./stacks-conflicts.ts";
 import type { StacksFiles } from "./stacks-files.ts";
 import { accessReviewers } from "./stacks-review-access.ts";
 import { runReviewers } from "./stacks-review-runs.ts";

@@ -5,7 +5,7 @@
  */
 import { required } from "../../core/kernel/assert.ts";
 import { closestWord } from "../../core/kernel/text.ts";
-import { compareText } from "../../core/kernel/collections.ts";
+import { append, compareText } from "../../core/kernel/collections.ts";
 import { asComposed, encodePolicy } from "../../core/policy/codec.ts";
 import { firstLimits, policyLimits, type Policy, type PolicyLine, type SourceFile } from "../../core/policy/policy.ts";
 import { resourceId } from "../../core/policy/resource.ts";
@@ -25,7 +25,6 @@ import {
   type Findings,
   type LoadedCrate,
 } from "./stacks-check.ts";
-import { append } from "./stacks-conflicts.ts";
 import { crateFile, envoysFile, crateOf, variablesOf, type EnvoysFile } from "./stacks-schema.ts";
 import { StacksFiles } from "./stacks-files.ts";
 import { reviewStacks } from "./stacks-review.ts";

@@ -7,17 +7,10 @@ import { readFileSync, readdirSync, realpathSync } from "node:fs";
 import { networkInterfaces, type NetworkInterfaceInfo } from "node:os";
 import { basename, join } from "node:path";
 import { compareText } from "../../core/kernel/collections.ts";
-import { machineFingerprint, type MachineFingerprint } from "../../core/rooms/license/machine.ts";
+import { machineFingerprint, type MachineFingerprint, type MachineParts } from "../../core/rooms/license/machine.ts";
 import { loadText } from "../os/files.ts";
 import { Refused } from "../os/refused.ts";
 import { pinOf } from "../crypto/pin.ts";
-
-/** The parts, lower-case: hex as systemd writes it; six bytes with colons, or `none`; SHA-256 of the CA's SPKI. */
-export interface FingerprintParts {
-  readonly machineId: string;
-  readonly mac: string;
-  readonly caSpki: string;
-}
 
 /** Paths and interfaces for containers and tests; the defaults are those of Linux. */
 export interface FingerprintSources {
@@ -37,7 +30,7 @@ const noMac = "none";
  * The parts that a new license is bound to. The address is the lowest permanent one, of built-in cards before USB ones.
  * Throws `Refused` FINGERPRINT_INCOMPLETE when there is no machine id.
  */
-export function gatherFingerprint(sources: FingerprintSources): FingerprintParts {
+export function gatherFingerprint(sources: FingerprintSources): MachineParts {
   const [mac = noMac] = permanentMacs(addressesOf(sources));
   return { machineId: readMachineId(sources.machineIdFiles ?? machineIdFiles), mac, caSpki: pinOf(sources.caPem) };
 }

@@ -97,7 +97,7 @@ export class Codec {
   }
 
   /** Counts a message on a stream that could not be read. */
-  countUnreadable(_peer: BoltId): void {
+  countUnreadable(): void {
     this.#unreadable++;
   }
 

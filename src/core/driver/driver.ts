@@ -22,7 +22,6 @@ import { signDraft, writeOf } from "./drafts.ts";
 import { askReplication, needsReplication, Replication } from "./replication.ts";
 import type { KeptCopies } from "./kept-copies.ts";
 import { notNamed } from "../copy/refusals.ts";
-import type { CopyStatus } from "../protocol/copy.ts";
 import type { CallId, CallOutcome } from "../rooms/context.ts";
 import { packet, type Codec, type DatagramMessage, type Packet, type Received } from "./codec.ts";
 import type { Frame } from "../wire/frame.ts";
@@ -86,10 +85,6 @@ export class Driver {
     return this.#replication?.startKeyring() ?? this.#parts.machine.keyring();
   }
 
-  copyStatus(): CopyStatus | null {
-    return this.#replication?.status() ?? null;
-  }
-
   get replication(): Pick<Replication, "whyNotStarted" | "isWaiting" | "stopWaiting"> | null {
     return this.#replication;
   }
@@ -139,7 +134,7 @@ export class Driver {
   onMessage(peer: BoltId, arrival: Received<Frame>): void {
     const { codec, machine } = this.#parts;
     const frame = codec.readFromPeer(peer, arrival, machine.keyring());
-    if (frame instanceof Malformed || frame.type !== "notification") return codec.countUnreadable(peer);
+    if (frame instanceof Malformed || frame.type !== "notification") return codec.countUnreadable();
     this.#feed({ type: "message", via: "stream", from: peer, heldMs: frame.heldMs, message: frame.message });
   }
 

@@ -149,6 +149,13 @@ export class Reader {
     return value;
   }
 
+  /** One byte that is 0 or 1. */
+  flag(): boolean {
+    const value = this.byte();
+    if (value > 1) throw new Malformed("a flag is neither 0 nor 1");
+    return value === 1;
+  }
+
   /** The value at the position given by the next byte. */
   oneOf<T>(values: readonly T[]): T {
     const value = values[this.byte()];

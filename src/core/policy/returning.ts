@@ -6,6 +6,7 @@
  * out is not. So an edit beside it does not hide it, and an edit of it counts as its correction. A new crate with the
  * lines that name it is one change, as is a resource with the changed variables that it uses.
  */
+import { append, sameTexts } from "../kernel/collections.ts";
 import { decodeUtf8 } from "../kernel/utf8.ts";
 import { namesIn } from "./fill.ts";
 import type { Policy, Variables } from "./policy.ts";
@@ -186,18 +187,14 @@ function ownersOf(parts: Parts): ReadonlySet<string> {
   return new Set([...parts.values()].map(({ owner }) => owner));
 }
 
-function append<T>(lists: Map<string, T[]>, name: string, item: T): void {
-  const list = lists.get(name);
-  if (list === undefined) lists.set(name, [item]);
-  else list.push(item);
-}
-
 function differs(before: Part | undefined, after: Part | undefined): boolean {
   if (JSON.stringify(before?.items) === JSON.stringify(after?.items)) return false;
   const was = factsOf(before);
   const is = factsOf(after);
-  if ((before ?? after)?.kind === "order") return !isSame(among(was, is), among(is, was));
-  return before === undefined || after === undefined || !isSame(was, is) || renderingOf(before) !== renderingOf(after);
+  if ((before ?? after)?.kind === "order") return !sameTexts(among(was, is), among(is, was));
+  return (
+    before === undefined || after === undefined || !sameTexts(was, is) || renderingOf(before) !== renderingOf(after)
+  );
 }
 
 /**
@@ -231,16 +228,16 @@ function hasChange(before: Part | undefined, after: Part | undefined, part: Part
   const is = factsOf(after);
   const found = factsOf(part);
   // A new part must match exactly, because one more field, such as a guard, may be its correction.
-  if (before === undefined && after.kind !== "crates") return isSame(is, found);
-  if (after.kind === "resource" && isSame(was, is))
-    return isSame(is, found) && renderingOf(after) === renderingOf(part);
+  if (before === undefined && after.kind !== "crates") return sameTexts(is, found);
+  if (after.kind === "resource" && sameTexts(was, is))
+    return sameTexts(is, found) && renderingOf(after) === renderingOf(part);
   const added = without(is, was);
   const removed = without(was, is);
   if (after.kind !== "order" && added.length + removed.length > 0)
     return without(added, found).length === 0 && among(removed, found).length === 0;
-  if (after.kind !== "order" && was.length !== is.length) return isSame(among(found, is), is);
+  if (after.kind !== "order" && was.length !== is.length) return sameTexts(among(found, is), is);
   const common = among(among(is, was), found);
-  return isSame(among(found, common), common) && !isSame(among(was, common), common);
+  return sameTexts(among(found, common), common) && !sameTexts(among(was, common), common);
 }
 
 /** Each field that is set, and each line of its value. A source counts by its bytes, wherever it lies in stacks/. */
@@ -269,8 +266,4 @@ function among(facts: readonly string[], others: readonly string[]): string[] {
 function without(facts: readonly string[], others: readonly string[]): string[] {
   const known = new Set(others);
   return facts.filter((fact) => !known.has(fact));
-}
-
-function isSame(a: readonly string[], b: readonly string[]): boolean {
-  return a.length === b.length && a.every((fact, at) => fact === b[at]);
 }

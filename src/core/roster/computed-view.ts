@@ -4,6 +4,7 @@
  * and heads. A view must not be read after the next merge, because it shares the index that the merge changes. Carries
  * VI-13 and VI-20 to VI-22.
  */
+import { append } from "../kernel/collections.ts";
 import { required } from "../kernel/assert.ts";
 import type { BoltId, RowId } from "../kernel/id.ts";
 import type { Hostname } from "../pattern/hostname.ts";
@@ -247,9 +248,7 @@ export class ComputedView implements RosterView {
       const { body, id, origin } = message;
       if (body.kind !== "takeover" || body.target === origin || !this.counts(id)) continue;
       if (!this.byId.has(body.target) || this.#isLifted(body.target, id)) continue;
-      const takeovers = fenced.get(body.target);
-      if (takeovers === undefined) fenced.set(body.target, [id]);
-      else takeovers.push(id);
+      append(fenced, body.target, id);
     }
     return fenced;
   }

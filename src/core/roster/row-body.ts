@@ -165,12 +165,6 @@ function writeLeave(writer: Writer, { successor }: Leave): void {
   if (successor !== null) writer.hex(successor.key).fixed(successor.consent);
 }
 
-function readFlag(reader: Reader): boolean {
-  const flag = reader.byte();
-  if (flag > 1) throw new Malformed("a flag is neither 0 nor 1");
-  return flag === 1;
-}
-
 function readTexts(reader: Reader, of: "pattern" | "address"): string[] {
   const [count, bytes] =
     of === "pattern" ? [rowLimits.patterns, rowLimits.patternBytes] : [rowLimits.addresses, rowLimits.addressBytes];
@@ -190,7 +184,7 @@ function readGenesis(reader: Reader): KnownBody {
 function readMint(reader: Reader): KnownBody {
   const tokenKey = boltIdOf(reader.fixed(32));
   const expiresMs = reader.varint();
-  if (!readFlag(reader)) return { kind: "mint", tokenKey, expiresMs, bound: null };
+  if (!reader.flag()) return { kind: "mint", tokenKey, expiresMs, bound: null };
   const key = boltIdOf(reader.fixed(32));
   const name = reader.text(rowLimits.nameBytes);
   return { kind: "mint", tokenKey, expiresMs, bound: { key, name, patterns: readTexts(reader, "pattern") } };
@@ -213,7 +207,7 @@ function readClaim(reader: Reader): KnownBody {
 }
 
 function readLeave(reader: Reader): KnownBody {
-  if (!readFlag(reader)) return { kind: "leave", successor: null };
+  if (!reader.flag()) return { kind: "leave", successor: null };
   return { kind: "leave", successor: { key: boltIdOf(reader.fixed(32)), consent: reader.fixed(64) } };
 }
 
@@ -226,7 +220,7 @@ function readRecovery(reader: Reader): KnownBody {
   const former = boltIdOf(reader.fixed(32));
   const key = boltIdOf(reader.fixed(32));
   const cut = reader.list(rowLimits.cutHeads, (from) => rowIdOf(from.fixed(32)));
-  return { kind: "recovery", former, key, cut, consent: readFlag(reader) ? reader.fixed(64) : null };
+  return { kind: "recovery", former, key, cut, consent: reader.flag() ? reader.fixed(64) : null };
 }
 
 function readTakeover(reader: Reader): KnownBody {
@@ -244,17 +238,17 @@ function readPolicy(reader: Reader): KnownBody {
 }
 
 function readRollback(reader: Reader): KnownBody {
-  return { kind: "rollback", to: reader.varint(), tree: toHex(reader.fixed(32)), push: readFlag(reader) };
+  return { kind: "rollback", to: reader.varint(), tree: toHex(reader.fixed(32)), push: reader.flag() };
 }
 
 function readPin(reader: Reader): KnownBody {
   const hostname = reader.text(hostnameLimit);
   if (!isHostname(hostname)) throw new Malformed("not a hostname");
-  return { kind: "pin", hostname, bolt: readFlag(reader) ? boltIdOf(reader.fixed(32)) : null };
+  return { kind: "pin", hostname, bolt: reader.flag() ? boltIdOf(reader.fixed(32)) : null };
 }
 
 function readStandby(reader: Reader): KnownBody {
-  const standby = readFlag(reader) ? boltIdOf(reader.fixed(32)) : null;
+  const standby = reader.flag() ? boltIdOf(reader.fixed(32)) : null;
   const primaries = reader.list(rowLimits.primaries, (from) => boltIdOf(from.fixed(32)));
-  return { kind: "standby", standby, primaries, isStandalone: readFlag(reader) };
+  return { kind: "standby", standby, primaries, isStandalone: reader.flag() };
 }

@@ -176,9 +176,7 @@ function writeOptionalId(writer: Writer, id: RowId | null): void {
 }
 
 function readOptionalId(reader: Reader): RowId | null {
-  const flag = reader.byte();
-  if (flag > 1) throw new Malformed("a flag is neither 0 nor 1");
-  return flag === 0 ? null : rowIdOf(reader.fixed(32));
+  return reader.flag() ? rowIdOf(reader.fixed(32)) : null;
 }
 
 function readRow(payload: Uint8Array): Row {

@@ -4,7 +4,7 @@
  * row that arrives out of order costs one sort at the next read (RO-1).
  */
 import type { BoltId, RowId } from "../kernel/id.ts";
-import { compareText, sorted } from "../kernel/collections.ts";
+import { append, compareText, sorted } from "../kernel/collections.ts";
 import { compareRows, type SignedRow } from "./row.ts";
 
 const noRows: readonly SignedRow[] = Object.freeze([]);
@@ -259,10 +259,7 @@ export class RowIndex {
     if (same === undefined || same.size === 0) return [];
     const groups = new Map<string, SignedRow[]>();
     for (const row of sorted(same, compareSignedRows)) {
-      const name = `${row.message.incarnation} ${row.message.seq}`;
-      const group = groups.get(name);
-      if (group === undefined) groups.set(name, [row]);
-      else group.push(row);
+      append(groups, `${row.message.incarnation} ${row.message.seq}`, row);
     }
     return [...groups.values()].filter((group) => group.length > 1);
   }

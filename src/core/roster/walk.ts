@@ -13,6 +13,7 @@
  * One pass is enough, because all older keys are settled when a key is judged. Carries VI-1 to VI-9
  * (docs/rules/VIEW.md).
  */
+import { sameTexts } from "../kernel/collections.ts";
 import { required } from "../kernel/assert.ts";
 import type { BoltId, RowId } from "../kernel/id.ts";
 import { isWithinHeads } from "./ancestry.ts";
@@ -108,7 +109,7 @@ export function isAuthorized({ message }: SignedRow, admit: Admit, index: RowInd
   if (mint?.body.kind !== "mint" || mint.body.tokenKey !== admit.tokenKey) return false;
   const { bound } = mint.body;
   if (bound === null) return mint.origin === message.origin && index.isAncestorByPrev(mint.id, message.id);
-  return bound.key === admit.key && bound.name === admit.name && areEqual(bound.patterns, admit.patterns);
+  return bound.key === admit.key && bound.name === admit.name && sameTexts(bound.patterns, admit.patterns);
 }
 
 class Walk {
@@ -284,8 +285,4 @@ function patternsAfterClaims(
     patterns = message.body.patterns.map((pattern) => held.get(pattern) ?? { pattern, age });
   }
   return patterns;
-}
-
-function areEqual(a: readonly string[], b: readonly string[]): boolean {
-  return a.length === b.length && a.every((text, at) => text === b[at]);
 }

@@ -33,9 +33,9 @@ export function decodeEnrollment(bytes: Uint8Array): SavedEnrollment | Malformed
     const reader = readerAfterVersion(bytes);
     const assignment = readOrThrow(trustAssignment(readSigned(reader)));
     const receipt = readOrThrow(trustReceipt(readSigned(reader)));
-    const fallback = readFlag(reader) ? readOrThrow(trustFallback(readSigned(reader))) : null;
+    const fallback = reader.flag() ? readOrThrow(trustFallback(readSigned(reader))) : null;
     // The flag is written only when it is set.
-    const isRemoved = reader.left() > 0 && readFlag(reader);
+    const isRemoved = reader.left() > 0 && reader.flag();
     reader.end();
     return { assignment, receipt, fallback, isRemoved };
   });
@@ -57,9 +57,9 @@ export function encodeWork({ policy, queue, last }: SavedWork): Uint8Array {
 export function decodeWork(bytes: Uint8Array): SavedWork | Malformed {
   return decoding(() => {
     const reader = readerAfterVersion(bytes);
-    const policy = readFlag(reader) ? readPolicy(reader) : null;
+    const policy = reader.flag() ? readPolicy(reader) : null;
     const queue = reader.list(queueMax, readRun);
-    const last = readFlag(reader) ? readRun(reader) : null;
+    const last = reader.flag() ? readRun(reader) : null;
     reader.end();
     return { policy, queue, last };
   });
@@ -67,7 +67,7 @@ export function decodeWork(bytes: Uint8Array): SavedWork | Malformed {
 
 function readPolicy(reader: Reader): HeldPolicy {
   const held = reader.varint();
-  if (!readFlag(reader)) return { version: held, catalog: null };
+  if (!reader.flag()) return { version: held, catalog: null };
   const bytes = reader.blob(policyLimits.catalogBytes);
   return { version: held, catalog: { bytes, fingerprint: catalogFingerprint(bytes) } };
 }
@@ -80,12 +80,6 @@ function readerAfterVersion(bytes: Uint8Array): Reader {
   const reader = new Reader(bytes);
   if (reader.byte() !== version) throw new Malformed("a state of another version");
   return reader;
-}
-
-function readFlag(reader: Reader): boolean {
-  const mark = reader.byte();
-  if (mark > 1) throw new Malformed("a mark that is neither yes nor no");
-  return mark === 1;
 }
 
 function writeSigned(writer: Writer, { bytes, signature }: { bytes: Uint8Array; signature: Uint8Array }): Writer {

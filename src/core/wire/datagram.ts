@@ -165,20 +165,14 @@ function decodeBeacon(payload: Uint8Array, genesis: RowId): Beacon | Malformed {
     const intervalMs = reader.varint();
     const wallMs = reader.varint();
     const digest = toHex(reader.fixed(16));
-    const head = readFlag(reader) ? rowIdOf(reader.fixed(32)) : null;
+    const head = reader.flag() ? rowIdOf(reader.fixed(32)) : null;
     const rank = reader.varint();
     const counters = Object.fromEntries(counterNames.map((name) => [name, reader.varint()])) as unknown as Counters;
     const fleet = { version: reader.varint(), root: toHex(reader.fixed(16)) };
-    const stopping = readFlag(reader);
+    const stopping = reader.flag();
     reader.end();
     return { genesis, ...stamp, intervalMs, wallMs, digest, head, rank, counters, fleet, stopping };
   });
-}
-
-function readFlag(reader: Reader): boolean {
-  const byte = reader.byte();
-  if (byte > 1) throw new Malformed("a flag is neither 0 nor 1");
-  return byte === 1;
 }
 
 /** The signed bytes of a beacon; they include the genesis, which does not travel. */

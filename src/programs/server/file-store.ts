@@ -13,7 +13,7 @@ import { hasRoomFor, makeFolder, secretFileMode, secretFolderMode } from "../../
 import { NotPlain, openPlainFile } from "../../adapters/os/plain-file.ts";
 import { Refused, storageRefusal, systemCode } from "../../adapters/os/refused.ts";
 import { AgentFiles } from "./agent-files.ts";
-import { performOnPrograms } from "./program-files.ts";
+import type { AgentFile } from "../admin-api/bootstrap/agent-files.ts";
 import type { FilePort } from "../../core/driver/ports.ts";
 import { assertNever } from "../../core/kernel/assert.ts";
 import { fileLimits } from "../../core/policy/file-source.ts";
@@ -257,6 +257,19 @@ export async function syncPath(path: string): Promise<void> {
   } finally {
     await opened.close();
   }
+}
+
+/** Gives a bolt the agents that /bootstrap serves, for upgrades over the agents' own connections. */
+async function performOnPrograms(
+  files: readonly AgentFile[],
+  operation: Extract<FileOperation, { type: "find-program" | "read-program" }>,
+): Promise<FileOutcome> {
+  if (operation.type === "find-program") {
+    const file = files.find(({ kind }) => kind === operation.kind);
+    return file ? { type: "done", program: { digest: file.sha256, size: file.size } } : { type: "missing" };
+  }
+  const file = files.find(({ sha256, size }) => sha256 === operation.digest && operation.from < size);
+  return file ? { type: "done", bytes: await file.read(operation.from, fileLimits.partBytes) } : { type: "missing" };
 }
 
 function isAbsent(caught: unknown): boolean {

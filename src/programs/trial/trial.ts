@@ -94,7 +94,7 @@ export class TrialServer {
   }
 
   /** Waits until it serves; throws with its log when it ends instead. */
-  async ready(timeoutMs = startMs): Promise<void> {
+  async ready(): Promise<void> {
     const isUp = async (): Promise<boolean> => {
       if (this.#process === null || this.#process.exitCode !== null)
         throw new Error(`${this.name} ended:\n${this.log()}`);
@@ -104,7 +104,7 @@ export class TrialServer {
         return false;
       }
     };
-    await eventually(isUp, timeoutMs, () => `${this.name} does not serve:\n${this.log()}`);
+    await eventually(isUp, startMs, () => `${this.name} does not serve:\n${this.log()}`);
   }
 
   /** The exit code, the signal that ended it, or null while it runs. */

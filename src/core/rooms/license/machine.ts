@@ -8,10 +8,11 @@ import { inDomain, sha256Hex } from "../../kernel/digest.ts";
 import { encodeUtf8 } from "../../kernel/utf8.ts";
 import { digitsAfter } from "../../kernel/pasted-text.ts";
 
-/** The parts that identify a machine. */
+/** The parts that identify a machine, in lower case. */
 export interface MachineParts {
+  /** In hex, as systemd writes it. */
   readonly machineId: string;
-  /** Hardware address of a network interface. */
+  /** Hardware address of a network interface: six bytes with colons, or `none`. */
   readonly mac: string;
   /** SHA-256 of the TLS CA's public key, in hex. */
   readonly caSpki: string;

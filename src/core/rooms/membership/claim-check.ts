@@ -3,6 +3,7 @@
  * name, patterns and addresses. All checks run in a fixed order before the invite is spent (AD-5, T7). They have no
  * effects, so the admitting bolt repeats them just before it writes.
  */
+import { sameTexts } from "../../kernel/collections.ts";
 import { required } from "../../kernel/assert.ts";
 import type { BoltId, RowId } from "../../kernel/id.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
@@ -159,11 +160,6 @@ function boundRefusal(claim: JoinClaim, invite: Invite): Refusal | null {
     return refusals.inviteMismatch("patterns", bound.patterns.join(", "), claim.patterns.join(", "));
   }
   return null;
-}
-
-/** Same texts in the same order. */
-export function sameTexts(a: readonly string[], b: readonly string[]): boolean {
-  return a.length === b.length && a.every((text, at) => text === b[at]);
 }
 
 const nameForm = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/;

@@ -7,6 +7,7 @@
  * A PIN gives one hostname to a bolt, or back to the patterns; the last one counts (VI-22). The limit on pins is
  * checked by the author of a new one, not by the bolts that receive it.
  */
+import { sameTexts } from "../../kernel/collections.ts";
 import { required } from "../../kernel/assert.ts";
 import type { BoltId } from "../../kernel/id.ts";
 import { done, refused, type Outcome, type Refusal } from "../../kernel/refusal.ts";
@@ -17,7 +18,7 @@ import { findBolt, ownName } from "../../roster/names.ts";
 import { pinLimit, type Claim, type Pin, type SignedRow } from "../../roster/row.ts";
 import type { CallId, World } from "../context.ts";
 import { whyNoWrites } from "../storage.ts";
-import { overlapRefusal, patternsRefusal, sameTexts } from "./claim-check.ts";
+import { overlapRefusal, patternsRefusal } from "./claim-check.ts";
 import * as refusals from "./refusals.ts";
 import { isMember } from "./standing.ts";
 import { queueRow, type MembershipState, type MembershipContext, type MembershipRoom, type LogOrder } from "./state.ts";

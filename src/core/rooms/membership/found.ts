@@ -6,6 +6,7 @@
  *   idle --init--> founding (key generated, GENESIS written) --stored--> idle, a member
  *                     `--disk failed--> idle, unadmitted, recovery key forgotten
  */
+import { sameTexts } from "../../kernel/collections.ts";
 import { required } from "../../kernel/assert.ts";
 import { equalBytes } from "../../kernel/bytes.ts";
 import type { BoltId } from "../../kernel/id.ts";
@@ -18,7 +19,7 @@ import type { Genesis, SignedRow } from "../../roster/row.ts";
 import type { CallId, World } from "../context.ts";
 import { followableMax } from "../incarnation.ts";
 import { failedWrite, whyNoWrites } from "../storage.ts";
-import { claimRefusal, sameTexts } from "./claim-check.ts";
+import { claimRefusal } from "./claim-check.ts";
 import { whyLost } from "./lost-database.ts";
 import * as refusals from "./refusals.ts";
 import { isMember, standingOf } from "./standing.ts";

@@ -4,6 +4,7 @@
  *
  *   requested at the oldest bolt --all members report their level--> RECOVERY queued --on disk--> answered
  */
+import { sameTexts } from "../../kernel/collections.ts";
 import type { BoltId } from "../../kernel/id.ts";
 import { done, refused, type Outcome, type Refusal } from "../../kernel/refusal.ts";
 import type { FormerRecoveryKey, RecoveryReplacement } from "../../protocol/recovery.ts";
@@ -13,7 +14,6 @@ import { rowLimits, type ReplaceRecovery, type SignedRow } from "../../roster/ro
 import type { CallId, World } from "../context.ts";
 import { missingBolts, type MemberReply } from "../gather.ts";
 import { whyNoWrites } from "../storage.ts";
-import { sameTexts } from "./claim-check.ts";
 import * as refusals from "./refusals.ts";
 import { isMember } from "./standing.ts";
 import { queueRow, type LogOrder, type MembershipContext, type MembershipRoom } from "./state.ts";

@@ -11,7 +11,6 @@ import {
   constants,
   existsSync,
   fstatSync,
-  fsyncSync,
   lstatSync,
   openSync,
   readlinkSync,
@@ -20,6 +19,7 @@ import {
   type Stats,
 } from "node:fs";
 import { join, relative, resolve } from "node:path";
+import { syncFolder } from "../../../../adapters/os/files.ts";
 import { quoted } from "../../../../core/kernel/text.ts";
 import { Refused, storageRefusal, systemCode } from "../../../../adapters/os/refused.ts";
 import { entryId, stateEntries } from "./state-entries.ts";
@@ -150,7 +150,7 @@ export class FileTree {
     if (name === "") throw badPath(path, "The root itself cannot be a resource.");
     return this.#walk(path, shown.slice(0, slash + 1), ({ folders, isOwn }) => {
       const at = (other: string): string => `${currentFolder(folders).systemPath}/${other}`;
-      const sync = (): void => syncFolder(currentFolder(folders).systemPath);
+      const sync = (): void => syncFolder(`${currentFolder(folders).systemPath}/.`);
       if (isOwn) throw ownPath(path);
       const seen = this.#stateEntries.size === 0 ? undefined : lstatSync(at(name), { throwIfNoEntry: false });
       if (seen !== undefined && this.#stateEntries.has(entryId(seen))) throw ownPath(path);
@@ -325,13 +325,4 @@ function ownPath(path: string): Refused {
 
 function badPath(path: string, message: string): Refused {
   return new Refused({ code: "PATH_BAD", message, value: path });
-}
-
-function syncFolder(at: string): void {
-  const descriptor = openSync(`${at}/.`, constants.O_RDONLY | constants.O_DIRECTORY);
-  try {
-    fsyncSync(descriptor);
-  } finally {
-    closeSync(descriptor);
-  }
 }
