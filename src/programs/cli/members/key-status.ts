@@ -9,7 +9,7 @@ import { Roster } from "../../../core/roster/roster.ts";
 import type { RosterView } from "../../../core/roster/view.ts";
 import { loadMemberMark } from "../../../adapters/config/member-mark.ts";
 import { createEd25519 } from "../../../adapters/crypto/ed25519.ts";
-import { StoreRefused, openSqliteStore } from "../../../adapters/sqlite/store.ts";
+import { openSqliteStore } from "../../../adapters/sqlite/store.ts";
 import { hasIdentity, openIdentity } from "../../../adapters/crypto/identity.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { openMasterKey } from "../../../adapters/os/secrets.ts";
