@@ -54,9 +54,6 @@ export type AnswerJson = VerbAnswer<VerbName> | RefusedJson;
 
 type Without<Value, Field extends string> = Value extends unknown ? Omit<Value, Field> : never;
 
-/** A refusal of any verb may carry a row. This line compiles only if its schema names all fields of that row. */
-const _refusedRowFits: [Misfit<CoreAnswer<"refused">["row"], RefusedJson["row"]>] extends [never] ? true : false = true;
-
 /** Why the core's answer to a verb does not fit the verb's output; `never` if it fits. */
 type MisfitOf<Name extends VerbName> = Declared[Name] extends {
   request: unknown;

@@ -40,7 +40,7 @@ export async function readKeyStatus(dataDir: string): Promise<KeyStatus> {
       return { key, phase: "unadmitted", why: "It has lost its database.", hasLostDatabase: true };
     return { key, ...standingIn(view, key), hasLostDatabase: mark?.key === key && mark.hasLostDatabase };
   } catch (caught) {
-    if (!(caught instanceof Refused || caught instanceof StoreRefused)) throw caught;
+    if (!(caught instanceof Refused)) throw caught;
     const { refusal } = caught;
     if (!damage.has(refusal.code)) throw new Refused(refusal, caught);
     return { key, phase: "unreadable", why: refusal.message };
