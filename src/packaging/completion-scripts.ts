@@ -9,6 +9,8 @@ export function completionScript(shell: Shell, program: string, tree: readonly H
     begins: words.map((word) => `${word} `).join(""),
     offers: [...commands, ...options].join(" "),
   }));
+  // Shell code that sets `offers` to the subcommands and options for the words typed so far. The bash and zsh scripts
+  // then drop the options unless a dash was typed, and complete file names for the value of an option.
   const choice = (line: string): string => `local offers
 case "${line}" in
 ${cases.map(({ begins, offers }) => `  "${begins}"*) offers="${offers}" ;;`).join("\n")}

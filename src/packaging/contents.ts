@@ -35,6 +35,7 @@ export function makeSbom(build: Build, debianPackages: readonly string[]): void 
   const inImage = debianComponents(debianPackages);
   const product = { "bom-ref": "vigo-spanner", type: "application", name: "vigo-spanner", version };
   const refsOf = (some: readonly Component[]): string[] => [...new Set(some.map((one) => one["bom-ref"]))];
+  // The product depends on Node, the libraries and the image's operating system, and that system on its packages.
   const [system, ...packages] = refsOf(inImage);
   const content = {
     metadata: { timestamp: time.toISOString(), component: product },
@@ -85,7 +86,10 @@ function debianComponents(files: readonly string[]): Component[] {
   return [system, ...files.map((file) => debianComponent(file, name, system["bom-ref"]))];
 }
 
-/** Advisories name source packages, as glibc for libc6: Grype reads that from the purl, Trivy from properties. */
+/**
+ * Describes one Debian package. Security advisories name source packages, such as glibc for libc6, so that name is
+ * given twice: the scanner Grype reads it from the purl, and Trivy from the properties.
+ */
 function debianComponent(file: string, vendor: string, distro: string): Component {
   const fields = ["Package", "Version", "Architecture", "source:Package", "source:Version"];
   const shown = runTool([

@@ -1,4 +1,7 @@
-/** The server as an OCI image, made with umoci: no engine, no root, no base image. Debian gives libc and a shell. */
+/**
+ * Packs the server as an OCI container image. umoci builds it, so neither a container engine, nor root, nor a base
+ * image is needed. libc and a shell come from unpacked Debian packages.
+ */
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import type { Processor } from "../programs/admin-api/bootstrap/agent-files.ts";
@@ -8,7 +11,9 @@ import { putServer } from "./server-tree.ts";
 
 const applets = "cat chmod cp df env grep head hostname id kill ln ls mkdir mv ps rm sed sh sleep tail tar tr vi";
 const user = 1530;
-/** A new volume gets the owner of the folder that it is first mounted on. */
+/**
+ * These folders belong to the server's user, because a new volume gets the owner of the folder that it is mounted on.
+ */
 const volumes = ["srv/bolt1", "srv/bolt2", "srv/bolt3", "srv/vigo"];
 
 /**
@@ -99,7 +104,7 @@ function putBase(build: Build, processor: Processor, root: string): void {
   }
   for (const file of basePackages(build, processor)) {
     runTool(["sh", "-c", 'dpkg-deb --fsys-tarfile "$0" | tar -x --keep-directory-symlink', file], root);
-    // Scanners look for this file in an image without dpkg.
+    // In an image without dpkg, vulnerability scanners read the installed packages from status.d.
     const name = runTool(["dpkg-deb", "--field", file, "Package"]).trim();
     put(join(root, "var/lib/dpkg/status.d", name), runTool(["dpkg-deb", "--field", file]));
   }
@@ -118,7 +123,7 @@ interface Blob {
   readonly digest: string;
 }
 
-/** Docker reads the name from manifest.json, containerd and Podman from the index. */
+/** Writes the image's name into the layout twice: Docker reads manifest.json, containerd and Podman the index. */
 function nameImage(layout: string, name: string): void {
   const pathOf = ({ digest }: Blob): string => `blobs/${digest.replace(":", "/")}`;
   const read = (path: string): unknown => JSON.parse(readFileSync(join(layout, path), "utf8"));

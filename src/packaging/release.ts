@@ -77,7 +77,7 @@ function makeNpmPackage({ checkout, work, out, version }: Build): void {
   renameSync(join(work, name), join(out, `vigo-spanner-${version}.tgz`));
 }
 
-/** Only an earlier release is replaced. */
+/** The output folder is deleted, so this throws `Refused` if it holds anything but the files of an earlier release. */
 function requireReplaceable(out: string): void {
   const names = existsSync(out) ? readdirSync(out) : [];
   const isRelease = names.includes("SHA256SUMS") && names.includes("sbom.cdx.json");
@@ -87,7 +87,7 @@ function requireReplaceable(out: string): void {
     throw buildFailed(`${out} holds ${other}, which belongs to no release.`, "name another --out");
 }
 
-/** Sources without git have no time in their version. */
+/** The time of the commit, as the version has it. Sources without git have none, and get a fixed date. */
 function timeOf(version: string): Date {
   const digits = /\+(\d{14})/u.exec(version)?.[1] ?? "20000101000000";
   return new Date(digits.replace(/(....)(..)(..)(..)(..)(..)/u, "$1-$2-$3T$4:$5:$6Z"));

@@ -26,6 +26,7 @@ export function putServer(build: Build, processor: Processor, root: string): voi
   for (const program of serverPrograms) put(join(root, "usr", "bin", program), launcherOf(program), 0o755);
 }
 
+/** The script in /usr/bin. vigosrv and vigocli get /etc/vigo/server.yaml when they would find no other config. */
 function launcherOf(program: Program): string {
   const config = `if [ -z "\${VIGO_CONFIG_FILE-}" ] && [ ! -e server.yaml ] && [ -r /etc/vigo/server.yaml ]; then
   export VIGO_CONFIG_FILE=/etc/vigo/server.yaml

@@ -30,7 +30,7 @@ export interface CheckFacts extends SpannerFacts, SlipFacts, DatabaseFacts {
   readonly time?: Parameters<typeof timeWarning>[0] | undefined;
   /** The names of the bolts whose journals were found broken. */
   readonly brokenJournals?: readonly string[];
-  /** Hostnames of this bolt's envoys that went offline last. */
+  /** Hostnames of this bolt's envoys that went offline most recently. */
   readonly offline?: readonly string[];
 }
 
@@ -90,7 +90,10 @@ function diskFinding({ storeFailed }: StatusJson, { dataDir }: CheckFacts): Find
   return { check: "disk", result: "failed", title: "The disk has failed", says, next };
 }
 
-/** Whether agents get the latest published policy. No bolt serves one beyond the limits of its build (PO-17). */
+/**
+ * Whether agents get the latest published policy. They do not if a newer version than the live one is refused, because
+ * it exceeds the limits built into the bolts (PO-17), or if this bolt lacks a file of the live version.
+ */
 function policyFinding(versions: readonly VersionState[]): Finding {
   const check = "policy";
   const { version: live, lacks } = versions.findLast(({ isLive }) => isLive) ?? {};
@@ -121,6 +124,7 @@ function duplicateFindings({ duplicates = [] }: StatusJson): Finding[] {
   });
 }
 
+/** Warns of envoys that only a former member has placed at this bolt. They wait until an operator admits them. */
 function unconfirmedFindings({ unconfirmed }: StatusJson): Finding[] {
   if (unconfirmed === undefined) return [];
   const says = `machines such as ${unconfirmed.toSorted().join(", ")} were placed here only by a former member`;
@@ -188,6 +192,7 @@ function sumOf(bolts: readonly BoltJson[], counter: Counter): number {
   return bolts.reduce((sum, { counters }) => sum + counters[counter], 0);
 }
 
+/** Where the counted envoys are, such as "2 at east, 1 at west"; for many bolts only the number of bolts. */
 function placesOf(bolts: readonly BoltJson[], counter: Counter): string {
   const places = bolts.flatMap(({ name, counters }) =>
     counters[counter] > 0 ? [`${counters[counter]} at ${name}`] : [],

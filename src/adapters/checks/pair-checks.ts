@@ -1,4 +1,8 @@
-/** The checks of a server that has a standby or is one. */
+/**
+ * The health checks of a server that has a standby or is one: whether the two are paired and linked, whether the copy
+ * of the database is current, and whether a takeover would work. The findings appear in `vigocli doctor` and `vigocli
+ * peer status`. A server may have one standby, and stand by for several primaries.
+ */
 import { wallText } from "../../core/kernel/time.ts";
 import { shortId } from "../wording/amount-text.ts";
 import { failedBy, ok, reloadCommand, type Finding } from "../status/finding.ts";
@@ -30,6 +34,9 @@ function warning(check: string, title: string, says: string, next: string): Find
   return { check, result: "warning", title, says, next };
 }
 
+/**
+ * Whether this server and `other` form a pair, and whether their link is up. `role` is the role of the other server.
+ */
 function linkFinding(
   role: "standby" | "primary",
   other: PartnerJson,
@@ -41,7 +48,8 @@ function linkFinding(
   const seen = boltIn(status, bolt);
   const isLinked = seen?.linkUp === true;
   const isAwaited = facts.awaited?.has(bolt ?? "") === true && facts.troubles?.has(bolt ?? "") !== true;
-  // The row in which the partner agrees may still be on its way, or unable to arrive without a link.
+  // "one-sided" means that only this server has declared the pair. That is not reported as a mistake while the
+  // partner's row may still be on its way, or cannot arrive for lack of a link.
   const isUndecided = state === "one-sided" && (isAwaited || !isLinked || awaitsFirstCopy(status, other));
   if (state !== "paired" && !isUndecided) {
     const line = role === "standby" ? `standby_of: [${status.name}]` : `standby: ${status.name}`;
@@ -74,6 +82,7 @@ function roleFindings(primary: string | null, status: StatusJson): Finding[] {
   return [warning(`role of ${name}`, title, says, `once it is ready: vigocli peer return ${name}`)];
 }
 
+/** On a primary: the state of the copy that it sends to its standby. */
 function sentFinding({ problem, stalledSinceMs, state, lagMs, behindSinceMs }: SendingJson): Finding {
   const check = "copy";
   const look = "vigocli peer status on both servers";
@@ -89,6 +98,10 @@ function sentFinding({ problem, stalledSinceMs, state, lagMs, behindSinceMs }: S
   return warning(check, "The copy at the standby is behind", `since ${wallText(behindSinceMs ?? 0)}`, look);
 }
 
+/**
+ * On a standby: the state of its copy of this primary, and whether its license has `room` for the envoys that would be
+ * `coming` in a takeover.
+ */
 function primaryFindings(primary: PrimaryJson, status: StatusJson): Finding[] {
   const { room, coming } = seatsFor(status, primary);
   const roles = roleFindings(primary.bolt, status);
@@ -100,6 +113,7 @@ function primaryFindings(primary: PrimaryJson, status: StatusJson): Finding[] {
   return [...found, warning(`license for ${primary.name}`, `The license is too small for ${primary.name}`, says, next)];
 }
 
+/** On a standby: whether it holds a whole copy of this primary's database. */
 function keptFinding(primary: PrimaryJson): Finding {
   const check = `copy of ${primary.name}`;
   const { problem = null, whole = null } = primary.copy ?? {};

@@ -30,6 +30,7 @@ export function slipFindings(status: StatusJson, { accept, policyLines = [] }: S
   ];
 }
 
+/** `policy.accept` in server.yaml lists the bolts whose policies this one takes. Each entry has to name one member. */
 function acceptFindings({ phase, bolts }: StatusJson, accept: readonly string[]): Finding[] {
   const shared = accept.find((text) => bolts.filter(({ name }) => name === text.toLowerCase()).length > 1);
   if (shared !== undefined) {
@@ -46,6 +47,7 @@ function acceptFindings({ phase, bolts }: StatusJson, accept: readonly string[])
   return [{ check: "policy.accept", result: "warning", title, says, next }];
 }
 
+/** The patterns with a range of numbers that does not match what it seems to. */
 function rangesIn(patterns: readonly string[]): string[] {
   return patterns.filter((pattern) => rangeSlip(pattern) !== undefined);
 }

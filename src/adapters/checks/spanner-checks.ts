@@ -1,4 +1,8 @@
-/** The checks of a bolt among others: isolation, multicast, roster, clocks, peers and drains. */
+/**
+ * The health checks of a bolt that is part of a spanner: isolation, multicast, roster, clocks, peers and drains. Each
+ * returns findings, which `vigocli doctor` and the pages show: a result, what was seen (`says`), and what to do
+ * (`next`).
+ */
 import { wallText } from "../../core/kernel/time.ts";
 import { ageText, countText } from "../wording/amount-text.ts";
 import { isDrained } from "../status/bolt-state.ts";
@@ -31,7 +35,7 @@ export interface SpannerFacts {
   readonly drains?: Readonly<Record<string, SeenDrain>>;
 }
 
-/** With a larger difference, beacons look old or from the future. */
+/** The largest difference between two clocks that passes. With more, beacons look old or from the future. */
 const skewMaxMs = 5_000;
 const drainMaxMs = 3_600_000;
 
@@ -47,6 +51,7 @@ export function spannerFindings(status: StatusJson, facts: SpannerFacts): Findin
   ];
 }
 
+/** Whether this bolt hears any other bolt at all, and if so, whether it hears them by multicast. */
 function reachFinding(status: StatusJson, peers: readonly BoltJson[], facts: SpannerFacts): Finding {
   const { name, isolated, multicastWorks } = status;
   if (isolated && peers.every(({ id }) => facts.awaited?.has(id) !== true)) {
@@ -78,6 +83,8 @@ export function clockFindings(peers: readonly BoltJson[]): Finding[] {
   const heard = peers.flatMap(({ id, name, skewMs, marks }) =>
     skewMs === null || marks.includes("stale") ? [] : [{ id, name, skewMs }],
   );
+  // A skew is a peer's clock minus this server's, so the 0 stands for this server. `rightMs` is the skew of the time
+  // that is taken to be right: the median if a majority is near it and this server is not, and otherwise 0.
   const all = [0, ...heard.map(({ skewMs }) => skewMs)].sort((a, b) => a - b);
   const middle = all[Math.floor(all.length / 2)] ?? 0;
   const agreeing = all.filter((skewMs) => Math.abs(skewMs - middle) <= skewMaxMs).length;
@@ -130,6 +137,7 @@ export function peerAdvice(name: string): string {
   return `is vigosrv running there, and the port open? Run vigocli doctor there. If it moved: ${repoint}`;
 }
 
+/** Warns of a bolt that is a duplicate, orphaned or fenced. The table has: mark, end of the title, `says`, `next`. */
 function standingFindings({ id, name, marks }: BoltJson): Finding[] {
   const standings = [
     ["duplicate", "runs twice", "two processes use its key", "stop the copy, and never start a copied data directory"],

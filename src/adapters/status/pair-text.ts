@@ -1,4 +1,10 @@
-/** A pair in words, for `peer status`, `server promote`, the checks and the pages. */
+/**
+ * Describes a primary and its standby in words, for `peer status`, `server promote`, the checks and the pages.
+ *
+ * A primary sends each write to its standby, which keeps a copy of the database. Making that copy is called seeding,
+ * and a finished copy is "whole". Positions count the primary's commits. With the setting `sync: one`, a write waits
+ * until the standby has it; with `sync: none` it does not.
+ */
 import { wallText } from "../../core/kernel/time.ts";
 import { ageText, countText, shortId } from "../wording/amount-text.ts";
 import type { PairJson, PartnerJson, PrimaryJson, SendingJson } from "./pair-json.ts";
@@ -36,6 +42,7 @@ export function seatsFor(status: StatusJson, { bolt }: PrimaryJson): { room: num
   const envoysOf = (key: string | null): number => boltIn(status, key)?.counters.envoys ?? 0;
   const { nodes, stage } = status.licence;
   const coming = Math.max(0, envoysOf(bolt) - (status.adopted?.[bolt ?? ""] ?? 0));
+  // A license that blocks enrollments although seats are free has expired.
   const hasEnded = stage === "blocked" && status.licence.counted < nodes;
   return { room: hasEnded ? 0 : Math.max(0, nodes - envoysOf(status.self)), coming };
 }
@@ -47,7 +54,10 @@ export const unpairedTexts: Readonly<Record<Exclude<PartnerJson["state"], "paire
   gone: "was removed",
 };
 
-/** A seed shows that both name each other; with `sync: one` the rows that say so wait for its end. */
+/**
+ * Whether the pair looks one-sided only because its first copy is still being made. Seeding shows that both servers
+ * name each other, but with `sync: one` the roster rows that say so are not written until it ends.
+ */
 export function awaitsFirstCopy({ pair }: StatusJson, other: PartnerJson | PrimaryJson): boolean {
   const isSeeding = "copy" in other ? other.copy?.isSeeding === true : pair?.sending?.state === "seeding";
   return other.state === "one-sided" && isSeeding;
@@ -58,7 +68,7 @@ function partnerText(status: StatusJson, other: PartnerJson): string {
   if (awaitsFirstCopy(status, other)) return `${name} has joined, and the first copy is being made`;
   if (state !== "paired") return `${name} ${unpairedTexts[state]}`;
   const seen = boltIn(status, bolt);
-  // The last beacon may be a whole interval older than the end of the stream.
+  // The age is shown only for a stale partner: the last beacon may be a whole interval older than the loss of the link.
   const ageMs = seen?.marks.includes("stale") === true ? seen.ageMs : null;
   const link = seen?.linkUp === true ? "linked" : `not linked${ageMs === null ? "" : `, heard ${ageText(ageMs)} ago`}`;
   return `${name} (${shortId(bolt)}), ${link}, version ${seen?.version ?? "unknown"}${roleText(seen)}`;
@@ -69,9 +79,10 @@ function roleText(bolt: BoltJson | undefined): string {
   return bolt?.marks.includes("draining") === true ? "; switched over" : "";
 }
 
+/** The lines on a primary. `informed` counts the envoys that are known to have the standby in their fallback list. */
 function sendingLines({ sending, sync, informed }: PairJson, envoys: number): readonly Line[] {
   const others =
-    informed >= envoys ? "" : `; ${envoys - informed} have not checked in since it was named, or a restart`;
+    informed >= envoys ? "" : `; ${envoys - informed} have not checked in since it was named or since a restart`;
   const machines: Line = ["machines", `${informed} of ${envoys} know the standby${others}`];
   return sending === null ? [machines] : [["sync", syncText(sync, sending)], ["copy", sentText(sending)], machines];
 }
@@ -83,6 +94,7 @@ function syncText(sync: PairJson["sync"], sending: SendingJson): string {
   return sinceMs === null ? "none" : `none since ${wallText(sinceMs)}`;
 }
 
+/** The state of the copy, as the primary sees it. */
 function sentText({ state, position, acknowledged, lagMs }: SendingJson): string {
   const word = {
     unknown: "the standby has not answered",
@@ -95,12 +107,13 @@ function sentText({ state, position, acknowledged, lagMs }: SendingJson): string
   return acknowledged === null ? word : `${word}, position ${acknowledged} of ${position}${lag}`;
 }
 
+/** The state of the copy as the standby sees it, and which writes a takeover would lose. */
 export function keptText({ copy }: PrimaryJson): string {
   if (copy === null || copy.whole === null) return copy?.isSeeding === true ? "being made, not whole yet" : "none";
   const { upToMs, sync } = copy.whole;
   const missing =
     sync === "one"
-      ? "nothing acknowledged is missing, unless it went on with none after that time"
+      ? "nothing acknowledged is missing, unless the primary was set to sync: none after that time"
       : "later writes are missing";
   return `whole up to ${wallText(upToMs)}; sync was ${sync}: ${missing}`;
 }

@@ -70,7 +70,10 @@ function alarmText(alarm: StatusJson["alarms"][number], status: StatusJson): str
   }
 }
 
-/** The warning about the first address, HOST:PORT or a URL; null when that has a full name, or none. */
+/**
+ * A warning if the first address (HOST:PORT or a URL) has a hostname without a domain, which other machines may not be
+ * able to resolve; null otherwise.
+ */
 export function shortNameWarning([address = ""]: readonly string[] = []): { says: string; next: string } | null {
   const name = /^(?:https:\/\/)?([^.:[\]]+):\d+$/u.exec(address)?.[1];
   if (name === undefined || name === "localhost") return null;

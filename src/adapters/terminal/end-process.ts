@@ -1,8 +1,8 @@
 /**
- * Ends this process with its exit code once its output is written. An attempt to connect to an address that swallows
- * packets would keep it for two minutes, although nobody waits for the outcome.
+ * Ends this process with its exit code once its output is written. Otherwise a pending attempt to connect to an address
+ * that drops packets would keep the process alive for two minutes, although nobody waits for the outcome.
  */
 export function endProcess(): void {
-  // The error of a write is emitted after its callback.
+  // A failed write emits its error only after its callback, so setImmediate lets the error handlers run first.
   process.stdout.write("", () => process.stderr.write("", () => setImmediate(() => process.exit())));
 }

@@ -25,7 +25,10 @@ const rowColumns: readonly Column<EnvoyJson>[] = [
   { name: "LEVEL", wide: true, of: ({ agent }) => (agent ? String(agent.level) : notKnown) },
 ];
 
-/** `lastSeen` is by key. Scripts count columns, so only the table for people has LAST SEEN in the middle. */
+/**
+ * The columns with LAST SEEN, which `lastSeen` gives by the envoy's key. Scripts find columns by their position, so
+ * only the table for people has it in the middle; otherwise it comes last, and only with `-o wide`.
+ */
 export function envoyColumns(
   lastSeen: Readonly<Record<string, number>>,
   isForPeople: boolean,

@@ -58,7 +58,10 @@ export function textFieldOf(field: string): string | undefined {
   return word.toLowerCase() === "at" ? stem : `${stem}At`;
 }
 
-/** A JSON value with the text of each moment after its milliseconds; the text is null where those are null or 0. */
+/**
+ * A copy of a JSON value in which each point in time, such as `startedMs`, is followed by its date as text,
+ * `startedAt`. The text is null where the milliseconds are null or 0.
+ */
 export function withMomentTexts(value: unknown): unknown {
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) return value.map(withMomentTexts);

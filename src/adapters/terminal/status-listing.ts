@@ -1,5 +1,6 @@
 /**
- * A status report as rows and heading lines. People look here first, so it says what to do about problems.
+ * Turns the status of a server into what `vigocli spanner status` prints: [label, text] lines about the server and its
+ * spanner, and below them a table of the bolts. People look here first, so it says what to do about problems.
  */
 import { ageText, countText, shortId, skewText } from "../wording/amount-text.ts";
 import { boltState, totalOf, type Counters } from "../status/bolt-state.ts";
@@ -10,7 +11,10 @@ import { problemsOf, checkName } from "../status/finding.ts";
 import { diskText, isDead, rosterTroubles, nameOf } from "../status/trouble-text.ts";
 import type { BoltJson, SightingJson, StatusJson } from "../status/status-json.ts";
 
-/** Columns of bolts, wherever they are listed. */
+/**
+ * Columns of bolts, wherever they are listed. A `wide` column is shown only with `-o wide`. `released` has the name and
+ * values that a column had in release 0.1, which --sort-by and --filter still accept.
+ */
 export const boltColumns: readonly Column<BoltJson>[] = [
   { name: "NAME", of: ({ name }) => name },
   { name: "KEY", of: ({ id }) => shortId(id) },
@@ -38,7 +42,7 @@ export const boltColumns: readonly Column<BoltJson>[] = [
   { name: "VERSION", wide: true, of: ({ version }) => version ?? "-" },
 ];
 
-/** The bolts of a report; the whole is the report. */
+/** The rows of the table are the bolts, while the JSON is the whole status. */
 export function statusListing(status: StatusJson): Listing<BoltJson> {
   return {
     rows: status.bolts,
@@ -55,7 +59,10 @@ const countColumns = ["CONVERGED", "DEGRADED", "FAILED"];
 /** While the table is too wide, these columns are left to `-o wide`, in this order. */
 const spareColumns = ["CONNECTION", "KEY", "LAST SEEN"];
 
-/** The counts of each bolt without `-o wide`, in 100 columns. */
+/**
+ * The columns for `spanner status`. The `countColumns` are shown even without `-o wide`, and `spareColumns` give way
+ * until the table fits into 100 characters. Two spaces separate the columns.
+ */
 function statusColumns(bolts: readonly BoltJson[]): readonly Column<BoltJson>[] {
   const widthOf = ({ name, of, wide }: Column<BoltJson>): number =>
     wide === true ? 0 : 2 + Math.max(name.length, ...bolts.map((bolt) => of(bolt).length));
@@ -67,9 +74,13 @@ function statusColumns(bolts: readonly BoltJson[]): readonly Column<BoltJson>[] 
   return columns;
 }
 
-/** Long texts go on in lines without a label: after a clause where one fits, so that commands stay whole. */
+/**
+ * Breaks long texts into several lines, of which only the first has the label. A line ends after a clause where it can,
+ * so that commands stay whole.
+ */
 function wrapped(lines: readonly HeadingLine[]): readonly HeadingLine[] {
   const room = widthMax - 2 - Math.max(...lines.map(([label]) => label.length));
+  // In this order: all the rest, if it fits; a clause of over 20 characters; as many words as fit; one overlong word.
   const piece = new RegExp(`\\S.{0,${room - 1}}$|\\S.{20,${room - 2}}[;:.?](?= )|\\S.{0,${room - 1}}(?= )|\\S+`, "gsu");
   return lines.flatMap(([label, text]) =>
     (text.match(piece) ?? [text]).map((part, at): HeadingLine => [at === 0 ? label : "", part]),
@@ -78,7 +89,7 @@ function wrapped(lines: readonly HeadingLine[]): readonly HeadingLine[] {
 
 const problemsShown = 10;
 
-/** The phase has lines of its own. */
+/** Two lines for each problem: what is wrong, and what to do. The phase is left out, because headingOf describes it. */
 function problemLines(status: StatusJson, isWide: boolean): readonly HeadingLine[] {
   const problems = problemsOf(findingsOf(status)).filter(({ check }) => check !== "phase");
   const shown = isWide ? problems : problems.slice(0, problemsShown);
@@ -96,7 +107,10 @@ export function statusText(bolt: SightingJson): string {
   return bolt.marks.includes("this bolt") ? `this bolt, ${words}` : words;
 }
 
-/** The marks as in JSON; without any `fresh`, or `unknown` for a bolt that never connected. */
+/**
+ * The column STATUS as release 0.1 had it: the marks of the bolt as in JSON. A bolt without marks is `fresh`, or
+ * `unknown` if it never connected.
+ */
 function releasedStatus({ marks, linkUp, ageMs }: SightingJson): string {
   const self = marks.filter((mark) => mark === "this bolt");
   const others = marks.filter((mark) => mark !== "this bolt");
@@ -104,7 +118,7 @@ function releasedStatus({ marks, linkUp, ageMs }: SightingJson): string {
   return [...self, ...(others.length > 0 ? others : [isKnown ? "fresh" : "unknown"])].join(", ");
 }
 
-/** No count is known for a bolt without a heartbeat and without a last known fleet. */
+/** One count of a bolt's envoys; "?" if there is neither a heartbeat of that bolt nor a copy of its fleet. */
 export function counterText({ ageMs, counters }: BoltJson, name: keyof Counters): string {
   return ageMs === null ? "?" : String(counters[name]);
 }
@@ -204,6 +218,7 @@ function totalText({ envoys, converged, degraded, failed, noData, changed, diver
 
 const undoneShown = 20;
 
+/** The lines about roster rows that another row has made void. Without `-o wide` they are only counted. */
 function undoneLines(undone: StatusJson["undone"], isWide: boolean): readonly HeadingLine[] {
   const { length } = undone;
   if (length === 0) return [];

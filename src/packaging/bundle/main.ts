@@ -51,7 +51,7 @@ function copyAsset(path: string): void {
   copyFileSync(join(root, path), target);
 }
 
-/** An import would still find a file that was compiled from a source that is gone. */
+/** Deletes compiled files whose source is gone, because an import would still find them. */
 function dropOrphans(sources: ReadonlySet<string>): void {
   for (const path of filesIn(buildDir)) {
     const source = path.replace(/(\.d\.ts|\.js)(\.map)?$/u, ".ts");

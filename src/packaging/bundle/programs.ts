@@ -1,7 +1,8 @@
 /**
- * Joins what the compiler wrote, and the packages it needs, into few files under .build/run: Node takes longer to find
- * and read hundreds of files than to do what most commands ask. Every program and thread keeps its path there; what
- * several of them need is joined once, and what is imported late is still loaded late.
+ * Bundles the compiler's output and the packages it needs into a few files under .build/run, with esbuild. Without
+ * that, Node takes longer to find and read hundreds of files than to do what most commands ask. Each entry point has
+ * the same path under .build/run as under .build. Code that several of them need goes into shared chunks, and a dynamic
+ * import is still loaded on demand.
  */
 import { cpSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
@@ -28,13 +29,13 @@ export const programs: readonly string[] = [
   "sim/real/testbed/preload.js",
 ];
 
-/** Programs that have to start quickly. */
+/** The programs that have to start quickly, vigo and vigocli. Each is bundled alone, by `scriptBuilds`. */
 export const scriptFolders: readonly string[] = ["src/programs/agent", "src/programs/cli"];
 
-/** Has native code, which cannot be joined. */
+/** Packages with native code, which cannot be bundled. */
 export const apart: readonly string[] = ["@photostructure/sqlite"];
 
-/** Packages written for `require` go on using it, for what Node has built in. */
+/** Put before each ES module: bundled CommonJS packages still call `require` for Node's built-in modules. */
 const banner = `import { createRequire as requireFrom } from "node:module";
 const require = requireFrom(import.meta.url);`;
 
@@ -72,8 +73,9 @@ export async function joinPrograms(root: string): Promise<string[]> {
 }
 
 /**
- * Such a program shares nothing, so it loads only what it uses. It is one script, because Node 20 keeps compiled code
- * of scripts and not of modules: a function of `require` and the URL of its launcher, which takes the place of main.js.
+ * The two builds for a program of `scriptFolders`. The program becomes a single script, program.cjs, because Node 20
+ * can cache the compiled code of scripts but not of ES modules. It shares no chunks, so it loads only what it uses. The
+ * script is one function, which takes `require` and the launcher's URL. The launcher becomes main.js, and calls it.
  */
 function scriptBuilds(buildDir: string, outdir: string, folder: string): BuildOptions[] {
   const from = join(buildDir, folder);
@@ -102,26 +104,32 @@ function viewerBuilds(root: string, outdir: string): BuildOptions[] {
   return [{ entryPoints: [entry], outfile, platform: "browser", target: "es2022", format: "iife", minify: true }];
 }
 
-/** The switch of `vigosim real` is Python, and runs as it is. */
+/** The network switch of `vigosim real` is written in Python, so its files are only copied. */
 function copySwitch(root: string, outdir: string): void {
   const from = join(root, "sim/real/network");
   const to = join(outdir, "sim/real/network");
   if (existsSync(from)) cpSync(from, to, { recursive: true, filter: (path) => path === from || path.endsWith(".py") });
 }
 
-/** A single character beyond ASCII doubles the script in memory, and esbuild leaves some in comments and patterns. */
+/**
+ * Escapes all characters beyond ASCII, which esbuild leaves in comments and regular expressions. A single one can make
+ * Node keep the whole script at two bytes a character.
+ */
 function keepToAscii(path: string): void {
   if (!existsSync(path)) return;
   const escaped = (character: string): string => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
   writeFileSync(path, readFileSync(path, "utf8").replace(/[\u0080-\uffff]/g, escaped));
 }
 
-/** Through a namespace esbuild sees which parts of zod are used, and drops its messages in fifty languages. */
+/** With a namespace import esbuild sees which parts of zod are used, and drops zod's messages in fifty languages. */
 function withZodNamespace(text: string): string {
   return text.replace('import { z } from "zod"', 'import * as z from "zod"');
 }
 
-/** A source that looks for a file beside itself finds it in .build/run where it would have been in .build. */
+/**
+ * Bundling moves code into other files, which breaks paths that are relative to `import.meta.url`. This plugin rewrites
+ * that URL in each source to the path that the source would have under .build/run if it were not bundled.
+ */
 function keepPlaces(buildDir: string): Plugin {
   return {
     name: "keep-places",

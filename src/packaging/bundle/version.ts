@@ -18,7 +18,7 @@ export function stampVersion(root: string, sources: readonly string[]): void {
     const text = readFileSync(path, "latin1");
     const stamped = text.includes("softwareVersion") ? text.replace(constant, `$1"${version}"`) : text;
     if (stamped === text) continue;
-    // Other processes may be loading it.
+    // The file is replaced by a rename, because other processes may be loading it.
     writeFileSync(`${path}.new`, stamped, "latin1");
     renameSync(`${path}.new`, path);
   }

@@ -43,6 +43,7 @@ export function verdictOf(report: Report | null, { status, words, env }: Run): {
   const skips = skipsOf(report);
   // A choice by name skips all the other tests on purpose.
   const isChosen = words.some((word) => /^(?:-t|--testNamePattern)(?:=|$)/u.test(word));
+  // Skipped tests are judged only in CI. `reason` is undefined for one that `allowedSkips` does not list.
   const judged = ["", "0", "false"].includes(env["CI"] ?? "") || isChosen ? [] : skips;
   const unlisted = judged.filter(({ reason }) => reason === undefined).length;
   const lines = judged.map(({ name, reason }) =>

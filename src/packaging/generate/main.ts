@@ -14,7 +14,7 @@ put(protobufFiles(), protobufFolder);
 await putRoutes();
 await putDocuments();
 
-/** The documents load vigocli, which imports the routes. */
+/** This has to come before the documents, because making those loads vigocli, which imports the routes. */
 async function putRoutes(): Promise<void> {
   const { routesSource } = await import("../../programs/admin-api/routes-source.ts");
   put(new Map([["src/programs/admin-api/gen/routes.ts", routesSource()]]));

@@ -94,7 +94,8 @@ function schemaOf(type: ts.Type, checker: ts.TypeChecker): Schema {
 function unionOf(types: readonly ts.Type[], checker: ts.TypeChecker): Schema {
   const schemas = types.filter((one) => !(one.flags & ts.TypeFlags.Undefined)).map((one) => schemaOf(one, checker));
   const literals = schemas.flatMap(({ const: value }) => (typeof value === "boolean" ? [] : (value ?? [])));
-  // The codes of refusals are an open set, because another release may send any.
+  // The codes of refusals are an open set, because another release may send any. Their type is recognized by this
+  // placeholder among its members.
   if (literals.includes("a code of another release")) return { type: "string" };
   const booleans = schemas.filter((one) => typeof one.const === "boolean");
   const anyOf = [
@@ -113,7 +114,7 @@ function objectOf(type: ts.Type, checker: ts.TypeChecker): Schema {
     const description = descriptionOf(property, checker);
     properties[property.name] = description === "" ? schema : { description, ...schema };
     if (!(property.flags & ts.SymbolFlags.Optional)) needed.push(property.name);
-    // The output has `startedAt` beside `startedMs`.
+    // vigocli adds a date as text beside each time in milliseconds, such as `startedAt` beside `startedMs`.
     const textField = textFieldOf(property.name);
     if (textField !== undefined) properties[textField] ??= { type: ["string", "null"], format: "date-time" };
   }
@@ -138,6 +139,7 @@ function descriptionOf(property: ts.Symbol, checker: ts.TypeChecker): string {
  * object is named after the field where it first occurs, and after the fields around that while the name is taken.
  */
 function withSharedParts(outputs: Schemas): Schemas {
+  // The first pass counts how often each schema occurs. Schemas that differ only in their description count as one.
   const keyOf = (schema: Schema): string => JSON.stringify({ ...schema, description: undefined });
   const counts = new Map<string, number>();
   const count = (schema: Schema): Schema => {
@@ -148,6 +150,7 @@ function withSharedParts(outputs: Schemas): Schemas {
   };
   Object.values(outputs).forEach(count);
 
+  // The second pass moves the repeated objects to `shared`. `path` is the command and the fields that lead to a schema.
   const names = new Map<string, string>();
   const shared: Record<string, Schema> = {};
   const share = (schema: Schema, path: readonly string[]): Schema => {

@@ -106,7 +106,8 @@ export function withExample(command: Command, ...lines: readonly string[]): Comm
 }
 
 /**
- * Returns a rarely needed line only for `-o wide`, and for `--no-headers`, where scripts rely on the number of lines.
+ * A line that people rarely need is left out of the plain table. It is kept with `-o wide`, and also with
+ * `--no-headers`, where scripts rely on the number of lines.
  */
 export function wideOnly({ format, options }: Session, line: HeadingLine): readonly HeadingLine[] {
   return format === "wide" || !options.headers ? [line] : [];
@@ -190,6 +191,7 @@ export function unanswered(names: readonly string[]): Refused {
 
 const everyMs = 1_000;
 
+/** What one round of reading printed, and the refusal that it ended with, if any. */
 interface Frame {
   readonly text: string;
   /** Outside of terminals the text is printed only when this differs. */
@@ -236,6 +238,7 @@ function ended<End extends string>(session: Session, end: End): End {
   return end;
 }
 
+/** Runs `read` once, and collects its output instead of printing it. */
 async function frameOf(session: Session, read: () => Promise<void> | void, isFirst: boolean): Promise<Frame> {
   let text = "";
   let changeKey = "";
@@ -250,6 +253,8 @@ async function frameOf(session: Session, read: () => Promise<void> | void, isFir
     if (!(caught instanceof Refused || caught instanceof ClientRefused)) throw caught;
     const { refusal } = caught;
     const isServerAway = caught instanceof ClientRefused && refusal.code !== "PIN_MISMATCH";
+    // The watch goes on after an error if the command printed something, or if the server cannot be reached. Any other
+    // refusal ends it, unless an earlier round has run and the refusal is a temporary one.
     if (text === "" && !isServerAway && (isFirst || !isTemporary(refusal.code))) throw caught;
     return { text, changeKey: `${changeKey}${refusal.code}`, refusal };
   }

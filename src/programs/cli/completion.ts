@@ -94,13 +94,17 @@ async function complete(known: RootCommand, root: Command, words: readonly strin
     wanted === "bolt" ? bolts(ask) : envoys(ask, beginning),
   );
   for (const [name, meaning] of offers) {
-    // Names of another form are left out: the scripts of some shells would execute code in them.
+    // The names come from the server. Any that is not a plain hostname is left out, because the scripts of some shells
+    // would execute code in it.
     if (isHostname(name) && name.startsWith(beginning)) host.out(`${name}\t${sanitizeForTerminal(meaning)}\n`);
   }
   host.out(`:${ShellCompDirective.ShellCompDirectiveNoFileComp}\n`);
 }
 
-/** The placeholder of the last word in the help: the value of the option before it, else the command's argument. */
+/**
+ * What kind of value is being typed, as the help calls it: "bolt" for `--to <bolt>`, or "file" for `<file>`. It is the
+ * placeholder of the option before the last word, or else that of the command's first argument.
+ */
 function wantedAt(root: Command, words: readonly string[]): string | undefined {
   const typed = words.slice(0, -1);
   let command = root;

@@ -48,6 +48,7 @@ export function commandIn(args: readonly string[], program: Command): { command:
 export function writtenOut(args: readonly string[], program: Command): readonly string[] {
   const { command, restAt } = commandIn(args, program);
   const word = args[restAt] ?? "";
+  // Behind an option of a subcommand, "help" may be that option's value.
   const isValue = args[restAt - 1]?.startsWith("-") === true && command !== program;
   if (word === "help" && command.commands.length > 0 && !isValue) {
     const about = writtenOut(args.toSpliced(restAt, 1), program);

@@ -1,4 +1,7 @@
-/** The host of vigocli: the streams of this process, its files, and connections to bolts over TLS. */
+/**
+ * `CliHost` is everything that vigocli needs from outside: streams, environment, clock and connections to bolts.
+ * `processHost` implements it for a real process.
+ */
 import { homedir, hostname } from "node:os";
 import { setTimeout } from "node:timers/promises";
 import { connectByName } from "../../adapters/os/first-connection.ts";
@@ -48,7 +51,7 @@ function pause(ms: number): Promise<boolean> {
   return setTimeout(ms, true, { signal }).catch(() => false);
 }
 
-/* Everything outside of vigocli as one interface: main.ts passes `processHost`, tests pass their own. */
+/** The interface. main.ts passes `processHost`, and tests pass their own. */
 
 /** Sends one request to a bolt. Rejects with `ClientRefused` when there is no answer. */
 export type Ask = <Name extends VerbName>(verb: Name, input: VerbInput<Name>) => Promise<AnswerJson>;

@@ -5,6 +5,9 @@ const load = process.getBuiltinModule("node:module").createRequire(import.meta.u
 /** Modules of Node that few commands use: they are loaded when something of them is first read. */
 const rare = /^(?:node:)?(?:child_process|dns|fs\/promises|https|tls|worker_threads|zlib)$/u;
 
+/**
+ * The `require` that the bundle gets. For a rare module it returns a proxy, which loads the module at its first use.
+ */
 function loadLate(name: string): unknown {
   if (!rare.test(name)) return load(name);
   const loaded = (): object => load(name) as object;

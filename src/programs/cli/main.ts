@@ -4,6 +4,7 @@ import { runCli } from "./program.ts";
 import { processHost } from "./host.ts";
 
 exitOnClosedOutput();
-// The built vigocli is a script, which cannot wait at its top level. A command that never ends has not succeeded.
+// The built vigocli is a script, so it cannot use `await` at its top level. The exit code is 1 until the command has
+// finished, in case the process ends while the promise is still pending.
 process.exitCode = 1;
 void runCli(process.argv.slice(2), processHost).then((code) => (process.exitCode = code));

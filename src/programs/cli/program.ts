@@ -166,6 +166,10 @@ function wantsJson(args: readonly string[]): boolean {
   });
 }
 
+/**
+ * The refusal for a command line that cannot be parsed. If an unknown command exists in another group, it points there:
+ * first to commands below the typed group, else, unless commander has a suggestion itself, to any in the tree.
+ */
 function usageRefusal(caught: CommanderError, args: readonly string[], program: Command): Refusal {
   const { command, restAt } = commandIn(args, program);
   const message = usageMessage(caught.message);

@@ -47,7 +47,10 @@ export interface GlobalOptions {
 export type Answer<Name extends VerbName> = WithoutKind<VerbAnswer<Name>>;
 type WithoutKind<Json> = Json extends unknown ? Omit<Json, "answer"> : never;
 
-/** Gets the output; `changeKey` differs when the output has changed. */
+/**
+ * Receives a command's output under --watch. `changeKey` is a text that changes only when the content does, and not
+ * when ages merely grow.
+ */
 export type Sink = (text: string, changeKey: string) => void;
 
 export class Session {
@@ -59,7 +62,7 @@ export class Session {
   /** Whether the format is one for people: `table` or `wide`. */
   readonly isTable: boolean;
   readonly paint: Paint;
-  /** A command may raise it before its first request. */
+  /** How long to wait for an answer. A slow command may set a longer time before its first request. */
   timeoutMs: number;
   /** Whether --timeout was given. */
   readonly hasTimeout: boolean;
@@ -144,7 +147,10 @@ export class Session {
     else this.#sink(text, changeKey);
   }
 
-  /** Asks for confirmation of a change that cannot be undone (CL-3). */
+  /**
+   * Asks for confirmation of a change that cannot be undone (CL-3), except in a dry run or with --yes. Throws `Refused`
+   * if the user declines, or if there is no terminal; `why` then says why a confirmation is needed.
+   */
   async confirm(question: string, isDryRun: boolean, why = "This cannot be undone"): Promise<void> {
     if (isDryRun || this.options.yes === true) return;
     const code = "CONFIRMATION_NEEDED";
@@ -153,6 +159,7 @@ export class Session {
       throw new Refused({ code, message, next: "the same command with --yes, or first with --dry-run" });
     }
     const { server } = this.options;
+    // A server that comes from VIGO_SERVER or a login is named in the question, because the user may not expect it.
     const where = server === undefined || this.namedServer !== undefined ? "" : `At ${server}: `;
     if (await this.host.confirm(sanitizeForTerminal(where + question))) return;
     throw new Refused({ code, message: "It was not confirmed; nothing was changed." });

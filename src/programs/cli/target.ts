@@ -33,8 +33,8 @@ export function targetOf(options: LocalServerOptions, host: CliHost): Target {
 }
 
 /**
- * On the server's own host its files replace a login. Undefined when no server has run with this configuration, and for
- * another port: that is another server with its own key and token.
+ * For a loopback URL without a login: the pin and the admin token from the local server's files. Undefined when no
+ * server has run with this configuration, and when the URL has another port, which is then another server's.
  */
 function localTrust(server: string, options: LocalServerOptions, host: CliHost): TlsTarget | undefined {
   try {

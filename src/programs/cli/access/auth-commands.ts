@@ -130,6 +130,10 @@ function addRevoke(group: Command, host: CliHost): void {
   });
 }
 
+/**
+ * The notes after a token was revoked: which invites and tokens were made with it, and which of those are still valid.
+ * A server of an earlier release sends no `made`, but only the names of access tokens in `created`.
+ */
 function madeLines(revoked: Answer<"auth-token-revoke">): string[] {
   const { info, created, made, admitted = [], gaps = [], dryRun } = revoked;
   if (made === undefined) {
@@ -171,6 +175,8 @@ function addRotate(group: Command, host: CliHost): void {
     const input = { name: nameIn(args), ...ttlOf(options), grace: options.grace, dryRun: options.dryRun };
     await session.confirm(`Replace the text of the token ${input.name}?`, input.dryRun);
     const { server } = session.options;
+    // If users rotate the token that they are logged in with, their saved login has to get the new text. The server is
+    // asked for the name of that token first, while its old text still works.
     const login = server === undefined ? undefined : loginFor(host, server);
     const own = login === undefined ? null : (await session.ask("whoami", {})).name;
     const would = `give the token ${input.name} a new text`;
@@ -193,6 +199,7 @@ async function issue(
 ): Promise<Answer<"auth-token-create">> {
   const { answer: issued, shown, keptIn } = await askForSecret(session, options, ask, ({ token }) => token);
   const { info, token } = issued;
+  // Only the answer to a dry run has no token.
   if (token === null) {
     showOutcome(session, { isDryRun: true, would, done: "", facts: factsOf(info), json: { info, token }, name: "" });
     return issued;

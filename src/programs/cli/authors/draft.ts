@@ -41,7 +41,8 @@ export function draftOf(policy: Policy, all: readonly AuthorList[], number: numb
   const lists = all.slice(-signingLimits.lists);
   const last = required(all.at(-1), "a release needs a list");
   if (last.need === 0) return { ...policy, signing: { lists, release: null, salt: new Uint8Array(0) } };
-  // An upper bound: each line has its pattern, a hash in hex and two separators, and the head has under 200 bytes.
+  // An upper bound: each line has its pattern and 66 more bytes (a hash of 64 hex digits and two separators), and the
+  // head has under 200 bytes.
   const size = policy.lines.reduce((sum, { match }) => sum + match.length + 66, 200);
   if (size > signingLimits.releaseBytes) {
     const message = `These lines make a release of ${size} bytes; at most ${signingLimits.releaseBytes} are signed.`;
@@ -114,6 +115,7 @@ export function noAuthor(duties: readonly Duty[], cause = "None of your keys add
 export function signDuty(host: CliHost, duty: Duty, signers: readonly Signer[]): SignedText {
   const { bytes, signatures } = duty.text;
   const keys = duty.lists.flatMap(({ authors }) => authors.map(({ key }) => key));
+  // signingKey gives null for a signature that is invalid or not by an author, so deleting that entry drops them all.
   const byKey = new Map(signatures.map((one) => [signingKey(one, bytes, duty.namespace, keys), one]));
   byKey.delete(null);
   for (const [at, signer] of signers.entries()) {

@@ -40,6 +40,7 @@ export async function init(session: Session, options: InitOptions): Promise<void
   if (own === undefined) throw noKey();
   const name = options.name ?? (host.environment["SUDO_USER"] ?? host.environment["USER"] ?? "admin").toLowerCase();
   const spare = spareOf(session, options);
+  // If authors were on once and then turned off, the new list succeeds the old ones. With --anew it starts afresh.
   const earlier = isOn ? [] : live.lists;
   const listWith = (key: string) =>
     listAfter(earlier.slice(-1), {
@@ -71,6 +72,7 @@ export async function init(session: Session, options: InitOptions): Promise<void
   await session.confirm(question, false, reaches);
   const list = listWith(spare.key ?? makeSpare(session, spare.path));
   const signed = signDraft(host, draftOf(live.policy, [...earlier, list], host.nowMs()), [{ ...own, name }]);
+  // With --anew no former author has signed the new list, so the bolt first has to be told to follow it.
   if (isOn) await session.ask("authors-reset", { pin: `${list.hash}:0` });
   showSigned(session, await send(signed, false), signed, listChanges(undefined, list));
   session.note(
@@ -85,8 +87,8 @@ async function startingPoint(session: Session, options: InitOptions): Promise<{ 
   const { keyHere, anew, dryRun } = options;
   const reported = await session.ask("authors", {});
   const live = await (anew === true || reported.isOn ? fetchVersion(session) : fetchLive(session));
-  // The lists in the policy count too. Otherwise a bolt could claim that authors are off and get the new list signed as
-  // the successor of the real one, which machines would then follow.
+  // Authors also count as on if the last list in the policy says so. Otherwise a bolt could claim that authors are off
+  // and get the new list signed as the successor of the real one, which machines would then follow.
   const isOn = reported.isOn || (live.lists.at(-1)?.need ?? 0) > 0;
   if (isOn && anew !== true) {
     const next = "vigocli authors add NAME KEY.pub; if all keys are lost: vigocli authors init --anew";

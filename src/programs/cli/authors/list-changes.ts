@@ -47,6 +47,7 @@ export function listAfter(before: readonly AuthorList[], { need, authors }: Term
   );
 }
 
+/** Publishes the live policy again under the last of `lists`, which is the new one. `summary` goes into the history. */
 async function signList(
   session: Session,
   options: PublishOptions,
@@ -105,6 +106,7 @@ export const off: Change = (session, options) => change(session, options, "off",
 export const merge: Change = async (session, options) => {
   const live = withAuthors(await fetchLive(session, true));
   const { versions } = await session.ask("config-history", {});
+  // "beside" describes a list that has a common predecessor with the live one, while neither descends from the other.
   const beside = versions.findLast(({ signatures }) => signatures?.state === "beside");
   const other = beside === undefined ? null : await fetchVersion(session, beside.row ?? String(beside.version));
   const theirs = other?.lists.at(-1);
@@ -140,6 +142,6 @@ export function mergedTerms(ours: AuthorList, theirs: AuthorList, common: readon
     .flatMap(({ authors }) => authors.filter((one) => !has(kept, one) && !has(common, one)));
   const authors = [...kept, ...added];
   const terms = { need: Math.max(ours.need, theirs.need), authors };
-  // Both sides together may have removed too many.
+  // Both sides together may have removed too many authors for a valid list. Then our side's terms stay.
   return listFault(terms) === null ? terms : ours;
 }

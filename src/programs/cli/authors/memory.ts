@@ -44,6 +44,7 @@ export function remoteServer({ options, host }: Session): string | null {
   return target !== null && "server" in target ? target.server : null;
 }
 
+/** The file for the session's server. Its name is a hash of the URL, or of the data directory of a local server. */
 function pathOf(session: Session): string {
   const { options, host } = session;
   const server = remoteServer(session) ?? localConfig(options, host).dataDir;
@@ -132,6 +133,9 @@ export function acceptLive(
   const all = pathsOfAllServers(path)
     .flatMap((one) => load(one) ?? [])
     .filter(({ isOn }) => isOn);
+  // How the shown standing compares with that of every server (`relations`), and with this server's (`toOwn`).
+  // "foreign" means that the lists of authors are unrelated, and "beside" that both were changed independently from a
+  // common list. If no authors are remembered for this server, whatever it shows counts as newer.
   const relations = new Set(shown === null ? [] : all.map((one) => relationOf(shown, one)));
   const toOwn = own?.isOn !== true ? "newer" : shown === null ? "foreign" : relationOf(shown, own);
   if (relations.has("older")) {

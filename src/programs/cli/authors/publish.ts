@@ -27,10 +27,12 @@ import {
 } from "./live.ts";
 import { bodyDigest, release } from "./release.ts";
 
+/** The policy with a new, unsigned release. Its number is the time, and always above that of the live release. */
 function nextDraft({ host }: Session, policy: Policy, { lists, standing }: SignedVersion): Draft {
   return draftOf(policy, lists, Math.max(host.nowMs(), standing.number + 1));
 }
 
+/** Signs and publishes the user's stacks/. If that equals the live policy, it only reports that nothing changes. */
 export async function publishFolder(session: Session, options: PublishOptions, isProposal: boolean): Promise<void> {
   const live = withAuthors(await fetchLive(session));
   const path = ownStacks(session, options.stacks).folder;
@@ -47,6 +49,7 @@ export async function publishFolder(session: Session, options: PublishOptions, i
   if (!bodyDigest(policy).startsWith(options.tree ?? ""))
     throw new Refused(planChanged("the files have changed since"));
   const { dryRun } = options;
+  // This fetches nothing. It tells the bolt that the folder holds the live version, as after a pull.
   if (!dryRun) await session.ask("config-pull", { filled: tree });
   showPublished(session, {
     version,
@@ -61,10 +64,12 @@ export async function publishFolder(session: Session, options: PublishOptions, i
   });
 }
 
+/** Signs the policy of an old version again, and publishes it as a new version. */
 export async function rollBack(session: Session, options: PublishOptions, named: string): Promise<void> {
   const live = withAuthors(await fetchLive(session));
   const old = await fetchVersion(session, named);
   if (bodyDigest(old.policy) === bodyDigest(live.policy)) throw new Refused(versionIsLive(old.version));
+  // Its signatures vouch for the old version only if they are complete, and made under today's list or a predecessor.
   const isOurs = old.standing?.missing === 0 && live.standing.lists.includes(old.standing.list);
   requireVouched(session, old, isOurs ? releaseSigners(old, live) : [], options, true);
   const message = options.message === "" ? `back to version ${old.version}` : options.message;
@@ -132,6 +137,7 @@ function requireVouched(
   const who = signers.length === 0 ? "none of today's authors" : `${signers.join(" and ")}${when}`;
   const stacks = own?.ok === true ? ` Your own stacks/ says ${isOwn ? "the same" : "something else"}.` : "";
   session.note(`Version ${version} was signed by ${who}.${stacks}`);
+  // Nobody reads before signing with --yes, nor in a dry run with --on, which is signed for that one machine.
   const isUnread = options.dryRun ? options.on !== undefined : session.options.yes === true;
   // A short digest does not count, because a bolt could find another policy that matches it.
   const isNamed = comparesWithStacks && (options.tree?.length ?? 0) >= 32;

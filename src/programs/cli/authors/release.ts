@@ -71,12 +71,16 @@ export function bodyDigest(policy: Policy): string {
   return policyDigest(encodePolicy(unsigned(policy)));
 }
 
+/** Takes the draft through the steps above. If signatures are still missing at the end, it becomes a proposal. */
 export async function release(session: Session, order: Order): Promise<void> {
   const { live, draft, options, folder, rollback } = order;
   const duties = dutiesOf(draft.signing);
   const signers = options.dryRun ? [] : chooseSigners(session, order, duties);
+  // For a draft from the user's folder, the bolt checks that it undoes no version that the folder lacks, unless forced.
   const stacks = folder === undefined ? undefined : options.force === true ? "forced" : "checked";
   const input = { message: options.message, leaveBehind: options.leaveBehind, after: live.tree, stacks } as const;
+  // Sends a policy to the bolt. The list of changes in its answer is replaced by one computed here, because the author
+  // must not depend on the bolt to learn what is being signed.
   const send = async (policy: Policy, more: object): Promise<Published> => {
     const known = { ...input, policy: hexOfBytes(encodePolicy(policy)), ...more };
     const newer = rollback === undefined ? undefined : { rollback };
@@ -108,6 +112,7 @@ export async function release(session: Session, order: Order): Promise<void> {
   showSigned(session, await send(signed, { isProposal }), signed, authors);
 }
 
+/** The user's keys to sign with. For a proposal the last key is left out if they would complete the signatures. */
 function chooseSigners({ host }: Session, { options, isProposal }: Order, duties: readonly Duty[]): Signer[] {
   const signers = signersFor(host, options.key, duties);
   if (isProposal === true) return missingSignatures(duties, signers) > 0 ? signers : signers.slice(0, -1);
@@ -185,8 +190,8 @@ async function signedDryRun(
   const salt = newSalt();
   const catalog = new LivePolicy(draft, 0, "").catalogFor(hostname)?.bytes ?? new Uint8Array(0);
   const nowMs = session.host.nowMs();
-  // A machine accepts each number once. If the live release's number is ahead of this clock, a random step above it
-  // keeps two dry runs from using the same one.
+  // A signed dry run has a number, usually the time, and a machine accepts each number once. If the live release's
+  // number is ahead of this clock, a random step above it keeps two dry runs from using the same one.
   const number = nowMs > standing.number ? nowMs : standing.number + randomInt(1, 2 ** 20);
   const lines = [{ match: hostname, hash: saltedHash(salt, sha256(catalog)) }];
   const bytes = releaseBytes({ list: list.hash, number }, treeHash(newSalt(), draft), lines);

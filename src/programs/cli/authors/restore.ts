@@ -24,6 +24,7 @@ export async function restore(session: Session, options: PublishOptions): Promis
   }
   const live = await fetchVersion(session);
   const relation = live.standing === null ? "foreign" : relationOf(live.standing, known);
+  // There is something to restore only if the bolt has no list, an unrelated one ("foreign"), or an older release.
   if (relation !== "foreign" && relation !== "older") {
     const message = "This bolt still has its list of authors; there is nothing to restore.";
     throw new Refused({ code: "AUTHORS_ON", message, next: "vigocli authors" });

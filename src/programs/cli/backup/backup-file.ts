@@ -70,7 +70,7 @@ export function existingFile({ host }: Session, file: string): string {
   });
 }
 
-/** The file may be a pipe. */
+/** Reads the file as a stream, because it may be a pipe. */
 async function* bytesOf(path: string): AsyncGenerator<Uint8Array> {
   try {
     yield* createReadStream(path);
@@ -88,7 +88,8 @@ export const openFolderMode = 0o755;
 
 /** Creates the data directory if needed, and locks it. On release, root hands the files that it added to the owner. */
 export function takeDataDir(dataDir: string): DataDirLock {
-  // The server's user has to pass the folders and read lock and server.yaml, whatever the umask of root.
+  // The server's user must be able to enter the new folders and read the lock and server.yaml, whatever root's umask
+  // is.
   process.umask(0o022);
   makeFolder(dirname(dataDir), openFolderMode);
   makeFolder(dataDir, secretFolderMode);

@@ -28,7 +28,9 @@ import { checkUnpackedBackup, temporaryFolder } from "./restore.ts";
 /** The timeout for the whole download, unless --timeout is given. */
 const patienceMs = 3_600_000;
 
-/** The file gets its name only when it has been read back whole, and a restore would take it. */
+/**
+ * Writes the backup under a temporary name, and renames it only after reading it back and checking a trial unpacking.
+ */
 export async function createBackup(session: Session, file: string, options: PassphraseOptions): Promise<void> {
   if (file === "-") throw badUsage("A backup is read back, so it goes to a file.", file, "vigocli backup create FILE");
   const path = resolve(session.host.workingFolder, file);
@@ -91,6 +93,7 @@ function requireFree(path: string): void {
   throw new Refused({ code: "FILE_EXISTS", message, value: path, next: "name a new file" });
 }
 
+/** The unencrypted archive, downloaded from the server. If the local server is stopped, it is made from its files. */
 async function* archiveOf(session: Session): AsyncGenerator<Uint8Array> {
   const { options, host } = session;
   const timeoutMs = session.hasTimeout ? session.timeoutMs : patienceMs;
@@ -107,7 +110,7 @@ async function* archiveOf(session: Session): AsyncGenerator<Uint8Array> {
   }
 }
 
-/** The lock keeps the server from starting meanwhile. */
+/** Makes the archive from the files of the stopped local server. The lock keeps the server from starting meanwhile. */
 async function* archiveOfStopped(session: Session): AsyncGenerator<Uint8Array> {
   const config = localConfig(session.options, session.host);
   const folder = join(config.dataDir, "db");

@@ -1,6 +1,6 @@
 /**
- * Decides where a restore puts a server, which user will own it, and what its server.yaml will say.
- * Nothing here writes.
+ * For `vigocli backup restore`: decides into which directory the backup goes, which user will own it, and what its
+ * server.yaml will say. Nothing here writes.
  */
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
@@ -64,8 +64,9 @@ export function destinationOf(session: Session, manifest: Manifest, options: Res
 }
 
 /**
- * The text of server.yaml once the TLS files are restored to `tls/`. A restore writes nothing outside the data
- * directory, so `server.tls` is emptied unless the places that it names have the same files already and keep them.
+ * The text of server.yaml once the backup's TLS files are restored to `tls/` in the data directory. `server.tls` may
+ * name other paths, but a restore writes no TLS files there. So that setting is emptied, unless those paths hold the
+ * same files already and lie outside the `parts` of the data directory that the restore replaces.
  */
 export function textForTls({ text, config }: Destination, unpacked: string): string {
   const isInPlace = tlsNames.every(([setting, name]) => {
@@ -93,6 +94,10 @@ function isBlank(dataDir: string): boolean {
   return statSync(dataDir).uid === 0 && readdirSync(dataDir).every(isOfNobody);
 }
 
+/**
+ * The user who is to own the restored server: the one of --owner (`asked`), else the owner of a data directory that is
+ * in use. For a blank directory, root takes the user named in the backup (`former`), and anybody else themselves.
+ */
 function ownerOf(dataDir: string, asked: string | undefined, former: string): User {
   const self = process.geteuid?.() ?? 0;
   const wanted = asked ?? (!isBlank(dataDir) ? String(statSync(dataDir).uid) : self === 0 ? former : String(self));

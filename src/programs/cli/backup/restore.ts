@@ -67,8 +67,13 @@ export async function verifyBackup(session: Session, file: string, options: Pass
   session.note("The backup is whole, and its key and database open.");
 }
 
+/**
+ * Makes this machine the server of the backup. The backup is unpacked into a scratch folder and checked; only then is
+ * the present data set aside and the unpacked data moved into the data directory. A dry run stops before that step.
+ */
 export async function restoreBackup(session: Session, file: string, options: RestoreOptions): Promise<void> {
-  // A saved login does not count: a bare machine has no server of its own yet.
+  // Only --server can make this a command for another server. A saved login is ignored, although it is the default on a
+  // machine that has no server of its own yet.
   requireLocalServer({ ...session.options, server: session.namedServer }, session.host);
   const backup = await open(session, file, options);
   let lock: DataDirLock | null = null;
@@ -123,6 +128,7 @@ export async function checkUnpackedBackup(
     session.note(
       `Warning: policy file ${digest} was damaged or missing on the server; publishing it again brings it back.`,
     );
+  // Both certificates are read in order to check them; only the pin of the server's own is needed.
   const [pin = ""] = ["cert", "ca"].map((name) => pinIn(folder, name));
   const more = (["key", "envoys", "policies"] as const).map((name) => [name, String(checked[name])] as const);
   return { folder, pin, facts: [...facts, ...more], json: { ...json, ...checked } };
@@ -140,6 +146,7 @@ function pinIn(folder: string, name: string): string {
 function checkInUse({ config: { dataDir }, configFile, oldText, text }: Destination, options: RestoreOptions): boolean {
   const names = namesInUse(dataDir);
   const hasOtherConfig = oldText !== undefined && oldText !== text && !options.keepConfig;
+  // An interrupted restore was confirmed already, and is finished without another question.
   if (isRestoring(dataDir) || (names.length === 0 && !hasOtherConfig)) return false;
   if (options.replace) return true;
   const isOfData = names.length > 0;
@@ -151,11 +158,15 @@ function checkInUse({ config: { dataDir }, configFile, oldText, text }: Destinat
   });
 }
 
-/** Two servers with one key would each serve the same machines. */
+/**
+ * Throws `Refused` if the server that was backed up still answers at its address with its TLS key. The original and the
+ * copy would have one key, and would each serve the same machines.
+ */
 async function requireOriginalGone({ url }: Manifest, pin: string): Promise<void> {
   try {
     await new AdminClient({ server: url, trust: { pin }, token: "none", timeoutMs: probeMs }).get("/healthz");
   } catch (caught) {
+    // No answer is the good case. refusalIn is called only to throw unexpected errors again.
     return void refusalIn(caught);
   }
   const message = "The server of this backup still runs, and a copy must never run beside it.";
@@ -164,6 +175,7 @@ async function requireOriginalGone({ url }: Manifest, pin: string): Promise<void
   throw new Refused({ code: "ORIGINAL_RUNNING", message, value: url, next });
 }
 
+/** Moves the unpacked backup into place, unless this is a dry run, and prints the outcome with its warnings. */
 function finish(session: Session, unpacked: Unpacked, destination: Destination, isDryRun: boolean): void {
   const { configFile, config, owner, oldText } = destination;
   const { dataDir, mode } = config;
@@ -189,12 +201,14 @@ function finish(session: Session, unpacked: Unpacked, destination: Destination, 
   session.note(`As ${owner.name}: vigocli license fingerprint, have a license issued, vigocli license install FILE`);
 }
 
+/** Whether the server could not start here, or would fall back to the free tier although the backup has licenses. */
 function lacksLicense(dataDir: string, mode: "standalone" | "spanner", nowMs: number): boolean {
   const machines = new KnownMachine().fingerprints({ caPem: readFileSync(join(dataDir, "tls", "ca"), "utf8") });
   const { inForce, entries } = openLicenses({ dataDir, signatures: createEd25519(), machines, nowMs, mode });
   return !inForce.ok || (inForce.value.license === null && entries.length > 0);
 }
 
+/** Gives the unpacked files to the server's user and swaps them in. The old data and server.yaml go to `aside`. */
 function putInPlace(unpacked: string, { config, configFile, oldText, text, owner }: Destination, aside: string): void {
   const { dataDir } = config;
   const isRoot = process.geteuid?.() === 0;

@@ -112,6 +112,7 @@ function sourceOptions(command: Command): Command {
     .addOption(new Option("--require <what>", "ask every bolt whose copy is stale").choices(["fresh"]));
 }
 
+/** Prints one page of envoys, or every page with --all. If the part of a bolt is missing, it throws after printing. */
 async function showList(session: Session, options: ListOptions): Promise<Listed> {
   const first = await askPage(session, options, options.cursor ?? null);
   const envoys = [...first.envoys];
@@ -136,6 +137,8 @@ async function showList(session: Session, options: ListOptions): Promise<Listed>
     isSorted: true,
     footing: [["shown", countLine(envoys.length, next === null)], ...sourceLines(bolts)],
   });
+  // The bolt that was asked may answer for other bolts from its cached copies of their envoys, which lack some fields.
+  // `why` is null if it used the copy by choice, and not because the other bolt failed to answer.
   const isFromCopies = bolts.some(({ source, why }) => source === "cache" && why === null);
   if (session.format === "wide" && isFromCopies && options.at === undefined) {
     session.note("AGENT and LEVEL are known to each envoy's own bolt alone; --source fanout asks them all.");
@@ -240,7 +243,7 @@ async function noteExpected(session: Session, { envoys, next }: Listed): Promise
   if ("code" in answer)
     return session.note(`Whether others are on the way to a bolt was not answered: ${answer.code}.`);
   const listed = new Set(envoys.map(({ envoy }) => envoy));
-  // A moving envoy may be on a later page of the list.
+  // A moving envoy may be on a later page of the list, so it counts as not listed only when there is no further page.
   const others = answer.envoys.filter(({ envoy, why }) => !listed.has(envoy) && (next === null || why !== "moved"));
   if (others.length === 0) return;
   const count = `${answer.more ? "At least " : ""}${countText(others.length, "more machine")}`;

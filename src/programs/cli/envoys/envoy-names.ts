@@ -58,6 +58,7 @@ export async function nameForOrder(session: Session, text: string): Promise<stri
   });
   if (found === null) return text;
   const { hostnames, unknownAt } = found;
+  // If the text is itself a hostname or key on record, even a removed one, it is not taken for a short name.
   if (hostnames.length === 0 || (await recordOf(session, text)) !== null) return text;
   const hostname = theOnly(hostnames, text);
   if (unknownAt.length === 0) return hostname;
@@ -65,7 +66,10 @@ export async function nameForOrder(session: Session, text: string): Promise<stri
   throw new Refused({ code: "ENVOY_AMBIGUOUS", message, value: text, next: `the same command with ${hostname}` });
 }
 
-/** Whole labels are tried first: web1 means web1.example.com, although web10.example.com has that prefix too. */
+/**
+ * The only hostname that begins with the text; null if there is none, or if the text itself names a present envoy.
+ * Whole labels are tried first: web1 means web1.example.com, although web10.example.com has that prefix too.
+ */
 async function beginningWith(session: Session, text: string): Promise<string | null> {
   for (const beginning of [`${text}.`, text].filter(isNameBeginning)) {
     const { hostnames } = await search(session, beginning);

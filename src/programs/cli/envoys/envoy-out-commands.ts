@@ -67,6 +67,7 @@ export function addEnvoyOutCommands(group: Command, host: CliHost): void {
 
 async function takeOut(session: Session, kind: TakeOutKind, name: string, dryRun: boolean): Promise<void> {
   const { asks, would, done, next } = words[kind];
+  // This asks nothing. Without a terminal it refuses before any request is sent, unless --yes or --dry-run is given.
   if (!session.host.canConfirm) await session.confirm("", dryRun);
   const envoy = await nameForOrder(session, name);
   await session.confirm(asks(envoy), dryRun);
@@ -86,7 +87,7 @@ async function takeOut(session: Session, kind: TakeOutKind, name: string, dryRun
   });
   if (missing.length > 0) {
     session.note(
-      `${missing.join(", ")} could not be asked whether it has it on record too; ask again when it is back.`,
+      `${missing.join(", ")} did not answer and may have this envoy on record too; repeat the command later.`,
     );
   }
   if (!dryRun) session.note(next);

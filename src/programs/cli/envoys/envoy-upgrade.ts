@@ -75,6 +75,7 @@ async function upgradeAll(session: Session, options: Options): Promise<void> {
   const what = pending.length === 0 ? "no agent" : `${countText(pending.length, "agent")} to ${versions}`;
   let refusal: Refusal | null = null;
   if (pending.length > 0 && !dryRun) {
+    // With authors on, an upgrade has to be signed. The keys are checked before the question, and used only after it.
     const sign = await (await import("../authors/upgrade.ts")).prepareSigning(session, options);
     await session.confirm(`Upgrade ${what}?`, false, "This replaces a program on each machine");
     refusal = await new Rollout(session, sign?.()).run(pending, pace);
@@ -97,6 +98,7 @@ async function upgradeAll(session: Session, options: Options): Promise<void> {
   if (missing.length > 0) throw unanswered(missing);
 }
 
+/** The refusal to end with if some agents failed or were not upgraded; null when all are up to date. */
 function shortfallOf({ failed, pending, skipped, started }: UpgradeOutput["counts"]): Refusal | null {
   const next = "see the column WHY, then the same command again: it goes on with all that are not upgraded";
   if (failed > 0) {
@@ -117,6 +119,7 @@ function paceOf({ rate, maxFailures }: Options): Pace {
   return { everyMs: ((unit ?? "s") === "s" ? 1_000 : 60_000) / Number(count), maxFailures: Number(maxFailures) };
 }
 
+/** A row for each matching envoy, saying whether it is to be upgraded. Each bolt is asked once for its version. */
 async function plan(session: Session, pattern: string): Promise<{ rows: UpgradeRow[]; missing: readonly string[] }> {
   const { envoys, missing } = await askAllEnvoys(session, { hostname: pattern, source: "fanout" });
   const rows: UpgradeRow[] = [];
@@ -138,7 +141,8 @@ function rowOf(listed: EnvoyJson, owner: Answer<"upgrades"> | Refusal): UpgradeR
   if ("code" in owner) return { ...row, to: null, state: "skipped", why: owner.message };
   const to = owner.version;
   if (row.from === to) return { ...row, to, state: "current", why: "" };
-  // Where the list does not know the version, the bolt decides when it gets the order.
+  // `why` is the reason to skip the envoy, or null. It is also null if nothing is known about the agent: the bolt then
+  // decides when it gets the order.
   const why = reachability === "offline" ? "it is offline" : agent && whyNotUpgradable(row.from, to);
   return { ...row, to, state: why === null ? "pending" : "skipped", why: why ?? "" };
 }

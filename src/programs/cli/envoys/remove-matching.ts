@@ -53,6 +53,7 @@ export function isRemovalFiltered(options: RemovalOptions): boolean {
   return options.since !== undefined || isFiltered(options);
 }
 
+/** Lists the matching envoys, asks once for confirmation, and removes them. Errors are thrown only after the report. */
 export async function removeMatching(session: Session, options: RemovalOptions): Promise<void> {
   const { dryRun } = options;
   if (!isRemovalFiltered(options)) {
@@ -154,7 +155,10 @@ function show(session: Session, removals: readonly Removal[], dryRun: boolean): 
   session.note(dryRun ? dryRunNote(would) : `Taken out of the fleet: ${count}.`);
 }
 
-/** If any envoy was not removed, throws with the code of the first refusal, so that the exit code is the same. */
+/**
+ * If any envoy was not removed, throws with the code of the first refusal, so that the command exits as a single
+ * removal would.
+ */
 function throwIfLeft(removals: readonly Removal[]): void {
   const left = removals.filter(({ refusal }) => refusal !== null);
   const first: Pick<Refusal, "code" | "message"> | null = left[0]?.refusal ?? null;

@@ -1,4 +1,8 @@
-/** Orders upgrades of agents one by one at the bolts that serve them, and polls until each has ended. */
+/**
+ * The rollout of `vigocli envoys upgrade`. It orders the upgrades of agents one by one, each at the bolt that serves
+ * the envoy, and polls those bolts until every upgrade has ended. It begins with a single machine, and starts no more
+ * once too many have failed.
+ */
 import { upgradeLimits } from "../../../core/fleet-model/upgrade.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
 import { isTemporary } from "../actions.ts";
@@ -31,6 +35,7 @@ export function askUpgrades(session: Session, bolt: string): Promise<Answer<"upg
 
 export class Rollout {
   readonly #session: Session;
+  /** The authors' signature on the upgrade, in hex; undefined while authors are off. */
   readonly #signing: string | undefined;
   /** The upgrades in progress, each with the time at which its bolt last reported on it. */
   readonly #underWay = new Map<UpgradeRow, number>();
@@ -44,6 +49,7 @@ export class Rollout {
   /** Upgrades the agents, and writes each result into its row. Returns the refusal that stopped the rollout, if any. */
   async run(rows: readonly UpgradeRow[], { everyMs, maxFailures }: Pace): Promise<Refusal | null> {
     const { host } = this.#session;
+    // `at` is the index of the next row. `orderAt` and `pollAt` are the earliest times for the next order and poll.
     let at = 0;
     let orderAt = 0;
     let pollAt = 0;
@@ -65,11 +71,16 @@ export class Rollout {
       else if (refused.code === "BUSY") orderAt += 5 * pollMs;
       else refusal = refused;
     } while (
+      // Sleeps until the next order is due, but at most until the next poll. Ctrl-C ends the loop.
       await host.pause(Math.max(1, Math.min(orderAt > host.nowMs() ? orderAt - host.nowMs() : everyMs, pollMs)))
     );
     return refusal;
   }
 
+  /**
+   * Orders one upgrade. Returns a refusal that concerns the whole rollout: BUSY, which is tried again later, or a
+   * lasting one, which stops it. Any other refusal fails only this envoy.
+   */
   async #order(row: UpgradeRow): Promise<Refusal | null> {
     const input = { bolt: row.bolt, key: row.envoy, envoy: row.hostname, signing: this.#signing };
     const answer = await this.#session.ask("envoy-upgrade", input).catch(refusalIn);
@@ -79,6 +90,7 @@ export class Rollout {
     return null;
   }
 
+  /** Asks each bolt about its upgrades in progress. They fail if that bolt gives no answer for too long. */
   async #poll(): Promise<void> {
     const bolts = new Set([...this.#underWay.keys()].map(({ bolt }) => bolt));
     const pollBolt = async (bolt: string): Promise<void> => {

@@ -98,6 +98,7 @@ function addList(command: Command, verb: ListVerb, host: CliHost): void {
   attachLongRunning<ListOptions>(command, host, async (session, { limit, cursor = null, ...filter }) => {
     const read = readerOf(session, verb, filter);
     const first = await read({ limit, cursor });
+    // An empty list may come from a misspelled --verb or --result, which is then refused.
     if (first.entries.length === 0) requireKnownWords(filter);
     noteOlderBolts(session, first);
     if (session.options.watch) return follow(session, verb, read, first);
@@ -127,7 +128,8 @@ function noteOlderBolts(session: Session, { withoutJournal }: Answer<"events">):
 async function follow(session: Session, verb: ListVerb, read: ReadPage, first: Answer<"events">): Promise<void> {
   const { host } = session;
   const untilMs = session.hasTimeout ? host.nowMs() + session.timeoutMs : Infinity;
-  // A bolt that missed the first page is later read from its beginning, so its older entries are filtered out.
+  // A bolt that did not answer for the first page is later read from the beginning of its journal. Its entries from
+  // before the oldest one on the first page are not news, and are left out.
   const known = new Set(first.bolts.flatMap(({ bolt, source }) => (source === "live" ? [bolt] : [])));
   const oldestMs = first.entries.at(-1)?.wallMs ?? 0;
   let page = { ...first, entries: first.entries.toReversed() as readonly EntryJson[] };
@@ -137,10 +139,12 @@ async function follow(session: Session, verb: ListVerb, read: ReadPage, first: A
   for (;;) {
     const entries = page.entries.filter(({ bolt, wallMs }) => known.has(bolt) || wallMs >= oldestMs);
     if (entries.length > 0) {
+      // The header is printed again whenever new entries need wider columns.
       const before = columns;
       columns = widened(before, entries, session.format === "wide");
       showEntries(session, columns, { ...page, entries }, columns !== before);
     }
+    // A failed request, or a bolt that does not answer, is reported once and not every second.
     const trouble = failure || (page.complete ? "" : refusalText(unanswered(missingIn(page)).refusal));
     if (trouble !== printedTrouble) host.err(trouble);
     printedTrouble = trouble;

@@ -154,6 +154,9 @@ function noteJoin(session: Session, { mode, minterName }: InviteJson): void {
   session.note("Next, on the joining server: vigocli spanner bolt join --code-file FILE");
 }
 
+/**
+ * Mints an invite and prints its secret text. `peer invite` uses this too, and prints its own next step (`noteNext`).
+ */
 export async function invite(session: Session, options: InviteOptions, noteNext: typeof noteJoin): Promise<void> {
   const { ttl, dryRun } = options;
   const bound = boundOf(options);
@@ -171,6 +174,7 @@ export async function invite(session: Session, options: InviteOptions, noteNext:
   noteNext(session, minted);
 }
 
+/** The one server that the invite is for, from --for, --name and --patterns; null for an invite that anyone may use. */
 function boundOf(options: InviteOptions): { key: string; name: string; patterns: string[] } | null {
   const { for: key, name, patterns } = options;
   if (key === undefined) {
@@ -312,6 +316,7 @@ function addRemove(group: Command, host: CliHost): void {
 export async function removeBolt(session: Session, bolt: string, options: RemoveOptions): Promise<Removed> {
   const { cut, recoveryKeyFile, dryRun } = options;
   const key = recoveryKeyFile === undefined ? null : loadRecoveryKey(recoveryKeyFile, session.host);
+  // With a recovery key, removeByRecoveryKey asks for the confirmation itself.
   if (key === null) await session.confirm(`Remove ${bolt} for good? Its key can never come back.`, dryRun);
   const input = { bolt, cut: cut.length === 0 ? null : [...cut], dryRun };
   return key === null ? session.ask("remove", input) : removeByRecoveryKey(session, input, key, options);

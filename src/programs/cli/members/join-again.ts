@@ -39,7 +39,8 @@ export async function joinAgain(session: Session, input: Omit<VerbInput<"join">,
   }
   if (mark.was === "alone") throw new Refused(lostDatabase);
   const hasFrom = (input.from ?? []).length > 0;
-  // An invite without addresses has no TLS pin to check, so it works for any member that --from names.
+  // A placeholder for whichever member --from names. An invite without addresses has no TLS pin to check, so its `key`
+  // and `pin` only have to be well-formed.
   const anybody: Member = { key: mark.key, api: [], pin: mark.genesis };
   let first = null;
   for (const member of hasFrom || mark.others.length === 0 ? [anybody] : mark.others) {
@@ -59,7 +60,10 @@ export async function joinAgain(session: Session, input: Omit<VerbInput<"join">,
   throw new Refused({ code: first?.code ?? "NO_ADDRESS", message, next });
 }
 
-/** Makes up an invite for asking this member. It names the GENESIS row in place of a MINT row, and has a random key. */
+/**
+ * A join request needs the text of an invite, so this makes one up for asking this member. It names the GENESIS row in
+ * place of a MINT row, and has a random key; makeRecoveryKey only serves to generate that key pair.
+ */
 function inviteTo({ key: minter, api: addresses, pin }: Member, { genesis }: MemberMark, spannerId: string): string {
   const { id: tokenKey, seed } = makeRecoveryKey();
   const bundle = { genesis, spannerId, mint: genesis, minter, tokenKey, expiresMs: 0, pin, addresses };

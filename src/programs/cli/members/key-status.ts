@@ -1,4 +1,7 @@
-/** The status of a stopped server's key, read from its database as at its next start. */
+/**
+ * Finds out whether the key of a stopped server still counts in its spanner, by reading the roster from its database as
+ * the next start would. `spanner identity --new` needs to know this before it replaces the key.
+ */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { StatusJson } from "../../../adapters/status/status-json.ts";
@@ -35,6 +38,7 @@ export async function readKeyStatus(dataDir: string): Promise<KeyStatus> {
     const { bytes } = openMasterKey(dataDir);
     key = boltIdOf(openIdentity(dataDir, bytes, createEd25519()).key.publicKey);
     const view = await readView(dataDir);
+    // The mark is a file outside the database which records that this key was a member.
     const mark = loadMemberMark(dataDir);
     if (mark?.key === key && view.genesis === null)
       return { key, phase: "unadmitted", why: "It has lost its database.", hasLostDatabase: true };

@@ -64,6 +64,10 @@ interface Founding {
   readonly key: string;
 }
 
+/**
+ * Founds a spanner. The recovery key is made here, and the server gets only its public half. The file for the key is
+ * opened first, so that a bad path is refused before anything is founded.
+ */
 export async function foundSpanner(session: Session, { dryRun, recoveryOut }: InitOptions): Promise<Founding> {
   const file = recoveryOut === undefined || dryRun ? null : openSecretOutput(recoveryOut, session.host);
   const made = dryRun ? null : makeRecoveryKey();
@@ -75,6 +79,7 @@ export async function foundSpanner(session: Session, { dryRun, recoveryOut }: In
       return session.ask("init", { dryRun });
     });
   } catch (caught) {
+    // If only the answer was lost, the spanner may exist with this recovery key, so the key must not be thrown away.
     if (made !== null && caught instanceof ClientRefused && caught.isPerhapsDone) {
       const where = file?.write(made.seed) === true ? `in ${file.path}` : made.seed;
       session.note(
@@ -116,7 +121,9 @@ async function init(session: Session, options: InitOptions): Promise<void> {
   session.note("Next: vigocli spanner bolt invite > invite.txt");
 }
 
-/** Ignores errors: the recovery key is shown only once, so nothing may prevent that. */
+/**
+ * The id of the spanner, or null after an error: the recovery key is yet to be printed, and nothing may prevent that.
+ */
 async function spannerIdOf(session: Session): Promise<string | null> {
   const status = await askStatus(session).catch(refusalIn);
   return "code" in status ? null : status.spannerId;

@@ -1,7 +1,7 @@
 /**
- * `spanner identity --new`: new keys for a machine whose key left, was removed or is orphaned. It works on
- * the files of a stopped server under the server's own lock; the old key and roster are set aside, never deleted, and
- * the server comes up unadmitted.
+ * `spanner identity --new` gives a server new keys. A bolt that left, was removed or is orphaned needs them to join
+ * again, and with --stolen any server gets them. The command works on the files of a stopped server, and holds the lock
+ * of its data directory. The old key and roster are set aside, never deleted, and the server comes up unadmitted.
  */
 import { existsSync, statSync } from "node:fs";
 import { resolve } from "node:path";
@@ -42,7 +42,8 @@ export interface NewIdentityJson {
 
 /** The command with all options that were typed, for advice: without one of them it would do something else. */
 function typedLine({ options, host }: Session, { lost, stolen, keep = [], dryRun }: NewIdentityOptions): string {
-  // Another user may have neither this environment nor this working folder.
+  // The advice may be to run it as another user, who has neither this environment nor this working folder. So the paths
+  // are spelled out.
   const places = { "--config": options.config ?? host.environment["VIGO_CONFIG_FILE"], "--data-dir": options.dataDir };
   const flags = { "--lost": lost, "--stolen": stolen, "--dry-run": dryRun, "--yes": options.yes };
   return [
@@ -88,6 +89,7 @@ const unfinished: KeyStatus = {
   why: "An earlier run of this command did not finish.",
 };
 
+/** Sets the old key and the secrets in `plan` aside, makes new ones, and prints the outcome. A dry run only prints. */
 async function replace(
   session: Session,
   config: ServerConfig,
@@ -159,6 +161,10 @@ function requireOwnDataDir({ mode, dataDir }: ServerConfig, isStolen: boolean, a
   throw new Refused({ code: "STORAGE_DENIED", message, value: dataDir, next: self === 0 ? line : `as root: ${line}` });
 }
 
+/**
+ * Throws `Refused` while the old key may still count in its spanner. With --lost (`isLost`) the operator vouches that
+ * it does not, where the files cannot tell. `withLost` is the command line with that option, for the advice.
+ */
 function requireRetiredKey({ phase, why, key, hasLostDatabase }: KeyStatus, isLost: boolean, withLost: string): void {
   if (phase === "left" || phase === "removed" || phase === "orphaned" || phase === "set aside") return;
   const isMember = phase === "member";

@@ -75,6 +75,10 @@ async function showKey(session: Session, { recoveryKeyFile }: Pick<ReplaceOption
   throw new Refused({ code: "KEY_REJECTED", message, value: held.id, next: "look for the newest key file" });
 }
 
+/**
+ * Makes a new recovery key here, and has the oldest bolt (`by`) write a row with its public half. The former key signs
+ * its `consent` to that row; with --lost there is no such signature.
+ */
 async function replaceKey(session: Session, options: ReplaceOptions): Promise<void> {
   const { recoveryKeyFile, recoveryOut, lost, dryRun } = options;
   if (lost === (recoveryKeyFile !== undefined))

@@ -55,6 +55,8 @@ export async function removeByRecoveryKey(
   key: RecoveryKey,
   { signHere, sendKey = false }: { readonly signHere: boolean; readonly sendKey?: boolean },
 ): Promise<Removed> {
+  // `drafted` is null for an old server, unless --sign-here forbids sending the key. A current server answers a dry run
+  // with its outcome, and a real removal with the `payload` to sign.
   const drafted = await session
     .ask("remove-draft", { ...removal, recoveryKey: key.id })
     .catch((caught: unknown) => (!signHere && isOldServer(caught) ? null : explainOldServer(caught)));

@@ -48,6 +48,10 @@ export async function askStatus(session: Session): Promise<StatusJson> {
   return (await session.ask("status", {})).status;
 }
 
+/**
+ * Prints a matrix: a row for each bolt that was asked, and a column for each bolt that any of them sees. A cell says
+ * how long ago the one heard the other. `sight` is a bolt's answer, and null if it gave none.
+ */
 async function showViews(session: Session): Promise<void> {
   const { views: answered, names, complete } = await session.ask("views", {});
   type View = (typeof answered)[number];

@@ -122,6 +122,9 @@ function addDrain(group: Command, host: CliHost): void {
   });
 }
 
+/**
+ * Adds a command that sends one verb for a bolt. `would` and `done` give its sentences for a dry run and a real one.
+ */
 function addOrder(
   group: Command,
   host: CliHost,
@@ -212,6 +215,9 @@ async function follow(session: Session, drained: { readonly bolt: string; readon
   throw unfinished(ended, name, last);
 }
 
+/**
+ * The refusal for a wait that ended before the bolt was drained. "over" means that somebody paused or ended the drain.
+ */
 function unfinished(ended: "over" | "timed out" | "interrupted", name: string, report: Report | undefined): Refused {
   const named = (report?.stragglers ?? []).slice(0, 5).map(({ hostname, why }) => `${hostname} (${why})`);
   const count = report === undefined ? "some envoys" : countText(report.left + report.underway, "envoy");
@@ -258,6 +264,10 @@ function listingOf(report: Report, status: StatusJson, more: object = {}): Listi
 const stragglersShown = 20;
 const absentShown = 5;
 
+/**
+ * The progress of a drain. `left` counts the envoys whose hand-over has not begun. Stragglers are envoys that hold the
+ * drain up: either their hand-over failed, or they were handed over and have not checked in at their new bolt.
+ */
 function headingOf({ bolt, state, left, underway, stragglers }: Report, name: string): readonly HeadingLine[] {
   const lines: HeadingLine[] = [
     ["bolt", `${name} (${shortId(bolt)})`],

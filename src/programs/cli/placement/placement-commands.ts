@@ -1,4 +1,7 @@
-/** Commands that place single hostnames: `spanner bolt reassign`, `spanner pin` and `unpin`. */
+/**
+ * Commands that decide or explain which bolt serves a single hostname: `spanner bolt reassign`, `spanner pin`, `unpin`
+ * and `spanner route`.
+ */
 import type { Command } from "commander";
 import { shortId } from "../../../adapters/wording/amount-text.ts";
 import type { Column, HeadingLine } from "../../../adapters/terminal/listing.ts";

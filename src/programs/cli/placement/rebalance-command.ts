@@ -78,6 +78,10 @@ function orderedText(answer: Rebalance): string {
   return left + underway === 0 ? "No misplaced envoy was found." : "It is under way: vigocli spanner rebalance-status";
 }
 
+/**
+ * Waits until no bolt is moving envoys any more. Throws `Refused` if the wait ends earlier, or a bolt did not take
+ * part.
+ */
 async function follow(session: Session): Promise<void> {
   let last: Rebalance | undefined;
   const ended = await watch(

@@ -80,7 +80,9 @@ function stacksAt(path: string, { workingFolder }: CliHost): string | null {
   return [cratesFolder, linesFolder].includes(basename(resolve(workingFolder, folder))) ? join(folder, "..") : folder;
 }
 
-/** A file or folder with all its problems. */
+/**
+ * The result for one file or folder. `shown` is its path for people, and `says` the sentence to print if it is valid.
+ */
 interface Validation {
   readonly shown: string;
   readonly says: string;

@@ -26,12 +26,14 @@ export function serverReader(session: Session): FileReader {
 export async function diffText(changes: readonly ChangedText[], readFile: FileReader): Promise<string> {
   const { structuredPatch } = await import("diff");
   let text = "";
+  // `what` says how a part of the policy changed, and `of` which kind of part it is. For a file, `before` and `after`
+  // hold only its digest and size, so the content is fetched.
   for (const change of changes) {
     const { what, of, name } = change;
     // An older server leaves private keys in its texts.
     const shown = async (side: string): Promise<string> =>
       of === "file" && side !== "" ? fileText(change, side, readFile) : hidePrivateKeys(side);
-    // A removed text is only named, because its lines may be moving into a secret.
+    // A removed text is only named and not shown: it may be a password that this change moves into a secret.
     const [before, after] = what === "removed" ? ["", ""] : [await shown(change.before), await shown(change.after)];
     const patch = structuredPatch("", "", before, after, "", "", { context: 2, maxEditLength: editsMax });
     const whole = (sign: string, side: string): string[] => (side.match(/[^\n]+/gu) ?? []).map((line) => sign + line);

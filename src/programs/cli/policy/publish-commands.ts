@@ -100,12 +100,14 @@ function asPublish(command: Command): Command {
 /** The time that a server may need to check a large stacks/. */
 const checkingMs = 180_000;
 
+/** Checks the options, allows a longer timeout, and resolves the name given to --on. */
 async function prepare(session: Session, options: PublishOptions): Promise<PublishOptions> {
   const { tree, dryRun } = options;
   if (tree !== undefined && !/^[0-9a-f]{8,64}$/u.test(tree))
     throw badUsage("--tree takes 8 to 64 hex digits.", tree, "the same command with --dry-run shows them");
   prepareOn(session, options);
   if (!session.hasTimeout) session.timeoutMs += checkingMs;
+  // This asks nothing. Without a terminal it refuses at once, unless --yes or --dry-run is given.
   if (!session.host.canConfirm) await session.confirm("", dryRun, reaches);
   return options.on === undefined ? options : { ...options, on: await nameForOrder(session, options.on) };
 }

@@ -1,4 +1,14 @@
-/** What every kind of publish shares: its options, its confirmation, and its output. */
+/**
+ * What the commands that publish a policy share (`config publish`, `propose`, `rollback`, and the changes of authors):
+ * their options, the question before the change, and their output.
+ *
+ * Such a command usually first sends the publish as a dry run. The server answers a dry run and a real publish in the
+ * same form, `Published`; the answer to the dry run is called `planned` here. Most helpers below turn one field of that
+ * answer into [label, text] lines.
+ *
+ * stacks/ is the folder that a policy is written in. The "live" version is the one that machines get, and a "tree" is
+ * the digest of a policy.
+ */
 import type { Command } from "commander";
 import type { FileReader } from "../../../adapters/config/stacks-pull.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
@@ -16,6 +26,7 @@ export type Published = Answer<"config-publish">;
 /** What a publish prints with `-o json`. */
 export type PublishedJson = Published & DryRunFields & { readonly signatures?: Signatures };
 
+/** The options as typed; asSigning below and asPublish in publish-commands.ts describe them. */
 export interface PublishOptions extends MutationOptions {
   readonly message: string;
   readonly key: readonly string[];
@@ -60,7 +71,10 @@ export async function askWithNewer<Newer extends object>(
   }
 }
 
-/** Shows what a dry run has found, and asks for confirmation. `action` begins the question, such as "Publish". */
+/**
+ * Shows what the dry run `planned` has found, and asks whether to publish. Returns if the publish may go on, and throws
+ * `Refused` otherwise. `action` begins the question, such as "Publish"; `facts` are further lines to show before it.
+ */
 export async function confirmPublish(
   session: Session,
   planned: Published,
@@ -69,10 +83,14 @@ export async function confirmPublish(
   facts: readonly HeadingLine[] = [],
 ): Promise<void> {
   const { texts = [], elsewhere = null } = planned.preview ?? {};
+  // `elsewhere` is a published version that stacks/ may lack, and that this publish would therefore undo.
   if (elsewhere !== null) throw new Refused(stacksBehind(elsewhere));
   if (session.options.yes === true) return;
+  // Without a terminal nobody can be asked. This call then always throws, before the diff is printed.
   if (!session.host.canConfirm) await session.confirm("", false, reaches);
   session.host.err(await diffText(texts, readFile));
+  // The server lists only the first changes, and `more` counts the others. Where the diff has shown changes (`texts`),
+  // they are not listed again by name: only the number of the remaining ones is printed.
   const count = planned.changes.length + planned.more;
   const rest = texts.length === 0 ? planned : { ...planned, changes: [], more: count - texts.length };
   for (const [what, name] of changesOf(rest)) session.note(`  ${what} ${name}`);
@@ -95,6 +113,8 @@ export async function showDryRun(
 ): Promise<void> {
   const { texts = [], elsewhere = null } = planned.preview ?? {};
   if (!session.options.quiet && session.isTable) session.host.err(await diffText(texts, readFile));
+  // Where a real publish would be refused because it undoes another version, a dry run only warns. If that version is a
+  // rollback, the changes that it withdrew, and that this publish would bring back, are listed too.
   const warning = elsewhere === null ? [] : [["needs a pull or --force", stacksBehind(elsewhere).message] as const];
   const returning = (elsewhere?.withdrew?.changes ?? []).map((name) => ["withdrawn", name] as const);
   showPublished(session, { ...planned, dryRun: true }, [...facts, ...warning, ...returning]);
@@ -103,6 +123,8 @@ export async function showDryRun(
 /** The lines that name the bolts and machines too old to read the new policy. They keep the previous one. */
 function behindOf({ behind }: Published): readonly HeadingLine[] {
   if (behind === undefined) return [];
+  // `bolts` and `machines` are known to be too old. `unheard` machines have not checked in since their bolt started, so
+  // their version is not known. `more` says that there may be others, and `unknown` are bolts that gave no answer.
   const { bolts, machines, unheard = [], more, unknown } = behind;
   const others = more ? ["perhaps others"] : [];
   const lines: readonly HeadingLine[] = [
@@ -121,6 +143,7 @@ function warningsOf({ warnings = [] }: Published): readonly HeadingLine[] {
   return warnings.map((text) => ["warning", text]);
 }
 
+/** After a rollback: whether machines are pushed, and a reminder that stacks/ was not rolled back with the policy. */
 function rollbackOf({ rollback }: Published): readonly HeadingLine[] {
   if (rollback === undefined) return [];
   const push = rollback.push ? "the machines that it changes" : "none; vigocli force-push is sooner than a check-in";
@@ -130,12 +153,16 @@ function rollbackOf({ rollback }: Published): readonly HeadingLine[] {
   ];
 }
 
+/** The line that names the old versions whose files are deleted to make room for those of the new version. */
 function displacedOf({ displaced }: Published): readonly HeadingLine[] {
   if (displaced === undefined) return [];
   return [["no rollback any more", `to version ${displaced.join(", ")}, whose files give way to the new ones`]];
 }
 
-/** The lines about resources that leave the policy, and what happens to them on the machines. */
+/**
+ * The lines about resources that the new version drops from the policy. Most of them remain on the machines, unmanaged
+ * (`stays`); cron jobs are removed after an hour (`jobs`). `removeWith` says how to remove one through the policy.
+ */
 function leavingOf({ leaving }: Pick<Published, "leaving">): readonly HeadingLine[] {
   if (leaving === undefined) return [];
   const { stays, jobs, uncounted } = leaving;
@@ -160,6 +187,7 @@ const capital = (text: string): string => text.charAt(0).toUpperCase() + text.sl
 /** Why a publish needs confirmation. */
 export const reaches = "This reaches every machine of the fleet";
 
+/** The sentence after a publish. `missing` is the number of authors who still have to sign. */
 function doneText({ version, isNew }: Published, missing: number): string {
   if (!isNew) return `Version ${version} says the same and is live already; nothing was changed.`;
   if (missing > 0)
@@ -174,6 +202,7 @@ function signedOf({ by, pin }: Signatures): readonly HeadingLine[] {
   ];
 }
 
+/** Prints the outcome of a publish or of its dry run. `facts` are further lines for the table. */
 export function showPublished(
   session: Session,
   published: Published,
@@ -220,6 +249,10 @@ export function showPublished(
   if (published.on !== undefined) showMachine(session, published.on);
 }
 
+/**
+ * A line for each change against the live version. `more` counts the changes that the server did not list. `unseen` is
+ * the number of the live version if its contents have not reached this bolt, so that it could not be compared.
+ */
 export function changesOf({
   unseen,
   changes,
@@ -227,6 +260,6 @@ export function changesOf({
 }: Pick<Published, "unseen" | "changes" | "more">): readonly HeadingLine[] {
   const shown = changes.map(({ what, of, name }) => [`${what} ${of}`, name] as const);
   const others = more === 0 ? [] : [["more", `${countText(more, "change")} not shown`] as const];
-  const why = `version ${unseen} is live and not here yet, so what of it would go is not shown; ask again in a moment`;
+  const why = `the live version ${unseen} has not reached this bolt, so changes against it are not shown; ask again`;
   return [...(unseen === null ? [] : [["unseen", why] as const]), ...shown, ...others];
 }

@@ -52,6 +52,7 @@ function addTo(command: Command, words: string, host: CliHost): void {
       throw new Refused({ code: "BAD_USAGE", message: "No envoy is named and no pattern is given.", next });
     }
     const envoys: string[] = [];
+    // Short names are expanded, except when there are more than the server takes: it refuses the request then anyway.
     for (const name of names) envoys.push(names.length > pushLimits.names ? name : await nameForOrder(session, name));
     const input = { names: envoys, pattern: pattern ?? null, dryRun };
     show(session, await session.ask("envoys-push", input));

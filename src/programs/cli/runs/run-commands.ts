@@ -84,7 +84,7 @@ async function showRuns(session: Session, options: ListOptions): Promise<void> {
   if (!complete) throw unanswered(missingIn(answer));
 }
 
-/** No runs of a misspelled name would read as good news. */
+/** Asks for the runs of one envoy. An unknown name is refused, because an empty list would read as good news. */
 function askRunsOf(session: Session, name: string, input: VerbInput<"runs">): Promise<Answer<"runs">> {
   return askByName(session, name, async (envoy) => {
     const answer = await session.ask("runs", { ...input, envoy });

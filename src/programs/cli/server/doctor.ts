@@ -72,6 +72,11 @@ export function addDoctor(root: Command, host: CliHost): void {
   });
 }
 
+/**
+ * Puts three sources together: checks of the local server's files (none for a remote server), the findings that the
+ * server reports itself, and the clock and port of each peer. If the server does not answer, its port and its database
+ * are examined instead.
+ */
 async function allFindings(session: Session): Promise<Finding[]> {
   const { options, host } = session;
   const { findings: local, config } =
@@ -97,6 +102,7 @@ async function allFindings(session: Session): Promise<Finding[]> {
     peers.filter(({ name }) => reportedFor(`peer ${name}`) === undefined).map((peer) => peerFinding(peer, host)),
   );
   const rest = reported.filter(({ check }) => local.every((one) => one.check !== check));
+  // The findings about peers are inserted behind the one about the roster.
   const at = rest.findIndex(({ check }) => check === "roster") + 1;
   const all = [...merged, ok("server", `${status.name} answers`), ...rest.toSpliced(at, 0, ...clocks, ...ports)];
   // Checks keep the positions in JSON that they were released with, so newer ones go last, in this order (RL-2).
@@ -111,12 +117,16 @@ async function checkOldServer(session: Session, status: StatusJson, config: Serv
   return runChecks(status, { time, versions, dataDir: config?.dataDir });
 }
 
+/** For a stopped server: whether its patterns overlap with the claims of other bolts, as it last saw them. */
 function patternFindings({ dataDir, patterns }: ServerConfig): Finding[] {
   const { claims } = loadLastSeen(dataDir);
   return claims === null ? [] : overlapsOf(patterns, claims).map((refusal) => failedBy("patterns", refusal));
 }
 
-/** The local socket works without these files, so nothing else shows that the next start would refuse them. */
+/**
+ * Checks the files of the admin token and the access tokens. vigocli reaches a running server at its local socket
+ * without them, so nothing else would show that the next start will refuse them.
+ */
 function tokenFileFindings(dataDir: string): Finding[] {
   try {
     loadAdminToken(dataDir);
@@ -127,6 +137,7 @@ function tokenFileFindings(dataDir: string): Finding[] {
   }
 }
 
+/** A warning for each likely mistake in a server.yaml that the server would still start with. */
 function configSlips({ options, host }: Session): Finding[] {
   const read = loadServerConfig(configSources(options, host));
   const next = "correct server.yaml; vigocli config validate";
@@ -138,10 +149,12 @@ function configSlips({ options, host }: Session): Finding[] {
   }));
 }
 
+/** Checks the files of the server on this machine. `config` is null when its server.yaml cannot be used. */
 function localFindings(session: Session): { readonly findings: Finding[]; readonly config: ServerConfig | null } {
   const { options, host } = session;
   const findings: Finding[] = [];
   let config: ServerConfig | null = null;
+  // Runs one check: `work` returns what to say if all is well, and throws `Refused` otherwise.
   const look = (check: string, work: () => string): void => {
     try {
       findings.push(ok(check, work()));
@@ -154,9 +167,11 @@ function localFindings(session: Session): { readonly findings: Finding[]; readon
     config = localConfig(options, host);
     return config.file ?? "no server.yaml: every default holds";
   });
+  // The compiler does not see the assignment in the callback.
   const found = config as ServerConfig | null;
   if (found === null) return { findings, config: null };
   const slips = found.file === null ? [] : configSlips(session);
+  // The warnings replace the finding that the config is fine.
   if (slips.length > 0) findings.splice(0, 1, ...slips);
   look("file modes", () => {
     // Run by root, the check expects the user of the server, who owns the folder.

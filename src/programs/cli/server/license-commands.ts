@@ -107,6 +107,7 @@ async function fingerprintOf(session: Session): Promise<string> {
   return fingerprint;
 }
 
+/** The certificate of the server's CA, which is part of the fingerprint. Before the first start it is made here. */
 async function openCa(config: ServerConfig, host: CliHost, session: Session): Promise<string> {
   const existing = loadText(config.tls.caFile, pemLimitBytes);
   if (existing !== undefined) return existing;
@@ -256,7 +257,7 @@ function installFile(session: Session, { dryRun }: MutationOptions, [file = ""]:
   if (!dryRun) session.note("A running vigosrv takes it up with: vigocli license update");
 }
 
-/** Refuses a license that could not start this server: it might hide a valid older one. */
+/** Refuses a license with which this server could not start: once installed, it might hide a valid older one. */
 function requireUsable(license: License, config: ServerConfig, host: CliHost): void {
   const signatures = createEd25519();
   const text = loadText(resolve(config.dataDir, "license", "authority.pub"), 1_024);
@@ -342,7 +343,9 @@ async function updateLocal(session: Session, { dryRun, trustClock }: UpdateOptio
   }
   const clock = wallText(session.host.nowMs());
   if (trustClock) {
-    const question = `Is it ${clock} now, as the clock shows? What had ended by the later time counts again.`;
+    // A server judges licenses by the latest time it has seen, so a clock that was once ahead ends them early.
+    // --trust-clock makes the server forget that later time.
+    const question = `Is it ${clock} now, as the clock shows? Licenses and tokens that ended early become valid again.`;
     await session.confirm(question, dryRun, "This turns the time of the server back");
     if (!dryRun) requestClockTrust(dataDir);
   }

@@ -1,6 +1,10 @@
 /**
- * The server on this machine, found as vigosrv finds it: --config, VIGO_CONFIG_FILE, ./server.yaml, or --data-dir with
- * the default ports. It is asked at its socket, or else with the admin token and the pin from its files.
+ * Finds the server on this machine, for commands that name no other. Its config is found as vigosrv finds it: --config,
+ * VIGO_CONFIG_FILE, ./server.yaml, or --data-dir with the default ports. It is asked at its Unix socket, or else over
+ * TLS with the admin token and the pin from its files.
+ *
+ * vigocli often runs as root. A server.yaml that another user has left in the working folder could direct the admin
+ * token to that user's server, so this file checks who could have written the files that it follows.
  */
 import { existsSync, statSync } from "node:fs";
 import { join, posix } from "node:path";
@@ -89,8 +93,8 @@ export function localConfig(options: LocalServerOptions, host: CliHost): ServerC
 interface LocalServer {
   readonly config: ServerConfig;
   /**
-   * Throws `Refused` (CONFIG_UNSAFE) when users other than the token's owner could have written a file found by
-   * default.
+   * Throws `Refused` (CONFIG_UNSAFE) if server.yaml was found without being named, and somebody other than root, the
+   * caller and the owner of the admin token could have written it.
    */
   readonly requireOwn: (tokenOwner: number | null) => void;
   /** Whether users other than root, the caller and the token's owner may have chosen the paths of its files. */
@@ -104,7 +108,8 @@ function findLocal(options: LocalServerOptions, host: CliHost): LocalServer {
   const { by, path } = findServerConfig(sources);
   const isRead = dataDir === undefined || by !== "default";
   const machine = { hostname: host.hostname, folder: host.workingFolder };
-  // Checked before reading: a user who could replace the file in between is among the writers.
+  // The users who may write the file are determined before it is read, so whoever could replace it in between is among
+  // them.
   const writers = isRead ? writersOf(path) : null;
   const answer = isRead ? loadServerConfig(sources) : readServerConfig("", null, machine);
   if (!answer.ok) throw new Refused({ ...refusalOfProblems(answer.problems), next: "vigocli config validate" });
@@ -125,6 +130,7 @@ function ownerOf(path: string): number | null {
   }
 }
 
+/** The config with another data directory. The paths of TLS files inside the old directory move along. */
 function moved(config: ServerConfig, dataDir: string): ServerConfig {
   const inside = `${config.dataDir}/`;
   const move = (path: string): string => (path.startsWith(inside) ? join(dataDir, path.slice(inside.length)) : path);
@@ -158,8 +164,10 @@ export function localKeys(options: LocalServerOptions, host: CliHost, port: numb
 }
 
 /**
- * The owner of the certificate's key receives the token, so the certificate must not belong to another user than the
- * token. The owner is that of the file as it was opened.
+ * Reads the pin and the admin token of the local server. The token will be sent to whoever has the key of the pinned
+ * certificate. So where others may have chosen the paths, the certificate has to belong to root, the caller or the
+ * token's owner. The callbacks get the owner of each file as it was opened, so a file cannot be swapped after the
+ * check.
  */
 function keysOf({ config, requireOwn, mayBeRedirected }: LocalServer): Omit<TlsTarget, "server"> {
   let certOwner = 0;

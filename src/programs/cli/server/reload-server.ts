@@ -15,6 +15,7 @@ const seeLog = "It has not said what came of it; its log does.";
  */
 export async function reloadServer(session: Session, pid: number): Promise<string> {
   const { host } = session;
+  // The status counts the server's reloads, so a changed count shows that the signal has been handled.
   const before = await reloadsOf(session);
   process.kill(pid, "SIGHUP");
   if (before === undefined) return seeLog;

@@ -25,6 +25,7 @@ export async function withDatabaseFindings(stopped: readonly Finding[], config: 
   return [found, ...stopped.map((one) => (isCause(one) ? { ...one, next: `see the check ${found.check}` } : one))];
 }
 
+/** Opens a copy of the database as a start would. Returns null if nothing is wrong, or if there is nothing to check. */
 async function databaseFinding(config: ServerConfig): Promise<Finding | null> {
   const { dataDir } = config;
   const check = "database";
@@ -33,6 +34,8 @@ async function databaseFinding(config: ServerConfig): Promise<Finding | null> {
     requireDisk(dataDir);
     // A running server writes the database, so a copy of it would prove nothing.
     if (lockHolder(dataDir) !== null) return null;
+    // The mark is a file beside the database which records that this server has had a roster. If there is one while the
+    // database has no roster rows, and no restored database is waiting, then the database was lost.
     const mark = loadMemberMark(dataDir);
     if (mark === null && !existsSync(folder)) return null;
     const scratch = join(tmpdir(), `vigo-doctor-${randomUUID()}`);

@@ -37,6 +37,7 @@ export function addCopyCommands(peer: Command, host: CliHost): void {
 async function checkCopy(session: Session): Promise<void> {
   const tables = new Map<string, Table>();
   let position = 0;
+  // Each request compares one part of the database and says where to go on. A table may span several parts.
   for (let from: Partial<ScanCursor> | null = {}; from !== null;) {
     const asked: Partial<ScanCursor> = from;
     const answer = await session.ask("peer-check", asked);

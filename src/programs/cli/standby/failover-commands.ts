@@ -1,4 +1,7 @@
-/** Moving a fleet within a pair: `server promote`, `peer switchover` and `peer return` (SB-30). */
+/**
+ * The commands that move the machines between a primary and its standby (SB-30). `server promote` takes over from a
+ * primary that has failed, `peer switchover` empties one that still runs, and `peer return` undoes either.
+ */
 import type { Command } from "commander";
 import type { RefusalCode } from "../../../core/kernel/refusal.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
@@ -64,6 +67,7 @@ export function addFailoverCommands(root: Command, peer: Command, host: CliHost)
 
 async function promote(session: Session, options: PromoteOptions, [bolt]: readonly string[]): Promise<void> {
   const { withoutCopy, dryRun } = options;
+  // A dry run comes first: it finds the primary, and whether a takeover is allowed.
   const check = { bolt: bolt ?? null, withoutCopy, dryRun: true };
   const checked = await askPatiently(session, () => session.ask("promote", check));
   const status = await askPair(session);
@@ -71,11 +75,13 @@ async function promote(session: Session, options: PromoteOptions, [bolt]: readon
   const name = nameOf(status, target);
   const primary = status.pair.primaries.find((one) => one.bolt === target) ?? null;
   const facts = primary === null ? [] : primaryLines(status, primary);
+  // The dry run answers with a row only if the takeover has happened already. Then there is nothing to confirm.
   const isAsked = !dryRun && session.options.yes !== true && checked.row === null;
   if (isAsked && session.host.canConfirm) {
     for (const [label, text] of facts) session.note(`${label}: ${text}`);
     session.note(`Should ${name} be alive, the machines that reach it stay with it.`);
   }
+  // The second argument, meant for dry runs, skips the question.
   await session.confirm(`Take over from ${name}?`, !isAsked, `This moves all machines of ${name}`);
   const { row } = dryRun ? checked : await session.ask("promote", { bolt: target, withoutCopy });
   showOutcome(session, {
@@ -136,6 +142,10 @@ async function switchOver(session: Session, { rate, dryRun }: MoveOptions, [text
   });
 }
 
+/**
+ * `peer return`: lets the primary take machines again, and moves them back to it with a rebalance. After a promotion
+ * the primary is marked as fenced, and after a switchover as draining.
+ */
 async function bringBack(session: Session, { rate, dryRun }: MoveOptions, [text]: readonly string[]): Promise<void> {
   const { id: bolt, name, linkUp } = primaryIn(await askPair(session), text, "return");
   if (linkUp === false) {
@@ -149,6 +159,7 @@ async function bringBack(session: Session, { rate, dryRun }: MoveOptions, [text]
   if (marks.includes("draining")) await session.ask("activate", { bolt, dryRun });
   if (!dryRun) {
     await awaitAgreement(session);
+    // The progress of all bolts. Throws if the primary or its standby did not answer.
     const reportsOf = ({ bolts }: Answer<"rebalance">): readonly MovesJson[] => {
       const needed = bolts.filter((one) => one.bolt === bolt || one.bolt === status.standbys?.[bolt]);
       const missing = needed.flatMap((one) => (one.report === null ? [one.name] : []));

@@ -62,6 +62,7 @@ function addStatus(peer: Command, host: CliHost): void {
     const status = await askPair(session);
     const { name, pair, lostDatabase } = status;
     if (lostDatabase !== undefined) throw new Refused(lostDatabase);
+    // The checks are run here only to learn which findings concern the pair. The server's own result is preferred.
     const own = pairFindings(status, {}).map((one) => status.findings?.find(({ check }) => check === one.check) ?? one);
     const problems = problemsOf(own);
     const lines = problems.flatMap(({ result, title = "", says, next }) => [
@@ -85,6 +86,7 @@ function addInvite(peer: Command, host: CliHost): void {
   attachMutation<PeerInviteOptions>(command, host, inPairWords(invitePeer));
 }
 
+/** A pair has a roster as a spanner does, so the first invite of a standalone server founds one before it is minted. */
 async function invitePeer(session: Session, options: PeerInviteOptions): Promise<void> {
   const { mode, genesis, name, pair, lostDatabase } = await askPair(session);
   if (lostDatabase !== undefined) throw new Refused(lostDatabase);
@@ -112,6 +114,7 @@ const tokensEnd = "enrollment tokens from before let no more machines in";
 /** Founds the pair. That cannot be undone, so it first checks that the invite and its file can be made. */
 async function beginPair(session: Session, options: PeerInviteOptions): Promise<void> {
   const { ttl, out, dryRun } = options;
+  // This checks --ttl. That there is no spanner yet is the expected refusal.
   await session.ask("invite", { ttl, dryRun: true }).catch((caught: unknown) => {
     if (refusalIn(caught).code !== "NOT_IN_SPANNER_MODE") throw caught;
   });
