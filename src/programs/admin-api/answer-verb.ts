@@ -57,7 +57,7 @@ async function answerWithOrigins(
 ): Promise<AnswerJson> {
   const answer = await answerAlone(name, input, answerer, caller);
   if (answer.answer !== "auth-token-revoked") return answerer.makers.addTo(answer);
-  // Callers may revoke their own token, and what was made with it still has to follow.
+  // A caller may have just revoked their own token. The revocations of what it made must still be carried out.
   const lasting = { ...caller, isValid: () => true };
   return withWhatItMade(answer, {
     ask: answerer.ask,
@@ -68,6 +68,7 @@ async function answerWithOrigins(
   });
 }
 
+/** Checks the caller's role and carries the verb out. A request above that role is journaled even if it only reads. */
 async function answerAlone(name: VerbName, input: object, answerer: Answerer, caller: Caller): Promise<AnswerJson> {
   const { actor } = caller;
   const forbidden = roleRefusal(actor.role, verbs[name].role);
@@ -79,28 +80,36 @@ async function answerAlone(name: VerbName, input: object, answerer: Answerer, ca
   return order !== undefined && verbs[name].journal === "first" ? recordFirst(asked, input) : carryOut(asked, input);
 }
 
-/** Records a dry run, and then carries the order out. If that is refused after all, a second entry says so. */
+/**
+ * For an order whose effect is outside the database, such as a new access token, and so cannot be committed together
+ * with its journal entry. The entry is written first, from a dry run, so that no effect is ever without one. Then the
+ * order is carried out. If it is refused after all, a second entry says so.
+ */
 async function recordFirst(asked: Asked, given: object): Promise<AnswerJson> {
   const unrecorded = { ...asked, order: undefined };
   // Both runs get the same secret, so that the entry names the id of the access token that will be issued.
   const input = { ...given, secret: drawSecret() };
   const planned = await recorded(asked, await carryOut(unrecorded, { ...input, dryRun: true }));
   if (planned.answer === "refused") return planned;
-  // Its token may have been revoked while the entry was written.
+  // The caller's token may have been revoked while the entry was written.
   const answer = asked.caller.isValid() ? await carryOut(unrecorded, input) : refusedJson(unauthorized);
   return answer.answer === "refused" ? recorded(asked, answer) : answer;
 }
 
+/** Writes the journal entry for this answer, if the request gets one, and passes the answer on. */
 async function recorded({ answerer, order }: Asked, answer: AnswerJson): Promise<AnswerJson> {
   if (order !== undefined) await recordOrder(answerer.ask, order, outcomeOf(answer));
   return answer;
 }
 
+/** Has the server or the bolt answer the verb. The bolt journals what reaches it; all else is journaled from here. */
 async function carryOut(asked: Asked, input: object): Promise<AnswerJson> {
   const { name, answerer, caller, order } = asked;
   const { actor } = caller;
   const verb: Verb = verbs[name];
   if ("answer" in verb) return recorded(asked, await answerItself(verb, input, asked));
+  // The verb `events` reads the same journal as the audit log. A role that may not read the audit log gets only events
+  // from it, and this refusal if it asks for orders.
   const ordersHidden = name === "events" ? roleRefusal(actor.role, verbs["audit-log"].role) : null;
   if (ordersHidden !== null && "kind" in input && input.kind === "order") return refusedJson(ordersHidden);
   const built = await buildRequest(verb, ordersHidden === null ? input : { ...input, kind: "event" }, answerer);
@@ -115,7 +124,7 @@ async function carryOut(asked: Asked, input: object): Promise<AnswerJson> {
 
 async function answerItself(verb: ServerVerb, input: object, { answerer, caller }: Asked): Promise<AnswerJson> {
   try {
-    // `serverVerb` has checked the answer against the verb's output, which the type of any verb has forgotten.
+    // The cast is safe: where the verb is declared, `serverVerb` makes the compiler check the type of its answer.
     return (await verb.answer(input, answerer, caller)) as AnswerJson;
   } catch (caught) {
     if (caught instanceof Refused) return refusedJson(caught.refusal);
@@ -147,7 +156,10 @@ function outcomeOf(answer: AnswerJson): Pick<Refusal, "code" | "message"> | stri
   return answer.answer === "auth-token" || answer.answer === "auth-token-revoked" ? `token:${answer.info.id}` : "";
 }
 
-/** Some answers to viewers quote machines and policies. Those quotes are only for roles that may read runs (AC-2). */
+/**
+ * Some answers that a viewer may get quote the output of machines or parts of a policy. This hides those quotes from
+ * roles that may not read runs in full (AC-2).
+ */
 function visibleTo(role: Role, answer: AnswerJson): AnswerJson {
   const needed = verbs["run-show"].role;
   if (allows(role, needed)) return answer;

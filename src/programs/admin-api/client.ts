@@ -106,6 +106,10 @@ export class AdminClient {
     }
   }
 
+  /**
+   * Sends one request on a connection of its own; `take` reads the response. `isOrder`: the request changes something,
+   * so if the connection fails after sending, the caller is told that the change may have been made.
+   */
   async #send<T>(
     method: string,
     path: string,
@@ -124,8 +128,8 @@ export class AdminClient {
         ...(body === null ? {} : { "content-type": "application/json", "content-length": Buffer.byteLength(body) }),
       };
       const lost = (error: Error): void => {
-        const isTold = !isOrder || error instanceof ClientRefused;
-        reject(isTold ? unreachable(server, error, deadline.aborted) : answerLost(server, deadline.aborted));
+        const isOutcomeKnown = !isOrder || error instanceof ClientRefused;
+        reject(isOutcomeKnown ? unreachable(server, error, deadline.aborted) : answerLost(server, deadline.aborted));
       };
       const sent = request(url, { method, headers, createConnection: () => socket, signal: deadline }, (response) => {
         take(response).then(resolve, lost);
@@ -135,6 +139,7 @@ export class AdminClient {
     });
   }
 
+  /** Connects by TLS or at the local socket, and gives the headers that identify the caller there. */
   async #open(target: Target, deadline: AbortSignal): Promise<Connection> {
     if ("token" in target) {
       const { server, token } = target;

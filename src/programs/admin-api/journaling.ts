@@ -10,13 +10,14 @@ import type { AskBolt } from "./server-parts.ts";
 import type { EntriesJson } from "./verbs/journal.ts";
 import { verbs, type VerbName } from "./verbs.ts";
 
-/** Inputs that their schemas have turned into microseconds. */
+/** Input fields that are durations. Their schemas have made microseconds of them; the journal shows seconds. */
 const spans: ReadonlySet<string> = new Set(["ttl", "grace"]);
-/** Tokens and invites, wherever they were pasted. */
+/** Whatever looks like a token or an invite, or a long part of one. It is hidden wherever it appears in an entry. */
 const secretText = /vigo[a-z_]{0,16}\d*[-_](?=[\w-]*(?:[A-Z]|[\da-f]{32}))[\w-]{32,}/gu;
-/** A complete token or invite; no label of a hostname is so long. */
+/** A stricter form, for refusing a request. It cannot match a hostname, whose labels have at most 63 characters. */
 const wholeSecret = /vigo(?:_|t?1-)[\w-]{64}/u;
 
+/** A request as the journal will show it, with all secrets hidden. */
 export function orderOf(name: VerbName, input: object, actor: Actor, tokens: AccessTokens): Order {
   const { secretInputs = [] } = verbs[name];
   const shown = orderInput(input).map(([field, text]) => {
@@ -26,7 +27,10 @@ export function orderOf(name: VerbName, input: object, actor: Actor, tokens: Acc
   return { verb: name, actor, input: shown };
 }
 
-/** The bolt would record a token that was pasted into the wrong field, quote it, or put it into a row (SC-9). */
+/**
+ * Refuses a request in which a token or invite was pasted into a field that is not meant for secrets. The bolt would
+ * otherwise store it, quote it in a refusal, or put it into a row of the roster (SC-9).
+ */
 export function pastedSecretRefusal(name: VerbName, input: object, tokens: AccessTokens): Refusal | null {
   const { secretInputs = [] } = verbs[name];
   const open = orderInput(input).filter(([field]) => !secretInputs.includes(field));
@@ -36,6 +40,7 @@ export function pastedSecretRefusal(name: VerbName, input: object, tokens: Acces
   return { code: "REQUEST_INVALID", message, next: "the same request without it; lists show the ids of tokens" };
 }
 
+/** Hides tokens, invites, and the user and password of a URL. */
 function withoutSecrets(text: string): string {
   return text.replace(secretText, hiddenText).replace(/\/\/[^/@]{1,300}@/gu, `//${hiddenText}@`);
 }
@@ -62,7 +67,10 @@ export async function recordOrder(
 /** Events that quote a policy, or name callers. */
 const guarded = /^(?:policy-refused|file-|dry-run|entries-skipped)/u;
 
-/** A page for roles that may not read the audit log. Hashes would confirm a guess at what is hidden. */
+/**
+ * A page of the journal for a role that may not read the audit log: without orders, and without the details of
+ * `guarded` events. The hashes of the chain are blanked too, since they would confirm a guess at what is hidden.
+ */
 export function eventsOnly(answer: EntriesJson): EntriesJson {
   const events = answer.entries.filter(({ kind }) => kind === "event");
   const entries = events.map((entry) => {

@@ -53,9 +53,11 @@ export interface AdminServerOptions extends ServerParts {
   readonly version: string;
 }
 
+/** The options, with the state that all routes share. */
 interface Guarded extends AdminServerOptions, Pick<Answerer, "makers" | "onUnnamed"> {
   readonly guard: Guard;
   readonly hosts: WebHosts;
+  /** The WebSockets of browser pages: one item for each port that serves pages. */
   readonly live: LivePages[];
   readonly plans: WebPlans;
 }
@@ -65,7 +67,7 @@ export interface AdminServer extends Listening {
   openPages(at: { readonly host: string; readonly port: number }): Promise<number>;
   /** Answers at the local socket too. Rejects when that cannot be made. */
   openLocal(path: string): Promise<void>;
-  /** Pages that follow questions now. */
+  /** How many browser pages are connected for live updates. */
   livePages(): number;
 }
 
@@ -92,10 +94,12 @@ export async function openAdminServer(options: AdminServerOptions): Promise<Admi
   addJoin(app, options);
   addBootstrap(app, options.bootstrap, (reply, status, refusal) => reply.status(status).send(refusedJson(refusal)));
   const { place } = options.web;
+  // The API's port accepts the session cookies of browsers only if it serves the pages too.
   const opens = place.at === "api" ? "both" : "token";
   addOpen(app, guarded, opens);
   if (options.backup !== undefined) addBackup(app, options.backup, guarded);
   for (const name of verbNames) addVerb(app, name, guarded, isForPages(name) ? opens : "token");
+  // Browsers get a quarter of the connections: as WebSockets at this port, or as all connections of their own port.
   const pagesMax = Math.ceil(options.connectionsMax / 4);
   if (place.at === "api") addPages(app, guarded, place.files, pagesMax);
   else addSigns(app, options.web);
@@ -127,7 +131,7 @@ export async function openAdminServer(options: AdminServerOptions): Promise<Admi
   };
 }
 
-/** A field without a schema is a bug, but no reason to fail the request or to fill the log. */
+/** A field of an answer that its schema does not name is a bug. It is logged once, and the request does not fail. */
 function reportOnce({ onBroken }: AdminServerOptions): Answerer["onUnnamed"] {
   const reported = new Set<string>();
   return (kind, field) => {
@@ -137,12 +141,13 @@ function reportOnce({ onBroken }: AdminServerOptions): Answerer["onUnnamed"] {
   };
 }
 
-/** The pages at an address of their own, with the routes of the API that they ask, for sessions alone. */
+/** Opens a separate port for the browser pages. It has the verbs that pages use, and accepts only sessions for them. */
 async function openPages(options: Guarded, files: WebFiles, at: Parameters<typeof listen>[1]): Promise<Listening> {
   const app = createApp(options);
   const questions = verbNames.filter(isForPages);
   for (const name of questions) addVerb(app, name, options, "session");
-  // The other half is for loading pages: a browser whose connection is closed unread gets no explanation.
+  // WebSockets may take only half of the connections. The rest stay free for loading pages, because a browser whose
+  // connection is closed unread can show no explanation.
   addPages(app, options, files, Math.ceil(at.connectionsMax / 2));
   return listen(app, at);
 }
@@ -151,6 +156,7 @@ function isForPages(name: VerbName): boolean {
   return verbs[name].method === "GET" || isPageOrder(name);
 }
 
+/** Adds the files of the pages, the routes for signing in, and the WebSocket for live updates. */
 function addPages(app: FastifyInstance, options: Guarded, files: WebFiles, socketsMax: number): void {
   const { web, hosts, tokens, guard } = options;
   addWebRoutes(app, {
@@ -223,6 +229,10 @@ function addJoin(app: FastifyInstance, options: AdminServerOptions): void {
   });
 }
 
+/**
+ * Adds the route of one verb. `onRequest` checks the caller before the body is read, `onError` journals orders that
+ * could not be read or that failed, and `handler` answers.
+ */
 function addVerb(app: FastifyInstance, name: VerbName, options: Guarded, opens: Credentials): void {
   const { method, path, role, bodyBytes } = verbs[name];
   const callers = new WeakMap<FastifyRequest, Caller>();
@@ -235,6 +245,7 @@ function addVerb(app: FastifyInstance, name: VerbName, options: Guarded, opens: 
       const caller = await options.guard.identify(request, reply, opens);
       if (caller === null) await sendJson(reply, refusedJson(unauthorized));
       else if (allows(caller.actor.role, role)) callers.set(request, caller);
+      // The role is too low. `answerVerb` is called only to journal the attempt and to word the refusal.
       else await sendJson(reply, await answerVerb(name, request.params as object, options, caller));
     },
     // The body stays out of the journal: in an invalid one, any part could be a secret.
@@ -247,7 +258,7 @@ function addVerb(app: FastifyInstance, name: VerbName, options: Guarded, opens: 
     },
     handler: async (request, reply) => {
       const caller = callers.get(request);
-      // Its token may have been revoked while the body came.
+      // The caller's token may have been revoked while the body was being received.
       if (caller?.isValid() !== true) return sendJson(reply, refusedJson(unauthorized));
       const { params, query, body } = request;
       const input = { ...((method === "GET" ? query : body) as object), ...(params as object) };
@@ -255,16 +266,18 @@ function addVerb(app: FastifyInstance, name: VerbName, options: Guarded, opens: 
       const plan = String(request.headers[planHeader]);
       const record: PageRequest["record"] = (refusal) =>
         recordOrder(options.ask, orderOf(name, input, caller.actor, options.tokens), refusal);
+      // An order from a browser must match a preview that the browser was shown, which `plans` checks.
       const isOfPage = caller.signInAgeMs !== null && isPageOrder(name);
       const coming = isOfPage ? options.plans.answer({ name, input, plan, caller, ask, record }) : ask(name, input);
       const answer = await coming.finally(vouchFor(request.socket));
+      // The order may have ended sessions, as by revoking a token. Their pages are disconnected at once.
       if (method !== "GET") options.live.forEach((one) => one.sweep());
       return sendJson(reply, answer);
     },
   });
 }
 
-/** Answers a question of a page as its route would; never rejects. */
+/** Answers a GET that a browser page follows over its WebSocket, as the route of `address` would; never rejects. */
 async function answerQuestion(address: string, options: Guarded, caller: Caller): Promise<AnswerJson> {
   const question = readQuestion(address);
   if (!question.ok) return refusedJson(question.refusal);

@@ -72,8 +72,9 @@ interface AnswersItself<Input, Answer> {
 }
 
 /**
- * A declared verb. Its functions are typed for any input and answer, so that one piece of code can serve all verbs;
- * that code gives them only what the verb's own schema and request lead to. This is the reason for the casts below.
+ * Any declared verb. Its functions have lost their exact types of input and answer, so that one piece of code can serve
+ * all verbs. That is safe, and is the reason for the casts below: a verb's functions only ever get an input that passed
+ * its own schema, or the answer to its own request.
  */
 export type Verb = BoltVerb | ServerVerb;
 

@@ -83,7 +83,10 @@ const fieldNames = new Map<string, FieldNames>(
   [...allVerbs.flatMap(answersOf), refusedSchema].map((schema) => [schema.shape.answer.value, fieldNamesOf(schema)]),
 );
 
-/** By the type of a core's answer, its kind and shape in JSON, where those differ. */
+/**
+ * For the answers of the core that are renamed or reshaped on their way to JSON. By the answer's `type`: the value of
+ * the field `answer` in JSON, and the verb's `json` function if it has one.
+ */
 const reshaped = new Map(
   allVerbs.flatMap((verb) => {
     if (!("request" in verb) || (verb.from ?? verb.json) === undefined) return [];
@@ -98,7 +101,7 @@ export function unfilteredJson(answer: AdminAnswer): AnswerJson {
   const [kind, json] = reshaped.get(answer.type) ?? [answer.type];
   const fields = answer.type === "refused" ? { ...refusedJson(answer.refusal), row: answer.row } : json?.(answer);
   const { type: _, ...rest }: { readonly type?: string } = fields ?? answer;
-  // The check of `verbs` proves this for each verb, but for bytes, which `onlyNamed` turns into hex.
+  // The `satisfies` on `verbs` proves this cast for each verb, except for bytes, which `onlyNamed` turns into hex.
   return { answer: kind, ...rest } as AnswerJson;
 }
 

@@ -32,7 +32,10 @@ type Answerer = (address: string) => Promise<AnswerJson>;
 
 let answerer: Answerer | null = null;
 
-/** Runs `question`, and lets `by` answer each `ask` that it makes before its first `await`. */
+/**
+ * Runs `question` so that its calls of `ask` are answered by `by` and not over HTTP. This is how live.ts serves the
+ * same question from the WebSocket. It holds only for calls that `question` makes before its first `await`.
+ */
 export function askBy<Value>(by: Answerer, question: () => Promise<Value>): Promise<Value> {
   answerer = by;
   try {
@@ -57,7 +60,7 @@ export async function askSession(): Promise<PageSession> {
 /** The page sends an order again when it has no answer after this time. */
 const orderTimeoutMs = 30_000;
 
-/** Sends an order or its dry run. Rejects as `ask` does. */
+/** Sends an order or its dry run; `plan` is the id that ties the order to its preview. Rejects as `ask` does. */
 export async function post<Name extends PageOrder>(name: Name, input: object, plan: string): Promise<VerbAnswer<Name>> {
   const { path, rest } = fillPath(name, input);
   const response = await fetch(`/api/v1${path}`, {
@@ -72,8 +75,8 @@ export async function post<Name extends PageOrder>(name: Name, input: object, pl
 }
 
 /**
- * Goes to the sign-in page when the session has ended, unless the dialog of an order is open: that may show a token for
- * the only time, or an order whose outcome is not known.
+ * Reads an answer, or goes to the sign-in page if the session has ended. The page stays while the dialog of an order is
+ * open, because it may show a new token that is never shown again, or an order whose outcome is not known.
  */
 function signedInAnswer<Answer>(response: Response): Promise<Answer> {
   const leaves = response.status === 401 && document.querySelector("dialog[open] .order") === null;
@@ -106,6 +109,7 @@ async function answerIn<Answer>(response: Response): Promise<Answer> {
   return accepted((await response.json()) as AnswerJson);
 }
 
+/** Escapes unsafe characters in all texts of an answer, and throws if it is a refusal. */
 function accepted<Answer>(given: AnswerJson): Answer {
   const answer = printable(given);
   if (answer.answer === "refused") throw new RefusedByServer(answer);

@@ -136,6 +136,7 @@ function What({ of }: { of: Entry }): JSX.Element {
   );
 }
 
+/** Replaces each key or digest in a text by the name of its bolt, or else by its first digits. */
 function withShortKeys(text: string): string {
   return text.replace(/[\da-f]{64}/gu, (key) => (boltName(key) === key ? shortId(key) : boltName(key)));
 }

@@ -56,7 +56,7 @@ export function Bolts(): JSX.Element {
   );
 }
 
-/** The view of a standalone server, which could found or join a spanner. */
+/** Shown instead of the table while the server is in no spanner: it has not joined yet, has left, or was removed. */
 function Outside({ status }: { status: StatusJson }): JSX.Element {
   const { name, phase, lostDatabase } = status;
   if (lostDatabase !== undefined) return <Notices notices={noticesOf(status)} />;
@@ -81,10 +81,11 @@ function Alone(): JSX.Element {
   );
 }
 
+/** The bars of envoys that are not converged share one scale: the smallest of these percentages that fits all bolts. */
 const scales = [1, 5, 20, 100];
 
 function Table({ bolts }: { bolts: readonly BoltJson[] }): JSX.Element {
-  const worst = Math.max(...bolts.map(({ counters }) => percentOff(counters)));
+  const worst = Math.max(...bolts.map(({ counters }) => percentNotConverged(counters)));
   const scale = scales.find((one) => one >= worst) ?? 100;
   const total = totalOf(bolts);
   return (
@@ -118,6 +119,7 @@ function Table({ bolts }: { bolts: readonly BoltJson[] }): JSX.Element {
   );
 }
 
+/** Title and CSS classes of each column. The one without a title holds the bars, and has their scale as its heading. */
 const columns = [
   ["Bolt", ""],
   ["State", "mid"],
@@ -177,10 +179,13 @@ function Row({ bolt, scale }: { bolt: BoltJson; scale: number }): JSX.Element {
   );
 }
 
-/** Null: nothing was ever reported, which is not the same as none. */
+/**
+ * The cells with the counts of one row, most of which link to those envoys on the page `at`. `counters` is null for a
+ * bolt that has never reported; its cells show "?" and not 0.
+ */
 function Numbers(props: { counters: Counters | null; scale: number; at: string }): JSX.Element {
   const { counters, scale, at } = props;
-  const off = counters === null ? 0 : counters.envoys - counters.converged;
+  const notConverged = counters === null ? 0 : counters.envoys - counters.converged;
   const cell = (count: number | undefined, kind: string, filter: string | null): JSX.Element => {
     const [field = "", value = ""] = (filter ?? "").split("=");
     const to = filter === null ? at : linkOf(at, new URLSearchParams(), field, value);
@@ -195,9 +200,11 @@ function Numbers(props: { counters: Counters | null; scale: number; at: string }
   return (
     <>
       {cell(counters?.envoys, "", null)}
-      <td class={`num gap ${off === 0 ? "zero" : ""}`}>
-        {counters === null ? "?" : off === 0 ? "0" : countOf(off)}
-        {off > 0 && counters !== null && <span class="mid"> ({percentOff(counters).toFixed(1)}%)</span>}
+      <td class={`num gap ${notConverged === 0 ? "zero" : ""}`}>
+        {counters === null ? "?" : notConverged === 0 ? "0" : countOf(notConverged)}
+        {notConverged > 0 && counters !== null && (
+          <span class="mid"> ({percentNotConverged(counters).toFixed(1)}%)</span>
+        )}
       </td>
       <td class="wide">
         {counters !== null && counters.envoys > 0 && (
@@ -222,6 +229,6 @@ function Numbers(props: { counters: Counters | null; scale: number; at: string }
   );
 }
 
-function percentOff({ envoys, converged }: Counters): number {
+function percentNotConverged({ envoys, converged }: Counters): number {
   return envoys === 0 ? 0 : (100 * (envoys - converged)) / envoys;
 }

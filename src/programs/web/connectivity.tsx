@@ -42,6 +42,7 @@ export function Connectivity(): JSX.Element {
   );
 }
 
+/** A matrix with a row for each bolt, which shows how long ago that bolt heard each of the others. */
 function All({ of: { views } }: { of: Views }): JSX.Element {
   return (
     <div class="scroll" tabIndex={0} role="region" aria-label="Connectivity between bolts">
@@ -92,7 +93,7 @@ function Cell({ view, bolt }: { view: View; bolt: string }): JSX.Element {
   return <td>{shape === "good" ? text : <State shape={shape}>{text}</State>}</td>;
 }
 
-/** Only the pairs that are off. */
+/** For a large spanner: lists only the pairs in which one bolt sees a problem with the other. */
 function Off({ of: { views, names } }: { of: Views }): JSX.Element {
   const pairs = views.flatMap(({ bolt, name, sight }) =>
     (sight?.bolts ?? []).flatMap((seen) => {

@@ -1,4 +1,7 @@
-/** The states of envoys: as words with shapes, and counted in a bar for each axis, whose parts are filters. */
+/**
+ * Shows the states of envoys. An envoy has a state on each of three axes: status, drift and reachability. `Axes` draws
+ * a bar for each axis, with the number of envoys in each state as a link that filters the list of envoys.
+ */
 import type { JSX } from "preact";
 import type { Shape, Counters } from "../../adapters/status/bolt-state.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
@@ -8,7 +11,7 @@ import { follow, view } from "./view.ts";
 /** Envoys by state on each axis: those of a filter, or the totals of bolts. */
 export type Counts = Pick<VerbAnswer<"envoy-counts">, "status" | "drift" | "reachability">;
 
-/** The same breakdown from the totals that bolts report of themselves. */
+/** Makes `Counts` of the totals that bolts report about their own envoys. */
 export function countsOf(counters: Counters): Counts {
   const { envoys, converged, degraded, failed, noData, changed, diverged, offline } = counters;
   return {
@@ -29,7 +32,7 @@ const shapes: Readonly<Record<string, Shape>> = {
   offline: "gone",
 };
 
-/** `no-data` of JSON is two words to people. */
+/** One state as a word with its icon. JSON's `no-data` is shown as "no data". */
 export function EnvoyState({ of }: { of: string }): JSX.Element {
   const shape = shapes[of];
   const word = of.replace("-", " ");
@@ -87,7 +90,10 @@ function Axis({ title, axis, parts, at, chosen }: AxisProps): JSX.Element {
   );
 }
 
-/** The same view with one filter more, or without it; on another page with this filter alone. */
+/**
+ * A link to the page `at` with the query parameter `field` set to `value`, or removed if that is null. If `at` is the
+ * current page, its other parameters (`chosen`) are kept, except for the cursor of its pagination.
+ */
 export function linkOf(at: string, chosen: URLSearchParams, field: string, value: string | null): string {
   const next = new URLSearchParams(at === location.pathname ? chosen : undefined);
   next.delete("cursor");

@@ -18,6 +18,7 @@ import { Table } from "./table.tsx";
 
 const license = live(() => ask("licence", {}));
 
+/** Shows one of three things: that the bolt is silent, the form that starts a drain, or the progress of a drain. */
 export function Drain({ bolt }: { bolt: BoltJson }): JSX.Element {
   const { name } = bolt;
   const drain = useLive(() => ask("drain-status", { bolt: bolt.id }), bolt.id);
@@ -135,6 +136,7 @@ function drainOrder(bolt: BoltJson): Order<"drain"> {
   };
 }
 
+/** The bolts that would receive envoys: how many would move there and why, how many it has, and its license limit. */
 function targetsOf({ plan }: Moves) {
   return (status.value.value?.bolts ?? []).flatMap(({ id, name, counters }) => {
     const shares = plan.filter(({ to }) => to === id);

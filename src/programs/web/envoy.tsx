@@ -98,7 +98,7 @@ function Title({ of, about }: { of: Envoy; about: Live<Envoy> }): JSX.Element {
   );
 }
 
-/** Runs are kept by the bolt that took them and by no other. */
+/** Runs are stored only by the bolt that they were reported to, the `keeper`, so none can be shown while it is away. */
 function Unreachable({ keeper }: { keeper: string }): JSX.Element {
   return <p class="muted">The runs are on {keeper}, which does not respond.</p>;
 }

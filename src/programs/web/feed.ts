@@ -21,6 +21,7 @@ export interface Followed {
   readonly leave: () => void;
 }
 
+/** One subscription: its REST address, and the answer with all changes applied, which was true at `atMs`. */
 interface Held {
   readonly address: string;
   readonly onNews: () => void;
@@ -29,20 +30,21 @@ interface Held {
   atMs: number;
 }
 
-/** The server sends something every five seconds. */
+/** The server sends something every five seconds, so a socket that is silent for this long is taken for dead. */
 const silenceMs = 20_000;
 const openingMs = 5_000;
 const longestWaitMs = 30_000;
 
 export class Feed {
+  /** By the number under which the page and the server know each subscription. */
   readonly #held = new Map<number, Held>();
   readonly #watchers = new Set<() => void>();
   #state: "opening" | "open" | "closed" = "closed";
   #socket: WebSocket | null = null;
-  #next = 1;
+  #nextId = 1;
   #failures = 0;
-  #retry = 0;
-  #silence = 0;
+  #retryTimer = 0;
+  #silenceTimer = 0;
 
   constructor() {
     document.addEventListener("visibilitychange", () => {
@@ -51,21 +53,21 @@ export class Feed {
     });
   }
 
-  /** `opening`: wait; `closed`: ask another way. */
+  /** While the socket is `opening`, callers can wait for it; while it is `closed`, they have to use HTTP. */
   get state(): "opening" | "open" | "closed" {
     return this.#state;
   }
 
-  /** `watcher` is called each time it opens or closes, until the function that this returns is called. */
+  /** Calls `watcher` each time the socket opens or closes, until the returned function is called. */
   watch(watcher: () => void): () => void {
     this.#watchers.add(watcher);
     return () => this.#watchers.delete(watcher);
   }
 
-  /** Tries at once, unless it is open. */
+  /** Opens the socket at once, without waiting for a pending retry. Does nothing if it is open or opening. */
   open(): void {
     if (this.#state !== "closed") return;
-    clearTimeout(this.#retry);
+    clearTimeout(this.#retryTimer);
     this.#state = "opening";
     const socket = new WebSocket(`wss://${location.host}/api/v1/web/live`);
     this.#socket = socket;
@@ -79,9 +81,12 @@ export class Feed {
     socket.addEventListener("close", () => this.#socket === socket && this.#lose());
   }
 
-  /** Only while it is open; when it closes, nothing is followed any more. `onNews`: also when only time went on. */
+  /**
+   * Subscribes to a REST address. Call it only while the socket is open; all subscriptions end when the socket closes.
+   * `onNews` is called for each new answer, and also when the server confirms the old one.
+   */
   follow(address: string, onNews: () => void): Followed {
-    const id = this.#next++;
+    const id = this.#nextId++;
     const held: Held = { address, onNews, value: null, atMs: 0 };
     this.#held.set(id, held);
     this.#send({ follow: id, address });
@@ -99,6 +104,7 @@ export class Feed {
     if (this.#socket?.readyState === WebSocket.OPEN) this.#socket.send(JSON.stringify(message));
   }
 
+  /** Handles a message of the server: a whole answer, a change, or `checked`, which confirms the answers held here. */
   #take(news: News): void {
     this.#listen(silenceMs);
     const nowMs = performance.now();
@@ -115,7 +121,7 @@ export class Feed {
     this.#renew(news.of, nowMs);
   }
 
-  /** Notes that the stored answer was still true at that time. */
+  /** Notes that the stored answer was still true at `atMs`, advances the ages in it, and tells its subscriber. */
   #renew(id: number, atMs: number): void {
     const held = this.#held.get(id);
     if (held === undefined || held.value === null) return;
@@ -126,22 +132,23 @@ export class Feed {
 
   /** Gives the socket up when it stays silent for so long. */
   #listen(waitMs: number): void {
-    clearTimeout(this.#silence);
-    this.#silence = window.setTimeout(() => this.#lose(), waitMs);
+    clearTimeout(this.#silenceTimer);
+    this.#silenceTimer = window.setTimeout(() => this.#lose(), waitMs);
   }
 
+  /** Closes a socket that has failed, and tries again after a pause that doubles with each failure. */
   #lose(): void {
     this.#end();
     if (document.hidden) return;
     const waitMs = Math.min(longestWaitMs, 1_000 * 2 ** this.#failures++);
-    this.#retry = window.setTimeout(() => this.open(), waitMs);
+    this.#retryTimer = window.setTimeout(() => this.open(), waitMs);
   }
 
   #end(): void {
     const socket = this.#socket;
     this.#socket = null;
-    clearTimeout(this.#silence);
-    clearTimeout(this.#retry);
+    clearTimeout(this.#silenceTimer);
+    clearTimeout(this.#retryTimer);
     this.#held.clear();
     if (this.#state !== "closed") this.#tell("closed");
     socket?.close();

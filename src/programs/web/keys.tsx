@@ -1,6 +1,7 @@
 /**
- * Keys for pages and rows: never while typing, and none that changes anything. Single characters can be switched off,
- * because speech and tremor press keys that were not meant (WCAG 2.1.4).
+ * Keyboard shortcuts for moving between pages and rows. None of them changes anything, and only Escape works while the
+ * user is typing. Those of single characters can be switched off, because speech input or a tremor can press keys that
+ * were not meant (WCAG 2.1.4).
  */
 import type { JSX } from "preact";
 import { useRef, useState } from "preact/hooks";
@@ -27,15 +28,15 @@ const shortcuts: readonly (readonly [keys: string, means: string])[] = [
 const areLettersOn = (): boolean => readChoice("shortcuts") !== "off";
 
 export function watchKeys(): void {
-  let before = "";
+  let previousKey = "";
   document.addEventListener("keydown", (event) => {
     const { key, target, ctrlKey, metaKey, altKey } = event;
     if (key === "Escape") return leave(target);
     const isTyping = target instanceof HTMLElement && target.matches("input, select, textarea");
     const isElsewhere = isTyping || ctrlKey || metaKey || altKey || document.querySelector("dialog[open]") !== null;
     if (isElsewhere || !areLettersOn()) return;
-    const place = before === "g" ? places[key] : undefined;
-    before = key;
+    const place = previousKey === "g" ? places[key] : undefined;
+    previousKey = key;
     if (place !== undefined) location.assign(place[0]);
     else if (key === "/") focusSearch(event);
     else if (key === "?") showShortcuts();

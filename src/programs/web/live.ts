@@ -1,7 +1,8 @@
 /**
- * Answers that are kept up to date: the server sends their changes through feed.ts. While it cannot, they are polled
- * every few seconds, and ever more rarely while the server cannot be reached. A hidden page asks nothing. The last
- * answer stays, with its age.
+ * Keeps the data on a page up to date. A component wraps its REST query, the "question", in `live` or `useLive`, and
+ * reads the newest answer from a signal. Normally the server sends changes over a WebSocket (feed.ts). Without that
+ * socket the question is polled over HTTP every few seconds, and ever more rarely while the server cannot be reached. A
+ * hidden page asks nothing. After a failure the last answer stays, with its age.
  */
 import { signal, type ReadonlySignal } from "@preact/signals";
 import { useEffect, useMemo } from "preact/hooks";
@@ -28,8 +29,10 @@ export interface Trouble {
   readonly retryAtMs: number;
 }
 
+/** The usual pause between polls. After failures it starts at a second, and doubles up to `longestWaitMs`. */
 const everyMs = 5_000;
 const longestWaitMs = 30_000;
+/** The time that the page gets to draw its first answer; see `#askEarly`. */
 const drawingMs = 200;
 
 /** Ticks once a second, for ages: milliseconds since the page was opened. */
@@ -38,7 +41,7 @@ setInterval(() => (now.value = performance.now()), 1_000);
 
 const feed = new Feed();
 
-/** With a pause of its own it is asked that often, and not followed. */
+/** A live answer to `question`. With `pauseMs` it is always polled, at that interval, and never uses the socket. */
 export function live<Value>(question: () => Promise<Value>, pauseMs: number | null = null): Live<Value> {
   return new Asked(question, pauseMs);
 }
@@ -50,11 +53,12 @@ export function useLive<Value>(question: () => Promise<Value>, key: string): Liv
   return answer;
 }
 
-const looked = new Set<Live<unknown>>();
+/** All live answers that are in use on this page. */
+const inUse = new Set<Live<unknown>>();
 
 /** Refreshes every live answer, as is needed after an order. */
 export function askAllAgain(): void {
-  looked.forEach((one) => one.again());
+  inUse.forEach((one) => one.again());
 }
 
 export function pause(ms: number): Promise<void> {
@@ -67,12 +71,14 @@ class Asked<Value> implements Live<Value> {
   readonly trouble = signal<Trouble | null>(null);
   readonly #question: () => Promise<Value>;
   readonly #pauseMs: number | null;
+  /** By address, the subscriptions on the socket: one for each `ask` that the question makes. */
   readonly #followed = new Map<string, Followed>();
   #state: "new" | "asked" | "left" = "new";
+  /** True while `#askEarly` is under way. */
   #isAskedEarly = false;
   #timer = 0;
   #failures = 0;
-  /** Counts the answers that were waited for; later ones take the place of earlier ones. */
+  /** The number of the latest attempt to get an answer, by which `#take` ignores an earlier attempt that ends late. */
   #latest = 0;
   #unwatch = (): void => undefined;
 
@@ -93,7 +99,7 @@ class Asked<Value> implements Live<Value> {
 
   readonly leave = (): void => {
     this.#state = "left";
-    looked.delete(this);
+    inUse.delete(this);
     this.#latest++;
     clearTimeout(this.#timer);
     this.#unwatch();
@@ -106,13 +112,14 @@ class Asked<Value> implements Live<Value> {
 
   #begin(): void {
     this.#state = "asked";
-    looked.add(this);
+    inUse.add(this);
     if (this.#pauseMs === null) this.#unwatch = feed.watch(() => this.#ask());
     document.addEventListener("visibilitychange", this.#onVisible);
     feed.open();
     this.#ask();
   }
 
+  /** Chooses between polling and the socket. It runs at the start, and whenever the socket opens or closes. */
   #ask(): void {
     clearTimeout(this.#timer);
     this.#followed.clear();
@@ -121,7 +128,10 @@ class Asked<Value> implements Live<Value> {
     else if (!this.#isAskedEarly) this.#follow();
   }
 
-  /** The first answer does not wait for the socket, and is drawn before the server is asked the same there. */
+  /**
+   * While the socket is still opening, fetches an answer over HTTP so that the page need not wait. It subscribes only
+   * after that answer has had time to be drawn, or after `everyMs` if none comes.
+   */
   async #askEarly(): Promise<void> {
     this.#isAskedEarly = true;
     await Promise.race([this.#poll().then(() => pause(drawingMs)), pause(everyMs)]);
@@ -141,6 +151,10 @@ class Asked<Value> implements Live<Value> {
     if (this.#state !== "left" && this.#isPolled()) this.#timer = window.setTimeout(() => void this.#poll(), waitMs);
   }
 
+  /**
+   * Runs the question with its `ask` calls answered from the socket instead of HTTP. The first call for an address
+   * subscribes to it, and all news of that address runs this method again.
+   */
   #follow(): void {
     const asked = new Set<string>();
     const answerOf = (address: string): ReturnType<Followed["answer"]> => {
@@ -151,7 +165,8 @@ class Asked<Value> implements Live<Value> {
     };
     const oldestMs = (): number => Math.min(...[...this.#followed.values()].map((one) => one.atMs()));
     void this.#take(askBy(answerOf, this.#question), oldestMs);
-    // A question that names a time asks at another address later; a page may follow only a few.
+    // The address of a question may change, as when it contains "since an hour ago". Subscriptions that this run did
+    // not use are ended, because the server allows a page only a few.
     for (const [address, one] of this.#followed) {
       if (asked.has(address)) continue;
       this.#followed.delete(address);
@@ -164,7 +179,7 @@ class Asked<Value> implements Live<Value> {
     const mine = ++this.#latest;
     try {
       const answer = await coming;
-      // Until there is any answer, the first to come is taken, asked for either way.
+      // An overtaken answer is dropped, unless the page has nothing to show yet.
       if (mine !== this.#latest && this.#value.value !== null) return everyMs;
       [this.#value.value, this.atMs.value, this.trouble.value, this.#failures] = [answer, whenMs(), null, 0];
       return this.#pauseMs ?? everyMs;

@@ -1,4 +1,7 @@
-/** Rows stay in the order they were first shown in, until the reader asks for them to be sorted anew. */
+/**
+ * Keeps the rows of a live table from jumping while somebody reads it. When new data would sort the rows differently,
+ * their contents are updated but they stay in their order, until the reader asks for them to be sorted anew.
+ */
 import { computed, signal, type ReadonlySignal } from "@preact/signals";
 
 interface Source<Value, Trouble> {
@@ -13,22 +16,23 @@ export interface Ordered<Value, Trouble> extends Source<Value, Trouble> {
   readonly movedRows: ReadonlySignal<number>;
 }
 
-/** The same live value, whose list `field` keeps its order. */
+/** Wraps a live answer so that the list in its `field` keeps its order. `keyOf` identifies a row across answers. */
 export function order<Field extends string, Row, Value extends Readonly<Record<Field, readonly Row[]>>, Trouble>(
   source: Source<Value, Trouble>,
   field: Field,
   keyOf: (row: Row) => string,
 ): Ordered<Value, Trouble> {
-  const sorted = signal(0);
+  // Counts the reader's requests to sort. While `sortsDone` equals it, the order of the keys in `shown` is kept.
+  const sortsAsked = signal(0);
   let shown: readonly string[] = [];
-  let shownSorted = 0;
+  let sortsDone = 0;
   const current = computed(() => {
     const value = source.value.value;
     if (value === null) return { value, movedRows: 0 };
     const rows = new Map(value[field].map((row) => [keyOf(row), row]));
     const keys = [...rows.keys()];
-    shown = sorted.value === shownSorted ? keptOrder(shown, keys) : keys;
-    shownSorted = sorted.value;
+    shown = sortsAsked.value === sortsDone ? keptOrder(shown, keys) : keys;
+    sortsDone = sortsAsked.value;
     if (shown.every((key, at) => key === keys[at])) return { value, movedRows: 0 };
     const movedRows = keys.length - longestRise(shown.map((key) => keys.indexOf(key)));
     const list = shown.flatMap((key) => rows.get(key) ?? []);
@@ -36,7 +40,7 @@ export function order<Field extends string, Row, Value extends Readonly<Record<F
   });
   const value = computed(() => current.value.value);
   const again = (): void => {
-    sorted.value++;
+    sortsAsked.value++;
     source.again();
   };
   const movedRows = computed(() => current.value.movedRows);
@@ -57,9 +61,9 @@ function keptOrder(shown: readonly string[], now: readonly string[]): readonly s
   return order;
 }
 
-/** Length of the longest rising part, gaps allowed: rows that need not move. */
+/** The length of the longest increasing subsequence. That many rows could stay; all others count as moved. */
 function longestRise(places: readonly number[]): number {
-  /** The least place that a rising part of each length ends with. */
+  /** At index n, the smallest place with which an increasing subsequence of length n + 1 ends. */
   const ends: number[] = [];
   for (const place of places) {
     const at = ends.findIndex((end) => end >= place);

@@ -1,4 +1,7 @@
-/** A server's standby and primaries, with the order that takes over. */
+/**
+ * The section of a page that shows this server's standby, and the primaries whose standby this server is. Each paired
+ * primary has a button that makes this server take over from it.
+ */
 import type { JSX } from "preact";
 import type { PrimaryJson } from "../../adapters/status/pair-json.ts";
 import { boltIn, pairLines, primaryLines } from "../../adapters/status/pair-text.ts";

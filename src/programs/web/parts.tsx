@@ -6,7 +6,7 @@ import type { Shape } from "../../adapters/status/bolt-state.ts";
 import { wallText } from "../../core/kernel/time.ts";
 import { now, type Live } from "./live.ts";
 
-/** A word with its shape. */
+/** A word for a state, with the icon and color that `shape` selects in the style sheet. */
 export function State({ shape, children }: { shape: Shape; children: ComponentChildren }): JSX.Element {
   return <span class={`state ${shape}`}>{children}</span>;
 }
@@ -31,7 +31,7 @@ export function Mix({ parts }: { parts: readonly Share[] }): JSX.Element {
   );
 }
 
-/** Parts of a whole on a scale that all rows of a table share: `scale` percent fill it. */
+/** A bar for the shares of `parts` in the total `of`. Its full width stands for `scale` percent, in all rows alike. */
 export function ShareBar({ parts, of, scale }: { parts: readonly Share[]; of: number; scale: number }): JSX.Element {
   return (
     <span class="share" aria-hidden="true">
@@ -162,8 +162,8 @@ function clockText(atMs: number): string {
 }
 
 /**
- * Gray bars below the heads of columns, or of so many; only shown when the first answer takes longer than a moment, and
- * not after `about` was refused.
+ * A placeholder table of gray bars while the first answer loads. `columns` gives their titles, or only their number.
+ * The style sheet shows it only after a moment. It is left out when the server has refused the question `about`.
  */
 export function Waiting(props: { columns: number | readonly string[]; about?: Live<unknown> }): JSX.Element | null {
   const { columns, about } = props;

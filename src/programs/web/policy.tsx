@@ -53,12 +53,13 @@ export function Policy(): JSX.Element {
   );
 }
 
-/** The live version is shown first, else the newest. Two versions may share a number, but never a row. */
+/** The version to show when the URL names none: the live one, else the newest. */
 function chosenIn(versions: readonly Version[]): string | null {
   const found = versions.find(({ isLive }) => isLive) ?? versions.at(-1);
   return found === undefined ? null : nameOf(found, versions);
 }
 
+/** How the URL names a version: by its number, or by the id of its row if two versions have the same number. */
 function nameOf({ version, row }: Version, versions: readonly Version[]): string {
   const isAlone = versions.filter((one) => one.version === version).length === 1;
   return isAlone || row === null ? String(version) : row.slice(0, 12);
@@ -210,7 +211,10 @@ function RollbackPreview({ of }: { of: VerbAnswer<"config-rollback"> }): JSX.Ele
   );
 }
 
-/** Crate by crate, each with its resources; lines say which machines get what. */
+/**
+ * The differences between two versions. Changed resources are listed below their configcrate. A "line" is one of the
+ * policy's rules that say which machines get which configcrates.
+ */
 function ChangeTable({ of: { changes, more } }: { of: Pick<Changes, "changes" | "more"> }): JSX.Element {
   if (changes.length === 0) return <p>No line, crate or resource differs.</p>;
   const groups = changes.filter((change) => change.of !== "resource");

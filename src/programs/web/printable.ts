@@ -2,8 +2,8 @@
 import { escapeUnsafe, isPrintable } from "../../core/kernel/text.ts";
 
 /**
- * The same value, whose texts show control characters and marks that turn the direction of text as their codes; line
- * breaks stay. That markup does nothing is up to whoever writes it as text.
+ * A copy of a JSON value in whose strings control characters, and marks that reverse the direction of text, are
+ * replaced by their codes. Line breaks stay. HTML is not escaped here, so the strings must be rendered as text.
  */
 export function printable<Value>(value: Value): Value {
   return printableOf(value) as Value;

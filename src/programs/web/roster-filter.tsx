@@ -1,4 +1,7 @@
-/** Which envoys a list shows: the filters of its URL, as a question, a command, and the bar above the rows. */
+/**
+ * The filters of the list of envoys. They are kept in the page's URL; this file turns them into a REST query, into the
+ * equivalent vigocli command, and into the search bar above the rows.
+ */
 import type { JSX, TargetedEvent } from "preact";
 import type { Query } from "./ask.ts";
 import { optionText } from "./command.ts";
@@ -18,10 +21,13 @@ export function listCommand(chosen: URLSearchParams, bolt: string | null): strin
   return `vigocli envoys list${options.join("")}`;
 }
 
-/** Filters beside the text, named alike in URL and REST API. */
+/** The filters other than the search text `q`. They have the same names in the URL and in the REST API. */
 const filters = ["status", "drift", "reachability", "misplaced", "policy", "bolt"] as const;
 
-/** The envoys that the URL asks for, as the REST API takes them; `bolt`: of the page, whatever the URL says. */
+/**
+ * The filters of the URL as the REST API takes them. Search text without wildcards matches anywhere in a hostname. On
+ * the page of one bolt, `bolt` is that bolt and overrides the URL.
+ */
 export function filterOf(chosen: URLSearchParams, bolt: string | null): Query<"envoy-counts"> {
   const text = (chosen.get("q") ?? "").trim().toLowerCase();
   const hostname = text === "" || /[*?]/u.test(text) ? text : `*${text}*`;

@@ -1,6 +1,7 @@
 /**
- * Envoys as one long list: their breakdown, whose parts are filters, and a table of which only the rows near those in
- * sight are asked for and in the document. Filters, order and text stand in the URL, so that a view can be sent.
+ * The list of envoys in the browser, below bars that count them by state and serve as filters. A fleet can be far too
+ * large for one table, so the list scrolls virtually: only rows near the visible ones are fetched and rendered, and
+ * empty space stands in for the rest. Filters, sort order and search text are in the URL, so a view can be shared.
  */
 import type { JSX, RefObject } from "preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
@@ -21,15 +22,16 @@ export function Roster({ bolt, label }: { bolt: string | null; label: string }):
   const filter = filterOf(chosen, bolt);
   const counts = useLive(() => ask("envoy-counts", filter), JSON.stringify(filter));
   const body = useRef<HTMLTableSectionElement>(null);
+  // The last counts that came. They stay on the page while those for a new filter are loading.
   const last = useRef<VerbAnswer<"envoy-counts"> | null>(null);
   const [place, setPlace] = useState(() => placeAt(-rowsAround, usualRowHeight));
   const sort = chosen.get("sort") ?? "hostname";
-  // Questions are answered in the order in which they are first looked at, and rows are wanted before their number.
+  // A live answer is asked for when it is first read. The rows are read before the counts, so that they come first.
   const { seen, about } = useSeen(filter, sort, place);
   const current = (last.current = counts.value.value ?? last.current);
   const total = current?.total ?? null;
   useScrolled(body, total ?? 0, setPlace);
-  // Another list begins at its first row.
+  // After a change of filter or order, scroll back up to the first row.
   useEffect(() => {
     const top = body.current?.closest("section")?.getBoundingClientRect().top ?? 0;
     if (top < 0) scrollBy(0, top);
@@ -61,16 +63,20 @@ export function Roster({ bolt, label }: { bolt: string | null; label: string }):
   );
 }
 
-/** Rows of an answer, and the most in the document: what is in sight, and some above and below. */
+/** How many rows one request fetches. */
 const askedRows = 200;
+/** The most rows that are rendered: the visible ones, and `rowsAround` more above and below. */
 const shownRows = 90;
 const rowsAround = 10;
-/** Most lists are never scrolled, and a short answer is drawn sooner. */
+/** The rows of the first request. Most lists are never scrolled, and a short answer is drawn sooner. */
 const firstRows = 50;
 const usualRowHeight = 30;
-/** Rows that are kept once they were looked at. */
+/** Rows that were loaded are kept for scrolling back, until there are more than this. */
 const keptRows = 5_000;
+/** The rendered range moves by this many rows at a time. */
 const rowsStep = 5;
+/** Requests begin at multiples of this, so that a little scrolling needs no new one. */
+const offsetStep = 50;
 /** Browsers draw nothing that is higher than some 17 million pixels. */
 const heightMax = 16_000_000;
 
@@ -116,8 +122,12 @@ function Rows({ seen, about, body, place, total, label, withBolt, chosen }: Rows
 
 type Envoys = VerbAnswer<"envoys">;
 type OrderedEnvoys = Ordered<Envoys, Live<Envoys>["trouble"]["value"]>;
-/** `key`: each list numbers its envoys from 0, so an envoy keeps its element, and the next list reuses them all. */
+/**
+ * The loaded rows by their index in the list. `key` is Preact's key of the row. Envoys are numbered from 0 as they
+ * first appear, so an envoy keeps its element within one list, and a list with other filters reuses the elements.
+ */
 type Seen = ReadonlyMap<number, { readonly envoy: EnvoyJson; readonly key: number }>;
+/** The range of rows that is rendered, and the height of one row in pixels. */
 interface Place {
   readonly first: number;
   /** The first row below those in the document. */
@@ -125,15 +135,20 @@ interface Place {
   readonly rowHeight: number;
 }
 
-/** The rows around the first one that is shown, kept up to date, and those that were looked at before, by place. */
+/**
+ * Loads the rows around the rendered range and keeps them up to date. `seen` has those and the rows loaded earlier;
+ * `about` is the live answer of the current request.
+ */
 function useSeen(
   filter: Query<"envoy-counts">,
   sort: string,
   { first, last }: Place,
 ): { seen: Seen; about: OrderedEnvoys } {
+  // Kept between renders: the filter and order that the rows belong to, the last answer merged in, and the rows.
   const held = useRef({ list: "", answer: null as Envoys | null, rows: new Map() as Seen }).current;
   const keys = useRef(new Map<string, number>()).current;
-  const offset = Math.max(0, Math.floor((first - (askedRows - shownRows) / 2) / 50) * 50);
+  // The request has the rendered rows about in its middle.
+  const offset = Math.max(0, Math.floor((first - (askedRows - shownRows) / 2) / offsetStep) * offsetStep);
   const by = { sort: sort.replace(/^-/u, ""), falling: String(sort.startsWith("-")) };
   const query = { ...filter, ...by, limit: last < firstRows ? firstRows : askedRows, offset };
   const page = useLive(() => ask("envoys", query), JSON.stringify(query));
@@ -143,7 +158,7 @@ function useSeen(
     const list = JSON.stringify([filter, sort]);
     const isKept = list === held.list && keys.size <= keptRows;
     if (!isKept) keys.clear();
-    // A new map each time, for a part of the page whose properties are the same is not drawn anew.
+    // A new map each time, because a component whose props are the same objects is not rendered again.
     const rows = new Map(isKept ? held.rows : []);
     Object.assign(held, { list, answer, rows });
     for (const [at, envoy] of answer.envoys.entries()) {
@@ -197,6 +212,7 @@ function Space({ height }: { height: number }): JSX.Element {
   );
 }
 
+/** For each column: its sort key, its title, the classes of its heading, and the classes of its `col`. */
 const columns = [
   ["hostname", "Hostname", "", "c-name"],
   ["status", "Status", "mid", "c-state mid"],
@@ -206,7 +222,10 @@ const columns = [
   ["policy", "Policy", "num mid", "c-num mid"],
 ] as const;
 
-/** Hostnames begin with the first letter, all else with the worst state or the newest. */
+/**
+ * The order after a click on a heading; `-` means descending. The first click sorts hostnames from A, and other columns
+ * with the worst state or the newest first. A second click reverses that.
+ */
 function nextSort(field: string, sort: string): string {
   const [first, second] = field === "hostname" ? [field, `-${field}`] : [`-${field}`, field];
   return sort === first ? second : first;
@@ -256,6 +275,7 @@ function Row(props: { place: number; envoy: EnvoyJson | undefined; withBolt: boo
   const { hostname, status, drift, reachability, lastRunMs, policyVersion, bolt } = envoy;
   const keeper = boltStatus.value.value?.bolts.find(({ id }) => id === bolt);
   const isOld = keeper?.marks.includes("stale") === true && keeper.ageMs !== null;
+  // A narrow screen has room for only one state.
   const worst = reachability === "offline" ? reachability : status === "converged" && drift !== "none" ? drift : status;
   return (
     <tr aria-rowindex={place + 2} class={isOld ? "old" : ""}>

@@ -14,13 +14,14 @@ import { printable } from "./printable.ts";
 const pageRows = 100;
 const statuses = ["failed", "degraded", "converged"] as const;
 const spans = ["1h", "24h", "7d"] as const;
-/** Filters that come from elsewhere, as from the page of a bolt. */
+/** Filters that can be set only in the URL. The page shows them as chips that remove them. */
 const given = ["bolt", "envoy"] as const;
 const filters = ["status", "since", ...given] as const;
 const chosen = new URLSearchParams(location.search);
 
 const runs = live(() => {
   const ago = parseDuration(chosen.get("since") ?? "");
+  // Rounded to the minute, so that the address of this live query does not change every time it is evaluated.
   const thisMinuteMs = Math.floor(Date.now() / 60_000) * 60_000;
   return ask("runs", {
     limit: pageRows,

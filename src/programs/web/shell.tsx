@@ -66,8 +66,8 @@ interface Elsewhere {
 }
 
 /**
- * Links to this page on the other bolts, the longest silent last. Only the address of their API is known,
- * which leads to their pages. A browser may not reach it, so the links do not replace this page.
+ * Links to this same page on the other bolts, those heard most recently first. They use each bolt's API address, the
+ * only one known here, which serves the pages or redirects to them.
  */
 export function elsewhere(status: StatusJson): readonly Elsewhere[] {
   const found = status.bolts.flatMap(({ id, name, marks, addresses, ageMs }) => {
@@ -79,6 +79,7 @@ export function elsewhere(status: StatusJson): readonly Elsewhere[] {
   return found.sort((a, b) => (a.ageMs ?? Number.MAX_VALUE) - (b.ageMs ?? Number.MAX_VALUE));
 }
 
+/** Opens a link to another bolt in a new tab: the browser may not reach that bolt, and this page should stay. */
 export const apart = { target: "_blank", rel: "noreferrer" } as const;
 
 /** Opens the same page on another bolt. */

@@ -1,10 +1,11 @@
 /**
- * The tokens that open one server's API: named ones, and the admin token for emergencies (AC-3 to AC-6). A change is on
- * disk before it is answered. Methods that change something throw `Refused`.
+ * The tokens that give access to one server's API: named ones, and the admin token for emergencies (AC-3 to AC-6). The
+ * "text" of a token is the secret that its holder sends. This class keeps only its hash, whose first ten digits are the
+ * token's id. A change is on disk before it is answered. Methods that change something throw `Refused`.
  *
  *   active --rotate--> active, with another text
- *   active --its time--> expired --rotate--> active
- *   active | expired --revoke--> revoked, and listed until its name or its place is needed
+ *   active --lifetime ends--> expired --rotate--> active
+ *   active | expired --revoke--> revoked; listed until a new token takes its name, or the list is full
  */
 import { randomBytes } from "node:crypto";
 import { replaceAdminToken } from "../../../adapters/os/admin-token.ts";
@@ -16,7 +17,7 @@ import { hashOf, type Caller } from "./caller.ts";
 import { loadTokenFile, saveTokenFile, type StoredToken, type TokenFile } from "./token-file.ts";
 
 export const accessTokensMax = 1_000;
-/** A use is written when the last write is older than this, and at a stop: a metrics scrape is not worth a sync. */
+/** The time of a token's last use is saved at most this often, and at a stop: a metrics scrape is not worth a sync. */
 const saveUseEveryMs = 60_000;
 const adminName = "admin";
 const localName = "local";
@@ -50,6 +51,7 @@ export class AccessTokens {
   readonly #now: () => number;
   #file: TokenFile;
   #adminHash: string;
+  /** False while `#file` has changes that are not on disk. */
   #isSaved = true;
   #flushedMs = -Infinity;
 
@@ -80,7 +82,10 @@ export class AccessTokens {
     };
   }
 
-  /** A caller at the local socket could read the admin token, so its browsers are signed out with that token. */
+  /**
+   * The caller at the local socket, who is an owner without a token. Such a caller could read the admin token from
+   * disk, so browsers that it signs in are signed out when the admin token is rotated.
+   */
   local(user: string | null): Caller {
     const hash = this.#adminHash;
     const name = user === null ? localName : `${localName}:${user}`;
@@ -88,12 +93,12 @@ export class AccessTokens {
     return { actor, expiresMs: null, signInAgeMs: null, isValid: () => hash === this.#adminHash };
   }
 
-  /** Whether the admin token is in this text. Unlike the others it looks like any key or digest. */
+  /** Whether the admin token is in this text. It has no prefix as other tokens do, so any 64 hex digits are tried. */
   hasAdminToken(text: string): boolean {
     return [text, ...(text.match(/[\da-f]{64}/gu) ?? [])].some((part) => hashOf(part) === this.#adminHash);
   }
 
-  /** The time by which tokens end. */
+  /** The current time, by the clock that tokens expire by. */
   nowMs(): number {
     return this.#now();
   }
@@ -113,7 +118,10 @@ export class AccessTokens {
     return this.#issue(change, { role, previous: null }, ttlMs);
   }
 
-  /** `ttlMs` undefined: as long as the last time. The old text counts for `graceMs`, but not beyond its own end. */
+  /**
+   * Gives a token a new text. With `ttlMs` undefined, its lifetime is as long as the last time. The old text is still
+   * accepted for `graceMs`, but not beyond its own expiry.
+   */
   rotate(change: Change & { readonly ttlMs: number | null | undefined; readonly graceMs: number }): Issued {
     const { ttlMs, graceMs } = change;
     if (this.#isAdmin(change.name)) {
@@ -124,11 +132,12 @@ export class AccessTokens {
     if (revokedMs !== null) throw new Refused(revokedAlready(name, role));
     const previous = graceMs === 0 ? null : { hash, untilMs: Math.min(this.#now() + graceMs, expiresMs ?? Infinity) };
     const lifetimeMs = expiresMs === null ? null : expiresMs - createdMs;
+    // A token that rotates itself keeps its maker, so that it can still be traced back to that maker.
     const by = change.by === name ? createdBy : change.by;
     return this.#issue({ ...change, name, by }, { role, previous }, ttlMs === undefined ? lifetimeMs : ttlMs);
   }
 
-  /** A disk that fails does not keep a stolen token alive: it is refused from now on, and written when that works. */
+  /** Takes effect in memory first, so a failing disk cannot keep a stolen token valid. A later `flush` saves it. */
   revoke({ name, dryRun }: Omit<Change, "by">): AccessTokenJson {
     if (this.#isAdmin(name)) throw new Refused(adminRefusal("is replaced, and never revoked"));
     const token = this.#find(name);
@@ -159,6 +168,7 @@ export class AccessTokens {
     this.#isSaved = true;
   }
 
+  /** Makes a new text and saves the token, in place of any earlier token of that name. */
   #issue(
     { name, by, dryRun, secret }: Change,
     kept: Pick<StoredToken, "role" | "previous">,
@@ -178,6 +188,7 @@ export class AccessTokens {
     };
     if (dryRun) return { info: { ...this.#infoOf(made), ...(secret === undefined && { id: "" }) }, token: null };
     const others = this.#file.tokens.filter((one) => one.name !== name);
+    // In a full list, the oldest token that is expired or revoked makes room.
     const dropped = others.length < accessTokensMax ? null : others.find((one) => this.#stateOf(one) !== "active");
     this.#save({ ...this.#file, tokens: [...others.filter((one) => one !== dropped), made] });
     return { info: this.#infoOf(made), token };
@@ -192,6 +203,7 @@ export class AccessTokens {
     return { info: this.#adminInfo(), token };
   }
 
+  /** The active token whose text has this hash, be it the current text or the old one during its grace period. */
   #openedBy(hash: string): StoredToken | undefined {
     const found = this.#file.tokens.find(
       (one) => one.hash === hash || (one.previous?.hash === hash && this.#now() < one.previous.untilMs),

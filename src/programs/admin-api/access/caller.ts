@@ -8,9 +8,9 @@ export interface Caller {
   readonly expiresMs: number | null;
   /** How long ago a browser signed in; null for all other callers. */
   readonly signInAgeMs: number | null;
-  /** That moment, by the clock of the sessions. */
+  /** When the browser signed in, by the monotonic clock of `WebSessions`. */
   readonly signedInAtMs?: number;
-  /** Whether the credential still counts. Work that takes time must ask again (AC-5). */
+  /** Whether the token or session is still valid. Work that takes time must ask again (AC-5). */
   readonly isValid: () => boolean;
 }
 

@@ -33,7 +33,10 @@ export class Guard {
     this.#options = options;
   }
 
-  /** The caller, or null. A token in the request decides, also at the local socket and beside a cookie. */
+  /**
+   * The caller, or null if the request has no valid credential of a kind that the route accepts (`opens`). If the
+   * request has a token, only that token is looked at, even at the local socket or when there is a session cookie too.
+   */
   async identify(request: FastifyRequest, reply: FastifyReply, opens: Credentials): Promise<Caller | null> {
     const { tokens, sessions, hosts } = this.#options;
     const { authorization, [userHeader]: user } = request.headers;
@@ -49,7 +52,7 @@ export class Guard {
     return caller;
   }
 
-  /** Resolves when a wrong token may be answered (AM-12). */
+  /** Counts a wrong token and waits before it may be answered, to slow guessing down (AM-12). */
   async holdBack({ ip }: FastifyRequest, reply: FastifyReply): Promise<void> {
     this.#options.onWrongToken(ip);
     if (!(await this.#wrongTokens.holdBack(ip))) void reply.header("connection", "close");

@@ -1,7 +1,11 @@
 /**
- * Finds the orders at one server that go back to one access token, called its line. These are the orders given
- * under its name, and those given with a token that such an order created or rotated. A token that somebody else
- * rotates, or creates anew under the same name, leaves the line from then on; what it made before stays in the line.
+ * When an access token is revoked, perhaps because it was stolen, whatever was made with it is suspect too. This file
+ * reads the journal of one server to find the orders that go back to that token, the root. Together they are called its
+ * line: the orders given under the root's name, and those given with a token that such an order created or rotated.
+ *
+ * A token keeps its name for life, but gets a new secret text, with a new id, at each rotation. So a token that
+ * somebody outside the line rotates, or creates anew under the same name, leaves the line from then on. What it made
+ * before stays in the line.
  */
 import type { AccessTokenJson } from "./access-json.ts";
 import type { EntryJson } from "../verbs/journal.ts";
@@ -13,20 +17,29 @@ export type OrderEntry = Pick<EntryJson, "seq" | "wallMs" | "verb" | "actor" | "
 export class Lineage {
   /** The orders that go back to the token, the oldest first. */
   readonly orders: OrderEntry[] = [];
-  /** By the name of each token, the order that drew its newest text. */
+  /** By the name of each token, the last order that created or rotated it. */
   readonly newest = new Map<string, OrderEntry>();
+  /** The name of the revoked token. */
   readonly #root: string;
-  /** By `token:ID`, whether that text is in the line. */
+  /** For each secret text that the journal saw issued, as `token:ID`: whether an order in the line issued it. */
   readonly #texts = new Map<string, boolean>();
-  /** Until when a name counts as in the line. It decides for browsers, and for texts older than the journal. */
+  /**
+   * By the name of a token, until when orders under that name are in the line. It decides where `#texts` cannot: for a
+   * browser, whose credential is a session, and for a text that was issued before the journal's oldest entry.
+   */
   readonly #untilMs = new Map<string, number>();
 
-  /** `entries`: orders that were done. `tokens`: the current ones, which name makers that the journal has forgotten. */
+  /**
+   * `entries` are the orders that were carried out. `tokens` are the server's current tokens; their `createdBy` tells
+   * who made a token whose entry the journal has deleted.
+   */
   constructor(root: string, entries: readonly OrderEntry[], tokens: readonly AccessTokenJson[]) {
     this.#root = root;
     const ordered = entries.toSorted((a, b) => a.seq - b.seq);
     const issues = namedIssues(ordered, tokens);
+    // The tokens whose maker the journal names. An order by which a token rotated itself does not name its maker.
     const journaled = new Set([...issues].flatMap(([{ actor }, name]) => (actor?.name === name ? [] : [name])));
+    // For all other tokens, follow `createdBy` down from the root. The loop also visits the names that it adds.
     const makers = new Set([root]);
     for (const maker of makers)
       for (const { name, createdBy } of tokens) if (createdBy === maker && !journaled.has(name)) makers.add(name);
@@ -34,13 +47,13 @@ export class Lineage {
     for (const entry of ordered) this.#follow(entry, issues.get(entry));
   }
 
-  /** Whether a text of this token that still counts is in the line. */
+  /** Whether this token is in the line, by its current text or by an old one whose grace period still runs. */
   has({ name, id, graceUntilMs }: AccessTokenJson, nowMs: number): boolean {
     const isByName = nowMs < (this.#untilMs.get(name) ?? -Infinity);
     return (this.#texts.get(`token:${id}`) ?? isByName) || (graceUntilMs !== null && isByName);
   }
 
-  /** `issued`: the name of the token that gets a text by this order. */
+  /** Takes in the next order of the journal. `issued` is the name of the token that it created or rotated, if any. */
   #follow(entry: OrderEntry, issued: string | undefined): void {
     const { actor, wallMs, input, detail } = entry;
     if (actor === null) return;
@@ -49,18 +62,23 @@ export class Lineage {
     if (isInLine) this.orders.push(entry);
     if (issued === undefined) return;
     this.newest.set(issued, entry);
+    // The `detail` of such an entry is `token:ID` of the new text.
     this.#texts.set(detail, isInLine);
+    // After a rotation from outside the line, the name stays in the line only while the old text is still accepted.
     const graceEndMs = Math.min(this.#untilMs.get(issued) ?? -Infinity, wallMs + (spanMsOf(input["grace"]) ?? 0));
     this.#untilMs.set(issued, isInLine ? Infinity : graceEndMs);
   }
 }
 
-/** A span as entries have it, such as `3600s`. */
+/** Reads a duration from a journal entry, where it is always in seconds, such as `3600s`. */
 export function spanMsOf(text: string | undefined): number | undefined {
   return text === undefined ? undefined : Number.parseFloat(text) * 1_000;
 }
 
-/** The orders that drew a text, each with the name of its token: a rotation may give the id of the old text instead. */
+/**
+ * The orders that created or rotated a token, each with that token's name. The input of the order is not enough for
+ * this, because a rotation may name its token by the id of the old text.
+ */
 function namedIssues(entries: readonly OrderEntry[], tokens: readonly AccessTokenJson[]): Map<OrderEntry, string> {
   const names = new Map(tokens.map(({ id, name }) => [`token:${id}`, name]));
   for (const { actor } of entries) if (actor !== null) names.set(actor.credential, actor.name);

@@ -1,9 +1,12 @@
 /**
- * What was made with a revoked access token and is still valid, and its revocation with `cascade`. The token
- * itself has ended before anything here is asked, so no bolt that is slow or away keeps it alive.
+ * Revoking a stolen access token is not enough: the thief may have used it to make other access tokens, invites and
+ * enrollment tokens ("envoy tokens" here). This file finds those that are still valid in the journals, lists them in
+ * the answer to the revocation, and revokes them too if the caller asked for `cascade`. The token itself is revoked
+ * before any of this runs, so a bolt that is slow or away cannot delay that.
  *
- * A token opens one server, so only what was made at that server is revoked. What the same name has at other bolts is
- * named: there it may be somebody else's, and only that bolt can end its access tokens and invites.
+ * An access token is valid at one server, so only what was made at this server is revoked. What a token of the same
+ * name made at another bolt is only listed: there the name may be somebody else's, and only that bolt can revoke its
+ * access tokens and invites.
  */
 import { shortId } from "../../../adapters/wording/amount-text.ts";
 import type { BoltJson, StatusJson } from "../../../adapters/status/status-json.ts";
@@ -30,17 +33,19 @@ export interface Revocation {
 }
 
 interface Search extends Revocation, Pick<Revoked, "dryRun"> {
+  /** The name of the revoked token. */
   readonly root: string;
   /** The name of this server. */
   readonly here: string;
 }
 
-/** Null: that list could not be had. */
+/** The invites and envoy tokens of the whole spanner; null for a list that could not be read. */
 interface Lists {
   readonly invites: Answer<"invites">["invites"] | null;
   readonly envoyTokens: Answer<"vouchers"> | null;
 }
 
+/** The orders of `readVerbs` at one bolt. `line` picks out those that go back to the revoked token. */
 interface Journal {
   readonly bolt: Pick<BoltJson, "id" | "name">;
   readonly entries: readonly OrderEntry[];
@@ -48,10 +53,15 @@ interface Journal {
 }
 
 const readVerbs = [...issuingVerbs, "auth-token-revoke", "invite", "token-create", "token-revoke"];
-/** A token that is about to be revoked can still make another. */
+/** A token that is about to be revoked can still make another, so the search is repeated, at most this often. */
 const roundsMax = 8;
+/** A sentence of the answer names at most this many ids, and counts the rest. */
 const idsNamed = 10;
 
+/**
+ * Completes the answer to a revocation. `made` lists all that was found, `created` the access tokens of this server
+ * that stay valid, `admitted` the bolts that joined by the token's invites, and `gaps` why something may be missing.
+ */
 export async function withWhatItMade(revoked: Revoked, revocation: Revocation): Promise<Revoked> {
   const { ask, tokens } = revocation;
   const status = await statusOf(ask);
@@ -84,7 +94,10 @@ export async function withWhatItMade(revoked: Revoked, revocation: Revocation): 
   };
 }
 
-/** Access tokens are revoked first. The journal is then read again, so that it has all that they made. */
+/**
+ * Finds this server's access tokens that go back to the revoked one, and revokes them with `cascade`. After revoking
+ * any it reads the journal again, so that the returned entries include what those tokens made until their end.
+ */
 async function accessTokensHere(search: Search): Promise<{ made: MadeJson[]; entries: OrderEntry[] | null }> {
   const { ask, tokens, root, here, cascade, dryRun } = search;
   const made = new Map<string, MadeJson>();
@@ -103,7 +116,7 @@ async function accessTokensHere(search: Search): Promise<{ made: MadeJson[]; ent
   }
 }
 
-/** A server alone has no invites, and one in no spanner has no envoy tokens either; both refuse the question. */
+/** A standalone server refuses to list invites, and one that has yet to join refuses both lists: they have none. */
 async function listsOf(ask: AskBolt, status: StatusJson | null): Promise<Lists> {
   if (status?.phase === "unadmitted")
     return { invites: [], envoyTokens: { answer: "vouchers", vouchers: [], more: false, missing: [] } };
@@ -116,6 +129,7 @@ async function listsOf(ask: AskBolt, status: StatusJson | null): Promise<Lists> 
   };
 }
 
+/** The journal of another bolt; null if that bolt cannot be reached. */
 async function journalOf(bolt: BoltJson, { ask, root }: Search): Promise<Journal | null> {
   const entries = bolt.linkUp === false ? null : await doneOrders(ask, bolt.id, readVerbs);
   return entries && { bolt, entries, line: new Lineage(root, entries, []) };
@@ -126,7 +140,8 @@ async function enrollmentOf({ bolt, entries, line }: Journal, lists: Lists, sear
   const invites = new Map(lists.invites?.map((one) => [one.id, one]));
   const listed = new Map(lists.envoyTokens?.vouchers.map((one) => [one.id, one]));
   const revocations = entries.filter(({ verb }) => verb === "token-revoke");
-  // A list has only the newest tokens of each bolt. For an older one, a dry run shows whether its bolt still has it.
+  // The list has only the newest envoy tokens of each bolt. An older one is open unless it has expired, was revoked
+  // later in this journal, or is unknown to its bolt. The revocation below is a dry run, only to ask if it is known.
   const isUnlistedOpen = async (id: string, entry: OrderEntry): Promise<boolean> => {
     if (lists.envoyTokens?.more === false || hasExpired(entry, search)) return false;
     const later = revocations.flatMap(({ seq, input }) => (seq > entry.seq ? (input["token"] ?? []) : []));
@@ -148,7 +163,9 @@ async function enrollmentOf({ bolt, entries, line }: Journal, lists: Lists, sear
   return found.flat();
 }
 
-/** The access tokens of another bolt are known only from its journal. */
+/**
+ * What the same name has made at another bolt, to be listed only. Its access tokens are known from its journal alone.
+ */
 async function madeElsewhere(journal: Journal, lists: Lists, search: Search): Promise<MadeJson[]> {
   const { bolt, entries, line } = journal;
   const inLine = new Set(line.orders);
@@ -177,11 +194,12 @@ function madeOf(kind: MadeJson["kind"], one: Pick<MadeJson, "id" | "name" | "cre
   return { kind, ...one, state: "valid", why: null, next };
 }
 
+/** Notes why an invite or token is left valid. */
 function stays(one: MadeJson, why: string): MadeJson {
   return { ...one, why };
 }
 
-/** Revokes one, if that is asked for. One that cannot be revoked holds up no other. */
+/** Revokes one invite or token, if `cascade` is set. A refusal is noted in the result, so the others still go on. */
 async function end(one: MadeJson, { cascade, dryRun, by, order }: Search): Promise<MadeJson> {
   const { kind, id, name } = one;
   if (kind === "access-token" && name === "admin") return stays(one, "The admin token is replaced, and never revoked.");
@@ -196,13 +214,17 @@ async function end(one: MadeJson, { cascade, dryRun, by, order }: Search): Promi
   return { ...stays(one, answer.refusal.message), next: answer.refusal.next ?? one.next };
 }
 
+/** The names of the members that joined with an invite that goes back to the revoked token. */
 function admittedBy(journals: readonly Journal[], { invites }: Lists, status: StatusJson | null): string[] {
   const ids = new Set(journals.flatMap(({ line }) => line.orders.map(madeIdOf)));
   const keys = new Set(invites?.flatMap(({ id, admitted }) => (ids.has(id) ? [admitted] : [])));
   return status?.bolts.flatMap(({ id, name }) => (keys.has(id) ? [name] : [])) ?? [];
 }
 
-/** Sentences about what is valid here but has no entry, because it is older than the journal or its oldest entry. */
+/**
+ * Sentences on why the search may have missed something: mostly invites and tokens of this server that are valid but
+ * have no journal entry to say who made them. `isWhole`: the journal has deleted none of its entries yet.
+ */
 function gapsOf(
   { bolt, entries }: Journal,
   lists: Lists,

@@ -1,6 +1,6 @@
 /**
- * Finds who made an invite or an envoy token. Neither records that itself, but the entry of its order does, in the
- * journal of the bolt that made it, also where that bolt runs an earlier release.
+ * Finds who made an invite or an enrollment token, for the field `createdBy` in their lists. Neither stores its maker.
+ * The journal of the bolt that made it does, in the entry of the order, even if that bolt runs an earlier release.
  */
 import { journalLimits, type JournalListRequest } from "../../../core/protocol/journal.ts";
 import type { StatusJson } from "../../../adapters/status/status-json.ts";
@@ -10,7 +10,7 @@ import type { OrderEntry } from "./lineage.ts";
 
 /** Well below the number of questions that a bolt accepts at once. */
 const questionsMax = 16;
-/** An entry that was not found may have been on its way to the disk. */
+/** An entry that was not found is looked for again after this time: it may have been on its way to the disk. */
 const askAgainMs = 60_000;
 const rememberedMax = 100_000;
 
@@ -70,9 +70,10 @@ export async function inTurns<Item, Result>(
   return results;
 }
 
-/** Remembers what it has read, because pages ask for their lists every second and a search reads a whole journal. */
+/** Caches the makers, because browser pages ask for the lists every second and each search reads a whole journal. */
 export class Makers {
   readonly #ask: AskBolt;
+  /** By the id of an invite or token: its maker, or null if no entry was found, and until when to rely on that. */
   readonly #known = new Map<string, { readonly name: string | null; readonly untilMs: number }>();
 
   constructor(ask: AskBolt) {
@@ -88,6 +89,7 @@ export class Makers {
     return { ...answer, vouchers: await this.#named(answer.vouchers, "token-create", ({ issuer }) => issuer) };
   }
 
+  /** Adds `createdBy` to each row. For rows not in the cache, it searches the orders of `verb` at the row's bolt. */
   async #named<Row extends { readonly id: string }>(
     rows: readonly Row[],
     verb: string,
@@ -95,10 +97,10 @@ export class Makers {
   ): Promise<(Row & { readonly createdBy: string | null })[]> {
     if (this.#known.size > rememberedMax) this.#known.clear();
     const nowMs = performance.now();
-    const open = rows.filter(({ id }) => (this.#known.get(id)?.untilMs ?? -Infinity) <= nowMs);
-    const bolts = open.length === 0 ? [] : ((await statusOf(this.#ask))?.bolts ?? []);
+    const uncached = rows.filter(({ id }) => (this.#known.get(id)?.untilMs ?? -Infinity) <= nowMs);
+    const bolts = uncached.length === 0 ? [] : ((await statusOf(this.#ask))?.bolts ?? []);
     await inTurns(bolts, async ({ id: bolt, linkUp }) => {
-      const wanted = open.filter((row) => boltOf(row) === bolt);
+      const wanted = uncached.filter((row) => boltOf(row) === bolt);
       const entries = wanted.length === 0 || linkUp === false ? null : await doneOrders(this.#ask, bolt, [verb]);
       if (entries === null) return;
       const names = new Map(entries.map((entry) => [madeIdOf(entry), entry.actor?.name]));

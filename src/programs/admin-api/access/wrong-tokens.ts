@@ -1,11 +1,12 @@
 /**
- * Delays the answers to wrong tokens, each time twice as long (AM-12, T49). Requests with the right token are never
- * delayed, so nobody can lock an admin out.
+ * Slows down the guessing of tokens. After a few wrong tokens from one address, the answer to each further one is
+ * delayed twice as long as the one before (AM-12, T49). Requests with a right token are never delayed, so nobody can
+ * lock an admin out.
  */
 import { setTimeout as wait } from "node:timers/promises";
 import { takeFromLimit, rateLimitWait, type RateLimit, type RateLimits } from "../../../core/kernel/rate-limit.ts";
 
-/** Wrong tokens without a delay for one source, and ms until one is forgotten. */
+/** An address may send `burst` wrong tokens without a delay; one of them is forgotten every `every` ms. */
 export const wrongTokenLimits: RateLimit = { burst: 5, every: 30_000, namesMax: 4_096 };
 
 const firstDelayMs = 250;
@@ -15,6 +16,7 @@ const delayedMax = 32;
 
 /** Counts a wrong token, and returns the delay of its answer, ms. */
 export function countWrongToken(failures: RateLimits, source: string, nowMs: number): number {
+  // How many wrong tokens this one is beyond the burst: each of them adds `every` ms to the wait of the rate limit.
   const tooMany = Math.ceil(rateLimitWait(failures, source, wrongTokenLimits, nowMs) / wrongTokenLimits.every);
   takeFromLimit(failures, source, wrongTokenLimits, nowMs);
   return tooMany === 0 ? 0 : Math.min(longestDelayMs, firstDelayMs * 2 ** (tooMany - 1));

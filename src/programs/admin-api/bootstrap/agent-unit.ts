@@ -1,8 +1,8 @@
 /** The systemd unit of the agent, for `/bootstrap` and the Debian package. */
 
 /**
- * `conditions`: whole lines. The agent starts after a directory service, whose users it would not find else; nslcd is
- * named because it does not take part in nss-user-lookup.target.
+ * `conditions` are whole lines to add to [Unit]. The agent starts after directory services such as LDAP, or it would
+ * not find their users. nslcd is named separately because it does not take part in nss-user-lookup.target.
  */
 export function agentUnit(command: string, conditions = ""): string {
   return `[Unit]

@@ -1,13 +1,23 @@
-/** The functions with which the script of `/bootstrap` chooses, fetches and installs an agent (PK-6). */
+/**
+ * Shell functions of the script that a new machine fetches from `/bootstrap`: they choose, download and install an
+ * agent (PK-6). `install_agent` at the end is the entry point. Each agent is unpacked into $prefix/releases/SHA256, and
+ * the link $prefix/current selects the one that runs.
+ *
+ * bootstrap-script.ts defines the options ($prefix, $runtime, $root) and these functions:
+ *   fail TEXT [CODE]   prints the text and exits
+ *   offers KIND        whether the server has this kind of agent; sets $path, $size and $sha256 of its archive
+ *   hold PATH ADVICE   when run as root, fails if another user could change what is at the path
+ */
 
-/** How long a busy server has machines wait, in seconds. */
+/** How long a busy server tells machines to wait before they try the download again, in seconds. */
 export const retryAfterS = 10;
 
-/** The releases of `engines` in package.json; a test holds the two together. */
+/** A condition on the version a.b of Node. It matches `engines` in package.json, which a test checks. */
 const supported = "a >= 24 || (a === 22 && b >= 13) || (a === 20 && b >= 19)";
-/** Nobody tests the agent on these, but it starts. They are taken where the only other choice is no agent. */
+/** Also versions on which the agent starts but is not tested. They are accepted when no bundled agent can be used. */
 const tolerated = `${supported} || a === 23 || (a === 22 && b >= 3)`;
 
+/** Chooses between the agent that runs on the machine's Node and the bundled one, which contains its own Node. */
 const choosing = `# Prints the path of a Node whose version a.b meets the condition $1, or fails with the reason.
 find_node() {
   wanted="20.19, 22.13, 24 or a later release of those"
@@ -51,6 +61,14 @@ choose_agent() {
 }
 `;
 
+/**
+ * Downloads the archive into $part, resuming after interruptions, checks its hash and unpacks it.
+ *
+ * In `download`, $tries is the number of retries left. It starts at 0, so an unreachable server fails at once, and
+ * becomes 10 when bytes arrive, when the server says it is busy, or when the very first connection is cut off. The exit
+ * codes of curl are: 18, 35, 52 and 56 for a connection that was cut off; 22 for an HTTP error, 63 for a file that is
+ * too large and 90 for a wrong pin, which are not retried (but for 503, busy); and 23 for a failed write.
+ */
 const fetching = `fetched() {
   if [ -f "$part" ]; then echo $(($(wc -c <"$part"))); else echo 0; fi
 }

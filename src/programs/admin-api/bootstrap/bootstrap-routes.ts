@@ -18,7 +18,7 @@ import { bootstrapScript } from "./bootstrap-script.ts";
 import { Downloads, rangeOf } from "./downloads.ts";
 import { isIpv4 } from "../../../adapters/yaml/ip-address.ts";
 
-/** The parts for machines without an agent. */
+/** What the routes need from the server: its address, its TLS pin, and the archives of the agent. */
 export interface BootstrapOptions {
   /** The public https://HOST:PORT of this server. */
   readonly url: () => string;
@@ -40,6 +40,7 @@ export function addBootstrap(
   const open = (summary: string): { schema: object } => ({ schema: { security: [], summary } });
   const agents = async (): Promise<readonly AgentFile[]> => {
     const files = await options.agents();
+    // Many requests may have waited for the same files. They go on one at a time, so that check-ins get in between.
     await downloads.nextTurn();
     return files;
   };
@@ -67,6 +68,7 @@ export function addBootstrap(
   }
 }
 
+/** Sends an archive, or the byte range that was asked for, by which a machine resumes an interrupted download. */
 function sendFile(reply: FastifyReply, file: AgentFile, downloads: Downloads, refuse: Refuse): FastifyReply {
   const { headers, method, socket } = reply.request;
   const etag = `"${file.sha256}"`;
@@ -91,7 +93,10 @@ function missing(kind: AgentKind): Refusal {
   return { code: "FILE_MISSING", message: "This server has no agent for that processor.", value: kind, next };
 }
 
-/** Where a machine has just reached this server; null at loopback, where an operator looks the line up for others. */
+/**
+ * The URL by which the client reached this server, for the script to download from. Null if the Host header is
+ * unusable, or is a loopback address: then an operator on the server is fetching the script for other machines.
+ */
 function urlAskedAt(host: string | undefined): string | null {
   if (host === undefined || !hostForm.test(host)) return null;
   const name = host.replace(/:\d+$/u, "").toLowerCase();

@@ -43,14 +43,22 @@ ${body}}
 }
 
 /**
- * The line for a new machine, up to its token. A pipe ends as its last program does, and sh without input ends with 0,
- * so sh is told to fail when nothing has come. Scripts find the line by its first and its last word.
+ * The command that installs the agent on a new machine; only the token has to be appended. If curl fails, sh would get
+ * no input and the whole pipe would end with 0, so the `grep` step feeds it `exit 1` instead. Users' scripts find this
+ * line in the output by its first and its last word.
  */
 export function installCommand(url: string, tlsPin: string): string {
   const pin = Buffer.from(tlsPin, "hex").toString("base64");
   return `curl -fsSk --pinnedpubkey 'sha256//${pin}' ${url}/bootstrap | (grep '^' || echo exit 1) | sh -s -- --token`;
 }
 
+/**
+ * The part of the script that is the same at every server. It reads the options, installs the agent (see
+ * bootstrap-install.ts), enrolls the machine unless it is enrolled, and starts the systemd service.
+ *
+ * The script usually runs as root. `hold` and its helpers make sure that no other user can change a program or folder
+ * that root is about to use, since that user could then run anything as root.
+ */
 const body = `prefix=
 token=
 token_file=

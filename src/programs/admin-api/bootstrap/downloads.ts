@@ -1,6 +1,7 @@
 /**
- * Large files for many machines, beside check-ins on the same thread: all downloads together send one part in a turn of
- * the event loop, so a check-in waits for one part and not for one of each.
+ * Sends the large archives of the agent to many new machines at once, without delaying the check-ins that the same
+ * thread answers. All downloads share one queue, which sends one part of one file in each turn of the event loop. So a
+ * check-in waits for one part at most, however many downloads are under way.
  */
 import { Readable } from "node:stream";
 import { setImmediate } from "node:timers/promises";
@@ -9,7 +10,7 @@ import type { AgentFile } from "./agent-files.ts";
 
 export interface DownloadLimits {
   readonly atOnce: number;
-  /** A machine that takes no part for so long loses its place; it can resume. */
+  /** A download whose client reads nothing for this long is ended; the client can resume it. */
   readonly stallMs: number;
 }
 
@@ -19,6 +20,7 @@ export interface ByteRange {
   readonly end: number;
 }
 
+/** One of the `atOnce` places for downloads, with the network address of the client that holds it. */
 interface Place {
   readonly source: string;
   readonly stream: Readable;
@@ -29,18 +31,19 @@ const partBytes = 256 * 1_024;
 export class Downloads {
   readonly #limits: DownloadLimits;
   readonly #places = new Set<Place>();
+  /** The end of the shared queue: work that is chained to it runs after all that was queued before. */
   #lastTurn: Promise<unknown> = Promise.resolve();
 
   constructor(limits: DownloadLimits = { atOnce: 200, stallMs: 120_000 }) {
     this.#limits = limits;
   }
 
-  /** Spreads requests over turns of the event loop when they came together or waited for the same hash. */
+  /** Resolves in a turn of the event loop of its own, to spread out requests that became ready at the same moment. */
   nextTurn(): Promise<unknown> {
     return (this.#lastTurn = this.#lastTurn.then(() => setImmediate()));
   }
 
-  /** Null when there is no place for this client address. The place is free again when the stream closes. */
+  /** A stream of this range of the file, or null if this client gets no place. Closing the stream frees its place. */
   open(file: AgentFile, { start, end }: ByteRange, address: string): Readable | null {
     const source = sourceOfAddress(address);
     if (this.#places.size >= this.#limits.atOnce && !this.#makeRoomFor(source)) return null;
@@ -70,13 +73,16 @@ export class Downloads {
     });
   }
 
-  /** Takes a place from the source that has most. A fixed share would hold up a site behind one NAT for nothing. */
+  /**
+   * When all places are taken, ends a download of the source that holds most, if that has at least two more than
+   * `source`. A fixed limit per source would slow down a site behind one NAT even while places are free.
+   */
   #makeRoomFor(source: string): boolean {
     const held = new Map<string, number>();
     for (const place of this.#places) held.set(place.source, (held.get(place.source) ?? 0) + 1);
     const most = Math.max(...held.values());
     if (most < (held.get(source) ?? 0) + 2) return false;
-    // One that has sent nothing would end as an error of the server, after which no machine resumes.
+    // Only a download that has sent bytes is ended. Any other would end as a server error, which no machine retries.
     const newest = [...this.#places].findLast((one) => held.get(one.source) === most && one.stream.readableDidRead);
     if (newest === undefined) return false;
     newest.stream.destroy();

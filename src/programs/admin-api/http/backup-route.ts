@@ -21,7 +21,7 @@ interface BackupOptions {
   readonly onBroken: (error: unknown) => void;
 }
 
-/** A client that reads nothing for so long gives way to the next backup. */
+/** Only one backup runs at a time, so a client that reads nothing for this long is cut off. */
 const stalledMs = 60_000;
 const busy: Refusal = { code: "BUSY", message: "Another backup of this server is under way.", retryAfterS: 30 };
 const schema = {
@@ -41,7 +41,7 @@ export function addBackup(app: FastifyInstance, source: BackupSource, { guard, a
       isBusy = true;
       const release = vouchFor(request.socket);
       try {
-        // The entry is written before any key leaves, and so that the backup contains it.
+        // The journal entry comes first: no private key leaves unrecorded, and the backup contains its own entry.
         await recordOrder(ask, order);
         await send(source(), reply, caller);
         return undefined;
@@ -59,7 +59,10 @@ export function addBackup(app: FastifyInstance, source: BackupSource, { guard, a
   });
 }
 
-/** What fails before the first byte can still be answered; afterwards the connection is cut. */
+/**
+ * Streams the archive. Its first part is read before the headers go out, so that an early failure can still be answered
+ * with a refusal. A later failure, or the revocation of the caller's token, cuts the connection.
+ */
 async function send(archive: AsyncGenerator<Uint8Array>, reply: FastifyReply, caller: Caller): Promise<void> {
   const first = await archive.next();
   async function* all(): AsyncGenerator<Uint8Array> {

@@ -99,17 +99,24 @@ export async function listen(
   };
 }
 
-/** By the TLS socket, which is all that a route sees of a connection. */
+/**
+ * For each connection, the function behind `vouchFor`. The key is the TLS socket, which is all that a route sees; the
+ * slot belongs to the TCP socket below it.
+ */
 const vouchers = new WeakMap<Socket, () => () => void>();
 
-/** Keeps the connection of a known caller from being closed for another, until the result is called. */
+/**
+ * When all slots for connections are taken, the server closes some to make room for new ones. This protects the
+ * connection of an authenticated caller from that, until the returned function is called.
+ */
 export function vouchFor(socket: Socket): () => void {
   return vouchers.get(socket)?.() ?? (() => undefined);
 }
 
 /**
- * Begins TLS only for connections that get a slot. Returns them all, also those without finished TLS: HTTP does not
- * know them, and `close` would wait for them.
+ * Puts itself before the server's own listeners, so that TLS begins only for connections that get a slot. Returns the
+ * open TCP sockets by the addresses of their two ends, for the shutdown. They include those still in the TLS handshake,
+ * which the HTTP server does not know of and `close` would wait for.
  */
 function admitSockets(server: FastifyInstance["server"], slots: ConnectionSlots): ReadonlyMap<string, Socket> {
   const sockets = new Map<string, Socket>();

@@ -1,6 +1,7 @@
 /**
- * `run/admin.sock` in the data directory: the REST API without TLS and token, for root and the server's user. Its
- * connections are its own, so nothing on the network can keep them out (AC-8).
+ * `run/admin.sock` in the data directory: the REST API without TLS and token, for root and the server's user. The
+ * socket does not share the TLS port's limit of connections, so a flood from the network cannot lock an admin out
+ * (AC-8).
  */
 import { once } from "node:events";
 import { chmodSync, closeSync, constants, fchmodSync, fstatSync, openSync, rmSync } from "node:fs";
@@ -15,7 +16,7 @@ export const localAddress = "local";
 /** In this header the caller names itself; it gives no rights. */
 export const userHeader = "vigo-user";
 
-/** The system silently truncates longer addresses. */
+/** The system silently truncates the path of a Unix socket that is much longer than this. */
 const addressBytesMax = 100;
 const closeMs = 1_000;
 
@@ -28,7 +29,10 @@ export function userName(text: unknown): string | null {
   return typeof text === "string" && /^[\w.@-]{1,32}$/u.test(text) ? text : null;
 }
 
-/** Resolves with a function that closes it. Lock the data directory first: an existing socket is taken for dead. */
+/**
+ * Listens at the socket, and resolves with a function that closes it. The caller must hold the lock of the data
+ * directory, because an existing socket file is taken for a leftover and deleted.
+ */
 export async function listenLocally(path: string, answer: RequestListener): Promise<() => Promise<void>> {
   makeFolder(dirname(path), secretFolderMode);
   const { folder, address } = openAddress(path);
@@ -69,7 +73,10 @@ export async function connectLocally(path: string): Promise<Socket> {
   }
 }
 
-/** An address for a path of any length, good until the descriptor of its folder is closed. */
+/**
+ * Opens the socket's folder, and gives an address to listen or connect at. A path that is too long is reached through
+ * the folder's descriptor in /proc, so the address works only until the caller closes `folder`.
+ */
 function openAddress(path: string): { readonly folder: number; readonly address: string } {
   const folder = openSync(dirname(path), constants.O_RDONLY | constants.O_DIRECTORY | constants.O_NOFOLLOW);
   const isShort = Buffer.byteLength(path) <= addressBytesMax;

@@ -1,6 +1,6 @@
 /**
- * The verbs that found a spanner and change its members. Secrets of an input are boxed here, and those of an answer are
- * opened here; the core passes them on unopened.
+ * The verbs that found a spanner and change its members. The core handles secrets, such as the key of an invite, only
+ * in opaque boxes. So secrets in an input are put into a box here, and those in an answer are taken out here.
  */
 import { z } from "zod";
 import { strings, type Json } from "../../../adapters/status/json.ts";

@@ -325,7 +325,10 @@ export const policyVerbs = {
   }),
 };
 
-/** Fills the folder, and builds the request by which the bolt notes which version the folder is based on. */
+/**
+ * Writes the files of a published version into this server's stacks/, unless the caller has filled a folder of its own
+ * (`filled`). Returns the request that tells the bolt which version the folder is based on.
+ */
 async function pull(input: z.output<typeof pullInput>, tools: RequestTools): Promise<Outcome<AdminRequest>> {
   const found = await tools.ask("local admin", { type: "config-export", version: input.version ?? null });
   if (found.type === "refused") return refused(found.refusal);
@@ -347,7 +350,10 @@ export async function hasAuthors({ ask }: RequestTools): Promise<boolean> {
   return found.type === "authors" && found.isOn;
 }
 
-/** Finds the machine of a dry run, at whichever bolt it is. */
+/**
+ * A dry run of a publish may name a machine (`on`), whose agent then reports what would change there. This finds that
+ * machine, by hostname or key, at whichever bolt serves it.
+ */
 export async function targetOf(
   value: string | undefined,
   isDry: boolean,

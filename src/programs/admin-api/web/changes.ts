@@ -1,6 +1,9 @@
 /**
- * What changed between two answers in JSON, and an answer with its changes applied. Ages that only grew with time are
- * no change: the page advances them by itself (`aged`).
+ * A browser page that shows live data gets each answer whole once, and afterwards only what changed. The server
+ * computes that with `changeBetween`, and the page applies it with `applyChange`.
+ *
+ * Many answers contain ages, such as the time since a bolt's last beacon, and so would differ every time. An age that
+ * only grew by the time that passed is therefore no change: the page advances it by itself (`aged`).
  */
 
 export type Json = null | boolean | number | string | readonly Json[] | JsonObject;
@@ -22,12 +25,16 @@ export type Change =
       readonly changed: Readonly<Record<number, Change>>;
     };
 
-/** Ages and moments are computed anew for each answer, so they differ a little. */
+/** Ages and moments are computed anew for each answer, so they jitter. A difference up to this is no change. */
 const toleranceMs = 1_500;
+/** Ages and moments are recognized by the names of their fields. */
 const ageName = /(?:^a|A)geMs$|^idleMs$/u;
 const momentName = /^seenMs$/u;
 
-/** Null: nothing but time went on. `passedMs`: between the two answers. */
+/**
+ * The change that makes `to` of `from`; null if they are equal but for ages that grew by `passedMs`, the time between
+ * the two answers. `name` is the field in which the two values stand.
+ */
 export function changeBetween(from: Json, to: Json, passedMs: number, name = ""): Change | null {
   if (from === to) return null;
   if (typeof from === "number" && typeof to === "number") {
@@ -86,28 +93,34 @@ function objectChange(from: JsonObject, to: JsonObject, passedMs: number): Chang
   return { fields: Object.fromEntries(fields), ...(gone.length === 0 ? {} : { gone }) };
 }
 
+/**
+ * If all rows have keys, describes the new list as new rows and stretches of the old list. Any other list is replaced
+ * whole when it differs.
+ */
 function listChange(from: readonly Json[], to: readonly Json[], passedMs: number): Change | null {
-  const places = placesOf(from);
-  const keys = placesOf(to);
-  if (places === null || keys === null) {
+  const oldPlaces = placesOf(from);
+  const newPlaces = placesOf(to);
+  if (oldPlaces === null || newPlaces === null) {
     const isSame = from.length === to.length && from.every((row, at) => isSameRow(row, to[at], passedMs));
     return isSame ? null : { to };
   }
   const rows: (JsonObject | [number, number])[] = [];
   const changed: Record<number, Change> = {};
-  for (const [key, at] of keys) {
+  for (const [key, at] of newPlaces) {
     const row = to[at] as JsonObject;
-    const old = places.get(key);
+    const old = oldPlaces.get(key);
     if (old === undefined) {
       rows.push(row);
       continue;
     }
     const last = rows.at(-1);
+    // A stretch is [from, count]. A row that directly followed the last stretch in the old list extends it.
     if (isStretch(last) && last[0] + last[1] === old) last[1]++;
     else rows.push([old, 1]);
     const change = changeBetween(from[old] ?? null, row, passedMs);
     if (change !== null) changed[at] = change;
   }
+  // If one stretch covers the whole old list and nothing was added, `rows` need not be sent.
   const [first = [0, 0]] = rows;
   const isWhole = isStretch(first) && first[0] === 0 && first[1] === from.length;
   if (!isWhole || rows.length > 1) return { rows, changed };
@@ -137,7 +150,7 @@ function keyOf(row: Json): string | null {
   return typeof id === "string" ? id : typeof bolt === "string" ? bolt : null;
 }
 
-/** Some fields are named by users, so a name may be one that every object has. */
+/** Reads only own fields: users choose the names of some fields, and may choose one such as `constructor`. */
 function ownOf(value: JsonObject, name: string): Json | undefined {
   return Object.hasOwn(value, name) ? value[name] : undefined;
 }

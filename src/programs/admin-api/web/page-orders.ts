@@ -2,7 +2,10 @@
 import type { Role } from "../../../core/protocol/access.ts";
 import type { VerbName } from "../verbs.ts";
 
-/** `recent`: within `recentSignInMs`. `new`: after the preview, for an order that cannot be undone (OR-4). */
+/**
+ * How recently the user must have signed in to give an order. `recent`: within `recentSignInMs`. `new`: after the
+ * preview of the order was shown, which is for orders that cannot be undone (OR-4).
+ */
 type SignIn = "any" | "recent" | "new";
 
 export const recentSignInMs = 5 * 60_000;

@@ -1,8 +1,9 @@
 /**
- * Live pages: one socket a page, over which it follows questions to the REST API and is sent only what changed
- * (AM-19, AM-102). The messages, as JSON:
+ * The server's end of live updates for browser pages. Each page opens one WebSocket and names the GET addresses of the
+ * REST API ("questions") that it wants to follow. It gets each answer whole once, and then only what changed (AM-19,
+ * AM-102). The messages are JSON; the page picks a number for each question, here 1:
  *
- *   page   -> {"follow": 1, "address": "/spanner/status"}   {"leave": 1}   {"hurry": 1}
+ *   page   -> {"follow": 1, "address": "/spanner/status"}   {"leave": 1}   {"hurry": 1}: ask it again soon
  *   server -> {"of": 1, "ageMs": 0, "answer": ...}   {"of": 1, "ageMs": 0, "change": ...}
  *             {"checked": {"1": 820}}: the question was answered 820 ms ago, and what the page holds is still true
  */
@@ -20,12 +21,14 @@ import { vouchFor } from "../http/https-app.ts";
 import { LiveQuestions, type Follower, type LiveAnswer } from "./live-questions.ts";
 
 export const liveLimits = {
+  /** The most questions that one page may follow at once. */
   questions: 16,
   messageBytes: 8_192,
   /** While more than this waits to be sent to a page, it gets no further answer. */
   waitingBytes: 262_144,
   /** The rate of changes sent to each page. */
   bytesPerS: 10_000,
+  /** How often each page is pinged and sent `checked`. */
   beatMs: 5_000,
 } as const;
 
@@ -59,6 +62,7 @@ export interface LivePages {
 /** Serves the WebSocket upgrades of this server. */
 export function addLive(server: Server, options: LiveOptions): LivePages {
   const pages = new Set<LivePage>();
+  // A key stands for a role or credential, and an address. Any page that would have this key can lend its caller.
   const questions = new LiveQuestions((key) => {
     const address = key.slice(key.indexOf("/"));
     const page = [...pages].find(({ caller }) => questionKey(caller, address) === key);
@@ -95,7 +99,10 @@ export function addLive(server: Server, options: LiveOptions): LivePages {
   return { count: () => pages.size, sweep, end };
 }
 
-/** Pages of one role share an answer, unless it may be about the caller (AC-2). */
+/**
+ * The key under which pages share the polling of a question. Pages of one role get the same answer, except below
+ * /auth/, where the answer may be about the caller (AC-2).
+ */
 function questionKey({ actor }: Caller, address: string): string {
   return `${address.startsWith("/auth/") ? actor.credential : actor.role}${address}`;
 }
@@ -108,15 +115,17 @@ interface FollowedQuestion {
   readonly follower: Follower;
   /** The answer that the page has. */
   sent: LiveAnswer | null;
-  /** No change is sent before this moment. */
+  /** No change is sent before this moment, to keep the page below `bytesPerS`. */
   restUntilMs: number;
 }
 
+/** The WebSocket of one page, and the questions that it follows, by their numbers. */
 class LivePage {
   readonly caller: Caller;
   readonly #socket: WebSocket;
   readonly #questions: LiveQuestions;
   readonly #followed = new Map<number, FollowedQuestion>();
+  /** Whether the page has answered the last ping. */
   #isHeard = true;
 
   constructor(socket: WebSocket, questions: LiveQuestions, caller: Caller) {
@@ -172,18 +181,24 @@ class LivePage {
     this.#questions.follow(address, follower);
   }
 
-  /** Sends an answer or its change. Whatever a slow reader is not sent now becomes part of the next change. */
+  /**
+   * Sends the page its first answer to a question, or the change since the answer it has. A page that reads slowly is
+   * skipped; it loses nothing, since the next change is computed from what it was last sent.
+   */
   #tell(of: number, question: FollowedQuestion, answer: LiveAnswer): void {
     if (!this.caller.isValid()) return this.end(liveEnds.sessionEnded);
     const { sent } = question;
     const nowMs = performance.now();
     const waitingBytes = this.#socket.bufferedAmount;
-    if (sent === answer || waitingBytes > (sent === null ? liveLimits.waitingBytes : 0)) return;
+    // A first answer may queue behind some unsent bytes; a change is sent only when nothing is queued.
+    const waitingBytesMax = sent === null ? liveLimits.waitingBytes : 0;
+    if (sent === answer || waitingBytes > waitingBytesMax) return;
     if (nowMs < question.restUntilMs || (sent !== null && answer.changeSince(sent) === "null")) return;
     const news = sent === null ? `"answer":${answer.text()}` : `"change":${answer.changeSince(sent)}`;
     question.sent = answer;
     this.#socket.send(`{"of":${of},"ageMs":${Math.round(nowMs - answer.atMs)},${news}}`);
     if (sent === null) return;
+    // Each question gets an equal share of `bytesPerS`, and pauses for as long as this change takes at that rate.
     question.restUntilMs = nowMs + (news.length * this.#followed.size * 1_000) / liveLimits.bytesPerS;
   }
 }

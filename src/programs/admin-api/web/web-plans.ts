@@ -1,5 +1,7 @@
 /**
- * Orders of browsers. Each carries out a preview that was shown, once (OR-3 to OR-5).
+ * Makes sure that an order from a browser does what the user saw in its preview, and is carried out only once, even if
+ * the page sends it again after a lost connection (OR-3 to OR-5). The page first sends the order as a dry run, under a
+ * random id, and the server remembers that preview as a plan. The real order names the same id.
  *
  *   dry run --> plan --order, sign-in fresh enough--> dry run again --the same--> carried out; the answer is kept
  *                                                                    '--else--> PLAN_CHANGED
@@ -27,17 +29,20 @@ export interface PageRequest {
 
 interface Plan {
   readonly user: string;
+  /** When the preview was made, or the order was confirmed. */
   readonly atMs: number;
-  /** Hashes of verb and input, and of what the preview said. */
+  /** A hash of the verb and its input. */
   readonly order: string;
+  /** A hash of what the preview said would happen. */
   readonly effect: string;
+  /** Set once the order is confirmed. A repeated order gets this answer, and is not carried out again. */
   readonly answer?: Promise<AnswerJson>;
 }
 
 export class WebPlans {
   readonly #now: () => number;
   readonly #plans = new Map<string, Plan>();
-  /** Orders of one verb take turns, so that each is compared with what the one before has left. */
+  /** By verb, its latest order. Orders of one verb run in turn, so that each dry run sees the effect of the last. */
   readonly #turns = new Map<PageOrder, Promise<unknown>>();
 
   /** `now`: the clock of the sessions. */
@@ -45,6 +50,7 @@ export class WebPlans {
     this.#now = now;
   }
 
+  /** Answers a dry run and keeps it as a plan, or carries out the order that an earlier plan was made for. */
   async answer(request: PageRequest): Promise<AnswerJson> {
     const { name, input, plan: id, caller } = request;
     const user = caller.actor.name;
@@ -60,6 +66,7 @@ export class WebPlans {
     const plan = this.#plans.get(id);
     if (plan?.order !== order) return refuse(request, noPlan);
     if (plan.answer !== undefined) return plan.user === user ? plan.answer : refuse(request, noPlan);
+    // How old the sign-in may be, by what the verb demands. For `new` it must be younger than the preview.
     const ageMax = { any: Infinity, recent: recentSignInMs, new: Math.min(recentSignInMs, atMs - plan.atMs) };
     if (atMs - (caller.signedInAtMs ?? 0) >= ageMax[pageOrders[name]]) return refuse(request, signInAgain);
     const carry = (): Promise<AnswerJson> => carryOut(request, plan);
@@ -69,6 +76,7 @@ export class WebPlans {
     return answer;
   }
 
+  /** Stores a plan as the newest, and drops its user's oldest plans beyond the limit. */
   #keep(id: string, plan: Plan): void {
     this.#plans.delete(id);
     this.#plans.set(id, plan);
@@ -77,12 +85,14 @@ export class WebPlans {
   }
 }
 
+/** Repeats the dry run, and gives the real order only if its effect is still the one that the user confirmed. */
 async function carryOut(request: PageRequest, plan: Plan): Promise<AnswerJson> {
   const { answer, effect } = await preview(request);
   if (answer.answer === "refused") return refuse(request, answer.refusal);
   if (effect !== plan.effect) return refuse(request, planChanged);
   if (!request.caller.isValid()) return refuse(request, unauthorized);
-  // A publish of vigocli or of another bolt does not wait for its turn here.
+  // vigocli or another bolt could still publish between this dry run and a rollback. Given these two digests, the bolt
+  // itself refuses the rollback in that case.
   const shown = answer.answer === "published" ? { tree: answer.tree, after: answer.preview?.after } : {};
   return request.ask(request.name, { ...request.input, ...shown });
 }
@@ -92,9 +102,10 @@ async function refuse({ input, record }: PageRequest, refusal: RefusalJson): Pro
   return { answer: "refused", refusal, row: null };
 }
 
+/** Runs the order as a dry run. `effect` is a hash of those parts of the result that must not change. */
 async function preview({ name, input, ask }: PageRequest): Promise<{ answer: AnswerJson; effect: string }> {
   const answer = await ask(name, { ...input, dryRun: true });
-  // The dry run of a drain does not say that it would replace one that is under way.
+  // A drain replaces one that is under way, but its dry run does not say so. So the current state is compared too.
   const before = name === "drain" ? await ask("drain-status", { bolt: input.bolt }) : null;
   const state = before?.answer === "drain" ? before.report.state : null;
   const effect = name === "drain" || name === "rebalance" ? [state, targetsOf(answer)] : effectOf(answer);

@@ -78,7 +78,10 @@ const pageHeaders = {
   "x-content-type-options": "nosniff",
 };
 
-/** Names that the server's certificate is for: no page of another name is answered, whatever DNS says of it (T40). */
+/**
+ * The names that the server's certificate covers. Pages are served under no other name, so an attacker gains nothing by
+ * pointing a DNS name of their own at this server (T40).
+ */
 export class WebHosts {
   #certificate: X509Certificate;
 
@@ -86,6 +89,7 @@ export class WebHosts {
     this.#certificate = new X509Certificate(certPem);
   }
 
+  /** Switches to a renewed certificate. */
   follow(certPem: string): void {
     this.#certificate = new X509Certificate(certPem);
   }
@@ -125,7 +129,7 @@ export function addWebRoutes(app: FastifyInstance, routes: Routes): void {
   addSessionRoutes(app, routes);
 }
 
-/** At an address without pages, the paths of pages lead browsers to the address that has them. */
+/** For the API's port when it does not serve the pages: redirects browsers to their port, or says that they are off. */
 export function addSigns(app: FastifyInstance, { place, url }: Pick<WebOptions, "place" | "url">): void {
   for (const path of pages) {
     app.get(path, { schema: hidden }, (request, reply) => {
@@ -153,6 +157,7 @@ const proof = z.union([
   z.strictObject({ code: z.string().min(1).max(256) }),
 ]);
 
+/** One path with three methods: POST signs in, GET tells a page about its session, and DELETE signs out. */
 function addSessionRoutes(app: FastifyInstance, { sessions, hosts, tokens, record, holdBack, install }: Routes): void {
   const path = "/api/v1/web/session";
   app.post<{ Body: z.infer<typeof proof> }>(path, { schema: { ...hidden, body: proof } }, async (request, reply) => {
@@ -167,8 +172,10 @@ function addSessionRoutes(app: FastifyInstance, { sessions, hosts, tokens, recor
     if (forbidden !== null) await record({ verb: "sign-in", actor: caller.actor, input: [] }, forbidden);
     if (forbidden !== null) return reply.status(403).send(refusedJson(forbidden));
     const browser = String(request.headers["user-agent"] ?? "").slice(0, 200);
+    // A browser that signs in again gives up its old session.
     sessions.signOut(secretIn(request, sessions) ?? "");
     const secret = sessions.begin(caller, request.ip, browser);
+    // The journal entry names the new session as its credential, and says in its detail which token began it.
     const { actor } = sessions.use(secret, request.ip) ?? caller;
     const by = `by ${isCode ? "a link of " : ""}${caller.actor.credential}`;
     await record({ verb: "sign-in", actor, input: [] }, by);
@@ -194,7 +201,10 @@ function addSessionRoutes(app: FastifyInstance, { sessions, hosts, tokens, recor
   });
 }
 
-/** The session that may open a live socket by this request: a browser sends no header of the page with it (T40). */
+/**
+ * The caller who may open the WebSocket for live updates, or a refusal. A page cannot add the header `vigo-page` to
+ * such a request, so the header Origin is required instead (T40).
+ */
 export function admitSocket(
   { headers, url, socket }: IncomingMessage,
   { sessions, hosts }: Pick<Routes, "sessions" | "hosts">,

@@ -1,6 +1,7 @@
 /**
- * Sessions of browsers: kept in memory alone, so a restart ends them. Each ends 15 minutes after its last request, and
- * after 12 hours in any case. What browsers hold is known here only by its hash.
+ * The sessions of signed-in browsers. They are kept in memory alone, so a restart ends them. Each ends 15 minutes after
+ * its last request, and after 12 hours in any case. A browser signs in with an access token, or with the one-time code
+ * in a link that `vigocli web` printed. Codes and the secrets of cookies are stored only as hashes.
  *
  *   token or code -> session --15 min idle | 12 h | signed out | ended by an owner | end of its token--> gone
  */
@@ -30,15 +31,16 @@ interface OpenSession extends Grant, Pick<WebSessionJson, "id" | "source" | "bro
 
 export class WebSessions {
   /**
-   * With its prefix the browser keeps it for this host alone and sends it over TLS alone. Browsers do not keep cookies
-   * apart by port (RFC 6265, 8.5), and one address may lead to several servers in turn, so it has the server's key.
+   * The prefix `__Host-` makes browsers send the cookie only to this host, and only over TLS. The name also contains
+   * the start of the server's key, so that servers do not overwrite each other's cookie: browsers do not keep cookies
+   * apart by port (RFC 6265, 8.5), and one address may lead to several servers in turn.
    */
   readonly cookieName: string;
   readonly #now: () => number;
   readonly #sessions = new Map<string, OpenSession>();
   readonly #codes = new Map<string, Grant>();
 
-  /** `key`: the server's. `now`: a clock that is never set, ms. */
+  /** `key` is the server's public key, and `now` a monotonic clock in ms. */
   constructor(key: string, now: () => number = () => performance.now()) {
     this.cookieName = `__Host-vigo-${key.slice(0, 12)}`;
     this.#now = now;
@@ -116,6 +118,7 @@ export class WebSessions {
     return nowMs - usedMs < webSessionLimits.idleMs && nowMs - beganMs < webSessionLimits.longestMs && by.isValid();
   }
 
+  /** Deletes the sessions that have ended and the codes that have expired. */
   #forget(): void {
     for (const [hash, session] of this.#sessions) if (!this.#isOpen(session)) this.#sessions.delete(hash);
     for (const [hash, { usedMs }] of this.#codes)
@@ -123,7 +126,10 @@ export class WebSessions {
   }
 }
 
-/** The user with the most entries loses the least recently used one, so a viewer cannot sign an owner out. */
+/**
+ * Drops one entry if the map is full: the least recently used one of the user who has most. So a viewer cannot sign an
+ * owner out by signing in many times.
+ */
 function makeRoom(grants: Map<string, Grant>, max: number): void {
   if (grants.size < max) return;
   const counts = new Map<string, number>();

@@ -9,9 +9,10 @@ import { OrderForm } from "./order-form.tsx";
 import type { Order } from "./use-order.ts";
 import { askAllAgain } from "../live.ts";
 
+/** The dialog that is open, if any. `OpenOrder` renders it at the top level of the page. */
 const opened = signal<JSX.Element | null>(null);
 
-// A page that the browser keeps for its back button keeps no token.
+// The dialog may show a new token. It is closed on leaving, so that the back button cannot bring the token back.
 addEventListener("pagehide", () => (opened.value = null));
 
 export function OpenOrder(): JSX.Element | null {
@@ -32,6 +33,7 @@ export function ActionButton(props: {
 }): JSX.Element {
   const { verb, label, off, onClick } = props;
   const id = useId();
+  // Trouble without a refusal means that the server cannot be reached.
   const why = whyForbidden(verb) ?? (status.trouble.value?.refusal === null ? "No connection" : off);
   return (
     <span class="act">

@@ -30,10 +30,12 @@ export function BoltActions({ of }: { of: BoltJson }): JSX.Element {
   );
 }
 
+/** The button that declares a bolt dead ("Fail over"), or takes that back if the bolt is fenced already ("Return"). */
 export function FenceAction({ of }: { of: BoltJson }): JSX.Element {
   return of.marks.includes("fenced") ? <Action order={lift(of)} /> : <Action order={failOver(of)} />;
 }
 
+/** The parts that all orders about one bolt share. `words` is the subcommand of `vigocli spanner bolt`. */
 function about({ id, name }: BoltJson, words: string) {
   return {
     subject: name,
@@ -43,6 +45,7 @@ function about({ id, name }: BoltJson, words: string) {
 }
 
 const stays = "It will accept envoys again. Those that have moved stay there; rebalance to move them back.";
+/** By verb: the label of its button, what its preview says, and what is said when it is done. */
 const steps = {
   "drain-pause": ["Pause", "Envoys that are moving will arrive, and no others will start.", "The drain is paused."],
   "drain-resume": ["Resume", "The drain will go on.", "The drain goes on."],

@@ -1,4 +1,7 @@
-/** Adding a machine or a bolt: the line to copy, then the newcomer as it appears. */
+/**
+ * The orders that add a machine or a bolt. Each creates a token or an invite, shows the command to run on the newcomer,
+ * and then watches for the newcomer to appear.
+ */
 import type { JSX } from "preact";
 import { useRef } from "preact/hooks";
 import { countText } from "../../../adapters/wording/amount-text.ts";
@@ -47,6 +50,11 @@ export const addMachine: Order<"token-create"> = {
 /** With more matching envoys than this, the new ones are only counted. */
 const comparedMax = 200;
 
+/**
+ * Shows the machines that enroll with a new token. The list of envoys does not say which token each used. So once the
+ * token has been used, this shows the envoys that match its pattern and were not in the first answer, and one whose
+ * hostname is the pattern itself.
+ */
 function NewMachines({
   token: { id, pattern },
 }: {

@@ -13,6 +13,7 @@ import type { Order } from "./use-order.ts";
 
 const namedMax = 10;
 
+/** The parts that all push orders share. To users, a push is called "Apply policy". */
 const pushing = {
   label: "Apply policy",
   preview: (answer: VerbAnswer<"envoys-push">) => <Pushed of={answer} />,
@@ -46,7 +47,11 @@ function Pushed({ of }: { of: VerbAnswer<"envoys-push"> }): JSX.Element {
   );
 }
 
-/** For the envoys that a list shows. `listCommand`: the same list in a terminal. */
+/**
+ * The button that pushes all envoys of a filtered list. The API can push by bolt, by hostname pattern, or by names. So
+ * a list with no filter, or only one of the first two, is pushed directly; for any other, its envoys are fetched and
+ * named. `listCommand` is the command that prints the same list in a terminal.
+ */
 export function PushShown({
   filter,
   total,
@@ -113,6 +118,7 @@ function reassign({ envoy, hostname, bolt, boltName: from }: EnvoyJson): Order<"
   };
 }
 
+/** For each kind: the label of its button, its effect, and what to do on the machine afterwards. */
 const takeOutWords = {
   remove: ["Remove", "Its hostname and its seat become free.", "stop vigo and empty its state directory"],
   replace: ["Replace", "The next machine that enrolls under its hostname takes its place.", "enroll again"],

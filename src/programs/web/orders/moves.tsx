@@ -1,4 +1,7 @@
-/** Envoys that move between bolts, as drains and rebalances show them; and the orders of a rebalance. */
+/**
+ * Drains and rebalances both move envoys between bolts. This file has the tables that show their progress in the
+ * browser, and the orders that start and stop a rebalance.
+ */
 import type { JSX } from "preact";
 import type { ErrorCode } from "../../../core/kernel/errors/catalog.ts";
 import { countText } from "../../../adapters/wording/amount-text.ts";
@@ -37,6 +40,7 @@ export const reasons: Readonly<Record<Moves["plan"][number]["reason"], string>> 
   pin: "pinned",
 };
 
+/** The moves that are still to come, from the reports of one or more bolts. */
 export function Remaining({ of }: { of: readonly Moves[] }): JSX.Element {
   return (
     <Table
@@ -51,6 +55,7 @@ export function Remaining({ of }: { of: readonly Moves[] }): JSX.Element {
   );
 }
 
+/** What to tell the user about an envoy whose move is stuck, by the code of the reason. */
 const delays: ReadonlyMap<string, string> = new Map<ErrorCode, string>([
   ["NOT_ARRIVED", "Its agent has not checked in at its new bolt. Start the machine, or remove it if it is gone."],
   ["POLICY_BEHIND", "The target has an older policy. It moves when that bolt is up to date."],

@@ -1,4 +1,8 @@
-/** An order as a form: its fields, the preview, what confirms it, and how it ended. */
+/**
+ * The form by which a user gives an order in the browser: its fields, the preview of what it would do, the button that
+ * confirms it, and finally its result. An order that cannot be undone also makes the user type the name of its subject
+ * and sign in again.
+ */
 import type { JSX, TargetedSubmitEvent } from "preact";
 import { useEffect, useId, useRef, useState } from "preact/hooks";
 import { pageOrders, type PageOrder } from "../../admin-api/web/page-orders.ts";
@@ -19,17 +23,20 @@ export function OrderForm<Verb extends PageOrder>({ order, onClose }: FormProps<
   );
   const value = (name: string): string => values[name]?.trim() ?? "";
   const set = (name: string, text: string): void => setValues((old) => ({ ...old, [name]: text }));
+  // `round` is part of the preview's key, so `again` gets a new preview although no field has changed.
   const [round, setRound] = useState(0);
   const again = (): void => setRound((old) => old + 1);
-  const waits = whyForbidden(verb) ?? incomplete(fields, value);
+  const whyNoPreview = whyForbidden(verb) ?? incomplete(fields, value);
   const key = JSON.stringify([round, fields.map(({ name }) => value(name))]);
-  const { preview, failure } = usePreview(order, value, waits === null ? key : null);
+  const { preview, failure } = usePreview(order, value, whyNoPreview === null ? key : null);
   const [stage, confirm] = useSending(verb, again);
   if (stage.is === "done" || stage.is === "unknown") return <Ended order={order} stage={stage} onClose={onClose} />;
   const isEditing = stage.is === "editing";
+  // The orders that demand a new sign-in are those that cannot be undone.
   const isFinal = pageOrders[verb] === "new";
   const wantsProof = isEditing && (isFinal || stage.wantsSignIn === true);
   const objection = preview === undefined ? null : (order.objection?.(preview.answer) ?? null);
+  // Besides the order's own fields, `values` holds `typed`, the subject's name, and `proof`, a token or sign-in link.
   const isConfirmed = (!isFinal || value("typed") === subject) && (!wantsProof || value("proof") !== "");
   const isReady = isEditing && preview !== undefined && objection === null && isConfirmed;
   const submit = (event: TargetedSubmitEvent<HTMLFormElement>): void => {
@@ -47,7 +54,7 @@ export function OrderForm<Verb extends PageOrder>({ order, onClose }: FormProps<
       <div class="preview" aria-live="polite">
         {preview !== undefined && order.preview(preview.answer, value)}
         {failure !== undefined && <Failed failure={failure} retry={again} />}
-        {(preview ?? failure) === undefined && <p class="muted">{waits ?? "Asking for a preview…"}</p>}
+        {(preview ?? failure) === undefined && <p class="muted">{whyNoPreview ?? "Asking for a preview…"}</p>}
       </div>
       {objection !== null && <State shape="warn">{objection}</State>}
       {incomplete(fields, value) === null && <Cli>{printable(order.command(value))}</Cli>}
@@ -131,6 +138,9 @@ function Input(props: {
   );
 }
 
+/**
+ * Shows why a preview or order failed. The text for AUTHOR_NEEDED leads up to the command that the form shows below.
+ */
 function Failed({ failure, retry }: { failure: Failure; retry?: () => void }): JSX.Element {
   if (failure !== "unreachable" && failure.code === "AUTHOR_NEEDED")
     return <p role="alert">Authors sign this policy, and a page cannot sign. On the machine of an author, run:</p>;
@@ -161,6 +171,7 @@ function Ended<Verb extends PageOrder>({
   const result = useRef<HTMLDivElement>(null);
   useEffect(() => {
     result.current?.focus();
+    // When the result is closed, leave a page whose subject the order has removed.
     return () => void (order.leadsTo !== undefined && location.assign(order.leadsTo));
   }, []);
   return (

@@ -1,8 +1,10 @@
 /**
- * The course of one order: its preview is the bolt's dry run, and the server carries each preview out once.
+ * The hooks behind a form that gives an order from the browser, such as a drain. While the user edits the form, a dry
+ * run of the order is shown as its preview. On confirmation the order is sent with the id of that preview, its "plan".
+ * The server carries out each plan only once, so an order that got no answer can safely be sent again.
  *
  *   editing --confirmed--> sending --answer--> done      --refused--> editing, with a new preview
- *                             '--no answer--> lost --sends the same again, until there is one
+ *                             '--no answer--> lost: the same order is sent again until an answer comes
  */
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
@@ -26,6 +28,7 @@ export interface Field {
   readonly choices?: readonly (readonly [value: string, text: string])[];
 }
 
+/** Describes the form of one order. `OrderForm` renders it. */
 export interface Order<Verb extends PageOrder> {
   readonly verb: Verb;
   /** The text of its buttons. */
@@ -36,10 +39,12 @@ export interface Order<Verb extends PageOrder> {
   readonly off?: string | null;
   readonly fields?: readonly Field[];
   readonly input: (value: Values) => VerbInput<Verb> | Promise<VerbInput<Verb>>;
+  /** The same order as a command line of vigocli, to copy. */
   readonly command: (value: Values) => string;
   readonly preview: (answer: VerbAnswer<Verb>, value: Values) => ComponentChildren;
   /** Why this preview cannot be confirmed. */
   readonly objection?: (answer: VerbAnswer<Verb>) => string | null;
+  /** What to show after the order was carried out. */
   readonly done: (answer: VerbAnswer<Verb>) => ComponentChildren;
   /** Where to go afterwards, when the subject of this page is gone. */
   readonly leadsTo?: string;
@@ -57,10 +62,11 @@ export type Failure = RefusedByServer | "unreachable";
 export type Stage<Verb extends PageOrder> =
   | { readonly is: "editing"; readonly failure?: Failure; readonly wantsSignIn?: boolean }
   | { readonly is: "sending" | "lost" }
-  /** The server that was asked again does not know the order any more. */
+  /** The answer was lost, and a retry cannot tell the outcome: the server forgot the plan, or the session ended. */
   | { readonly is: "unknown" }
   | { readonly is: "done"; readonly answer: VerbAnswer<Verb> };
 
+/** A new preview is asked for only after the user has stopped typing for this long. */
 const typingMs = 250;
 const retryMs = 2_000;
 
@@ -68,7 +74,10 @@ function failureOf(caught: unknown): Failure {
   return caught instanceof RefusedByServer ? caught : "unreachable";
 }
 
-/** Asks anew when `key` changes, and not while it is null. What was asked under another key is not returned. */
+/**
+ * The dry run of the order with the form's current values. It is repeated whenever `key` changes, and not made while
+ * `key` is null. A result that belongs to an earlier key is never returned.
+ */
 export function usePreview<Verb extends PageOrder>(
   order: Order<Verb>,
   value: Values,
@@ -97,7 +106,11 @@ export function usePreview<Verb extends PageOrder>(
   return last?.key === key ? last : {};
 }
 
-/** `proof`: a token or a link to sign in with first. `onSpent`: the preview is of no more use. */
+/**
+ * Returns the stage of the order, and the function that confirms a preview. If that function's `proof` is not empty, it
+ * is a token or a sign-in link with which the user is signed in again first. `onSpent` is called after a refusal that
+ * calls for a new preview.
+ */
 export function useSending<Verb extends PageOrder>(
   verb: Verb,
   onSpent: () => void,
