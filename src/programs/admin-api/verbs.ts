@@ -7,7 +7,7 @@ import type { Json } from "../../adapters/status/json.ts";
 import type { AdminAnswer } from "../../core/protocol/admin.ts";
 import { fieldNamesOf, keepNamed, type FieldNames, type Misfit } from "./named-fields.ts";
 import { refusedJson } from "./refusal-json.ts";
-import { answersOf, type Verb } from "./verb.ts";
+import { answersOf, type CoreAnswer, type Verb } from "./verb.ts";
 import { accessVerbs } from "./verbs/access.ts";
 import { authorVerbs } from "./verbs/authors.ts";
 import { enrollmentVerbs } from "./verbs/enrollment.ts";
@@ -80,7 +80,10 @@ const fieldNames = new Map<string, FieldNames>(
   [...allVerbs.flatMap(answersOf), refusedSchema].map((schema) => [schema.shape.answer.value, fieldNamesOf(schema)]),
 );
 
-/** By the type of a core's answer, its kind and shape in JSON, where those differ. */
+/**
+ * For the answers of the core that are renamed or reshaped on their way to JSON. By the answer's `type`: the value of
+ * the field `answer` in JSON, and the verb's `json` function if it has one.
+ */
 const reshaped = new Map(
   allVerbs.flatMap((verb) => {
     if (!("request" in verb) || (verb.from ?? verb.json) === undefined) return [];
@@ -95,7 +98,7 @@ export function unfilteredJson(answer: AdminAnswer): AnswerJson {
   const [kind, json] = reshaped.get(answer.type) ?? [answer.type];
   const fields = answer.type === "refused" ? { ...refusedJson(answer.refusal), row: answer.row } : json?.(answer);
   const { type: _, ...rest }: { readonly type?: string } = fields ?? answer;
-  // The check of `verbs` proves this for each verb, but for bytes, which `onlyNamed` turns into hex.
+  // The `satisfies` on `verbs` proves this cast for each verb, except for bytes, which `onlyNamed` turns into hex.
   return { answer: kind, ...rest } as AnswerJson;
 }
 
