@@ -1,6 +1,8 @@
 /**
- * Aims a fault: adds one short fault to a scenario that was played, for the pair of fault kind and protocol phase that
- * the fewest runs have met. The second run repeats the first up to that fault, so it strikes in that very phase.
+ * A campaign counts how often each kind of fault has met each phase of the protocol, such as a crash during a
+ * hand-over. To fill the gaps, this file takes a scenario that was played, with the moments at which its bolts were in
+ * some phase, and adds one short fault for the pair of kind and phase that the fewest runs have met. Runs are
+ * deterministic, so the second run repeats the first up to that fault, which then strikes in that very phase.
  */
 import { momentText, type EventInput } from "../fuzz/event-group.ts";
 import type { GeneratedScenario } from "../fuzz/generated-scenario.ts";
@@ -10,9 +12,10 @@ import type { Scenario } from "../scenario/grammar.ts";
 import { canStrike, cellOf, type Coverage } from "./coverage.ts";
 import { phases, type Moment } from "./phases.ts";
 
+/** The duration of the added fault. */
 const lastsMs = 6_000;
 
-/** Null when the scenario has no room for another fault. */
+/** The scenario with one more fault; null when it has no room for another. */
 export function aim(
   generated: GeneratedScenario,
   scenario: Scenario,

@@ -1,6 +1,7 @@
 /**
- * Groups the failures of a campaign by cause. A cause is what the oracle says, together with the kinds of steps and
- * faults that are needed to make it say so.
+ * Groups the failures of a campaign of random scenarios by cause, so that each bug is reported once. Two failures have
+ * one cause if the oracle's sentence is the same apart from names and numbers, and the second scenario has all the
+ * kinds of steps and faults that were left in the first after it was shrunk.
  */
 import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";

@@ -1,4 +1,9 @@
-/** Plays the random scenario of one seed, perhaps again with an aimed fault, and shrinks a failure of a new cause. */
+/**
+ * Plays the random scenario of one seed, for `vigosim fuzz` and `vigosim campaign`. A campaign keeps a coverage table
+ * of which faults have met which phases of the protocols. If the run passes, it may be played again with one more
+ * fault, aimed at a gap in that table. A failure whose cause is not known yet is shrunk: events are taken out of the
+ * scenario for as long as it still fails in the same way.
+ */
 import { inspect } from "node:util";
 import { required } from "../../src/core/kernel/assert.ts";
 import { reportOf, type RunReport } from "../cli/report.ts";
@@ -40,7 +45,7 @@ export interface SeedResult {
   readonly shrunk: RunReport | null;
 }
 
-/** What the thread lends to this file, which has no clock of its own. Neither changes how a scenario is played. */
+/** The clock and the stop signal of the thread that plays. Neither changes how a scenario is played. */
 export interface SeedHost {
   nowMs(): number;
   /** Whether shrinking is to end with what it has. */
@@ -83,6 +88,7 @@ export function lostSeed({ topic, seed }: SeedOrder, why: string): SeedResult {
   };
 }
 
+/** Plays a scenario, and collects the moments at which a bolt was in some phase of a protocol. */
 function playOnce(scenario: Scenario, { seed, inBytes, realCrypto = false }: SeedOrder, host: SeedHost): Played {
   const moments: Moment[] = [];
   const startedMs = host.nowMs();
@@ -148,6 +154,7 @@ function newCause(failure: Pick<Cause, "key" | "message">, generated: GeneratedS
   return { ...failure, needs: kindsOf(generated), file, scenario: scenarioText(generated), ...onceIn(generated) };
 }
 
+/** The counts of a cause that has been seen in this one run. */
 function onceIn({ about, seed, isAimed }: GeneratedScenario): Pick<Cause, "count" | "seeds" | "runs"> {
   return { count: 1, seeds: [seed], runs: [{ topic: about, seed, aimed: isAimed === true }] };
 }

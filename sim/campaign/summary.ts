@@ -1,4 +1,7 @@
-/** Adds up the shards of one campaign or of several (CP-4). */
+/**
+ * Adds up the results of one campaign of random scenarios, or of several (CP-4). A campaign's range of seeds is split
+ * into shards, each of which is played and saved by itself.
+ */
 import { topics } from "../fuzz/generated-scenario.ts";
 import { mergeCauses, type Cause } from "./causes.ts";
 import { addCoverage, type Coverage } from "./coverage.ts";
@@ -52,9 +55,17 @@ export function summaryOf(shards: readonly LocatedShard[]): Summary {
   };
 }
 
-/** Every list of topics starts over after this many seeds, because every possible length divides this number. */
+/**
+ * A seed's topic is chosen by the seed modulo the number of its campaign's topics. This is the factorial of the number
+ * of all topics, so in every campaign the topics repeat after a round of so many seeds.
+ */
 const round = topics.reduce((product, _, at) => product * (at + 1), 1);
 
+/**
+ * Counts the distinct pairs of seed and topic that were played, without visiting each seed: campaigns may overlap.
+ * Seeds with the same remainder modulo `round`, their place, have one topic within a campaign. So for each place a
+ * shard has played a range of rounds, and the ranges of one topic and place are merged.
+ */
 function distinctSeeds(shards: readonly Shard[]): number {
   // For each topic and place in a round, this has the first round that is not counted yet.
   const reached = new Map<string, number>();

@@ -9,9 +9,9 @@ import type { Finding } from "./roster-checks.ts";
 
 interface Invite {
   readonly expiresMs: number;
-  /** The life of the process that minted a bearer invite, which no other may redeem; null for a key-bound invite. */
+  /** The process that minted a bearer invite, which no other process may redeem; null for a key-bound invite. */
   readonly mintedIn: string | null;
-  /** The life of the process that revoked the invite. Other processes may not know of the revocation. */
+  /** The process that revoked the invite. Other processes may not know of the revocation. */
   revokedIn: string | null;
   /** The key that the invite is bound to, or has admitted. */
   key: BoltId | null;
@@ -22,7 +22,7 @@ export class Admissions {
 
   /** Checks a row that the bolt signed and stored. */
   onWritten(process: SimProcess, { id, body, wallMs }: Row): Finding[] {
-    // A life is one process of one machine, from its start to its end.
+    // Names one process: the index of its machine, and its epoch, which changes with every restart.
     const life = `${process.index} ${process.epoch()}`;
     if (body.kind === "mint") {
       const key = body.bound?.key ?? null;

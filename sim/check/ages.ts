@@ -1,7 +1,9 @@
 /**
- * Oracle I11: a bolt shows no beacon younger than its true age less its transit time. The times at which a beacon was
- * signed, relayed and received are taken from the inputs and effects of all bolts, not from their own state. So a relay
- * that understates how long it held a beacon is found by the ages that other bolts show.
+ * Oracle I11: no bolt shows a peer's beacon as younger than it is. A receiver cannot know how long a beacon was in
+ * transit, so that time is allowed for. A relay, which is a bolt that passes on another's beacon, does know how long it
+ * held the beacon, and has to say so. The times at which a beacon was signed, relayed and received are taken from the
+ * inputs and effects of all bolts, not from their own state. So a relay that understates is found by the ages that
+ * other bolts show.
  */
 import type { Effect, Input } from "../../src/core/bolt/machine.ts";
 import type { BoltId } from "../../src/core/kernel/id.ts";
@@ -13,7 +15,7 @@ import type { Finding } from "./roster-checks.ts";
 const keptPerAuthor = 4_096;
 /** Tolerance for rounding to whole milliseconds, ms. */
 const roundingMs = 3;
-/** Tolerance for a clock that runs slow. */
+/** Tolerance for a clock that runs slow, as a share of the age. */
 const driftMax = 0.11;
 
 /** The longest transit of a relay's answer, µs: calls time out sooner. */
@@ -48,6 +50,7 @@ export class Ages {
   /** The newest beacons that each running process has, by the index of its machine and then by author. */
   readonly #held: { readonly epoch: number; readonly byAuthor: Map<BoltId, Held> }[] = [];
 
+  /** Sees every step of a bolt, and records the beacons that it signs, relays or receives. */
   watch(process: SimProcess, nowUs: number, input: Input, effects: readonly Effect[]): void {
     for (const effect of effects) {
       if (effect.type === "beacon") this.#sign(effect.beacon, nowUs);
@@ -139,6 +142,7 @@ function recentRelays({ relayed }: Signed, nowUs: number): readonly Relayed[] {
   return relayed.filter(({ atUs }) => nowUs - atUs <= relayedForUs);
 }
 
+/** The least age that a bolt may show: the time since the signing, less the time in transit. */
 function trueAgeMs({ signed, transitUs }: Held, nowUs: number): number {
   return (nowUs - signed.atUs - transitUs) / 1_000;
 }

@@ -64,9 +64,9 @@ export class Checker {
   readonly #changed = new Set<SimProcess>();
   /** Whether a bolt has done anything since its last periodic check, by its index. */
   readonly #hasStepped: boolean[] = [];
-  /** The routings whose owners were compared last. */
+  /** The routing table of each machine at the last thorough check. Only changed tables are compared again. */
   #routings: readonly unknown[] = [];
-  /** Machines with a cloned key or a restored disk: their acknowledgements do not count. */
+  /** Machines with a cloned key or a restored disk. They may forget what they acknowledged to an operator. */
   readonly #exempt = new Set<SimProcess>();
   /** Machines that were removed at some time, even if the removal was undone. */
   readonly #removed = new Set<SimProcess>();
@@ -74,7 +74,7 @@ export class Checker {
   #world: SimWorld | null = null;
   #checks = 0;
 
-  /** The `watch` option of the world. */
+  /** Shows each input of a bolt, and its effects, to the oracles. The world gets this as its `watch` option. */
   readonly watch: Watch<SimProcess> = (process, input, now, effects) => {
     const world = required(this.#world, "the checker is not attached to a world");
     this.#report(process, this.#logs.watch(process, input));
@@ -133,6 +133,7 @@ export class Checker {
     const { nowUs } = world.loop;
     this.#contacts.check(world);
     const isThorough = this.#checks++ % thoroughEvery === 0;
+    // Building a status is expensive, so the machines take turns. This is the index of the one whose turn it is.
     const inTurn = Math.floor(this.#checks / thoroughEvery) % world.processes.length;
     for (const process of world.processes) {
       const bolt = process.bolt();
@@ -155,7 +156,10 @@ export class Checker {
     this.#routings = routings;
   }
 
-  /** The last check, after `quietUs` without steps. `healthy` are the bolts without remaining faults. */
+  /**
+   * The last check, after `quietUs` without scenario steps. `healthy` are the bolts without remaining faults, and
+   * `pending` names the operator's requests that never got an answer.
+   */
   finish(healthy: readonly SimProcess[], pending: readonly string[], quietUs = 0): readonly Violation[] {
     const world = required(this.#world, "the checker is not attached to a world");
     this.check();
@@ -173,6 +177,7 @@ export class Checker {
     }
     if (healthy.length > 0) {
       const { envoys, loop, processes } = world;
+      // An agent that knows no bolt that is still a member cannot be expected to find one.
       const due = envoys.filter((envoy) => !isStranded(envoy, healthy, this.#everFenced));
       for (const [oracle, text] of Placements.atEnd(due, healthy, loop.nowUs, quietUs, processes))
         this.fail(oracle, "", text);
@@ -198,7 +203,10 @@ export class Checker {
     this.#violations.add({ oracle, atUs: loop?.nowUs ?? 0, event: loop?.event() ?? 0, bolt, text });
   }
 
-  /** I1 and I8, when a bolt serves a check-in. */
+  /**
+   * Called when the bolt `by` serves a check-in. Checks that this bolt is the owner in the agent's placement (I1), and
+   * that the previous owner has stopped counting the envoy (I8).
+   */
   #onServed(envoy: SimEnvoy, by: SimProcess, { processes }: SimWorld): void {
     if (Placements.isUnchanged(envoy, by)) return;
     this.#report(by, Placements.served(envoy, by));
@@ -206,7 +214,8 @@ export class Checker {
     // A bolt that was fenced, restored or removed learns of moved envoys later, from the other bolts.
     const view = by.bolt()?.roster.view();
     const isOut = (id: BoltId): boolean => view !== undefined && view.byId.get(id)?.standing.status !== "member";
-    // An agent that was adopted during a fence may reach its new bolt only after the return.
+    // An agent that was adopted from a fenced bolt may reach its new owner only after the fenced bolt has returned. So
+    // for an adopted agent, a bolt that was fenced at any time is excused.
     const isAdopted = (envoy.placement()?.fence ?? 0) > (envoy.servedPlacement?.fence ?? 0);
     const isFenced = (id: BoltId): boolean => view?.fenced.has(id) === true || (isAdopted && this.#everFenced.has(id));
     const mayLag = (other: SimProcess): boolean =>
@@ -214,6 +223,10 @@ export class Checker {
     for (const [other, finding] of Counts.served(envoy, by, processes, mayLag)) this.#report(other, [finding]);
   }
 
+  /**
+   * Checks a bolt's roster after an event, if the roster has changed or the process has restarted. A new process has
+   * another epoch.
+   */
   #afterStep(process: SimProcess): void {
     this.#hasStepped[process.index] = true;
     const bolt = process.bolt();
@@ -237,7 +250,7 @@ export class Checker {
     this.#checkView(process, roster);
   }
 
-  /** I3 and I4. */
+  /** Checks that no invite admits a key that it should not (I3), and that no departed bolt is a member (I4). */
   #checkView(process: SimProcess, roster: Roster): void {
     this.#report(process, tokenFindings(roster.view()));
     this.#report(process, memberFindings(roster));
@@ -278,7 +291,10 @@ export class Checker {
     }
   }
 
-  /** Whether no running member has the row for a good reason: its writer was restored, has departed, or is off. */
+  /**
+   * Whether there is a good reason why an acknowledged row has not spread. No running bolt in the spanner holds the
+   * row, and its writer `by` was restored or cloned, has departed, or is off with the row on its disk.
+   */
   #isUnreachable(by: SimProcess, row: RowId): boolean {
     const world = required(this.#world, "the checker is not attached to a world");
     const holders = world.processes.filter((process) => process.bolt()?.roster.get(row) !== undefined);
@@ -371,7 +387,10 @@ function isShutOut(process: SimProcess, healthy: readonly SimProcess[]): boolean
   return views.some((view) => hasDeparted(view, process.id)) && process.status()?.phase === "unadmitted";
 }
 
-/** The later rows of a removed bolt reach no other bolt, so only the removed one lists them. */
+/**
+ * Whether the writer of a row lists it as undone. The rows that a bolt writes after its removal reach no other bolt, so
+ * no other bolt can list them.
+ */
 function listsAsUndone(by: SimProcess, row: RowId): boolean {
   return (
     by

@@ -55,12 +55,18 @@ export class CopiedRecords {
     }
   }
 
+  /**
+   * Says how a record that a bolt is storing contradicts the copy; null if it does not. There are three ways. The
+   * standby enrolls a key under a hostname that another key has in the copy. The standby accepts an agent that was sent
+   * to it, although the copy has that envoy as removed. Or some bolt adopts such a removed envoy from the primary.
+   */
   #whatIsWrong(by: SimProcess, record: EnvoyRecord): string | null {
     const { envoy, hostname, state } = record;
     const bolt = by.bolt();
     const isStandby = by === this.#standby;
     const view = bolt?.roster.view();
     const before = bolt?.ledger.get(envoy)?.record;
+    // Nothing is judged if the bolt's roster does not have these two as a pair, or if the record is unchanged.
     if (view?.standbys.get(this.#primary.id) !== this.#standby.id || before === record) return null;
     if (isStandby && state.type === "granted" && state.how === "enrolled" && record.token !== null)
       return this.#isNameTaken(record) ? `enrolls ${hostname}, which is another key` : null;
@@ -69,6 +75,8 @@ export class CopiedRecords {
     const text = `takes ${hostname}, which is out of the fleet`;
     if (state.type === "held") {
       const { fence, generation } = state.receipt.message.placement;
+      // Sending an agent on to the standby raises the fence by one and begins at generation 0. A placement with a still
+      // higher fence is later than the removal, and is allowed.
       const isSentOn = generation === 0 && fence <= copied.last.fence + 1;
       return isStandby && isSentOn && before === undefined ? text : null;
     }

@@ -3,6 +3,10 @@
  * the primary's disk held at that position, and only an operator may replace it by a copy that lacks writes. I15: with
  * `sync: one` the copy has every acknowledged write, and so has a primary that starts. Both oracles look at the disks
  * and at the inputs of bolts, never at the state of the code that sends or keeps the copy.
+ *
+ * Every commit on the primary's disk is recorded with its parent and its position in the log. The commits form a tree,
+ * because a restored disk goes on from an older commit. `includes(a, b)` is true if b is a or an ancestor of a. A new
+ * copy is called a seed while it is being filled, and whole afterwards. To reseed is to order a new copy.
  */
 import type { StoredState } from "../../src/adapters/store/stored-state.ts";
 import type { Effect, Input, Ticket } from "../../src/core/bolt/machine.ts";
@@ -30,17 +34,22 @@ export class PairCheck {
   readonly #world: SimWorld;
   readonly #checker: Checker;
   readonly #records: CopiedRecords;
+  /** All recorded commits, by the digest of their position. */
   readonly #commits = new Map<string, Commit>();
   /** The commit that stored each object of `contentOf`. This is how the outcome of a write is traced to its commit. */
   readonly #commitOf = new WeakMap<object, Commit>();
-  /** One such object for each write of the primary that is under way. */
+  /** For each write of the primary that is under way, the first object that `contentOf` finds in it. */
   readonly #storing = new Map<Ticket, object>();
   /** The newest commit of each machine with the primary's key. */
   readonly #heads = new Map<SimProcess, Commit | null>();
+  /** The standby's whole copy and the commit that it has reached; null while there is none. */
   #copy: { readonly state: StoredState; readonly at: Commit } | null = null;
-  /** The position of the copy before each of its restores. Its acknowledgements of these may still be under way. */
+  /**
+   * The commit that the copy had reached before each restore from a backup. The standby's acknowledgements of those
+   * commits may still be on their way to the primary.
+   */
   readonly #lost: Commit[] = [];
-  /** The newest commit that no single failure may lose. */
+  /** The newest commit that the primary has relied on under `sync: one`. It must have this commit at its next start. */
   #promised: Commit | null = null;
   /** Whether the primary's disk was restored since its last start. */
   #wasRestored = false;
@@ -89,6 +98,7 @@ export class PairCheck {
       this.#heads.set(writer, this.#commitAt(disk.saved().log?.position));
     };
     writer.disk.watcher = { onDurable, onRestored };
+    // A primary that lost writes takes its database back from the standby, as a seed. That is compared too.
     const onPerformed = (bolt: BoltId, operation: CopyOperation): void => {
       const state = writer.copies.stored.whole.get(writer.id);
       if (bolt !== writer.id || operation.type !== "finish-seed" || state === undefined) return;
@@ -140,6 +150,10 @@ export class PairCheck {
       this.#checker.fail("I14", standby.name, `its copy of ${primary.name} has not caught up`);
   }
 
+  /**
+   * Called after the standby has performed an operation on its copy of `bolt`. Notes the commit that the copy has
+   * reached, and checks that the copy has neither lost writes nor invented any (I14).
+   */
   #onPerformed(bolt: BoltId, operation: CopyOperation, isSynced: boolean): void {
     if (bolt !== this.primary.id) return;
     const { whole, previous } = this.standby.copies.stored;
@@ -151,6 +165,7 @@ export class PairCheck {
     const isReplaced = state !== before?.state;
     // The standby learns of a write whose sync failed only when it opens the copy again.
     if (operation.type === "open") this.#records.replace(state.saved().envoys);
+    // Nothing else is to be checked if the operation wrote nothing, or wrote only to an unfinished seed.
     if (!("writes" in operation) || (!isReplaced && "to" in operation && operation.to === "seed")) return;
     const at = this.#commitAt(positionIn(operation.writes));
     if (at === null) return fail("has writes that were never on that disk");
@@ -183,6 +198,7 @@ export class PairCheck {
     if (table !== undefined) this.#checker.fail("I14", holder.name, text);
   }
 
+  /** I15: a primary that starts must have the commit that it promised before. */
   #onStart(): void {
     this.#storing.clear();
     if (!this.#isSynchronous()) this.#promised = null;
@@ -194,13 +210,17 @@ export class PairCheck {
     this.#promise(this.#head(), "started with");
   }
 
+  /** Called when the primary is told that a write is stored, after which it may acknowledge that write. */
   #onStored({ ticket, signed }: Extract<Input, { type: "stored" }>): void {
     const content = this.#storing.get(ticket) ?? signed.flatMap(contentOf)[0];
     this.#storing.delete(ticket);
     if (content !== undefined) this.#promise(this.#commitOf.get(content) ?? null, "acknowledged");
   }
 
-  /** I15: with `sync: one`, the copy must have a commit that the primary relies on. `did` words the violation. */
+  /**
+   * I15: with `sync: one`, the copy must have a commit that the primary relies on. `did` is the verb in the text of the
+   * violation.
+   */
   #promise(commit: Commit | null, did: string): void {
     this.#promised = null;
     if (!this.#isSynchronous()) return;

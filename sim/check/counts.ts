@@ -121,7 +121,8 @@ function missingFindings(
   return [...placed].flatMap(([envoy, { hostname, placement, isHealthy }]) => {
     if (placement.owner !== process.id || waiting.has(envoy)) return [];
     const state = ledger?.get(envoy)?.record.state.type;
-    // An agent that is off or ignores redirects may not know of its move yet; the bolt has a record of that.
+    // The bolt accounts for an envoy that it holds or has removed. For an agent that is off or ignores redirects, any
+    // record will do, because the agent may not have learned yet that it was moved.
     const isNamed = state === "held" || state === "removed" || (state !== undefined && !isHealthy);
     return isNamed ? [] : [`does not count ${hostname}, which is there`];
   });

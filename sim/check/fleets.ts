@@ -68,6 +68,7 @@ export class Fleets {
     return found;
   }
 
+  /** Checks that a version of a fleet has the root with which it was first seen. `does` is the finding's verb. */
   #compare(author: BoltId, at: { incarnation: number; version: number }, root: string, does: string): Finding[] {
     const name = `${author} ${at.incarnation}.${at.version}`;
     const before = this.#roots.get(name);

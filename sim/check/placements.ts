@@ -1,7 +1,9 @@
 /**
  * The oracles about which bolt serves an agent. I1: an agent gets policies only from the owner in its placement, and at
- * the end exactly one bolt serves it. I5: the placement on an agent's disk never falls. They look at the agents' disks,
- * the bolts' records and answers in transit, never at status reports.
+ * the end exactly one bolt serves it. I5: the placement on an agent's disk never falls. I2: a hand-over that was
+ * acknowledged to an operator takes effect. They look at the agents' disks, the bolts' records and answers in transit,
+ * never at status reports. In the parameters, `healthy` are the bolts that run at the end of the scenario, and `all`
+ * includes those that are off.
  */
 import {
   adoptedBy,
@@ -21,7 +23,7 @@ import type { Finding } from "./roster-checks.ts";
 export interface HandOver {
   readonly envoy: EnvoyId;
   readonly placement: Placement;
-  /** The source as the order names it; scenarios give its key. */
+  /** The bolt that gives the envoy away, as the operator's order names it. Scenarios name it by its key. */
   readonly from?: string | null;
 }
 
@@ -35,7 +37,7 @@ export class Placements {
 
   /** The owners of each envoy at the times its disk was restored. */
   readonly #earlierOwners = new Map<SimEnvoy, Set<BoltId>>();
-  /** Envoys of which such an earlier owner has a higher placement than the one that was served last. */
+  /** Envoys that one of their `#earlierOwners` has on record with a higher placement than the agent held. */
   readonly #twoOwners = new Set<SimEnvoy>();
 
   /** Checks a saved placement. */
@@ -48,7 +50,7 @@ export class Placements {
     return fell ? [["I5", `the placement of ${envoy.hostname} fell`]] : [];
   }
 
-  /** Whether the same bolt served the agent last, by the same placement and disk. That was checked then. */
+  /** Whether this check-in repeats the last one, with the same bolt, placement and disk, and so needs no check. */
   static isUnchanged({ id, saved, servedBy, servedPlacement, servedSaved }: SimEnvoy, by: SimProcess): boolean {
     const bolt = by.bolt();
     return servedBy === bolt && servedSaved === saved && servedPlacement === bolt?.served.get(id)?.placement;
@@ -112,7 +114,7 @@ export class Placements {
       // A restored source may have handed the envoy to another bolt instead, which is as good.
       const order = compareHeights(held, handOver.placement);
       if (order > 0 || (order === 0 && held.owner !== handOver.from)) return [];
-      // The current owner has forgotten the acknowledged hand-over.
+      // The finding blames the agent's current owner, which has forgotten the acknowledged hand-over.
       const source = healthy.find(({ id }) => id === held.owner) ?? handOver.by;
       return [[source, ["I2", `handed ${envoy.hostname} over, and its agent never heard of it`]] as const];
     });
@@ -198,16 +200,17 @@ export function waitsByRule(
 }
 
 /**
- * Whether the agent was removed from the fleet at its current placement, according to an answer to the operator or to a
- * bolt's record. The disk of an owner that is off counts too if the agent was told of the removal, because the answer
- * to the operator may have been lost.
+ * Whether an operator has removed the envoy from the fleet, and the agent has got no higher placement since. Any of
+ * these shows the removal: the answer to the operator, the record of a healthy bolt, or the disk of an owner that is
+ * off. The last matters because the answer may have been lost, and is used only if the agent knows of its removal.
  */
 function isTakenOut(envoy: SimEnvoy, healthy: readonly SimProcess[], all: readonly SimProcess[]): boolean {
   const held = envoy.placement();
   if (held === null) return false;
   if (envoy.removedPlacement !== null && comparePlacements(envoy.removedPlacement, held) >= 0) return true;
   const off = envoy.saved?.isRemoved === true ? all.filter((one) => one.id === held.owner && !one.isUp()) : [];
-  // At a standby a removal also ends the placement by which the agent was sent there (SB-16).
+  // A removal names the envoy's last placement. If the agent's owner is a standby, the removal also covers the next
+  // placement, by which the agent was sent to that standby (SB-16).
   const isAtStandby = all.some(({ id, config }) => id === held.owner && (config.peers?.standbyOf.length ?? 0) > 0);
   const ends = (last: Placement): boolean =>
     comparePlacements(last, held) >= 0 ||

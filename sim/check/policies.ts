@@ -8,7 +8,10 @@ import type { SimProcess } from "../world/process.ts";
 import type { SimWorld } from "../world/world.ts";
 import type { Finding } from "./roster-checks.ts";
 
-/** A policy reaches every bolt within the time to dial again and some tier-1 intervals; then agents need check-ins. */
+/**
+ * The time that a policy may need: `redialUs` to open streams again, `spreadIntervals` beacon intervals to reach every
+ * bolt, and `checkIns` check-in intervals to reach the agents. A run that was quiet for less is not judged on that.
+ */
 const redialUs = 30_000_000;
 const spreadIntervals = 8;
 const checkIns = 3;
@@ -26,6 +29,7 @@ export function policyFindings(
     const spareUs = quietUs - redialUs - spreadIntervals * tier1Us;
     if (bolt === null || policyAccept !== null || spareUs < 0) return [];
     const { policies, byId } = bolt.roster.view();
+    // `tree` is the digest of a policy's contents. A policy whose contents no member has cannot be served.
     const newest = policies.findLast(({ tree }) => members.some((one) => byId.has(one.id) && holds(one, tree)));
     if (newest === undefined) return [];
     if (bolt.policy?.row !== newest.row) return [[process, ["I17", `does not serve policy ${newest.version}`]]];

@@ -9,6 +9,10 @@ import type { Finding } from "./roster-checks.ts";
 export class Restarts {
   readonly #last = new Map<SimProcess, { readonly bolt: Bolt; readonly restores: number }>();
 
+  /**
+   * Compares a new process with the last state of the one before, unless the disk was restored in between or the bolt
+   * is in another spanner.
+   */
   onStart(process: SimProcess): Finding[] {
     const before = this.#last.get(process);
     const bolt = process.bolt();

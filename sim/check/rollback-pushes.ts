@@ -10,7 +10,10 @@ import type { LivePolicy } from "../../src/core/policy/live.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { Finding } from "./roster-checks.ts";
 
-/** A bolt with nothing due for so long has ended its push. Unlike a time limit, this is also fair to a paused bolt. */
+/**
+ * A bolt whose next timer is at least this far away counts as having finished its pushes. A fixed time limit would be
+ * unfair to a bolt that is paused.
+ */
 const restUs = 100_000;
 
 interface Watched {
@@ -22,7 +25,10 @@ interface Watched {
 export class RollbackPushes {
   readonly #bolts = new WeakMap<Bolt, Watched>();
 
-  /** Called after every step of a bolt. */
+  /**
+   * Called after every step of a bolt. Strikes off the agents that were pushed or went offline, and reports the others
+   * once the bolt has nothing more to do.
+   */
   watch(bolt: Bolt, envoys: readonly SimEnvoy[], now: Micros, effects: readonly Effect[]): Finding[] {
     const watched = this.#bolts.get(bolt);
     if (watched === undefined) this.#bolts.set(bolt, { policy: bolt.policy, owed: new Map() });

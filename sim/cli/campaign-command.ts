@@ -1,4 +1,8 @@
-/** `vigosim campaign`: plays one shard, which is a part of a range of seeds, and resumes where it last ended. */
+/**
+ * `vigosim campaign`: plays the random scenarios of a large range of seeds. The range can be split into shards, for
+ * several machines, and one call plays one shard. Its progress, its coverage and the causes of its failures are saved
+ * in the folder `--out`, so that the same command resumes where it last ended.
+ */
 import { existsSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
@@ -87,7 +91,7 @@ function savedShard(asked: Shard, out: string): Shard | Refusal {
   return { code: "CAMPAIGN_DIFFERS", message: "The folder holds a campaign with other options.", value: path, next };
 }
 
-/** Returns the message of a failure, or null. */
+/** Saves the shard, unless another campaign has taken the folder. Returns the message of a failure, or null. */
 function save(shard: Shard, out: string): string | null {
   const saved = savedShard(shard, out);
   if ("code" in saved) return refusalText(saved);
@@ -95,7 +99,7 @@ function save(shard: Shard, out: string): string | null {
   return why === null ? null : unwrittenText(why);
 }
 
-/** Returns the message of a failed save, or null. */
+/** Plays the remaining seeds until `isOver`, and saves now and then. Returns the message of a failed save, or null. */
 async function playShard(shard: Shard, { out, jobs }: CampaignOptions, isOver: () => boolean): Promise<string | null> {
   const { first, end } = seedsOf(shard);
   const results = playSeeds(orders(shard, isOver), { jobs });
@@ -122,6 +126,7 @@ function* orders(shard: Shard, isOver: () => boolean): Generator<SeedOrder> {
   }
 }
 
+/** Adds the result of one seed to the shard. */
 function record(shard: Shard, { cells, wasAimed, failure }: SeedResult, out: string): void {
   shard.played++;
   if (wasAimed) shard.aimed++;

@@ -1,4 +1,7 @@
-/** `vigosim compare`: plays a run in two different processes, or against a saved log, up to the first difference. */
+/**
+ * `vigosim compare`: checks that the simulator is deterministic. It plays one scenario and seed in two different
+ * processes, or against a saved log, with one line for each event, and names the first event that differs.
+ */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createReadStream, statSync } from "node:fs";
@@ -74,6 +77,7 @@ async function compare(title: string, first: Lines, second: Lines): Promise<void
     if (a.value === b.value) continue;
     const mine = parseEventLine(a.value ?? "");
     const other = parseEventLine(b.value ?? "");
+    // The second source is no log if its line cannot be parsed or it is empty. One that ends early has diverged.
     if (other === null && (b.done !== true || equal === 0)) return refuseLog(equal + 1);
     const lines = [`DIVERGED  ${title}, after ${equal} equal events)`, ...differenceLines(mine, other)];
     process.stdout.write(`${lines.join("\n  ")}\n`);

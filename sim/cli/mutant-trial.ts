@@ -46,6 +46,7 @@ export async function tryMutant(root: string, mutant: Mutant, [first, last]: Int
       const played = (await askThread(worker, order, hangMs)) as PlayResult;
       const [violation] = played.report.violations;
       if (violation === undefined) continue;
+      // This thread has the code without the bug. The seed kills the mutant only if it passes here.
       if (playOrder([], order, start.mode).report.ok)
         return report("killed", { seeds_to_kill: count, seed, oracle: violation.oracle, text: violation.text });
       failing.push(seed);

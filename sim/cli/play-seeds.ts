@@ -57,7 +57,8 @@ export async function* fuzzRuns(order: FuzzOrder, seeds: Iterable<number>, stop:
     jobs,
     limitMs: realCrypto ? 10 * hangMs : hangMs,
     stopShrinking: stop,
-    // Without needs, a cause matches every failure in the same words, so that none of them is shrunk again.
+    // A cause normally matches only scenarios with the kinds of events in its `needs`. With an empty list it matches
+    // every failure in the same words, so that none of them is shrunk again.
     onResult: ({ failure }) => failure !== null && known.set(failure.key, { ...failure, needs: [] }),
   });
   const firstRuns = new Map<string, RunReport>();

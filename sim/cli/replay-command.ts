@@ -1,4 +1,7 @@
-/** `vigosim replay`: steps this build's bolt through a recording of a real one and names the first divergence. */
+/**
+ * `vigosim replay`: `vigosrv --record` writes down the inputs and effects of a real bolt, in files called segments.
+ * This command feeds the same inputs to the bolt of this build, and names the first step at which it acts differently.
+ */
 import { readFileSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { Command } from "commander";
@@ -98,6 +101,7 @@ function replayWith(lines: readonly string[], keyFile: string): ReplayResult | n
   return null;
 }
 
+/** The path of the key that decrypts the recorded policies, as the first line of the recording gives it. */
 function keyFileOf([head = ""]: readonly string[]): string {
   return /"keyFile":"([^"]*\/recording\.key)"/u.exec(head)?.[1] ?? "recording.key";
 }

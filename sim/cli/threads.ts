@@ -1,4 +1,7 @@
-/** A pool of threads that work off orders; the results come in the order of the requests. */
+/**
+ * A pool of worker threads for playing many runs at once. An order is a message that asks a thread for one piece of
+ * work. The results come in the sequence in which the orders were given, whichever thread finishes first.
+ */
 import { once } from "node:events";
 import { parentPort, Worker, type ResourceLimits } from "node:worker_threads";
 import { required } from "../../src/core/kernel/assert.ts";
@@ -12,8 +15,9 @@ export const semiSpaceMb = 64;
 export const playingThread: ResourceLimits = { maxYoungGenerationSizeMb: 3 * semiSpaceMb };
 /** The largest number of results that wait in memory for an earlier one. */
 const aheadMax = 1_000;
-/** A run takes less than a second, and its shrinking a minute. */
+/** The time after which an order counts as hung. A run takes less than a second, and its shrinking a minute. */
 export const hangMs = 600_000;
+/** The number of timer ticks into which `askThread` divides its time limit. */
 const ticks = 10;
 
 /** An order that hung, or ran out of memory. Its thread cannot be used again. */

@@ -1,4 +1,8 @@
-/** Generates the events of the topic `fleet`: enrollments, hand-overs, removals, drains, takeovers, failing agents. */
+/**
+ * Generates the events of random scenarios on the topic `fleet`: enrollments, hand-overs, removals, drains, takeovers
+ * and failing agents. A generator returns a group of timed steps and faults, or null if nothing fits at this moment.
+ * `actors` tracks where each envoy should be; its anchor is a bolt that stays a member, and gives the final orders.
+ */
 import type { Actors } from "./actors.ts";
 import type { ScenarioRandom } from "./scenario-random.ts";
 import { momentText, momentAfter, type EventInput, type EventGenerator, type TimedEvent } from "./event-group.ts";

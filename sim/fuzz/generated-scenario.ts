@@ -33,7 +33,9 @@ export interface GeneratedScenario {
   /** The number of servers; the first `members` of them join before the events. */
   readonly servers: number;
   readonly members: number;
+  /** Settings and first steps that replace the usual admissions. The topic `standby` has them. */
   readonly setup?: Setup;
+  /** Each group is the steps and faults that belong together, such as a crash and its repair. */
   readonly eventGroups: readonly EventGroup[];
   /** The time for faults: after the admissions, and before the repairs. */
   readonly faultsMs: readonly [begin: number, end: number];

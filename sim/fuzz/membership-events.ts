@@ -1,4 +1,8 @@
-/** Generates the events of the topic `membership`: admissions, removals, departures, and lost or restored disks. */
+/**
+ * Generates the events of random scenarios on the topic `membership`: admissions, removals, departures, and lost or
+ * restored disks. A generator returns a group of timed steps and faults, or null if no server fits. `actors` tracks
+ * what is planned for each server; its anchor is a bolt that stays a member, and so can give the final orders.
+ */
 import type { Server } from "./actors.ts";
 import { momentAfter, type EventGenerator, type GeneratorContext, type TimedEvent } from "./event-group.ts";
 
@@ -18,7 +22,7 @@ const newcomer: EventGenerator = ({ actors, random, nowMs }) => {
   return [{ atMs: nowMs, event: { do: "admit", bolts: server.name, by } }];
 };
 
-/** A removal, repeated at the end with the recovery key, because no bolt may have been entitled to the first. */
+/** A removal. The bolt that orders it may not be entitled to, so it is repeated at the end with the recovery key. */
 const removal: EventGenerator = (context) => {
   const { actors, random, nowMs, faultsEndMs } = context;
   const server = random.pickAny(actors.removable(nowMs));
@@ -81,7 +85,10 @@ const diskWiped: EventGenerator = (context) => {
   ];
 };
 
-/** A bolt is restored from a backup taken after its admission, which the inviting bolt may have delayed. */
+/**
+ * A bolt is restored from a backup that was taken after its admission. Faults of the inviting bolt can delay an
+ * admission, so a late joiner is given more time than one of the first members, whose `sinceMs` is 0.
+ */
 const restored: EventGenerator = ({ actors, random, nowMs }) => {
   const admittedMs = ({ sinceMs }: Server): number => sinceMs + (sinceMs === 0 ? 20_000 : 120_000);
   const server = random.pickAny(actors.idle(nowMs).filter((one) => admittedMs(one) + 10_000 < nowMs));

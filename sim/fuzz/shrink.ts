@@ -17,6 +17,7 @@ export async function shrink(
     kept = smaller;
     return true;
   };
+  // Tries to drop `size` groups in a row at each position, then halves the size, until no single group can go.
   for (let size = Math.ceil(generated.eventGroups.length / 2); ; size = Math.ceil(size / 2)) {
     const before = kept.eventGroups.length;
     for (let at = 0; at < kept.eventGroups.length;) {

@@ -1,4 +1,9 @@
-/** Generates events for a primary, b1, and its standby, b2: failovers, lost and restored disks, and writes. */
+/**
+ * Generates the events of random scenarios about a primary, b1, and its standby, b2: failovers, lost and restored
+ * disks, and writes. A generator returns a group of timed steps and faults, or null if it does not fit at this moment.
+ * Where a fault needs an operator to recover, the group includes the repair. A seed is a new copy of the primary's
+ * database that is being sent to the standby; `reseed` orders one.
+ */
 import {
   momentAfter,
   momentText,
@@ -72,6 +77,7 @@ const failover: EventGenerator = (context) => {
   ];
 };
 
+/** A planned switch: the primary is drained to its standby, and later made active again. */
 const switchover: EventGenerator = (context) => [
   { atMs: context.nowMs, event: { do: "drain", on: primary, bolt: primary, to: standby } },
   {
@@ -109,6 +115,7 @@ function repairs({ faultsEndMs }: GeneratorContext): TimedEvent[] {
   return [primary, standby].map((on) => ({ atMs: faultsEndMs + repairMs, event: { do: "reseed", on } }));
 }
 
+/** The primary's setting `sync` changes. */
 const resynced: EventGenerator = (context) => [
   {
     atMs: context.nowMs,
@@ -119,8 +126,8 @@ const resynced: EventGenerator = (context) => [
 
 /**
  * Restores a backup of either bolt's database, or of the standby's copy. With `sync: one` an operator has to repair in
- * two cases only: the copy was restored, or the backup is older than the last loss or restore of that disk. Such a
- * backup may have unacknowledged writes that the copy went on without.
+ * two cases only: the copy was restored, or the backup is older than the last loss or restore of that disk. In the
+ * second case the backup may hold unacknowledged writes that never reached the copy.
  */
 const restored: EventGenerator = (context) => {
   const { random, nowMs } = context;
@@ -154,8 +161,8 @@ const forked: EventGenerator = (context) => {
 };
 
 /**
- * A primary that has lost its disk takes its database back from the copy. A standby that has lost its disk joins again,
- * for which a primary that waits for it has to be set to `sync: none`.
+ * One of the two bolts loses its disk. A primary then takes its database back from the copy. A standby has to join the
+ * spanner again. A primary that waits for its standby cannot admit it, so the operator first sets `sync: none`.
  */
 function diskLost(bolt: string, context: GeneratorContext): EventGroup | null {
   const { nowMs, faultsEndMs } = context;
@@ -187,7 +194,10 @@ function withRestart(generate: EventGenerator): EventGenerator {
   };
 }
 
-/** Only one side loses its disk in a scenario: a pair does not survive the loss of both. */
+/**
+ * The generators of one scenario; one that is listed several times is picked more often. Only the bolt `loser` may lose
+ * its disk, because a pair does not survive the loss of both.
+ */
 export function standbyEvents(loser: string): readonly EventGenerator[] {
   const restore = loser === standby ? withRestart(restored) : restored;
   const fork = loser === standby ? withRestart(forked) : forked;

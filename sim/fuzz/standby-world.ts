@@ -23,6 +23,7 @@ interface StandbyWorld {
 
 export function standbyWorld(random: ScenarioRandom): StandbyWorld {
   const servers = random.percent(35) ? 3 : 2;
+  // In a mutual pair each bolt is the other's standby.
   const isMutual = random.percent(15);
   const standalone = servers === 2 && random.percent(30);
   const peers = (standby: string): object => {
@@ -48,8 +49,8 @@ export function standbyWorld(random: ScenarioRandom): StandbyWorld {
     { atMs: 1_000, event: { do: "join", bolt: "b2", with: inviteOf("b2") } },
     ...(servers === 3 ? ([{ atMs: 2_000, event: { do: "admit", bolts: "b3", by: "b1" } }] as const) : []),
   ];
-  // The end has to wait out a disk that failed twice and is left alone for a minute (SV-33), and then its agents,
-  // which are told to wait half a minute.
+  // After two failures of its disk a bolt waits a minute before it restarts (SV-33), and its agents are told to wait
+  // half a minute. The time to settle has to cover both.
   const setup = { each, steps, settle: "100s" };
   return { servers, members: servers, setup, eventGroups, faultsMs: [pairedMs, faultsEndMs] };
 }

@@ -33,6 +33,7 @@ export class EventQueue {
   #capacity = 1024;
   #fields = new Int32Array(this.#capacity * fieldsPerSlot);
   readonly #payloads: unknown[] = new Array<unknown>(this.#capacity).fill(undefined);
+  /** A stack of the slots that are not in use. It has `#freeCount` entries. */
   #free = new Int32Array(this.#capacity);
   #freeCount = this.#capacity;
 

@@ -30,6 +30,7 @@ export class FaultLanes {
   readonly #tracked: Tracked[] = [];
   /** The fault that each event belongs to. That includes the actions that a fault has scheduled. */
   readonly #byEvent = new Map<number, Tracked>();
+  /** The link rules that are in force, each with the fault that added it. */
   #rules = new Map<LinkRule, Tracked | undefined>();
 
   constructor(run: ScenarioRun) {
@@ -46,7 +47,10 @@ export class FaultLanes {
     this.#byEvent.set(event, tracked);
   }
 
-  /** Updates the lanes after an action of the scenario. Returns a sentence about the fault it belongs to, or null. */
+  /**
+   * Updates the lanes after a scheduled action of the scenario. Link rules that are new since the last action are
+   * ascribed to the fault that this action belongs to. Returns a sentence about that fault, or null if there is none.
+   */
   afterAction({ sequence, parent, timeUs }: LoopEvent): string | null {
     const owner = this.#byEvent.get(sequence) ?? this.#byEvent.get(parent);
     if (owner !== undefined) this.#byEvent.set(sequence, owner);

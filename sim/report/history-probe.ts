@@ -1,4 +1,8 @@
-/** The probe that records the history of a run (history.ts) while the run is played. */
+/**
+ * Records the history of a run (history.ts) for the interactive HTML report. The simulator calls this probe before and
+ * after every event, and for each input of a bolt. The probe describes the event in a few phrases, and samples the
+ * state of the bolts that took part. Of a long run only one stretch is recorded.
+ */
 import type { AgentOutcome } from "../../src/core/agent/machine.ts";
 import type { Effect, Input } from "../../src/core/bolt/machine.ts";
 import { required } from "../../src/core/kernel/assert.ts";
@@ -32,6 +36,7 @@ export class HistoryProbe implements Probe {
   readonly #states: StateLog;
   readonly #events: HistoryEvent[] = [];
   readonly #agents = new Map<string, AgentChange[]>();
+  /** The bolt that last got a request of each agent, by hostname. */
   readonly #askedLast = new Map<string, number>();
   /** The bolts that had an input in the current event. */
   readonly #touched = new Set<number>();
@@ -91,6 +96,10 @@ export class HistoryProbe implements Probe {
     this.#agents.set(hostname, outcomes);
   }
 
+  /**
+   * Samples the bolts that the event may have changed, and adds the event to the history. Its first phrase says what
+   * happened, and the others what was done about it.
+   */
   afterEvent(): void {
     const event = required(this.#event, "an event ends that never began");
     const { timeUs, sequence, parent, kind, bolt } = event;
@@ -104,6 +113,7 @@ export class HistoryProbe implements Probe {
         this.#states.sample(process, timeUs, isFirst ? 0 : sequence);
       if (this.#touched.has(process.index) && !process.isUp()) this.#phrases.push(`${process.name} goes down`);
     }
+    // An action that a fault scheduled, such as its end, is described by a sentence about that fault.
     if (ofFault !== null && parent !== 0) this.#phrases.unshift(ofFault);
     const [text = this.#quietText(event), ...did] = this.#phrases;
     if (did.length > phrasesMax) did.splice(phrasesMax, Infinity, `and ${did.length - phrasesMax} more`);
@@ -119,6 +129,7 @@ export class HistoryProbe implements Probe {
   }
 
   history({ violations, simulatedMs, events: records }: Verdict): History {
+    // Whether the recorded stretch reaches the end of the run.
     const isToEnd = records <= this.#stretch.last;
     const fromUs = this.#events[0]?.[0] ?? 0;
     const untilUs = isToEnd ? simulatedMs * 1_000 : (this.#events.at(-1)?.[0] ?? 0);

@@ -1,4 +1,8 @@
-/** Records every message between bolts for a report, with its fate: when it arrived, or what stopped it. */
+/**
+ * Records every message between simulated bolts for the HTML report, with its fate: when it arrived, or what stopped
+ * it. A message is entered as lost when it is sent, with the reason that applies if nothing more is heard of it. The
+ * reason is replaced when the message reaches the other machine, and cleared when the bolt takes it.
+ */
 import type { Effect, Input } from "../../src/core/bolt/machine.ts";
 import type { DatagramMessage, Packet, Received } from "../../src/core/driver/codec.ts";
 import { Malformed } from "../../src/core/kernel/bytes.ts";
@@ -32,6 +36,7 @@ export class MessageLog implements NetworkProbe {
   readonly #underWay = new Map<number | SentFrame, HistoryMessage>();
   /** The open call to a join port, by the machine that asks. */
   readonly #joins = new Map<number, { readonly call: number; readonly message: HistoryMessage }>();
+  /** The message that arrives in the current event. */
   #arriving: HistoryMessage | undefined;
 
   constructor(world: SimWorld, wording: Wording, faults: FaultLanes) {
@@ -84,8 +89,13 @@ export class MessageLog implements NetworkProbe {
     return message;
   }
 
+  /**
+   * Marks the arriving message as taken by its bolt. Also records requests to join and their replies: these travel over
+   * no stream, so they show only in the inputs and effects of the two bolts.
+   */
   onInput(bolt: number, input: Input, effects: readonly Effect[]): void {
     if (input.type === "message" && this.#arriving?.to === bolt) this.#arriving.lost = null;
+    // The last number of a simulated source address is the index of the machine that asks.
     if (input.type === "request" && input.from.type === "anonymous")
       this.#arrive(this.#joins.get(Number(input.from.source.split(".").at(-1)))?.message);
     const join = this.#joins.get(bolt);
@@ -112,6 +122,7 @@ export class MessageLog implements NetworkProbe {
     message.lost = null;
   }
 
+  /** The likely reason why a running bolt does not take a datagram that has reached it. */
   #whyIgnored({ from, to }: HistoryMessage): string {
     const sender = this.#world.processes[from];
     const keyring = this.#world.processes[to]?.keyring();
@@ -122,6 +133,7 @@ export class MessageLog implements NetworkProbe {
     return "the receiver set it aside as known, too frequent or one part of several";
   }
 
+  /** Waits for the arrival of a message, and notes the faults that delay it. */
   #expect(key: number | SentFrame, message: HistoryMessage, slows: (effect: LinkEffect) => boolean): void {
     const faults = this.#faults.onLink(message.from, message.to, slows);
     if (faults !== "") message.slowed = this.#wording.intern(faults);

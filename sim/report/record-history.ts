@@ -18,6 +18,7 @@ export function recordHistory(
   recordsMax = recordsMaxOf(first),
 ): { readonly verdict: Verdict; readonly history: History } {
   const [violation] = first.violations;
+  // The stretch is counted in trace records. About nine tenths of it lie before the violation.
   const violated = violation === undefined ? 0 : first.run.world.loop.trace.countAround(violation.atUs);
   const last = Math.max(recordsMax, Math.min(first.events, violated + recordsMax / 10));
   let probe: HistoryProbe | undefined;

@@ -1,4 +1,8 @@
-/** The state of every bolt through a run, kept as the changes of each field. */
+/**
+ * Records the state of every simulated bolt through a run, so that the HTML report can show it for any moment. A bolt
+ * is sampled after each event that may have changed it, and only the differences are kept: each field has a list of
+ * changes `[atUs, event, value]`. A value that is a text is stored as its index in `Wording.texts`.
+ */
 import type { Bolt } from "../../src/core/bolt/bolt.ts";
 import type { BoltReport, StatusReport } from "../../src/core/protocol/status.ts";
 import { policyText } from "../scenario/publish.ts";
@@ -20,7 +24,9 @@ export class StateLog {
   readonly #digests: (string | null)[] = [];
   /** For each bolt, the next moment at which one of its peers turns stale without any event. */
   readonly #staleAtUs: number[] = [];
+  /** The epoch of each bolt's process when it was last seen running. Another epoch means that it has restarted. */
   readonly #epochs: number[] = [];
+  /** The moment and the event of the sample that is being taken. */
   #atUs = 0;
   #event = 0;
 
@@ -30,7 +36,7 @@ export class StateLog {
     this.#wording = wording;
   }
 
-  /** Records what time alone has changed before a moment. */
+  /** Samples each bolt at the moments before `untilUs` at which one of its peers turns stale without any event. */
   passTime(untilUs: number): void {
     for (const process of this.#world.processes) {
       const nextUs = (): number => this.#staleAtUs[process.index] ?? Infinity;
@@ -38,6 +44,10 @@ export class StateLog {
     }
   }
 
+  /**
+   * Records what has changed in one bolt since its last sample: whether it runs, the fields of its status, how it sees
+   * its peers, and which rows it holds. `event` is the event that caused the changes, or 0 for none.
+   */
   sample(process: SimProcess, atUs: number, event: number): void {
     this.#atUs = atUs;
     this.#event = event;
@@ -46,7 +56,7 @@ export class StateLog {
     const running = bolt === null ? "down" : process.isPaused() ? "paused" : "running";
     const hasRestarted = bolt !== null && (this.#epochs[process.index] ?? process.epoch()) !== process.epoch();
     if (bolt !== null) this.#epochs[process.index] = process.epoch();
-    // A restart within one event does not change the text, so it needs an entry of its own.
+    // After a restart within one event the text is "running" as before, so the entry has to be forced.
     if (hasRestarted) state.fields["process"]?.push([atUs, event, this.#wording.intern(running)]);
     else this.#setText(state.fields, "process", running);
     this.#staleAtUs[process.index] = Infinity;
@@ -57,10 +67,15 @@ export class StateLog {
     if (this.#digests[process.index] === status.digest) return;
     this.#digests[process.index] = status.digest;
     const held = new Set(bolt.roster.image().rows.flatMap((row) => this.#wording.rowTopic(row) ?? []));
+    // A row has the value 1 while the bolt holds it. Rows of earlier samples are included, since they may be lost.
     for (const topic of [...held, ...Object.keys(state.rows).map(Number)])
       this.#set(state.rows, topic, Number(held.has(topic)));
   }
 
+  /**
+   * Records for each peer how the bolt with the index `own` sees it, why no stream to it is open, and the moment of its
+   * newest beacon. Also notes when the next peer will turn stale. A peer that is not listed any more gets empty texts.
+   */
   #samplePeers(own: number, { peers, heard, links }: BoltHistory, status: StatusReport): void {
     const gone = new Set(Object.keys(peers).map(Number));
     for (const peer of status.bolts) {
@@ -84,6 +99,7 @@ export class StateLog {
     if (last === undefined || this.#wording.texts[last[2]] !== text) this.#set(all, key, this.#wording.intern(text));
   }
 
+  /** Appends a change, unless the value is within `tolerance` of the last one. */
   #set(all: Changes, key: string | number, value: number, tolerance = 0): void {
     const changes = (all[key] ??= []);
     if (Math.abs((changes.at(-1)?.[2] ?? Infinity) - value) > tolerance) changes.push([this.#atUs, this.#event, value]);

@@ -170,8 +170,9 @@ function faultSpans(scenario: Scenario, endUs: number): FaultSpan[] {
 }
 
 /**
- * The chain leads to the event of the violation. A violation found by a periodic check has none: its chain leads to the
- * last log entry of its bolt, or to the last refusal when it concerns no bolt.
+ * Follows the causes of a violation back through the trace, from the event in which it showed. A violation that a
+ * periodic check found has no such event. Its chain starts at the last log entry of its bolt instead, or at the last
+ * refusal if the violation concerns no bolt.
  */
 function chainOf(violation: Violation, trace: TraceIndex, entries: readonly LogEntry[]): CauseChain {
   const isInside = violation.event !== 0 && violation.bolt !== "";

@@ -103,6 +103,7 @@ export function recordText(
   }
 }
 
+/** A mark has the number of its event both as its own number and as its parent. */
 function isMark({ sequence, parent }: TraceRecord): boolean {
   return sequence === parent;
 }

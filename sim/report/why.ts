@@ -1,4 +1,14 @@
-/** Answers "why did X not get Y by this moment" from the history of a run. */
+/**
+ * Explains, in the HTML report of a simulated run, why a bolt or an agent had not got something by a chosen moment.
+ * That something is a topic: a roster row, the beacons of a peer, or a type of message. The answer is a list of
+ * sentences, made from the recorded states, messages and faults of the run.
+ *
+ * The history (history.ts) is compact. Bolts, topics and texts are indexes into its lists, and it has these tuples:
+ * - a change of state: [atUs, event, value]; for a row the value is 1 while the bolt holds it, else 0
+ * - the outcome of an agent's request: [atUs, event, text, bolt, failed]
+ * - an event: [atUs, id, parent, bolt, text, did]
+ * - the arrival of a message: [atUs, event]
+ */
 import { append } from "../../src/core/kernel/collections.ts";
 import {
   acceptField,
@@ -34,6 +44,7 @@ interface Inquiry extends Question {
   readonly subject: Topic;
 }
 
+/** The most reasons that one explanation lists, and the most names in one sentence. */
 const groupsMax = 8;
 
 /** Answers a question. The first finding says whether the thing arrived, and the others say why. */
@@ -125,6 +136,7 @@ function closedStreams({ history, who, bolt, atUs }: Inquiry, peers: readonly st
   });
 }
 
+/** Explains how a bolt got a roster row, or why it lacks the row: its own state, lost messages, closed streams. */
 function whyOfRow(inquiry: Inquiry): Finding[] {
   const { history, who, bolt, topic, subject, atUs } = inquiry;
   const firstUs = history.states.map(({ rows }) => rows[topic]?.[0]?.[0] ?? Infinity);
@@ -173,6 +185,7 @@ function notStored(inquiry: Inquiry, sinceUs: number): Finding[] {
   return [{ text, event: arrivals[0]?.[1] ?? 0 }];
 }
 
+/** Says how old the newest beacon is that a bolt has of a peer, and what became of later ones. */
 function whyOfBeacons(inquiry: Inquiry): Finding[] {
   const { history, who, bolt, subject, atUs } = inquiry;
   if (subject.author === bolt) return [{ text: `These are the beacons of ${who} itself.`, event: 0 }];
@@ -221,6 +234,7 @@ function whyOfAgent(history: History, question: Question): Finding[] {
   return [...new Map(findings.map((one) => [one.text, one])).values()];
 }
 
+/** The messages about the topic that were sent to the bolt in a period. */
 function sent({ history, bolt, topic }: Inquiry, fromUs: number, untilUs: number): HistoryMessage[] {
   return history.messages.filter(({ to, atUs, topics }) => {
     return to === bolt && atUs >= fromUs && atUs <= untilUs && topics.includes(topic);
@@ -234,6 +248,7 @@ function takenBy(messages: readonly HistoryMessage[], atUs: number): NonNullable
   );
 }
 
+/** Says what became of the messages about the topic that were sent to the bolt since a moment, if any were. */
 function attempts(inquiry: Inquiry, fromUs: number): Finding[] {
   const messages = sent(inquiry, fromUs, inquiry.atUs);
   if (messages.length > 0) return fates(inquiry, messages);
@@ -241,7 +256,7 @@ function attempts(inquiry: Inquiry, fromUs: number): Finding[] {
   return [{ text: `Nobody has sent it to ${inquiry.who} since ${since}.`, event: 0 }];
 }
 
-/** One finding for all messages with the same fate. */
+/** Groups messages by their fate (arrived, under way, or lost for some reason), and makes one finding per group. */
 function fates({ history, atUs, subject }: Inquiry, messages: readonly HistoryMessage[], prefix = ""): Finding[] {
   const groups = grouped(messages, (message) => fateText(history, message, atUs));
   const findings = groups.slice(-groupsMax).map(([fate, group]) => {
@@ -264,7 +279,10 @@ export function fateText({ texts }: History, { arrival, lost, slowed }: HistoryM
   return arrival !== null || reason.includes("the fault") ? reason : reason + delay;
 }
 
-/** Findings about a bolt's own state that keep it from sending or accepting anything. */
+/**
+ * Findings about a bolt's own state that keep it from sending or accepting anything. Three fields are compared with
+ * their `usual` texts: the process runs, the bolt is a member, and no disk failure is noted.
+ */
 function hindrances({ history, atUs }: Inquiry, bolt: number): Finding[] {
   return Object.entries({ process: "running", phase: "member", disk: "" }).flatMap(([field, usual]) => {
     const [sinceUs, event = 0, value = -1] = changeAt(history.states[bolt]?.fields[field], atUs) ?? [];

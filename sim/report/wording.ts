@@ -1,6 +1,7 @@
 /**
- * Describes inputs, effects and messages in a few words, and collects the texts and topics of a history. It shows no
- * contents or secrets.
+ * Describes the inputs, effects and messages of simulated bolts in a few words, for the HTML report. It shows no
+ * contents or secrets. It also collects two lists to which the history of the run refers by index: the distinct texts,
+ * and the topics. A topic is something that a reader can follow: a roster row, a bolt's beacons, a type of message.
  */
 import type { Effect, Input } from "../../src/core/bolt/machine.ts";
 import type { BoltId, EnvoyId } from "../../src/core/kernel/id.ts";

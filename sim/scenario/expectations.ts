@@ -27,7 +27,8 @@ export class Expectations {
   readonly #tracked: TrackedExpectation[];
 
   /**
-   * With `wasFalse`, every state counts as having been false once. A real run leaves that question to the simulator.
+   * With `wasFalse`, every state counts as having been false once. A run on real processes passes true, because the
+   * simulated run of the same scenario already checks that no state held from the beginning.
    */
   constructor(all: readonly Expectation[], run: ObservedRun, fail: (text: string) => void, wasFalse = false) {
     this.#run = run;
@@ -67,6 +68,7 @@ export class Expectations {
     );
   }
 
+  /** The `at` and `within` expectations, which the caller schedules. `healedUs` is the end of the last fault. */
   deadlines(healedUs: number): Deadline[] {
     return this.#tracked.flatMap(({ expectation, state, text }) => {
       if (!("expect" in expectation)) return [];
@@ -80,6 +82,7 @@ export class Expectations {
   }
 }
 
+/** Whether the state has to hold at the end of the run. */
 function isAwaited(expectation: Expectation): boolean {
   return "finally" in expectation || "within" in expectation;
 }

@@ -26,6 +26,7 @@ export class Hostnames {
       for (const on of step.on) this.#add(step.hostname.replaceAll("{name}", on), step.envoys);
     }
     const machines = this.#series.reduce((sum, { count }) => sum + count, 0);
+    // A rename may give its new hostname to any number of the machines.
     for (const step of steps) if ("envoys" in step && "to" in step) this.#add(step.to, machines);
   }
 

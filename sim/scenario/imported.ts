@@ -96,6 +96,8 @@ function enrollments({ alias, counters: { envoys } }: AliasedBolt, hostname: str
 /** A hostname with {n} that this bolt owns for every number; null when none of its patterns gives one. */
 function hostnameFor(bolt: AliasedBolt, aliased: readonly AliasedBolt[]): string | null {
   for (const pattern of bolt.patterns) {
+    // Turns the pattern into a name that it matches: the first * takes the number, and other wildcards a fixed
+    // character.
     const numbered = pattern
       .replace("*", "n{n}")
       .replaceAll("*", "x")

@@ -55,6 +55,7 @@ export function segmentsOf(scenario: Scenario): number[] {
   return names.map((name) => distinct.indexOf(name));
 }
 
+/** The permanent rules that delay messages between different segments. */
 export function segmentRules(scenario: Scenario): LinkRule[] {
   const { between } = scenario.network;
   if (between === undefined) return [];
@@ -138,6 +139,7 @@ function flap(links: Links, fault: Extract<Fault, { fault: "flapping" }>): void 
   }
 }
 
+/** Cuts the bolts off one by one in the first half of the fault's time, and reconnects them in the second half. */
 function swizzle(links: Links, fault: Extract<Fault, { fault: "swizzle" }>): void {
   const bolts = fault.bolts.map(links.indexOf);
   const step = (fault.until - fault.at) / (2 * bolts.length);

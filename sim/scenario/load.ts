@@ -91,6 +91,7 @@ interface DefinedNames {
 const beginning: DefinedAt = { at: 0, step: -1 };
 const end: DefinedAt = { at: Infinity, step: Infinity };
 
+/** Checks every name in the settings, steps and expectations: bolts, invites, hostnames, step ids and so on. */
 function checkNames(scenario: Scenario, complain: Complain): void {
   const known = knownNames(scenario);
   for (const bolt of Object.keys(scenario.bolts.each)) {
@@ -113,6 +114,7 @@ function checkNames(scenario: Scenario, complain: Complain): void {
     if (!("do" in event && expectedToFail.has(event.id))) checkEnvoys(event, ["steps", step], hostnames, complain);
   });
   scenario.expect.forEach((expectation, at) => {
+    // `when` is the key under which the expectation has its state: `always`, `finally`, `expect` and so on.
     const [when, state] = Object.entries(expectation).find(([, value]) => typeof value === "object") ?? [];
     if (when === undefined) return;
     checkFields(state as object, ["expect", at, when], known, firstCheckedAt(expectation), complain);
@@ -145,7 +147,7 @@ function checkEnvoys(holder: ScenarioEvent | State, path: Path, hostnames: Hostn
     complain([...path, "envoys"], unknown("envoy", holder.envoys, hostnames.examples()));
 }
 
-/** A field that holds some of the `known` words. */
+/** A field of an expected state that allows only the `known` words. `given` are the words to check. */
 interface Choice {
   readonly field: string;
   readonly kind: string;
@@ -156,6 +158,7 @@ interface Choice {
 /** The answers that a step can get besides refusal codes. The empty word stands for no answer yet. */
 const answers = [...stepAnswers, "no process", ""];
 
+/** The field of a state that has to name a bolt, a policy or an answer; null if the state has no such field. */
 function choiceIn(state: State, bolts: readonly string[], policies: readonly string[]): Choice | null {
   const bolt = { kind: "bolt", known: [...bolts, "nobody"] };
   if ("served_by" in state) return { field: "served_by", given: [state.served_by], ...bolt };
@@ -252,6 +255,10 @@ const words: Readonly<Record<keyof DefinedNames, string>> = {
   ids: "step",
 };
 
+/**
+ * Checks that the names in the fields of a step or an expected state are defined. `used` is the moment of their use. A
+ * step must not use any name before its definition; an expectation is held to that only for bolts.
+ */
 function checkFields(holder: object, path: Path, known: DefinedNames, used: DefinedAt, complain: Complain): void {
   for (const [field, value] of Object.entries(holder) as [string, unknown][]) {
     const kind = fieldKinds[field as keyof typeof fieldKinds];

@@ -15,6 +15,7 @@ export interface ObservedRun {
   answer(step: string): string | undefined;
   mintOf(invite: string): RowId | undefined;
   wasNoted(text: string): boolean;
+  /** The operator's requests that have no answer yet. */
   pending(): readonly string[];
 }
 
@@ -30,6 +31,7 @@ export interface ObservedBolt {
   admittedBy(mint: RowId): readonly string[];
   members(): readonly Pick<BoltJson, "id" | "name">[];
   counters(): BoltJson["counters"] | null;
+  /** The number of envoys that it counts as its own. */
   serves(): number | null;
   /** The number of another bolt's envoys that it knows of. */
   holdsOf(other: BoltId): number;
@@ -38,6 +40,7 @@ export interface ObservedBolt {
   inviteState(mint: RowId): string | undefined;
   lastJoinAnswer(): string | undefined;
   hasEvidence(): boolean;
+  /** The most check-ins that it served in one second since that moment. */
   busiestSecond(sinceUs: number): number;
   /** The state of the copy that this bolt's standby keeps. */
   copyState(): (typeof copyStates)[number] | undefined;

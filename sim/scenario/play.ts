@@ -1,4 +1,7 @@
-/** Plays one scenario with one seed, from the first boot to the verdict. */
+/**
+ * Plays one scenario with one seed in the simulator. It builds the world, schedules the steps and faults, and advances
+ * simulated time. The oracles and expectations are checked at intervals and at the end, which gives the verdict.
+ */
 import type { AnyRequest } from "../../src/core/bolt/machine.ts";
 import type { CopyOperation } from "../../src/core/protocol/durable.ts";
 import type { Observer } from "../../src/core/driver/driver.ts";
@@ -44,6 +47,7 @@ export interface PlayOptions {
   readonly keepRecords: number;
   /** Makes the recorder of a bolt, at each of its starts; none unless given. */
   readonly recorderOf?: (bolt: string) => Observer;
+  /** Makes the probe, an observer of all events and messages, which reports use. */
   readonly probeOf?: (run: ScenarioRun) => Probe;
   /** Called for each request that a bolt has taken. */
   readonly onRequest?: (bolt: string, request: AnyRequest, atUs: number) => void;
@@ -62,7 +66,7 @@ export interface Verdict {
   readonly ok: boolean;
   readonly violations: readonly Violation[];
   readonly refusals: readonly RunRefusal[];
-  /** Why the oracles of the final state were off. */
+  /** Why the oracles that judge the final state were skipped; absent when they ran. */
   readonly unjudged?: string;
   readonly events: number;
   readonly simulatedMs: number;
@@ -118,6 +122,7 @@ function verdictOf(run: ScenarioRun, options: PlayOptions, refusals: readonly Ru
   const { scenario, world, checker } = run;
   const { trace } = world.loop;
   const violations = checker.violations();
+  // Keeps a few finished runs alive, for speed: see kept-runs.ts.
   if (options.keepRecords === 0) keepSome(run);
   return {
     scenario: scenario.name,

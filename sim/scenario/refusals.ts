@@ -53,11 +53,13 @@ export function strictViolations(scenario: Scenario, refusals: readonly RunRefus
   return Object.entries(counts).flatMap(([what, count]) => (count === 0 ? [] : `${what}: ${count}`));
 }
 
+/** Whether an expectation asks for this refusal: by the id of its step, or, for a join, by the server that joins. */
 function asksFor(expectation: Expectation, { bolt, order, code, step }: RefusedOrder): boolean {
   const state = stateOf(expectation);
   const isWanted = !("never" in expectation);
   if ("answer" in state) return isWanted && state.answer === step && state.is.includes(code);
   if (order !== "join" || !("bolt" in state) || state.bolt !== bolt) return false;
+  // Both `joined: false` and `never: {joined: true}` ask for a refused join.
   if ("joined" in state) return state.joined !== isWanted;
   return "refused" in state && isWanted && state.refused.includes(code);
 }

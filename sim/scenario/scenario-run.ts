@@ -47,12 +47,14 @@ export class ScenarioRun {
   readonly invites = new Map<string, HeldInvite>();
   /** Agents by hostname. */
   readonly envoys = new Map<string, SimEnvoy>();
+  /** Copies of bolts' disks, by the name that the fault `keep-image` gave them. */
   readonly images = new Map<string, DiskImage>();
   /** The copies that a standby kept, under the name of the image of its disk. */
   readonly copyImages = new Map<string, StoredCopies>();
   readonly pairs: PairCheck[] = [];
   /** Copies of agents' disks, by name. */
   readonly agentImages = new Map<string, ReadonlyMap<SimEnvoy, AgentDisk>>();
+  /** The rows that the step `mark` has remembered, by name, for the cut of a later removal. */
   readonly marks = new Map<string, RowId>();
   /** Answers by step id. */
   readonly answers = new Map<string, string>();
@@ -107,7 +109,9 @@ export class ScenarioRun {
       this.#refused(process.name, order, "no process");
       return onAnswer({ type: "no process" });
     }
-    // The reseed is allowed before its answer, which under `sync: one` may come only after the new copy is whole.
+    // An order to reseed replaces the standby's copy, which the oracle of the pair has to permit. It is permitted
+    // before the answer, which under `sync: one` may come only after the new copy is whole. A refusal withdraws the
+    // permission.
     const withdraw = request.type === "peer-reseed" ? this.pairOf(process)?.allowReseed() : undefined;
     const number = this.#nextRequest++;
     this.#pending.set(number, { what: `${order} on ${process.name}`, process, epoch: process.epoch() });
@@ -122,7 +126,7 @@ export class ScenarioRun {
     });
   }
 
-  /** Records the answer that has just come under the id of its step. If it was a refusal, that gets the id too. */
+  /** Records an answer under the id of its step. If it is the refusal that was just logged, links that to the step. */
   recordAnswer(step: string | undefined, word: string): void {
     if (step === undefined) return;
     this.answers.set(step, word);

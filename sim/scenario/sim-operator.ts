@@ -116,6 +116,7 @@ function rename(run: ScenarioRun, envoy: SimEnvoy, hostname: string, token: Sign
   };
   envoy.crash();
   envoy.start({ hostname, token, endpoints: [{ bolt: placement.owner, addresses, tlsPin }], renames: placement });
+  // If the agent has not got the name by then, the command gives up, and the agent starts under its old name.
   run.world.at(run.world.loop.nowUs + renameUs, () => {
     if (!envoy.isUp() || envoy.hostname === hostname) return;
     envoy.crash();

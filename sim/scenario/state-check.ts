@@ -1,6 +1,7 @@
 /**
- * Whether an expected state holds now. Reads the status reports of bolts and the answers to steps, in the words of the
- * JSON output, which scenarios use too.
+ * Decides whether a state that a scenario expects, such as `{on: b1, sees: b3, marked: [stale]}`, holds now. A state
+ * has no type tag, so its form is recognized by its fields (expectation-forms.ts defines them). The facts come from the
+ * status reports of bolts and the answers to steps, in the words of the JSON output, which scenarios use too.
  */
 import type { BoltJson, StatusJson } from "../../src/adapters/status/status-json.ts";
 import { assertNever } from "../../src/core/kernel/assert.ts";
@@ -26,6 +27,7 @@ export function holds(run: ObservedRun, state: State): boolean {
 
 type On = Extract<State, { on: string }>;
 
+/** The states that are judged by the view of one bolt, which the field `on` names. */
 function holdsOn(run: ObservedRun, bolt: ObservedBolt, state: On): boolean {
   if ("copy_of" in state) return run.bolt(state.copy_of).copyState() === state.is;
   const status = bolt.status();
@@ -51,6 +53,7 @@ function holdsOn(run: ObservedRun, bolt: ObservedBolt, state: On): boolean {
   return mint !== undefined && bolt.inviteState(mint) === state.is;
 }
 
+/** The states of the whole spanner. None of them holds while fewer than two members are up. */
 function holdsEverywhere(run: ObservedRun, what: (typeof spannerStates)[number]): boolean {
   const members = memberStatuses(run);
   if (members.length < 2) return false;

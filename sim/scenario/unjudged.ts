@@ -27,6 +27,7 @@ const afterHealUs = 300_000_000;
 /** The reason why the final state is not judged; null when it is. */
 export function whyUnjudged({ scenario, world }: ScenarioRun): string | null {
   const faults = scenario.steps.filter((event) => "fault" in event);
+  // These faults have no `until`, so only the fault `heal` ends them.
   const lasting = faults.filter((one) => blockingFaults.has(one.fault) && endOfFault(one) === one.at);
   const lastHealUs = Math.max(-1, ...faults.flatMap(({ fault, at }) => (fault === "heal" ? at : [])));
   const endless = lasting.find(({ at }) => at >= lastHealUs);

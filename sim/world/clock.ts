@@ -11,6 +11,7 @@ export class SimClock {
   #offsetMs = 0;
   #driftPpm = 0;
   #frozenAtMs: number | null = null;
+  /** The simulated time of the last change of the drift, and what the monotonic clock showed then. */
   #baseUs = 0;
   #baseMonotonicUs = 0;
 

@@ -23,6 +23,7 @@ export const keepaliveUs = 3_000_000;
 /** The first pause before a retransmission, µs; doubles each time. */
 const retransmitUs = 200_000;
 const retransmitsMax = 5;
+/** The most messages that wait for a cut link. Further ones are dropped. */
 const blockedMax = 4_096;
 const busyReply = packetOf(busyRefusal, encodeFrame);
 
@@ -42,6 +43,7 @@ type Message =
 /** One end of a connection. */
 export interface End {
   readonly endpoint: Endpoint;
+  /** The epoch of the process that opened this end. A restarted process has another, and gets nothing from here. */
   readonly epoch: number;
   /** Whether its process considers the stream open. */
   isUp: boolean;
@@ -75,6 +77,7 @@ export class Connection {
   readonly #network: NetworkContext;
   readonly #calls = new Map<number, OpenCall>();
   #nextCall = 1;
+  /** The callback that `close` was given. It is called for each end when that end notices. */
   #noticed: ((side: 0 | 1) => void) | null = null;
 
   constructor(network: NetworkContext, dialler: Endpoint, acceptor: Endpoint) {
@@ -99,6 +102,7 @@ export class Connection {
     if (this.carries(packet)) this.#send(this.sideOf(from), { type: "say", packet });
   }
 
+  /** Sends a request from the machine with the index `from`. `done` gets the reply, a timeout or the stream's end. */
   call(from: number, packet: Packet<Frame>, timeout: Micros, done: (outcome: CarrierOutcome) => void): void {
     const side = this.sideOf(from);
     const id = this.#nextCall++;
@@ -193,6 +197,7 @@ export class Connection {
     });
   }
 
+  /** Whether an end has too many unanswered calls to take another. Forgets those whose callers have given up. */
   #isBusy(side: 0 | 1): boolean {
     const { served } = this.ends[side];
     if (served.size < servedCallsMax) return false;
@@ -213,6 +218,10 @@ export class Connection {
     if (blocked.length < blockedMax) blocked.push(message);
   }
 
+  /**
+   * Schedules the arrival of a message. Each loss adds the wait for a retransmission, and no message arrives before an
+   * earlier one.
+   */
   #carry(to: 0 | 1, message: Message, extraUs: number): void {
     const { loop, conditions, random } = this.#network;
     const end = this.ends[to];

@@ -1,4 +1,7 @@
-/** The part of a simulated disk that holds the copies of other bolts' databases, and its port for one process. */
+/**
+ * The part of a simulated disk on which a standby keeps the copies of its primaries' databases, and the port through
+ * which a process uses it. A seed is a new copy that is being filled, page by page.
+ */
 import { StoredCopies } from "../../src/adapters/store/stored-copies.ts";
 import type { CopiesPort, StandbyContact } from "../../src/core/driver/ports.ts";
 import type { BoltId } from "../../src/core/kernel/id.ts";
@@ -43,6 +46,7 @@ export class CopiesDisk {
    * from the standby, if there is one.
    */
   openDatabase(self: BoltId): void {
+    // A crash that all batches survive makes them durable, without a sync that a disk fault could fail.
     this.#disk.crash(this.#disk.unsynced());
     const restored = this.stored.takeRestored(self);
     if (restored !== undefined) this.#disk.restore(restored);

@@ -114,6 +114,7 @@ export class DiskStore implements StorePort, FilePort {
 
   #beginCommit(writes: readonly Write[], done: (failure: StoreFailure | null) => void): () => void {
     this.#onMoment("before-write", writes);
+    // This is the number of the written batch, or a failure. After one failure all later commits fail too.
     const written = this.#syncFailure ?? this.#writeFailure ?? this.#disk.write(writes);
     this.#onMoment("before-sync", writes);
     if (typeof written !== "number") this.#writeFailure = written;

@@ -55,7 +55,7 @@ export class SimEnvoy implements AgentPorts {
   #driver: AgentDriver | null = null;
   /** The moment of its timer, if it is set. */
   #armedMs: number | null = null;
-  /** The index of the bolt beside it. */
+  /** The index of the bolt beside which the machine is placed. */
   site: number;
   /** Whether it was told to wait for an operator, and has got only refusals since. */
   isUnconfirmed = false;
@@ -68,7 +68,10 @@ export class SimEnvoy implements AgentPorts {
   /** The bolt at the other end of its open stream. */
   servedBy: Bolt | null = null;
   #servedAt: SimProcess | null = null;
-  /** The placement, disk content and time of the last served check-in, whose answer may have been lost. */
+  /**
+   * What the oracles know of the last check-in that a bolt served: the placement that the agent presented, the
+   * enrollment on its disk, and the time. They are set even if the answer is lost.
+   */
   servedPlacement: Placement | null = null;
   servedSaved: SavedEnrollment | null = null;
   servedMs: number | null = null;
@@ -82,15 +85,17 @@ export class SimEnvoy implements AgentPorts {
   lostAnswerType: AgentReply["type"] | null = null;
   /** Whether it ignores redirects to other bolts. */
   ignoresRedirects = false;
+  /** The policy and the run reports on its disk. */
   work: SavedWork | null = null;
+  /** The number of runs in a row that the agent began and did not finish. */
   unfinished = 0;
   /** Its placement when an operator removed it from the fleet. */
   removedPlacement: Placement | null = null;
   /** Made at first use, because most machines of large worlds apply nothing. */
   #machine: SimMachine | null = null;
-  /** The disk writes left before a crash, just before or just after the next one. */
+  /** A planned crash: `left` more disk writes succeed, and the agent dies just before or just after the next. */
   #crashPoint: { left: number; readonly isAfter: boolean } | null = null;
-  /** The current hostname; its bolt knows the one it enrolled with. */
+  /** The machine's current hostname. Its bolt may still know it by the hostname with which it enrolled. */
   hostname: string;
   /** The new hostnames that it has asked for and not yet got. They survive a restart. */
   askedNames: readonly string[] = noNames;
@@ -169,7 +174,8 @@ export class SimEnvoy implements AgentPorts {
   }
 
   /**
-   * Closes the stream to its bolt. The bolt notices at once, so that no later check-in of this agent overtakes that.
+   * Closes the stream to its bolt. The bolt notices at once, so that it cannot get a check-in of the restarted agent
+   * before it learns that the old stream is gone.
    */
   #endStream(): void {
     const { loop } = this.#context;
@@ -191,7 +197,10 @@ export class SimEnvoy implements AgentPorts {
     this.#crashPoint = null;
   }
 
-  /** Delivers a push of a bolt on the open stream. */
+  /**
+   * Delivers a bolt's push on the open stream. `done` is called once: with true when the agent's acknowledgement
+   * arrives, and with false after the timeout, or at once if no stream to that bolt is open.
+   */
   push(from: SimProcess, timeout: Micros, done: (isDelivered: boolean) => void): void {
     const { loop } = this.#context;
     const way = agentDelayUs(this.#context, from.index, this.site);
@@ -226,7 +235,10 @@ export class SimEnvoy implements AgentPorts {
     });
   }
 
-  /** Handles a timer event. Events of replaced timers and earlier lives come before the current one and are ignored. */
+  /**
+   * Handles a timer event. Scheduled events cannot be cancelled, so those of replaced timers and of earlier processes
+   * still arrive. They are ignored unless the current timer is due.
+   */
   onDue(): void {
     if (this.#armedMs === null || this.#context.loop.nowUs < this.#armedMs * 1_000) return;
     this.#armedMs = null;
@@ -240,6 +252,7 @@ export class SimEnvoy implements AgentPorts {
     return micros(Math.floor(this.#context.loop.nowUs));
   }
 
+  /** Sets the timer, unless it is already set to go off by then. `onDue` sets it again if it goes off too early. */
   wake(at: Micros | undefined): void {
     const { loop } = this.#context;
     if (at === undefined) return;
@@ -259,7 +272,8 @@ export class SimEnvoy implements AgentPorts {
   saveEnrollment(saved: SavedEnrollment): void {
     this.#later(syncUs, () => {
       this.#write(() => {
-        // If another bolt than its owner redirected the agent, the owner may learn of the move only later.
+        // If a bolt other than its owner redirected the agent, the owner may learn of the move only later. Forgetting
+        // the served placement keeps oracle I8 from blaming the owner for still counting the envoy.
         const held = this.placement();
         const { issuer, placement } = saved.assignment.message;
         const isRaised = held?.fence === placement.fence && held.generation < placement.generation;
@@ -303,6 +317,10 @@ export class SimEnvoy implements AgentPorts {
     this.crash();
   }
 
+  /**
+   * Sends a request to the first address of the endpoint at which a bolt runs. The request ends in `#answer`, with the
+   * bolt's reply or with a failure.
+   */
   send(endpoint: BoltEndpoint, request: AgentRequest): void {
     const { loop, inBytes } = this.#context;
     const held = request.type === "check-in" ? request.held : null;
@@ -385,6 +403,7 @@ export class SimEnvoy implements AgentPorts {
     this.#later(1_000, () => this.#answer(open, { ok: false, why: "unreachable" }));
   }
 
+  /** Gives the agent the outcome of its current request. Any further outcome of that request is ignored. */
   #answer({ id }: OpenRequest, outcome: AgentOutcome): void {
     if (id !== this.#requestId) return;
     this.#requestId++;
@@ -394,6 +413,7 @@ export class SimEnvoy implements AgentPorts {
     this.#driver?.onReply(outcome);
   }
 
+  /** Runs an action after a delay, unless the agent has crashed or started in between. */
   #later(delayUs: number, action: () => void): void {
     const { loop } = this.#context;
     const life = this.#life;

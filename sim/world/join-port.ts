@@ -1,6 +1,7 @@
 /**
- * The join port of a simulated machine: it connects, compares the certificate's pin, and only then sends. After a lost
- * answer the caller knows that the request may have arrived.
+ * Simulates the HTTPS call by which a new server asks a bolt to admit it. The caller connects, compares the pin of the
+ * certificate, and only then sends its request. A failure says with `perhapsDone` whether the request had been sent,
+ * because the bolt may then have acted on it.
  */
 import type { SimProcess } from "./process.ts";
 import { randomStreams } from "./sim-random.ts";
@@ -39,6 +40,7 @@ export function answerJoin(
       after(delayUs(target, from), () => finish({ ok: false, why: "unreachable", perhapsDone: isSent }));
   });
   after(call.timeout, () => finish({ ok: false, why: "late", perhapsDone: isSent }));
+  // The TCP and TLS handshakes take two round trips.
   after((delayUs(from, target) + delayUs(target, from)) * 2, () => {
     if (isOver || isCut() || !target.isUp()) return;
     if (call.pin !== null && call.pin !== target.config.tlsPin) {

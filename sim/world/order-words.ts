@@ -1,6 +1,7 @@
 /**
  * The words by which scenarios, reports and traces name the requests of operators and their answers. A word is the name
- * of the type, unless that was renamed: the length of an answer's word goes into the fingerprint of a run.
+ * of the type, except for the types listed here, which keep an older name. The length of an answer's word goes into the
+ * fingerprint of a run, so another word would change the fingerprints.
  */
 import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts";
 import type { Order } from "../../src/core/protocol/journal.ts";

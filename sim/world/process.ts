@@ -30,12 +30,15 @@ import type { ProcessContext } from "./context.ts";
 /** The shortest duration of a sync, and the largest addition to it, µs. */
 const syncUs = 400;
 const syncSpanUs = 1_600;
+/** How often the process reads the wall clock, µs. */
 const wallEveryUs = 30_000_000;
+/** The most actions that wait for a paused process. Further ones are dropped. */
 const inboxMax = 65_536;
 
 interface Running {
   readonly bolt: Bolt;
   readonly driver: Driver;
+  /** When the driver wants to be woken, by the machine's monotonic clock. */
   wakeAt: Micros | undefined;
   /** Simulated time of the deadline event under way; Infinity when there is none. */
   armedUs: number;
@@ -66,6 +69,7 @@ export class SimProcess implements Endpoint {
   #state: State = { phase: "down" };
   /** The spanner that it last belonged to. A real server keeps this beside its key, so it outlives the disk (AD-28). */
   #former: Belonging | null = null;
+  /** Rises at every start and end of the process, so that events meant for an earlier process can be ignored. */
   #epoch = 0;
   /** The epoch of the last process in which a write failed. */
   #failedEpoch = 0;
@@ -173,6 +177,10 @@ export class SimProcess implements Endpoint {
     this.start();
   }
 
+  /**
+   * Runs an action on the driver. The action is dropped while the process is down, and queued while it is paused. If
+   * the action hits a planned crash (`CrashSignal`) or a failed assertion (`Bug`), the process crashes.
+   */
   run(action: (driver: Driver) => void): void {
     const state = this.#state;
     if (state.phase === "down") return;
@@ -214,7 +222,7 @@ export class SimProcess implements Endpoint {
     this.isResuming = false;
   }
 
-  /** Handles a deadline event. */
+  /** Handles the timer event with the id `arming`. If it comes too early, the timer is set again. */
   onDue(arming: number): void {
     if (this.#state.phase === "down") return;
     const { running } = this.#state;
@@ -266,10 +274,12 @@ export class SimProcess implements Endpoint {
     if (this.crashTrigger.firesAtEffect()) throw new CrashSignal();
   }
 
+  /** Called before an answer leaves the process. A planned crash may happen here, as before any effect. */
   beforeAnswer(): void {
     if (this.crashTrigger.firesAtEffect()) throw new CrashSignal();
   }
 
+  /** Schedules a timer event for `wakeAt`, unless one is already scheduled for that moment or an earlier one. */
   #arm(running: Running): void {
     if (running.wakeAt === undefined) return;
     const atUs = Math.max(this.clock.whenMonotonic(running.wakeAt), this.#context.loop.nowUs);

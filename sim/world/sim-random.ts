@@ -1,6 +1,7 @@
 /**
- * Randomness by counter: every draw is a hash of (seed, stream, entity, counter), so a scenario with one fault less
- * keeps all other draws.
+ * The random numbers of a simulated run. Every draw is a hash of the seed, a stream (its purpose, such as packet loss),
+ * an entity (such as a bolt or a link) and a counter for that stream and entity. So taking one fault out of a scenario
+ * leaves the draws of other streams and entities as they were.
  */
 import { mix32 } from "../../src/core/kernel/random.ts";
 

@@ -25,9 +25,13 @@ const noSuchHostUs = 50_000;
 /** The streams of one machine, and the peers it has to reach. */
 interface PeerLinks {
   keyring: Keyring;
+  /** The peers that the keyring names, with their addresses. */
   readonly peers: Map<BoltId, PeerAddress>;
+  /** The stream to each other bolt. It stays here until this machine notices that it is closed. */
   readonly current: Map<BoltId, Connection>;
+  /** The peers that are being dialled or are about to be, with the time at which that was planned. */
   readonly dialling: Map<BoltId, number>;
+  /** How many times in a row dialling each peer has failed. The wait doubles with each failure. */
   readonly failures: Map<BoltId, number>;
 }
 
@@ -146,7 +150,10 @@ export class Streams {
     this.#after(waitUs + jitterUs, endpoint.index, () => this.#dial(endpoint, peer, links, 0));
   }
 
-  /** Tries the peer's address with the index `at`, and then the following ones. */
+  /**
+   * Tries the peer's address with the index `at`, and then the following ones. Each kind of failure takes the time that
+   * it would on a real network. A process that has ended stops dialling, because its `links` are discarded.
+   */
   #dial(endpoint: Endpoint, peer: BoltId, links: PeerLinks, at: number): void {
     if (this.#links.get(endpoint.index) !== links) return;
     if (endpoint.isPaused())
@@ -183,6 +190,7 @@ export class Streams {
     const theirs = this.#links.get(acceptor.index);
     if (acceptor.id !== peer || theirs === undefined || !acceptor.isUp()) return false;
     if (theirs.keyring.genesis === null || theirs.keyring.genesis !== links.keyring.genesis) return false;
+    // A bolt that left or was removed gets no stream, only the row that ended its membership.
     const departure = this.#directory.packRow(theirs.keyring, dialler.id);
     if (departure !== null) {
       dialler.run((driver) => driver.onMessage(peer, departure));
@@ -208,6 +216,7 @@ export class Streams {
     else old?.noticeNow(endpoint.index);
   }
 
+  /** Tells the bolt at one end that its link to the other end is up. */
   #announce(connection: Connection, endpoint: Endpoint, why: string): void {
     const end = connection.ends[connection.sideOf(endpoint.index)];
     end.isAnnounced = true;
@@ -217,6 +226,10 @@ export class Streams {
     });
   }
 
+  /**
+   * Closes a stream. `by` is the side that closes it; with null both sides notice at once. When a side notices, its
+   * bolt is told, and it dials again if the other bolt is still its peer.
+   */
   #close(connection: Connection, by: 0 | 1 | null, why: string): void {
     if (!connection.isOpen) return;
     this.#open.delete(connection);

@@ -78,6 +78,7 @@ export class SimWorld {
   /** Called when an agent has saved a placement. */
   onPlaceSaved: ((envoy: SimEnvoy) => void) | null = null;
   readonly #options: WorldOptions;
+  /** The bolts that have run in the current event, for `onStep`. */
   readonly #touched: SimProcess[] = [];
   readonly #byHost = new Map<string, SimProcess>();
   /** A cache of addresses, cleared when a machine is added or moved. */
@@ -226,6 +227,7 @@ export class SimWorld {
     };
   }
 
+  /** Handles one event of the loop. `kind` tells the type of the payload; most payloads are functions to call. */
   #handle(kind: number, bolt: number, peer: number, payload: unknown): void {
     switch (kind) {
       case events.datagram: {
@@ -296,6 +298,7 @@ export class SimWorld {
     };
   }
 
+  /** Carries a request to join the spanner to the machine that its URL names. */
   #join(from: SimProcess, call: JoinCall): void {
     const host = call.url.replace(/^https:\/\//u, "").replace(/[:/].*$/u, "");
     const network = {

@@ -147,6 +147,7 @@ async function runVitest(
   let stderr = "";
   let results = 0;
   child.stderr?.setEncoding("utf8").on("data", (text: string) => (stderr = (stderr + text).slice(-stderrMax)));
+  // The reporter writes one line of JSON for each property test to file descriptor 3.
   createInterface({ input: child.stdio[3] as Readable }).on("line", (line) => {
     const result = resultOf(line);
     if (result === null) return;

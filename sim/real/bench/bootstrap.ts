@@ -33,6 +33,7 @@ export async function benchBootstrap(
   const alone = await checkInSteadily(agents, rate, () => 5 * rate);
   const before = usageOf(server);
   const beganAt = performance.now();
+  // The number of check-ins to send. It stays open until the downloads have ended.
   let total = Infinity;
   let mostKb = before.rssKb;
   const watch = setInterval(() => (mostKb = Math.max(mostKb, usageOf(server).rssKb)), 500);

@@ -1,6 +1,7 @@
 /**
- * A herd is thousands of agents in one process. Each has its own key and the core and connections of `vigo`, but no
- * disk or machine, so the timing of its requests and its answers to refusals are those of a real agent.
+ * A herd is thousands of agents in one process, for the benchmark in which all agents return to their bolt after a
+ * power cut. Each has its own key and the core and connections of `vigo`, but no disk or machine, so the timing of its
+ * requests and its answers to refusals are those of a real agent.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { createEd25519 } from "../../../src/adapters/crypto/ed25519.ts";
@@ -28,7 +29,7 @@ export interface HerdOptions {
   /** The number of its first agent. */
   readonly from: number;
   readonly count: number;
-  /** How many agents keep their stream open. Those that return later hang up when they are done. */
+  /** How many agents keep their stream open. Those that check in after them hang up when they are done. */
   readonly streamsMax: number;
 }
 
@@ -45,8 +46,9 @@ export interface HerdResult {
   readonly tookMs: number[];
   /** Requests that were told to wait, or refused. */
   refused: number;
+  /** Requests that got no answer. */
   lost: number;
-  /** Agents that were told that their policy is still live. */
+  /** Agents that are back, which means that a check-in was answered with "nothing new". */
   back: number;
 }
 
@@ -62,7 +64,7 @@ interface Member {
 /** As in `vigo`. */
 const connectMs = 5_000;
 const agentsPerAddress = 250;
-/** Extra time after the span of the return, for agents that had to ask again. */
+/** Agents spread their first check-ins over `spreadMs`. This is the extra time for those that had to ask again. */
 const graceMs = 20_000;
 const signatures = createEd25519();
 const log = createLoggers({ level: "error", format: "pretty" }).of("agent");
@@ -103,6 +105,7 @@ export class Herd {
     return this.#result;
   }
 
+  /** Starts one agent as if from its disk, and counts the outcomes of its requests in `#result`. */
   #startOne(
     { key, signer, saved, localAddress, tls }: Member,
     { nextMs, spreadMs, policy, fallback }: LastAnswer,
@@ -148,7 +151,8 @@ export class Herd {
           hangsUp = ++result.back > streamsMax;
         }
         if (!hangsUp || !agent.isSettled()) return;
-        // Its next check-in would need a second handshake, which an agent with a stream does not make.
+        // An agent that hangs up is stopped too. Its next check-in would cost the server a second handshake, which a
+        // real agent with an open stream does not make.
         void agent.stop();
         connections?.close();
       },

@@ -53,6 +53,7 @@ export async function benchPowerCut(report: Report, { agents: count }: { agents:
   const receipts = (await Promise.all(made)).flat();
   await writeEnvoys(server, receipts);
   await restart(server);
+  // The herds start from what agents would have on disk. So one agent asks, and the next restart is the power cut.
   const last = await lastAnswer(endpoint, required(receipts[0], "there is no agent"));
   await restart(server);
   const herdsCpuMs = (): number => herds.reduce((all, herd) => all + usageOf(herd).cpuMs, 0);

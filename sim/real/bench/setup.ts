@@ -1,6 +1,7 @@
 /**
- * What the parts with real servers share: folders, servers, enrolled agents, and the usage of a process. Each part has
- * a process of its own, so its servers are killed and its folders removed when that process exits.
+ * What the benchmarks with real servers share: folders, servers, enrolled agents, and the usage of a process. Each
+ * benchmark, called a part of `vigosim bench`, has a process of its own, so its servers are killed and its folders
+ * removed when that process exits.
  */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

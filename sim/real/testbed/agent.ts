@@ -1,4 +1,7 @@
-/** One machine with a real agent: a folder that stands for its `/`, and `vigo` on it. */
+/**
+ * One managed machine of a scenario that is played on real processes (`vigosim real`): a folder that stands for its
+ * `/`, and the agent `vigo` on it. This class enrolls, runs and kills the agent, and tampers with its files for faults.
+ */
 import { existsSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { SavedEnrollment } from "../../../src/core/agent/machine.ts";
@@ -29,6 +32,7 @@ export class RealAgent {
   readonly beside: number;
   readonly enrollment: Enrollment;
   readonly #ctx: MachineContext;
+  /** The ids of the resources that a fault makes fail, such as `file /etc/scenario`. */
   readonly #failing = new Set<string>();
   #running: Running | null = null;
   /** Counts its starts and crashes, so that work planned before the last of them is dropped. */
@@ -80,11 +84,15 @@ export class RealAgent {
     return this.hostname === hostname;
   }
 
+  /**
+   * Copies the agent's state to the folder `image`, for a later restore or a clone. The agent is suspended meanwhile.
+   */
   async keepImage(image: string): Promise<void> {
     const resume = this.#running && pause(this.#running);
     await this.#ctx.schedule.pause(20);
     copyFolder(this.root, image, stateFolder);
-    // The lock is left out: on another machine it would name no process, but here it names the original's.
+    // The lock file is left out. On another machine its process id would mean nothing, but here it names the running
+    // original, and would keep a clone from starting.
     const state = join(image, stateFolder);
     for (const name of existsSync(state) ? readdirSync(state) : [])
       if (name.startsWith("lock.")) rmSync(join(state, name));

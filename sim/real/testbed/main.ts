@@ -99,6 +99,7 @@ async function playAll(plays: readonly Play[], options: RealOptions, stop: Abort
   const work = async (): Promise<void> => {
     for (let next = waiting.shift(); next !== undefined && !stop.signal.aborted; next = waiting.shift()) {
       results[next.at] = await next.play(stop.signal);
+      // Files finish in any order, and are printed in the order in which they were given.
       for (; results[printed] !== undefined; printed++) results[printed]?.forEach((run) => output.add(run));
     }
   };

@@ -36,8 +36,8 @@ interface View {
 }
 
 /**
- * Whether the scenario depends on passing states, which a later look would miss. Otherwise looks are skipped while
- * steps are played, because they cost the servers more than their own work does.
+ * Whether the scenario depends on short-lived states, which a later look would miss. If not, the servers are not polled
+ * while steps are played, because answering costs them more than their own work does.
  */
 export function needsEveryLook({ expect, steps }: Scenario): boolean {
   const passing = ["always", "never", "sometimes", "noted", "copy_of"];
@@ -175,6 +175,7 @@ export class RealObserver implements ObservedRun {
     return view;
   }
 
+  /** Asks a server the extra queries that one expected state needs, and adds the answers to `view`. */
   async #askFor(state: State, server: RealServer, ask: RealServer["ask"], view: View): Promise<void> {
     if ("runs" in state && view.envoys.some(({ hostname }) => hostname === state.envoy)) {
       const page = await ask("runs", { bolt: server.id, envoy: state.envoy, limit: runPageMax });
@@ -199,6 +200,7 @@ export class RealObserver implements ObservedRun {
     for (const [, what = ""] of metrics.matchAll(/^vigo_notes_total\{what="(.*)"\}/gmu)) this.#notes.add(what);
   }
 
+  /** Fetches the policy that a server serves and keeps its text, unless that text is known already. */
   async #readPolicy(server: RealServer, { policy }: StatusJson): Promise<void> {
     if (policy === null || this.#policyTexts.has(policy.tree)) return;
     const version = policy.row ?? String(policy.version);

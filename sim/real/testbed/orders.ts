@@ -37,7 +37,10 @@ export function giveOrder(run: RealRun, server: RealServer, order: Order, args: 
   });
 }
 
-/** Gives an order through `carryOut`, once its server has started and is not paused, and records the answer. */
+/**
+ * Gives an order through `carryOut`, once its server has started and is not paused, and records the answer. The order
+ * counts as pending meanwhile.
+ */
 export async function noteOrder(
   run: RealRun,
   server: RealServer,

@@ -1,4 +1,7 @@
-/** Plays one scenario on real processes, from their installation to the verdict. */
+/**
+ * Plays one scenario on real processes, from their installation to the verdict. The scenario was simulated before. That
+ * run, the rehearsal, tells when to check, at which moments no request should be open, and what final state to expect.
+ */
 import { playStep, successOf } from "../../scenario/steps.ts";
 import type { RealNetwork } from "../../cli/report.ts";
 import { endOf, healedAt } from "../../scenario/bounds.ts";
@@ -77,6 +80,10 @@ class Referee {
     );
   }
 
+  /**
+   * Plays the steps, and polls the servers at the moments at which the rehearsal checked. After the last step the run
+   * ends as soon as it has settled. If it never does, what differs from the rehearsal is reported.
+   */
   async watch(): Promise<void> {
     const { scenario, schedule } = this.#run;
     await this.#look();
@@ -88,7 +95,7 @@ class Referee {
     for (const { atUs, isIdle } of this.#play.rehearsal.checks) {
       await schedule.advance(atUs - 1);
       if (isIdle) await schedule.finishWork(workMs);
-      // A server frees its reserve when the disk is full.
+      // A server deletes its reserve of disk space when the disk is full, so the disk has to be filled again.
       for (const { disk } of this.#run.servers.values()) if (disk?.isFull === true) disk.fill();
       if (atUs <= busyUntilUs && !isWatched) continue;
       await this.#look();
@@ -102,6 +109,7 @@ class Referee {
     for (const [bolt, query] of this.#observer.unanswered()) this.#run.fail("bug", bolt, `does not answer ${query}`);
   }
 
+  /** Schedules the steps, the faults, and the expectations that have a deadline. */
   #plan(): void {
     const run = this.#run;
     const { scenario, schedule } = run;

@@ -161,7 +161,10 @@ function reload(run: RealRun, server: RealServer, id: string | undefined, change
   });
 }
 
-/** Complete answers at one vector are equal, whoever gives them and how (I13). */
+/**
+ * Checks that all servers list the same envoys at one vector, from their copies and by asking each other (I13). The
+ * server `on` provides the vector. Returns the step's answer, which is `alone` if fewer than two lists were complete.
+ */
 async function compareAnswers(run: RealRun, on: string, firstSource: ReadSource): Promise<string> {
   const first = await run.server(on).ask("envoys", { source: firstSource });
   const texts = new Map<string, string>();
@@ -170,7 +173,7 @@ async function compareAnswers(run: RealRun, on: string, firstSource: ReadSource)
     for (const source of server.isPaused ? [] : (["local", "fanout"] as const)) {
       const answer = await server.ask("envoys", { source, at: first?.vector ?? null });
       if (answer?.complete !== true) continue;
-      // Only an envoy's own bolt knows its agent.
+      // Only the bolt that serves an envoy fills in the field `agent`, so that field is left out of the comparison.
       texts.set(
         comparedText({ ...answer, envoys: answer.envoys.map((one) => ({ ...one, agent: null })) }),
         server.name,

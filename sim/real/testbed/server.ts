@@ -1,4 +1,7 @@
-/** One real server of a run: its folder, its process while it runs, and vigocli on its machine. */
+/**
+ * One server of a scenario that is played on real processes (`vigosim real`). This class owns the server's folder,
+ * starts and kills its vigosrv, carries out the faults of its machine, and runs vigocli against it.
+ */
 import { cpSync, existsSync, lstatSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ErrorCode } from "../../../src/core/kernel/errors/catalog.ts";
@@ -32,12 +35,15 @@ export class RealServer {
   readonly index: number;
   readonly folder: string;
   settings: ServerSettings;
+  /** A small file system that holds the data directory if the scenario fills this server's disk; else null. */
   disk: SmallDisk | null = null;
   readonly #ctx: MachineContext;
   #id: BoltId | undefined;
   #clock = trueClock;
   #running: Running | null = null;
+  /** Continues the suspended process; null while the process is not paused. */
   #resume: (() => void) | null = null;
+  /** Whether the testbed has killed or stopped the process. Any other end of the process is unexpected. */
   #isEndWanted = false;
   /**
    * Whether it failed to start on its full disk. It is started again once there is room, as a service manager would.
@@ -177,7 +183,7 @@ export class RealServer {
     await this.crash();
   }
 
-  /** `whileDown` may change its files. */
+  /** Kills the process and starts it again. `whileDown` is called in between, and may change the server's files. */
   async restart(whileDown?: () => void): Promise<void> {
     await this.crash();
     whileDown?.();
@@ -204,6 +210,7 @@ export class RealServer {
     this.#resume = isPaused ? pause(this.#running) : null;
   }
 
+  /** Writes `settings` to server.yaml, and has the running process read that file again. */
   reload(): void {
     this.#writeSettings();
     this.#running?.child.kill("SIGHUP");
@@ -271,6 +278,7 @@ export class RealServer {
     }
   }
 
+  /** Wraps a command line so that it runs in the server's network namespace, and sees its small disk. */
   #enter(line: CommandLine): CommandLine {
     return this.#ctx.site.onServer(this.index, this.disk?.enter(line) ?? line);
   }

@@ -64,10 +64,12 @@ export class Site {
     return required(this.#addresses[server], "the site has no such server");
   }
 
+  /** Wraps a command line so that it runs in the network namespace of a server. On loopback it is unchanged. */
   onServer(server: number, line: CommandLine): CommandLine {
     return this.#network?.command(server, ...line) ?? line;
   }
 
+  /** The same for the namespace of the agents beside a server. */
   besideServer(server: number, line: CommandLine): CommandLine {
     return this.onServer(this.#addresses.length + server, line);
   }
@@ -95,6 +97,7 @@ export class Site {
     await this.#network?.close();
   }
 
+  /** The link between two hosts. With n servers, host i is server i, and host n + i has the agents beside it. */
   #link(from: number, to: number): LinkState {
     const sender = from % this.#addresses.length;
     const receiver = to % this.#addresses.length;

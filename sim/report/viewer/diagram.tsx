@@ -6,6 +6,7 @@ import { Layout, gutter, paint, type View } from "./painter.tsx";
 import type { Selection } from "./selection.tsx";
 
 const spanMinUs = 1_000;
+/** How near the pointer has to be to an event. A drag shorter than this counts as a click. */
 const reachPixels = 5;
 
 export function Diagram(selection: Selection): JSX.Element {
@@ -18,6 +19,7 @@ export function Diagram(selection: Selection): JSX.Element {
   const layout = useMemo(() => new Layout(history, view, width), [history, view, width]);
   const show = (fromUs: number, spanUs = view.spanUs): void =>
     setView({ fromUs: Math.max(history.fromUs, Math.min(fromUs, history.untilUs - spanUs)), spanUs });
+  // Multiplies the visible time by `factor`, and puts the moment `aroundUs` at the fraction `share` of the width.
   const zoom = (factor: number, aroundUs = atUs, share = 0.5): void => {
     const spanUs = Math.min(wholeUs, Math.max(spanMinUs, view.spanUs * factor));
     show(aroundUs - spanUs * share, spanUs);
@@ -30,6 +32,7 @@ export function Diagram(selection: Selection): JSX.Element {
     if (canvas.current !== null) paint(canvas.current, history, layout, chain);
   }, [layout, chain]);
   const isInSight = atUs >= view.fromUs && atUs <= view.fromUs + view.spanUs;
+  // When the chosen moment is out of sight, `zoom(1)` centers the view on it without zooming.
   useLayoutEffect(() => (isInSight ? undefined : zoom(1)), [atUs]);
   const onWheel = (e: WheelEvent): void => {
     if (!e.ctrlKey && !e.metaKey) return;
@@ -38,6 +41,7 @@ export function Diagram(selection: Selection): JSX.Element {
     zoom(2 ** (e.deltaY / 150), aroundUs, (aroundUs - view.fromUs) / view.spanUs);
   };
   const onMove = (e: PointerEvent): void => {
+    // The tooltip is the text of the event under the pointer. An event is [atUs, id, parent, bolt, text, did].
     canvas.current?.setAttribute("title", history.texts[eventAt(history, layout, e)?.[4] ?? -1] ?? "");
     if (e.buttons !== 1) return;
     dragged.current += Math.abs(e.movementX);
@@ -95,6 +99,7 @@ function Controls(props: Selection & { readonly zoom: (factor: number) => void }
   );
 }
 
+/** Handles a click: chooses the bolt of that lane, and the fault or event under the pointer, or else the moment. */
 function pick({ history, choose, setBolt, setMoment }: Selection, layout: Layout, pointer: MouseEvent): void {
   const bolt = layout.boltAt(pointer.offsetY);
   if (history.bolts[bolt] !== undefined) setBolt(bolt);

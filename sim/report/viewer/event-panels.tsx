@@ -1,4 +1,8 @@
-/** Lists of events: those around the chosen moment, and the causes and consequences of the chosen one. */
+/**
+ * Two panels of the HTML report: the events around the chosen moment, and the causes and consequences of the chosen
+ * event. An event is the tuple [atUs, id, parent, bolt, text, did], whose last two fields are indexes into
+ * `history.texts`. `chain` is the chosen event, followed by the events that caused it.
+ */
 import type { JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import { countUntil, secondsText, type History, type HistoryEvent, type HistoryMessage } from "../history.ts";
@@ -64,6 +68,7 @@ function messageList(history: History, title: string, messages: readonly History
   );
 }
 
+/** Shows the chain of causes, the lost messages that those causes sent, and what the chosen event sent and caused. */
 export function CausePanel(selection: Selection): JSX.Element {
   const { history, chain } = selection;
   const id = chain[0]?.[1];
@@ -79,6 +84,7 @@ export function CausePanel(selection: Selection): JSX.Element {
     const causes = new Set(chain.slice(1, linesMax).map((event) => event[1]));
     return history.messages.filter((one) => one.lost !== null && causes.has(one.event)).slice(-linesMax);
   }, [history, chain]);
+  // Of a long list, the first lines and the last one are shown.
   const lines = (events: readonly HistoryEvent[]): JSX.Element => (
     <ul class="events">
       {events.slice(0, linesMax).map((event) => eventLine(selection, event))}

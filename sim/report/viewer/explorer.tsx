@@ -15,6 +15,7 @@ export function Explorer({ history }: { readonly history: History }): JSX.Elemen
   const [bolt, setBolt] = useState(() =>
     Math.max(0, history.bolts.indexOf(openQuestions(history, atUs)[0]?.who ?? "")),
   );
+  // An event is the tuple [atUs, id, parent, ...], and its parent is the event that caused it.
   const byId = useMemo(() => new Map(history.events.map((event) => [event[1], event])), [history]);
   const causesOf = (id: number): readonly HistoryEvent[] => {
     const causes: HistoryEvent[] = [];

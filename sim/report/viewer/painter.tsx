@@ -9,6 +9,7 @@ export interface View {
   readonly spanUs: number;
 }
 
+/** The width of the column of labels at the left, in pixels. */
 export const gutter = 110;
 const axisHeight = 22;
 const linesMax = 1_500;
@@ -67,6 +68,7 @@ interface Scene {
   readonly ink: string;
 }
 
+/** Repaints the whole diagram. `chain` is the chosen event, followed by the events that caused it. */
 export function paint(
   canvas: HTMLCanvasElement,
   history: History,
@@ -109,6 +111,7 @@ function paintAxis({ pen, layout, ink }: Scene): void {
   }
 }
 
+/** Paints a band for each period of a fault, and a line for each bolt, with a band wherever it was not running. */
 function paintLanes({ pen, history, layout, ink }: Scene): void {
   /** Draws a band. Returns its left edge, or Infinity when it is out of sight. */
   const band = (fromUs: number, untilUs: number | null | undefined, top: number, height: number): number => {
@@ -157,6 +160,7 @@ function paintEvents(scene: Scene): void {
   const mark = marker(scene, -2, 2);
   const [first, end] = [fromUs - 1, fromUs + spanUs].map((us) => countUntil(events, us, (event) => event[0]));
   scene.pen.fillStyle = "#808890";
+  // An event is the tuple [atUs, id, parent, bolt, ...].
   for (const event of events.slice(first, end)) mark(event[0], event[3]);
 }
 

@@ -1,4 +1,8 @@
-/** The steps about envoys: enrolling, placing and listing them, failing over to a standby, and their policy. */
+/**
+ * The steps of scenario files that concern envoys: enrolling, placing and listing them, failing over to a standby, and
+ * their policy. Each step declares its fields, the answers that expectations can ask for, and how it is played. An
+ * order has two forms: `request` goes to a simulated bolt, and `command` is typed into vigocli on a real one.
+ */
 import { z } from "zod";
 import type { PushSelection } from "../../../src/core/protocol/push.ts";
 import { name, names, span, syncMode } from "../fields.ts";

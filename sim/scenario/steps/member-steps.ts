@@ -1,4 +1,8 @@
-/** The steps that start servers, and change who is in the spanner. */
+/**
+ * The steps of scenario files that start servers, and change who is in the spanner. Each step declares its fields, the
+ * answers that expectations can ask for, and how it is played. An order has two forms: `request` goes to a simulated
+ * bolt, and `command` is typed into vigocli on a real one.
+ */
 import { z } from "zod";
 import type { ErrorCode } from "../../../src/core/kernel/errors/catalog.ts";
 import { toHex } from "../../../src/core/kernel/hex.ts";
