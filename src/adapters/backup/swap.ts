@@ -1,8 +1,11 @@
 /**
- * Puts an unpacked backup in the place of a data directory's parts. The directory may be a mount point, so it cannot
- * be renamed as a whole; a mark keeps servers from starting on a mixture (BK-7).
+ * The last step of `vigocli backup restore`: replaces the folders of a data directory (its `parts`, such as db/ and
+ * tls/) with those of an unpacked backup. The data directory may be a mount point, so it cannot be renamed as a whole,
+ * and its parts are moved one by one. Meanwhile a mark, the empty file `restoring`, keeps a server from starting on a
+ * mixture of old and new parts (BK-7).
  *
- *   mark --> old parts to replaced/N --> new parts in --> server.yaml --> no mark        an error moves all back
+ * The steps are: write the mark, move the old parts to replaced/N, move the new parts in, write server.yaml, and remove
+ * the mark. After an error everything is moved back.
  */
 import { existsSync, lstatSync, readdirSync, renameSync, statSync } from "node:fs";
 import { join } from "node:path";
@@ -34,8 +37,8 @@ export function namesInUse(dataDir: string): string[] {
 }
 
 /**
- * Database copies may be all that is left of a primary, so they are set aside only when they belong to another user and
- * the restored server could not open them.
+ * `copies/` holds the databases that this server keeps as a standby for others. They may be all that is left of a
+ * primary, so they are set aside only when they belong to another user and the restored server could not open them.
  */
 function foreignCopies(dataDir: string): string[] {
   const copies = statSync(join(dataDir, "copies"), { throwIfNoEntry: false });
@@ -68,7 +71,9 @@ export function nextAside(dataDir: string): string {
 export interface Swap {
   /** The caller holds its lock. */
   readonly dataDir: string;
+  /** The folder that holds the new parts. */
   readonly unpacked: string;
+  /** The folder that the old parts are moved to. */
   readonly aside: string;
   /** The last step. It must take effect wholly or not at all. */
   readonly finish: () => void;

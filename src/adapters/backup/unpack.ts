@@ -62,6 +62,7 @@ export async function checkUnpacked(folder: string): Promise<Checked> {
   try {
     const { key } = openIdentity(folder, openMasterKey(folder).bytes, createEd25519());
     const saved = await loadCopyOf(join(folder, "db"), join(folder, "check"));
+    // The member mark says that this key has been in a spanner, so a database without rows is not the one it had.
     if (saved.rows.length === 0 && loadMemberMark(folder)?.key === toHex(key.publicKey))
       throw new Refused({ code: "DATABASE_LOST", message: "This server has lost its database." });
     const files = join(folder, "db", "files");

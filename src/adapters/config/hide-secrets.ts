@@ -1,10 +1,14 @@
-/** The files of a policy as `.live/` shows them: without the values of secrets (SC-8). */
+/**
+ * A server shows the files of the published policy in the folder `.live/`. This file replaces the values of secrets in
+ * those copies with a placeholder (SC-8).
+ */
 import { isMap, isNode, isScalar, isSeq, parseDocument, type YAMLMap } from "yaml";
 import type { SourceFile } from "../../core/policy/policy.ts";
 import { hiddenText, maskOf } from "../../core/policy/secrets.ts";
 
 /** A secret is also hidden where its value appears elsewhere, unless it is so short that this may be chance. */
 const shortestCopy = 6;
+/** A piece of a longer secret is hidden too, if it has this many characters. */
 const copiedPiece = 24;
 
 /** A value below `secrets`, and its position in its file. */
@@ -38,7 +42,7 @@ export function hideSecrets(files: readonly SourceFile[]): readonly SourceFile[]
 }
 
 function read({ path, text }: SourceFile): ReadFile {
-  // A key in quotes may be written with escapes.
+  // A file without the word `secrets` need not be parsed, unless it has escapes, with which a key could spell it.
   if (!/secrets|\\[xuU]/u.test(text)) return { path, text, secrets: [] };
   const lines = text.includes("\n") ? text : text.replaceAll("\r", "\n");
   const { contents, errors } = parseDocument(lines, { uniqueKeys: false, prettyErrors: false, logLevel: "silent" });

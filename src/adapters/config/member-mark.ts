@@ -16,6 +16,7 @@ const key = hex.transform((text) => boltIdOf(fromHex(text)));
 const markSchema = z.object({
   key,
   genesis: hex.transform((text) => rowIdOf(fromHex(text))),
+  /** What the server last was to the spanner: its only member, one of several members, or a member no more. */
   was: z.enum(["alone", "member", "out"]),
   revoked: z.array(hex).readonly(),
   /** Some of the other members. */

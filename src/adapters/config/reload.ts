@@ -26,13 +26,13 @@ const bootOnly: readonly (readonly [keyof ServerConfig, string])[] = [
 /** The keys and sections of server.yaml that a reload leaves as they are. */
 export const keysReadAtStart: readonly string[] = bootOnly.map(([, key]) => key);
 
-/** Keys that differ and take effect only after a restart; license, TLS, log level, intervals and patterns never do. */
+/** The keys of server.yaml that differ between two configs and take effect only after a restart. */
 export function keysNeedingRestart(before: ServerConfig, after: ServerConfig): string[] {
   const differ = bootOnly.filter(([setting]) => JSON.stringify(before[setting]) !== JSON.stringify(after[setting]));
   return [...new Set(differ.map(([, key]) => key))];
 }
 
-/** The new config, with the settings in use where a change needs a restart. */
+/** The config that was just `read`, except that each setting that needs a restart keeps its `used` value. */
 export function withoutRestart(used: ServerConfig, read: ServerConfig): ServerConfig {
   return bootOnly.reduce((config, [setting]) => ({ ...config, [setting]: used[setting] }), read);
 }

@@ -12,6 +12,7 @@ import type { YamlFile } from "../yaml/read-yaml.ts";
 import type { ServerFile } from "./schema.ts";
 import { boltNameForm } from "./value-types.ts";
 
+/** Returns a sentence about the slip in a value, or undefined if the value has none. */
 type Judge = (value: string) => string | undefined;
 
 /** `folder` is the folder of server.yaml. */
@@ -34,7 +35,10 @@ export function slipsIn({ value: file, problemAt }: YamlFile<ServerFile>, folder
   ].sort((a, b) => a.line - b.line);
 }
 
-/** The advice names the folder in use: with a corrected path but without its files, a server would make new keys. */
+/**
+ * Judges a path that is relative to `folder`. The advice names the place that the path means as written, because a
+ * server whose path is corrected without moving the files would make new keys.
+ */
 function pathFrom(folder: string): Judge {
   return (path) => {
     const slip = pathSlip(path);

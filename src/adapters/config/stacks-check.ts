@@ -1,7 +1,11 @@
 /**
- * Checks the files of stacks/ together: unknown names, contradictions, cycles, variables without a value, catalogs
- * that are too large. Each line of envoys.vgo is assembled as a bolt would do it, once for each set of crates and
- * variables, and every problem gets its position in the file.
+ * Before a publish, finds the mistakes that show only when the files of a policy (the folder stacks/) are put together:
+ * unknown names, contradictions, cycles, variables without a value, catalogs that are too large.
+ *
+ * A "line" is an entry of envoys.vgo: it gives the hostnames that it matches some crates (configcrates) and values for
+ * their variables. The resources of a line are assembled as a bolt would do it, and every problem gets its position in
+ * the file. A policy may have thousands of lines that differ only in a value, so similar lines share most of that work
+ * (`checkLines`).
  */
 import { required } from "../../core/kernel/assert.ts";
 import { Malformed } from "../../core/kernel/bytes.ts";
@@ -21,7 +25,7 @@ import type { Complaint, Path, Problem } from "../yaml/problem.ts";
 import { Declarations, sectionedFiles, type Declaration } from "./stacks-conflicts.ts";
 import { twoFieldsText } from "../../core/policy/kinds/shared-fields.ts";
 
-/** Problems reported at once. */
+/** The most problems that one check of a policy reports. */
 export const problemsMax = 200;
 
 /** A crate with facts that are computed once for all lines. */
@@ -30,9 +34,9 @@ export interface LoadedCrate {
   readonly problemAt: (path: Path, complaint: Complaint) => Problem;
   /** Braces that begin no variable. */
   readonly strayBraces: readonly Problem[];
-  /** The variables in each of its resources. */
+  /** For each resource, in the crate's order, the names of the variables that the resource uses. */
   readonly names: readonly (readonly string[])[];
-  /** All of them, and those that the crate sets. */
+  /** The names of all variables that the crate uses or sets. */
   readonly variableNames: ReadonlySet<string>;
 }
 
@@ -49,13 +53,15 @@ export function loadCrate(crate: Crate, problemAt: LoadedCrate["problemAt"]): Lo
 }
 
 /**
- * Lines with equal keys are checked together. The key has only the names of most variables, so of thousands of lines
- * that differ in an address one is assembled whole.
+ * Lines with equal keys are checked together by `checkLines`. The key holds a line's crates, the names of its variables
+ * and the names that their values refer to, but not the values. So thousands of lines that differ only in an address
+ * have one key.
  */
 export function lineKey({ crates, variables }: PolicyLine): string {
   return JSON.stringify([crates, variables.map(([name, value]) => [name, ...namesIn(value)])]);
 }
 
+/** One resource of a crate, with the variables of one line filled in. */
 interface Item extends Declaration {
   readonly from: LoadedCrate;
   /** The resource before its variables were filled in. */
@@ -71,6 +77,7 @@ export interface Findings {
   hasMerged: boolean;
 }
 
+/** The `envoy.*` variables. The machine fills them in, so they need no value in the policy. */
 const known: ReadonlySet<string> = new Set(envoyVariables);
 
 /** Problems of a crate that no line uses. */
@@ -81,7 +88,9 @@ export function unusedCrateProblems(read: LoadedCrate, ids: ReadonlySet<string>)
 }
 
 /**
- * Checks lines with equal `lineKey`: the first in full, and of the others only the resources that their values affect.
+ * Checks lines with equal `lineKey`; `reads` are their crates. The first line is checked in full. Its resources are
+ * then split into `varying` ones, whose problems may depend on a line's values, and `fixed` ones. For each other line
+ * only the varying resources are filled in again, and compared with each other and with the fixed ones.
  */
 export function checkLines(lines: readonly PolicyLine[], reads: readonly LoadedCrate[], found: Findings): void {
   const [first, ...others] = lines;
@@ -92,9 +101,11 @@ export function checkLines(lines: readonly PolicyLine[], reads: readonly LoadedC
   const sectioned = sectionedFiles(items);
   const fixed = new Declarations(sectioned);
   for (const item of items) if (!varying.has(item)) fixed.add(item);
-  // Merges, cycles and unknown ids depend only on which ids are equal, so one line of each such shape is checked in
-  // full.
+  // Merges, cycles and unknown ids depend only on which ids are equal to each other. `shapeOf` describes that, and one
+  // line of each shape is checked in full.
   const shapes = new Set([shapeOf([...varying], fixed)]);
+  // If a fixed resource depends on or notifies one whose id contains a variable, any line may break that reference, so
+  // every line is checked in full.
   const named = new Set(items.filter((item) => !varying.has(item)).flatMap(({ resource }) => relationsOf(resource)));
   const isNamed = [...varying].some(({ id, written }) => id !== resourceId(written) && named.has(id));
   for (const line of others) {
@@ -113,6 +124,7 @@ export function checkLines(lines: readonly PolicyLine[], reads: readonly LoadedC
   }
 }
 
+/** Runs every check on all resources of one line, adds the problems to `found`, and returns the resources. */
 function checkWhole(line: PolicyLine, reads: readonly LoadedCrate[], found: Findings): readonly Item[] {
   const items = itemsOf(reads, line.variables);
   const ids = new Set(items.map(({ id }) => id));

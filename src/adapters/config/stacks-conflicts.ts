@@ -1,6 +1,10 @@
 /**
- * Declarations that cannot both hold on one machine: they contradict each other, or would undo each
- * other in every run. What only the machine knows, such as where links lead, is found by the run.
+ * Before a publish, finds two resources of one machine that cannot both hold: they contradict each other, or would undo
+ * each other in every run. A conflict that only the machine can see, such as two paths that a link makes equal, is left
+ * to the run.
+ *
+ * The "subject" of a resource is the path, account or other thing that it manages. A "line" here is a resource of the
+ * kind `line`, which manages one line of a file.
  */
 import { append } from "../../core/kernel/collections.ts";
 import { isAbsent, mergePair } from "../../core/policy/merge.ts";
@@ -22,12 +26,15 @@ export class Declarations {
   readonly #byId = new Map<string, Declaration[]>();
   /** All declarations but lines, by `subjectKey`. */
   readonly #whole = new Map<string, Declaration[]>();
-  /** Lines by their file, and those of them that take other lines away. */
+  /** Lines by their file. `#removers` has only the lines that delete or replace other lines. */
   readonly #lines = new Map<string, Declaration[]>();
   readonly #removers = new Map<string, Declaration[]>();
   /** For each folder and account, one declaration that needs it. */
   readonly #needing = new Map<string, Declaration>();
-  /** Files of ssh to which the policy adds a section: the same words may be meant inside and outside of it. */
+  /**
+   * The ssh configuration files to which the policy adds a `Match` or `Host` section. In these, two lines may set the
+   * same option without a conflict, because one may be meant inside the section and the other outside.
+   */
   readonly #sectioned: ReadonlySet<string>;
 
   constructor(sectioned: ReadonlySet<string>) {
@@ -58,6 +65,7 @@ export class Declarations {
     return null;
   }
 
+  /** Yields each added declaration that may conflict with this one, and why it does; null if the two agree. */
   *#reasons({ id, resource }: Declaration): Generator<readonly [Declaration, string | null]> {
     const key = subjectKey(resource);
     for (const other of this.#whole.get(key) ?? []) yield [other, sameSubject(other.resource, resource)];
@@ -93,6 +101,7 @@ const undoing =
   "one takes away the line that the other writes, so they would undo each other in every run; keep one, or give a " +
   "longer `replaces`";
 
+/** Why two resources with the same subject conflict; null if both can hold. */
 function sameSubject(first: Resource, second: Resource): string | null {
   if (first.kind === second.kind) {
     const merged = mergePair(first, second);

@@ -1,4 +1,8 @@
-/** Gives each `source:` of a crate the digest and size of its file in stacks/files. Other files there are not read. */
+/**
+ * A `file` resource can take its content from a file in stacks/files, which it names with `source:`. When a policy is
+ * read, this class checks each such file and adds its digest and size to the resource. Files that no resource names are
+ * not read.
+ */
 import { isUtf8 } from "node:buffer";
 import { closeSync, constants, fstatSync, lstatSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -24,6 +28,7 @@ type Privacy = "key" | "closed" | "open";
 
 export class StacksFiles {
   readonly #folder: string | null;
+  /** By path, the digest and size of each source that was looked at, or what is wrong with it. */
   readonly #found = new Map<string, FileSource | Complaint>();
   readonly #privacies = new Map<string, Privacy>();
   #totalBytes = 0;
@@ -50,8 +55,8 @@ export class StacksFiles {
   }
 
   /**
-   * Whether a source looks private. Its mode is ignored if others cannot read envoys.vgo either, as with a strict
-   * umask.
+   * Whether a source looks private, so that the review can warn when its resource sets no mode. If other users cannot
+   * read envoys.vgo either, the source's mode comes from a strict umask and is ignored.
    */
   privacyOf({ path }: FileSource): Privacy {
     const isClosed = (status?: { readonly mode: number }): boolean =>
@@ -100,6 +105,7 @@ export class StacksFiles {
     return Buffer.isBuffer(bytes) && isUtf8(bytes) ? bytes.toString("utf8") : "";
   }
 
+  /** Opens a source for `use`, and closes it again. A file that cannot be read gives a complaint. */
   #withFile<T>(path: string, use: (descriptor: number) => T): T | Complaint {
     if (this.#folder === null) return { message: missing };
     try {

@@ -1,6 +1,9 @@
 /**
- * How the variables of stacks/ were written: what stood in quotes, and the order of keys. The values that the schema
- * gives have lost both, so the files are parsed once more, and only when a template asks.
+ * A policy stores each variable as text, which loses two things that a template's output can depend on: whether a value
+ * such as "80" stood in quotes, and the order of a map's keys. A variable's "notation" records both. This file finds it
+ * by parsing the YAML files of stacks/ once more, and only when a template needs it.
+ *
+ * A variable's `owner` is a crate, or a line (an entry of envoys.vgo).
  */
 import { isMap, isScalar, isSeq, parseDocument } from "yaml";
 import type { Crate, PolicyLine, SourceFile } from "../../core/policy/policy.ts";
@@ -73,6 +76,11 @@ function variablesIn(owner: unknown): ByName {
   return found;
 }
 
+/**
+ * 0 means that there is nothing to record, and 1 a text that would otherwise be read as a number or boolean. A list has
+ * the notations of its items. A map has a pair for each key, in the written order: the key's index in the stored map,
+ * and the notation of its value. Unquoted values that stay texts are also added to `untyped`.
+ */
 function notationOf(node: unknown, untyped: string[]): Notation {
   if (isScalar(node)) {
     const { value, source = "" } = node;

@@ -1,8 +1,10 @@
 /**
- * Fills stacks/ from a published policy. The folder itself stays, as it may be a checkout or a mount. Nothing
- * in it is touched before all new files are on its disk, and replaced or removed files are kept.
+ * A pull writes the files of a published policy into this server's stacks/ folder, for example so that a policy from
+ * another bolt can be edited here. The folder itself stays, as it may be a checkout or a mount. No file in it is
+ * touched before all new files are on its disk, and replaced or removed files are kept.
  *
- *   new files -> .pulls/TIME/new/ ;  old ones -> .pulls/TIME/ ;  new ones into place  (a failure moves all back)
+ * The new files are first written to .pulls/TIME/new/. Then the old ones are moved to .pulls/TIME/, and the new ones
+ * into place. After a failure all are moved back.
  */
 import {
   closeSync,
@@ -60,7 +62,11 @@ export function readWithDigest(folder: string, path: string, digest: string): Ui
   }
 }
 
-/** The policy has been validated. Throws `Refused`: VERSION_GONE, STACKS_UNSAFE, the codes of storage. */
+/**
+ * Makes the folder hold the files of `policy`, which the caller has validated, and returns what changed. `readFile`
+ * supplies the files that resources name as their `source`. Throws `Refused`: VERSION_GONE, STACKS_UNSAFE, the codes of
+ * storage.
+ */
 export async function fillStacks(
   folder: string,
   policy: Policy,
@@ -70,6 +76,7 @@ export async function fillStacks(
   const texts = new Map(policy.sources.map(({ path, text }) => [path, Buffer.from(text)]));
   const wanted = [...[...texts].map(([path, bytes]) => ({ path, digest: sha256Hex(bytes) })), ...filesOf(policy)];
   try {
+    // `requireFolders` checks the folders above a path, so the made-up name x makes it check .pulls itself.
     for (const path of [`${pullsFolder}/x`, ...wanted.map((one) => one.path)]) requireFolders(folder, path);
     const fresh: typeof wanted = [];
     for (const file of wanted) {
@@ -96,7 +103,7 @@ export async function fillStacks(
 
 const statusOf = (path: string) => lstatSync(path, { throwIfNoEntry: false });
 
-/** A link on the way would lead the write elsewhere. */
+/** Throws if a link or a file stands in place of a folder above `path`. A link would lead the write elsewhere. */
 function requireFolders(folder: string, path: string): void {
   const above = dirname(path);
   if (above === ".") return;
@@ -125,6 +132,7 @@ async function makeWorkFolder(folder: string): Promise<string> {
   return mkdtempSync(join(pulls, `${new Date().toISOString().slice(0, 19).replaceAll(":", "")}-`));
 }
 
+/** Writes one new file below `work`/new. It gets the mode of the file that it replaces, limited to `widestMode`. */
 async function stage(
   folder: string,
   work: string,

@@ -39,7 +39,8 @@ function byFieldName(entry: ResourceEntry, fields: readonly WrittenField[]): Rea
 }
 
 function kindSchema(kind: Kind<Resource>, fields: readonly WrittenField[]): z.ZodType<ResourceEntry> {
-  // `group` is a kind and also a key of `file`. Unless an unknown key aborts such a kind, zod takes it for the one meant.
+  // `group` is a kind and also a key of `file`. For a faulty `file` entry with that key, zod could report the errors of
+  // the kind `group` instead. So for such a kind an unknown key is made fatal below, which takes it out of the choice.
   const isAlsoKey = writtenKinds.some((other) => other.kind !== kind && other.keys.has(kind.name));
   return z
     .strictObject(Object.fromEntries(fields.map((field) => [field.key, fieldSchema(field)])))

@@ -1,4 +1,7 @@
-/** Reviews users, their keys and the files that give them rights before a publish. */
+/**
+ * Before a publish, looks for SSH keys that sshd would not accept, and for files in folders such as /etc/sudoers.d that
+ * their program would silently ignore because of their name, owner or mode.
+ */
 import { pathOf } from "../../core/policy/subject.ts";
 import { isAbsent } from "../../core/policy/merge.ts";
 import { keyOf, type Resource } from "../../core/policy/resource.ts";
@@ -15,7 +18,8 @@ const keys: Reviewer = {
 function keyRemarks(line: string, at: number): readonly Remark[] {
   const field = ["authorized_keys", at];
   const key = readKey(line.trim());
-  // Only a variable brings such a line this far, and its value may be a stand-in that no machine gets.
+  // The schema refuses a malformed key, so this one came from a variable. That is only a warning, because the value may
+  // be a crate's placeholder that no machine gets.
   if (key === null)
     return line.includes("{{") ? [] : [{ field, message: `With its variables filled in, this is no key. ${keyForm}` }];
   return [optionsFault(key), typeFault(key)].flatMap((fault): readonly Remark[] => {
@@ -25,7 +29,10 @@ function keyRemarks(line: string, at: number): readonly Remark[] {
   });
 }
 
-/** Only warnings: a file that was copied from a machine may have had dead lines for years. */
+/**
+ * Reviews the keys in authorized_keys files that the policy writes. It only warns, because a file that was copied from
+ * a machine may have had dead lines for years.
+ */
 const keyFiles: Reviewer = {
   concerns: (written) => !isAbsent(written) && /\/authorized_keys2?$/u.test(pathOf(written) ?? ""),
   review: (resource) => {
@@ -36,6 +43,7 @@ const keyFiles: Reviewer = {
   },
 };
 
+/** A folder of configuration files, and which of them the program `reader` takes. */
 interface ReadFolder {
   readonly folder: RegExp;
   readonly reader: string;
@@ -89,7 +97,10 @@ const readFolders: readonly ReadFolder[] = [
   },
 ];
 
-/** Only warnings: another file may include it by name, and a note may lie there on purpose. */
+/**
+ * Finds files that the program which reads their folder would ignore. It only warns, because another file may include
+ * such a file by name, and a note may lie there on purpose.
+ */
 const unreadFiles: Reviewer = {
   concerns: (written) =>
     ["file", "line", "symlink"].includes(written.kind) &&
@@ -98,7 +109,7 @@ const unreadFiles: Reviewer = {
   review: (resource) => {
     const path = pathOf(resource) ?? "";
     const slash = path.lastIndexOf("/");
-    // Most hostnames have dots.
+    // Variables of the machine get sample values. That of the hostname has a dot, as most hostnames do.
     const name = path
       .slice(slash + 1)
       .replace(/\{\{\s*envoy\.(\w+)\s*\}\}/gu, (_, what) => (what === "hostname" ? "a.b" : "a"));

@@ -1,6 +1,7 @@
 /**
- * Reviews guards, checks and private files before a publish. These are only warnings, because /bin/sh is bash on some
- * machines, and a key may be meant for all users to read.
+ * Before a publish, looks for two mistakes: shell commands in `unless`, `only_if` and `check` that /bin/sh cannot run,
+ * and private content in a file that sets no mode. Both are only warnings, because /bin/sh is bash on some machines,
+ * and a key may be meant for all users to read.
  */
 import { spawnSync } from "node:child_process";
 import { unescapeBraces } from "../../core/policy/fill.ts";
@@ -10,7 +11,9 @@ import { bashWordsIn } from "../os/bash-words.ts";
 import type { StacksFiles } from "./stacks-files.ts";
 import type { Remark, Reviewer } from "./stacks-reviewer.ts";
 
-/** Parsing a text costs a process. Agents find errors in further texts before those do harm. */
+/**
+ * Parsing a command starts a shell, so only this many are parsed. Agents find errors in the rest before they do harm.
+ */
 const parsedTextsMax = 300;
 const parseTimeoutMs = 5_000;
 /** The syntax errors that sh has reported, by text, for each folder under review. */
@@ -44,8 +47,11 @@ function shellTextsOf(resource: Resource): readonly (readonly [string, string])[
   return Object.entries(texts).flatMap(([key, text]) => (typeof text === "string" ? [[key, text] as const] : []));
 }
 
-/** With `-n` the shell reads and runs nothing. Null also where there is no shell to ask. */
+/**
+ * The syntax error that `sh -n`, which parses without running, finds in a command. Null if there is none, or no shell.
+ */
 function syntaxComplaint(text: string, files: StacksFiles): string | null {
+  // Plain words that do not begin with a keyword of the shell always parse.
   if (/^[\w ./=:,@%+-]*$/u.test(text) && !/^ *(?:if|then|elif|else|fi|for|while|until|do|done|case|esac)\b/u.test(text))
     return null;
   const known = complaints.get(files) ?? new Map<string, string | null>();

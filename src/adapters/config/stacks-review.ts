@@ -1,6 +1,8 @@
 /**
- * Reviews a policy before a publish for mistakes that machines would accept: a key that sshd ignores, a guard that sh
- * cannot parse. Only a folder is reviewed, so no stored version and no rollback is ever refused.
+ * Reviews a policy before a publish for mistakes that are valid YAML but would not work on a machine: a key that sshd
+ * ignores, a command that sh cannot parse. Only a policy that is read from the folder stacks/ is reviewed, so a stored
+ * version or a rollback is never refused. A "line" is an entry of envoys.vgo, which gives machines crates and values
+ * for their variables.
  */
 import { append } from "../../core/kernel/collections.ts";
 import { fillResource } from "../../core/policy/live.ts";

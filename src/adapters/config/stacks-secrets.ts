@@ -1,7 +1,8 @@
 /**
- * The secrets of stacks/: checks where they are used, and keeps them out of the problems that a publish reports (SC-1,
- * SC-8). They are filled in like all variables. A resource lists those that it uses, so that its agent knows what to
- * hide.
+ * A secret is a variable of a policy whose value no run, log or page may show. When stacks/ is read, this class checks
+ * that secrets are used only in fields that runs do not show, and keeps their values out of the problems that a publish
+ * reports (SC-1, SC-8). Secrets are filled in like all variables. A resource lists those that it uses, so that its
+ * agent knows what to hide.
  */
 import { namesIn, unescapeBraces } from "../../core/policy/fill.ts";
 import type { SourceFile, Variables } from "../../core/policy/policy.ts";
@@ -11,7 +12,7 @@ import { maskOf } from "../../core/policy/secrets.ts";
 import type { Complaint, Path, Position, Problem } from "../yaml/problem.ts";
 import { loadCrate, textsOf, type LoadedCrate } from "./stacks-check.ts";
 
-/** A crate or a line as it was written. */
+/** What can define variables and secrets: a crate, or a line (an entry of envoys.vgo). */
 interface Owner {
   readonly variables: Readonly<Record<string, string>>;
   readonly secrets: Readonly<Record<string, string>>;
@@ -70,7 +71,8 @@ export class StacksSecrets {
       const lines = linesOf.get(file) ?? sources.find((one) => file.endsWith(`/${one.path}`))?.text.split(/\r\n?|\n/u);
       linesOf.set(file, lines ?? []);
       const section = /^(?:\[\d+\]\.)?secrets(?=$|[.[])/u.exec(path)?.[0];
-      // A comma or a colon may have made a key of a part of the secret.
+      // A problem below `secrets` loses its value and the rest of its path: YAML may have split an unquoted secret at a
+      // comma or a colon, and taken a part of it for a key.
       if (section !== undefined) return { ...problem, path: section };
       if (path === "" && isBelowSecrets(lines ?? [], problem)) {
         return { ...problem, message: "This is not YAML; write each secret as name: 'its value', in single quotes." };

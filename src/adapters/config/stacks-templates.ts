@@ -1,7 +1,11 @@
 /**
- * Checks the templates of a crate, and gives each the variables that it uses. They travel as `{{ name }}`, so
- * bolts and agents fill, weigh and check them as any other text, and no bolt needs Liquid to serve a catalog.
- * A template that needs exact rendering also gets their notations, which travel in the same way.
+ * Prepares the Liquid templates of a policy (files with `template: true`) for a publish. Each template is checked, and
+ * its resource gets a list of the variables that it uses, each written as `{{ name }}`. Bolts and agents fill in,
+ * measure and check that list like any other text, so only the agent needs Liquid, and no bolt does.
+ *
+ * Values travel as plain texts, which loses what stood in quotes and the order of a map's keys. A variable's "notation"
+ * records both. A template whose output depends on them ("exact" rendering) also gets the notations of its variables,
+ * in the same way. A "line" is an entry of envoys.vgo, which may override a crate's variables.
  */
 import { closestWord } from "../../core/kernel/text.ts";
 import { envoyVariables, escapeBraces, namesIn, unescapeBraces } from "../../core/policy/fill.ts";
@@ -95,6 +99,7 @@ class StacksTemplates {
     return this.problems.length > before ? null : { ...this.withNotations(crate), resources };
   }
 
+  /** Reports lists and maps that are used outside of a template, where only a text can be filled in. */
   #refuseCollections({ crate, names, problemAt }: LoadedCrate, lines: readonly PolicyLine[]): void {
     const collections = new Set<string>();
     for (const { variables } of [crate, ...lines]) {
@@ -108,6 +113,10 @@ class StacksTemplates {
     }
   }
 
+  /**
+   * Checks one template, and returns its resource with the variables that it uses and, if needed, their notations. What
+   * is wrong with the template is added to `problems`.
+   */
   #withVariables(
     file: FileResource,
     { text, problemAt }: Written,
@@ -123,7 +132,8 @@ class StacksTemplates {
       const uses = template.uses().map((use) => ({ ...use, name: variableOf(use.path, (name) => known.has(name)) }));
       const unknown = uses.filter(({ name, isOwn }) => name === undefined && !isOwn).slice(0, unknownMax);
       for (const use of unknown) this.problems.push(problemAt(use, unknownComplaint(use.path.join("."), known)));
-      // A loop variable of this template may have the name of a variable that only some lines set, for another crate.
+      // A name that the template defines itself (`isOwn`), such as a loop variable, may also be a variable that only
+      // some lines set, for another crate. Such a name is listed only if every machine has a value for it.
       const isEverywhere = (name: string): boolean => has(crate, name) || lines.every((line) => has(line, name));
       const names = [...new Set(uses.flatMap(({ name }) => name ?? []))]
         .filter((name) => uses.some((use) => use.name === name && !use.isOwn) || isEverywhere(name))
@@ -146,7 +156,11 @@ class StacksTemplates {
     }
   }
 
-  /** The notation of a variable as its template gets it. A line that changes the value may have to change this too. */
+  /**
+   * The notation of a variable as its template gets it. If the crate and all lines wrote the value plainly, that is a
+   * constant. Otherwise it is a reference to an extra variable, which is added to the crate and to each line whose
+   * notation differs.
+   */
   #notationOf(name: string, crate: Crate, lines: readonly PolicyLine[]): string {
     const { notation } = this.#notations.of(crate, name);
     const others = lines.filter((line) => has(line, name) && this.#notations.of(line, name).notation !== notation);
@@ -162,6 +176,7 @@ class StacksTemplates {
     return `{{ ${notationName(name)} }}`;
   }
 
+  /** The crate or line with the extra variables that `#notationOf` made for it. */
   withNotations<T extends Crate | PolicyLine>(owner: T): T {
     const added = this.#added.get(owner);
     return added === undefined

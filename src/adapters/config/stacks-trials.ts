@@ -1,10 +1,12 @@
 /**
- * Renders a template with the values of its lines before a publish (RS-40), and finds whether it needs exact rendering,
- * which keeps quotes and the order of keys and came with level 5. A template that gives the same file without it is
- * published in the older form, so that older bolts and agents accept it.
+ * Before a publish, renders each template on trial with the values that the lines of envoys.vgo give it (RS-40). That
+ * finds templates that would fail on machines, and decides which of two renderings a template is published for. The
+ * "exact" rendering keeps quotes and the order of keys, and needs bolts and agents of protocol level 5. The "first"
+ * rendering is the older one. A template that gives the same file in both is published for the first, so that older
+ * bolts and agents accept it.
  *
- * That choice is a part of the policy's bytes, which must be the same wherever a folder is read. So the trials are
- * bounded by counting their work, and the clock ends only what that count would miss.
+ * That choice is a part of the policy's bytes, which must be the same on a fast and on a slow server. So the trials are
+ * limited by counting their steps. A time limit only ends slow work that the count would miss.
  */
 import { isHostname } from "../../core/pattern/hostname.ts";
 import { envoyVariables, fillText, namesIn, unescapeBraces, type EnvoyVariable } from "../../core/policy/fill.ts";
@@ -18,6 +20,7 @@ import { plainly, type StacksNotations } from "./stacks-notations.ts";
 const setsMax = 100;
 /** Budgets in `Template.steps`: for each template, a reserve that all templates share, and the cost of one trial. */
 const steps = { own: 20_000, shared: 400_000, trial: 10 };
+/** The time for all trials of a policy, and the shorter time that applies once a template has been refused. */
 const timeMs = { all: 60_000, afterRefusal: 5_000 };
 
 /** The values of `envoy.arch` on the machines that Node is built for. */
@@ -32,7 +35,7 @@ export interface Verdict {
   readonly quoted: string | null;
 }
 
-/** The variables of one line. */
+/** The values that one line gives a template. `match` is the line's hostname pattern, or `*` where that is ignored. */
 interface ValueSet {
   readonly match: string;
   readonly given: readonly GivenVariable[];
@@ -72,6 +75,7 @@ export class Trials {
         (this.#spentMs < this.#limitMs &&
           run(first.value) &&
           renderMany(this.#limitMs - this.#spentMs, runRest) === true);
+      // If steps or time ran out before all sets were tried, the renderings may differ, so the exact one is chosen.
       return isWhole || printsOnly(text) ? trial.verdict : { ...trial.verdict, isExact: true };
     } catch (caught) {
       this.#limitMs = timeMs.afterRefusal;
@@ -82,6 +86,9 @@ export class Trials {
     }
   }
 
+  /**
+   * The sets of values to try: one for each line, without repeats, and after `setsMax` only those of a new `kindOf`.
+   */
   *#setsOf(text: string, names: readonly string[], crate: Crate, lines: readonly PolicyLine[]): Generator<ValueSet> {
     const own = names.filter((name) => !name.startsWith("envoy."));
     const computes =
@@ -119,9 +126,11 @@ class Trial {
   readonly #text: string;
   readonly #exact: Template;
   readonly #first: Template;
+  /** Whether an `envoy.*` variable is used in a condition or a filter, and not merely printed. */
   readonly #asksMachine: boolean;
   /** Whether an `envoy.*` value may reach a filter under another name, through `assign` or `capture`. */
   readonly #passesOn: boolean;
+  /** How many pairs of a set of values and a machine have been tried. */
   #count = 0;
 
   constructor(text: string) {
@@ -137,10 +146,14 @@ class Trial {
     return this.#exact.steps + this.#first.steps + this.#count * steps.trial;
   }
 
-  /** Renders one set of values in both ways. Returns false if it ran out of steps. */
+  /**
+   * Renders one set of values in both ways, on each made-up machine that could get another result, and updates
+   * `verdict`. Returns false if it ran out of steps. Throws a fault that every real machine would have.
+   */
   run(set: ValueSet, stepsMax: number): boolean {
     const text = this.#text;
     const isPassedOn = this.#passesOn || set.given.some(([, value]) => namesIn(value).length > 0);
+    // If the template cannot distinguish machines, one machine stands for all.
     const isAlike = !isPassedOn && !this.#asksMachine;
     const machines = isAlike ? [machine("", "")] : machinesFor(text, set);
     const faults: TemplateFault[] = [];
@@ -190,7 +203,10 @@ function restOfTag(text: string, { line, column }: Place): string {
   return rest;
 }
 
-/** Thousands of lines may differ only in an address, or in a number with which the template does not compute. */
+/**
+ * A value with its IPv4 addresses made equal, and all its numbers too unless the template `computes` with numbers.
+ * Thousands of lines may differ only in these, and one trial stands for them all.
+ */
 function kindOf(value: string, computes: boolean): string {
   return value.replace(computes ? /\d+(?:\.\d+){3}/gu : /[1-9]\d*/gu, "1");
 }
@@ -222,8 +238,8 @@ function tagsIn(text: string): readonly string[] {
 }
 
 /**
- * Machines that take the branches of a template. It can tell them apart only by the texts that it has, in its tags
- * and its values, so each of these is tried as a hostname.
+ * Makes up machines that together take the branches of a template. A template can distinguish machines only by
+ * comparing them with texts from its tags and its values, so each of these texts is tried as a hostname.
  */
 function machinesFor(text: string, { match, given }: ValueSet): readonly Machine[] {
   const textsIn = (code: string): string[] => [...code.matchAll(/["']([\w.-]+)["']/gu)].map(([, inner = ""]) => inner);

@@ -1,7 +1,11 @@
 /**
- * Reads stacks/: files in, a policy out, or every problem with file, line and column.
+ * Turns the files of stacks/, the folder in which operators write the policy, into the policy that is published, or
+ * into a list of problems with file, line and column.
  *
- *   configcrates/NAME.vgo, each by itself -> envoys.d/, envoys.vgo -> each line with its crates -> one policy, bounded
+ * First each file is parsed by itself: the crates in configcrates/NAME.vgo, and the "lines" in envoys.d/ and
+ * envoys.vgo. A line is one entry that gives the hostnames it matches some crates and variables. Then each line is
+ * checked together with its crates, the resources are reviewed for likely mistakes, and the policy is encoded and
+ * checked for its size.
  */
 import { required } from "../../core/kernel/assert.ts";
 import { closestWord } from "../../core/kernel/text.ts";
@@ -84,6 +88,7 @@ interface ReadFiles {
   readonly unread: Set<string>;
   readonly secrets: StacksSecrets;
   readonly warnings: Problem[];
+  /** False if a file of lines could not be parsed; lines and crates are then not checked together. */
   hasAllLines: boolean;
 }
 
@@ -132,7 +137,9 @@ export function readStacks(
 }
 
 /**
- * Encodes the policy for older bolts if they would serve it correctly, and else marks it as needing `composedLevel`.
+ * Encodes the policy in the oldest format that can hold it, so that bolts of older versions can serve it. A policy
+ * needs `composedLevel` if it exceeds the limits of the first format, or if it `isComposed`: its lines are split over
+ * several files, or a machine gets one resource from several declarations.
  */
 function atLowestLevel(policy: Policy, isComposed: boolean): Pick<StacksRead, "policy" | "bytes"> {
   // Older bolts also decode the crates that no line uses, so the limit applies to every crate.

@@ -31,7 +31,10 @@ export function hostAddress(): z.ZodType<string, string> {
   });
 }
 
-/** A hostname pattern in its normal form. With `takesRanges` the caller warns of what looks like a range of numbers. */
+/**
+ * A hostname pattern in its normal form. A pattern that looks like a range of numbers but does not match as one is
+ * refused, unless `takesRanges` is set; then the caller warns of it.
+ */
 export function pattern({ takesRanges = false } = {}): z.ZodType<string, string> {
   return z.string().transform((text, context) => {
     if (isHostname(text)) return text;

@@ -1,10 +1,13 @@
 /**
- * A verifier with a limit on slow checks (SE-4), for messages of strangers and peers. Beyond the limit it throws
- * `VerificationDeferred`, and the decoder drops the whole message: an unchecked part must not count as invalid. The
- * message is fetched again like a lost one.
+ * Checks the signatures of messages from the network, and limits the processor time that a sender can use up with them
+ * (SE-4). Two things are slow: a signature that Node's fast check refuses, because a library in JavaScript then checks
+ * it again (ed25519.ts), and a public key that is seen for the first time.
  *
- * New keys are slow as well, and anyone can make them. Members may bring thousands at once when a bolt joins or
- * returns; for senders that are on no roster they are limited too.
+ * Beyond a limit the verifier throws `VerificationDeferred`, and the decoder drops the whole message, because an
+ * unchecked part must not count as invalid. The message is fetched again like a lost one.
+ *
+ * New keys are limited only for strangers, the senders that are on no roster. Members may rightly bring thousands of
+ * keys at once when a bolt joins or returns.
  */
 import { VerificationDeferred } from "../../core/kernel/bytes.ts";
 import type { Verifier } from "../../core/wire/signatures.ts";

@@ -48,6 +48,7 @@ export function certificatesIn(pem: string): X509Certificate[] {
 export function chainOf(pem: string, nowMs: number, otherPem = ""): Chain {
   const sent = certificatesIn(pem);
   const all = [...sent, ...certificatesIn(otherPem)];
+  // Best first: a valid root, an intermediate of `pem`, one of `otherPem`, and last a root that is not valid.
   const rankOf = (ca: X509Certificate): number => {
     const isValid = isValidAt(ca, nowMs);
     if (isRoot(ca)) return isValid ? 5 : 0;

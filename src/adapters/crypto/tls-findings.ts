@@ -61,6 +61,7 @@ export function tlsFindings(
   return [certificateFinding(paths, used, isChanged, nowMs), ...caFindings(paths, used, nowMs)];
 }
 
+/** The worst problem of the server's certificate. `isChanged`: the files on disk differ from those in use. */
 function certificateFinding(paths: TlsPaths, used: Certificates, isChanged: boolean, nowMs: number): Finding {
   const check = "certificate";
   const chain = chainOf(used.certPem, nowMs, used.caPem);
@@ -88,6 +89,7 @@ function certificateFinding(paths: TlsPaths, used: Certificates, isChanged: bool
   return ok(check, `ends at ${wallText(ends.server)}, the CA at ${wallText(ends.ca)}; pin ${pinOf(used.certPem)}`);
 }
 
+/** A fault in the chain, other than its dates, for which clients refuse the certificate. */
 function refusal({ certFile, caFile }: TlsPaths, { caPem }: Certificates, chain: Chain): Problem | null {
   const fault = chainFault(chain);
   if (fault === undefined) return null;

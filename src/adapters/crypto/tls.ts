@@ -1,8 +1,11 @@
 /**
- * The TLS files of a server: made at first boot when absent, re-issued when the names changed or the end is near. Keys
- * are kept when certificates are re-issued, so pins hold (SY-8). Files of an operator are used as they are.
+ * The four TLS files of a server: the key and certificate of its certificate authority (CA), and its own key and
+ * certificate. Missing files are made at the first boot, and the certificate is issued again when the server's names
+ * have changed or its end is near. The keys are kept then, so that the pins of peers and agents stay valid (SY-8). An
+ * operator may install files of their own; `mayReplace` says which certificates are left alone.
  *
- *   ca key -> ca -> key -> cert     in this order, so that a crash anywhere leaves something the next boot continues
+ * The files are written in the order CA key, CA certificate, key, certificate, so that the next boot can continue after
+ * a crash at any point.
  */
 import { X509Certificate, createPrivateKey, createPublicKey, type KeyObject } from "node:crypto";
 import { isIP } from "node:net";
@@ -106,7 +109,9 @@ export async function openTls(paths: TlsPaths, options: TlsOptions): Promise<Tls
   return { certPem, keyPem: keyPem(key), caPem: ca.pem, pin: pinOf(certPem), caPin: pinOf(ca.pem), sans, notes };
 }
 
-/** Whether a server adds such a name by itself (loopback, a short name), so that no operator misses it. */
+/**
+ * Whether a server adds such a name by itself (loopback, a short name), so that it can be left out without a warning.
+ */
 export function isImplied(name: string): boolean {
   return loopbackNames.includes(name) || !/[.:]/u.test(name);
 }
@@ -253,10 +258,11 @@ async function reasonToIssue(
 }
 
 /**
- * Whether this server may replace the certificate. Under a P-256 CA, the kind that servers make, it may replace all
- * that the CA signed. Other CAs also sign elsewhere, so under them it replaces only a certificate that looks issued
- * here (by its loopback names, or under name constraints by its extensions), or one whose dates call for a renewal that
- * loses no name.
+ * Whether this server may replace the certificate, which an operator may have installed. It never replaces one that its
+ * CA did not sign, or if it lacks the CA's key. A P-256 CA is the kind that servers make for themselves, so every
+ * certificate under one may be replaced. Any other CA is an operator's and also signs elsewhere. Under it, a
+ * certificate is replaced only if it looks issued here (by its loopback names, or under name constraints by its
+ * extensions), or if it needs renewal and the new one would have all its names.
  */
 function mayReplace(
   existing: X509Certificate,

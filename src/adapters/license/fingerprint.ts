@@ -1,7 +1,7 @@
 /**
- * Gathers the parts that identify this machine for a license: machine id, hardware address, TLS CA. They do not depend
- * on the state of the network, so a server can start before it. src/core/rooms/license/machine.ts makes the fingerprint
- * of them. Carries SY-17.
+ * A license is bound to one machine. This file gathers the parts that identify the machine: its machine id, the
+ * hardware address of a network card, and the key of its TLS CA (SY-17). None depends on whether the network is up, so
+ * a server can start before the network does. src/core/rooms/license/machine.ts hashes them to a fingerprint.
  */
 import { readFileSync, readdirSync, realpathSync } from "node:fs";
 import { networkInterfaces, type NetworkInterfaceInfo } from "node:os";

@@ -1,7 +1,7 @@
 /**
- * Finds bash-only syntax in a script for /bin/sh, which is dash on Debian. Runs and the review of a policy share it.
- * Dash parses most of it but gives it another meaning, so no syntax check finds it: `[[` is a program that is not
- * found, and `a &>b` puts `a` into the background and succeeds.
+ * Finds bash-only syntax in a script for /bin/sh, which is dash on Debian. Both the agent and the review of a policy
+ * before a publish use this. Dash parses most such syntax but gives it another meaning, so no syntax check finds it:
+ * `[[` is a program that is not found, and `a &>b` puts `a` into the background and succeeds.
  */
 
 export interface BashWord {
@@ -15,6 +15,7 @@ export interface BashWord {
 
 /** Matches up to a position where the name of a command is expected. */
 const start = String.raw`(?:^|[;&|(\n\x60])[ \t]*(?:(?:[!{]|if|then|elif|else|while|until|do)[ \t]+){0,8}`;
+/** Matches up to an argument of `[` or `test`. */
 const inTest = String.raw`${start}(?:\[|test)[ \t](?:[^;&|()\n]{0,200}[ \t])?`;
 
 const builtins = {
@@ -42,7 +43,7 @@ const forms: readonly (BashWord & { readonly form: RegExp })[] = [
     word: `$${name}`,
     instead,
     probe: `[ -n "$${name}" ]`,
-    // The text may give it a value, or read a file that does.
+    // The lookahead skips a script that may set the variable itself, or that reads another file with `.`.
     form: new RegExp(String.raw`^(?![^]*(?:(?<![$\w{])${name}\b|${start}\.[ \t]))[^]*\$(?:${name}\b|\{${name}\})`, "u"),
   })),
   { word: "&>", instead: "`>FILE 2>&1`", probe: "! { false &>/dev/null; }", form: /(?<![&>])&>/u },

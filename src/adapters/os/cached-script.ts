@@ -1,11 +1,11 @@
 /**
- * Runs an ASCII script and caches its compiled code beside it, for a faster next start (AG-23). V8 would run a damaged
- * cache, or that of another script of the same length, so the cache begins with a digest of the code and of the script
- * file's identity.
+ * Runs a large ASCII script, the bundle of the agent or of vigocli, and caches its compiled code beside it for a faster
+ * next start (AG-23). V8 does not check a cache well: it would run a damaged one, or that of another script of the same
+ * length. So the cache file begins with a digest of the compiled code and of the script file's identity.
  */
 import type { Script } from "node:vm";
 
-// An import would load all that these modules otherwise load on demand.
+// An `import` of these modules would also load the parts that Node otherwise loads on demand, and slow the start.
 const fs = process.getBuiltinModule("node:fs");
 const vm = process.getBuiltinModule("node:vm");
 const { createHash } = process.getBuiltinModule("node:crypto");

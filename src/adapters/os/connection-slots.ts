@@ -1,7 +1,8 @@
 /**
- * Shares the connection slots of one port among source addresses, so that no source can take them all (AC-9). A
- * connection is anonymous until `vouchFor` says that its caller is known. Only anonymous connections count against
- * their source, and only they are closed to make room, so any number of enrolled machines may share one address.
+ * A port takes only so many connections. This class shares those slots among source addresses, so that a flood from one
+ * source cannot lock out the others (AC-9). A connection is anonymous until `vouchFor` says that its caller is known.
+ * Only anonymous connections count against their source, and only they are closed to make room, so any number of
+ * enrolled machines may share one address.
  */
 import type { Socket } from "node:net";
 
@@ -18,16 +19,20 @@ interface Source {
 }
 
 const localhost = "localhost";
+/** An eighth of the slots, but at most this many, is kept for localhost, so that a local admin always gets in. */
 const reservedMax = 32;
 
 export class ConnectionSlots {
   readonly #max: number;
   readonly #remoteMax: number;
+  /** How many anonymous connections one remote source may have once half of all slots are taken. */
   readonly #share: number;
+  /** `vouchers` counts the calls of `vouchFor` that have not been undone; with none the connection is anonymous. */
   readonly #slots = new Map<Connection, { readonly source: string; vouchers: number }>();
   readonly #sources = new Map<string, Source>();
-  /** Sources other than localhost by their number of anonymous connections; the last set is not empty. */
+  /** At index N, the sources other than localhost that have N + 1 anonymous connections. The last set is not empty. */
   readonly #byCount: Set<Source>[] = [];
+  /** How many slots are taken by sources other than localhost. */
   #remote = 0;
 
   constructor(max: number) {
@@ -64,7 +69,12 @@ export class ConnectionSlots {
     return () => count(-1);
   }
 
-  /** The connection to close when this one arrives, which may be this one itself; null when there is room. */
+  /**
+   * The connection to close when a new one arrives; null when there is room. If the port is full, the source with the
+   * most anonymous connections loses one, preferably one that has sent nothing. If the newcomer's own source has as
+   * many, or has used up its share, the newcomer can only replace a silent connection of that source, and is otherwise
+   * closed itself.
+   */
   #loserTo(connection: Connection, source: string): Connection | null {
     const own = this.#sources.get(source);
     const isRemote = source !== localhost;

@@ -1,7 +1,8 @@
 /**
- * Checks that the disk meant for a folder is mounted. Nothing waits for a mount with `nofail`, and the empty folder
- * below it looks like a first start. So a server reads what this machine is set up to mount there, and notices a mount
- * that comes later.
+ * A data directory may be meant to lie on a disk of its own. If that disk has the option `nofail`, the machine boots
+ * without it, and the server would take the empty mount point for a first start and make new keys. So a server compares
+ * what this machine is set up to mount with what is mounted. `HeldFolder` notices a disk that is mounted over the
+ * folder later.
  */
 import { closeSync, existsSync, fstatSync, openSync, readdirSync, readFileSync, readlinkSync, statSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
@@ -38,7 +39,7 @@ export function missingDiskRefusal(path: string, tables: MountTables = ofThisMac
   return null;
 }
 
-/** Throws that refusal, before a server's files are made in a data directory that has no database. */
+/** Throws DATA_DISK_MISSING if the data directory has no database and its disk is not mounted. */
 export function requireDisk(dataDir: string): void {
   const folder = join(dataDir, "db");
   const refusal = existsSync(join(folder, "vigo.db")) ? null : missingDiskRefusal(folder);
@@ -57,7 +58,10 @@ function declaredMounts({ fstab, units }: MountTables): (readonly [point: string
   return [...inFstab, ...inUnits].filter(([point]) => point.startsWith("/"));
 }
 
-/** `ReadWritePaths=` of a unit mounts a folder onto itself, which is no disk. A subvolume of Btrfs may look alike. */
+/**
+ * The folders at which a disk is mounted. A folder that is mounted onto itself, as systemd does for `ReadWritePaths=`,
+ * is left out. A Btrfs subvolume may look the same, but counts as a disk.
+ */
 function mountPoints(mountinfo: string): ReadonlySet<string> {
   const mounts = linesOf(mountinfo).flatMap((line) => {
     const [id, parent, device, root, point] = line.split(" ").map(unescaped);

@@ -1,17 +1,15 @@
 /**
- * One server per data directory. The lock files are numbered, and the highest counts. It names its holder by process id
- * and start time (in ticks since this boot), so that the lock of a killed server is known to be stale, also when its
- * process id was reused; or it says that the directory is free.
+ * Lets only one server use a data directory. The lock files in it are numbered (lock.1, lock.2, ...), and only the
+ * highest counts. That file holds either the word "free", or the process id and start time of its holder. The start
+ * time shows that a killed server's lock is stale, even if its process id has been reused.
  *
- *   nothing, free.N, or N of a dead process --link N+1, which one process can--> held by N+1 --release--> free.N+1
+ * To take a free or stale lock N, a process creates N+1 with link(), which only one process can do, and then removes
+ * the lower files. It never removes a stale file first, because that may have become another process's lock in between.
+ * A slow process may link a number that was used and removed meanwhile; it then finds a higher one, and withdraws.
  *
- * A stale lock is never removed first, because it may have become another process's lock in between. The next number is
- * linked instead, and lower ones are removed afterwards: a process that links a number that was used and removed finds
- * a higher one, and gives up.
- *
- * A holder in another container cannot be checked: it touches its file every two seconds, and counts as dead after ten
- * without that. A holder that was only suspended finds its file gone at its next touch, and locks the directory again
- * unless another process holds it.
+ * The process of a holder in another container cannot be seen. So every holder touches its file every two seconds, and
+ * such a holder counts as dead after ten without that. If it was only suspended, it finds its file gone at its next
+ * touch, and locks the directory again unless another process holds it.
  */
 import { linkSync, readdirSync, readFileSync, readlinkSync, rmSync, statSync, utimesSync } from "node:fs";
 import { join } from "node:path";
@@ -234,6 +232,7 @@ function isAlive(text: string, path: string): boolean {
 
 /** This boot and the process's start in ticks since it; undefined where /proc does not say. */
 function startedAt(pid: number): string | undefined {
+  // Index 19 is `starttime` in proc(5).
   const ticks = statusOf(pid)?.[19];
   const boot = bootId();
   return ticks === undefined || boot === undefined ? undefined : `${boot}/${ticks}`;
@@ -253,6 +252,7 @@ function bootId(): string | undefined {
  */
 function isZombie(pid: number): boolean {
   const status = statusOf(pid);
+  // Index 0 is the state, and index 17 the number of threads.
   return status?.[0] === "Z" && Number(status[17]) <= 1;
 }
 

@@ -56,13 +56,13 @@ export function retireState(dataDir: string, others: readonly string[] = []): st
   return folder;
 }
 
-/** Marks that the next key starts without a database, so that the server does not warn. */
+/** Marks that `db/` is empty on purpose, so that the next start does not warn of a missing database. */
 export function markFresh(dataDir: string): void {
   makeFolder(join(dataDir, "db"), secretFolderMode);
   saveFile(freshPath(dataDir), Buffer.from("new\n"), openFileMode);
 }
 
-/** Whether there was a mark; removes it. */
+/** Whether `markFresh` has left its mark; removes the mark. */
 export function consumeFreshMark(dataDir: string): boolean {
   const isFresh = existsSync(freshPath(dataDir));
   if (isFresh) removeFile(freshPath(dataDir));

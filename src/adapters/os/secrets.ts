@@ -102,7 +102,8 @@ function inspectKeys(dataDir: string, owner?: number): Refusal[] {
 
 /** Throws `Refused` SECRET_MODE naming the first wrong secret, with the commands that put all of them right. */
 export function requireSecretModes(dataDir: string): void {
-  // An open folder in a data directory that nobody can enter has given nothing away: that is left to `doctor`.
+  // If no other user can enter the data directory, a policy folder with a wide mode has given nothing away. It then
+  // does not stop the start, and only `doctor` reports it.
   const isClosed = ((statusOf(dataDir, statSync)?.mode ?? 0) & 0o011) === 0;
   const [first, ...others] = isClosed ? inspectKeys(dataDir) : inspectSecrets(dataDir);
   if (first === undefined) return;

@@ -34,7 +34,11 @@ export class Columns {
 
   readonly text = (name: string): string => Buffer.from(this.bytes(name)).toString("utf8");
 
-  /** Checks the checksum of these columns, and a derived column if there is one. */
+  /**
+   * Throws `DamagedRecord` unless the stored checksum is right. `expected` is what `withChecksum` gives for the values
+   * that were read, so it must contain the stored checksum. `derived` is a stored column that is computed from others,
+   * such as a hash; it must be in `expected` too.
+   */
   check(expected: readonly Value[], derived?: Uint8Array): void {
     const isThere = (stored: Uint8Array): boolean =>
       expected.some((value) => value instanceof Uint8Array && Buffer.from(value).equals(stored));

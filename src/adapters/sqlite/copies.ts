@@ -1,9 +1,12 @@
 /**
  * The databases that a standby keeps of its primaries: `copies/KEY.db`, each like the server's own database and with a
- * thread of its own. A seed is a copy that is still being made.
+ * thread of its own.
  *
- *   KEY.db.seed --whole, closed, one rename--> KEY.db --`peer reseed`--> KEY.db.previous
- *   of the server's own database: vigo.db.restored.seed --> vigo.db.restored --at the next start--> vigo.db
+ * A "seed" is a copy that is still being filled, in KEY.db.seed. Once it is complete, it is closed and renamed to
+ * KEY.db. After `peer reseed` the copy that it replaces is kept as KEY.db.previous.
+ *
+ * A primary that has lost its own database takes it back from its standby in the same way. That seed becomes
+ * vigo.db.restored, which the next start renames to vigo.db.
  */
 import { existsSync, linkSync, renameSync, rmSync, statfsSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -84,6 +87,7 @@ class Copy {
     this.#options = options;
   }
 
+  /** Performs the operation after all earlier ones have ended. Never rejects: an error becomes a failed outcome. */
   inTurn(operation: CopyOperation): Promise<CopyOutcome> {
     const outcome = this.#last
       .then(() => this.#perform(operation))
@@ -106,7 +110,7 @@ class Copy {
       case "begin-seed":
         makeFolder(dirname(this.#path), secretFolderMode);
         await this.#dropSeed();
-        // With no more room than last time, a seed that does not fit would be tried without end.
+        // If the last seed ran out of room, require a tenth more than it had, or it would be retried without end.
         if (!this.#hasRoom(1.1 * this.#unfitBytes)) return full;
         syncFolder(dirname(dirname(this.#path)));
         this.#open.seed = await openSqliteStore(this.#seedPath, this.#options);
@@ -130,7 +134,7 @@ class Copy {
     return { type: "done", bytes: this.#bytes() };
   }
 
-  /** SB-11: copies leave twice the reserve free, because the server's own database needs the room more. */
+  /** Whether `bytes` more would leave twice the server's disk reserve free: its own database comes first (SB-11). */
   #hasRoom(bytes = 0): boolean {
     const folder = dirname(this.#path);
     const { blocks, bsize } = statfsSync(folder);
@@ -154,10 +158,12 @@ class Copy {
     return { type: "opened", saved: this.#open.copy?.saved ?? null, bytes: this.#bytes() };
   }
 
+  /** Makes the finished seed the copy. */
   async #replace(keepsPrevious: boolean): Promise<void> {
     await this.#close("seed");
     await this.#close("copy");
     const isThere = existsSync(this.#path);
+    // If the copy was deleted by hand, its WAL may still be there.
     if (!isThere) removeDatabase(this.#path);
     // Closing folds a WAL into its file. One that is left would be lost, or be applied to the other file.
     if ([this.#path, this.#seedPath].some((path) => existsSync(`${path}-wal`))) throw new Error("a WAL is left over");

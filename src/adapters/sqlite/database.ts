@@ -66,6 +66,7 @@ export class Database {
   /** Everything a start loads. Throws `DamagedRecord` at the first record whose checksum is wrong. */
   contents(): StoredRecords {
     const all = <T>(query: string, read: (found: unknown) => T): T[] => this.#connection.prepare(query).all().map(read);
+    // A start does not load the evidence; it is read here only to check its checksums.
     this.evidence(null, evidenceLimit);
     return {
       ...readLogHead(this.#connection),

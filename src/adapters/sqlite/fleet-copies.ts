@@ -1,4 +1,8 @@
-/** The copies of other bolts' fleets in the database: a record for each head, and one for each chunk. */
+/**
+ * Every bolt keeps a copy of each other bolt's list of envoys (its fleet). This file writes those copies to the
+ * database and reads them back. A copy has a "head", the signed beacon by which its `author` vouches for the list, and
+ * "chunks", the pieces of the list, each under its digest. A write with a null head deletes the copy.
+ */
 import { decodeRows, encodeRows } from "../../core/fleet-model/fleet-row.ts";
 import { chunkRowsMax } from "../../core/fleet-model/fleet-tree.ts";
 import { Malformed } from "../../core/kernel/bytes.ts";

@@ -1,7 +1,7 @@
 /**
- * Copies vigo.db while it is in use (BK-2). Commits go to the WAL, and only checkpoints write the file itself:
- *
- *   checkpoint, then no more of them --the file stands still, commits go on--> copied --> checkpoints again
+ * Copies vigo.db for a backup while the server goes on writing (BK-2). SQLite appends commits to its write-ahead log
+ * (WAL), and only a checkpoint writes the main file. So the file is "frozen": one last checkpoint is made, and no
+ * further ones until the file has been copied.
  */
 import { createWriteStream } from "node:fs";
 import { open, type FileHandle } from "node:fs/promises";
@@ -25,7 +25,7 @@ export function freezeFile(connection: Connection, isFrozen: boolean): string | 
   }
 }
 
-/** Resolves with null only while the database is open and no commit has failed. */
+/** Calls `freezeFile` in the database's thread. It gives a reason if the database is closed or a commit has failed. */
 type Freeze = (isFrozen: boolean) => Promise<string | null>;
 
 export class LiveCopy {

@@ -1,9 +1,9 @@
 /**
- * Opens or creates vigo.db. A file that cannot be opened safely is refused and stays unchanged (ST-8, ST-9, ST-10).
+ * Opens or creates vigo.db. A file that cannot be opened safely is refused and stays unchanged (ST-8, ST-9, ST-10). An
+ * existing file is locked, and checked for its integrity and its "layout", the version of its tables.
  *
- *   none --made beside it, synced, linked--> whole        whole --lock, layout, integrity--> open
- *
- * A file gets its name only when it is complete, so an empty or short one is damaged, never new.
+ * A new file is made under a temporary name, and gets its real name only when it is complete. So an empty or short
+ * vigo.db is damaged, never new.
  */
 import { closeSync, fsyncSync, linkSync, openSync, readdirSync, rmSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
@@ -52,6 +52,7 @@ function check(connection: Connection, path: string): Outcome<Connection> {
   }
   const version = number(connection, "user_version");
   if (version > loggedVersion) return refused(newerRefusal(path, version, loggedVersion));
+  // Each layout only appends tables, so `older`, the number of statements that this one has, says which they are.
   const older = version >= schemaVersion ? tables.length + version - schemaVersion : tablesOfLayout.get(version);
   if (older === undefined) return refused(damagedRefusal(path, `there is no layout ${version}`));
   // Commits are on disk when they return (FULL); a checkpoint never lets the journal grow past what it needs.

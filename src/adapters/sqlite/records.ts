@@ -1,4 +1,10 @@
-/** Records of the database: durable values of the core as plain columns, and back. */
+/**
+ * Converts between what the core stores (rows, profiles, envoys, runs and so on) and the columns of the database.
+ *
+ * To write, `plainOf` turns a write into plain values that can be sent to the database's thread, and there a function
+ * such as `rowColumns` lists them for the SQL statement and adds a checksum. To read, a function such as `readRow`
+ * checks that checksum, and `savedOf` decodes the plain values for the core.
+ */
 import { createHash } from "node:crypto";
 import { decodeHealth, encodeHealth, encodeRun, statuses } from "../../core/fleet-model/run-codec.ts";
 import { statusOfRun } from "../../core/fleet-model/run.ts";

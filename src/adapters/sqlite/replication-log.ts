@@ -1,6 +1,7 @@
 /**
  * The replication log: the recent writes that a primary keeps in its database to send to its standby. Its entries have
- * a digest in place of a checksum, which the standby checks.
+ * a digest in place of a checksum, which the standby checks. Each entry has a running `number`, and an offset in bytes
+ * from the beginning of the log (the column `start`).
  */
 import { loggedBytes, logPageBytes, type LogEntry, type LogQuery, type Position } from "../../core/protocol/copy.ts";
 import type { SavedState, Write } from "../../core/protocol/durable.ts";
@@ -28,6 +29,7 @@ export class LogWriter {
       (SELECT number FROM replication_log WHERE number >= ? AND start >= ? ORDER BY number LIMIT 1)`);
   }
 
+  /** Appends an entry. Its `keepFrom` names the oldest entry still needed; `forget` deletes those before that. */
   put({ entry: { position, offset, bytes }, keepFrom }: LogWrite): void {
     this.#insert.run(position.number, position.digest, position.timeline, position.wallMs, offset, bytes);
     const { number = 0, offset: before = 0 } = this.#keepFrom ?? {};
@@ -44,6 +46,7 @@ export class LogWriter {
   }
 }
 
+/** The entries numbered `from` to `to`, but only those that begin within `logPageBytes` of the first. */
 export function loadLog(connection: Connection, { from, to }: LogQuery): LogEntry[] {
   if (layoutOf(connection) < loggedVersion) return [];
   const first = "SELECT start FROM replication_log WHERE number >= ? ORDER BY number LIMIT 1";
@@ -54,6 +57,7 @@ export function loadLog(connection: Connection, { from, to }: LogQuery): LogEntr
   return (connection.prepare(sql).all(from, to, from, from, to) as Found[]).map(entryOf);
 }
 
+/** The position of the last entry, and the offset at which the next begins. Empty if there is no log. */
 export function readLogHead(connection: Connection): Pick<SavedState, "log"> {
   if (layoutOf(connection) < loggedVersion) return {};
   const sql = `SELECT ${columns} FROM replication_log ORDER BY number DESC LIMIT 1`;

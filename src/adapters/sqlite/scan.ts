@@ -66,6 +66,7 @@ export function scanRecords(connection: Connection, query: ScanQuery): ScannedRe
 
 /** Runs are ordered by their start, so that a copy deletes old ones in about the same order as its primary. */
 function scanRuns(connection: Connection, { after, limit, heldSinceMs }: ScanQuery): ScannedRecords {
+  // The cursor `after` is "START ENVOY NUMBER" of the last run sent. The default sorts before every run.
   const [startedMs, envoy = "", number] = (after || "-1 00 0").split(" ");
   const sql = `SELECT envoy, number, started_ms, held_ms, status, payload, checksum FROM run
     WHERE (started_ms, envoy, number) > (?, ?, ?) AND held_ms >= ? ORDER BY started_ms, envoy, number LIMIT ?`;

@@ -138,6 +138,7 @@ function opening(thread: Worker): Promise<StoredRecords> {
   });
 }
 
+/** A request that waits for its outcome. The thread answers in order, so each response belongs to the oldest entry. */
 type Entry =
   | {
       readonly type: "commit";
@@ -269,6 +270,7 @@ class ThreadStore implements StorePort {
     return required(this.#pending.shift(), "the store thread answered without a request");
   }
 
+  /** Gives a request its outcome. A freeze or a check of recovery gets here only when the store has stopped. */
   #settle(entry: Entry, failure: StoreFailure | null, page: LoadPage | null): void {
     if (entry.type === "commit" && failure === null) {
       this.#batches++;

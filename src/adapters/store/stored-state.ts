@@ -83,7 +83,7 @@ export class StoredState {
     };
   }
 
-  /** The newest evidence asked for, oldest first; a page of runs, the newest first; or a part of a policy. */
+  /** Answers a query as the SQLite store would. Evidence comes oldest first, runs come newest first. */
   load(query: LoadQuery): LoadPage {
     if (query.type === "journal") return selectJournal(this.#journal.values(), query);
     if (query.type === "runs") return this.#runs.load(query);
@@ -186,6 +186,7 @@ export class StoredState {
     this.#fleetCopies.set(author, { proof: head.proof, seenMs: head.seenMs, chunks });
   }
 
+  /** Keeps the highest profile of each bolt. One from another spanner (another GENESIS) always replaces the old one. */
   #raiseProfile(profile: SignedProfile): void {
     const { origin, genesis } = profile.message;
     const existing = this.#profiles.get(origin);
@@ -193,6 +194,7 @@ export class StoredState {
     if (!isLower) this.#profiles.set(origin, profile);
   }
 
+  /** Keeps the highest (incarnation, number) of each bolt; a lower mark is ignored. */
   #raiseHighWater(mark: HighWater): void {
     const existing = this.#highWater.get(mark.author);
     const rise = existing === undefined ? 1 : mark.incarnation - existing.incarnation || mark.number - existing.number;

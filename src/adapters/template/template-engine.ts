@@ -53,8 +53,8 @@ const filters = [
 export const tooMuchOutput = `it makes more than ${templateLimits.bytes} bytes`;
 
 /**
- * `first` is how templates were rendered before `exact` (template-exact.ts) came with level 5. It never changes,
- * because stored policies rely on it.
+ * The two ways to render a template. `exact` (template-exact.ts) is stricter, and needs bolts and agents of protocol
+ * level 5. `first` is the older way. It must never change, because stored policies rely on it.
  */
 export type Rendering = "first" | "exact";
 
@@ -110,6 +110,10 @@ function createLiquid(rendering: Rendering): Liquid {
 
 type Handler = Extract<FilterImplOptions, (...args: never[]) => unknown>;
 
+/**
+ * Wraps a filter of the `first` rendering for the exact one. A list that the exact filter builds without calling the
+ * wrapped one is counted against the memory limit here.
+ */
 function exactFilter(name: string, filter: Handler): Handler {
   return function (...given: unknown[]) {
     let isCharged = false;
@@ -123,6 +127,7 @@ function exactFilter(name: string, filter: Handler): Handler {
   };
 }
 
+/** Counts a value, with everything inside it, against the memory limit; Liquid throws once that is exceeded. */
 function charge(value: unknown, ctx: Context): void {
   ctx.memoryLimit.use(typeof value === "string" ? value.length : 1);
   if (typeof value === "object" && value !== null) for (const item of Object.values(value)) charge(item, ctx);
@@ -141,6 +146,10 @@ export function stepsOf(ctx: Context): number {
   return ctx.getRegister("parts", 0) + Math.floor(made / 100);
 }
 
+/**
+ * Changes one parsed part (a text, an output or a tag) and its children in place. Conditions and outputs get a last
+ * filter that applies our rules for truth and printing, and `render` is wrapped to count steps and enforce limits.
+ */
 function adapt(part: Template, isExact: boolean): void {
   requireWhole(part);
   if (part instanceof Output && isExact) endWith(part.value, withSize);
@@ -162,7 +171,7 @@ function adapt(part: Template, isExact: boolean): void {
     const before = emitter.buffer.length;
     emitter.write(yield render(ctx, emitter));
     if (emitter.buffer.length > templateLimits.bytes) throw new Error(tooMuchOutput);
-    // Captures have buffers of their own.
+    // A `capture` writes to a buffer of its own, so all output is also counted as memory, at the innermost part.
     if (part.children === undefined) ctx.memoryLimit.use(emitter.buffer.length - before);
   };
   if (part.children !== undefined) for (const child of toValueSync(part.children(false, true))) adapt(child, isExact);

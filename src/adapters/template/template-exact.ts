@@ -1,9 +1,10 @@
 /**
- * Exact rendering of templates, which came with level 5 (RS-39). Liquid silently coerces every value: a text counts as
- * 0, a loop over a number runs never, and `.size` of a map without that key counts its keys. Here each such case either
- * does what was meant or is refused.
+ * The rules of "exact" rendering, the stricter of two ways to render a policy's Liquid templates (RS-39). Liquid
+ * silently coerces every value: a text counts as 0, a loop over a number never runs, and `.size` of a map without that
+ * key counts its keys. Here each such case either does what was meant or is refused.
  *
- * A file without `notations` is rendered without any of this, as it was when its policy was published.
+ * The older way is called "first". It is used for file resources that were published without the field `notations`, so
+ * that they keep their content, and so that agents below protocol level 5 can render them.
  */
 import {
   Drop,
@@ -78,6 +79,8 @@ function textOrder(left: unknown, right: unknown): number {
   const a = String(left);
   const b = String(right);
   const order = Math.sign(compareText(a, b));
+  // Texts that differ only in their numbers must sort as they would with the numbers padded to one length. Other texts
+  // have no order if one is a number, or if both begin with a digit.
   const isSound =
     wordsOf(a) === wordsOf(b)
       ? order === Math.sign(compareText(padded(a), padded(b)))
@@ -195,7 +198,10 @@ function unique(items: readonly unknown[], by: (item: unknown) => unknown): unkn
   });
 }
 
-/** Called before each rendering of a part; `ends` are those of the ranges in it. */
+/**
+ * Called before a tag or output is rendered. Refuses ranges, limits and offsets that are no whole numbers, and makes a
+ * loop over a single value run once. `ends` are the first and last values of the ranges in the part.
+ */
 export function prepareExactly(part: Template, ends: readonly Token[], ctx: Context): void {
   const valueOf = (token: Token): unknown => toValueSync(evalToken(token, ctx));
   for (const end of ends) wholeNumber(valueOf(end), "a range");

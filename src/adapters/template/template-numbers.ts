@@ -104,6 +104,7 @@ export function wholeNumber(value: unknown, what: string): number {
 /** Writes the number without an exponent, because few programs would read one. */
 function decimalText(value: Fraction): string {
   if (value.above < 0n) return `-${decimalText(negated(value))}`;
+  // `before` is the number of digits before the point; `guess` is that or one less.
   const guess = String(value.above).length - String(value.below).length;
   const before = signOf(value, shifted(fraction(1n), guess)) < 0 ? guess : guess + 1;
   const ends = shifted(value, wholeDigits - before).below === 1n;
@@ -136,7 +137,10 @@ function result(value: Fraction, name: string, ctx: Context): unknown {
   return written;
 }
 
-/** A short result such as 0.5 may also be written in the template, and then means just that. */
+/**
+ * Whether `text` is a long, rounded form of `value`. Short texts are excluded, because the template may also contain
+ * the literal 0.5, which must not be taken for some earlier result that was rounded to 0.5.
+ */
 function numberIsRounded(text: string, value: Fraction): boolean {
   return text.length > roundedDigits - 3 && signOf(fractionOf(text) ?? zero, value) !== 0;
 }

@@ -54,7 +54,10 @@ export function variableOf(path: readonly unknown[], isVariable: (name: string) 
   return path.map((_step, at) => path.slice(0, at + 1).join(".")).findLast(isVariable);
 }
 
-/** Looks variables up by `variableOf`, unless a loop or an assignment hides them. */
+/**
+ * Lets a template use variables with dots in their names, such as `envoy.hostname`. If a loop or an assignment defines
+ * the first word (`envoy`), that definition wins, as it does in plain Liquid.
+ */
 export class VariableContext extends Context {
   override _get(path: Parameters<Context["_get"]>[0]): IterableIterator<unknown> {
     const isVariable = (name: string): boolean => Object.hasOwn(this.environments, name);

@@ -1,4 +1,7 @@
-/** A template of a file: read when a policy is published, and rendered on the machine (RS-40). */
+/**
+ * The Liquid template of a `file` resource. The server parses it to check a policy before a publish, and the agent
+ * renders it on the machine (RS-40). Both happen under limits on time and size.
+ */
 import { createContext, Script } from "node:vm";
 import { analyzeSync, LiquidError, type Template as Part } from "liquidjs";
 import { unpackValue } from "../../core/policy/variable-value.ts";
@@ -19,7 +22,10 @@ export interface Use extends Place {
   readonly isOwn: boolean;
 }
 
-/** A variable as a policy stores it. The rendering `first` ignores the notation. */
+/**
+ * A variable as a policy stores it, as text. The `notation` records what stood in quotes and the order of keys; only
+ * the `exact` rendering uses it.
+ */
 export type GivenVariable = readonly [name: string, value: string, notation?: string | undefined];
 
 const beginning: Place = { line: 1, column: 1 };
@@ -116,10 +122,12 @@ export function renderMany<T>(ms: number, work: () => T): T | null {
   }
 }
 
+/** Whether this code already runs inside `runFor`, and so under a timeout. */
 function isWatched(): boolean {
   return caller["work"] !== undefined;
 }
 
+/** Runs work under a timeout, and turns every error into a `TemplateFault` with its place and in our words. */
 function bounded<T>(work: () => T): T {
   try {
     return isWatched() ? work() : runFor(templateLimits.timeS * 1_000, work);

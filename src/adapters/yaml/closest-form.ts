@@ -1,7 +1,8 @@
 /**
- * Where a value may have several forms (a zod union), finds the form that its writer most likely meant: the one
- * with the fewest keys that are neither known nor a typo of a known one, then with the fewest wrong words, then with
- * the fewest mistakes.
+ * A value in a YAML file may have one of several forms (a zod union), such as the kinds of resources. When it fits
+ * none, zod reports the errors of every form. This file finds the form that the writer most likely meant, so that only
+ * its errors are shown: the one with the fewest "strange" keys, which are neither known nor a typo of a known one, then
+ * with the fewest "wrong" words (typos, and values that are not allowed), then with the fewest errors.
  */
 import type { z } from "zod";
 import { closestWord } from "../../core/kernel/text.ts";

@@ -220,9 +220,11 @@ class YamlReader {
     }
   }
 
+  /** Lexes and parses the text piece by piece, and stops as soon as it is too deep or too long. */
   *#tokens(): Generator<TokenOf> {
     const parser = new Parser();
     let lexemes = 0;
+    // Commas that follow another comma; each is an error of its own.
     let commas = 0;
     let isLost = false;
     let previous = "";
@@ -272,6 +274,7 @@ class YamlReader {
     );
   }
 
+  /** Turns a node of the tree into a plain value, and complains of everything outside the supported subset. */
   #plain(node: unknown, path: Path): unknown {
     if (++this.#nodes > this.#limits.nodes) {
       this.#stopAtCount(offsetOf(node) ?? 0);

@@ -149,7 +149,9 @@ export interface CopiedEnvoysPage {
 }
 
 export type CopyRequest =
-  /** Compares some pages, from the start or from the `next` of the last answer. */
+  /**
+   * Compares some pages of the primary's tables with the copy, from the start or from the `next` of the last answer.
+   */
   | { readonly type: "peer-check"; readonly from: ScanCursor | null }
   | { readonly type: "peer-reseed"; readonly dryRun: boolean };
 

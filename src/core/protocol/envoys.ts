@@ -1,6 +1,7 @@
 /**
- * Requests about all envoys of the spanner, and the answers. An answer lists its source for each bolt, so that an
- * incomplete one is recognized (QU-1).
+ * Requests that list, count or show the envoys of the whole spanner, and the answers. The bolt that is asked either
+ * calls every other bolt (a fan-out), or uses its replicas of their lists of envoys; a "row" is one envoy's entry in
+ * such a list. An answer names its source for each bolt, so that an incomplete one is recognized (QU-1).
  */
 import type { FleetVersion } from "../fleet-model/fleet-history.ts";
 import type { FleetKey, FleetRow, Reachability } from "../fleet-model/fleet-row.ts";

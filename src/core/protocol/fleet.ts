@@ -1,7 +1,11 @@
 /**
  * Types for beacons (a bolt's periodic signed heartbeat) and for replicating each bolt's fleet (its list of envoys) to
- * the others, as changes or as whole chunks. Received rows are checked against the root digest in a beacon that their
- * author signed, so any peer can relay them (FT-6).
+ * the other bolts. Here a "row" is one envoy's entry in a fleet, a "chunk" is a run of such rows, and the `author` is
+ * the bolt whose fleet it is.
+ *
+ * A bolt updates its replica by asking for the changes since the version that it holds. If that version is too old, it
+ * asks for the digests of all chunks, and then for the chunks that it lacks. The result is checked against the root
+ * digest in a beacon that the author signed, so any peer can relay a fleet (FT-6).
  */
 import type { Delta, FleetVersion } from "../fleet-model/fleet-history.ts";
 import type { RowPatch } from "../fleet-model/fleet-patch.ts";

@@ -1,4 +1,10 @@
-/** Requests of operators about the members of a spanner, and the answers. */
+/**
+ * Requests of operators about the members of a spanner, and the answers.
+ *
+ * An invite has a key pair of its own: `tokenKey` is its public half, and `tokenSeed` the secret half that the joiner
+ * gets. `mint` is the id of the invite's MINT row. Fields named `bolt` or `invite` that are plain strings hold what the
+ * operator typed. In the answer to a dry run, the ids of rows that were not written are null.
+ */
 import type { BoltId, RowId } from "../kernel/id.ts";
 import type { Secret } from "../kernel/verified.ts";
 import type { PeerSettings, Promote, Promoted } from "./pair.ts";

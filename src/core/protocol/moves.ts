@@ -1,4 +1,7 @@
-/** The placement of envoys: drains, rebalances, pins, routes and removals. */
+/**
+ * Requests of operators about which bolt serves which envoy, and the answers: drains, rebalances, pins, routes and
+ * removals. An envoy is "misplaced" when the bolt that serves it is not the one that pins and patterns name.
+ */
 import type { ErrorCode } from "../kernel/errors/catalog.ts";
 import type { Placement } from "../fleet-model/placement.ts";
 import type { Misplaced, PlacedBy, TakeOutKind } from "../fleet-model/record.ts";
@@ -6,6 +9,7 @@ import type { BoltId, EnvoyId, RowId } from "../kernel/id.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import type { PinStatus } from "../roster/routing.ts";
 
+/** A request about the drain or rebalance of one bolt, which that bolt carries out. */
 export type MoveRequest =
   /**
    * Starts a drain. All envoys go to `to`; if that is null, each goes to the owner of its hostname, and those without

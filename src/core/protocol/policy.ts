@@ -1,4 +1,11 @@
-/** Requests of operators about the published policy, their answers, and the refusals that bolts and tools share. */
+/**
+ * Requests of operators about the published policy, their answers, and the refusals that bolts and tools share.
+ *
+ * Each publish makes a numbered version, and the "live" version is the one that machines get. `tree` is the digest of a
+ * policy's bytes. Operators edit the policy in a server's folder stacks/, and a "pull" writes a published version into
+ * that folder. A "line" is an entry of envoys.vgo, which says what the hostnames that it matches get. A "level" is a
+ * number that says which features of policies a bolt or agent can read.
+ */
 import type { DryRunReport } from "../fleet-model/dry-run.ts";
 import type { BoltId, EnvoyId, RowId } from "../kernel/id.ts";
 import type { Hostname } from "../pattern/hostname.ts";
@@ -110,8 +117,8 @@ export interface OldAgentsPage {
 }
 
 /**
- * Limits of old agents: `page` in one message, `named` in an answer, and `asked` of each kind that are examined across
- * all bolts before a publish.
+ * Limits on lists of old agents: `page` is the most in one message, and `named` the most in an answer. `asked` is the
+ * most of each kind that are examined, across all bolts, before a publish.
  */
 export const oldAgentsLimits = { page: 200, asked: 5_000, named: 200 } as const;
 
@@ -147,7 +154,10 @@ export interface PublishOptions {
   /** The digests that a dry run reported: `tree` of the new policy (or a prefix of it), and `after` of the live one. */
   readonly tree?: string | undefined;
   readonly after?: string | undefined;
-  /** Set when the policy comes from a folder, which may lack what was published elsewhere. */
+  /**
+   * Set when the policy comes from a stacks/ folder, which may lack a version that was published elsewhere. `checked`
+   * refuses to undo such a version; `forced` publishes all the same.
+   */
   readonly stacks?: "checked" | "forced" | undefined;
   /** Set when an author has sent the policy. `first` turns signing by authors on. */
   readonly sent?: "release" | "proposal" | "first" | undefined;

@@ -1,6 +1,7 @@
 /**
- * Finds the agents that this server hands out: files of its own version in `agents/` of the installation or of the data
- * directory. The script is built when no file has it.
+ * Finds the agent programs that this server offers to machines, for installation and for upgrades. Each kind of agent
+ * is a file of the server's own version in `agents/`, of the installation or else of the data directory. The kind
+ * `script`, the agent as JavaScript, is packed from this installation if there is no such file.
  */
 import { createHash } from "node:crypto";
 import { createReadStream } from "node:fs";

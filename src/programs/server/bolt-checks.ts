@@ -15,6 +15,7 @@ import type { BoltId } from "../../core/kernel/id.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import type { AdminAnswer } from "../../core/protocol/admin.ts";
 
+/** How many offline envoys a finding names. */
 const offlineNamed = 3;
 /** How long the peers get to report that the other bolt has given the pattern up. */
 const catchUpMs = 3_000;
@@ -57,8 +58,8 @@ export function isUseless(bolt: Bolt, monitor: Monitor): boolean {
 }
 
 /**
- * Waits briefly for the overlap to end: the roster on disk may be outdated, and a server that gave up at once would
- * never learn that. Throws `Refused` PATTERN_OVERLAP.
+ * For a starting bolt whose patterns overlap another bolt's. The roster on disk may be outdated, so this waits briefly
+ * for peers to report that the overlap is gone. Throws `Refused` PATTERN_OVERLAP if it stays.
  */
 export async function awaitFreePatterns(bolt: Bolt, monitor: Monitor): Promise<void> {
   for (let waitedMs = 0; ; waitedMs += catchUpStepMs) {

@@ -18,6 +18,7 @@ export interface Ports {
 
 export function boltConfigOf(ctx: ServerContext, ports: Ports): BoltConfig {
   const { config, tls, mark, database } = ctx;
+  // The member mark says that this key has been in a spanner, but the database has no rows: it was lost.
   const isLost = mark !== null && database.saved.rows.length === 0;
   return {
     mode: config.mode,

@@ -1,8 +1,10 @@
 /**
- * A server's file store: `db/files/DIGEST`, one plain file for each source of a kept policy. The server's loop never
- * waits for the bytes of a large file, and none is in memory as a whole.
+ * Keeps the files that policies deliver to machines (the `source` of a file resource), each as `db/files/DIGEST`. They
+ * are imported from stacks/ or from an author's upload at a publish, or arrive in parts from another bolt. Large files
+ * are streamed, so that they neither block the server's loop nor lie in memory as a whole.
  *
- *   written under a hidden name --digest matches--> fsync --> renamed --> fsync of the folder
+ * A new file is written under a hidden name. Only if its digest matches is it synced and renamed; then the folder is
+ * synced.
  */
 import { createHash } from "node:crypto";
 import { createReadStream, existsSync, readdirSync, rmSync } from "node:fs";
@@ -150,6 +152,7 @@ export class FileStore implements FilePort {
     return true;
   }
 
+  /** Appends one part of a file that arrives from another bolt; `from` is its offset. The last part completes it. */
   async #write({ file, from, bytes }: Extract<FileOperation, { type: "write" }>): Promise<FileOutcome> {
     let isArriving = false;
     try {
@@ -170,6 +173,7 @@ export class FileStore implements FilePort {
     return hasRoomFor(this.#folder, size + spareBytes);
   }
 
+  /** Gives the hidden file `name` its final name. False if its digest is wrong. */
   async #seal(name: string, { digest }: FileSource): Promise<boolean> {
     if ((await digestAt(this.#path(name))) !== digest) return false;
     await syncPath(this.#path(name));

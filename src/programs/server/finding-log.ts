@@ -53,17 +53,23 @@ export class FindingLog {
     }
   }
 
+  /** The checks that count envoys are left out, because `FleetEvents` writes their events. */
   #journal(check: string, verb: string, detail: string): void {
     if (!fleetChecks.includes(check)) this.#onEvent?.(verb, detail);
   }
 
   /** Refused patterns are an error, because the server does not run as its server.yaml says. The rest are warnings. */
   #write({ check, result, title = check, says, next }: Finding): void {
+    // The journal gets only the title of a finding whose text quotes the policy.
     this.#journal(check, `check-${result}`, quotesPolicy({ check, result }) ? title : `${title}: ${says}`);
     this.#log[check === "patterns" ? "error" : "warn"](`${title}: ${says}`, { check, result, next });
   }
 }
 
+/**
+ * Whether a problem that is already logged gets another line: it has changed, its count has grown, or it is about a
+ * certificate, of which there is a daily reminder.
+ */
 function isNews(
   { finding: before, loggedMs }: Problem,
   { check, result, title, count = 0 }: Finding,

@@ -1,8 +1,8 @@
 /**
- * Journal events for the health checks that count envoys. In a large fleet these counts change all the time, and
- * an event for each change would use up the journal's rate limit, which other checks need too. So the beginning of a
- * problem is recorded at once, but its doubling and its end only at a limited rate. While an end waits for that limit,
- * a new beginning is not recorded.
+ * Writes events to the journal for the health checks that count envoys, such as how many are offline. In a large fleet
+ * these counts change all the time, and an event for each change would use up the journal's rate limit, which other
+ * checks need too. So the beginning of a problem is recorded at once, but a doubling of its count and its end only at a
+ * limited rate. If a problem returns before its end could be recorded, it counts as the same problem.
  */
 import { ageText } from "../../adapters/wording/amount-text.ts";
 import type { Finding } from "../../adapters/status/finding.ts";
@@ -15,9 +15,11 @@ const pace: RateLimit = { burst: 3, every: 30 * 60_000, namesMax: 2 * fleetCheck
 
 type OnEvent = (verb: string, detail: string) => void;
 
+/** A problem whose beginning is in the journal, and whose end is not. */
 interface Recorded {
   /** The lowest count since the last event; null while the problem is known only from before the start. */
   fewest: number | null;
+  /** Since when the check has been ok while its end waits for the rate limit; null while the problem lasts. */
   okSinceMs: number | null;
 }
 
@@ -68,6 +70,7 @@ export class FleetEvents {
     this.#onEvent?.("check-ok", `${check} is ok again${late}`);
   }
 
+  /** Whether the rate limit allows an event of this name now; if so, the event is counted against the limit. */
   #takeTurn(name: string, nowMs: number): boolean {
     if (rateLimitWait(this.#limits, name, pace, nowMs) > 0) return false;
     takeFromLimit(this.#limits, name, pace, nowMs);

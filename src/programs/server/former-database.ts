@@ -1,6 +1,7 @@
 /**
- * When the copy from its standby replaces a primary's database, the primary still has to know which policy version its
- * stacks/ is based on. This file carries that over from the replaced database (PO-27).
+ * A server's database records which policy version its stacks/ folder is based on, so that a publish from outdated
+ * files can be noticed. When a primary replaces its database with the newer copy from its standby, stacks/ stays as it
+ * was. So that record is carried over from the replaced (former) database (PO-27).
  */
 import { existsSync } from "node:fs";
 import { Refused } from "../../adapters/os/refused.ts";

@@ -149,7 +149,8 @@ async function runOnce(config: ServerConfig, shared: SharedContext, isRestart: b
   const license = activeLicenseOf(ctx.license, ctx.isLicenseAwaited);
   let active: Promise<ActiveSettings> = Promise.resolve({ config, tls: ctx.tls, license });
   signals.onReload(() => {
-    // This must not queue up, because an earlier reload may itself be waiting for the standby.
+    // While writes wait for the standby, a new `peers` section is applied at once and not in turn: an earlier reload
+    // may itself be waiting for the standby, and this change may be what ends the wait.
     const peers = running.replication?.isWaiting() === true ? readConfig(options, () => undefined)?.peers : undefined;
     if (peers !== undefined) running.replication?.stopWaiting(peers);
     active = active.then((before) => reload(reloadOptions, before, readAgain));
@@ -162,7 +163,8 @@ async function runOnce(config: ServerConfig, shared: SharedContext, isRestart: b
   const hasRecovered = await waitForRecovery(ctx, ends, isRestart);
   clearInterval(licenses);
   signals.onReload(null);
-  // No operator chose this restart, so settings that need one keep waiting: another data_dir may be empty.
+  // The server restarts by itself after a disk failure, or with its standby's copy. No operator chose that, so settings
+  // that need a restart are still not applied: a new data_dir, for example, may be empty.
   const next = hasRecovered || restored.signal.aborted ? withoutRestart(ctx.config, (await active).config) : null;
   if (restored.signal.aborted) log.info("the standby had more than this disk; restarting with its copy");
   else log.info(hasRecovered ? "the disk takes writes again; restarting with the state on it" : "stopping");

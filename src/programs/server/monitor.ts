@@ -39,12 +39,15 @@ export type Checked = Required<Pick<StatusJson, "findings" | "reloads">>;
 export class Monitor {
   readonly #options: MonitorOptions;
   readonly #log: FindingLog;
+  /** The content of last-seen.json: the patterns that bolts claim, running drains, and open warnings. */
   #seen: LastSeen;
   #tls: Certificates;
   #tlsChecked: { readonly stamp: string; readonly findings: readonly Finding[] } = { stamp: "", findings: [] };
   /** The patterns of server.yaml as it was last read. */
   #patterns: readonly string[];
+  /** The cached result of `overlap`, and the claims that it was computed from. */
   #overlap: { readonly of: Claims; readonly refusal: Refusal | null } | null = null;
+  /** Whether the patterns of server.yaml are out of use because they overlap, or did overlap, another bolt's. */
   #werePatternsRefused = false;
   #reloads: Checked["reloads"] = { count: 0, refusal: null };
   #isChanging = false;
@@ -57,6 +60,7 @@ export class Monitor {
     this.#patterns = options.config.patterns;
   }
 
+  /** Runs all checks, logs what has changed since the last call, and returns the findings. */
   check(status: StatusJson): Checked {
     const { config, clockMs, facts } = this.#options;
     const nowMs = clockMs();
@@ -123,7 +127,10 @@ export class Monitor {
     return this.#tlsChecked.findings;
   }
 
-  /** When the overlap ends, refused patterns wait for a reload: the other bolt may only be drained for a while. */
+  /**
+   * A finding while the patterns of server.yaml are not in use because of an overlap. It stays until a reload even when
+   * the overlap ends, because the other bolt may only be drained for a while.
+   */
   #patternFindings(status: StatusJson): Finding[] {
     const overlap = this.overlap(status);
     const own = this.#seen.claims?.own;

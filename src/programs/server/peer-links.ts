@@ -14,6 +14,7 @@ interface Link {
   stalls: number;
 }
 
+/** A new peer or stream gets this long before the checks may complain of it. */
 const awaitedMs = 10_000;
 /** A stream that has lasted this long has shown that large messages get through, too. */
 const provenMs = 60_000;
@@ -22,6 +23,7 @@ const provenMs = 60_000;
 export class PeerLinks {
   readonly #links = new Map<string, Link>();
 
+  /** Called when a stream to a peer comes up, or goes down for the reason `why`. */
   onLink(peer: string, isUp: boolean, why: string, nowMs: number): void {
     const link = this.#linkOf(peer, nowMs);
     if (isUp) {
@@ -38,6 +40,10 @@ export class PeerLinks {
     link.stalls = 0;
   }
 
+  /**
+   * What the checks need to know: the peers that are still `awaited` and those with `troubles`. Multicast counts as
+   * awaited until some peer has been connected for two of its heartbeat intervals.
+   */
   facts({ bolts, self }: StatusJson, nowMs: number): SpannerFacts {
     const awaited = new Set<string>();
     const troubles = new Map<string, LinkTrouble>();

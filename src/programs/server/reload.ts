@@ -76,7 +76,7 @@ export async function reload(
   const waiting = keysNeedingRestart(ctx.config, config);
   if (waiting.length > 0) log.warn("some changes wait for a restart", { keys: waiting });
   logs.setLevel(config.logLevel);
-  // Once the request has reached the bolt, the bolt writes the journal entry.
+  // Every reload gets one journal entry. The bolt writes it if the request gets that far; otherwise this code does.
   let hasReachedBolt = false;
   const change = async (): Promise<ActiveSettings> => {
     const tls = await openConfiguredTls({ ...ctx.config, tlsSans: config.tlsSans });

@@ -59,7 +59,7 @@ const joinTimeout = ofMs(20_000);
 const wallEveryMs = 10_000;
 const checkEveryMs = 2_000;
 const graceMs = 5_000;
-/** Time services correct clocks by up to this much. */
+/** Time services set clocks back by up to this much, so only a clock that is further behind causes a warning. */
 const correctedMs = 60_000;
 
 export interface ServerOptions {
@@ -89,13 +89,16 @@ export class RunningServer {
   readonly #timer = new WakeTimer(() => this.#driver.onDue());
   #wallTimer: NodeJS.Timeout | null = null;
   #isStopping = false;
+  /** The damage that the last backup found in the database; the health checks report it. */
   #damage: Refusal | null = null;
   #tlsPin: string;
   readonly #notes: NoteLog;
   readonly #live: LiveFolder;
   readonly #mark: MarkKeeper;
   readonly monitor: Monitor;
+  /** Runs the health checks. It is set once the bolt has started, so `#ready` also uses it as the sign of that. */
   #checkTimer: NodeJS.Timeout | undefined;
+  /** Polls while the bolt's start waits for its standby. */
   #startTimer: NodeJS.Timeout | undefined;
 
   private constructor(options: ServerOptions, net: Net, boot: Boot, recorder: Recorder | null) {
@@ -257,6 +260,10 @@ export class RunningServer {
     this.applyClockTrust();
   }
 
+  /**
+   * For a bolt that would serve nobody, because its patterns overlap another bolt's: waits briefly for the overlap to
+   * end and then claims the patterns, or else stops the server and throws.
+   */
   async #claimOrStop(): Promise<void> {
     const { config, tls, licenseFile } = this.#options.ctx;
     await awaitFreePatterns(this.#bolt, this.monitor).catch(async (caught: unknown) => {
@@ -270,6 +277,7 @@ export class RunningServer {
     });
   }
 
+  /** Opens the REST API, the local socket for vigocli, and the pages' own port if one is configured. */
   async #serve(): Promise<void> {
     const { ctx, metrics, signatures, log } = this.#options;
     const { config, tls, adminToken } = ctx;

@@ -22,6 +22,8 @@ export function tarOf(files: readonly TarFile[]): Uint8Array {
 function headOf({ name, bytes }: TarFile): Uint8Array {
   const [prefix, rest] = split(name);
   const head = Buffer.alloc(block);
+  // The fields by offset: name 0, mode 100, owner 108, group 116, size 124, time 136, checksum 148 (blanks while it is
+  // summed), type 156, magic 257, version 263, prefix of the name 345.
   head.write(rest, 0, 100, "utf8");
   head.write("0000644\0", 100);
   head.write("0000000\0", 108);

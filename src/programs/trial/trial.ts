@@ -40,7 +40,10 @@ export interface TrialOptions {
 const configBytes = 65_536;
 /** Ample, because other work on the machine can make a start slow; the wait ends as soon as the server is ready. */
 const startMs = 300_000;
-/** A process reserves a port by listening on its mark, the port that lies `count` above it. */
+/**
+ * Trial servers get ports from `first` on. So that two test processes never choose the same one, a process reserves a
+ * port by listening, for as long as it lives, on a second port `count` above it: its mark.
+ */
 const trialPorts = { first: 20_000, count: 6_000 };
 const mainFile = join(dirname(fileURLToPath(import.meta.url)), "..", "server", "main.js");
 

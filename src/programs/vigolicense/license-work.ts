@@ -95,7 +95,10 @@ export function issueLicense(
   return { text: Buffer.from(file).toString("utf8"), license };
 }
 
-/** Reads a license and judges it as far as what is given allows, as a server in spanner mode would. */
+/**
+ * Reads a license and checks its signature. With `authority` it also runs a server's checks: in spanner mode for a
+ * commercial license that is bound to a machine, and otherwise as a standalone server.
+ */
 export function inspectLicense(options: InspectOptions, { signatures, nowMs }: LicenseTools): Inspected {
   const bytes = loadFile(options.file, licenseLimitBytes);
   if (bytes === undefined) throw noFile(options.file);
