@@ -7,7 +7,7 @@ import type { Json } from "../../adapters/status/json.ts";
 import type { AdminAnswer } from "../../core/protocol/admin.ts";
 import { fieldNamesOf, keepNamed, type FieldNames, type Misfit } from "./named-fields.ts";
 import { refusedJson } from "./refusal-json.ts";
-import { answersOf, type CoreAnswer, type Verb } from "./verb.ts";
+import { answersOf, type Verb } from "./verb.ts";
 import { accessVerbs } from "./verbs/access.ts";
 import { authorVerbs } from "./verbs/authors.ts";
 import { enrollmentVerbs } from "./verbs/enrollment.ts";
