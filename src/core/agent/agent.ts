@@ -65,14 +65,14 @@ export class Agent implements AgentMachine {
   #reconnect: Reconnect | null;
   #enrollment: Enrollment;
   readonly #work: Work;
-  /** Null after a change of owner, endpoint or disk. */
+  /** The last regular check-in, kept to be sent again unchanged. Null after a change of owner, endpoint or disk. */
   #usualCheckIn: UsualCheckIn | null = null;
   /** The check-in interval in the owner's last reply. */
   #interval: Micros;
   /** The span over which the agents of its owner spread when all lose their connections. */
   #spreadMs: number;
   readonly #random: Random;
-  /** Whether the owner has served this placement, so that it needs no receipt. */
+  /** Whether the owner has served the agent under its current placement. From then on check-ins omit the receipt. */
   #isServed = false;
   /** A push came during a request, so another contact begins as soon as that has ended. */
   #isPushed = false;
@@ -80,9 +80,14 @@ export class Agent implements AgentMachine {
   #hasTried = false;
   /** Whether the owner has a standby, which is asked after the first request without a reply. */
   #hasStandby = false;
-  /** An agent with `isOnce` asks all fallback bolts without a pause, until its owner has served it (EV-4). */
+  /**
+   * True for an agent started with `--once` or never served, until its owner serves it. When its owner does not reply,
+   * such an agent asks all fallback bolts without a pause (EV-4).
+   */
   #isInHurry: boolean;
+  /** Requests in a row that got no reply. */
   #failures = 0;
+  /** New placements accepted in a row without being served in between. */
   #redirects = 0;
   /** The number of the push in the last reply, to be acknowledged; 0 without one. */
   #lastPush = 0;
@@ -165,21 +170,23 @@ export class Agent implements AgentMachine {
     return this.#redirects > redirectsMax ? this.#waitFor(this.#interval, now) : this.#startContact();
   }
 
+  /** Goes on to report runs, unless an operator has removed the envoy; then the agent only waits an interval. */
   #reportIfServed(now: Micros): readonly AgentEffect[] {
     return this.saved()?.isRemoved === true ? this.#waitFor(this.#interval, now) : this.#report(now);
   }
 
-  /** Whether its usual time is still to come, so that a request now is an additional one (EV-13). */
+  /** Whether the next regular check-in is still to come, so that a request now is an additional one (EV-13). */
   #isEarly(now: Micros): boolean {
     return ofMs(this.#dueMs) > now;
   }
 
+  /** Plans an additional check-in at a random moment, to open the connection over which pushes arrive. */
   #reconnectLater(now: Micros): void {
     const spread = { spreadMs: this.#spreadMs, spanMsMax: retryMsMax(toMs(this.#interval), this.#spreadMs) };
     this.#reconnect = scheduleReconnect(this.#reconnect, spread, msUntil(now, 0), this.#random);
   }
 
-  /** It checks in, now or as soon as the request under way has ended; the reply says whether a run is wanted. */
+  /** After a push the agent checks in, now or once the current request has ended. The reply may ask for a run. */
   #onPush(): readonly AgentEffect[] {
     if (this.#enrollment.phase !== "enrolled") return [];
     if (this.#contact.phase === "idle") return this.#startContact();
@@ -187,7 +194,7 @@ export class Agent implements AgentMachine {
     return [];
   }
 
-  /** A run is reported at once while its owner replies; then the next run begins, if a push asked for it. */
+  /** Reports a finished run at once if the owner is answering. Otherwise starts the next run, if one is due. */
   #afterRun(now: Micros): readonly AgentEffect[] {
     const mayReport = this.#contact.phase === "idle" && this.#isServed && this.#failures === 0;
     if (mayReport && this.#work.nextReport() !== undefined) return this.#report(now);
@@ -212,7 +219,7 @@ export class Agent implements AgentMachine {
     if (reply.type === "noted") return [...this.#work.onNoted(reply.last), ...this.#report(now)];
     this.#isServed &&= reply.type !== "wait";
     if (reply.type === "wait") return this.#waitFor(ofMs(reply.retryMs), now);
-    // It is served elsewhere, or its owner has forgotten: the next check-in settles it.
+    // The owner refused the report: it has handed the envoy over or forgotten it. The next check-in settles which.
     return this.#retryLater(now);
   }
 
@@ -257,7 +264,10 @@ export class Agent implements AgentMachine {
     return this.#onFailure(now);
   }
 
-  /** No reply. Once the owner counts as gone, a fallback bolt is asked at once; in a hurry all of them are. */
+  /**
+   * Handles a request that got no reply. Once the owner counts as gone, the next fallback bolt is asked at once. If
+   * that one fails too, the agent pauses, unless `#isInHurry` has it go on through the list.
+   */
   #onFailure(now: Micros): readonly AgentEffect[] {
     if (this.#isEarly(now) && this.#hasTried && !this.#hasStandby) {
       // The failure of an additional request proves nothing, unless it is the first since the start.
@@ -318,6 +328,10 @@ export class Agent implements AgentMachine {
     return this.#isInHurry ? this.#checkIn(saved, this.#endpoints.owner(saved), false) : this.#retryLater(now);
   }
 
+  /**
+   * Handles a refusal by the owner. An owner that is out of the spanner counts as gone at once, and one that is in no
+   * spanner counts as not having replied. If an operator has removed the envoy, the agent saves that fact.
+   */
   #onOwnerRefusal(reply: Rejected, saved: SavedEnrollment, now: Micros): readonly AgentEffect[] {
     if (reply.refusal.code === boltGone) {
       this.#failures = Math.max(this.#failures + 1, failuresMax);
@@ -372,6 +386,7 @@ export class Agent implements AgentMachine {
     return this.#save(enrollment);
   }
 
+  /** A bolt has sent a new placement. The agent saves it if assignments.ts accepts it, and else logs the reason. */
   #onPlaced({ assignment, isPushed }: Placed, isFallback: boolean, now: Micros): readonly AgentEffect[] {
     if (this.#enrollment.phase !== "enrolled") return this.#retryLater(now);
     const enrollment = enrollmentAfterMove(this.#enrollment.saved, assignment, isFallback, this.#boot.askedNames);
@@ -400,7 +415,10 @@ export class Agent implements AgentMachine {
     return this.#endContact(jittered(delay), now);
   }
 
-  /** Sets the next usual time by the delay. The present one is kept if it is still to come, and no later than that. */
+  /**
+   * Ends the contact, and draws the time of the next regular check-in from the given delay. A time that is already
+   * planned is kept if it is still to come and within the delay, so additional check-ins do not shift the regular ones.
+   */
   #endContact({ leastUs, spanUs }: Delay, now: Micros): readonly AgentEffect[] {
     if (this.#isPushed) return this.#startContact();
     const isKept = this.#dueMs > msUntil(now, delayMin) && this.#dueMs <= msUntil(now, leastUs + spanUs);
@@ -409,7 +427,7 @@ export class Agent implements AgentMachine {
     this.#hasTried = true;
     if (this.#enrollment.phase !== "enrolled") return [];
     this.#work.onContactEnded();
-    // A run is due with every contact that comes at the usual time.
+    // Three quarters of an interval is shorter than the gap between regular check-ins, so each of those starts a run.
     return this.#work.applyIfDue(now, Math.floor((this.#interval * 3) / 4) as Micros);
   }
 }

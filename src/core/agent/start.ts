@@ -21,8 +21,9 @@ export interface Start {
 }
 
 /**
- * Agents that start together spread their usual times over the whole interval. Before that, each connects at a random
- * moment of the span that its owner has named. An agent that is new, or has `isOnce`, asks at once.
+ * Agents that start together spread their "usual times", those of their regular check-ins, over the whole interval.
+ * Before that, each connects at a random moment of the span that its owner has named. An agent that is new, or has
+ * `isOnce`, asks at once. One whose last run never finished asks within a tenth of an interval.
  */
 export function planStart(boot: AgentBoot, interval: Micros, nowMs: number, random: Random): Start {
   const intervalMs = toMs(interval);
@@ -38,8 +39,9 @@ export function planStart(boot: AgentBoot, interval: Micros, nowMs: number, rand
   if (boot.spreadMs === intervalMs) return { dueMs: usualMs, reconnect: null, heldUntilMs: usualMs + answerMs };
   const spread = { spreadMs: boot.spreadMs ?? tenthMs, spanMsMax: 2 * intervalMs };
   const { atMs, spanMs } = scheduleReconnect(null, spread, nowMs, random);
-  // Nobody asks before its moment in the span, or up to twice as many would connect at first as the bolt has planned.
+  // A usual time before the reconnection is put off by whole intervals. Otherwise up to twice as many agents would
+  // connect at first as the bolt has planned for.
   const dueMs = usualMs + intervalMs * Math.max(0, Math.ceil((atMs - usualMs) / intervalMs));
-  // The span is halved because the next loss doubles it, and that loss is really the first.
+  // A repeated loss of the connection doubles the span. A start is no loss, so the span is halved to make up for it.
   return { dueMs, reconnect: { atMs, spanMs: spanMs / 2 }, heldUntilMs: atMs + answerMs };
 }

@@ -20,7 +20,7 @@ import type { Served } from "../fleet-model/agent.ts";
 
 /** Length of the queue of runs to report; the oldest are dropped (EV-8). */
 export const queueMax = 20;
-/** Between two runs of one catalog while authors are on, whatever bolts order (AU-20). */
+/** While policies are signed, the least time between two runs of one catalog, whatever bolts order (AU-20). */
 const signedPause = ofMs(30_000);
 
 /** Shared by all agents with nothing to report. */
@@ -41,9 +41,12 @@ export class Work {
   /** Begin and end of the last run; null before the first. */
   #begunAt: Micros | null = null;
   #endedAt: Micros | null = null;
-  /** Runs are renumbered above those of the bolt once a contact, so that none can make an agent report for ever. */
+  /**
+   * Whether the queue was renumbered in this contact (see `onNoted`). That happens once a contact at most, or a bolt
+   * could make the agent report for ever.
+   */
   #renumbered = false;
-  /** Runs in a row, up to this start, that the agent ended in the midst of. */
+  /** How many runs in a row before this start never finished, because the agent's process ended during them. */
   #unfinished: number;
   /** After a start, runs are held back until this moment, or `untilAnswered`. An answer of the bolt sets it to 0. */
   #heldUntilMs: number;
@@ -81,6 +84,10 @@ export class Work {
     return this.#last?.number ?? 0;
   }
 
+  /**
+   * Takes the owner's reply to a check-in. `checked` is present while policies are signed, and says whether the agent
+   * has refused the signatures. A run of a version that a rollback has withdrawn is told to end.
+   */
   onServed(reply: Served): readonly AgentEffect[] {
     const { checked } = reply;
     this.#hasAuthors = checked !== undefined;
@@ -106,7 +113,7 @@ export class Work {
     return [...this.onSame(), ...this.#take(policy)];
   }
 
-  /** Its bolt has no other policy for it. */
+  /** The bolt serves no policy that the agent has to refuse, so an earlier refusal is withdrawn. */
   onSame(): readonly AgentEffect[] {
     if (this.#refused === null) return noEffects;
     this.#refused = null;
@@ -136,7 +143,8 @@ export class Work {
   }
 
   /**
-   * Lets runs begin, for the bolt has had its chance to replace the policy. After two unfinished runs they pause first.
+   * Lets runs begin after a start, because the bolt has answered and so had its chance to replace the policy. If the
+   * agent's process ended during two or more runs in a row, the next run waits as if one had just ended.
    */
   onAnswer(now: Micros): void {
     const wasHeld = this.#heldUntilMs === untilAnswered;
@@ -144,7 +152,10 @@ export class Work {
     this.#heldUntilMs = 0;
   }
 
-  /** With `--once` no answer can come any more, so the saved policy is applied, unless it may have ended the agent. */
+  /**
+   * With `--once` there is no further contact, so the saved policy is applied even without an answer. The exception is
+   * a policy whose last run never finished, since that run may have ended the agent's process.
+   */
   onContactEnded(): void {
     if (this.#isOnce && this.#heldUntilMs !== untilAnswered) this.#heldUntilMs = 0;
   }
@@ -202,7 +213,11 @@ export class Work {
     if (this.#queue.length === 0 && this.#last !== null) this.#queue = [this.#last];
   }
 
-  /** The bolt has the first run of the queue, or runs with higher numbers than are on this disk. */
+  /**
+   * Takes the bolt's acknowledgement of a report. `highest` is the highest run number that the bolt has for this agent.
+   * If it is above the reported number, as after the agent's disk was restored, the queue is renumbered above it and
+   * reported again. Otherwise the reported run leaves the queue.
+   */
   onNoted(highest: number): AgentEffect[] {
     const [first, ...others] = this.#queue;
     if (first === undefined) return [];
@@ -236,7 +251,7 @@ function withRefusal(applied: AppliedRun, { why, version }: RefusedPolicy): Appl
   return { ...withFailure(applied, "policy", why), refusedPolicy: version };
 }
 
-/** The first run, one that changed something, and one with another result than the one before. */
+/** A run is reported if it is the first, if it or the run before changed something, or if its result differs. */
 function isWorthReporting(applied: AppliedRun, before: Run | null): boolean {
   if (before === null || applied.counts.changed > 0 || before.counts.changed > 0) return true;
   // The operator behind a push wants to know why it fails now.

@@ -39,7 +39,10 @@ export function followLists(held: Trust | null, offered: readonly SignedText[]):
   return shortfall(last, "vigo-authors", last) === 0 ? under(last) : trust;
 }
 
-/** Whether the trusted list, or a later one among those offered, turns authors off. Anybody can sign the next one. */
+/**
+ * Whether authors are turned off by the trusted list, or by a later one among those offered. That matters because the
+ * list after such a one needs no signature of an earlier author, so anybody can make it.
+ */
 export function passesOff(held: Trust, offered: readonly SignedText[]): boolean {
   const lists = parseLists(offered);
   const from = held.terms ?? lists.find(({ hash }) => hash === held.list);

@@ -30,6 +30,7 @@ export class ServedRelease {
   readonly #signing: Signing;
   readonly #lists: readonly string[];
   #hashes: ReadonlyMap<string, string> | undefined;
+  /** The results of `fits`, by the pattern of the policy line. `#hashes` has the signed hash for each pattern. */
   readonly #fitting = new Map<string, boolean>();
 
   constructor(live: LivePolicy, signing: Signing) {
@@ -62,7 +63,10 @@ export class ServedRelease {
     return fits;
   }
 
-  /** The lists from that of the agent's pin on, and the release and the agent's salt unless `hostname` is null. */
+  /**
+   * What to send to an agent that reports the pin `told`: the lists of authors from the agent's own list on, the
+   * release, and the salt of the agent's line. If `hostname` is null, only the lists are sent.
+   */
   offer(hostname: Hostname | null, told = ""): Signing {
     const { lists, release, salt } = this.#signing;
     const match = hostname === null ? undefined : this.#live.lineFor(hostname)?.match;

@@ -90,6 +90,7 @@ export class FleetHistory {
     if (compareFleetVersions(version, this.#version) === 0) return this.#tree;
     const later = this.#after(version);
     if (later === null || later[0]?.from !== version.version) return null;
+    // To go back, the first later change of each row is reversed: its `before` is the row in the wanted version.
     const first = new Map<string, RowChange>();
     for (const { changes } of later) {
       for (const { before, after } of changes) {

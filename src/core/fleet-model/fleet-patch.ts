@@ -1,6 +1,7 @@
 /**
- * Patches: changed rows for a bolt that holds the version before. Each has the place of the row there and the fields
- * that differ, which takes 7 bytes instead of 85; nearly all fleet traffic between bolts is of this kind (decision 17).
+ * Encodes the changes to a bolt's list of envoys for a peer that holds the previous version of that list. A "patch"
+ * names a changed row by its index in that version, and has only the fields that differ. That takes about 7 bytes
+ * instead of the 85 of a whole row; nearly all fleet traffic between bolts is of this kind (decision 17).
  */
 import { decoding, Malformed, Reader, Writer } from "../kernel/bytes.ts";
 import { fromHex, toHex } from "../kernel/hex.ts";
@@ -44,6 +45,7 @@ export function patchSize({ changes }: RowPatch): number {
   return changes.fingerprint === undefined ? 12 : 32;
 }
 
+/** The bits of a patch's mask: which groups of fields follow. `samePolicy` repeats the policy sent last. */
 const has = { state: 1, run: 2, policy: 4, samePolicy: 8, placement: 16 } as const;
 const fingerprintBytes = 16;
 
@@ -58,10 +60,12 @@ export function encodePatches(patches: readonly RowPatch[]): Uint8Array {
     const known = (status === undefined ? 0 : has.state) + (lastRun === undefined ? 0 : has.run) + policy;
     writer.varint(at - last.at - 1).byte(known + (changes.fence === undefined ? 0 : has.placement));
     if (placedBy !== undefined && status !== undefined && drift !== undefined && reachability !== undefined) {
+      // The state is one byte. From the top: 3 bits of placedBy, 2 of status, 2 of drift, and 1 of reachability.
       const codes = [rowPlacedByAll.indexOf(placedBy), statuses.indexOf(status), drifts.indexOf(drift)] as const;
       writer.byte(codes[0] * 32 + codes[1] * 8 + codes[2] * 2 + reachabilities.indexOf(reachability));
     }
     if (lastRun !== undefined && lastRunMs !== undefined) {
+      // The time of the run is written as a sign and a distance from the last time that was written.
       const step = lastRunMs - last.lastRunMs;
       writer
         .varint(lastRun)

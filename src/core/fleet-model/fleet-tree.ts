@@ -1,10 +1,13 @@
 /**
- * The fleet of one bolt: ordered rows in frozen chunks of at most 64, each with a digest, and a root over all digests.
- * A tree is immutable; a changed one shares all equal chunks, so old versions cost little memory (FT-2).
+ * The list of one bolt's envoys, in a form that bolts can compare and copy piece by piece. The rows are sorted by
+ * hostname and cut into chunks of at most 64. Each chunk has a digest, and the root is a hash over all digests. A tree
+ * is immutable; a changed one shares all equal chunks, so old versions cost little memory (FT-2).
  *
- * Chunk boundaries depend on the rows alone, so equal fleets have equal roots whatever their history. A segment begins
- * at each row whose key ends in one of three bytes; within it a chunk ends after 64 rows. A change affects the chunks
- * of its segment only.
+ * Chunk boundaries depend on the rows alone, so equal fleets have equal roots whatever their history. The rows are
+ * first cut into "segments": a new one begins at each envoy whose public key ends in the byte 00, 01 or 02. Each
+ * segment is then cut into chunks of 64 rows. So a change affects only the chunks of its own segment.
+ *
+ * The "place" of a row is its index among all rows.
  */
 import { required } from "../kernel/assert.ts";
 import { Writer } from "../kernel/bytes.ts";
@@ -208,7 +211,10 @@ export class FleetTree {
     return this.after(null);
   }
 
-  /** The tree after these changes, at most one of a key. */
+  /**
+   * The tree with these changes, at most one for each key. Segments with a change are rebuilt, and all others are
+   * shared. `next` is the first change not yet applied, and `at` the first chunk not yet taken over.
+   */
   with(changes: Iterable<RowChange>): FleetTree {
     const ordered = sorted(changes, (a, b) => compareKeys(keyOf(a), keyOf(b)));
     if (ordered.length === 0) return this;
@@ -278,6 +284,7 @@ function rowsOf(chunks: readonly Chunk[]): FleetRow[] {
 
 /** Whether a segment begins with this row: for three keys in 256, so that segments have 85 rows on average. */
 function beginsSegment({ envoy }: FleetKey): boolean {
+  // The key has 64 hex digits. This tests that the last two are "00", "01" or "02".
   return envoy.charCodeAt(62) === 0x30 && envoy.charCodeAt(63) <= 0x32;
 }
 
@@ -332,6 +339,7 @@ class Builder {
       this.#open = [row];
       return;
     }
+    // The row begins no segment. If none is open, the last finished segment is reopened to take it.
     this.#open ??= rowsOf(this.#chunks.splice(this.#segment));
     this.#open.push(row);
   }

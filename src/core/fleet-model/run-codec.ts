@@ -55,7 +55,7 @@ export function decodeRunParts({
   });
 }
 
-/** The numbers of the later fields; none is ever reused. */
+/** The numbers that identify the later fields `refusedPolicy` and `counts`; no number is ever reused. */
 const refusedPolicyNumber = 1;
 const countsNumber = 50;
 
@@ -71,6 +71,7 @@ function encodeLaterFields({ refusedPolicy, counts }: Run): Uint8Array {
   return writer.finish();
 }
 
+/** Adds the later fields to a run. `unknown` says what to do with a field that this build does not know. */
 function withLaterFields(first: Run, reader: Reader, unknown: "refuse" | "skip"): Run {
   let run = first;
   for (let before = 0; reader.left() > 0;) {

@@ -22,6 +22,10 @@ export interface ChangedText extends PolicyChange {
 
 const unbounded = { changes: Infinity, characters: Infinity };
 
+/**
+ * The changes from `before` to `after`, each with its old and new text. `bounds` limits the number of changes and the
+ * characters of all texts together; a change that does not fit any more gets a placeholder.
+ */
 export function changedTexts(
   before: Policy | null,
   after: Policy,
@@ -65,6 +69,7 @@ export function changedTexts(
     });
 }
 
+/** The paths of source files that are templates, or whose mode does not let others read (last digit below 4). */
 function privateFiles(policies: readonly Policy[]): ReadonlySet<string | undefined> {
   const resources = policies.flatMap(({ crates }) => crates).flatMap((crate) => crate.resources);
   const files = resources.filter((one) => one.kind === "file");
@@ -124,7 +129,11 @@ function field(name: string, value: string): string {
   return `${name}: ${value.endsWith("\n") ? "|" : "|-"}\n${lines.map((line) => `  ${line}\n`).join("")}`;
 }
 
-/** A policy marks a secret only where it is used, so a variable that nothing uses may be one too. */
+/**
+ * Finds what a diff must hide. `isSecret` tests the name of a variable, and `mask` hides secret values and private keys
+ * in a text. A policy marks a secret only where a resource uses it, so in a policy with secrets every unused variable
+ * counts as secret too. So does a variable that stands in the place of a private key.
+ */
 function secrecyOf(policies: readonly Policy[]): {
   readonly isSecret: (name: string) => boolean;
   readonly mask: (text: string) => string;

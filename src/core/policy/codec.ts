@@ -1,6 +1,10 @@
 /**
- * The bytes of catalogs and policies: one encoding for each value, so that a digest names one policy and a fingerprint
- * one catalog. Decoding never throws and accepts only what encoding would have written (PO-1).
+ * Encodes and decodes catalogs and policies. Each value has one encoding, so that a digest names one policy and a
+ * fingerprint one catalog. Decoding never throws and accepts only what encoding would have written (PO-1).
+ *
+ * The "level" of a policy is the lowest level of software that can read all its features; the first release has level
+ * 1. A policy above level 1 is wrapped in an "envelope" (envelope.ts): a dummy policy that old bolts can decode and
+ * refuse with a clear message. A signed policy is wrapped once more, together with its signatures.
  */
 import { required } from "../kernel/assert.ts";
 import { decodeWhole, decoding, Malformed, readOrThrow, Writer, equalBytes, Reader } from "../kernel/bytes.ts";
@@ -29,7 +33,7 @@ const variable: Codec<Variables[number]> = {
   read: (from) => [from.text(textBytes), from.text(textBytes)],
 };
 const variables = listOf(variable, policyLimits.variables);
-// A later field may be a list of texts, which can be longer than any content.
+// The limit for a field added after the first release is that of a whole catalog, since it may be a long list of texts.
 const resource = growingCodec<Resource>(kinds.map(layoutOf), policyLimits.catalogBytes);
 const resources = listOf(resource, resourceLimits.resources);
 const crate = record<Crate>({ name: text, variables, resources });
@@ -72,7 +76,7 @@ export function policyLevel({
   return crates.reduce((highest, one) => Math.max(highest, levelOf(one.resources)), least);
 }
 
-/** Goes by the level, which is the only trace of a secret that no resource uses. */
+/** Whether the policy may have secrets. This goes by its level, the only trace of a secret that no resource uses. */
 export function hasSecrets(value: Policy): boolean {
   return policyLevel(unsigned(value)) >= secretsLevel;
 }
@@ -120,7 +124,10 @@ function intoSigned(signing: Uint8Array, body: Uint8Array): Uint8Array {
   return encode(policy, { ...envelope, sources });
 }
 
-/** The bytes with which every signed policy begins. */
+/**
+ * The bytes with which every signed policy begins. They are an empty signed envelope, cut off before the one byte that
+ * gives the length of the signatures.
+ */
 const signedStart = intoSigned(new Uint8Array(0), new Uint8Array(0)).slice(
   0,
   -1 - encode(source, { path: "body", text: "" }).length,

@@ -1,7 +1,10 @@
 /**
- * Finds the resources that machines get from one policy and no longer from the next. Their effects stay on the
- * machines until a declaration removes them; only cron jobs are removed by agents after a while. The groups and keys of
- * a user are reported separately (grants.ts), unless the whole account is reported.
+ * Dropping a resource from a policy does not undo it: the file or package stays on the machines until a declaration
+ * removes it. Only cron jobs are removed by agents, after a while. So that a publish can warn of this, this file finds
+ * the resources that machines get from the old policy and not from the new one, and the YAML that would remove each.
+ *
+ * A "line" of a policy gives crates and variables to the hostnames that match it. A "grant" is a group membership or
+ * the SSH keys of a user (grants.ts). Grants are reported separately, unless the whole account is reported.
  */
 import { compareText } from "../kernel/collections.ts";
 import { escapeUnsafe } from "../kernel/text.ts";
@@ -32,6 +35,7 @@ export interface LeavingGroup {
 }
 
 export interface Leaving {
+  /** Resources whose effects stay on the machines. */
   readonly stays: LeavingGroup;
   /** Cron jobs that their agents remove after an hour. */
   readonly jobs: LeavingGroup;
@@ -69,7 +73,13 @@ function keptCrates(before: Policy, after: Policy): ReadonlySet<string> {
   return new Set(before.crates.filter(isKept).map(({ name }) => name));
 }
 
-/** `machines` says for each hostname whether its agent removes dropped cron jobs by itself. */
+/**
+ * Counts, for each dropped resource, the machines that lose it. `machines` has all hostnames, each with whether its
+ * agent removes dropped cron jobs by itself.
+ *
+ * Machines with the same old and new crates are handled as a group. `gone` are the group's dropped resources whose ids
+ * use no variables, found once. `own` are those whose ids depend on the variables of a line, found for each line.
+ */
 export function leavingOf(before: LivePolicy, after: Policy, machines: ReadonlyMap<Hostname, boolean>): Leaving {
   const old = cratesByName(before.policy);
   const next = cratesByName(after);
@@ -81,7 +91,8 @@ export function leavingOf(before: LivePolicy, after: Policy, machines: ReadonlyM
     const kept = keptBy(gets.fixed);
     const gone = [...distinct(thingsOf(had.fixed).filter((one) => leaves(one, kept)))];
     const keepers = new Set(gone.flatMap(([, one]) => keepersOf(one)));
-    // The variables of a line rarely keep anything in `gone`, so it is filtered once for all lines that keep the same.
+    // A resource of the new policy may, with a line's variables filled in, still manage something in `gone`. That is
+    // rare, so `gone` is filtered once for all lines that keep the same things, and the result is shared.
     const shares = new Map<string, Share>();
     for (const { from, to, count, removesJobs } of moves) {
       const alsoKept = keptBy(gets.filledFor(to));
@@ -187,7 +198,10 @@ function fillOpenly(one: Resource, variables: Variables): Resource {
   return fillResource(one, values);
 }
 
-/** Everything that these resources manage or need. */
+/**
+ * Keys for everything that these resources manage or need, to be matched with `keepersOf`. For a file, `whole PATH`
+ * means that all of it is managed, and `text PATH LINE` that this one line of it is.
+ */
 function keptBy(resources: readonly Resource[]): ReadonlySet<string> {
   const kept = new Set<string>();
   for (const one of resources) {
@@ -247,6 +261,7 @@ function cratesByName({ crates }: Policy): ReadonlyMap<string, Crate> {
   return new Map(crates.map((crate) => [crate.name, crate]));
 }
 
+/** Counts the machines for each dropped resource. `machines` is the number that lose any. */
 class Tally {
   readonly #resources = new Map<string, { resource: string; machines: number; removeWith: string }>();
   machines = 0;

@@ -40,7 +40,7 @@ export class LivePolicy {
   /** The POLICY row that published it; null on a standalone server. */
   readonly row: RowId | null;
   readonly policy: Policy;
-  /** The level that a bolt needs; that of no catalog in it is higher. */
+  /** The level of software that a bolt needs to read this policy. No catalog in it needs a higher one. */
   readonly level: number;
   #bytes: Uint8Array | null;
   readonly #table: LineTable;
@@ -122,6 +122,7 @@ export class LivePolicy {
     return this.#table.find(hostname);
   }
 
+  /** The level that a line needs for the size of its catalog alone: older agents have lower limits. */
   #levelBySize(line: PolicyLine): number {
     const { policy } = this;
     this.#largeLines ??= new Set(
@@ -144,7 +145,7 @@ export class LivePolicy {
   }
 }
 
-/** Authors sign its hash, so for a given policy its bytes never change (AU-1). */
+/** The catalog of a policy line. Authors sign its hash, so for a given policy its bytes must never change (AU-1). */
 export function lineCatalog(policy: Policy, line: PolicyLine): Catalog {
   const ordered = lineResources(policy, line);
   return catalogOf(ordered.ok ? ordered.resources : []);

@@ -36,6 +36,10 @@ function sortDistinct(resources: readonly Resource[]): SortResult {
   return sortTopologically(byId, before);
 }
 
+/**
+ * A depth-first search with its own stack, `path`. `before` has for each id the ids that must come first, and `at` is
+ * the next of those to visit. A resource is put out once all of them are. Meeting an id of the path again is a cycle.
+ */
 function sortTopologically(
   byId: ReadonlyMap<string, Resource>,
   before: ReadonlyMap<string, readonly string[]>,

@@ -21,17 +21,20 @@ const base64 = "[A-Za-z0-9+/=]";
 
 /** A BEGIN line counts only if something like a key follows; scripts and manuals quote that line alone. */
 const beginning = String.raw`${begin}(?=(?:[ \t]*${lineBreak})+[ \t]*(?:${base64}|\{\{)|[^]{0,200}?${base64}{40})`;
+/** A key from its BEGIN line to its END line, or to the end of a text that was cut off. */
 const armored = new RegExp(String.raw`${beginning}[^]*?(?:${end}|$)`, "gu");
-/** The end of what a program printed may begin in the middle of a key. */
+/** Base64 lines and an END line without a BEGIN line: the tail of a program's output may start inside a key. */
 const lastLines = new RegExp(String.raw`^(?:[ \t]*${base64}+\r?\n){1,400}[ \t]*${end}`, "gmu");
 const edges = new RegExp(`${begin}|${end}`, "gu");
+/** Within a key, `keyLine` matches a whole line of Base64, and `keyWord` a run of it where line breaks were lost. */
 const keyLine = new RegExp(String.raw`(${lineBreak}[ \t]*)${base64}+(?=[ \t]*(?:${lineBreak}|$))`, "gu");
 const keyWord = new RegExp(String.raw`(?<!\\)${base64}{16,}(?:(?: ${base64}+){1,2}(?= ?\(private))?`, "gu");
+/** Several placeholders in a row, which are joined into one. */
 const hiddenKeys = new RegExp(String.raw`\(private key\)(?:(?:\s|${escapedBreak})*\(private key\))+`, "gu");
 
 const rsaParts = "PrivateExponent|Prime[12]|Exponent[12]|Coefficient";
 const webKeyPart = String.raw`(?<="(?:d|p|q|dp|dq|qi)": ?")[\w-]{43,}`;
-/** "-----BEGIN", and soon "PRIVATE KEY" at one of its three alignments. */
+/** The Base64 of "-----BEGIN", soon followed by that of "PRIVATE KEY" at one of its three possible alignments. */
 const encodedBeginning = `LS0tLS1CRUdJTi${base64}{0,20}(?:UFJJVkFURSBLRV|BSSVZBVEUgS0VZ|QUklWQVRFIEtFW)`;
 
 /** Keys without BEGIN and END lines. `sign` is a cheap test that comes before the search for `form`. */
@@ -71,7 +74,10 @@ export function privateKeysIn(text: string): readonly string[] {
   return [armored, ...bareFormsFor(text)].flatMap((form) => text.match(form) ?? []);
 }
 
-/** The variables that stand in the place of a key in this text, whose values are therefore keys too. */
+/**
+ * The variables that stand in the place of a key in this text, whose values are therefore keys too. To find them, each
+ * variable is filled with a dummy that looks like Base64, and the result is searched for keys.
+ */
 export function namesOfKeysIn(text: string): readonly string[] {
   const names = namesIn(text);
   if (names.length === 0) return [];

@@ -1,10 +1,13 @@
 /**
- * Finds the changes of a withdrawn (rolled back) version that another policy would bring back (PO-30). Policies are
- * compared part by part: resources, variables, lines, and the orders of lines and resources.
+ * After a rollback, an operator's files may still contain the faulty change, and the next publish would bring it back.
+ * This file finds the changes of the withdrawn (rolled back) version that a new policy contains (PO-30). Policies are
+ * compared part by part: resources, variables, lines, and the orders of lines and resources. A "line" of a policy gives
+ * crates and variables to the hostnames that match its pattern.
  *
- * A change is back when all of it is: every field and line of text that it added is there, and every one that it took
- * out is not. So an edit beside it does not hide it, and an edit of it counts as its correction. A new crate with the
- * lines that name it is one change, as is a resource with the changed variables that it uses.
+ * A change counts as back only when all of it is: every field and line of text that it added is there, and every one
+ * that it took out is not. So an edit beside the change does not hide it, and an edit of the change itself counts as
+ * its correction. A new crate with the lines that name it is one change, as is a resource with the changed variables
+ * that it uses.
  */
 import { append, sameTexts } from "../kernel/collections.ts";
 import { decodeUtf8 } from "../kernel/utf8.ts";
@@ -16,6 +19,7 @@ import { isNotationName, notationName } from "./variable-value.ts";
 interface Part {
   /** `crate NAME` or `line PATTERN`; empty for the order of the lines. */
   readonly owner: string;
+  /** `notation`: how a variable was written (quotes, order of keys). `crates`: the crates that a line names. */
   readonly kind: "resource" | "variable" | "notation" | "crates" | "order";
   readonly name: string;
   /** The declarations of a resource, or lines of text. */
@@ -35,11 +39,12 @@ export interface Compared {
   /** What the rollback went back to. */
   readonly kept: Policy;
   readonly withdrawn: Policy;
+  /** The policy that is about to be published. */
   readonly next: Policy;
   readonly live: Policy | null;
 }
 
-/** The bytes of the files that are read for one comparison. */
+/** The most bytes of source files that are read for one comparison. */
 const comparedBytesMax = 2_097_152;
 
 /**
@@ -79,6 +84,8 @@ function editedSources({ kept, withdrawn, next, live }: Compared): ReadonlyMap<s
   for (const path of all[1]?.keys() ?? []) {
     const [was, is, ...later] = all.map((sources) => sources.get(path) ?? []);
     const digests = (sources: readonly FileSource[] = []): string => sources.map(({ digest }) => digest).join();
+    // A third content, in the next or the live policy, is neither the kept nor the withdrawn one. Digests cannot tell
+    // whether it contains the withdrawn change.
     const isThird = later.some((one) => ![digests(was), digests(is)].includes(digests(one)));
     const versions = new Map([was ?? [], is ?? [], ...later].flat().map((one) => [one.digest, one]));
     if (isThird && digests(was) !== digests(is)) edited.set(path, [...versions.values()]);
@@ -149,6 +156,11 @@ function variableName(name: string): string {
   return isNotationName(name) ? `how variable ${name.slice(notationName("").length)} is written` : `variable ${name}`;
 }
 
+/**
+ * Groups the parts that differ into changes. All parts of a new crate or line form one change, and a line that names a
+ * new crate joins the change of that crate. Any other part is a change alone, a resource together with the changed
+ * variables that it uses.
+ */
 function changesBetween(before: Parts, after: Parts): Change[] {
   const changed = [...new Map([...before, ...after])].filter(([key]) => differs(before.get(key), after.get(key)));
   const owners = ownersOf(before);
@@ -173,7 +185,10 @@ function changesBetween(before: Parts, after: Parts): Change[] {
   return [...[...ofNewOwners].map(([name, keys]) => ({ name, keys })), ...alone.map(withVariables)];
 }
 
-/** A new default does nothing until a resource uses it, and notations come and go with the templates that need them. */
+/**
+ * Whether a changed part is no change by itself. A new variable of a crate does nothing until a resource uses it, and
+ * notations come and go with the templates that need them.
+ */
 function needsResource({ kind, owner }: Part, isBefore: boolean, isAfter: boolean): boolean {
   if (kind === "notation") return isBefore !== isAfter;
   return kind === "variable" && !isBefore && owner.startsWith("crate ");
@@ -222,6 +237,7 @@ function isIn(parts: Parts, before: Parts, after: Parts): (change: Change) => bo
   return ({ keys }) => keys.every(has);
 }
 
+/** Whether `part` contains the change that led from `before` to `after`. A missing part is undefined. */
 function hasChange(before: Part | undefined, after: Part | undefined, part: Part | undefined): boolean {
   if (after === undefined || part === undefined) return after === part;
   const was = factsOf(before);
@@ -235,12 +251,16 @@ function hasChange(before: Part | undefined, after: Part | undefined, part: Part
   const removed = without(was, is);
   if (after.kind !== "order" && added.length + removed.length > 0)
     return without(added, found).length === 0 && among(removed, found).length === 0;
+  // Nothing new was added and nothing vanished, so the change is in how often a line occurs, or in the order.
   if (after.kind !== "order" && was.length !== is.length) return sameTexts(among(found, is), is);
   const common = among(among(is, was), found);
   return sameTexts(among(found, common), common) && !sameTexts(among(was, common), common);
 }
 
-/** Each field that is set, and each line of its value. A source counts by its bytes, wherever it lies in stacks/. */
+/**
+ * Flattens a part into texts that can be compared ("facts"): the name of each field that is set, and each line of its
+ * value. A source file counts by its digest, wherever it lies in stacks/.
+ */
 function factsOf(part: Part | undefined): string[] {
   return (part?.items ?? []).flatMap((item) => {
     if (typeof item === "string") return [item];

@@ -38,6 +38,7 @@ export function maskOf(values: readonly string[], longestPiece: number = pieceLe
       .join(hiddenText);
 }
 
+/** Replaces each run of overlapping or adjacent pieces by one `hiddenText`. `end` is where the last piece ended. */
 function without(byLength: ReadonlyMap<number, ReadonlySet<string>>, text: string): string {
   let shown = "";
   let end = 0;

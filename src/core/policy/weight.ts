@@ -1,7 +1,7 @@
 /**
- * The maximum size of a policy with its variables filled in, computed without filling: a text of 256 KiB can have
- * 50,000 names, each with a value of 4 KiB (PO-17, T47). Every name counts with its longest value in any line or crate,
- * so no line exceeds this size.
+ * Checks that no text or catalog of a policy becomes too large once its `{{ variables }}` are filled in. The sizes are
+ * computed without filling, which could exhaust memory: a text of 256 KiB can have 50,000 names, each with a value of 4
+ * KiB (PO-17, T47). Every name counts with its longest value in any line or crate, so the sizes are upper bounds.
  */
 import { encodeUtf8 } from "../kernel/utf8.ts";
 import { encodeCatalog } from "./codec.ts";
@@ -38,7 +38,7 @@ interface CatalogLimits {
 }
 const catalogLimits: CatalogLimits = { catalogBytes: policyLimits.catalogBytes, resources: resourceLimits.resources };
 
-/** Maximum growth of the encoded length of a text. */
+/** A text is encoded behind its length, and that prefix may grow by this many bytes when the text is filled. */
 const lengthBytes = 2;
 
 /** All excesses, texts first; unknown crates are ignored. */
@@ -74,6 +74,7 @@ function longestValues(owners: readonly Pick<Crate, "variables">[]): ReadonlyMap
   return longest;
 }
 
+/** The largest size of a crate when filled. Each of its texts that may become too long is appended to `excess`. */
 function weigh({ name, resources }: Crate, longest: ReadonlyMap<string, number>, excess: Excess[]): Weight {
   let bytes = encodeCatalog(resources).length;
   for (const [at, resource] of resources.entries()) {

@@ -32,7 +32,10 @@ const aboutCheck =
 /** The `check` of YAML when it has no `%s`: it runs after the change, and the old file is put back if it fails. */
 const wholeCheck = computed(text().codec, { number: 8, level: 5, key: "check" });
 
-/** These are two fields because an older agent would run a check without %s before the change, and prove nothing. */
+/**
+ * Stores the `check` of YAML as `check` if it has `%s`, and else as `wholeCheck`. They are two fields because an older
+ * agent would run a check without `%s` before the change, where it proves nothing.
+ */
 function splitCheck(check: string | undefined): Record<"check" | "wholeCheck", string | undefined> {
   return check?.includes("%s") === true ? { check, wholeCheck: undefined } : { check: undefined, wholeCheck: check };
 }

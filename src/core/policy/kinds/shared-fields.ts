@@ -27,6 +27,7 @@ export const common = {
 
 export type Ensure = "present" | "absent";
 
+/** The encoding has "absent" as 0, while the schema of YAML lists "present" first. */
 const presence: Value<Ensure> = {
   codec: choice(["absent", "present"]).codec,
   form: choice(["present", "absent"]).form,

@@ -1,6 +1,10 @@
 /**
- * The room of the envoys this bolt serves: enrollment, check-in, hand-over. Agents are served by what is on disk alone,
- * whatever the roster says meanwhile (PL-15), until this bolt is out of the spanner (PL-26).
+ * The envoys room: enrolls agents, answers their check-ins, and hands envoys over to other bolts. This file builds the
+ * room's state, and routes agents' requests, timers and finished writes to the other files of the room. Requests of
+ * operators and peers are routed in handlers.ts.
+ *
+ * The records on disk alone decide which agents are served. A change of patterns or pins in the roster moves no envoy
+ * (PL-15). The bolt stops serving only when it is out of the spanner (PL-26).
  */
 import type { ContactRequest } from "../../fleet-model/agent.ts";
 import { assertNever } from "../../kernel/assert.ts";
@@ -50,6 +54,7 @@ import { followPairs, onPairDue } from "./standby/pair-duties.ts";
 import { pairReport, unpaired } from "./standby/pair-state.ts";
 import type { StatusReport } from "../../protocol/status.ts";
 
+/** The status names at most this many of the agents that wait for an operator to admit them. */
 const unconfirmedNamed = 3;
 
 export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
@@ -167,6 +172,10 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     this.#room.served.onVanished(envoy, now, this.#room.unchangedReply.spreadMs);
   }
 
+  /**
+   * Answers a check-in, an enrollment or a report of a run. A standby first looks some agents up in its copies of its
+   * primaries' databases, and then comes here again with `hasAskedCopies`.
+   */
   onAgent(call: CallId, envoy: EnvoyId, request: ContactRequest, ctx: EnvoysContext, hasAskedCopies = false): void {
     const { phase } = ctx.world;
     if (!servesAgents(ctx.world)) return ctx.respond(call, waitReply(refusals.notServing(phase), 30_000));
@@ -333,6 +342,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     return this.#room.ledger.get(envoy)?.assignment;
   }
 
+  /** Puts a record that has reached the disk into effect: in the ledger, among the served envoys, and in the fleet. */
   #enter(entry: LedgerEntry, ctx: EnvoysContext): void {
     notices.noteMove(this.#room, entry.record, ctx);
     const { envoy, state } = entry.record;

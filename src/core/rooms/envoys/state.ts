@@ -1,5 +1,7 @@
 /**
- * The state of the envoys room: what its files share, the continuations of its effects, its limits, and how it refuses.
+ * The types and limits that the files of the envoys room share. `EnvoysRoom` is the state in memory, and `EnvoysState`
+ * is the same as plain data, for an image of the bolt. `EnvoysContinuations` lists what the room remembers while it
+ * waits for a write, a load or other bolts.
  */
 import type { AgentReply, Software } from "../../fleet-model/agent.ts";
 import type { EnvoyRecord } from "../../fleet-model/record.ts";
@@ -46,8 +48,9 @@ export interface CheckInDetails {
   readonly fingerprint: string;
   /** Number of its last reported run. */
   readonly reported: number;
-  /** Rank of the fallback list it holds. */
+  /** Rank of the fallback list that the agent holds; a higher rank is newer. */
   readonly fallback: number;
+  /** That list was signed by another bolt than the agent's owner. */
   readonly hasForeignList?: true | undefined;
   /** Number of the last push it received. */
   readonly push: number;
@@ -180,6 +183,7 @@ export type EnvoysContext = RoomContext<EnvoysContinuations>;
 
 /** The room as plain state. */
 export interface EnvoysState {
+  /** The records of all envoys, as they are on disk. */
   readonly entries: readonly LedgerEntry[];
   /** Records being stored, one at a time for each envoy. */
   readonly writing: readonly EnvoyRecord[];
@@ -187,14 +191,16 @@ export interface EnvoysState {
   readonly offers: ReadonlyMap<EnvoyId, BoltId>;
   /** Targets asked for arrivals that have not replied. */
   readonly arrivalChecks: ReadonlySet<BoltId>;
+  /** The health and last check-in of each envoy that this bolt serves. */
   readonly served: ServedEnvoysState;
   /** The span over which agents were last told to spread their reconnections. */
   readonly spreadMs?: number;
   readonly pushes: PushState;
-  /** Null at a start. */
+  /** The agents still to be pushed after a rollback; null at a start. */
   readonly rollbackPush: RollbackPushState | null;
   /** Envoys whose run is being stored, one at a time for each. */
   readonly reporting: ReadonlySet<EnvoyId>;
+  /** Limits how often each agent may report a run. */
   readonly runPace: RateLimits;
   readonly unconfirmed: EnvoysRoom["unconfirmed"];
   /** When targets are asked next; null while no envoy is under way. */
@@ -204,10 +210,12 @@ export interface EnvoysState {
   readonly fallback: FallbackList;
   /** Tokens that were open when one was last made or revoked. */
   readonly tokens: readonly KeptEnrollmentToken[];
+  /** The rows that other bolts get of the envoys served here. */
   readonly ownFleet: OwnFleetState;
   readonly pair: PairState;
+  /** The hand-overs between any two bolts that this one has heard of. */
   readonly moving: MovingState;
-  /** Missing in recordings of older builds. */
+  /** Envoys whose key two machines use. Missing in recordings of older builds. */
   readonly duplicates?: ReadonlyMap<EnvoyId, KnownDuplicate>;
 }
 
@@ -225,8 +233,12 @@ export interface FallbackList {
 
 /** Asking members which envoys of this bolt they have taken over; see reconciliation.ts. */
 export interface Reconciliation {
-  /** Until when agents are told to come back, because peers report a fleet that this disk has forgotten. */
+  /**
+   * Until when agents are told to come back later. After a restore from an old backup, peers report envoys that this
+   * disk lacks, and the bolt takes those back first (forgotten-fleet.ts).
+   */
   rememberUntil: Micros | null;
+  /** Whether this bolt was fenced when it last looked at the roster. */
   wasFenced: boolean;
   /** When members are asked next; null while there is nothing to ask. */
   nextAt: Micros | null;
@@ -355,10 +367,11 @@ export interface PushJob {
   readonly until: Micros;
   readonly counts: { -readonly [Result in PushResult]: number };
   readonly envoys: PushedEnvoy[];
+  /** Names in the request for which this bolt serves no envoy. */
   readonly unknown: readonly string[];
 }
 
-/** See rollback-push.ts. */
+/** The push after a rollback: the policies that it replaced, the envoys left to look at, and when that goes on. */
 export interface RollbackPushState {
   readonly replaced: readonly PolicyImage[];
   readonly left: readonly EnvoyId[];

@@ -125,6 +125,7 @@ export function signatureReport({ held, versions }: AuthorsState, tree: string):
   return { state: stateOf(one, held), by: one.signers, missing: one.missing };
 }
 
+/** A proposal is `waiting` while more signatures could make it live, and `closed` once it cannot follow `held`. */
 function stateOf(one: VersionStanding, held: Standing | null): SignatureReport["state"] {
   if (one.missing > 0) return held === null || comesAfter(one, held) ? "waiting" : "closed";
   const relation = held === null ? "same" : relationOf(one, held);
@@ -168,6 +169,7 @@ export function whyNotSigned(
   }
   if (one.missing === 0) return null;
   if (sent !== "proposal") return authorNeeded;
+  // This is the number of proposals at the end of the history. Fewer are allowed if no current author signed this one.
   const waiting = accepted.length - 1 - accepted.findLastIndex(({ tree }) => (versions.get(tree)?.missing ?? 0) === 0);
   const isSigned = one.list === held.list && one.signers.length > 0;
   return waiting < proposalsMax[isSigned ? "signed" : "unsigned"] ? null : refusals.tooManyProposals(waiting);

@@ -1,10 +1,11 @@
 /**
- * Lists the machines of the whole spanner, for a publish that may take resources out of their policy. The copy
- * of another bolt's fleet can be minutes old, which matters most in a small fleet; so bolts with few envoys are asked.
+ * A publish that may drop resources tells the operator how many machines lose each. For that, this file lists the
+ * machines of the whole spanner (the "census"). The local copy of another bolt's fleet can be minutes old, which
+ * matters most in a small fleet, so bolts with few envoys are asked for them, page by page.
  *
- *   each bolt --serves many, is dead, or no answer--> its copy counts; without one it is named
- *             --else--> asked for its envoys, page by page --last page--> done
- *   the last bolt is done --> the publish goes on
+ * For a bolt that has many envoys, is dead or does not answer, the local copy is used. Without a copy, the report names
+ * the bolt as uncounted. Each machine is listed with whether its agent removes dropped cron jobs by itself, which
+ * agents do from the software level `composedLevel` on.
  */
 import { isServedRow } from "../../fleet-model/fleet-row.ts";
 import type { BoltId } from "../../kernel/id.ts";
@@ -92,6 +93,8 @@ export function leavingReport(
       for (const row of rows)
         if (isServedRow(row) && !census.machines.has(row.hostname)) machines.set(row.hostname, true);
   }
+  // Rows of a fleet do not show the level of an agent, so the above assumes a new one. This bolt knows its own old
+  // ones.
   for (let from = 0; ;) {
     const page = world.oldAgents(from);
     for (const { hostname, level } of page.agents) if (level !== null) machines.set(hostname, level >= composedLevel);

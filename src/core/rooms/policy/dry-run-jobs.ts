@@ -1,10 +1,10 @@
 /**
- * A dry run of an unpublished policy on one machine. The catalog is held in memory, and only while
- * somebody waits for the answer.
+ * An operator can try an unpublished policy on one machine, to see what would change there. The bolt that the operator
+ * asks keeps an "order", and sends the machine's catalog to the machine's owner page by page, unless it is the owner
+ * itself. The owner keeps a "job": it pushes the agent, which fetches the catalog and reports what it found.
  *
- *   the bolt that is asked:  the machine is its own --> a job here;  else the catalog to the owner, page by page
- *   a job at the owner:      last page --> push --> the agent takes the catalog --> its report --> answered
- *                                           '-- not acknowledged, or the time is up --> refused
+ * The report goes back the same way. If the agent does not acknowledge the push or report in time, the operator gets a
+ * refusal. The catalog is held in memory, and only while somebody waits for the answer.
  */
 import { dryRunLevel, dryRunLimits, type DryRunQuestion, type DryRunReport } from "../../fleet-model/dry-run.ts";
 import { concat } from "../../kernel/bytes.ts";
@@ -65,6 +65,7 @@ function sendPage(call: CallId, order: DryRunOrder, ctx: PolicyContext): void {
   });
 }
 
+/** Takes the owner's reply to a page. The reply to the last page is the machine's report. */
 export function onPageReply(runs: DryRuns, call: CallId, outcome: CallOutcome, ctx: PolicyContext): void {
   const order = runs.orders.get(call);
   if (order === undefined) return;
@@ -113,6 +114,7 @@ function whyNot(asker: BoltId, { envoy, hostname, level, signing }: DryRunPage, 
   return parsePin(software.authors ?? "")?.list === release.pin.list ? null : refusals.listBehind(hostname);
 }
 
+/** Why a page is not taken: there are too many jobs, the job number is in use, or the page is short or out of turn. */
 function whyNoPlace({ jobs }: DryRuns, asker: BoltId, { job, from, bytes, length }: DryRunPage): Refusal | null {
   const before = jobs.get(job);
   const isOpen = before === undefined ? jobs.size < dryRunLimits.jobs : before.asker === asker && before.call === null;

@@ -55,7 +55,10 @@ export function sources(tree: string, accepted: readonly PolicyVersion[], ctx: P
   return [...linked.filter((bolt) => authors.has(bolt)), ...others].slice(0, sourcesMax);
 }
 
-/** Adds the primaries whose copies are kept here: first those that are away, last those that may go away. */
+/**
+ * A standby can also read a policy from its copy of a primary's database. This adds those primaries to the bolts to
+ * ask. Unlinked ones come first. Linked ones come again at the end, in case they go away during the fetch.
+ */
 function withCopies(linked: readonly BoltId[], world: World): readonly BoltId[] {
   const copied = copiedBolts(world);
   return [
@@ -107,8 +110,8 @@ export function onPage(room: PolicyRoom, outcome: CallOutcome, number: number, c
   room.storing.add(fetch.tree);
   learnFiles(room, fetch.tree, bytes);
   learnSigning(room, fetch.tree, bytes);
-  // The base is stored with the first policy: at a start, policies without a base are taken for those of older
-  // software.
+  // The first policy is stored together with the base, the record of which versions stacks/ contains (stacks-base.ts).
+  // At a start, policies without a base would be taken for those of older software.
   const base = room.held.size === 0 && room.base !== null ? [baseWrite(room.base)] : [];
   ctx.store([{ type: "policy", digest: fetch.tree, bytes }, ...base], [], {
     type: "fetched",
@@ -168,7 +171,8 @@ function isFounder({ phase, self, roster }: World): boolean {
 }
 
 /**
- * Saves the served policy in this server's own history: it is served on in another spanner without a policy (PO-14).
+ * Saves the served policy in this server's own history, so that the server can go on serving it after it has moved to
+ * another spanner that has no policy (PO-14).
  */
 export function saveServedPolicy(room: PolicyRoom, ctx: PolicyContext): void {
   const { policy, roster, storeFailed, wallMs } = ctx.world;

@@ -70,6 +70,7 @@ export function keepFiles(room: PolicyRoom, accepted: readonly PolicyVersion[], 
   const publishing = [...files.importing.values(), ...room.publishing.values()].map(({ tree }) => tree);
   const served = ctx.world.policy?.digest ?? "";
   const trees = [...new Set([...treesToHold(accepted), ...room.held.keys()])].filter((tree) => room.held.has(tree));
+  // The wanted files depend only on these policies, so nothing is computed while they stay the same.
   const key = [...trees, "/", served, ...publishing].join();
   if (key === files.wantedFor) return;
   files.wantedFor = key;
@@ -85,7 +86,8 @@ export function keepFiles(room: PolicyRoom, accepted: readonly PolicyVersion[], 
   }
   for (const digest of files.unavailable.keys()) if (!files.wanted.has(digest)) files.unavailable.delete(digest);
   beginRound(files);
-  // If this build cannot read the newest policy, that may name any file, and will need it after an upgrade.
+  // Nothing is deleted if this build cannot read the newest policy. That policy may name any of the files, and the bolt
+  // will need them after an upgrade.
   if (files.named.get(trees[0] ?? "") !== null) removeUnwanted(files, publishing, ctx);
 }
 

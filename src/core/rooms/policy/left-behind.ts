@@ -63,7 +63,10 @@ export function takeReader(
   return true;
 }
 
-/** The offset of the next page to ask for; null when this bolt is done. */
+/**
+ * Records one reply in `pending`. A bolt first replies with its own level (`peer-view`), and then with pages of its old
+ * agents. Returns the offset of the next page to ask for; null when this bolt is done.
+ */
 function takeAnswer(pending: PendingReaders, reply: MemberReply["reply"], name: string, from: number): number | null {
   if (reply?.type === "peer-view") {
     if (reply.view.level >= pending.level) return 0;

@@ -1,12 +1,13 @@
 /**
- * The policy room: publishes policies, and holds and serves the live one. The rows alone decide which one is live; its
- * bytes are fetched by their digest, stored, and then served (docs/rules/POLICY.md).
+ * The policy room: publishes policies, and holds and serves the live one (docs/rules/POLICY.md). A POLICY row of the
+ * roster names a version by the digest of its bytes, which the code calls `tree`. The rows alone decide which version
+ * is live; a bolt that lacks the bytes fetches them from other bolts (fetch.ts), stores them, and then serves them.
  *
- *   a POLICY row counts --bytes held--> loading --valid--> served (the fact `policy`)
- *                        \-- not held --> fetch.ts --on disk--^
+ * A version that names source files is served once those are on this disk too, or no bolt could supply them. With
+ * signed policies, authors.ts has the last word on which version is served.
  *
- * A version that names files is served once they are here too, or no bolt could supply them (docs/rules/POLICY.md).
- * With signed policies, authors.ts has the last word on which version is served.
+ * This file routes requests and outcomes to the other files of the room. After each change, `#update` works out what to
+ * serve, fetch and delete.
  */
 import type { DryRunQuestion } from "../../fleet-model/dry-run.ts";
 import { Bug, required } from "../../kernel/assert.ts";
@@ -249,11 +250,13 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
     };
   }
 
+  /** Answers an agent that asks for a catalog to try in a dry run, or that reports the result of one. */
   onDryRun(call: CallId, envoy: EnvoyId, question: DryRunQuestion, ctx: PolicyContext): void {
     if (question.type === "published") givePublished(this.#room, call, envoy, question, ctx);
     else jobs.onJobQuestion(this.#room.dryRuns, call, envoy, question, ctx);
   }
 
+  /** Gives a peer one page of a policy's bytes: from memory if it is the served policy, and else from disk. */
   #givePage(call: CallId, request: Extract<PeerRequest, { type: "policy-page" }>, ctx: PolicyContext): void {
     const { policy } = ctx.world;
     if (policy?.digest === request.tree) {
@@ -279,10 +282,15 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
     if (continuation.step === "imported") onImported(this.#room, continuation.call, outcome, ctx);
     if (continuation.step === "written") onPartWritten(files, outcome, ctx);
     if (continuation.step === "read") onPartRead(files, outcome, continuation, ctx);
+    // A part that was read, or one of a fetch that goes on, changes nothing about what can be served.
     const isRoutine = continuation.step === "read" ? outcome.type === "done" : files.fetch !== null;
     if (!isRoutine || continuation.step === "imported") this.#update(ctx);
   }
 
+  /**
+   * The membership room has written a POLICY row, or failed to. `call` is null for the row that the founder of a
+   * spanner writes by itself, for the policy that it served before (`publishFirst`).
+   */
   #onPublished({ call, outcome }: Extract<Fact, { type: "published" }>, ctx: PolicyContext): void {
     if (call === null) {
       this.#room.isPublishingFirst = false;
@@ -321,7 +329,10 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
     return clonePlain(state);
   }
 
-  /** Updates the served policy, the held bytes and the fetch after any change. */
+  /**
+   * Runs after any change. Finds `best`, the newest version whose bytes are here and may be served, and serves it. Also
+   * deletes the policies and files that are too old, and fetches those that are missing.
+   */
   #update(ctx: PolicyContext): void {
     const room = this.#room;
     const accepted = acceptedOf(ctx.world, historyOf(ctx.world, room.standaloneHistory));
@@ -357,6 +368,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
     ctx.load(query, { type: "serve", version: best });
   }
 
+  /** Serves a version whose bytes were loaded. An invalid one is marked and logged, and the next best is tried. */
   #onServedLoaded(bytes: Uint8Array | null, version: PolicyVersion, ctx: PolicyContext): void {
     const room = this.#room;
     room.loading = null;

@@ -34,10 +34,15 @@ export function previewOf(
   };
 }
 
+/** The rollback or the version from elsewhere that a publish from stacks/ would undo; null when there is none. */
 function undoneBy(room: PolicyRoom, request: PublishRequest, world: World): Elsewhere | null {
   return request.stacks === "checked" ? (returningOf(room, request, world) ?? publishedElsewhere(room, world)) : null;
 }
 
+/**
+ * Refuses a publish if things have changed since its preview. `request.tree` is the digest of the policy that the
+ * operator saw, and `request.after` that of the policy which was live then.
+ */
 export function whyNotAsMeant(room: PolicyRoom, tree: string, request: PublishRequest, world: World): Refusal | null {
   if (!tree.startsWith(request.tree ?? ""))
     return planChanged("the files have changed since, so nothing was published");
@@ -50,6 +55,7 @@ export function whyNotAsMeant(room: PolicyRoom, tree: string, request: PublishRe
   return isRollingBack && request.stacks === "checked" ? publishingBusy : null;
 }
 
+/** Refuses a publish from a stacks/ folder that is out of date. A dry run passes, as does the newest policy itself. */
 export function whyBehind(room: PolicyRoom, tree: string, request: PublishRequest, world: World): Refusal | null {
   const isHarmless = request.dryRun || countingVersions(room, world).at(-1)?.tree === tree;
   const elsewhere = isHarmless ? null : undoneBy(room, request, world);

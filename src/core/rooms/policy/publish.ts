@@ -79,15 +79,18 @@ export function publish(
   const outdated = whyBehind(room, tree, request, world);
   if (outdated !== null) return refuse(call, outdated, ctx);
   const live = world.policy;
+  // If machines may lose resources, the answer says how many do. That takes a census: a list of all machines.
   const isCounted = live !== null && (request.census !== undefined || mayLeave(live.policy, validated.value));
   const census = isCounted ? (request.census ?? startCensus(room, call, request, ctx)) : undefined;
   // Other bolts are being asked for their machines.
   if (census === null) return;
   const newest = acceptedOf(world, history).at(-1);
   const isLive = live?.digest === tree && newest?.tree === tree;
+  // `unseen` is the number of the newest version, if its bytes or files have not reached this bolt yet.
   const isSeen = (one: string): boolean =>
     one === live?.digest || (room.held.has(one) && !isAwaitingFiles(room.files, one));
   const unseen = newest === undefined || isSeen(newest.tree) ? null : newest.version;
+  // A policy above level 1 uses features that older software cannot read, so the bolts are asked for their levels.
   const level = policyLevel(validated.value);
   const known = readers ?? (isLive || level === 1 ? undefined : askReaders(room, call, request, level, ctx));
   // Other bolts are being asked for their levels.
@@ -113,6 +116,10 @@ interface Checked extends Pick<PendingPublish, "tree" | "unseen" | "behind"> {
   readonly isLive: boolean;
 }
 
+/**
+ * Ends a publish that has passed all checks. A dry run, or a policy that is live already, is only answered. Any other
+ * policy is stored as a new version, and `onPublished` answers once it is on disk.
+ */
 function finish(room: PolicyRoom, call: CallId, request: PublishRequest, checked: Checked, ctx: PolicyContext): void {
   const { bytes, comment, dryRun, rollback } = request;
   const { tree, policy, census, isLive, unseen, behind } = checked;
@@ -173,6 +180,7 @@ export function onImported(room: PolicyRoom, call: CallId, outcome: FileOutcome,
   publish(room, call, request, ctx, readers, true);
 }
 
+/** `displaced`: the versions that cannot be rolled back to afterwards, because their files make way for new ones. */
 function displacedField(displaced: readonly number[]): { readonly displaced?: readonly number[] } {
   return displaced.length === 0 ? {} : { displaced };
 }

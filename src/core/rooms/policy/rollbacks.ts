@@ -17,11 +17,14 @@ export function targetOf({ rollback, comment }: PolicyVersion): number | undefin
 
 /** The versions that are withdrawn once all of these have been published, the oldest first. */
 export function withdrawalsIn(versions: readonly PolicyVersion[]): Withdrawal[] {
+  // `after[i]` has the withdrawals in force once version i is published. A rollback takes over those of its target, and
+  // adds all versions in between. An ordinary version is treated like a rollback to the version just before it.
   const after: (readonly Withdrawal[])[] = [];
   for (const [at, rollback] of versions.entries()) {
     const to = targetOf(rollback) ?? Infinity;
     const earlier = versions.slice(0, at);
-    // Both sides of a split may have used the number.
+    // During a network partition two versions may have got the same number, so the one with the same bytes is
+    // preferred.
     const same = earlier.findLastIndex(({ version, tree }) => version === to && tree === rollback.tree);
     const target = same >= 0 ? same : earlier.findLastIndex(({ version }) => version <= to);
     after.push([...(after[target] ?? []), ...earlier.slice(target + 1).map((version) => ({ version, rollback }))]);
@@ -35,7 +38,10 @@ export function versionsBeforeFounding({ standaloneHistory }: PolicyRoom, world:
   return first?.author === world.self && first.tree === standaloneHistory.at(-1)?.tree ? standaloneHistory : [];
 }
 
-/** The live version and those that could be served before it. Unlike `countingVersions`, this keeps older releases. */
+/**
+ * The live version and the earlier ones that could be served in their time. Unlike `countingVersions`, this keeps
+ * signed versions that a newer release has superseded.
+ */
 export function servedVersions(
   room: PolicyRoom,
   world: World,

@@ -1,7 +1,10 @@
 /**
- * Keeps the "base" of this server's stacks/ folder: the versions that the server knew at its last publish or pull. The
- * folder lacks the changes of any later version, so a publish from it would undo them (PO-27). After a restore it also
- * lacks all versions that came after the backup.
+ * Operators edit the policy in a server's stacks/ folder, and each bolt has its own. A folder lacks the changes that
+ * were published at other bolts since its last publish or pull, so publishing it would undo them (PO-27). To detect
+ * that, this file keeps the folder's "base": the versions that the server knew at that publish or pull.
+ *
+ * After a restore from a backup, the folder also lacks this server's own later versions. `restoredAt` is then the
+ * highest version that it can contain.
  */
 import { encodePolicy, unsigned } from "../../policy/codec.ts";
 import { policyDigest } from "../../policy/live.ts";
@@ -27,8 +30,9 @@ export function savedBase({ policies, settings }: Pick<SavedState, "policies" | 
 }
 
 /**
- * Puts the base of a primary's `former` database into the state that it has taken back from its standby. stacks/ is in
- * no copy, so it is as old as the former database (PO-27). `served` is the version which that database served.
+ * For a primary that has replaced its `former` database with the copy from its standby, `saved`. The copy does not
+ * include stacks/, so the folder is as old as the former database, and gets that database's base (PO-27). `served` is
+ * the version which the former database served.
  */
 export function withFormerBase(saved: SavedState, former: SavedState, served: number): SavedState {
   const base = savedBase(former) ?? savedBase(saved) ?? { rows: [], body: null };
@@ -84,12 +88,14 @@ export function publishedElsewhere(room: PolicyRoom, world: World): Elsewhere | 
   // With authors only the live release counts, and a rollback must not hide the one that it goes back to.
   const counting = new Set(judged.length === 0 ? countingVersions(room, world) : servedVersions(room, world));
   for (const one of judged) counting.delete(one);
+  // The history is walked from the newest version back. `known` has the bolts whose versions, from here on back, the
+  // folder contains: this bolt, and each other one once the walk reaches its row in the base.
   const known = new Set([world.self]);
   for (const one of world.roster.view().policies.toReversed()) {
     if (base.rows.includes(one.row)) known.add(one.author);
     const isAfterBackup = one.version > (base.restoredAt ?? Infinity);
     if ((known.has(one.author) && !isAfterBackup) || !counting.has(one)) continue;
-    // Other authors may only have signed what came from here.
+    // The newer version may be this folder's own policy, to which other authors have only added signatures.
     if (base.body !== null && world.policy !== null && base.body === signedBody(world.policy.policy)) return null;
     return { ...elsewhereOf(one, world), ...(isAfterBackup ? { isAfterBackup } : {}) };
   }

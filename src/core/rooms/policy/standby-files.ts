@@ -1,9 +1,10 @@
 /**
- * With `sync: one`, delays the answer to a publish until the standby has all files of the policy (SB-39). They are not
- * in its copy of the database; it fetches them like any bolt. It has a file once it can give out the first part.
+ * With `sync: one`, an operator is told of success only once the standby has the change too. The source files of a
+ * policy are not in the standby's copy of the database; the standby fetches them like any bolt. So this file delays the
+ * answer to a publish until the standby has them all (SB-39).
  *
- *   published --> next file asked --given--> next file, or answered
- *                       '--not given--> asked again after a pause --out of time--> STANDBY_AWAITED
+ * To test that, the standby is asked for the first part of each file in turn, and asked again after a pause if it
+ * cannot give it. When the time is up, the operator gets STANDBY_AWAITED.
  */
 import { required } from "../../kernel/assert.ts";
 import type { Refusal } from "../../kernel/refusal.ts";

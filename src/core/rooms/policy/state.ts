@@ -43,7 +43,9 @@ export interface PendingPublish {
   readonly difference: PolicyDifference & { readonly leaving?: LeavingReport };
   /** The number of the newest version, if its bytes or files have not reached this bolt yet. */
   readonly unseen: number | null;
+  /** The bolts and machines whose software is too old to read this policy; null if none were asked. */
   readonly behind: LeftBehind | null;
+  /** The versions whose files are deleted to make room for those of this policy. */
   readonly displaced: readonly number[];
   /** Null unless the policy comes from a folder. */
   readonly base: StacksBase | null;
@@ -177,6 +179,7 @@ export interface DryRunOrder {
   readonly catalog: Uint8Array;
   readonly level: number;
   readonly signing: Signing | undefined;
+  /** The bytes of the catalog that were sent to the machine's bolt so far. */
   sent: number;
   readonly begunAt: Micros;
   /** When the catalog is sent anew after a broken stream, and how often that has happened. */
@@ -186,6 +189,7 @@ export interface DryRunOrder {
 
 /** A dry run on a machine of this bolt. */
 export interface DryRunJob extends Omit<DryRunTarget, "bolt"> {
+  /** The bolt whose operator ordered the dry run. */
   readonly asker: BoltId;
   readonly parts: readonly Uint8Array[];
   readonly received: number;
@@ -202,6 +206,7 @@ export interface DryRuns {
   loads: number;
 }
 
+/** What this bolt knows of signed policies: lists of authors, and the releases that they sign (authors.ts). */
 export interface AuthorsState {
   /** The newest list and release that this bolt has accepted; null before the first. */
   held: Standing | null;
@@ -209,7 +214,10 @@ export interface AuthorsState {
   readonly versions: Map<string, VersionStanding>;
 }
 
-/** What this server knew at its last publish or pull. These names are on disk. */
+/**
+ * The versions that this server's stacks/ folder is based on: those known at its last publish or pull (stacks-base.ts).
+ * These names are on disk.
+ */
 export interface StacksBase {
   /** The last POLICY row of each bolt. */
   readonly rows: readonly string[];
@@ -230,11 +238,13 @@ export interface PolicyState {
   /** The first POLICY row of a spanner founded here is being written. */
   readonly isPublishingFirst: boolean;
   readonly publishing: ReadonlyMap<CallId, PendingPublish>;
+  /** Publishes that wait for other bolts to list their machines (census.ts). */
   readonly censuses: ReadonlyMap<CallId, PublishRequest>;
   readonly readers: ReadonlyMap<CallId, PendingReaders>;
   readonly withdrawnChecks: ReadonlyMap<CallId, WithdrawnCheck>;
   readonly dryRuns: DryRuns;
   readonly fetch: PolicyFetch | null;
+  /** The number of fetches begun so far, from which each gets its `number`. */
   readonly fetches: number;
   /** Digests of the fetched policies that are being stored. */
   readonly storing: ReadonlySet<string>;

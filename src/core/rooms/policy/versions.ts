@@ -64,6 +64,7 @@ export function versionReports(room: PolicyRoom, world: World, versions: readonl
   }));
 }
 
+/** The source files of a version that this bolt lacks: their number, and one of them with the reason, if known. */
 function lackOf({ files }: PolicyRoom, { tree }: PolicyVersion): Pick<VersionReport, "lacks"> {
   const missing = missingFiles(files, tree);
   const first = missing.find(({ digest }) => files.unavailable.has(digest)) ?? missing[0];
@@ -71,7 +72,10 @@ function lackOf({ files }: PolicyRoom, { tree }: PolicyVersion): Pick<VersionRep
   return { lacks: { files: missing.length, first: first.path, why: files.unavailable.get(first.digest) ?? null } };
 }
 
-/** Reports the signatures of a version. One after the live version also says why it is not served, unless proposed. */
+/**
+ * Reports the signatures of a version. For a version newer than the live one, the report also says why it is not
+ * served, unless it is a proposal that still waits for signatures.
+ */
 function signaturesOf(room: PolicyRoom, { tree }: PolicyVersion, isAfterLive: boolean): Partial<VersionReport> {
   const signatures =
     room.held.has(tree) && !room.unservable.has(tree) ? signatureReport(room.authors, tree) : undefined;

@@ -1,11 +1,14 @@
 /**
- * Finds out whether a publish from a folder would bring back what a rollback has withdrawn, and who gave that order
- * (PO-30). One version is compared in a step, so check-ins go on in between.
+ * After a rollback, the stacks/ folder may still contain the faulty change. Before a publish from that folder goes on,
+ * this file checks whether it would bring back a change that a rollback has withdrawn, and finds out who ordered that
+ * rollback (PO-30). The check takes several steps, each waiting for a load or a reply, so check-ins go on in between.
  *
- *   asked --a version may be a rollback that older software did not mark--> the own journal is read --> as below
- *         --for each withdrawn version--> it and the rollback are loaded, and files that were edited since are read
- *             --nothing returns--> the publish goes on
- *             --a change returns--> the journal of its bolt names the person --> the publish gets that finding
+ * Older software did not mark every rollback. So if this bolt has published the same bytes twice, its journal is read
+ * first, to see whether that was a rollback.
+ *
+ * Then, for each withdrawn version, the check loads the rollback, the version, and the source files that were edited
+ * since, and compares them (policy/returning.ts). At the first version with a returning change, the journal of the bolt
+ * that rolled back is asked for the operator's name. The publish then resumes with that finding, or with none.
  */
 import { required } from "../../kernel/assert.ts";
 import { Malformed } from "../../kernel/bytes.ts";
@@ -71,6 +74,7 @@ export function returningOf(room: PolicyRoom, { checked }: PublishRequest, world
   return checked?.at === momentOf(room, world) ? checked.found : null;
 }
 
+/** Identifies the newest version and the served one. The result of a check holds only while both stay the same. */
 function momentOf(room: PolicyRoom, world: World): string {
   const newest = recentVersions(room, world).at(-1);
   return `${newest?.version} ${newest?.row} ${world.policy?.digest}`;
@@ -89,6 +93,7 @@ function isOwn({ author }: PolicyVersion, { self }: World): boolean {
   return author === null || author === self;
 }
 
+/** The query for the journal's successful orders that contain `piece`, from the time of this version on. */
 function entriesSince({ wallMs }: PolicyVersion, piece: string): JournalQuery {
   const containing = [piece, fieldText("result", "done")];
   const span = { after: null, sinceMs: Math.floor(wallMs), beforeMs: null };
@@ -115,6 +120,7 @@ export function onCheckStep(
   return { ...check.request, checked: { at: check.at, found: check.found } };
 }
 
+/** Adds to the finding the name of the operator who ordered the rollback, if the page of the journal has it. */
 function takeName(check: WithdrawnCheck, page: CheckInput): Progress {
   const { rollback } = required(check.left.at(-1), "a person was asked for without a rollback");
   const by = entryFor(rollback, page)?.actor?.name;
@@ -186,6 +192,7 @@ function comparedIn(room: PolicyRoom, check: WithdrawnCheck, world: World): Comp
   return { kept, withdrawn, next, live: live?.policy ?? null };
 }
 
+/** Records the returning changes, and asks the journal of the bolt that rolled back who gave the order. */
 function askName(call: CallId, check: WithdrawnCheck, changes: readonly string[], ctx: PolicyContext): Progress {
   const { world } = ctx;
   const { version, rollback } = required(check.left.at(-1), "a change returns without a withdrawal");

@@ -108,6 +108,7 @@ export function serve(
   ctx.respond(call, policyReply(policy, hostname, served, ctx));
 }
 
+/** The shared reply for agents with nothing new. It is made anew only when the interval, span or standby changes. */
 function unchangedReply(room: EnvoysRoom, nextMs: number, spreadMs: number): AgentReply {
   const before = room.unchangedReply;
   const isSame = before.nextMs === nextMs && before.spreadMs === spreadMs;

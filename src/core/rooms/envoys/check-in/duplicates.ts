@@ -1,6 +1,7 @@
 /**
- * Marks envoys whose key two machines use. The owner's transport notices that, and the owner notifies the linked
- * bolts again and again while it lasts. So nothing is stored, and a mark expires by itself.
+ * Marks envoys whose key is used by two machines, as after a disk was cloned. The owner's transport notices that the
+ * two keep taking the connection from each other, and the owner notifies the linked bolts again and again while that
+ * lasts. So nothing is stored, and a mark expires by itself.
  */
 import { compareKeys } from "../../../fleet-model/fleet-row.ts";
 import type { EnvoyId } from "../../../kernel/id.ts";

@@ -23,6 +23,7 @@ export function endpointsOf(world: World, most: number): readonly BoltEndpoint[]
     const at = id === self || !accepts(world, id) ? undefined : endpointOf(id, world);
     if (at === undefined || at.tlsPin === "") continue;
     const isActive = world.roster.profile(id)?.message.state === "active";
+    // The standby comes first (-1), then active bolts (0), drained ones (1) and fenced ones (2).
     const order = id === standbys.get(self) ? -1 : fenced.has(id) ? 2 : isActive ? 0 : 1;
     others.push({ weight: mix32(own, hashText(id), 0x51ed27), order, endpoint: { bolt: id, ...at } });
   }

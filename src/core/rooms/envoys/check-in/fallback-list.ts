@@ -21,7 +21,10 @@ export function savedFallback(settings: ReadonlyMap<string, string>): FallbackLi
   return { list: null, rank: Number(rank), key, isStale: true, isSigning: false };
 }
 
-/** The fallback list, if its rank is above the one an agent holds. */
+/**
+ * The fallback list, if its rank is above the one an agent holds. The call also starts renewing a stale list, and
+ * returns null while the new one is being signed.
+ */
 export function fallbackAbove(room: EnvoysRoom, rank: number, ctx: EnvoysContext): SignedFallback | null {
   const held = room.fallback;
   if (held.isStale && !held.isSigning) renewFallback(room, ctx);
@@ -46,6 +49,7 @@ export function fallbackFor(
   return list;
 }
 
+/** Notes which standby the new list names, in its second place. If that has changed, all agents are to fetch it. */
 function noteStandby({ pair, ledger }: EnvoysRoom, [own, next]: readonly BoltEndpoint[], { roster }: World): void {
   const listed = own !== undefined && next?.bolt === roster.view().standbys.get(own.bolt) ? (next?.bolt ?? null) : null;
   if (listed === pair.listed) return;

@@ -32,6 +32,7 @@ export function redirectToTarget(room: EnvoysRoom, presented: PresentedPlacement
   if (isInDoubt && to.owner !== world.self) return null;
   const record = room.ledger.get(envoy)?.record;
   if (record === undefined ? isFull(room) : overridesMove(record, to)) return null;
+  // An assignment is stored with a record. For an envoy that has none here, it says only where the agent is now.
   const seen: EnvoyRecord = { envoy, hostname, placedBy: move.row.placedBy, token: null, state: arrivedState(held) };
   return { record: record ?? seen, to: { hostname, placement: to } };
 }
@@ -44,8 +45,9 @@ function overridesMove(record: EnvoyRecord, to: Placement): boolean {
 }
 
 /**
- * The redirect that replaces an adoption when the lost owner has a standby, whose copy knows which envoys were taken
- * out (SB-15). Returns null when this bolt may write `planned`, which need not be an adoption.
+ * If the record about to be written, `planned`, is an adoption and the lost owner has a standby, the agent is sent to
+ * that standby instead. The standby's copy of the owner's database knows which envoys were removed (SB-15). Returns
+ * null when this bolt may write `planned`.
  */
 export function redirectToStandby(room: EnvoysRoom, planned: EnvoyRecord, world: World): Redirect | null {
   const { envoy, hostname, state } = planned;

@@ -1,4 +1,7 @@
-/** The replies to an agent that is not served now, and the time that agents are given to come back. */
+/**
+ * Builds the replies to an agent that this bolt does not serve now: take this placement, ask your owner, or wait. Also
+ * computes how long agents wait before they come back, so that they do not all connect at once.
+ */
 import { retryMsMax, type AgentReply } from "../../../fleet-model/agent.ts";
 import type { Placement } from "../../../fleet-model/placement.ts";
 import type { EnvoyRecord } from "../../../fleet-model/record.ts";
@@ -12,11 +15,16 @@ import * as refusals from "../refusals.ts";
 import { endpointOf } from "./endpoints.ts";
 
 /**
- * The span in ms over which `envoys` agents spread their reconnections (EV-13). A connection costs some milliseconds,
- * thirty times as much as a check-in, so the span lets at most 100 be opened in a second. With 30,000 agents the rate
- * is about 50, which leaves time to collect the garbage of a heap that holds them all. Agents that check in every
- * minute or more often are soon back anyway, so their rate is 10 while that fits into an interval. All are back within
- * two intervals.
+ * The span in ms over which `envoys` agents spread their reconnections, as after a restart of their bolt (EV-13).
+ * Opening a connection costs some milliseconds, thirty times as much as a check-in. The span is the sum of two parts.
+ *
+ * The first part is 10 seconds for each group of agents, and at most one check-in interval. A group has 1,000 agents,
+ * which makes 100 connections a second. With an interval of a minute or less, agents are soon back anyway, so a group
+ * has only 100.
+ *
+ * The second part is 15 seconds for each thousand agents beyond the first ten thousand, and at most 0.9 intervals. It
+ * leaves a bolt time to collect the garbage of a heap that holds so many. For example, 30,000 agents with an interval
+ * of 300 seconds get 300 + 270 seconds, about 50 connections a second. All agents are back within two intervals.
  */
 export function spreadOf(envoys: number, intervalMs: number): number {
   const thousands = Math.ceil(envoys / 1_000);
@@ -25,15 +33,18 @@ export function spreadOf(envoys: number, intervalMs: number): number {
   return Math.min(intervalMs, 10_000 * groups) + forLargeFleets;
 }
 
-/** The placement an agent is to take, and whether a push waited for it when it was handed over. */
+/**
+ * Tells an agent to take the placement in `assignment`. If an operator's push was still waiting for the agent when its
+ * envoy was handed over, `isPushed` passes the push on, and the agent applies its policy at once.
+ */
 export function placedReply({ state }: EnvoyRecord, assignment: SignedAssignment): AgentReply {
   return { type: "placed", assignment, isPushed: state.type === "moved" && state.agent === "pushed" };
 }
 
 /**
- * Tells an agent that another bolt owns it, with that bolt's address, which may have changed. If the owner is
- * out of the spanner the reply says so: this may be the same server under a new key, and the agent must learn it
- * (PL-26).
+ * Tells an agent that its owner is another bolt, and gives the owner's current address. If the owner is out of the
+ * spanner, the reply says so (PL-26). The agent may have no other way to learn that, because the bolt that answers here
+ * may be the owner's own server under a new key.
  */
 export function elsewhereReply(held: Placement, world: World): Extract<AgentReply, { type: "wait" }> {
   const owner = nameOf(world, held.owner);

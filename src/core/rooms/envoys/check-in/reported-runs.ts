@@ -20,7 +20,10 @@ import { waitReply } from "./replies.ts";
 
 type Report = Extract<AgentRequest, { type: "report" }>;
 
-/** An agent may report twice its queue at once; then a run in ten seconds, or in half a shorter interval (KE-15). */
+/**
+ * An agent may report 40 runs at once, twice the length of its queue. After that it may report one every ten seconds
+ * (`every` is in µs), or every half check-in interval if that is shorter (KE-15).
+ */
 const runPace = { burst: 40, every: 10_000_000, namesMax: 4_096 };
 const tooManyRuns: Refusal = { code: "RATE_LIMITED", message: "This agent reports more runs than one machine makes." };
 

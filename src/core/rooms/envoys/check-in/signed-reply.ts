@@ -9,7 +9,10 @@ import type { LivePolicy } from "../../../policy/live.ts";
 import { signedLevel } from "../../../policy/signing.ts";
 import type { EnvoysContext } from "../state.ts";
 
-/** Whether lists or a release are due to an agent, whatever its catalog. */
+/**
+ * Whether an agent lacks the live release, whatever its catalog. `told` is its report of the list of authors and the
+ * release that it holds. An agent that reports none lacks them if authors are on and it can check signatures.
+ */
 export function lacksRelease(release: ServedRelease, software: Software | undefined): boolean {
   const told = software?.authors;
   return told === undefined ? release.isOn && levelOfAgent(software) >= signedLevel : told !== release.pinText;
@@ -23,7 +26,9 @@ interface Asking {
 }
 
 /**
- * A catalog is withheld when the agent has a later release than this bolt, or when it is not the one that was signed.
+ * The reply to a served agent when the policy has lists of authors. The catalog is withheld if the agent has a later
+ * release than this bolt, if its software is too old for the catalog, or if the catalog that this bolt builds is not
+ * the one that was signed.
  */
 export function signedReply(
   policy: LivePolicy,

@@ -28,7 +28,10 @@ import type { EnvoysContext, EnvoysRoom, OperatorCaller } from "../state.ts";
 
 /** When more agents wait, the one that asked longest ago is forgotten. */
 const unconfirmedMax = 1_000;
-/** An agent asks the bolts of its fallback list in turn, one in each interval. */
+/**
+ * A waiting agent is remembered for this many check-in intervals, and at least an hour. It asks the bolts of its
+ * fallback list in turn, one in each interval, so it may take long to come back here.
+ */
 const keptIntervals = 32;
 const keptAtLeast = ofMs(3_600_000);
 
@@ -168,6 +171,7 @@ export function onUnconfirmedFound(
     admitHere(room, { type: "admin", call }, key, ctx);
 }
 
+/** Puts a waiting agent on record at the placement that it showed, so that its next check-in is believed. */
 export function admitHere(
   room: EnvoysRoom,
   caller: OperatorCaller,

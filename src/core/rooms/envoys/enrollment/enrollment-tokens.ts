@@ -66,6 +66,7 @@ export function savedEnrollmentTokens(settings: ReadonlyMap<string, string>): re
   });
 }
 
+/** `envoys token create`: remembers a new token and has it signed. The operator is answered once it is on disk. */
 export function makeEnrollmentToken(
   room: EnvoysRoom,
   call: CallId,
@@ -118,6 +119,7 @@ function tokensQuestion(room: EnvoysRoom, id: string, world: World): Question {
   return { kind: "records", request: { type: "enrollment-tokens", id }, own: issuedTokens(room, id, world) };
 }
 
+/** The second step of `envoys token list`: all bolts have named their tokens, and are now asked for the uses. */
 export function countUses(room: EnvoysRoom, call: CallId, replies: readonly MemberReply[], ctx: EnvoysContext): void {
   const missing = missingBolts(replies, "enrollment-tokens", ctx.world);
   const tokens = reportsOf(replies, ctx.world).sort((a, b) => b.madeMs - a.madeMs);
@@ -134,6 +136,7 @@ export function tokenUses({ ledger }: EnvoysRoom, ids: readonly string[]): PeerR
   return { type: "enrollment-token-uses", counts: ids.map((id) => ledger.usesOf(id)) };
 }
 
+/** The last step of `envoys token list`: sums each token's uses over all bolts, and answers the operator. */
 export function answerTokens(
   call: CallId,
   list: EnrollmentTokenList,
@@ -172,8 +175,9 @@ export function openTokens({ tokens }: EnvoysRoom, { wallMs, roster }: World): r
 }
 
 /**
- * The tokens to remember: those that have not expired, and the newest revoked ones, as many as fit a PROFILE. So a
- * clock that is ahead here does not make a revoked token valid again elsewhere (T28).
+ * The tokens to remember: those that have not expired, and the newest revoked ones that have, as many as fit a PROFILE.
+ * This bolt's clock may be ahead, and a revocation that it dropped too early would make the token valid again at other
+ * bolts (T28).
  */
 export function rememberedTokens(room: EnvoysRoom, world: World): readonly KeptEnrollmentToken[] {
   const open = new Set(openTokens(room, world));
@@ -222,7 +226,10 @@ const timeout = ofMs(5_000);
 
 type RevokeRequest = Omit<Extract<EnrollmentTokenRequest, { type: "token-revoke" }>, "type">;
 
-/** `envoys token revoke`. */
+/**
+ * `envoys token revoke`: first asks all bolts which of them made the token. `token` is its id or the beginning of that.
+ * `terms` is the token's content if the operator gave its whole text, and else null.
+ */
 export function revokeEnrollmentToken(
   room: EnvoysRoom,
   call: CallId,
@@ -232,6 +239,7 @@ export function revokeEnrollmentToken(
   ctx.gather(call, tokensQuestion(room, token.toLowerCase(), ctx.world), { type: "revoke", token, terms, dryRun });
 }
 
+/** Has the maker revoke the token. If no bolt claims it and its terms are known, this bolt revokes it instead. */
 export function onEnrollmentTokenFound(
   room: EnvoysRoom,
   call: CallId,
@@ -332,16 +340,18 @@ export function onRevoked(
   ctx: EnvoysContext,
 ): void {
   offerRevoked(room, ctx);
-  // A standby learns of the revocation only from the PROFILE, so the answer waits for two empty commits: that of the
-  // PROFILE begins before the second of them, and commits end in order (SB-38).
+  // With a synchronous standby, the operator is answered only once the standby has the revocation, which it learns from
+  // the PROFILE alone. So the answer waits for two empty commits, counted by `waits`. The commit of the PROFILE begins
+  // before the second of them, and commits end in order (SB-38).
   if (ctx.world.copy?.sending?.isSynchronous === true && waits < 2)
     return ctx.store([], [], { type: "revoked", caller, token, waits: waits + 1 });
   answerRevoked(caller, token, false, ctx);
 }
 
 /**
- * At a start, recovers the revocations that were lost with the database: from this bolt's PROFILE, or without
- * one from `config.former`. Only the ids of the tokens are known, so they are kept like expired ones.
+ * At a start, recovers revocations that the database lacks, as after a restore from an older backup. They are taken
+ * from this bolt's PROFILE, or without one from `config.former`. Only the ids of those tokens are known, so they are
+ * kept like expired ones.
  */
 export function recallRevoked(room: EnvoysRoom, { config, roster, self }: World): void {
   const named = (self === null ? undefined : roster.profile(self)?.message) ?? config.former;

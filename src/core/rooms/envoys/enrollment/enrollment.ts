@@ -168,6 +168,7 @@ export function judgeIssuer(
   return view.byId.has(issuer) ? null : refusals.enrollmentTokenIssuerUnknown;
 }
 
+/** Why the token does not let this hostname enroll; null when it does. */
 function judgeEnrollmentToken(
   room: EnvoysRoom,
   hostname: Hostname,
@@ -184,6 +185,7 @@ function judgeEnrollmentToken(
   if (!parsed.ok || !matches(parsed.value, hostname)) return refusals.enrollmentTokenRefused(`it is for ${pattern}`);
   const id = enrollmentTokenId(token);
   if (isRevoked(id, world)) return refusals.enrollmentTokenRefused("an operator revoked it");
+  // A standby that replaces its primary adds the uses at the primary. They are null while still being counted.
   const before = usesInCopies(room, id, world);
   if (before === null) return refusals.busy;
   const spent = before + room.ledger.usesOf(id) + room.writing.usesOf(id);
@@ -243,9 +245,9 @@ export function onEnvoyLookedUp(
 }
 
 /**
- * A placement above all that this key can have had. A bolt that did not reply may remember its removal, at a placement
- * that no other bolt knows, and must not remove it again later. The clock is high enough: no envoy is adopted once a
- * second.
+ * A placement above any that this key can have had, for an enrollment while some bolt does not reply. That bolt may
+ * remember a removal of the envoy at a placement that no other bolt knows, and would later remove the newly enrolled
+ * envoy too. The fence is set to the clock in seconds, which is high enough because no envoy is adopted once a second.
  */
 function aboveAnyKnown(last: Placement | null, { token }: EnrollmentRequest, { wallMs }: World): Placement {
   const { fence, owner } = last ?? firstPlacement(token.message.issuer);
@@ -261,7 +263,11 @@ export function listExpected(room: EnvoysRoom, call: CallId, ctx: EnvoysContext)
   ctx.gather(call, { kind: "records", request: { type: "expected" }, own }, { type: "expected" });
 }
 
-/** The first of the expected envoys of this bolt: unconfirmed, enrolled here, offered to it, or handed over by it. */
+/**
+ * This bolt's part of the answer to `envoys expected`. The reply reuses the states of records, which `answerExpected`
+ * reads back: `held` is an agent that waits for an operator to admit it, `moved` one in a hand-over from or to this
+ * bolt, and `granted` one that enrolled here.
+ */
 export function expectedReply(room: EnvoysRoom, world: World): PeerReply {
   const waiting = unconfirmedHere(room, expectedMax, world);
   const records = room.ledger.expected(expectedMax - waiting.length, (record) => isServed(record, world));
@@ -272,7 +278,11 @@ export function expectedReply(room: EnvoysRoom, world: World): PeerReply {
   return { type: "located", found: [...waiting, ...found] };
 }
 
-/** Whether a bolt serves an offered envoy by a higher placement than it had before, or a linked bolt by the same. */
+/**
+ * Whether an envoy that was offered to this bolt is served by some bolt, and so is not worth listing as expected.
+ * `base` is its placement before the offer. A linked bolt counts if it serves that placement or a higher one. What is
+ * known of any other bolt may be old, so there only a higher placement counts.
+ */
 function isServed(record: EnvoyRecord, world: World): boolean {
   const base = record.state.type === "granted" ? record.state.base : null;
   if (base === null) return false;

@@ -1,10 +1,10 @@
 /**
- * Draining this bolt (DR-1 to DR-6), and the targets of envoys that leave it. A drain is on disk and in the PROFILE, so
- * it goes on after a restart. Each envoy is handed over as usual; one that cannot be is tried again, and named in
- * reports.
+ * Drains this bolt: hands all its envoys to other bolts, at a given rate (DR-1 to DR-6). Also chooses the target of
+ * each envoy, for a drain or a rebalance. A drain is stored, so it goes on after a restart, and the PROFILE announces
+ * it to the other bolts. An envoy that cannot be handed over is tried again, and named in reports.
  *
- *   active --start--> draining <--resume, pause--> paused        draining --none left, all arrived--> drained
- *   any of them --activate--> active
+ * An operator can pause and resume a drain, and end it at any time with `activate`. The bolt is "drained" once no envoy
+ * is left and all have arrived at their targets.
  */
 import { misplaced, type EnvoyRecord } from "../../../fleet-model/record.ts";
 import { required } from "../../../kernel/assert.ts";
@@ -190,7 +190,10 @@ export function targets(world: World): Targets {
   return new Map(others.map(({ id }) => [id, hashText(id)] as const));
 }
 
-/** The target of an envoy in a drain after so many refusals; null when no bolt may take it. */
+/**
+ * The target of an envoy in a drain: the bolt that the operator named, else the next owner of its hostname, else one
+ * chosen by hash. `refusals` counts the failed tries for this envoy. Null when no bolt may take it.
+ */
 export function drainTarget(
   { hostname }: EnvoyRecord,
   { to }: Drain,

@@ -42,7 +42,7 @@ const relayTimeout = ofMs(10_000);
 type Reassign = Extract<AdminRequest, { type: "reassign" }>;
 type Done = { readonly envoy: EnvoyId; readonly record: EnvoyRecord; readonly dryRun: boolean };
 
-/** Carries out an operator's request when this bolt is `from`, and passes it on otherwise. */
+/** `spanner bolt reassign`: an operator moves one envoy. The request is passed on unless this bolt is the source. */
 export function reassign(room: EnvoysRoom, call: CallId, request: Reassign, ctx: EnvoysContext): void {
   const view = ctx.world.roster.view();
   const caller: OperatorCaller = { type: "admin", call };
@@ -150,6 +150,7 @@ function judge(room: EnvoysRoom, text: string, to: BoltId, world: World): Outcom
   return done(record);
 }
 
+/** The refusal for an envoy that this bolt cannot hand over. If the envoy is on its way elsewhere, it says where. */
 function notHere(room: EnvoysRoom, envoy: EnvoyId, text: string, wanted: BoltId, world: World): Refusal {
   const move = openMove(room, envoy, world);
   if (move === null || move.to === world.self) return refusals.placementChanged(text, ownName(world));
@@ -186,6 +187,7 @@ function policyBehind(offered: PolicyReference | null, world: World): Refusal | 
   if (offered === null) return null;
   const { policies } = world.roster.view();
   const own = world.policy?.row ?? null;
+  // These are the positions of the two versions in the history, where later is newer; -1 for an unknown version.
   const [ours, theirs] = [own, offered.row].map((row) => policies.findIndex((one) => one.row === row));
   if (own === offered.row || (ours !== undefined && theirs !== undefined && theirs >= 0 && ours >= theirs)) return null;
   const isChoosy = world.config.policyAccept !== null;
@@ -226,10 +228,12 @@ export function onOffered(
     return refuseHandOver(room, caller, envoy, refusals.targetUnavailable(nameOf(ctx.world, target)), ctx);
   const { reply } = outcome;
   if (reply.type === "refused") {
+    // A bolt of an older release does not know the request `offer-expected`, and calls it invalid.
     const isTooOld = reply.refusal.code === "REQUEST_INVALID";
     const refusal = isTooOld ? refusals.targetTooOld(nameOf(ctx.world, target)) : reply.refusal;
     return refuseHandOver(room, caller, envoy, refusal, ctx);
   }
+  // The record may have changed while the target was being asked, and then the offer is void.
   const isSame =
     (record?.state.type === "held" || record?.state.type === "granted") &&
     isSamePlacement(placementOf(record), offered.placement) &&
@@ -244,6 +248,7 @@ export function onOffered(
       ctx,
     );
   }
+  // The target has proved that the agent left this bolt earlier, so the record here is corrected.
   if (reply.type === "superseded" && isBetter(reply, offered)) {
     const { message } = reply.receipt;
     const moved = { ...record, hostname: message.hostname, state: arrivedState(message.placement) };
@@ -270,8 +275,9 @@ export function answerReassigned(caller: OperatorCaller, { envoy, record, dryRun
 }
 
 /**
- * Asks each target which envoys have arrived, a page at a time and once an interval while any are under way.
- * The agents of an unreachable target may be with other bolts by now, so a random one of those is asked instead.
+ * Asks each target of hand-overs which of the envoys have checked in there, a page at a time and once an interval while
+ * any are under way. If a target cannot be reached, its agents may have gone to other bolts, so a random linked bolt is
+ * asked instead.
  */
 export function checkArrivals(room: EnvoysRoom, ctx: EnvoysContext): void {
   const { now, links, config, roster, self } = ctx.world;
@@ -289,7 +295,7 @@ export function checkArrivals(room: EnvoysRoom, ctx: EnvoysContext): void {
   }
 }
 
-/** Asks for the next page at once when at least half of the last one had arrived. */
+/** Asks about the next page at once if `seen`, the number of arrivals just stored, is at least half a page. */
 export function checkArrivalsSooner(room: EnvoysRoom, seen: number, ctx: EnvoysContext): void {
   if (room.arrivalCheckAt !== null && seen * 2 >= envoysLimits.arrivals) room.arrivalCheckAt = ctx.world.now;
 }

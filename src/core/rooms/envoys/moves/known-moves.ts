@@ -1,8 +1,10 @@
 /**
- * The hand-overs ("moves") between any two bolts that this bolt knows of, in memory alone, and how they correct lists
- * of envoys (QU-13). An arrival is kept until the copies of both fleets have had time to show it.
+ * While an envoy is handed over (a "move"), its source has let it go and its target does not serve it yet, so lists of
+ * envoys would miss it. Copies of fleets also lag, and may show it twice. So bolts tell each other of moves
+ * (move-notices.ts), and this file keeps those notices, in memory alone, and corrects lists with them (QU-13).
  *
- *   promised (the target has stored the offer) --> moving (the source has let go) --> arrived, or removed
+ * A move has the stages `promised` (the target has stored the offer), `moving` (the source has let go), and then
+ * `arrived` or `removed`. An arrival is kept until the copies of both fleets have had time to show it.
  *
  * The "height" of a placement is its fence and generation, without the owner.
  */
@@ -91,7 +93,10 @@ function compareNotices(a: MoveNotice, b: MoveNotice): number {
   return compareHeights(a.row, b.row) || byStage || compareText(a.to, b.to);
 }
 
-/** Keeps a notice, or renews the move that it is about. True when it is news. */
+/**
+ * Stores a notice and returns true if it is news: about an unknown or expired move, a higher placement or a later
+ * stage. A repeated notice only extends the life of a move that is still pending.
+ */
 export function keepMove({ moving }: Room, notice: MoveNotice, { now, config }: World): boolean {
   const { envoy, hostname, fence, generation, placedBy } = notice.row;
   const before = moving.known.get(envoy);
@@ -103,6 +108,7 @@ export function keepMove({ moving }: Room, notice: MoveNotice, { now, config }: 
     if (isSame && isPending(before)) moving.known.set(envoy, { ...before, until });
     return false;
   }
+  // A notice from a bolt that knows no run of the envoy keeps the results of the run that was known before.
   const run = before !== undefined && notice.row.lastRun === 0 ? before.row : notice.row;
   const row = rowAt(notice.stage, { ...run, hostname, fence, generation, placedBy });
   const sources = [...new Set([notice.from, ...(before?.sources ?? [])])].filter((bolt) => bolt !== notice.to);
@@ -118,7 +124,10 @@ export function confirmPromise(room: Room, { envoy, to }: HandedOverEnvoy, world
   if (keepMove(room, { ...move, stage: "moving" }, world)) room.moving.untold.add(envoy);
 }
 
-/** A source that is linked anew may have an older disk, so its moves count as promised until it reports them again. */
+/**
+ * A source that has just been linked may have restarted from an older disk and serve its envoys again. So its moves go
+ * back to `promised` until it reports them again.
+ */
 export function doubtMovesFrom({ moving: { known } }: Room, bolt: BoltId): void {
   for (const [envoy, move] of known) {
     if (move.from === bolt && move.stage === "moving") known.set(envoy, { ...move, stage: "promised" });
@@ -136,6 +145,10 @@ export function forgetOldMoves(room: Room, world: World): void {
   }
 }
 
+/**
+ * Whether the envoy's row in the fleet of `source` is left out of lists. That holds until the move expires. After a
+ * finished move it also holds while the source is unreachable, because the copy of its fleet cannot be updated.
+ */
 function hidesRowOf(move: KnownMove, source: BoltId, { now, links, self }: World): boolean {
   return move.until > now || (!isPending(move) && source !== self && !links.has(source));
 }
@@ -185,15 +198,20 @@ export function isMovable(room: Room, record: EnvoyRecord | undefined, world: Wo
   const move = openMove(room, record.envoy, world);
   if (move?.to !== world.self) return false;
   if (move.stage === "moving" || hasDeparted(world.roster.view(), move.from)) return true;
+  // The move is only promised. It counts if the source is unreachable and its last known fleet lacks the envoy.
   return !mayBeRename(record) && !world.links.has(move.from) && servedAt(room, move.from, record, world) === undefined;
 }
 
-/** A grant for a rename skips a generation. No fleet shows, under the new name, whether its source still serves it. */
+/**
+ * Whether a grant may come from a rename, which uses a token and skips a generation. Such an envoy is in its source's
+ * fleet under the old hostname, so no look-up under the new one shows whether the source still serves it.
+ */
 export function mayBeRename({ state, token }: EnvoyRecord): boolean {
   if (state.type !== "granted" || state.base === null) return false;
   return token !== null && state.placement.generation > state.base.generation + 1;
 }
 
+/** The known moves as queries need them: corrections to a bolt's fleet, the origin of a moving row, and a count. */
 export function movingView(room: Room, world: World): MovingView {
   const moves = (): KnownMove[] => [...room.moving.known.values()];
   return {

@@ -1,7 +1,10 @@
 /**
- * Tells all linked bolts of the moves from and to this one: when a record changes, when a stream opens, and
- * every five minutes while they last. Each replies which of the envoys it serves, so a source learns of an arrival at
- * any bolt. An older bolt refuses the message, and is asked for arrivals as before.
+ * Tells all linked bolts of the hand-overs ("moves") from and to this bolt, so that their lists show an envoy that is
+ * between two bolts (known-moves.ts). A notice is sent when the envoy's record changes, when a stream to a peer opens,
+ * and every five minutes while the move lasts.
+ *
+ * Each peer replies which of those envoys it serves, so a source learns of an arrival at any bolt. A bolt of an older
+ * release refuses the message; `checkArrivals` in hand-over.ts asks it for arrivals.
  */
 import { canRise, compareHeights, type Placement } from "../../../fleet-model/placement.ts";
 import type { EnvoyRecord } from "../../../fleet-model/record.ts";
@@ -20,7 +23,7 @@ const timeout = ofMs(5_000);
 /** The pause between two messages, short enough to keep up with the fastest drain. */
 const gap = ofMs(50);
 
-/** Called with a record that is on disk, before it enters the ledger. */
+/** Queues a notice if a newly stored record begins or ends a move. Called before the record enters the ledger. */
 export function noteMove(room: EnvoysRoom, record: EnvoyRecord, ctx: EnvoysContext): void {
   const { envoy, state } = record;
   const { self, wallMs } = ctx.world;
@@ -67,6 +70,7 @@ export function tellMoves(room: EnvoysRoom, ctx: EnvoysContext): void {
   }
 }
 
+/** The notice to send about an envoy now, or null for none. Also keeps a pending move from expiring here. */
 function renewedNotice(room: EnvoysRoom, envoy: EnvoyId, world: World): MoveNotice | null {
   const record = room.ledger.get(envoy)?.record;
   if (record === undefined || world.self === null || known.mayBeRename(record)) return null;
@@ -104,7 +108,10 @@ export function onMovesTold(room: EnvoysRoom, outcome: CallOutcome, ctx: EnvoysC
   if (outcome.ok && outcome.reply.type === "located") endMoves(room, outcome.reply.found, ctx);
 }
 
-/** Stops waiting for envoys that a member serves. A member's report never raises the placement on record. */
+/**
+ * Marks handed-over envoys as arrived when a member says that it serves them. That is only the member's word, so it
+ * never raises the fence or the generation on record.
+ */
 function endMoves(
   room: EnvoysRoom,
   served: readonly { readonly envoy: EnvoyId; readonly placement: Placement }[],

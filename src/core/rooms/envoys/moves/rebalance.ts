@@ -1,10 +1,11 @@
 /**
- * Rebalance: hands misplaced envoys to the bolts where they belong. Like a drain it is on disk until it
- * is done; while this bolt is drained it waits. Also the requests and reports that drains and rebalances share.
+ * A rebalance hands over each "misplaced" envoy: one that this bolt has although a pin or pattern gives its hostname to
+ * another bolt. The order is stored, so it goes on after a restart. Each envoy is looked at once, refused ones are
+ * tried again, and the rebalance ends when none is left. It waits while this bolt is being drained.
  *
- *   idle --rebalance--> moving: each served envoy once, refused ones again --none left--> idle
- *
- *   request --not a dry run--> stored --> in effect --> report: page by page --> answered
+ * This file also handles the operators' requests for both drains and rebalances, which are called "moves". A request is
+ * stored and put into effect, unless it is a dry run or only asks for the status. Its answer is a report of how many
+ * envoys go to which bolt, counted page by page over several steps.
  */
 import type { EnvoyRecord } from "../../../fleet-model/record.ts";
 import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
@@ -107,7 +108,7 @@ export function continueRebalance(room: EnvoysRoom, ctx: EnvoysContext): void {
   ctx.store([moveSetting("rebalance", null)], [], { type: "rebalanced" });
 }
 
-/** Called when the end is on disk. A request that came meanwhile is stored after it, and takes effect then. */
+/** Called when the end of the rebalance is on disk. A request that came meanwhile takes effect after this. */
 export function onRebalanceEnded(room: EnvoysRoom): void {
   room.moves.rebalance = null;
 }

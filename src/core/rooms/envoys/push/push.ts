@@ -269,7 +269,10 @@ export function answerPushed(
   ctx.respond(call, { type: "pushed", report, missing, dryRun });
 }
 
-/** Counts an unknown name as unreachable when the last bolt known to have such an envoy is missing. */
+/**
+ * A name that no answering bolt serves is reported as unknown. If that envoy was last known at a bolt that gave no
+ * report, this counts it as unreachable instead.
+ */
 function withUnreached(
   report: PushReport,
   missing: readonly { readonly bolt: BoltId }[],

@@ -9,7 +9,10 @@ import { micros, ofMs, type Micros } from "../../../kernel/time.ts";
 import { LivePolicy } from "../../../policy/live.ts";
 import type { EnvoysContext, EnvoysRoom, RollbackPushState } from "../state.ts";
 
-/** At 1,500 agents a second, 15,000 are pushed in ten, and their check-ins and reports leave time for other work. */
+/**
+ * The time between two pushes. It makes 1,500 a second, so 15,000 agents are pushed in ten seconds, and their check-ins
+ * and reports leave time for other work.
+ */
 const gapUs = 666;
 /** Envoys looked at in one step; each may need two catalogs made. */
 const pageMax = 50;

@@ -1,9 +1,10 @@
 /**
- * Recovery after a restore: a bolt with an older disk learns from its peers that it had another fleet. Agents are told
- * to come back until it has that fleet again, but no longer than its peers would take to call it stale (T55, PL-21).
- * Otherwise it might give a hostname to another key, or serve an envoy that has left.
+ * A bolt that was restored from an old backup lacks the records of some of its envoys. Its peers still have a copy of
+ * its later fleet, and this file takes the envoys back from that copy.
  *
- *   serving --peers report another fleet--> remembering --its rows are here, or the time is over--> serving
+ * From the moment peers report that fleet until its rows are here, the bolt is "remembering" and tells agents to come
+ * back later. Otherwise it might give a hostname to another key, or serve an envoy that has left. It waits no longer
+ * than its peers would take to call it stale (T55, PL-21).
  */
 import type { FleetRow } from "../../../fleet-model/fleet-row.ts";
 import type { EnvoyRecord } from "../../../fleet-model/record.ts";
@@ -18,7 +19,8 @@ const staleIntervals = 3;
 
 export function beginRemembering(room: EnvoysRoom, ctx: EnvoysContext): void {
   const { world } = ctx;
-  // Members are asked in any case, because peers may replace the old rows with those of this process before they come.
+  // Members are asked which envoys they took over even if the old rows never come. Peers may replace their copy with
+  // this process's fleet before they have sent it.
   reconcileOnce(room, ctx);
   const { staleAfterUs, tier1Us } = world.config;
   room.reconciliation.rememberUntil = after(world.now, staleAfterUs ?? micros(staleIntervals * tier1Us));
@@ -53,6 +55,7 @@ function recoveredRecord(room: EnvoysRoom, row: FleetRow, owner: NonNullable<Wor
   const { envoy, hostname, fence, generation, placedBy } = row;
   if (room.ledger.get(envoy) !== undefined || room.writing.has(envoy)) return [];
   const placement = { fence, generation, owner };
+  // A row that is placed by "nobody" announces that the envoy was removed.
   if (placedBy === "nobody") return [removedRecord(undefined, { envoy, hostname, last: placement, kind: "remove" })];
   if (room.ledger.holderOf(hostname) !== undefined) return [];
   const state = { type: "granted", how: "enrolled", placement, base: null } as const;

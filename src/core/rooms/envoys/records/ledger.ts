@@ -28,9 +28,11 @@ export class Ledger {
   readonly #entries = new Map<EnvoyId, LedgerEntry>();
   /** The key that occupies a hostname: of an envoy that is granted or held, else of one that moved away. */
   readonly #byName = new Map<Hostname, EnvoyId>();
+  /** By target, the envoys that were handed over and have not checked in there. */
   readonly #underway = new Map<BoltId, Map<EnvoyId, Placement>>();
   readonly #uses = new Map<string, number>();
   readonly #held = new Set<EnvoyId>();
+  /** Enrolled here, and not yet checked in. */
   readonly #enrolling = new Set<EnvoyId>();
   /** Offered to this bolt, and not yet arrived. Adopted envoys are not expected: the agent may turn to another bolt. */
   readonly #promised = new Set<EnvoyId>();
@@ -235,6 +237,7 @@ function namedIn(ledger: Ledger, wanted: string): readonly EnvoyRecord[] {
 interface PendingRecord {
   readonly record: EnvoyRecord;
   readonly token: string | null;
+  /** 1 if the record is a new enrollment, which takes a seat of the license. */
   readonly seats: 0 | 1;
 }
 
@@ -254,6 +257,7 @@ export class PendingRecords {
   add(record: EnvoyRecord): void {
     const { envoy, hostname, state } = record;
     const before = this.#ledger.get(envoy)?.record;
+    // The record spends a use of its token only if the record on disk has not spent that use already.
     const token =
       record.token === before?.token && record.earlierTokens?.length === before.earlierTokens?.length
         ? null

@@ -66,6 +66,7 @@ function whereFound(record: HeldRecord, world: World): NonNullable<WhereReport["
   };
 }
 
+/** `promised`: the owner has a record of the envoy, but does not serve it yet. */
 function whereStatus({ state, holder, placement }: HeldRecord): NonNullable<WhereReport["found"]>["state"] {
   if (state === "removed") return "removed";
   if (holder !== placement.owner) return "unknown to its owner";
@@ -200,7 +201,11 @@ function rowOf({ ledger, served }: EnvoysRoom, envoy: EnvoyId, world: World): Fl
   return fleetRow({ envoy, hostname, fence, generation, placedBy, status, drift, reachability, ...run });
 }
 
-/** Whether a fenced bolt had the removed envoy last, or the last fleet of a lost bolt could bring it back. */
+/**
+ * Whether other bolts have to be told of a removal by a row in this bolt's fleet. That is so if the envoy's last owner
+ * is another bolt that is fenced, or if the last known fleet of a fenced or departed bolt still lists the envoy.
+ * Without the row, other bolts would go on listing the envoy and might adopt it.
+ */
 function isFromDead(record: EnvoyRecord, { owner }: Placement, world: World): boolean {
   const view = world.roster.view();
   const { fenced, admitted, members } = view;
@@ -211,6 +216,7 @@ function isFromDead(record: EnvoyRecord, { owner }: Placement, world: World): bo
   );
 }
 
+/** The row that announces a removal. Its generation is one higher, so that it outranks the envoy's last row. */
 function removedRow({ envoy, hostname }: EnvoyRecord, { fence, generation }: Placement): FleetRow {
   const { status, drift, policyVersion, fingerprint, lastNumber: lastRun, lastRunMs } = noHealth;
   return fleetRow({
@@ -230,8 +236,8 @@ function removedRow({ envoy, hostname }: EnvoyRecord, { fence, generation }: Pla
 }
 
 /**
- * The hostname of an agent that this bolt serves, or another one as far as the copies here tell, without asking anyone.
- * Null for a stranger, for one that was taken out, and on a bolt that is out of its spanner.
+ * The hostname of an agent that belongs to the fleet: this bolt serves it, or the local copies of other bolts' fleets
+ * show it as served. No bolt is asked. Null for an unknown or removed agent, and on a bolt that is out of its spanner.
  */
 export function hostnameInFleet(ledger: Ledger, key: FleetKey, world: World): Hostname | null {
   if (world.phase === "removed" || world.phase === "left") return null;

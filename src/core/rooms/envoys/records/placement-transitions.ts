@@ -64,6 +64,11 @@ export interface PlacementContext {
   higherPlacement(key: Pick<PresentedPlacement, "envoy" | "hostname">, held: Placement): Placement | "removed" | null;
 }
 
+/**
+ * Decides a check-in by comparing the placement that the agent holds with the one on record; `order` is positive when
+ * the agent's is higher. A record is `granted` (the agent has yet to present the placement), `held` (served here),
+ * `moved` (gone to another bolt) or `removed` (taken out by an operator).
+ */
 export function decidePlacement(
   record: EnvoyRecord | undefined,
   presented: PresentedPlacement,
@@ -76,11 +81,12 @@ export function decidePlacement(
   const order = comparePlacements(presented.held, placementOf(record));
   switch (record.state.type) {
     case "removed": {
-      // It may have enrolled elsewhere since, and lost that bolt. Its own receipts do not bring it back here (PL-6).
+      // A removed envoy may have enrolled at another bolt since, and now ask to be adopted from there. A receipt of a
+      // placement at this bolt never undoes the removal (PL-6).
       if (order > 0 && presented.held.owner !== context.self) return adoptOrRedirect(null, presented, context);
       const by = context.higherPlacement(presented, record.state.last);
       if (by === null || by === "removed") return { type: "removed" };
-      // It enrolled again since, and its disk was restored.
+      // The envoy enrolled elsewhere after its removal, and then the machine's disk was restored to an older state.
       return { type: "placed", write: { ...record, state: arrivedState(by) } };
     }
     case "held":
@@ -145,8 +151,9 @@ function hasLeftGrant(held: Placement, grant: Granted): boolean {
 }
 
 /**
- * Answers an agent that does not know its grant yet. It gets the grant if that is an enrollment, or if it holds a
- * placement of this bolt. It learns of an offer from the source, or by `redirectToTarget`. An adoption is decided anew.
+ * Answers an agent that holds a lower placement than the one granted to it here. The agent is given the grant if that
+ * came from an enrollment, or if its own placement is of this bolt too. A grant from a hand-over is not given here: the
+ * agent learns of it from the source, or by `redirectToTarget`. A request for adoption is decided anew.
  */
 function remindOfGrant(grant: Granted, presented: PresentedPlacement, context: PlacementContext): PlacementDecision {
   if (grant.how === "enrolled" || presented.held.owner === context.self) return placedOnRecord;
@@ -156,6 +163,7 @@ function remindOfGrant(grant: Granted, presented: PresentedPlacement, context: P
   return isRepeat && grant.how === "adopted" ? placedOnRecord : decision;
 }
 
+/** Serves an agent that presents a placement at this bolt, once it has shown its receipt for that placement. */
 function acceptReceipt(
   record: EnvoyRecord | undefined,
   { envoy, hostname, receipt }: PresentedPlacement,
@@ -183,8 +191,8 @@ function adoptOrRedirect(
 }
 
 /**
- * The record after an enrollment. A key that was enrolled before begins above all its known placements, and above the
- * one that others are told with its removal (PL-19).
+ * The record after an enrollment. A key that was enrolled before begins two generations above its highest known
+ * placement. One would not do, because the row that tells other bolts of a removal has that generation (PL-19).
  */
 export function enrolledRecord(
   record: EnvoyRecord | undefined,
@@ -250,9 +258,11 @@ export type OfferDecision =
   /** This bolt knows that the agent has taken a higher placement than the source has on record. */
   | { readonly type: "superseded"; readonly by: Placement; readonly receipt: SignedReceipt | null };
 
+/** Decides at the target of a hand-over. The offer is taken unless the agent is known to have gone further. */
 export function onOffer(record: EnvoyRecord | undefined, offer: Offer, self: BoltId): OfferDecision {
   const { envoy, hostname, placement, base } = offeredIn(offer);
   const accepted = record === undefined ? null : acceptedOf(record);
+  // A removal at the offered placement itself voids the offer. Any other record needs a higher placement to do so.
   const least = record?.state.type === "removed" ? 0 : 1;
   if (accepted !== null && comparePlacements(accepted, placement) >= least) {
     return { type: "superseded", by: accepted, receipt: record?.state.type === "held" ? record.state.receipt : null };

@@ -54,7 +54,10 @@ export interface ServedEnvoysState {
   readonly lost?: ReadonlyMap<EnvoyId, LostStream>;
 }
 
-/** Valid only while the envoy's `seenAt` is still this one, so a check-in voids it without a look-up. */
+/**
+ * An agent whose stream has ended, and when it will count as offline. The entry is valid only while the envoy's
+ * `seenAt` is still this one, so a check-in voids it without a look-up.
+ */
 interface LostStream {
   readonly seenAt: number;
   readonly offlineAt: number;
@@ -62,6 +65,7 @@ interface LostStream {
 
 export class ServedEnvoys {
   readonly #served = new Map<EnvoyId, ServedEnvoyEntry>();
+  /** For each envoy that is online, the timer at which its silence is checked. */
   readonly #wheel = new TimerWheel<ServedEnvoyEntry>();
   readonly #counts = new StatusCounts();
   #dirty: ServedEnvoyEntry[];
@@ -72,6 +76,7 @@ export class ServedEnvoys {
   /** One object for all agents with the same software, so that a check-in finds it in the processor's cache. */
   readonly #programs = new Map<string, Software>();
 
+  /** The agents with older software than this bolt's. */
   readonly old: OldAgents = new OldAgents();
   readonly #changed: (envoy: EnvoyId) => void;
 
@@ -162,6 +167,8 @@ export class ServedEnvoys {
     const intervalMs = wholeMs(interval);
     const gap = nowMs - entry.seenAt;
     if (entry.seenAt !== never && gap * 2 >= intervalMs) {
+      // The cadence is a moving average. Each gap has a quarter of the weight, and is capped so that an outage adds
+      // little.
       const counted = Math.min(gap, entry.cadence * timeout);
       entry.cadence = Math.floor(entry.cadence + (counted - entry.cadence) / 4);
     }
@@ -182,7 +189,10 @@ export class ServedEnvoys {
     return entry;
   }
 
-  /** The stream of an agent that would open another one within `spreadMs` has ended. */
+  /**
+   * Called when an agent's stream has ended. The agent reconnects within `spreadMs`, so it counts as offline no sooner
+   * than that, and at most `comeBackMs` later.
+   */
   onVanished(envoy: EnvoyId, now: Micros, spreadMs: number): void {
     const entry = this.#served.get(envoy);
     if (entry === undefined || entry.dueAt === never || entry.seenAt === never) return;
@@ -208,8 +218,9 @@ export class ServedEnvoys {
   }
 
   /**
-   * The number of the push that waits for the envoy; its next check-in returns it. `received`: the number in
-   * this check-in. When that is the one sent before, the push has arrived, and the result is 0.
+   * For an envoy with a waiting push: the number to send in the reply, which the agent echoes in its next check-in.
+   * `received` is the number in this check-in. If it is the one sent last, the push has arrived and the result is 0.
+   * Otherwise the wall clock serves as a fresh number.
    */
   nextPush(envoy: EnvoyId, received: number, now: Micros, wallMs: number): number {
     const entry = required(this.#served.get(envoy), "a served envoy has no entry");

@@ -59,7 +59,10 @@ export function reconcileOnce({ reconciliation }: EnvoysRoom, { world }: EnvoysC
   reconciliation.nextAt = micros(Math.min(at, reconciliation.nextAt ?? at));
 }
 
-/** Plans to ask about the envoys that stay away after a start: the disk may be old without any peer knowing (PL-18). */
+/**
+ * Plans to ask members about the envoys that have not checked in two intervals after a start. This bolt may have been
+ * restored from an old disk without any peer noticing, and those envoys may have left long ago (PL-18).
+ */
 export function reconcileUnheard({ reconciliation, served }: EnvoysRoom, { now, config }: World): void {
   if (served.counters().envoys === 0) return;
   reconciliation.isForUnheard = true;
@@ -92,6 +95,7 @@ export function continueReconciliation(room: EnvoysRoom, ctx: EnvoysContext): vo
 
 function envoysInQuestion({ ledger, served, reconciliation }: EnvoysRoom): readonly EnvoyId[] {
   const envoys = [...ledger.awaitedEnvoys()];
+  // An agent's software is known only from a check-in since the start.
   return reconciliation.isForUnheard ? envoys.filter((envoy) => served.get(envoy)?.software === undefined) : envoys;
 }
 
@@ -117,6 +121,7 @@ export function answerTaken(room: EnvoysRoom, call: CallId, envoys: readonly Env
   ctx.respond(call, { type: "reconcile-envoys", receipts, out });
 }
 
+/** Takes a member's reply to one page: stores which envoys have moved or were removed, and asks for the next page. */
 export function onTaken(room: EnvoysRoom, outcome: CallOutcome, bolt: BoltId, ctx: EnvoysContext): void {
   const next = room.reconciliation.awaited.get(bolt);
   if (next === undefined) return;

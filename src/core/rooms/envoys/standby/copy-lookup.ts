@@ -1,7 +1,9 @@
 /**
- * A standby keeps copies of its primaries' databases, and asks them before it takes an envoy or gives a hostname away
- * (SB-16, SB-17). It serves no agent by a copied record (SB-1). It only takes over that an envoy was taken out, or
- * belongs to another bolt.
+ * A standby keeps copies of its primaries' databases. It looks an agent up in them before it adopts the envoy or gives
+ * a hostname away (SB-16, SB-17), so that a removed envoy does not come back and no hostname is given twice.
+ *
+ * The standby never serves an agent because of a copied record (SB-1). It takes only two facts from a copy into its own
+ * records: that an envoy was removed, and that an envoy belongs to another bolt.
  */
 import type { CheckIn } from "../../../fleet-model/agent.ts";
 import type { FleetKey } from "../../../fleet-model/fleet-row.ts";
@@ -70,6 +72,8 @@ export function catchUp(
     .sort((a, b) => comparePlacements(placementOf(b), placementOf(a)) || Number(holdsName(a)) - Number(holdsName(b)));
   if (latest === undefined) return false;
   const last = removalIn(latest)?.last;
+  // A copied removal matters if the agent enrolls, or holds a placement that the removal ends. Any other copied record
+  // matters only if the record here says "removed".
   const matters =
     last === undefined
       ? room.ledger.get(envoy)?.record.state.type === "removed"
@@ -85,7 +89,10 @@ function isEndedBy(last: Placement, held: Placement, { self }: World): boolean {
   return comparePlacements(held, last) <= 0 || next.some((one) => isSamePlacement(one, held));
 }
 
-/** Why this key does not get the hostname now; null when the ledger decides. */
+/**
+ * Why the copies bar this key from enrolling under the hostname now; null when they do not, and this bolt's own records
+ * decide. `isOwnName` is false when this bolt owns the hostname only in place of its primary.
+ */
 export function whyNotByCopies(room: EnvoysRoom, key: FleetKey, found: Found, ctx: EnvoysContext): Refusal | null {
   const { envoy, hostname } = key;
   if (room.ledger.holderOf(hostname) === envoy) return null;
@@ -128,6 +135,7 @@ export function recordFrom(copied: EnvoyRecord, room: EnvoysRoom, world: World):
   return { envoy, placedBy, token: null, ...own, hostname, state: arrivedState(placement) };
 }
 
+/** Whether a copied removal at `last` should replace the record here. It never replaces that of a served envoy. */
 function isNewRemoval(own: EnvoyRecord | undefined, last: Placement): boolean {
   if (own === undefined) return true;
   const { state } = own;

@@ -1,8 +1,10 @@
 /**
- * A standby that serves in place of its primary "walks" through all records of its copy, because some envoys never ask.
- * It counts the uses of tokens. If the primary is lost, it also takes over its removals and hostnames (SB-35).
+ * A standby that serves in place of its primary reads all envoy records in its copy of the primary's database, page by
+ * page (a "walk"). Looking up the agents that ask is not enough, because some never do.
  *
- *   primary not active --> page by page --> done --the copy has changed, a tier-2 interval is over--> page by page
+ * The walk counts how often each enrollment token was used at the primary. If the primary is lost (fenced or out of the
+ * spanner), the walk also takes over which envoys were removed and which hostnames are taken (SB-35). When the copy has
+ * changed, the walk is repeated, at most once in a tier-2 interval.
  */
 import { required } from "../../../kernel/assert.ts";
 import type { BoltId } from "../../../kernel/id.ts";
@@ -59,9 +61,11 @@ function loadPage(primary: BoltId, walk: CopyWalk, room: EnvoysRoom, ctx: Envoys
   ctx.load({ type: "scan", copyOf: primary, ...page }, { type: "copy-page", primary });
 }
 
+/** Counts the tokens in one page of the copy, takes over records if the primary is lost, and loads the next page. */
 export function onCopyPage(room: EnvoysRoom, primary: BoltId, page: LoadPage, ctx: EnvoysContext): void {
   const walk = required(room.pair.walks.get(primary), "a page came for no walk");
-  // An unreadable copy ends the walk, so that no enrollment waits for it. The false position has it tried again later.
+  // An unreadable copy ends the walk, so that no enrollment waits for it. No copy has the position -1, so the copy will
+  // look changed and be walked again later.
   if (page.type !== "scan") walk.position = -1;
   const { writes, next } = page.type === "scan" ? page : { writes: [], next: null };
   const copied = writes.flatMap((write) => (write.type === "envoy" ? [write.record] : []));

@@ -1,6 +1,7 @@
 /**
- * What a bolt of a pair does by itself: it has its agents fetch the list that names a new standby, and looks
- * for hostnames that both bolts have given away (SB-17).
+ * The periodic work of a bolt that is a primary or a standby. A primary with a new standby pushes its agents, so that
+ * they check in and get the fallback list that names the standby. A standby goes on reading its copies (copy-walk.ts).
+ * Both look for hostnames that each of the two bolts has given to a different machine (SB-17).
  */
 import { isServedRow } from "../../../fleet-model/fleet-row.ts";
 import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
@@ -31,6 +32,7 @@ export function onPairDue(room: EnvoysRoom, ctx: EnvoysContext): void {
   const { pair } = room;
   const { world } = ctx;
   if (pair.dueAt === null || pair.dueAt > world.now) return;
+  // `fallbackAbove` starts signing a new list if one is needed. No agent is pushed until the list is ready.
   const next = fallbackAbove(room, 0, ctx) === null ? [] : pair.toInform.splice(-informedPerS);
   for (const envoy of next) if (!pair.informed.has(envoy)) ctx.push(envoy, pushTimeout, null);
   const partners = partnersOf(world);
@@ -40,6 +42,7 @@ export function onPairDue(room: EnvoysRoom, ctx: EnvoysContext): void {
   if (!isBusy) pair.conflicts = partners.flatMap((bolt) => conflictsWith(bolt, room, world));
 }
 
+/** The hostnames that this bolt serves under one key (`here`) and `bolt` under another (`there`). */
 function conflictsWith(bolt: BoltId, { ledger, served }: EnvoysRoom, world: World): HostnameConflict[] {
   const found: HostnameConflict[] = [];
   if (ledger.held() === 0 || !world.links.has(bolt)) return found;

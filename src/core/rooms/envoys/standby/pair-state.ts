@@ -28,6 +28,7 @@ export interface PairState {
   /** For each primary, the agents of it that have asked here since it was last linked. */
   readonly asking: Map<BoltId, Set<EnvoyId>>;
   readonly walks: Map<BoltId, CopyWalk>;
+  /** Hostnames that this bolt and its partner have given to different machines. */
   conflicts: readonly HostnameConflict[];
   /** Null while this bolt is in no pair. */
   dueAt: Micros | null;
@@ -42,6 +43,7 @@ export interface CopyWalk {
   position: number;
   /** Whether the primary was fenced or out of the spanner when the walk began. */
   readonly isOfLost: boolean;
+  /** The earliest time for another walk after the copy has changed. */
   readonly againAt: Micros;
   /** The uses of each token that this walk has counted so far. */
   readonly counting: Map<string, number>;
@@ -77,7 +79,10 @@ export function unpaired(): PairState {
   };
 }
 
-/** Null unless server.yaml names a standby or a primary. */
+/**
+ * The state of this bolt's pairs for the status; null unless server.yaml names a standby or a primary. A pair is
+ * `one-sided` while this bolt names its partner and the roster does not show that both have agreed.
+ */
 export function pairReport({ informed, asking, conflicts }: PairState, world: World): PairReport | null {
   const { standby, standbyOf, sync } = world.config.peers ?? noPeers;
   if (standby === null && standbyOf.length === 0) return null;
