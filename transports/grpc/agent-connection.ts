@@ -1,7 +1,8 @@
 /**
  * An agent's connection to one bolt: unary calls, and one stream for check-ins, reports and pushes. The agent shows its
- * own key in the handshake. A bolt is known by the pin of its TLS key (TR-20) until it has once proven its own key, and
- * by that proof alone from then on (KE-1, KE-2).
+ * own key in the TLS handshake. At first it recognizes the bolt by the pin of the bolt's TLS key (TR-20). It also asks
+ * for a "proof": a signature of this TLS session under the bolt's Ed25519 key. Once a bolt has given a proof, it has to
+ * give one on every connection, and its TLS key may change (KE-1, KE-2).
  *
  *   connecting --pinned, or proven--> up --error, too late, close--> down
  */
@@ -69,8 +70,10 @@ export class AgentConnection {
   readonly #options: AgentConnectionOptions;
   readonly #client: GrpcClient;
   #stream: ClientCall | null = null;
+  /** Takes the outcome of the request that is under way on the stream. */
   #pending: ((outcome: AgentCallOutcome) => void) | null = null;
   #isDown = false;
+  /** The proof is expected in the headers of the stream. Until they have come, its messages are ignored. */
   #isProofDue: boolean;
 
   private constructor(options: AgentConnectionOptions, { client, isProofDue }: Connected) {
@@ -181,6 +184,7 @@ export class AgentConnection {
   }
 }
 
+/** Resolves HOST:PORT, and tries the host's IP addresses in turn. */
 async function connectTo(address: string, options: AgentConnectionOptions): Promise<Connected | Failed> {
   let failed: Failed = { ok: false, why: "unreachable", detail: `${address} does not answer` };
   try {
@@ -205,6 +209,7 @@ function whyNotFound(caught: unknown): string {
     : caught.message;
 }
 
+/** Connects to `one` IP address of `host`, and asks for the proof unless that can wait for the stream's headers. */
 async function connectAt(
   at: { readonly host: string; readonly one: string; readonly port: number },
   options: AgentConnectionOptions,
@@ -251,7 +256,10 @@ function askProof(client: GrpcClient, remote: string, options: AgentConnectionOp
   });
 }
 
-/** Without a valid proof the TLS pin is enough, unless that bolt has proven its key before. */
+/**
+ * Whether the other end is accepted as the bolt. A valid proof in the headers is enough, and is recorded in `proven`.
+ * Without one, the TLS pin that was already checked is enough, unless that bolt has proven its key before.
+ */
 function isBolt(client: GrpcClient, headers: IncomingHttpHeaders, { door, proven }: AgentConnectionOptions): boolean {
   const signature = Buffer.from(String(headers[proofHeader] ?? ""), "base64");
   if (!isProofBy(door.bolt, client.proofBytes(), signature)) return proven?.has(door.bolt) !== true;

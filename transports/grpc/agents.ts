@@ -1,6 +1,7 @@
 /**
- * The agents' side of the gRPC port: the caller is known by the key of the connection (TR-19), requests wait in a queue
- * (TR-21), and those that do not fit are refused with a time to come back. Only the kind of a message is decoded here.
+ * Serves agents on the bolt's gRPC port. An agent is identified by the key in its TLS certificate (TR-19). Its requests
+ * wait in a queue (TR-21); when the queue is full, or too many enrollments from one address have failed, the agent is
+ * told when to try again. Only the kind of a message is decoded here; `onRequest` gets the bytes.
  *
  *   unary call or stream --key? kind? room? attempts left?--> queue --> onRequest --> answer
  */
@@ -18,7 +19,7 @@ import { proofBytes, proofHeader } from "./bolt-proof.ts";
 import type { Signer } from "../../src/core/wire/signatures.ts";
 
 export interface AgentsOptions {
-  /** Signs with the bolt's key. Without it the bolt gives agents no proof. */
+  /** Signs with the bolt's key, to prove to agents which bolt they have reached. Without it no proof is given. */
   readonly self?: Signer;
   /** Whether signatures under the key can be trusted at all. This is costly, so it is asked only at enrollment. */
   acceptsKey(key: EnvoyId): boolean;
@@ -31,6 +32,7 @@ export interface AgentsOptions {
   /** An agent that normally stays connected has lost its stream and has no other. */
   onVanished?(envoy: EnvoyId): void;
   readonly times?: Partial<AgentTimes>;
+  /** The queue in which requests wait; by default a new one. */
   readonly turns?: WorkQueue;
 }
 
@@ -69,7 +71,10 @@ export class Agents {
   readonly #port: GrpcPort;
   readonly #times: AgentTimes;
   readonly #queue: WorkQueue;
-  /** Parts of files wait apart, and one is begun in each turn of the loop, so no check-in stands behind them (FI-7). */
+  /**
+   * Requests for parts of files have a queue of their own, of which one is started in each turn of the event loop, so
+   * that downloads do not delay check-ins (FI-7).
+   */
   readonly #fileQueue = new WorkQueue({ waitingMax: 256, sliceMs: 0 });
   readonly #attempts: RateLimits = new Map();
   readonly #streams = new Map<EnvoyId, AgentStream>();
@@ -121,6 +126,7 @@ export class Agents {
     for (const stream of Array.from(this.#streams.values())) stream.end(status.UNAVAILABLE, "this bolt stops");
   }
 
+  /** Checks a unary call, and queues it for `onRequest`. */
   #onCall(method: AgentMethod, call: Unary, done: sendUnaryData<Buffer>): void {
     const remote = call.getPeer();
     this.#port.connections.heard(remote, performance.now());
@@ -131,6 +137,7 @@ export class Agents {
       this.#count("malformed");
       return done({ code: status.INVALID_ARGUMENT, details: `this is no message for ${method}` });
     }
+    // Only enrollments are limited by source address; `source` is null for all other calls.
     const source = method === "Enrol" ? sourceOf(remote) : null;
     const waitMs = source === null ? 0 : rateLimitWait(this.#attempts, source, attemptLimits, performance.now());
     if (waitMs > 0) return done(this.#refuseForNow("attempts", "too many attempts failed from there", waitMs));
@@ -151,6 +158,7 @@ export class Agents {
     if (!hasRoom) done(this.#refuseForNow("busy", "too much is asked at once", busyWait()));
   }
 
+  /** Accepts an agent's long-lived stream. It replaces any older stream with the same key. */
   #onStream(call: ServerDuplexStream<Buffer, Buffer>): void {
     const remote = call.getPeer();
     const envoy = this.#callerAt(remote);
@@ -169,7 +177,8 @@ export class Agents {
       call,
       ask: (bytes, answer) =>
         this.#onStreamRequest(envoy, bytes, (reply, says) => {
-          // Anybody can make a key, so only the current stream of an agent that is served is protected from eviction.
+          // When the port is full, it evicts connections that nobody has vouched for. Anybody can make a key, so we
+          // vouch only once a check-in on the agent's current stream was served (`same` or `policy`).
           const isKnown = unvouch === null && (says === "same" || says === "policy");
           if (isKnown && this.#streams.get(envoy) === stream) unvouch = connections.vouchFor(remote);
           answer(reply);
@@ -186,6 +195,7 @@ export class Agents {
     });
     const older = this.#streams.get(envoy);
     this.#streams.set(envoy, stream);
+    // If two machines share the key, they keep replacing each other's stream; `both` then has their addresses.
     const both = this.#replaced.onStream(envoy, older?.remote, remote, call.metadata.get(replacedHeader).length > 0);
     if (both !== undefined) this.#options.onDuplicate?.(envoy, both.map(plainAddress));
     if (older === undefined) return;
@@ -194,6 +204,7 @@ export class Agents {
     older.end(status.ABORTED, "another stream of this agent stays");
   }
 
+  /** Proves the bolt's key to the agent, once per connection: signs bytes of the TLS session, sent as a header. */
   #prove(call: Pick<Unary, "sendMetadata">, remote: string): void {
     const { self } = this.#options;
     const socket = this.#port.connections.takeUnproven(remote);
@@ -272,6 +283,7 @@ export class AgentStream {
   /** HOST:PORT. */
   readonly remote: string;
   readonly #options: AgentStreamOptions;
+  /** Requests that have arrived and wait for the reply to an earlier one. */
   readonly #ahead: Buffer[] = [];
   readonly #pushes = new Map<number, { readonly done: Pushed; readonly timer: NodeJS.Timeout }>();
   #isAsking = false;

@@ -21,6 +21,7 @@ export class Greetings {
 
   /** Returns the function that ends the greeting, or null if it is refused. Another source may displace it later. */
   begin(remote: string, call: Call): (() => void) | null {
+    // `ConnectionSlots` manages sockets, so a greeting is given the few members of a socket that it uses.
     const traits = { remoteAddress: sourceOf(remote), bytesRead: 1, destroy: () => refuseGreeting(call) };
     const greeting = Object.assign(new EventEmitter(), traits);
     if (!this.#slots.take(greeting)) return null;

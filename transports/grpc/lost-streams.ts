@@ -12,6 +12,7 @@ export const tickMs = 2_000;
 /** All times come from a monotonic clock. */
 export class LostStreams {
   #tickedMs: number;
+  /** After this process was stalled, lost streams are ignored until this time. */
   #deafUntilMs = 0;
 
   constructor(nowMs: number) {

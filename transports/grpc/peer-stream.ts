@@ -148,6 +148,7 @@ export class PeerStream implements Reader {
     if (frame.length > frameBytesMax) return this.#failProtocol("the peer sent a frame that is too large");
     if (isReply) return this.#calls.settle(call, { ok: true, reply: { bytes: frame } });
     if (this.isStranger && !this.#allows(frame)) return this.#failProtocol("a stranger sent too much");
+    // Call id 0 marks a one-way message.
     if (call !== 0n) return this.#serve(carried);
     if (!this.isStranger) this.#options.events.onMessage(this.identity.peer, frame);
   }
@@ -175,7 +176,10 @@ export class PeerStream implements Reader {
     });
   }
 
-  /** No limit counts refused calls, so their refusals may be dropped like one-way messages when a peer floods. */
+  /**
+   * Answers a call with a refusal. Nothing limits how many calls are refused, so the refusal is queued like a one-way
+   * message, which the outbox may drop when a peer floods us.
+   */
   #refuse(call: bigint, frame: Uint8Array): void {
     this.#post("notification", { call, isReply: true, patienceMs: 0, frame });
   }

@@ -1,7 +1,8 @@
 /**
- * Keeps one stream open between this bolt and each of its peers. Both sides dial; when a pair has two streams, the one
- * that the smaller key dialled stays, unless one leads to a process that is gone (TR-4). A stranger is a caller
- * that has proven a key which is not on the roster.
+ * Keeps one gRPC stream open between this bolt and each of its peers. Both sides dial, so two bolts may get two
+ * streams. The one that the bolt with the smaller key dialled stays, unless it leads to a process that is gone (TR-4).
+ * The other one "fades": it finishes its calls and is then ended. A stranger is a caller that has proven a key which is
+ * not on the roster. A greeting is the handshake in which both sides prove their keys.
  *
  *   wanted --dial, address by address--> greeting --proven--> up --ended--> wait, longer each time --> dial ...
  *   called by a stranger --> greeting --proven--> may only present itself --on the roster--> up
@@ -52,8 +53,11 @@ interface Slot {
   readonly peer: BoltId;
   /** Null for a bolt that is not on the roster. */
   address: PeerAddress | null;
+  /** The stream that messages to this peer are sent on. */
   current: PeerStream | null;
+  /** Failed rounds of dialling in a row; each doubles the wait before the next. */
   failures: number;
+  /** Starts the next round of dialling. */
   timer: NodeJS.Timeout | null;
   isDialling: boolean;
 }
@@ -70,6 +74,7 @@ export class Peers {
   readonly #ticker: NodeJS.Timeout;
   #keyring: Keyring | null = null;
   readonly #greetings = new Greetings();
+  /** Messages dropped by streams that have ended, for `stats`. */
   #dropped = 0;
   #tendedMs = performance.now();
   #isClosed = false;
@@ -169,6 +174,7 @@ export class Peers {
     return made;
   }
 
+  /** Records the address of a peer on the roster, stops treating it as a stranger, and dials if the address is new. */
   #want(slot: Slot, address: PeerAddress): void {
     const isMoved = slot.address?.grpc.join() !== address.grpc.join();
     slot.address = address;
@@ -204,6 +210,7 @@ export class Peers {
     slot.timer = setTimeout(() => void this.#dial(slot), waitMs + jitterMs);
   }
 
+  /** Tries the peer's addresses in order. If none gives a stream, schedules another round. */
   async #dial(slot: Slot): Promise<void> {
     slot.timer = null;
     slot.isDialling = true;
@@ -251,7 +258,7 @@ export class Peers {
     const endGreeting = this.#greetings.begin(remote, call);
     if (endGreeting === null) return;
     const pipe = new Pipe(call, () => this.#port.cut(remote));
-    // From here on the port leaves the connection alone: the timeouts of the hello and of the stream watch it.
+    // The port closes idle connections. This one is exempt, since handshake and stream have timeouts of their own.
     call.once("close", this.#port.connections.hold(remote));
     const begin = (done: (result: HandshakeResult) => void): ((message: PeerMessage) => void) =>
       handshakeAsAcceptor(this.#handshakeContext, pipe, this.#port.pins(), done);
@@ -283,6 +290,7 @@ export class Peers {
     pipe.attach({ onMessage: begin(finish), onEnded: (why) => finish(failed(why)) });
   }
 
+  /** Turns a connection whose handshake has succeeded into a stream of that peer. */
   #admit(result: Extract<HandshakeResult, { ok: true }>, dialledByUs: boolean, pipe: Pipe): void {
     const { peer, process } = result;
     const slot = this.#slotOf(peer);
@@ -359,6 +367,7 @@ export class Peers {
       return;
     }
     this.#dropped += stream.dropped;
+    // If a fading duplicate to the same process is still open, it takes over, and the link stays up.
     const other = [...this.#fading.keys()].find(({ identity }) => identity.peer === slot.peer);
     if (other !== undefined && other.identity.process === stream.identity.process && slot.address !== null) {
       this.#fading.delete(other);
@@ -374,6 +383,7 @@ export class Peers {
   /** Ends silent streams, sends keepalives, and ends duplicate streams that are idle or out of time. */
   #tend(): void {
     const nowMs = performance.now();
+    // A late timer means that this process was stalled, so the silence meanwhile is not the peers' fault.
     const isLate = nowMs - this.#tendedMs > this.#times.silence / 3;
     this.#tendedMs = nowMs;
     const open = [...this.#slots.values()].flatMap(({ current }) => (current === null ? [] : [current]));
@@ -382,6 +392,7 @@ export class Peers {
       stream.tend();
     }
     for (const [stream, untilMs] of Array.from(this.#fading)) {
+      // One of the two bolts is responsible for ending a duplicate. The other does so only after twice the time.
       const isOurs = endsOlderStream(this.#options.self.id, stream.identity.peer);
       if (nowMs > untilMs + (isOurs ? 0 : fadeMs) || (isOurs && stream.isIdle)) stream.end("another stream stays");
     }

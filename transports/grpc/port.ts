@@ -40,18 +40,24 @@ export interface PortLimits {
 
 const handshakeMs = 5_000;
 const connectionsMaxDefault = 40_000;
-/** A machine that loses power closes nothing. The kernel then asks ten times, a second apart, and wakes no process. */
+/**
+ * A machine that loses power does not close its connections. After this much silence the kernel sends TCP keepalives
+ * (ten, a second apart), which costs this process nothing.
+ */
 const probeAfterMs = 15_000;
 const closeMs = 1_000;
 const portCount = 65_536;
 /**
- * The kernel of a machine answers for an agent that hangs; only a ping finds that. Each wakes this process, so
- * only so many agents get one this often.
+ * TCP keepalives do not find an agent that hangs, because its kernel still answers them; an HTTP/2 ping does. Each ping
+ * wakes this process, so only `watchedMax` agents at a time are pinged this often.
  */
 const closePing = { everyMs: 15_000, answerMs: 20_000 };
 const watchedMax = 2_000;
 
-/** grpc-js pings all connections of a server at one interval, so the port has a server for each of its two. */
+/**
+ * A grpc-js server, and the means to hand it a connection. grpc-js pings all connections of a server at one interval,
+ * so the port has two: `#watched` for the agents that are pinged often, and `#others`.
+ */
 interface Http2Side {
   readonly server: Server;
   readonly injector: ConnectionInjector;
@@ -175,6 +181,7 @@ export class GrpcPort {
     this.#tls.emit("connection", socket);
   }
 
+  /** After the TLS handshake: records which agent the certificate names, and gives the socket to a grpc-js server. */
   #handToHttp2(socket: TLSSocket): void {
     socket.on("error", () => socket.destroy());
     const alias = this.#aliases.size === 0 ? undefined : this.#aliases.get(endsOf(socket));

@@ -1,7 +1,8 @@
 /**
- * Tells two machines with one key from one that came back while its old stream still seemed open. An agent that
- * was alive when its stream was replaced says so with its next one. Older agents do not: they show by two hosts that
- * take the stream from each other in turn.
+ * A bolt keeps one stream for each agent key, and a new stream replaces the old one. That is normal when an agent
+ * reconnects, but also happens when two machines share a key. This file tells the two apart. An agent that was still
+ * alive when its stream was replaced says so on its next stream (`wasReplaced`), which proves a second machine. Older
+ * agents do not say so; they are recognized by two hosts taking the stream from each other in turn.
  */
 import type { EnvoyId } from "../../src/core/kernel/id.ts";
 

@@ -1,6 +1,7 @@
 /**
- * A call to a join port: look the name up, connect, check the certificate's key against the pin, and only then send the
- * frame. Whether anything was sent decides whether the request may have been done (TR-11, TR-7).
+ * Sends one request over HTTPS to the join port of another server, as when a server joins a spanner. It looks the name
+ * up, connects, checks the certificate's key against the pin, and only then sends the frame. A failure says whether the
+ * frame may have been sent (`perhapsDone`), since the other side may then have acted on it (TR-11, TR-7).
  *
  *   name --> address allowed? --> TLS --> pin right? --> POST --> 200 and a frame
  *               | no                        | no                   | anything else

@@ -121,6 +121,7 @@ export class Codec {
     }
     if (message.type === "profile") {
       if (message.profile.message.genesis !== keys.genesis) return this.#gate.drop("foreign");
+      // By reference, every part carries the whole profile, so only the first one is passed on.
       return message.part === 0 ? { ok: true, message } : { ok: false };
     }
     if (message.type !== "beacon") return this.#gate.drop("malformed");

@@ -54,20 +54,23 @@ type Answer = PeerReply | AgentReply | AdminAnswer;
 
 export class Driver {
   readonly #parts: DriverParts;
+  /** Inputs that the machine has not been given yet, oldest first. */
   readonly #waiting: Input[] = [];
+  /** For each request that the machine has not answered yet, the callback that takes the answer to the caller. */
   readonly #answers = new InFlightMap<CallId, (answer: Answer) => void>();
   readonly #agentReplies: { [Type in AgentReply["type"]]?: number } = {};
   readonly #wall = new WallReadings();
   #nextCall = 1;
   #isFeeding = false;
   #keyringVersion = -1;
-  /** Null until the bolt has `peers`. */
+  /** Copies the database to or from another server. Null unless server.yaml has, or once had, `peers`. */
   #replication: Replication | null = null;
 
   constructor(parts: DriverParts) {
     this.#parts = parts;
   }
 
+  /** Starts the machine. With replication, it is the replication that feeds the `start` input, when it is safe. */
   start(boot: Boot): void {
     this.#wall.read(this.#parts.ports.clock);
     this.#followPlan(boot);
@@ -197,6 +200,7 @@ export class Driver {
     this.#ask<AdminAnswer>(from, { admin: request }, ofMs(30_000), answer);
   }
 
+  /** Gives the machine a request under a new call id. `answer` is called when a `respond` effect names that id. */
   #ask<Kind extends Answer>(
     from: Caller,
     asked: Extract<Input, { type: "request" }>["request"],
@@ -264,6 +268,7 @@ export class Driver {
     const ctx = { self: self.id, ports, copies, verifier: signatures, onChange: () => this.#work() };
     const feed = (input: Input): void => void this.#waiting.push(input);
     this.#replication = new Replication({ ...ctx, feed, respond: this.#respond.bind(this) }, plan, boot);
+    // Link changes that are still queued came before the replication existed, and it has to know of them too.
     for (const input of this.#waiting) if (input.type === "link") this.#replication.screen(input);
   }
 
@@ -332,6 +337,7 @@ export class Driver {
       if ("bolt" in to) return ports.net.call(to.bolt, frame, timeout, done);
       return ports.net.join(to, frame, timeout, done);
     }
+    // The machine cannot sign, so it orders a join, and the real request is signed here with our key and the invite's.
     const token = signerFromSecret(this.#parts.signatures, request.tokenSeed);
     const proof = signJoin(request.claim, this.#self(), token);
     const frame = packet<Frame>(
@@ -354,6 +360,7 @@ export class Driver {
     this.#answers.take(call)?.(answer);
   }
 
+  /** Signs the drafts, commits them together with the writes, and tells the machine the outcome. */
   #store({ ticket, writes, drafts }: Extract<Effect, { type: "store" }>): void {
     const signed = drafts.map((draft) => signDraft(draft, this.#self(), this.#parts.signatures));
     const all = signed.length === 0 ? writes : [...writes, ...signed.flatMap(writeOf)];

@@ -19,7 +19,7 @@ export class HeldStart {
   readonly until: Micros;
   readonly standby: BoltId | null;
   readonly keyring: Keyring;
-  /** The inputs from this server itself, beginning with `start`. */
+  /** The inputs from this server itself (operators, the clock), beginning with `start`. */
   readonly #own: Input[];
   /** For each connected peer, its `link` input and the messages since. */
   readonly #ofPeers = new Map<BoltId, Input[]>();
@@ -38,7 +38,7 @@ export class HeldStart {
     this.keyring = needsContact ? { ...keyring, genesis: contact.genesis, peers: [contact.standby] } : keyring;
   }
 
-  /** Keeps an input for the bolt, unless gossip repeats it anyway. */
+  /** Keeps an input until the start. Beacons and datagrams are dropped, since gossip repeats them anyway. */
   hold(input: Input): void {
     if (input.type === "link") {
       if (input.up) this.#ofPeers.set(input.peer, [input]);

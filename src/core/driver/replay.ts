@@ -1,4 +1,8 @@
-/** Steps a fresh machine through a recording and stops at the first difference in effects or state (HO-6). */
+/**
+ * Replays a recording of a bolt, to reproduce what it did (HO-6). A recording is a series of segments. Each begins with
+ * an image of the bolt's state machine, followed by one line for each step: the input and a hash of the effects. The
+ * replay feeds those inputs to a machine made from the image, and stops at the first difference in effects or state.
+ */
 import type { Effect, Machine } from "../bolt/machine.ts";
 import { Malformed } from "../kernel/bytes.ts";
 import type { Verifier } from "../wire/signatures.ts";

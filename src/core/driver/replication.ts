@@ -40,14 +40,19 @@ export class Replication {
   /** The agents' check-ins and reports that are not answered yet. */
   readonly agentCalls: Set<CallId> = new Set();
   readonly #parts: ReplicationParts;
+  /** The bolts to which a stream is open. */
   readonly #links: Set<BoltId>;
   #plan: CopyPlan;
   #sender: SenderDriver | null = null;
   /** Set while the start is delayed. */
   #start: HeldStart | null = null;
   #isStopped = false;
-  /** Whether the standby's address is stored outside the database, and whether it is up to date. */
+  /**
+   * Whether the standby's address (the "contact") is stored outside the database. A primary that has lost its database
+   * needs it to find the standby and restore from it.
+   */
   #hasContact: boolean;
+  /** Whether the contact was stored since the plan last changed. */
   #isContactCurrent = false;
   #stalledSinceMs: number | null = null;
   #asynchronousSinceMs: number | null = null;
@@ -55,6 +60,7 @@ export class Replication {
   #hasNews = true;
   /** Whether the status that the machine last got may be out of date. */
   #isStale = false;
+  /** The `#summary` of the status that the machine last got, and when it got it. */
   #reported = { summary: "", at: micros(0) };
 
   /** `boot` is null when the machine is already running; its database then never had a replication log. */
@@ -93,8 +99,8 @@ export class Replication {
   }
 
   /**
-   * Applies reloaded settings at once if they end the wait for the standby. The rest of the reload may have to write,
-   * and would otherwise wait too (SB-6).
+   * An operator frees a primary whose standby is gone by changing `peers` in server.yaml and reloading. Such settings
+   * are applied here at once, because the reload itself may have to write, and would wait for the standby too (SB-6).
    */
   stopWaiting(peers: PeerSettings): void {
     // Before the start, a reload that turns the waiting on again also applies at once.
@@ -150,6 +156,7 @@ export class Replication {
     return false;
   }
 
+  /** Carries out `vigocli peer check` or `peer reseed` on the primary. */
   onRequest(request: CopyRequest, answer: (outcome: Outcome<CopyAnswer>) => void): void {
     if (this.store.peers.standby === null) return answer(refused(noStandby));
     if (this.#sender === null) return answer(refused(notReady("the standby has not joined")));
@@ -160,7 +167,7 @@ export class Replication {
     this.#parts.onChange();
   }
 
-  /** Passes part of a message to the keeper of the sender's copy; false when no copy is kept for that bolt. */
+  /** On a standby: passes a piece of a primary's message to the keeper of its copy. False if none is kept for it. */
   onPart(from: BoltId, part: CopyPart, answer: (part: CopyPart) => void): boolean {
     // SB-13: only a primary that server.yaml names may store a copy here.
     const keeper = this.#plan.primaries.includes(from) ? this.kept.keepers.get(from) : undefined;
@@ -192,6 +199,7 @@ export class Replication {
       this.#report(summary);
   }
 
+  /** When `goOn` next has something to do; 0 means at once. */
   deadline(): Micros | undefined {
     if (this.#isStopped) return undefined;
     if (this.#hasNews) return micros(0);
@@ -263,6 +271,7 @@ export class Replication {
     return this.#isSynchronous() || this.#isCopyAhead() || !hasDatabase;
   }
 
+  /** Whether the delayed start can go ahead. `isLevel` means that the standby has acknowledged our newest commit. */
   #mayStart(start: HeldStart, now: Micros): boolean {
     const sender = this.#sender?.state;
     if (sender === undefined) return !this.#isSynchronous();
@@ -274,6 +283,7 @@ export class Replication {
     return (sender.isHeard && (isLevel || sender.phase.type !== "following")) || now >= start.until;
   }
 
+  /** Ends the delay: gives the machine its `start` input, the status, and then the inputs that were held back. */
   #begin(start: HeldStart): void {
     this.#start = null;
     const { feed, ports } = this.#parts;
@@ -283,6 +293,7 @@ export class Replication {
     for (const input of held) feed(input.type === "wall" ? { ...input, wallMs: ports.clock.wallMs() } : input);
   }
 
+  /** Stores the standby's address once the standby has answered, and deletes it when no standby is configured. */
   #rememberContact(): void {
     const { copies } = this.#parts;
     if (this.store.peers.standby === null && this.#hasContact) {

@@ -35,7 +35,9 @@ export class SenderDriver {
   readonly #view: () => SenderView;
   /** Rises whenever the conversation with the standby starts over, so that earlier outcomes are ignored. */
   #session = 0;
+  /** An action is under way, and the next one waits for its outcome. */
   #isBusy = false;
+  /** The wall time at which the standby last went from answering to silent. */
   #unlinkedMs = 0;
   /** The first commit that is not acknowledged, as last seen in memory. */
   #oldest: { readonly number: number; readonly wallMs: number } | undefined;
@@ -57,6 +59,9 @@ export class SenderDriver {
     if (this.state.queue.at(-1)?.type !== "restart") this.#beginAnew();
   }
 
+  /**
+   * Performs the sender's actions until one has to be waited for. In place of an action it may give a time to wait for.
+   */
   goOn(): void {
     this.dueAt = undefined;
     this.#endCheck();
@@ -134,6 +139,7 @@ export class SenderDriver {
     this.#onChecked?.(done({ type: "peer-checked", position, tables: check.tables, next: check.cursor }));
   }
 
+  /** Abandons the action under way, and starts the conversation with the standby from its greeting. */
   #beginAnew(): void {
     this.#session++;
     this.#isBusy = false;
@@ -216,6 +222,10 @@ export class SenderDriver {
     });
   }
 
+  /**
+   * Handles an answer that is no replication message. A lasting refusal goes to the sender; anything else counts as no
+   * answer. REQUEST_INVALID means that the standby runs a release without replication.
+   */
   #onOtherFrame(asked: CopyMessage, frame: Frame): void {
     const reply = frame.type === "reply" && frame.reply.type === "refused" ? frame.reply : null;
     if (reply === null || reply.refusal.retryAfterS !== undefined) return this.#onSilence();

@@ -16,6 +16,7 @@ export interface Pattern {
   readonly [patternBrand]: true;
   /** In normal form: lower case, runs of `*` reduced to one. */
   readonly text: string;
+  /** One step for each character, `?`, set or `*` of the text. The step of a `*` is called a run (`isRun`). */
   readonly steps: readonly Step[];
   /** True when the pattern has no `*`, so that all its matches have the same length. */
   readonly isFixed: boolean;
@@ -130,6 +131,7 @@ export function matches(pattern: Pattern, hostname: Hostname): boolean {
   if (pieces !== null) return pieces.length === 1 ? hostname === pieces[0] : hasInOrder(hostname, pieces);
   let at = 0;
   let step = 0;
+  // For backtracking: the step after the latest `*` (-1 before any), and where in the hostname that `*` ends so far.
   let afterRun = -1;
   let runEnd = 0;
   while (at < hostname.length) {

@@ -53,6 +53,7 @@ function fits(pattern: Pattern, name: readonly Step[]): boolean {
   const { steps } = pattern;
   let at = 0;
   let step = 0;
+  // For backtracking: the step after the latest `*` (-1 before any), and where in the name that `*` ends so far.
   let afterRun = -1;
   let runEnd = 0;
   while (at < name.length) {

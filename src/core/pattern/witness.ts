@@ -78,7 +78,9 @@ class Search {
   readonly #width: number;
   /** The shortest label that reached each (position in a, position in b, grammar state). */
   readonly #labels: Uint8Array;
-  // These parallel arrays have one entry for each visit, in the order of the search.
+  // These parallel arrays have one entry for each visit, in the order of the search: its state as one number, the
+  // length of its current label, the visit it came from, the character that led to it (as an index into `alphabet`),
+  // and the length of the name so far.
   readonly #states: number[] = [];
   readonly #labelOf: number[] = [];
   readonly #parents: number[] = [];
@@ -135,6 +137,7 @@ class Search {
     this.#depths.push(to.depth);
   }
 
+  /** Builds the hostname by following the visits back from `last` to the start. */
   #spell(last: number): Hostname {
     let name = "";
     for (let visit = last; visit > 0; visit = this.#parents[visit] ?? 0) {

@@ -1,6 +1,7 @@
 /**
- * Bytes as text that survives mail and chat: a prefix that names what it is, and base64url of the content and a
- * checksum (WI-8). It is found in whatever was pasted with it; a mistake in it is described in words.
+ * The text form of invites and enrollment tokens, which people pass on by mail or chat: a prefix that names the kind,
+ * then base64url of the content and a checksum (WI-8). The reader finds such a text among other pasted words, even if
+ * it was wrapped or its hyphens were changed. If it is damaged, the reader says how.
  */
 import { equalBytes } from "../kernel/bytes.ts";
 import { inDomain, sha256 } from "../kernel/digest.ts";
@@ -50,7 +51,10 @@ function withHyphens(text: string, forDash: string): string {
   return text.replace(/[\u2010-\u2012\u2212]/gu, "-").replace(/[\u2013-\u2015]/gu, forDash);
 }
 
-/** Other words may follow a text that is wrapped over lines, so the checksum says at which word it ends. */
+/**
+ * The contents of all valid texts in what was pasted. A text may be wrapped over lines and followed by other words, so
+ * words are appended one by one until the checksum fits.
+ */
 function contentsIn(kind: TextKind, pasted: string): Uint8Array[] {
   const [, ...tails] = pasted.split(kind.prefix, textsMax + 1);
   return tails.flatMap((tail) => {
@@ -63,6 +67,7 @@ function contentsIn(kind: TextKind, pasted: string): Uint8Array[] {
   });
 }
 
+/** Says what is wrong with pasted words in which no valid text was found. */
 function mistakeIn(kind: TextKind, pasted: string): string {
   const { prefix, noun } = kind;
   const start = pasted.indexOf(prefix);

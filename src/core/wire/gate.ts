@@ -25,7 +25,10 @@ import { checkProfile, checkRow } from "./rows.ts";
 /** The newest accepted beacon number of each author. */
 export type HighWater = ReadonlyMap<BoltId, { readonly incarnation: number; readonly number: number }>;
 
-/** Beacons of one author, and rows of all, that may reach a signature check each second, with this burst. */
+/**
+ * How many datagrams may reach the costly signature check each second, and in one burst. Each author of beacons has a
+ * budget of its own; all rows share one, and so do all profiles.
+ */
 const perSecond = 20;
 const burst = 40;
 
@@ -105,6 +108,7 @@ export class DatagramGate {
     }
   }
 
+  /** Takes one token from the budget with this name; false if it is used up. */
   #spend(name: string, now: Micros): boolean {
     let bucket = this.#buckets.get(name);
     if (bucket === undefined) this.#buckets.set(name, (bucket = { tokens: burst, at: now }));

@@ -1,8 +1,9 @@
 /**
- * Plain values as text and back, for recordings: byte arrays, maps, sets and signed messages keep what they are, secret
- * boxes keep their label alone (T60). A signed message is written as its bytes and read back from them, so a
- * recording cannot hold one whose parsed half differs. An enrollment token loses its signature, which is its secret;
- * other bytes are sealed unless they are known to be public, since policies travel as bytes (SC-7).
+ * Turns the inputs and state of a bolt into JSON and back, for the recordings by which a bolt's steps are replayed.
+ * Values that JSON lacks (bytes, maps, sets, signed messages) become objects with a `$` tag. A signed message is
+ * written as its bytes and parsed from them again, so its fields cannot differ from what was signed. Secrets stay out:
+ * a `Secret` keeps only its label (T60), and an enrollment token loses its signature, which is its secret. Other bytes
+ * are encrypted ("sealed") unless they are known to be public, since policies travel as bytes (SC-7).
  */
 import { required } from "../kernel/assert.ts";
 import { Malformed, readOrThrow } from "../kernel/bytes.ts";
@@ -24,7 +25,10 @@ import type { Row } from "../roster/row.ts";
 import type { Beacon } from "../protocol/fleet.ts";
 import type { JoinClaim } from "../protocol/peer.ts";
 
-/** The signed messages that their bytes alone restore. Each is recognized by a field that no kind before it has. */
+/**
+ * The signed messages that can be restored from their bytes alone, as [tag, identifying field, parser]. A message is of
+ * the first kind whose field it has, so the order matters.
+ */
 const plainKinds = [
   ["profile", "softwareVersion", trustProfile],
   ["fallback", "endpoints", trustFallback],

@@ -1,6 +1,7 @@
 /**
- * Writes as bytes, for the replication log and for seeds. Two encodings joined are the encoding of both. The form of
- * a kind never changes: a new form gets the next code, and an older standby stops at it (SB-12).
+ * Encodes a bolt's database writes as bytes, for the replication log and for seeds (full copies sent to a standby). Two
+ * encoded lists can simply be concatenated. The encoding of a kind of write never changes: a new form gets the next
+ * code, and an older standby stops when it meets that code (SB-12).
  */
 import { decodeHealth, decodeRun, encodeHealth, encodeRun } from "../fleet-model/run-codec.ts";
 import { assertNever } from "../kernel/assert.ts";
@@ -35,7 +36,7 @@ export function encodeWrites(writes: readonly CopiedWrite[]): Uint8Array {
   return writer.finish();
 }
 
-/** Rows and profiles are checked: a primary takes them back from another machine. Never throws. */
+/** Never throws. Rows and profiles are verified, since a primary that restores gets them from another machine. */
 export function decodeWrites(bytes: Uint8Array, verifier: Verifier): CopiedWrite[] | Malformed {
   return decodeWhole(bytes, (reader) => {
     const writes: CopiedWrite[] = [];

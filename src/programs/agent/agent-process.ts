@@ -57,6 +57,7 @@ export interface AgentHost {
   savePlace(place: SavedEnrollment): void;
   /** Saves the work now, or as soon as the disk accepts it: a full disk does not stop the agent. */
   saveWork(work: SavedWork): void;
+  /** Saves how many runs in a row were cut off by the end of the agent's process. */
   saveUnfinished(count: number): void;
   /** Records the policy that the agent has refused, for `vigo status`. */
   saveRefusedPolicy(refused: RefusedPolicy | null): void;
@@ -70,7 +71,7 @@ export interface AgentProcessOptions {
   readonly host: AgentHost;
   readonly signer: Signer;
   readonly verifier: Verifier;
-  /** Null for the agents of a bench, which have no disk and apply nothing. */
+  /** Checks that a policy is signed by its authors. Null for the agents of a benchmark, which apply nothing. */
   readonly gate: AuthorsGate | null;
   /** The version to report to its bolt instead of its own. */
   readonly version?: string | undefined;
@@ -146,6 +147,7 @@ export class AgentProcess {
     await this.#applying;
   }
 
+  /** Calls into the driver. Any exception stops the agent, and goes to `onFailed`. */
   #run(action: () => void): void {
     try {
       action();
@@ -203,7 +205,8 @@ export class AgentProcess {
   }
 
   /**
-   * Saves nothing during a shutdown: a run that the shutdown cut off does not show that the run itself ends the agent.
+   * The count of cut-off runs shows whether applying the policy kills the agent. A run that an ordinary shutdown cuts
+   * off is no sign of that, so nothing is saved during one.
    */
   #saveUnfinished(count: number): void {
     if (!this.#isStopped) this.#options.host.saveUnfinished(count);
@@ -230,7 +233,8 @@ export class AgentProcess {
     this.#applying = this.#options.host.apply(request).then(({ applied, endsAgent }) => {
       this.#applying = null;
       this.#run(() => this.#driver.onApplied(applied, endsAgent));
-      // At a start the run can end before the first check-in is due; the bolt needs its report first.
+      // The run is about to restart or stop the agent, and has to be reported first. Just after a start no check-in may
+      // be due yet, so one is triggered as if the bolt had pushed.
       if (endsAgent && !this.#hasSent) this.#run(() => this.#driver.onPush());
     });
   }
@@ -264,7 +268,10 @@ export class AgentProcess {
     this.#run(() => this.#driver.onReply(outcome));
   }
 
-  /** Only the owner's reply to a check-in needs the authors' gate, because the core takes a policy from no other. */
+  /**
+   * Has the authors' gate check a reply that serves a policy. Only the owner's reply to a check-in may do that; while
+   * the gate is on, any other such reply is turned into a refusal.
+   */
   #throughGate(reply: AgentReply, request: AgentRequest): AgentReply {
     const { gate } = this.#options;
     if (gate === null || (reply.type !== "same" && reply.type !== "policy")) return reply;

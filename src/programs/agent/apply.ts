@@ -1,6 +1,6 @@
 /**
- * Brings a machine to the state that its catalog describes: the engine of `vigo`. Start here, then
- * resources/context.ts.
+ * The engine of `vigo`: brings a machine to the state that its catalog describes (see also resources/context.ts). A
+ * resource that changes notifies others, which then owe a refresh, such as a service's restart, until it is done.
  *
  *   fill in the machine's own variables -> put back files whose check was cut off -> remove cron jobs that left long
  *   ago -> for each resource, in order:
@@ -11,8 +11,6 @@
  *     check -> as wanted                  -> ok
  *           -> differs                    -> save its notifications as pending -> change it -> changed
  *           -> an error                   -> failed, and the run goes on
- *
- * No error of the machine is thrown (RS-5).
  */
 import { setImmediate } from "node:timers/promises";
 import type { DryRunResult } from "../../core/fleet-model/dry-run.ts";
@@ -79,7 +77,10 @@ export type ApplyResult = Pick<AppliedRun, "counts" | "outcomes" | "error">;
 /** A long catalog must not block the rest of this process for longer. */
 const sliceMs = 20;
 
-/** Applies the resources of a catalog, or previews the changes in a dry run. One at a time in a process. */
+/**
+ * Applies the resources of a catalog, or previews the changes in a dry run. Errors of the machine are part of the
+ * result, and never thrown (RS-5). Calls in one process must not overlap.
+ */
 export async function apply(resources: readonly Resource[], options: ApplyOptions): Promise<ApplyResult> {
   const report = new ApplyReport();
   let tree: FileTree | undefined;
@@ -144,6 +145,7 @@ class ApplyRun {
     this.#undoing = options.undoing === undefined ? null : new Undoing(options.undoing, this.#ctx);
   }
 
+  /** Restores files that an earlier run replaced, but whose `check` program never finished. */
   putBack(): readonly ResourceOutcome[] {
     const forecast = this.#forecast;
     return this.#ctx.unchecked.putBackAll(forecast === null ? undefined : (change) => forecast.assume(change));
@@ -156,9 +158,11 @@ class ApplyRun {
     this.#refreshes.add(this.#undoing?.finish(report) ?? []);
   }
 
+  /** Applies one resource, and records the result for the resources that depend on it or that it notifies. */
   async apply(id: string, resource: Resource): Promise<Verdict> {
     const unready = isRefreshable(resource) ? this.#unready.get(id) : undefined;
     const verdict = this.#skipped(resource) ?? (await this.#held(id)) ?? (await this.#applyOne(id, resource, unready));
+    // A held resource is reported as failed, but does not make the resources that depend on it be skipped.
     const result = verdict.isHeld === true ? "ok" : verdict.result;
     this.#results.set(id, result);
     // A command whose refresh is delayed delays those that it notifies, as in unit file -> daemon-reload -> service.
@@ -171,7 +175,10 @@ class ApplyRun {
     return verdict.detail === "" ? verdict : { ...verdict, detail: secrets.hide(verdict.detail) };
   }
 
-  /** `unready`: why it is not refreshed now. A service is still started, stopped and enabled as the policy says. */
+  /**
+   * Applies or previews a resource. If `unready` gives a reason, an owed refresh is put off; a service is still
+   * started, stopped and enabled as the policy says.
+   */
   async #applyOne(id: string, resource: Resource, unready: string | undefined): Promise<Verdict> {
     const mayRefresh = unready === undefined;
     const verdict = await (this.#forecast?.foresee(id, this.#muted(id, resource), mayRefresh) ??
@@ -193,11 +200,13 @@ class ApplyRun {
     return null;
   }
 
+  /** Fails a resource without touching it if a later resource is known to undo it in every run; else null. */
   async #held(id: string): Promise<Verdict | null> {
     const detail = (await this.#undoing?.hold(id)) ?? null;
     return detail === null ? null : { result: "failed", detail, isHeld: true };
   }
 
+  /** Checks the resource, and changes it if it differs. Errors become the verdict. */
   async #try(id: string, resource: Resource, mayRefresh: boolean): Promise<Verdict> {
     // A folder stays open only between resources with a path, because other kinds run programs even for a check.
     if ("path" in resource) this.#tree.hold();
@@ -217,6 +226,7 @@ class ApplyRun {
     }
   }
 
+  /** Makes the change. The refreshes that it causes are saved first, so that a crash cannot lose them. */
   async #change(
     id: string,
     resource: Resource,
@@ -249,7 +259,7 @@ class ApplyRun {
     return this.#undoing?.withholds(id, resource.notify) === true ? { ...resource, notify: [] } : resource;
   }
 
-  /** The pending refresh is removed first, or the next process would repeat it. */
+  /** Restarts or stops the agent itself. The owed refresh is removed first, or the next process would repeat it. */
   async #runDeferred(id: string, deferred: DeferredStep): Promise<void> {
     const wasPending = this.#refreshes.has(id);
     this.#refreshes.remove(id);

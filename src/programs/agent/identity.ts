@@ -26,6 +26,7 @@ export async function rename(options: AskOptions): Promise<{ readonly from: stri
   try {
     const held = placeIn(state);
     const { hostname: from, placement: renames } = held.receipt.message;
+    // A name is recorded before it is requested, because the bolt may carry out a rename whose answer gets lost.
     const earlier = state.loadAskedNames(from);
     if (from === hostname.value && earlier.length === 0) return { from, place: held };
     if (from === hostname.value) throw unfinished(earlier);

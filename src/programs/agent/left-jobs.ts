@@ -62,12 +62,13 @@ export function sweepJobs(catalog: readonly Resource[], options: JobOptions): re
   return outcomes;
 }
 
+/** How long the job has been out of the policy, in uptime. After a reboot, the whole new uptime is added. */
 function waitedUntil(now: Uptime, { waitedMs, boot, ms = 0 }: Job): number {
   if (waitedMs === undefined) return 0;
   return waitedMs + (boot === now.boot ? Math.max(0, now.ms - ms) : now.ms);
 }
 
-/** A dry run names a job that is going to be removed, though not by the next run. */
+/** For a job whose hour is not over: in a dry run, the outcome that announces its removal; otherwise null. */
 function foretell(job: Job, leftMs: number, options: JobOptions): ResourceOutcome | null {
   const removal = options.dryRun ? remove(job, options) : null;
   if (removal?.result !== "changed") return null;

@@ -1,4 +1,7 @@
-/** The bolts that have proven their key to this agent, one a line in the file `proven` of its state directory. */
+/**
+ * The bolts that have proven their Ed25519 key to this agent, one a line in the file `proven` of its state directory.
+ * Such a bolt has to prove its key on every later connection; the pin of its TLS key is not enough for it.
+ */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { loadText, saveFile, secretFileMode } from "../../adapters/os/files.ts";

@@ -18,11 +18,13 @@ const keyPiece = 24;
 export class RunSecrets {
   readonly #hideSecrets: (text: string) => string;
   readonly #catalog: readonly Resource[];
+  /** The Base64 lines of the private keys found so far. */
   readonly #keys = new Set<string>();
   /** Built when the first text is reported, so that a run without a change does not search its catalog for keys. */
   #hideKeys: ((text: string) => string) | null = null;
   #isSearched = false;
   readonly #notes: RunNotes<{ readonly path: string }> | null;
+  /** The files that may hold a secret, of this policy or an earlier one. `#notes` keeps them between runs. */
   readonly #paths: Set<string>;
 
   constructor(catalog: readonly Resource[], stateFolder: string | null) {
@@ -40,6 +42,7 @@ export class RunSecrets {
 
   hide(text: string): string {
     if (text === "") return text;
+    // `fillAll` is used only to visit every text of the catalog.
     if (!this.#isSearched) fillAll(this.#catalog, (one) => this.#addKeysIn(one));
     this.#isSearched = true;
     this.#hideKeys ??= maskOf([...this.#keys], keyPiece);
@@ -47,8 +50,8 @@ export class RunSecrets {
   }
 
   /**
-   * Adds the keys of a content that the catalog may lack, because a check that refuses a file often quotes a line of
-   * it.
+   * Also hides the private keys in the content of a file, which may come from a `source` and so not be in the catalog.
+   * A `check` program that refuses a file often quotes a line of it.
    */
   addKeysOf(content: Uint8Array): void {
     if (!content.includes(0)) this.#addKeysIn(Buffer.from(content).toString("latin1"));
@@ -67,7 +70,7 @@ export class RunSecrets {
     return this.#paths.has(pathOf(resource) ?? "");
   }
 
-  /** Called when the machine matches this resource. */
+  /** Called when the machine matches this resource. If it is a whole file without secrets, any earlier one is gone. */
   onApplied(resource: Resource): void {
     if (this.#paths.size === 0 || resource.kind !== "file" || secretsOf(resource).length > 0) return;
     this.#paths.delete(pathOf(resource) ?? "");

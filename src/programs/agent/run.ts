@@ -36,7 +36,9 @@ export interface RunOptions extends Pick<AgentOptions, "openConnections" | "vers
   readonly pauseRequested?: Promise<unknown>;
 }
 
-/** Time for the run under way after a signal (T54), and then for its last program. */
+/**
+ * After a signal the current run may go on for `graceMs` (T54). It is then canceled, and has `lastProgramMs` to end.
+ */
 const graceMs = 25_000;
 const lastProgramMs = 4_000;
 
@@ -51,11 +53,12 @@ export async function run(options: RunOptions): Promise<ExitCode> {
   }
 }
 
+/** Starts the agent, waits for a signal, a failure or the end of `--once`, and then stops it in order. */
 async function runUntilStopped(options: RunOptions, atStart: Machine, log: Log): Promise<ExitCode> {
   const machine = { ...atStart };
   const shutdown = new AbortController();
   const cancel = new AbortController();
-  /** Steps of the last run that end this agent; another run replaces them. */
+  /** Restarts or stops of the agent's own service that the last run asked for. They wait until it is reported. */
   let deferred: DeferredStep[] = [];
   const gate = new AuthorsGate(machine.stateFolder);
   const dryRuns = new DryRunJobs({ machine, log, gate, shutdown: shutdown.signal });
@@ -106,6 +109,7 @@ async function runUntilStopped(options: RunOptions, atStart: Machine, log: Log):
     },
   });
   log.info("running", { envoy: agent.envoy, hostname: machine.hostname, version: softwareVersion });
+  // An upgrade pauses the agent: it ends as soon as the runs and dry runs that are already queued have ended.
   void options.pauseRequested?.then(() => dryRuns.inTurn(() => nextTurn(null))).then(end);
   const failed = await Promise.race([over, options.stopRequested.then(() => null)]);
   shutdown.abort();
@@ -138,7 +142,7 @@ function putBackIn({ root, stateFolder }: Machine): readonly ResourceOutcome[] {
   }
 }
 
-/** The agent goes on until systemd sends the signal. */
+/** Asks systemd to restart or stop this agent. The agent goes on until systemd sends the signal. */
 async function runDeferred(steps: readonly DeferredStep[], log: Log): Promise<void> {
   for (const step of steps) {
     log.info("asking systemd to restart or stop this agent's service, as its policy says");
@@ -150,6 +154,7 @@ async function runDeferred(steps: readonly DeferredStep[], log: Log): Promise<vo
   }
 }
 
+/** What decides the exit code of `--once`: the last reply, the last run, and whether a check-in was accepted. */
 interface Progress {
   reply: AgentReply | null;
   applied: AppliedRun | null;

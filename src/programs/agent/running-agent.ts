@@ -83,8 +83,8 @@ export function startAgent(options: AgentOptions): RunningAgent {
   const saved = options.enrollment === null ? state.loadPlace() : null;
   const askedNames = saved === null ? [] : state.loadAskedNames(saved.receipt.message.hostname);
   let cadence = state.loadCadence();
-  // A recorded refusal is cleared at the start. The next answer records it again, unless this version can read the
-  // policy.
+  // The record that a policy was refused is cleared at the start, since the agent may have been upgraded. If it still
+  // cannot read the policy, the bolt's next answer records that again.
   const saveRefusedPolicy = (refused: RefusedPolicy | null): void =>
     unsaved.save("which policy is refused", () => state.saveRefusedPolicy(refused));
   if (state.loadRefusedPolicy() !== null) saveRefusedPolicy(null);
@@ -120,6 +120,7 @@ export function startAgent(options: AgentOptions): RunningAgent {
         const told = { intervalMs: reply.nextMs, spreadMs: reply.spreadMs };
         if (!isSameCadence(cadence, told)) unsaved.save("the check-in interval", () => state.saveCadence(told));
         cadence = told;
+        // If the owner has a standby, the agent pings more often, to notice sooner when it has to turn to that.
         connections.watch?.(reply.hasStandby === true ? reply.spreadMs : null);
       }
       options.onStep(reply);
@@ -142,7 +143,7 @@ export function startAgent(options: AgentOptions): RunningAgent {
 }
 
 function onLost({ at, why, isReplaced }: LostConnection, agent: AgentProcess, log: Log): void {
-  // Two agents with one key would take the connection from each other without end.
+  // Do not reconnect at once: two agents with one key would take the connection from each other without end.
   if (isReplaced) {
     const next = duplicateAdvice;
     return log.warn("another agent uses this key and took over the connection to the bolt", { at, next });
@@ -179,7 +180,10 @@ function withUnsaved(applied: AppliedRun, { unsaved, folder }: StateDir): Applie
   return withFailure(applied, "state directory", `${refusal.code}: ${refusal.message} Next: ${next}`);
 }
 
-/** An agent that was never served checks in at once; others spread over their interval. */
+/**
+ * What the core starts with, read from the state directory. An agent that no bolt has served yet has no interval, and
+ * checks in at once (`isOnce`); others spread their first check-in over their interval.
+ */
 function bootOf(
   { state, isOnce, enrollment }: AgentOptions,
   { intervalMs, spreadMs }: Cadence,

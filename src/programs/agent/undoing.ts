@@ -1,7 +1,7 @@
 /**
- * Detects resources that undo each other in ways that only the machine shows, and stops them from changing it in every
- * run. Before and after a change, the resources that it might undo are checked. One occurrence is no
- * fault: a package may overwrite a file when it is installed. The later resource wins, as it would in a whole run.
+ * Detects two resources that undo each other, such as a command that rewrites a managed file, so that they do not
+ * change the machine in every run. Before and after each change, the resources that it might undo are checked. One
+ * occurrence is no fault: a package may overwrite a file when it is installed. The later resource in the catalog wins.
  *
  *   changed --undone--> noted --undone by the same in the next run--> a fault, from then on
  *     the other one comes later and has nothing to do -> held: fails, and nothing is touched
@@ -20,13 +20,15 @@ import { entryId } from "./resources/files/state-entries.ts";
 import { RunNotes } from "./run-notes.ts";
 
 /**
- * The time that one run may spend on these checks: around new changes, and around those that the previous run made too.
+ * The time that one run may spend on these checks. The `repeated` limit applies around a resource that the previous run
+ * has noted too, which makes a conflict likely; `first` applies around all others.
  */
 const lookingMs = { first: 1_500, repeated: 20_000 } as const;
 
 interface Undone {
   /** The id of the resource that undid it. */
   readonly by: string;
+  /** The two are known to conflict in every run, and not just once. */
   readonly isFault: boolean;
 }
 
@@ -46,6 +48,7 @@ export interface UndoingOptions {
 
 interface Entry {
   readonly id: string;
+  /** The position in the catalog. */
   readonly at: number;
   readonly resource: Resource;
   readonly path: string | null;
@@ -55,9 +58,12 @@ export class Undoing {
   readonly #options: UndoingOptions;
   readonly #ctx: ResourceContext;
   readonly #notes: RunNotes<Note>;
+  /** The notes of the previous run, by resource id. */
   readonly #before: ReadonlyMap<string, Note>;
   readonly #changed = new Set<string>();
+  /** The resources that were undone in this run, by id. */
   readonly #undone = new Map<string, Undone>();
+  /** The notifications that this run has kept back, by the id of the resource that would have sent them. */
   readonly #withheld = new Map<string, readonly string[]>();
   /** Made at the first change, so that a run without one costs nothing. */
   #index: CatalogIndex | undefined;
@@ -72,7 +78,10 @@ export class Undoing {
     this.#before = new Map(this.#notes.entries.map((note) => [note.id, note]));
   }
 
-  /** Why a resource that differs is left as it is; null when it is to be applied. */
+  /**
+   * Returns the error text if the resource is to be left alone, and null if it is to be applied. It is left alone if it
+   * differs, and a later resource that is known to undo it is as wanted: applying it would only restart the fight.
+   */
   async hold(id: string): Promise<string | null> {
     const { by, isFault } = this.#before.get(id) ?? {};
     if (by === undefined || isFault !== true || this.#options.isRetry) return null;
@@ -84,7 +93,10 @@ export class Undoing {
     return faultText(id, by);
   }
 
-  /** Whether the notifications of a change wait until it is known to last. */
+  /**
+   * Whether a resource that is known to be undone must not notify others yet, which would restart a service in every
+   * run. If so, `notify` is recorded, and `finish` returns it should the change last after all.
+   */
   withholds(id: string, notify: readonly string[]): boolean {
     // A notified resource may be the one that undoes it, so a retry has to send its notifications.
     if (this.#options.isRetry || (this.#undone.get(id) ?? this.#before.get(id))?.isFault !== true) return false;
@@ -159,7 +171,7 @@ export class Undoing {
     }
   }
 
-  /** False for two paths that lead into different folders. */
+  /** Whether two resources may touch the same thing. False for two paths that lead into different folders. */
   #mayMeet(one: Entry, other: Entry): boolean {
     if (one.path === null || other.path === null) return true;
     const folderOf = (path: string): string =>
@@ -172,6 +184,7 @@ export class Undoing {
     }
   }
 
+  /** Whether the machine is as the resource wants it. */
   async #holds({ resource }: Entry): Promise<boolean> {
     try {
       return (await checkResource(resource, this.#ctx, false)).type === "ok";

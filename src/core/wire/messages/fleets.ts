@@ -19,7 +19,7 @@ import * as wire from "../gen/spanner_pb.ts";
 import { boltId, envoyId, hostname } from "./parts.ts";
 import { beacon, fleetRows, type Reply, type Request } from "./peer-parts.ts";
 
-/** No more rows fit a message of 64 KiB. */
+/** The most envoys (rows of a fleet) that fit a message of 64 KiB. */
 const rowsMax = 1_024;
 const digestBytes = 16;
 

@@ -52,8 +52,8 @@ const software: Codec<Software, wire.Software> = {
 };
 
 /**
- * A page names at most so many programs, so that it fits a message whatever versions agents report. An agent with a
- * further program counts as unknown.
+ * A "program" is one distinct `Software` that agents report. A page of envoys lists at most this many, so that it fits
+ * a message whatever versions agents report. An agent with a further program counts as unknown.
  */
 const programsMax = 64;
 

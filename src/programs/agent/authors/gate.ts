@@ -1,6 +1,7 @@
 /**
- * Checks what bolts send before the agent uses it. While authors are on, a catalog passes only if they have signed it
- * for this hostname, for a run or a dry run (docs/rules/AUTHORS.md). A catalog is saved before it passes.
+ * Keeps a bolt from giving this machine a policy that its authors have not signed (docs/rules/AUTHORS.md). The agent
+ * saves the list of authors that it trusts, and the number of the newest release that it took. While authors are on, a
+ * catalog passes only if they have signed it for this hostname, for a run or a dry run. It is saved before it passes.
  */
 import { Refused } from "../../../adapters/os/refused.ts";
 import type { HeldPolicy, SavedWork } from "../../../core/agent/machine.ts";
@@ -34,6 +35,7 @@ function notSigned(message: string): Refusal {
 
 export class AuthorsGate {
   readonly #folder: string;
+  /** What is on the disk, in two copies. Null: this machine knows no authors. `lost`: neither copy can be read. */
   #saved: SavedAuthors | "lost" | null;
 
   constructor(stateFolder: string) {
@@ -45,7 +47,7 @@ export class AuthorsGate {
     return this.#saved === "lost" || isOn(this.#saved?.trust ?? null);
   }
 
-  /** Makes both copies equal again. Throws `Refused` with the codes of storage. */
+  /** Rewrites the two copies on the disk if one is damaged or differs. Throws `Refused` with the codes of storage. */
   repair(): void {
     const saved = this.#sound();
     if (saved !== null && !isSavedWhole(this.#folder)) saveAuthors(this.#folder, saved);
@@ -70,7 +72,10 @@ export class AuthorsGate {
     return { ...request, software: { ...ownSoftware, authors: pinText({ list: saved.trust.list, number }) } };
   }
 
-  /** The owner's reply as the core may use it. A policy that is not properly signed becomes a `same` reply. */
+  /**
+   * Checks the owner's reply to a check-in, and returns it as the core may use it. A policy that is not properly signed
+   * becomes a `same` reply, so that the agent keeps `held`, the policy that it has.
+   */
   pass(reply: Served, hostname: Hostname, held: HeldPolicy | null): Served {
     if (this.#saved === null && reply.signing === undefined) return reply;
     const verdict = orRefusal(() => this.#take(reply, hostname, held));
@@ -84,6 +89,10 @@ export class AuthorsGate {
     return { type: "same", nextMs, spreadMs, fallback, wantsRun, push, checked: { refused } };
   }
 
+  /**
+   * Judges the reply, and saves a newly accepted release. `behind` means that the bolt's release was signed under an
+   * earlier list of authors; it is ignored without being reported as a refusal.
+   */
   #take(reply: Served, hostname: Hostname, held: HeldPolicy | null): Refusal | "pass" | "behind" {
     if (this.#saved === "lost") return authorsLost;
     const { signing } = reply;
@@ -110,6 +119,7 @@ export class AuthorsGate {
     return "pass";
   }
 
+  /** Follows the signed changes to the list of authors that the bolt has sent, and saves the result if it is new. */
   #keepList(lists: readonly SignedText[]): SavedAuthors | null {
     const saved = this.#sound();
     const trust = followLists(saved?.trust ?? null, lists);
@@ -124,6 +134,7 @@ export class AuthorsGate {
     return (this.#saved = saved);
   }
 
+  /** The saved authors, with `lost` read as none. */
   #sound(): SavedAuthors | null {
     return this.#saved === "lost" ? null : this.#saved;
   }
@@ -138,7 +149,10 @@ export class AuthorsGate {
     return notSigned(`No bolt has brought a release for ${hostname} yet, so the policy held is not used.`);
   }
 
-  /** For `vigo run --dry-run`; writes nothing. `isNamed`: root has asked for a version, which may be an older one. */
+  /**
+   * Why `vigo run --dry-run` must not use this catalog; null if it may. Writes nothing. `isNamed` means that the user
+   * has asked for a version by `--policy`, so an older release is accepted too.
+   */
   whyNotPublished({ signing, catalog }: DryRunCatalog, hostname: Hostname, isNamed: boolean): Refusal | null {
     if (this.#saved === "lost") return authorsLost;
     const trust = this.isOn() ? followLists(this.#saved?.trust ?? null, signing?.lists ?? []) : null;
@@ -155,6 +169,7 @@ export class AuthorsGate {
     const approval = judgeCatalog(saved.trust, { signing, catalog, hostname }, "vigo-dry-run");
     if (typeof approval === "string") return notLookedAt(approval);
     const dryRuns = [...saved.dryRuns, approval.number].sort((a, b) => a - b).slice(-dryRunsKept);
+    // Only the highest numbers are remembered, so a number below all of them may have been used, and is refused too.
     if (saved.dryRuns.includes(approval.number) || !dryRuns.includes(approval.number))
       return notLookedAt("a dry run that was made before");
     return orRefusal(() => {

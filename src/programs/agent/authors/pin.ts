@@ -1,4 +1,7 @@
-/** `--authors PIN`: root says whose policies this machine takes, and from which release on (AU-16). */
+/**
+ * With `--authors PIN`, root tells the agent whose policies to take (AU-16). A pin names a list of authors, and the
+ * number of the oldest release that is accepted. This file parses pins, and saves them in the state directory.
+ */
 import { Refused } from "../../../adapters/os/refused.ts";
 import { parsePin, pinInvalid, type Pin } from "../../../core/authors/release.ts";
 import { isOn } from "../../../core/authors/judge.ts";
@@ -12,8 +15,8 @@ export function pinOf(text: string): Pin {
 }
 
 /**
- * Saves a pin. One for the current list only confirms it, and never lowers the number. The caller has locked the
- * directory.
+ * Saves a pin. A pin of the list that the machine already trusts marks that list as pinned, and may raise the release
+ * number but never lowers it. Any other pin replaces what was saved. The caller has locked the directory.
  */
 export function savePin({ folder }: StateDir, pin: Pin): void {
   const saved = loadAuthors(folder);

@@ -52,7 +52,10 @@ export function fetchPublished(
   return Promise.race([search(send, place, version), setTimeout(searchMs, late, { ref: false })]);
 }
 
-/** Asks the owner; other bolts may know that it has another address, or that the machine has another owner. */
+/**
+ * Asks the owner, then the bolts of the fallback list. One of those may answer with `ownerAt`, the address where the
+ * machine's owner is now, which is then tried next. Only a refusal by the owner ends the search.
+ */
 async function search(send: Send, place: SavedEnrollment, version: string | null): Promise<Outcome<DryRunCatalog>> {
   const { hostname, placement } = place.receipt.message;
   const left = [...endpointsOfOwner(place, null), ...(place.fallback?.message.endpoints ?? [])];
@@ -74,7 +77,7 @@ async function search(send: Send, place: SavedEnrollment, version: string | null
   return refused(why ?? silence("no bolt serves it now"));
 }
 
-/** The machine may have been handed to a bolt of its fallback list, which proves another key. */
+/** Finds the bolt behind an address: one of the fallback list, if the machine was handed to it, else the old owner. */
 function ownerAt(at: Endpoint, { receipt, fallback }: SavedEnrollment): BoltEndpoint {
   const known = fallback?.message.endpoints.find(({ addresses }) => addresses.join() === at.addresses.join());
   return { ...at, bolt: known?.bolt ?? receipt.message.placement.owner };

@@ -29,7 +29,8 @@ export async function dryRun(options: DryRunOptions): Promise<ExitCode> {
   const place = placeIn(state);
   const machine = machineOf(options, place);
   const tls = envoyTlsOf(state.openKey(createEd25519()));
-  // Any bolt may supply the catalog, and its guards will be run, so each must prove as much as the owner would.
+  // Any bolt may supply the catalog, whose guards are then run as commands. So if the owner has ever proven its key to
+  // this agent, every bolt has to prove its own; a TLS pin is not enough.
   const known = provenBoltsIn(state);
   const isOwnerProven = known.has(place.receipt.message.placement.owner);
   const proven: typeof known = { has: (bolt) => isOwnerProven || known.has(bolt), add: () => undefined };
@@ -45,6 +46,7 @@ export async function dryRun(options: DryRunOptions): Promise<ExitCode> {
     if (given.value.version === 0) return exitCodes.done;
     return show({ ...machine, hostname: gate.isOn() ? hostname : given.value.hostname }, given.value, write);
   }
+  // No bolt has given a catalog. Unless a version was named, the policy that this machine holds is used instead.
   const { message } = given.refusal;
   const held = version === null ? (gate.restore(state.loadWork())?.policy ?? null) : null;
   if (held === null) throw new Refused(given.refusal);
@@ -65,7 +67,7 @@ async function show(
   write: DryRunOptions["write"],
 ): Promise<ExitCode> {
   if (catalog === null) write(`No line of it matches ${machine.hostname}.\n`);
-  // A guard leads a process group of its own, which the signal does not reach.
+  // A guard runs in a process group of its own, which Ctrl-C does not reach, so the signal is passed on as a cancel.
   const cancel = new AbortController();
   for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => cancel.abort());
   const report = await lookAt(machine, catalog, {

@@ -1,7 +1,8 @@
 /**
- * Finds the reasons ("doubts") why a real run may find a resource in another state than the dry run did.
- * Changes to files are planned exactly, but commands, packages and services have effects that only a run shows. Each
- * doubt is the end of a sentence for operators.
+ * A dry run checks each resource against what the earlier ones would have left. Changes to files are known exactly, but
+ * commands, packages and services have effects that only a real run shows. This file decides whether such an earlier
+ * resource casts a "doubt" on a check, which makes its result `unknown`. A doubt is a text for operators, such as
+ * "package nginx comes first and may make /etc/nginx"; null means that there is none.
  */
 import { readdirSync } from "node:fs";
 import { basename } from "node:path";
@@ -15,7 +16,7 @@ import { unlessRefused, type PlannedTree } from "./planned-tree.ts";
 import { isConstant, pathsIn, readsOnlyNamed, wordsIn } from "./shell-text.ts";
 
 const unitFolders = ["/etc/systemd", "/run/systemd", "/lib/systemd", "/usr/lib/systemd", "/usr/local/lib/systemd"];
-/** The files that decide about a failure, by the trait of its code. */
+/** For each trait of an error code, the configuration paths whose change may make that error go away. */
 const settings: ReadonlyMap<Trait, readonly string[]> = new Map([
   ["service-settings", [...unitFolders, "/etc/init.d"]],
   ["package-settings", ["/etc/apt"]],
@@ -29,11 +30,17 @@ type Effects = Pick<CheckResult & { type: "differs" }, "leaves" | "packages">;
 
 export class Doubts {
   readonly #tree: PlannedTree;
-  /** The last resource of each sort that would or might change. `unseen`: of those whose effects are not planned. */
+  /**
+   * For each sort, the id of the latest resource so far that would or might change the machine. `install` and `removal`
+   * are packages; `unseen` is any resource whose effects cannot be planned, which is all but files and cron jobs.
+   */
   readonly #last: { [Sort in "any" | "unseen" | "command" | "install" | "removal" | "service"]?: string } = {};
   /** Commands and packages that would or might change the machine. */
   readonly #unseen = new Set<string>();
-  /** Paths and words in those commands, and the files of accounts, each with the last resource that touches it. */
+  /**
+   * Paths and words that occur in those commands, and the files that user and group resources write. Each maps to the
+   * id of the latest such resource.
+   */
   readonly #named = new Map<string, string>();
 
   constructor(tree: PlannedTree) {
@@ -116,6 +123,7 @@ export class Doubts {
     return mayDo(related ?? install ?? command, `make ${path}`);
   }
 
+  /** The doubt about whether a command would run: earlier resources may change its `creates` path or its guards. */
   #ofCommand(resource: CommandResource): string | null {
     const { creates, unless, onlyIf, cwd } = resource;
     if (creates !== null) {
@@ -136,7 +144,10 @@ export class Doubts {
     return changed === undefined ? null : `the run changes ${changed} first`;
   }
 
-  /** An earlier command that names the path or a folder above it, or a command or package that it depends on. */
+  /**
+   * The id of an earlier resource that probably affects this one: it names the path, its base name or a folder above
+   * it, or it is a command or package in `dependsOn`.
+   */
   #related({ dependsOn }: Resource, path: string | null): string | undefined {
     const names = path === null ? [] : [path, basename(path), ...foldersAbove(path).toReversed()];
     const name = names.find((one) => this.#named.has(one));

@@ -1,6 +1,7 @@
 /**
- * The verdicts of a dry run (DY-1). Each resource gets the check of a real run, against the machine as earlier
- * resources would have left it; what its change would leave is then planned instead of made.
+ * Predicts in a dry run what each resource would do (DY-1). The resource gets the check of a real run, against the
+ * machine as earlier resources would have left it. Its change is then recorded in memory instead of made. If an earlier
+ * command, package or service might alter the outcome, that is a "doubt" (doubts.ts), and the verdict is `unknown`.
  *
  *   check --ok, differs, fails--> anything earlier that only a run shows, and that bears on it? --no--> as checked
  *                                                                                               --yes-> unknown
@@ -52,6 +53,7 @@ export class Forecast {
 
   /** To be called in the order of the run. `mayRefresh`: false while its refresh has to wait. */
   async foresee(id: string, resource: Resource, mayRefresh: boolean): Promise<Verdict> {
+    // Discards a doubt that is left over from the previous resource.
     this.#tree.takeDoubt();
     try {
       return await this.#judge(id, resource, mayRefresh);
@@ -65,6 +67,7 @@ export class Forecast {
     }
   }
 
+  /** Checks the resource, records what its change would leave for the later ones, and words the verdict. */
   async #judge(id: string, resource: Resource, mayRefresh: boolean): Promise<Verdict> {
     const notifier = this.#refreshes.has(id) ? undefined : this.#perhapsNotified.get(id);
     const isRefreshed = mayRefresh && (this.#refreshes.has(id) || notifier !== undefined);
@@ -115,6 +118,7 @@ export class Forecast {
     }
   }
 
+  /** The verdict for a resource with a doubt. `seen` is what its check found all the same, if anything. */
   #unknown(id: string, resource: Resource, doubt: string, seen: string | null): Verdict {
     this.#doubts.add(resource);
     for (const other of resource.notify) this.#perhapsNotified.set(other, id);

@@ -1,6 +1,7 @@
 /**
- * The dry runs that the bolt of a running agent asks for. They bypass the agent's core, so their catalog
- * cannot be kept or applied. Runs and dry runs take turns, so that none sees the machine half changed.
+ * An operator can have a bolt try an unpublished policy on an envoy. The bolt pushes a job number to the running agent,
+ * which fetches the catalog, makes a dry run and sends back the report. These jobs bypass the agent's core, so their
+ * catalog cannot be kept or applied. Runs and dry runs take turns, so that none sees the machine half changed.
  *
  *   pushed --its turn--> takes the catalog --> looks, until its time is up --> reports
  *      '--no turn in time, or the agent stops--> says that it is busy
@@ -21,6 +22,7 @@ export interface DryRunJobsOptions {
   readonly log: Log;
   readonly gate: AuthorsGate;
   readonly shutdown: AbortSignal;
+  /** The time limits from the push on: `machineMs` for the whole job, `turnMs` for getting its turn. */
   readonly times?: Readonly<Record<"machineMs" | "turnMs", number>>;
 }
 
@@ -63,6 +65,7 @@ export class DryRunJobs {
     await Promise.all(this.#open);
   }
 
+  /** Waits for the job's turn, makes the dry run, and reports it. A null report tells the bolt that none was made. */
   async #carryOut(send: Send, endpoint: BoltEndpoint, job: number): Promise<void> {
     const { machine, log, gate, shutdown, times = dryRunLimits } = this.#options;
     const cancel = new AbortController();

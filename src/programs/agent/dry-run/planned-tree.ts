@@ -1,6 +1,7 @@
 /**
- * The files of the machine as a run would have left them by now (DY-1): planned entries in memory, over the real ones.
- * Paths are followed through both, by the same rules as in file-tree.ts. Nothing here writes.
+ * The file tree for a dry run (DY-1). A dry run writes nothing, but each resource has to be checked against what the
+ * earlier ones would have left. So their changes are kept in memory as "planned" entries, which hide those on the disk.
+ * Paths are resolved through both, by the rules of file-tree.ts. A `place` is a path with its links resolved.
  */
 import { accessSync, constants, lstatSync, readlinkSync, type Stats } from "node:fs";
 import { basename, dirname, join } from "node:path";
@@ -35,8 +36,9 @@ export class PlannedTree implements Tree {
   readonly #above = new Set<string>();
   /** The status of paths on the disk, read once each. */
   readonly #statuses = new Map<string, Stats | null>();
-  /** Counts the visits of planned entries, which shows whether a walk has met one. */
+  /** Counts the lookups that found a planned entry. If a walk leaves it unchanged, the walk met only the disk. */
   #met = 0;
+  /** The first doubt of a planned entry that was looked up since `takeDoubt`. */
   #doubt: string | null = null;
 
   constructor(disk: Tree) {
@@ -48,6 +50,7 @@ export class PlannedTree implements Tree {
     return this.#disk.shown(path);
   }
 
+  /** Calls `use` with the location of the path, as `FileTree.within` does, but with planned entries laid over it. */
   within<T>(path: string, use: (location: EntryLocation) => T): T {
     const shown = this.shown(path);
     if (this.#entries.size === 0 || shown === "/") return this.#disk.within(path, use);
@@ -125,6 +128,7 @@ export class PlannedTree implements Tree {
     return unlessRefused(isClosed) ?? false;
   }
 
+  /** Resolves the links in the folder path `way`, planned or real. `path` is only for error messages. */
   #folderAt(way: string, path: string): string {
     const steps: (string | { readonly scope: LinkScope })[] = way.split("/").reverse();
     let folder = "/";
@@ -174,6 +178,7 @@ export class PlannedTree implements Tree {
     return planned;
   }
 
+  /** Whether the run would create or replace this folder, so that nothing below it on the disk applies. */
   #isNew(folder: string): boolean {
     return this.#entries.get(folder)?.hidesDisk === true;
   }

@@ -55,7 +55,7 @@ export async function lookAt(
   };
 }
 
-/** Failures stay first, and long details are cut before short ones. */
+/** Cuts a report to the size of a message. Failures are kept first, and long details are cut before short ones. */
 export function fitReport(report: DryRunReport): DryRunReport {
   const all = report.outcomes.map((outcome) => ({ ...outcome, id: cutBytes(outcome.id, runLimits.idBytes) }));
   const kept = new Set<DryRunOutcome>();

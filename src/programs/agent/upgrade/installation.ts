@@ -1,4 +1,8 @@
-/** An agent as /bootstrap installs it: each version in PREFIX/releases/SHA256, and the link PREFIX/current to one. */
+/**
+ * The agent's own files on a machine where the bootstrap script (a bolt's /bootstrap) has installed it. Each version
+ * lies in PREFIX/releases/SHA256, and the link PREFIX/current leads to the one in use. An upgrade unpacks a new release
+ * beside the others, and then switches the link.
+ */
 import { execFile } from "node:child_process";
 import { existsSync, readdirSync, realpathSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import { mkdir, open, writeFile } from "node:fs/promises";
@@ -6,6 +10,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { syncFolder } from "../../../adapters/os/files.ts";
 
+/** The path of an installed agent. Its groups are the prefix, the release's digest, and the program within it. */
 const place = /^(.*)\/releases\/([0-9a-f]{64})\/(vigo|app\/src\/agent\/main\.js)$/u;
 const stepMs = 120_000;
 
@@ -16,6 +21,7 @@ export class Installation {
   /** The kind of archive that fits this installation. */
   readonly kind: string;
   readonly #prefix: string;
+  /** The digest of the release that this process runs from. */
   readonly #own: string;
   readonly #entry: string;
 
@@ -37,7 +43,7 @@ export class Installation {
     return new Installation(prefix, own, entry);
   }
 
-  /** Starts the release with this digest, or the current one. */
+  /** The command line that starts the release with this digest, or by default the current one. */
   command(digest?: string): CommandLine {
     const file = join(digest === undefined ? join(this.#prefix, "current") : this.#release(digest), this.#entry);
     return this.kind === "script" ? [process.execPath, file] : [file];

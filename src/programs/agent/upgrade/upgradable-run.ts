@@ -1,6 +1,7 @@
 /**
- * `vigo run` with upgrades: pauses the agent while a new one is tried, and then resumes it or has the new one started.
- * Where systemd runs the agent, systemd restarts it. Elsewhere this process stays as the parent of all later ones.
+ * Wraps `vigo run` so that the agent can be upgraded while it runs. The agent is paused while the new version makes one
+ * run on trial. If that fails the old agent resumes; otherwise the new one has to be started. Under systemd this
+ * process exits and is restarted. Elsewhere it stays, as the parent that starts the new agent and all later ones.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -14,12 +15,15 @@ import { Installation, outputOf, type CommandLine } from "./installation.ts";
 import { trialVariable, upgrade } from "./upgrade.ts";
 
 /**
- * The variable tells an agent that it has such a parent; the exit code asks the parent for a restart. Both must never
- * change, because the parent may be any older version.
+ * `parentVariable` tells an agent that an older agent is its parent. By exiting with `startAgain` it asks that parent
+ * to start the current version. Neither may ever change, because the parent may be any older version.
  */
 const parentVariable = "VIGO_UPGRADE_PARENT";
 const startAgain = 75;
-/** A trial causes two runs, so a bolt must not be able to repeat trials at will (AU-20). */
+/**
+ * The least time from a failed trial to the next while authors are on. Each trial causes two runs (the new agent's and
+ * the resumed old one's), so a bolt must not be able to repeat trials at will (AU-20).
+ */
 const trialsApartMs = 60_000;
 
 /** Resolves with the exit code. */
@@ -27,7 +31,7 @@ export async function runUpgradable(options: RunOptions): Promise<number> {
   const version = takeVariable(trialVariable);
   const hasParent = takeVariable(parentVariable) !== undefined;
   if (options.once) return run({ ...options, version });
-  // The pipe ends with the parent, however that ends.
+  // A child's standard input is a pipe from its parent, which closes when the parent ends or wants the child to stop.
   const ends = [options.stopRequested, ...(hasParent ? [once(process.stdin.resume(), "end")] : [])];
   const shutdown = new AbortController();
   const stopRequested = Promise.race(ends).then(() => shutdown.abort(new Error("its agent was stopped")));
@@ -82,6 +86,7 @@ async function runUntilTrial(
       openConnections({
         ...callbacks,
         onDryRun: (endpoint, job) =>
+          // A bolt orders an upgrade by pushing a dry run with this reserved job number.
           job === upgradeJob ? begin(endpoint, callbacks) : callbacks.onDryRun?.(endpoint, job),
       }),
   });
@@ -96,6 +101,7 @@ async function isRestartedBySystemd(): Promise<boolean> {
   return [`MainPID=${process.pid}`, "Restart=always"].every((line) => shown.split("\n").includes(line));
 }
 
+/** Acts as the parent: runs the current agent as a child, and again whenever it exits with `startAgain`. */
 async function keepRunning([program, ...first]: CommandLine, stopRequested: Promise<void>): Promise<number> {
   for (;;) {
     const env = { ...process.env, [parentVariable]: "1" };

@@ -1,5 +1,6 @@
 /**
- * One upgrade of the agent. Until the last step, the old agent stays the current one, also after a crash (UP-4).
+ * Replaces the running agent with the version that its bolt offers. The new program is first tried for one run, and
+ * made current only if that goes well. Until then the old agent stays the current one, also after a crash (UP-4).
  *
  *   offer --signed, if authors are on--> fetched --> unpacked --old agent pauses--> one run by the new --> switched
  */
@@ -28,12 +29,13 @@ import type { StateDir } from "../state-dir.ts";
 import type { CommandLine, Installation } from "./installation.ts";
 
 /**
- * Gives an agent on trial the version to report to its bolt, which is the old one. Older agents set it, so its name
- * stays.
+ * The environment variable that marks the trial run of a new agent. It holds the old version, which the new agent
+ * reports to its bolt during the trial. Older agents set it, so its name must not change.
  */
 export const trialVariable = "VIGO_UPGRADE_FROM";
 
 export interface UpgradeOptions {
+  /** How the agent is installed; or, as a text, the reason why this installation cannot be upgraded. */
   readonly installation: Installation | string;
   readonly state: StateDir;
   readonly log: Log;
@@ -129,6 +131,8 @@ async function tryOut([program, ...first]: CommandLine, { state, shutdown }: Upg
   await once(child, "exit").finally(() => shutdown.removeEventListener("abort", stop));
   shutdown.throwIfAborted();
   if (child.exitCode === 0) return;
+  // Exit code 1 may only mean that resources failed, as they may have with the old agent. That is accepted if the new
+  // agent has made and reported a run of its own, in which no more failed than before.
   const reported = state.loadWork()?.last;
   if (
     child.exitCode !== 1 ||

@@ -1,4 +1,8 @@
-/** Users and groups come before what needs them, whatever the order of a policy. */
+/**
+ * Finds the `user` and `group` resources that have to be applied before other resources, such as the owner of a file,
+ * whatever the order of a policy. Each account `gives` facts, written as texts like "user erik", "home /home/erik" or
+ * "no user erik", and each resource `needs` some. A resource comes after the accounts that give what it needs.
+ */
 import { isAbsent } from "../../../../core/policy/merge.ts";
 import type { GroupResource, Resource, UserResource } from "../../../../core/policy/resource.ts";
 import { foldersAbove, accountsOf } from "../../../../core/policy/subject.ts";

@@ -14,6 +14,7 @@ import { checkHome, homeMode, homeStatus, newHome, noHome } from "./user-home.ts
 
 /** No password matches a star, and unlike the usual `!` it does not make sshd refuse keys too. */
 export const noPassword = "*";
+/** The marker in the password field of a new user whose home is not complete yet. */
 export const homePending = "*vigo-home-pending";
 const copyTimeoutS = 600;
 
@@ -62,7 +63,10 @@ export function checkGroupRemovalRest(name: string, ctx: ResourceContext): Check
   return isLeftInShadow("group", name) ? removalAnew("group", name, [], ctx) : ok;
 }
 
-/** No tool takes one line out of a shadow file, so the account is made, locked, and removed whole (AG-22). */
+/**
+ * Removes a line that an interrupted removal has left in a shadow file. No tool does that alone, so the account is
+ * created again, with a locked password, and then removed whole (AG-22).
+ */
 function removalAnew(kind: AccountKind, name: string, options: readonly string[], ctx: ResourceContext): CheckResult {
   const summary = `finished an interrupted ${kind}del`;
   const added = changeBy({ tool: `${kind}add`, options: ["--system", "--password=!", ...options], name }, summary, ctx);
@@ -83,6 +87,7 @@ export function passwordChange(
   return changeBy({ tool: "usermod", options: [`--password=${password}`], name }, summary, ctx);
 }
 
+/** Checks for the group named like the user, which an interrupted useradd may not have created. */
 async function checkOwnGroup({ name, gid }: User, ctx: ResourceContext): Promise<CheckResult> {
   const { accounts } = ctx;
   const group = await accounts.group(String(gid));
@@ -97,6 +102,7 @@ async function checkOwnGroup({ name, gid }: User, ctx: ResourceContext): Promise
   };
 }
 
+/** Completes a half-made home: gives it to the user, copies /etc/skel into it, and removes the marker. */
 function homeRest({ name, home, uid, gid }: User, ctx: ResourceContext): CheckResult {
   const unmark = passwordChange(name, noPassword, "finished an interrupted useradd", ctx);
   const apply = async (): Promise<void> => {

@@ -1,4 +1,7 @@
-/** What users and groups share: they are changed by the machine's own tools, which lock and sync its account files. */
+/**
+ * Helpers of the `user` and `group` resources. Accounts are changed only through the machine's own tools (`useradd` and
+ * its kin), which lock and sync the account files.
+ */
 import { lstatSync, rmSync } from "node:fs";
 import { uptime } from "node:os";
 import { escapeUnsafe } from "../../../../core/kernel/text.ts";
@@ -10,7 +13,7 @@ import { requireSuccess } from "../commands/program-result.ts";
 import { accountName } from "../../../../core/policy/kinds/accounts.ts";
 
 const timeoutS = 600;
-/** Each account file has a lock of its own. */
+/** How often a tool is run again after a stale lock was removed: each of the six account files has its own lock. */
 const locksMax = 6;
 const lockAgeMaxS = 600;
 
@@ -43,8 +46,9 @@ export function changeBy(
 }
 
 /**
- * Removes the lock file that a tool complained of, if a crash has left it: it names no process, or one that has
- * that id by chance. A tool complains only once it holds /etc/.pwd.lock, so no other account tool is running.
+ * If the tool failed on a lock file that a crash has left, removes that file and returns true, so the call is repeated.
+ * A stale lock names no process, or is old and names one that has the id by chance. Removing it is safe: a tool
+ * complains only once it holds /etc/.pwd.lock, so no other account tool is running.
  */
 function removeStaleLock(result: ProgramResult): boolean {
   if (result.type !== "exit" || result.code === 0) return false;
@@ -59,7 +63,7 @@ function removeStaleLock(result: ProgramResult): boolean {
   return true;
 }
 
-/** Several checks of one account as one, whose differences are removed in this order. */
+/** Combines several checks into one, whose `apply` makes their changes in the given order. */
 export function inTurn(checks: readonly CheckResult[]): CheckResult {
   const differences = checks.filter((one) => one.type === "differs");
   if (differences.length === 0) return ok;

@@ -1,6 +1,6 @@
 /**
- * Users and groups of the machine by name or number: from local files first, then through `getent` from a directory
- * service. Numbers are kept for one run.
+ * Looks up users and groups of the machine by name or number: in the local files first, then through `getent` in a
+ * directory service such as LDAP. One `Accounts` serves one run, and caches the numbers of names.
  *
  * `getent` says "not found" also while the directory is down. So whoever is about to act on a missing name asks
  * `requireMissing` first, which knows the names that the directory had, and asks whether it answers at all.
@@ -56,12 +56,13 @@ export interface Group {
   readonly members: readonly string[];
 }
 
-/** The fields of a line of /etc/passwd or /etc/group. */
+/** The fields of a line of /etc/passwd or /etc/group. In both, [0] is the name and [2] is the uid or gid. */
 type Row = readonly string[];
 
 export class Accounts {
   readonly notes: AccountNotes;
   readonly #run: RunProgram;
+  /** The uid or gid by "KIND NAME", for names that were looked up before. */
   readonly #known = new Map<string, number>();
   /** The accounts as a dry run would have left them so far, by name; null for a removed one. */
   readonly #pretended = { user: new Map<string, Row | null>(), group: new Map<string, Row | null>() };
@@ -133,7 +134,7 @@ export class Accounts {
     if (refusal !== null) throw refusal;
   }
 
-  /** What `requireMissing` throws. */
+  /** The refusal that `requireMissing` would throw; null if the account certainly does not exist. */
   async doubtOfMissing(kind: AccountKind, key: string, isSystem = false): Promise<Refused | null> {
     if (this.#pretended[kind].has(key)) return null;
     const sources = sourcesOf(kind);
@@ -160,6 +161,7 @@ export class Accounts {
     this.#known.clear();
   }
 
+  /** In a dry run: makes later lookups see this user, or with null no user, under the name. */
   pretendUser(name: string, user: User | null): void {
     const row = user && [name, "", String(user.uid), String(user.gid), user.comment, user.home, user.shell];
     this.#pretended.user.set(name, row);
@@ -192,6 +194,7 @@ export class Accounts {
     throw unknownRefusal(kind, key);
   }
 
+  /** Finds an account by name or number, locally or with `getent`; null if neither has it. */
   async #row(kind: AccountKind, key: string): Promise<Row | null> {
     const [field, value] = isNumber(key) ? [2, String(Number(key))] : [0, key];
     const local = this.#localRows(kind).find((row) => row[field] === value);
@@ -199,7 +202,7 @@ export class Accounts {
       if (field === 0) this.notes.onLocal(kind, key);
       return local;
     }
-    // `getent` would take these for an option or for a number, and 4294967296 for root.
+    // Some names cannot be passed to `getent`: it would take them for an option or a number (4294967296 for root).
     if (field === 0 && /^-|^\s*[+-]?\d*$|[:\p{Cc}]/u.test(key)) return null;
     const result = await this.#getent([files[kind].table, value]);
     if (result.type === "not-started" || isExit(result, notFound)) return null;
@@ -213,7 +216,11 @@ export class Accounts {
     return row;
   }
 
-  /** Asks for a local name, and has the C library go on to the local files only if the source is unavailable. */
+  /**
+   * Whether a directory service is up. `getent` is asked for a local account, and told to fall back to the local files
+   * only if the directory is unavailable. So "not found" means that the directory has answered. If the account is
+   * found, the directory alone is asked, since it may have an account of that name too.
+   */
   async #answers(kind: AccountKind, source: string): Promise<boolean> {
     // Root is avoided, because some sources answer for it without asking their directory.
     const name = rowsOf(textOf(files[kind].path)).find((row) => row[2] !== "0")?.[0] ?? "root";
@@ -258,8 +265,8 @@ export interface Shadow {
 }
 
 /**
- * What the shadow file has of an account; null: its line is missing there. Undefined for one that is not local or needs
- * no such line, and where the file cannot be read.
+ * The account's line in the shadow file; null if the line is missing there. Undefined if the account is not local or
+ * needs no such line (its password field is not `x`), or if the file cannot be read.
  */
 export function shadowOf(kind: AccountKind, name: string): Shadow | null | undefined {
   const fieldsIn = (text: string): Row | undefined =>

@@ -46,6 +46,7 @@ export function keyPaths(home: string): readonly [folder: string, first: string,
   return [resolve(home, ".ssh"), resolve(home, ".ssh/authorized_keys"), resolve(home, ".ssh/authorized_keys2")];
 }
 
+/** Compares the user's key files with the policy. With `exclusiveKeys`, keys that the policy lacks are removed too. */
 export function checkKeys(resource: UserResource, user: User, ctx: ResourceContext): CheckResult {
   if (resource.authorizedKeys === undefined) return ok;
   const [folderPath] = keyPaths(user.home);
@@ -59,6 +60,8 @@ export function checkKeys(resource: UserResource, user: User, ctx: ResourceConte
   }
   const isExclusive = resource.exclusiveKeys === true;
   const marked = markedIn(first?.lines ?? []);
+  // Which lines leave authorized_keys2: with `exclusiveKeys` all keys; else the keys that have left the policy, and
+  // lines that have a key of the policy with other options.
   const goes = (line: TextLine): boolean => {
     const fingerprint = keyFingerprint(line.text) ?? "";
     const texts = wanted.get(fingerprint);
@@ -73,6 +76,7 @@ export function checkKeys(resource: UserResource, user: User, ctx: ResourceConte
   ]);
 }
 
+/** Checks the lines of ~/.ssh/authorized_keys, and that others can write neither to that file nor to ~/.ssh. */
 function checkFirstFile(
   { wanted, isExclusive }: { readonly wanted: Wanted; readonly isExclusive: boolean },
   { user, home, folder }: { readonly user: User; readonly home: Stats | null; readonly folder: Stats | null },
@@ -142,7 +146,10 @@ export function checkLinesGone(file: KeyFile, goes: (line: TextLine) => boolean,
   };
 }
 
-/** Sshd follows a link in the place of the second file, and reads one of any size. */
+/**
+ * For `exclusiveKeys`: removes an authorized_keys2 that `keyFilesOf` did not read, such as a link or a huge file,
+ * because sshd would still accept its keys. A link to authorized_keys itself may stay.
+ */
 function checkUnreadGone({ home }: User, ctx: ResourceContext): CheckResult {
   const [folder, first, path] = keyPaths(home);
   const isRead = ctx.tree.within(path, (at) => {
@@ -163,7 +170,8 @@ export function keysObjection({ authorizedKeys = [] }: UserResource, user: User,
 }
 
 /**
- * The lines to write. A working line is never replaced by one that sshd would ignore; the working line is kept instead.
+ * The lines to write for the policy's keys. If sshd would ignore the policy's line for a key, and `files` have a
+ * working line for that key, the working line is kept instead and `objection` says so.
  */
 function wantedKeys(
   lines: readonly string[],
@@ -209,7 +217,10 @@ export function holdsKey({ text }: TextLine): boolean {
   return !/^\s*(#|$)/u.test(text);
 }
 
-/** A wanted key replaces all lines with that key, or a line without its options would still let the holder in. */
+/**
+ * The new lines of authorized_keys. A wanted key and its mark replace all lines with that key, or an old line without
+ * the policy's options would still let the holder in. Wanted keys that the file lacks are appended.
+ */
 function withKeys(lines: readonly TextLine[], wanted: Wanted, isExclusive: boolean): readonly TextLine[] {
   const marked = markedIn(lines);
   const left = new Map(wanted);

@@ -24,6 +24,7 @@ type Holder = Pick<User, "name" | "uid" | "home">;
 /** NFS, SMB, CIFS, Ceph and AFS, by their type numbers in statfs(2). */
 const networkDisks: ReadonlySet<number> = new Set([0x6969, 0xfe534d42, 0xff534d42, 0x00c36400, 0x5346414f]);
 
+/** Removes the keys that the policy has put into the user's key files, and leaves all others. */
 export function checkPolicyKeysGone(user: Holder, ctx: ResourceContext): CheckResult {
   // A link may lead to the keys of another user.
   if (!isOnlyHolder(user, ctx) || isLink(keyPaths(user.home)[0], ctx)) return ok;
@@ -33,6 +34,7 @@ export function checkPolicyKeysGone(user: Holder, ctx: ResourceContext): CheckRe
   return inTurn(files.toReversed().map((file) => (file === null ? ok : checkLinesGone(file, goes, ctx))));
 }
 
+/** Removes the policy's keys, and renames to NAME.removed each key file that may still have other keys. */
 export function checkAllKeysGone(user: Holder, ctx: ResourceContext): CheckResult {
   if (!isOnlyHolder(user, ctx)) return ok;
   const [folder, ...paths] = keyPaths(user.home);

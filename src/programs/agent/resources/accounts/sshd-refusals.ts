@@ -1,5 +1,6 @@
 /**
- * Finds keys that this machine's sshd is sure to ignore: a line with a fault, and all keys in an unsafe home.
+ * Predicts whether this machine's sshd would ignore SSH keys that the policy gives a user, so that the `user` resource
+ * can report it. Sshd ignores a line whose options are faulty, and all keys in a home with unsafe rights.
  */
 import { readdirSync, type Stats } from "node:fs";
 import { resolve } from "node:path";
@@ -20,7 +21,10 @@ export function passedOverFor(line: string): string | null {
   return fault !== null && (fault.isCertain || knowsNoOtherOptions()) ? fault.message : null;
 }
 
-/** The version is read from the program itself, since older ones have no option that prints it. */
+/**
+ * Whether sshd is no newer than the version whose key options vigo knows, so that an unknown option is surely a fault.
+ * The version is read from the program's file, since older ones have no option that prints it.
+ */
 function knowsNoOtherOptions(): boolean {
   const program = textOf("/usr/local/sbin/sshd") || textOf("/usr/sbin/sshd");
   const [, major = NaN, minor = NaN] = /OpenSSH_(\d+)\.(\d+)p\d/u.exec(program)?.map(Number) ?? [];
@@ -38,7 +42,7 @@ export function homeFault(home: Stats, user: User, ctx: ResourceContext): string
   return `${isOpenToAll ? "Everybody" : "A group that is not the user's alone"} can write in this home, ${advice}`;
 }
 
-/** The sshd of Debian lets a group write whose one member is the user. */
+/** Whether the home's group has no member but the user. Debian's sshd tolerates that such a group can write. */
 function isOwnGroup({ gid }: Stats, user: User, { accounts }: ResourceContext): boolean {
   const listed = accounts.localGroups().find((one) => one.gid === gid)?.members;
   const others = accounts.localUsers().filter((one) => one.gid === gid && one.uid !== user.uid);

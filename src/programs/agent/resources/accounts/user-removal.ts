@@ -1,5 +1,6 @@
 /**
- * A user who is `absent`. Userdel refuses one that has a process, so such an account is closed until it can go:
+ * Removes a user whose resource says `ensure: absent`. `userdel` refuses a user who still has a process. Such an
+ * account is closed to logins instead, until a later run can remove it, or the policy wants the user again:
  *
  *   open --userdel--> gone, and its keys with it
  *     |  refused      ^
@@ -19,7 +20,10 @@ import { checkAllKeysGone, checkPolicyKeysGone } from "./former-keys.ts";
 import { entryId } from "../files/state-entries.ts";
 import { homeStatus, newHome, noHome } from "./user-home.ts";
 
-/** People expire an account with day 0 or 1, so day 2 shows that the agent closed it and may open it again. */
+/**
+ * The expiry date (in days since 1970) of a closed account. Administrators expire an account with day 0 or 1, so day 2
+ * shows that the agent closed it and may open it again.
+ */
 const closedDay = "2";
 
 export async function checkRemoval(

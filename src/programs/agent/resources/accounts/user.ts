@@ -1,7 +1,8 @@
 /**
- * A user of the machine (RS-45): its account, then its home, then its keys. All three are checked before any is
- * changed, and what a resource leaves out stays as it is. A problem that the agent cannot mend is reported beside the
- * changes. It fails the resource only once nothing else is left to do, so that it never keeps a key from being removed.
+ * The `user` resource (RS-45): checks the account, then its home, then its SSH keys. All three are checked before any
+ * is changed, and fields that the resource leaves out stay as they are. A problem that the agent cannot mend (an
+ * "objection") is reported beside the changes. It fails the resource only once nothing else is left to do, so that it
+ * never keeps a key from being removed.
  */
 import { existsSync } from "node:fs";
 import { escapeUnsafe } from "../../../../core/kernel/text.ts";
@@ -42,6 +43,7 @@ export async function checkUser(resource: UserResource, ctx: ResourceContext): P
           correction(resource, { current, wanted: user, joins: groups.names }, ctx),
           checkAgeing(resource, name, ctx),
         ]);
+  // `rest` finishes what an interrupted account tool has left undone. If that covers the home, it is not listed twice.
   const rest = current === null ? ok : await checkUserRest(resource, current, ctx);
   const isHomeTold = rest.type === "differs" && rest.leaves?.some(({ path }) => path === user.home) === true;
   const home = isHomeTold ? ok : checkHome(current === null ? { ...resource, home: user.home } : resource, user, ctx);
@@ -72,6 +74,7 @@ export async function checkUser(resource: UserResource, ctx: ResourceContext): P
   };
 }
 
+/** The account as it should be: the fields of the resource, and the current values for those it leaves out. */
 async function wantedUser(resource: UserResource, current: User | null, ctx: ResourceContext): Promise<User> {
   const { group } = resource;
   const home = resource.home ?? current?.home ?? newHome(resource);
@@ -92,7 +95,10 @@ async function formerNumber(home: string, ctx: ResourceContext): Promise<number 
   return uid !== undefined && (await ctx.accounts.user(String(uid))) === null ? uid : null;
 }
 
-/** The further groups that the user is not in yet. For a group of a directory the tools succeed and do nothing. */
+/**
+ * The local groups of `groups` that the user is not in yet. A missing membership in a group of a directory service is
+ * an objection instead, because `usermod` would report success and change nothing.
+ */
 async function groupsToJoin(
   { groups = [] }: UserResource,
   user: User,
@@ -128,6 +134,10 @@ function checkAgeing({ authorizedKeys = [] }: UserResource, name: string, ctx: R
   return changeBy({ tool: "chage", options: ["--maxdays=-1"], name }, "no ageing, as it has no password", ctx);
 }
 
+/**
+ * The change that creates the user with `useradd`. While its home is being made, the password field holds the marker
+ * `homePending`, so that the next run can tell if the creation was interrupted.
+ */
 async function creation(
   resource: UserResource,
   user: User,
@@ -161,7 +171,10 @@ async function creation(
   return { ...change, pretend: () => ctx.accounts.pretendGroup(name, { name, gid: comingNumber, members: [] }) };
 }
 
-/** An existing group named like a new user. One like `sudo` gives rights, so the policy has to ask for it. */
+/**
+ * The existing group with the name of a new user, to be its primary group; undefined if there is none. A group such as
+ * `sudo` would give the user rights, so a system group or one with members is refused unless the policy declares it.
+ */
 async function namesakeGroup({ name, system }: UserResource, ctx: ResourceContext): Promise<string | undefined> {
   const group = await ctx.accounts.group(name);
   if (group === null) {
@@ -173,6 +186,7 @@ async function namesakeGroup({ name, system }: UserResource, ctx: ResourceContex
   throw conflict("The new user would get the rights of the group of this name; say which `group` it has.", name);
 }
 
+/** The `usermod` call that gives an existing user the wanted fields, and adds it to the groups in `joins`. */
 function correction(
   { group }: UserResource,
   { current, wanted, joins }: { readonly current: User; readonly wanted: User; readonly joins: readonly string[] },
@@ -202,7 +216,7 @@ function correction(
   return changeBy({ tool: "usermod", options, name }, changes.map(({ told }) => told).join("; "), ctx);
 }
 
-/** Variables may have brought what a publish would have refused. */
+/** Checks the fields again here, because variables filled in after the publish may have made them invalid. */
 function requireFields({ home, shell, comment }: UserResource, current: User | null): void {
   const bad =
     [home, shell, comment].find((text) => text !== undefined && /[:\p{Cc}]/u.test(text)) ??

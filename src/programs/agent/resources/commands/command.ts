@@ -1,6 +1,7 @@
 /**
- * A shell command, with guards that decide whether it is needed. Guards also run in a dry run, so they must
- * change nothing.
+ * The `command` resource: runs a shell command when it is needed. That is decided by `creates` (a path that shows that
+ * it has run), by a notification if it runs only on refresh, and by the guards `only_if` and `unless`, which are shell
+ * commands too. Guards also run in a dry run, so they must change nothing.
  */
 import { homedir } from "node:os";
 import type { CommandResource } from "../../../../core/policy/resource.ts";
@@ -64,7 +65,7 @@ function exists(path: string, ctx: ResourceContext): boolean {
 
 async function runCommand(resource: CommandResource, ctx: ResourceContext): Promise<void> {
   const result = await runInFolder(resource.run, resource, ctx, { isChange: true });
-  // It restarts this very agent, which happens once the run has ended.
+  // The command is stopping or restarting this very agent, and can finish only after the agent has ended.
   if (result.type === "awaits-agent") return;
   requireEnded(result);
   if (result.type === "exit" && result.code === 0) return;
@@ -72,7 +73,10 @@ async function runCommand(resource: CommandResource, ctx: ResourceContext): Prom
   throw new Refused({ code, message: `The command ${resultText(result)}.`, value: resource.name });
 }
 
-/** In a root a command starts there and gets VIGO_ROOT; nothing but its user's rights keeps it inside. */
+/**
+ * Runs a shell text in `cwd`, and hides secrets in its output. With `--root` it starts inside that folder and gets
+ * VIGO_ROOT, but is not confined to it.
+ */
 export async function runInFolder(
   run: string,
   { cwd, timeoutS, env: own = [] }: Pick<CommandResource, "cwd" | "timeoutS" | "env">,

@@ -1,6 +1,7 @@
 /**
- * The guards of a command, `unless` and `only_if`. A guard answers by its exit code, but the shell has codes
- * for its own troubles too, and a command that ran for one of those might destroy what the guard was to protect.
+ * Runs the guards of a `command` resource: the shell texts `unless` and `only_if`, whose exit code says whether the
+ * command is needed. The shell also exits non-zero when the guard itself is broken. Taking that for an answer might run
+ * a command that destroys what the guard was to protect, so these cases are told apart:
  *
  *   has words of bash that this sh lacks, or cannot be parsed -> GUARD_BAD, until the policy is corrected
  *   may not be executed, is killed, or takes too long         -> GUARD_FAILED
@@ -63,15 +64,15 @@ export async function askGuard(
   // `[-s file]` is a typo, and not a program that a command could install.
   if (badText.test(output) || missing.some((program) => isBashCommand(program) || program.startsWith("[")))
     throw refusal("GUARD_BAD", `is not understood by /bin/sh: it ${resultText(result)}`, correct);
-  // A code that the guard itself ends with is no trouble of the shell.
+  // If the guard's text has `exit N` with this very code, the code is its answer and says nothing of the shell.
   const trouble = new RegExp(String.raw`\bexit +${code}\b`, "u").test(text) ? 0 : code;
   if (isKilled(trouble) || killed.test(output)) throw failure();
   if ((trouble === codes.notExecutable || notExecuted.test(output)) && !makesExecutable(run, text)) throw failure();
-  // The guard may have sent the complaint of the shell elsewhere.
+  // Code 2 may be a syntax error whose message the guard has redirected, so `sh -n` parses the text to find out.
   const parsed = code === codes.syntax ? await shell(`printf %s ${quoted(text)} | /bin/sh -n`) : null;
   if (parsed?.type === "exit" && parsed.code === codes.syntax)
     throw refusal("GUARD_BAD", `is not understood by /bin/sh: it ${resultText(parsed)}`, correct);
-  // Asking whether a program is there ends with the same code.
+  // Code 127 means a missing program even without a message, unless the guard itself tests for one (`command -v`).
   const isSilent = trouble === codes.notFound && !/(?:^|[\s;&|(])(?:command -\w*[vV]|type|hash)\s/u.test(text);
   const named = missing.length === 0 ? "" : ` (${[...new Set(missing)].join(", ")})`;
   const remark = isSilent || missing.length > 0 ? escapeUnsafe(`its guard \`${field}\` ${notFoundText}${named}`) : null;

@@ -1,6 +1,7 @@
 /**
- * Runs a program of the machine with limits on its output and its time; after the timeout its whole process group is
- * ended (RS-14). It gets a fixed environment and nothing of the agent's own.
+ * Runs a program for a resource, with a fixed environment and limits on output and time (RS-14). Two kinds are left
+ * running when the agent ends (RS-27): one that changes packages, since killing it would leave them half installed, and
+ * one that has run `systemctl stop` or `restart` on the agent, since it and the agent would wait for each other.
  *
  * A program that changes the machine outlives this process where it has to (RS-27):
  *
@@ -23,9 +24,12 @@ const graceMs = 2_000;
 const drainMs = 200;
 /** Without background processes the output ends by itself, on a busy machine a little later. */
 const outputEndMs = 5_000;
-/** The time between two checks whether the program waits for the end of this process. */
+/** During a shutdown, the time between two checks whether the program is waiting for the agent to stop. */
 const pollMs = 250;
-/** After this time a wait for any other unit counts too: stopping that unit may stop the agent's as well. */
+/**
+ * At first only a `systemctl` that stops the agent's own unit is taken as waiting for the agent. This long after the
+ * shutdown began, one that stops any unit is taken so, because stopping that unit may stop the agent's as well.
+ */
 const otherUnitsMs = 5_000;
 
 export interface ProgramOptions {
@@ -34,9 +38,9 @@ export interface ProgramOptions {
   readonly env?: Readonly<Record<string, string>>;
   /** How much of the end of the output is kept; 16 KiB by default. */
   readonly outputBytesMax?: number;
-  /** It changes the machine, so it may have to outlive this process. */
+  /** The program changes the machine, so it may have to outlive the agent. */
   readonly isChange?: boolean;
-  /** Only what it writes to its standard error is kept. Not for a change, whose streams are one. */
+  /** Keep only standard error. Do not combine with `isChange`, which merges both output streams. */
   readonly isErrorsOnly?: boolean;
 }
 
@@ -45,7 +49,7 @@ export type ProgramResult =
   | { readonly type: "signal"; readonly signal: string; readonly output: string }
   /** Killed after its timeout, or because the run was canceled. */
   | { readonly type: "timed-out" | "canceled"; readonly output: string }
-  /** It goes on by itself: packages would be left half changed, or it waits for the end of this very agent. */
+  /** Left running: it is changing packages (`detached`), or waits for the agent to stop (`awaits-agent`). */
   | { readonly type: "detached" | "awaits-agent"; readonly output: string }
   /** Missing program, missing right, or no memory. */
   | { readonly type: "not-started"; readonly why: string };
@@ -59,7 +63,10 @@ export const plainEnvironment = {
   LC_ALL: "C.UTF-8",
 };
 
-/** `cancel` ends programs at once; `shutdown`: the agent was asked to end, and may still take a while. */
+/**
+ * `cancel` aborts when the run is canceled, which kills the program. `shutdown` aborts when the agent is asked to end;
+ * the program may then still finish, unless it is itself waiting for the agent to stop.
+ */
 export function createProgramRunner(cancel: AbortSignal | null, shutdown: AbortSignal | null = null): RunProgram {
   return ([file, ...args], { timeoutS, cwd, env, isChange = false, ...kept }) =>
     new Promise((resolve) => {
@@ -85,8 +92,8 @@ export function createProgramRunner(cancel: AbortSignal | null, shutdown: AbortS
 }
 
 /**
- * Passes the output on, and discards it once this process has gone: otherwise a broken pipe would end the program at
- * its next output.
+ * Starts a `cat` between the program and the agent; null if that fails. A program that outlives the agent would die of
+ * a broken pipe at its next output. With the relay only the first `cat` dies, and a second discards the rest.
  */
 function startRelay(): ChildProcess | null {
   const script = "cat; exec cat >/dev/null";
@@ -103,6 +110,7 @@ interface Bounds {
   readonly shutdown: AbortSignal | null;
 }
 
+/** Waits for the program, and calls `resolve` once with one of the endings shown at the top of this file. */
 function watch(
   child: ChildProcess,
   programOutput: ProgramOutput,
@@ -139,6 +147,7 @@ function watch(
     if (isChange && endReason === null && changesPackages(child)) detach("detached");
     else end("canceled");
   };
+  // The shutdown may come from this very program (`systemctl restart vigo`), which then cannot end before the agent.
   const onShutdown = (): void => {
     let polls = 0;
     const poll = (): void => {
@@ -161,6 +170,7 @@ function watch(
       else if (code !== null) settle({ type: "exit", code, output });
       else settle({ type: "signal", signal: signal ?? "unknown", output });
     };
+    // Signal 0 only tests whether background processes of the group are still alive.
     const outputTimer = setTimeout(report, signalGroup(child, 0) ? drainMs : outputEndMs);
     void programOutput.ended.then(report);
   });

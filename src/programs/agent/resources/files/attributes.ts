@@ -41,9 +41,10 @@ export function copyAttributes(from: number, to: number, path: string): void {
 }
 
 /**
- * An open file with the attributes of `old` and this mode, to copy from: `old` itself, or an empty file without a name.
- * Copying gives a file the mode of its source first, and nobody may open a new file by the wider rights of an old one.
- * `temporary` is a free path beside it. `old` is closed unless it is returned.
+ * Returns an open file to copy the attributes of `old` from. `copyAttributes` copies the mode too, which could briefly
+ * expose new content under the wider mode of the old file. So if `old` does not have `mode`, its attributes are first
+ * put on an empty, unlinked file with that mode, made at the free path `temporary`. `old` is closed unless it is
+ * returned.
  */
 export function openModel(old: number, mode: number, temporary: string, path: string): number {
   if ((fstatSync(old).mode & modeBits) === mode) return old;

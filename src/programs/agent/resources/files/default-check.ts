@@ -1,6 +1,7 @@
 /**
- * Files in which a mistake locks everybody out are checked even if their resource names no check. Such a check
- * refuses only what is certain: a line that the program itself rejects, in a file that had no such line before.
+ * A mistake in sshd_config or sudoers can lock everybody out, so these files are checked even if their resource names
+ * no check. The new file is refused only for a "slip": a line that sshd or visudo itself rejects. It is not refused if
+ * the old file had a slip too.
  */
 import { Refused } from "../../../../adapters/os/refused.ts";
 import type { ResourceContext } from "../context.ts";

@@ -1,5 +1,7 @@
 /**
- * Reads and writes the entries of folders. A new file is complete before it gets its name (RS-8):
+ * Reads and writes single entries of folders (files, folders, links) for the agent's resources. In a dry run,
+ * `location.planned` is what earlier resources would have left at the path, and is read instead of the disk. A new file
+ * is complete before it gets its name (RS-8):
  *
  *   new file beside it -> content, owner, mode, fsync -> rename over the old one -> fsync of the folder
  *
@@ -110,7 +112,10 @@ export function digestOfEntry(location: EntryLocation, size: number): string {
   return withEntry(location, constants.O_RDONLY, (descriptor) => digestOfOpen(descriptor, size));
 }
 
-/** Writes a whole file or nothing; on disk when this returns. `like`: a file whose attributes it gets instead. */
+/**
+ * Writes a whole file or nothing; it is on disk when this returns. The new file takes over the attributes of the file
+ * that it replaces, or those of the file at `like` if that is given.
+ */
 export function writeEntry(location: EntryLocation, bytes: Uint8Array, rights: Rights, like?: string): void {
   replaceEntry(location, (temporary) => makeNew(location, temporary, bytes, rights, like));
 }
@@ -140,7 +145,7 @@ export function writeMountedEntry(location: EntryLocation, bytes: Uint8Array, ri
   });
 }
 
-/** Writes the new file beside the entry, for a program to judge, and returns its path. */
+/** Writes the new content under a hidden name beside the entry, for a `check` program to test. Returns its path. */
 export function writeCandidate(location: EntryLocation, bytes: Uint8Array, rights: Rights): string {
   const name = candidateName(location.name);
   clear(location.systemPath(name));
@@ -157,6 +162,7 @@ export function removeCandidate(location: EntryLocation): void {
   discard(location.systemPath(candidateName(location.name)));
 }
 
+/** Writes the file at `temporary`, with the attributes of the file at `like`, or else of the entry's current file. */
 function makeNew(location: EntryLocation, temporary: string, bytes: Uint8Array, rights: Rights, like?: string): void {
   const old = like === undefined ? openFile(location) : openSync(like, constants.O_RDONLY | safeFlags);
   const model = old === null ? null : openModel(old, rights.mode, temporary, location.path);
@@ -225,6 +231,7 @@ export function requireSafeFolderRights(location: EntryLocation, rights: Rights)
 
 function requireSafeRights(location: EntryLocation, descriptor: number, { uid, gid }: Rights): void {
   const { uid: owner, gid: group } = fstatSync(descriptor);
+  // Whether the new rights give the folder to a user other than root and the agent, or to a group other than root's.
   const isGiven = (uid !== null && uid !== owner && !isTrusted(uid)) || (gid !== null && gid !== group && gid !== 0);
   // An empty folder has no content to hand over; a crash leaves one right after making it.
   if (!isGiven || !isTrusted(owner) || !location.isExposed() || isEmptyFolder(location, descriptor)) return;

@@ -1,6 +1,7 @@
 /**
- * The `check` of a file: a shell command that has to accept the new file before it replaces the old one (RS-28), or,
- * where it has no `%s`, the machine with the change made (RS-92; unchecked-files.ts).
+ * Runs the `check` of a file resource, a shell command such as `visudo -cf %s`. With `%s` it has to accept the new file
+ * before that replaces the old one (RS-28), as drawn below. Without `%s` it is a "whole check": it runs after the
+ * change, which is taken back if it fails (RS-92; unchecked-files.ts).
  *
  *   new file, hidden beside the old one --> command --accepts--> the file is written as ever
  *                                             '------refuses--> CHECK_FAILED; the old file is as it was

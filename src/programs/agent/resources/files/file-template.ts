@@ -2,7 +2,10 @@
 import type { FileResource } from "../../../../core/policy/resource.ts";
 import { Refused } from "../../../../adapters/os/refused.ts";
 
-/** The file with the content that its template makes. Throws `Refused` (TEMPLATE_FAILED). */
+/**
+ * The resource with its content rendered as a template. `template` has the names of the variables; `values` and
+ * `notations` are parallel to it. Throws `Refused` (TEMPLATE_FAILED).
+ */
 export async function rendered({
   template = [],
   values = [],

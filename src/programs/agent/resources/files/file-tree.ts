@@ -84,7 +84,7 @@ interface OpenFolder {
   readonly descriptor: number | null;
 }
 
-/** The open folders from the root to the one with this path. */
+/** The result of a walk: every folder from the root down to `path`, each still open. */
 interface Way {
   readonly path: string;
   readonly folders: readonly OpenFolder[];
@@ -98,9 +98,12 @@ type WalkStep = string | { readonly scope: LinkScope };
 export class FileTree {
   /** Null: the whole machine. */
   readonly root: string | null;
+  /** The real path of the root on this machine. */
   readonly #top: string;
+  /** The ids (`entryId`) of the entries that make up the agent's own state, which no resource may touch. */
   readonly #stateEntries: ReadonlySet<string>;
   #isHolding = false;
+  /** Between `hold` and `release`: the last walk, kept open for the next path in the same folder. */
   #held: Way | null = null;
 
   private constructor(root: string | null, top: string, stateFolder: string | null) {
@@ -175,6 +178,7 @@ export class FileTree {
     return this.#walk(path, path, ({ folders }) => start(`${currentFolder(folders).systemPath}/.`));
   }
 
+  /** Opens the way to `folder`, or reuses the held one, and calls `use` with it. `path` is only for error messages. */
   #walk<T>(path: string, folder: string, use: (way: Way) => T): T {
     if (this.#held?.path !== folder) this.#keep(null);
     const way = this.#held ?? this.#open(path, folder);
@@ -211,6 +215,10 @@ export class FileTree {
     return join("/", relative(this.#top, folder), name);
   }
 
+  /**
+   * Opens `names` one below the other, and appends each to `folders`. A link is replaced by the names of its target,
+   * followed by a step that checks whether the link was allowed to lead to the folder reached.
+   */
   #goDown(path: string, names: readonly string[], folders: OpenFolder[]): void {
     const steps: WalkStep[] = [...names].reverse();
     let links = 0;
@@ -304,6 +312,7 @@ function statusOf({ systemPath: at, descriptor }: OpenFolder): Stats {
   return descriptor === null ? statSync(at === "" ? "/" : at) : fstatSync(descriptor);
 }
 
+/** The target of a link, and where it may lead. The owner is read twice, in case the link is replaced meanwhile. */
 function readLink(folder: OpenFolder, name: string): { readonly target: string; readonly reach: LinkScope } {
   const at = `${folder.systemPath}/${name}`;
   const owner = lstatSync(at).uid;

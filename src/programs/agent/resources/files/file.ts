@@ -1,4 +1,8 @@
-/** A file with its content, mode and owner. */
+/**
+ * The `file` resource: checks a file's content, mode and owner, and writes or removes it. A resource may name a command
+ * that has to accept the change: `check` tests the new file before it is put in place, and `wholeCheck` tests the
+ * machine afterwards (file-check.ts). A few critical files have a default check (default-check.ts).
+ */
 import type { Stats } from "node:fs";
 import { resourceLimits } from "../../../../core/policy/resource-limits.ts";
 import type { FileResource } from "../../../../core/policy/resource.ts";
@@ -57,7 +61,7 @@ export function writingOf(
   const { path, check, wholeCheck, inPlace } = resource;
   const write = (): void =>
     ctx.tree.within(path, (at) => {
-      // It may have become another kind of entry since the first look.
+      // Called only to throw, should the path have become another kind of entry since the check.
       statusOfKind(at, "file");
       (inPlace === true ? writeMountedEntry : writeEntry)(at, content, rights);
     });

@@ -13,8 +13,8 @@ type Entry = Extract<Resource, { readonly path: string }>;
 type Earlier = ReadonlyMap<string, Set<string>>;
 
 /**
- * The resources in the given order, which must satisfy all relations. Only a folder that is needed moves ahead, with
- * all that it needs itself. Where folders and relations contradict each other, relations win.
+ * Reorders the resources, whose given order must satisfy their relations (`dependsOn` and `notify`). Only a folder or
+ * account that is needed moves ahead, with all that it needs itself. In a contradiction the relations win.
  */
 export function foldersFirst(resources: readonly Resource[]): readonly Resource[] {
   const earlier = earlierOf(resources);
@@ -29,7 +29,7 @@ export function foldersFirst(resources: readonly Resource[]): readonly Resource[
   return ordered;
 }
 
-/** The resource to apply next: `first` itself, or what it needs and that needs nothing else. */
+/** The resource to apply next. Follows what `first` needs among those `left`, down to one that needs nothing more. */
 function nextOf(first: string, earlier: Earlier, left: ReadonlyMap<string, Resource>): string {
   const neededBy = (id: string): string | undefined => [...(earlier.get(id) ?? [])].find((other) => left.has(other));
   const passed = new Set<string>();

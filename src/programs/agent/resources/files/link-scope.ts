@@ -1,5 +1,7 @@
 /**
- * Decides where the links in a folder may lead, by the users who can replace them (RS-9).
+ * The agent usually runs as root. A user who can replace a symbolic link in a managed path could make it write
+ * elsewhere, such as into /etc. So each link on the way gets a scope: the folders that it may lead to, which depend on
+ * the users who can replace it (RS-9).
  *
  * The owner of a link proves little: any user who can write in a folder can move a link of root into the place of
  * another one. So the rights of the folder decide, and the link's owner counts only where nobody else can replace it.
@@ -51,6 +53,7 @@ function isOpen({ mode, gid }: Stats): boolean {
 const emptyGroups = new Map<number, { readonly isEmpty: boolean; readonly untilMs: number }>();
 const keptMs = 10_000;
 
+/** Whether the group is known to have no members but root and the agent's user. */
 function isEmpty(gid: number): boolean {
   const known = emptyGroups.get(gid);
   if (known !== undefined && performance.now() < known.untilMs) return known.isEmpty;

@@ -1,6 +1,6 @@
 /**
- * The missing folders above a directory, which are made along with it where that does no harm. They belong to
- * the user of the agent, anyone may pass and nobody else may write. So they are not made
+ * A `directory` resource or a user's home may lie below folders that do not exist. Those are made along with it, owned
+ * by the agent's user and with mode 0755. That would be wrong in two cases, so they are not made
  *
  *   - in a folder that others can write in or own: what is there should be theirs, and only the policy knows whose;
  *   - when another resource is to make them: with other rights, by a command, or not at all.

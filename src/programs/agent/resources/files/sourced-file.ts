@@ -1,6 +1,7 @@
 /**
- * A file whose content is a `source`. Digest and size tell whether it is as it should be, so bytes are needed
- * only to write it: from the file itself when only its rights differ, else from the agent's copy, else from a bolt.
+ * A `file` resource with a `source`: the catalog has only the digest and size of the content, and bolts have the bytes.
+ * Digest and size are enough for the check. To write the file, the bytes are taken from the file itself when only its
+ * rights differ, else from the agent's cache, else from a bolt.
  */
 import type { Stats } from "node:fs";
 import { Refused } from "../../../../adapters/os/refused.ts";
@@ -60,7 +61,9 @@ export async function checkSourcedFile(
   });
 }
 
-/** Reads the current file. If it has the wanted content, it fills the cache, so that no download is needed for that. */
+/**
+ * Compares the current file with the source. A file that matches is also copied into the cache, except in a dry run.
+ */
 function lookAt(location: EntryLocation, source: FileSource, { sources }: ResourceContext): Found | null {
   const status = statusOfKind(location, "file");
   if (status === null) return null;

@@ -1,6 +1,7 @@
 /**
- * A symbolic link with its target. In a root a link leads where it would lead if the root were `/`: an absolute
- * target is written as the relative one that ends at the same place below the root, and one that climbs out is refused.
+ * The `symlink` resource. With `--root`, a folder stands for the machine, and a link has to lead where it would if that
+ * folder were `/`. So an absolute target is written as the relative one that ends at the same place below the root, and
+ * a target that climbs out of the root is refused.
  */
 import type { SymlinkResource } from "../../../../core/policy/resource.ts";
 import { escapeUnsafe } from "../../../../core/kernel/text.ts";
@@ -26,6 +27,7 @@ export function checkSymlink({ path, ensure, target }: SymlinkResource, ctx: Res
     const what = escapeUnsafe(current === null ? `new link to ${target}` : `target ${current} -> ${target}`);
     const apply = (): void =>
       ctx.tree.within(path, (at) => {
+        // Called only to throw, should the path have become another kind of entry since the check.
         statusOfKind(at, "symlink");
         writeLink(at, writtenTarget(ctx, at, target));
       });

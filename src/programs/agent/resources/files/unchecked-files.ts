@@ -1,6 +1,7 @@
 /**
- * A `check` without `%s` tests the whole configuration with the new file in place, so the old file has to be restored
- * if the check fails (RS-92). Until the check has accepted it, the file is "unchecked":
+ * A `file` resource may name a `check` command, such as `nginx -t`. Without `%s` for a path, that command tests the
+ * whole configuration with the new file in place, so the old file has to be restored if the check fails (RS-92). Until
+ * the check has accepted it, the file is "unchecked":
  *
  *   old file and a note saved in the state directory -> change -> check --accepts--> both are dropped
  *                                                                   '--refuses, or the agent or the machine stops
@@ -32,6 +33,7 @@ import {
 import { MissingFolder, type EntryLocation, type FileTree } from "./file-tree.ts";
 import { refusalLine, refusalOf } from "../resource-refusal.ts";
 
+/** What is saved about an unchecked file, so that a later run can recognize the change and undo it. */
 interface Note {
   readonly path: string;
   /** SHA-256 of the new content; null: the file is removed. */
@@ -128,7 +130,7 @@ export class UncheckedFiles {
     this.#drop(path);
   }
 
-  /** False when the change was never made, or somebody has mended the file since. */
+  /** Whether the unchecked change is still on the disk. False if it was never made, or the file was mended since. */
   #isLeft({ path, digest, inPlace }: Note): boolean {
     try {
       return this.#tree.within(path, (at) => {

@@ -1,7 +1,7 @@
 /**
- * Finds the extent of settings that span several lines (RS-24). Replacing half of a setting is worse than keeping the
- * old one, and so is removing a line that only looked like its continuation. So a setting is changed whole where its
- * extent is certain, and else not at all:
+ * A `line` resource replaces or removes a setting in a configuration file, and that setting may span several lines.
+ * This file finds where it ends (RS-24). Replacing half of a setting is worse than keeping the old one, and so is
+ * removing a line that only looked like its continuation. So a setting is changed whole or not at all:
  *
  *   it ends in a backslash                               -> whole
  *   indented lines follow, in a file that continues so   -> whole
@@ -13,7 +13,7 @@ import { quoted } from "../../../../core/kernel/text.ts";
 import type { LineResource, Resource } from "../../../../core/policy/resource.ts";
 import { inBytes, type TextLine } from "./text-lines.ts";
 
-/** Files of Postfix, and those that configparser of Python reads. */
+/** Files in which an indented line continues the setting above: those of Postfix and of Python's configparser. */
 const continuesByIndent: readonly RegExp[] = [
   /\/(?:main\.cf|(?:etc|postfix|mail)\/aliases)$/u,
   /\/(?:fail2ban|supervisor)\/.+\.(?:conf|local)$/u,
@@ -48,7 +48,9 @@ export class Settings {
     this.#isByIndent = continuesByIndent.some((form) => form.test(resource.path));
   }
 
-  /** Whether a line only begins like the wanted setting, as `User=x` among the arguments of a command. */
+  /**
+   * Whether a line only looks like the wanted setting but continues another, as `User=x` among a command's arguments.
+   */
   isLookalike(at: number): boolean {
     const isOwnSetting = this.#resource.replaces !== null && indentOf(this.#wanted) === 0 && setting.test(this.#wanted);
     return isOwnSetting && this.#firstOf(at) < at;
@@ -69,6 +71,7 @@ export class Settings {
     const text = this.#text(at);
     const wanted = this.#wanted;
     const { continued } = this.#resource;
+    // The wanted line is itself continued, so the lines below stay as its continuation.
     if (endsInBackslash(wanted)) return [];
     if (this.#firstOf(at) < at) {
       if (endsInBackslash(text)) throw this.#unclear(at, "stands in the middle of");
@@ -105,6 +108,7 @@ export class Settings {
     return this.#lines[at]?.text ?? "";
   }
 
+  /** The first line of the setting that line `at` belongs to. A result below `at` means that it is a continuation. */
   #firstOf(at: number): number {
     while (this.#firsts.length <= at) {
       const first = this.#firsts.length;
@@ -126,6 +130,10 @@ export class Settings {
     return isPath && (setting.test(next) || heading.test(next)) ? null : endOfJoined(this.#lines, at);
   }
 
+  /**
+   * The index behind the setting that begins at `at`. Where `#certainEnd` cannot tell, this guesses from backslashes,
+   * open brackets and indentation; `isCertain` says whether the guess is safe to act on.
+   */
   #extentAt(at: number): { readonly to: number; readonly isCertain: boolean } {
     const certain = this.#certainEnd(at);
     if (certain !== null) return { to: certain, isCertain: true };
@@ -187,6 +195,7 @@ function openPartOf(text: string): string {
   return closerOf(value) === null ? (/[([{]$/u.exec(text.trimEnd())?.[0] ?? "") : value;
 }
 
+/** The index behind the lines that trailing backslashes join to line `at`. */
 function endOfJoined(lines: readonly TextLine[], at: number): number {
   let last = at;
   while (endsInBackslash(lines[last]?.text ?? "")) {
@@ -226,7 +235,7 @@ function closerOf(value: string): string | null {
   return closer === undefined || value.includes(closer, opener.length) ? null : closer;
 }
 
-/** The index behind the line that closes such a value; null when it is not open, or none does. */
+/** The index behind the line that closes the bracket or quote which `value` opens; null if none is open or closed. */
 function endOfOpen(lines: readonly TextLine[], at: number, value: string): number | null {
   const closer = closerOf(value);
   if (closer === null) return null;

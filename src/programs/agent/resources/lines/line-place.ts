@@ -1,6 +1,7 @@
 /**
- * Finds the part of a file that a line belongs to. The rest of the file is ignored, since the same words
- * may mean something else in another section.
+ * For a `line` resource, finds the part of the file in which to look for the line, and where to insert it if it is
+ * missing. The resource may say so with `section`, `after` or `before`. The rest of the file is ignored, since the same
+ * words may mean something else in another section.
  */
 import type { LineResource, Resource } from "../../../../core/policy/resource.ts";
 import { beginsWith } from "../../../../adapters/os/line-beginning.ts";
@@ -9,8 +10,8 @@ import { likelyPlace, sectionPart, type LinePart } from "./line-section.ts";
 import { inBytes, type TextLine } from "./text-lines.ts";
 
 /**
- * A file in which a line that is appended at the end would not apply generally: it follows a line that `begins`
- * matches.
+ * A kind of file where appending a line is wrong once a line matches `begins`. In sshd_config, for example, all that
+ * follows a `Match` line applies only to the connections that it matches.
  */
 interface Ending {
   readonly path: RegExp;
@@ -37,8 +38,8 @@ const endings: readonly Ending[] = [
 ];
 
 /**
- * `fits`: whether a line is the wanted one or to be replaced by it. `catalog`: all resources of the machine. Throws
- * `Refused`: LINE_NO_PLACE, LINE_UNCLEAR.
+ * The part of the file for the resource's line. `fits` tests whether a line is the wanted one or is to be replaced by
+ * it; `catalog` has all resources of the machine. Throws `Refused`: LINE_NO_PLACE, LINE_UNCLEAR.
  */
 export function partFor(
   lines: readonly TextLine[],
@@ -55,7 +56,8 @@ export function partFor(
   }
   const below = after === undefined ? new Set<string>() : textsOf(kept.filter((one) => one.after === after));
   const above = before === undefined ? new Set<string>() : textsOf(kept.filter((one) => one.before === before));
-  // Lines of the policy may begin with the same words as their anchor line, so they are skipped.
+  // Finds the anchor line that `after` or `before` names. Lines that the policy itself puts beside the anchor
+  // (`placed`) may begin with the same words, so they are skipped.
   const next = (words: string, from: number, placed: ReadonlySet<string>): number => {
     const begins = beginsWith(inBytes(words));
     return lines.findIndex((line, at) => at >= from && begins(line.text) && !fits(line) && !placed.has(line.text));
@@ -75,7 +77,7 @@ export function partFor(
   return between(from, to, free < 0 ? to : free);
 }
 
-/** `to`: the line behind the last one of the part. */
+/** The part from line `from` up to, but not including, line `to`. A missing line is inserted at `at`. */
 function between(from: number, to: number, at: number = to): LinePart {
   return { has: (index) => index >= from && index < to, at };
 }
@@ -89,6 +91,7 @@ export function lineTests(
   // Ssh takes its keywords in any case and however indented, and the first line that has one counts.
   const ssh = replaces === null ? undefined : endings.find((one) => one.section !== null && one.path.test(path));
   const end = ssh === undefined || isIndented(resource) ? 0 : lines.findIndex(({ text }) => ssh.begins.test(text));
+  // The lines of an ssh file above its first `Match` or `Host`, which apply to all connections.
   const forAll = new Set(end < 0 ? lines : lines.slice(0, end));
   const plain = (text: string, isForAll = false): string => {
     const line = section === undefined && !isForAll ? text : text.replace(/^[ \t]+(?=[^ \t])/u, "");

@@ -1,4 +1,7 @@
-/** The sections of a file: `[name]` as in INI files and units, or `Match` and `Host` of ssh and sshd. */
+/**
+ * Finds sections for the `line` resource: the lines of the section that it names, or the likely section for a line that
+ * names none. Sections begin with `[name]`, as in INI files and units, or with `Match` or `Host` in files of ssh.
+ */
 import type { LineResource } from "../../../../core/policy/resource.ts";
 import { Refused } from "../../../../adapters/os/refused.ts";
 import { inBytes, type TextLine } from "./text-lines.ts";

@@ -1,4 +1,7 @@
-/** One line of a text file, with the rest of its setting (RS-24); every other byte stays as it is (RS-13). */
+/**
+ * The `line` resource: keeps one line in a text file, or out of it. The new line may replace an old one that begins as
+ * `replaces` says, together with that line's continuation lines (RS-24). Every other byte stays as it is (RS-13).
+ */
 import { quoted } from "../../../../core/kernel/text.ts";
 import type { LineResource, Resource } from "../../../../core/policy/resource.ts";
 import { Refused } from "../../../../adapters/os/refused.ts";
@@ -64,7 +67,7 @@ function withLine(
   // The first line may be as wanted and still be followed by the continuation of a former value.
   if (replaced.every(({ line }) => isWanted(line))) return without(lines, rests());
   if (replaced.length > 1 && resource.multiple !== true) throw unclear(resource.path, replaced);
-  // A line that is there already keeps its position, which may be in another section of the file.
+  // The wanted line is there already, so it keeps its position, and the lines that it replaces are only removed.
   if (replaced.length < fitting.length) return without(lines, settings.removedWith(places));
   const firsts = new Set(places);
   const changed = lines.map((line, at) => (firsts.has(at) ? { ...line, text: wanted } : line));

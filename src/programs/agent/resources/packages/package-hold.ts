@@ -1,9 +1,14 @@
-/** The hold of a package, which keeps upgrades by others away from it. */
+/**
+ * The `hold` field of a `package` resource. A held package (`apt-mark hold`) is not upgraded or removed by apt.
+ */
 import type { PackageResource } from "../../../../core/policy/resource.ts";
 import type { CheckResult, ResourceContext } from "../context.ts";
 import { requireSuccess, StillRunning } from "../commands/program-result.ts";
 
-/** The check of a package with its hold, which is lifted for the time of a change that the resource asks for. */
+/**
+ * Extends the check of a package by setting or lifting its hold. If the package itself has to change, the hold is
+ * lifted for that change, and put back should the change fail.
+ */
 export function withHold(
   check: CheckResult,
   { name, hold }: PackageResource,

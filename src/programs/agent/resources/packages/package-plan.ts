@@ -1,7 +1,7 @@
 /**
- * The packages that apt would remove along with a change, simulated before the change is made (RS-25). A package may be
- * removed only when the policy says so, by `ensure: absent` or `may_remove`, or when a package that is installed
- * declares that it replaces it.
+ * Installing or removing one package can make apt remove others. This file simulates the change first, and refuses it
+ * if a package would go that must stay (RS-25). A package may be removed only when the policy says so, by `ensure:
+ * absent` or `may_remove`, or when a package that is being installed declares that it replaces it.
  */
 import type { PackageResource } from "../../../../core/policy/resource.ts";
 import { Refused } from "../../../../adapters/os/refused.ts";
@@ -64,8 +64,9 @@ export function otherRemovals(plan: PackagePlan | null): string[] {
 const unplanned = "not foreseen: ";
 
 /**
- * Options that keep apt to the plan, however much time has passed: once everything is downloaded and dpkg is locked,
- * apt passes its actions to this script, and does nothing when the script fails.
+ * Options that keep the real apt-get from removing more than was simulated, should the machine have changed since. Once
+ * everything is downloaded and dpkg is locked, apt passes its actions to this script, which fails at a removal that is
+ * not in the plan. Apt then does nothing.
  */
 export function guardOptions({ removed }: PackagePlan): string[] {
   const checkName = `case ' ${removed.join(" ")} ' in *" $name:$arch "*) ;; *) bad=1; echo "${unplanned}$name" ;; esac`;

@@ -1,5 +1,6 @@
 /**
- * Packages that others replace as a whole, by their own declarations (Debian's policy, 7.6.2): `Replaces` with
+ * When apt would remove a package in order to install another, that is allowed if the new package replaces the old one
+ * as a whole. This file finds that out from the packages' declarations (Debian's policy, 7.6.2): `Replaces` with
  * `Conflicts`, or with `Breaks` of all versions. `Replaces` alone, or with `Breaks` of old versions, means that only
  * some files have moved.
  *
@@ -17,7 +18,7 @@ export interface PackageVersion {
   readonly version: string;
 }
 
-/** `time-daemon`, `mailer (<< 2)`. */
+/** One item of a field such as `Replaces`: `time-daemon`, or `mailer (<< 2)`, where `than` is `["<<", "2"]`. */
 interface Relation {
   readonly name: string;
   readonly than: readonly [operator: string, version: string] | null;
@@ -49,6 +50,7 @@ export async function replacedBy(
   return replaced.size === 0 || replaced.size === removals.length ? replaced : await withParts(replaced, removals, ctx);
 }
 
+/** Adds to `replaced` the removals that are built from the same source package as one of them. */
 async function withParts(
   replaced: ReadonlySet<PackageVersion>,
   removals: readonly PackageVersion[],
@@ -74,6 +76,7 @@ async function providedBy({ name, version }: PackageVersion, ctx: ResourceContex
   return [{ name: name.split(":")[0] ?? name, than: ["=", version] }, ...relationsIn(output, "Provides")];
 }
 
+/** Whether one of the relations applies to a name in `provided`, including its condition on the version. */
 async function isAnyOf(
   relations: readonly Relation[],
   provided: readonly Relation[],

@@ -1,4 +1,8 @@
-/** A package of the machine, by apt and dpkg; package-plan.ts checks the other removals of a change. */
+/**
+ * The `package` resource: checks whether a Debian package is installed or absent as the policy says, and changes that
+ * with apt. Each change is simulated first, so that package-plan.ts can refuse one that would remove packages that must
+ * stay. "Lists" are the package indexes that `apt-get update` fetches.
+ */
 import type { PackageResource } from "../../../../core/policy/resource.ts";
 import { Refused } from "../../../../adapters/os/refused.ts";
 import { isWhole, keepFiles } from "./apt.ts";
@@ -19,7 +23,7 @@ import { packageName } from "../../../../core/policy/kinds/system.ts";
 
 const queryTimeoutS = 60;
 
-/** Other programs are waited for here (`Apt.change`), because apt itself waits for some of the locks only. */
+/** Apt is told not to wait for locks, since it waits for only some of them. `Apt.change` does the waiting. */
 const apt = ["-q", "-y", "-o", "DPkg::Lock::Timeout=0"] as const;
 /** Unneeded packages stay, also where the machine's apt is configured to remove them. */
 const keepOthers = ["-o", "APT::Get::AutomaticRemove=false"] as const;
@@ -119,6 +123,7 @@ async function checkVirtual(
   };
 }
 
+/** Checks a real (not virtual) package. If it differs, the result has the simulated change and a way to apply it. */
 async function checkVersion(
   resource: PackageResource,
   current: InstalledPackage,
@@ -128,7 +133,8 @@ async function checkVersion(
   if (isAsWanted(resource, current)) return ok;
   requireRoot(name);
   const change = changeOf(resource, current);
-  // Only the simulation ignores holds. The real change lifts the hold of its own package, and no other.
+  // If the resource sets `hold`, the package's hold is lifted before the real change. The simulation runs while the
+  // hold is still in place, so it alone is allowed to change held packages.
   const lifted = hold !== undefined && current.isHeld ? ["--allow-change-held-packages"] : [];
   const foreseen = await foresee({ ...change, options: [...change.options, ...lifted] }, current, ctx);
   const summary = ensure === "absent" ? `removed, it was ${current.version}` : arrowTo(version ?? "installed", current);
@@ -193,6 +199,7 @@ function arrowTo(wanted: string, { state, version }: InstalledPackage): string {
   return `${version}${state === "broken" ? " (broken)" : ""} -> ${wanted}`;
 }
 
+/** Asks dpkg for the state of the package, and merges the answers if it is installed for several architectures. */
 async function installed({ name, ensure }: PackageResource, ctx: ResourceContext): Promise<InstalledPackage> {
   // eslint-disable-next-line no-template-curly-in-string -- dpkg-query fills these in
   const format = "${db:Status-Status} ${Version} ${binary:Package} ${Architecture} ${db:Status-Want} ${Multi-Arch}\\n";
@@ -227,7 +234,10 @@ async function installed({ name, ensure }: PackageResource, ctx: ResourceContext
   return { ...first, names: states.flatMap(({ names }) => names) };
 }
 
-/** To apt a plain name is the package of the machine's own architecture, unless it is offered for others only. */
+/**
+ * Picks the installed instances that a name without `:architecture` refers to. To apt that is the package of the
+ * machine's own architecture, unless the package is offered for other architectures only.
+ */
 async function meantBy(name: string, all: readonly Instance[], { apt }: ResourceContext): Promise<readonly Instance[]> {
   if (all.every(({ serves }) => serves === "all")) return all;
   const native = await apt.architecture();
@@ -236,8 +246,9 @@ async function meantBy(name: string, all: readonly Instance[], { apt }: Resource
 }
 
 /**
- * Simulates the change. Returns null if apt first needs package lists or a repair, and a refusal if it fails, which a
- * run may still cure by those means. Throws `Refused` for packages that must stay.
+ * Simulates the change and returns its plan. Returns null if apt first needs new lists or a repair. A failure that a
+ * real run may still cure by those means is returned as a refusal. Throws `Refused` if the change would remove packages
+ * that must stay.
  */
 async function foresee(
   change: PackageChange,
@@ -258,8 +269,9 @@ async function foresee(
 }
 
 /**
- * Makes the change. The lists of packages are fetched, at most once in a run, when a source has
- * none yet, the package is in none, or apt fails in a way that outdated ones explain.
+ * Finishes what an interrupted dpkg has left, and makes the change. `foreseen` is the plan from the check; it is made
+ * again if dpkg's state or the lists have changed since. The lists are fetched when a source has none yet, the package
+ * is in none, or apt fails in a way that outdated lists explain.
  */
 async function applyChange(
   change: PackageChange,
@@ -291,7 +303,8 @@ async function applyChange(
   }
   requireAsPlanned(change, result);
   if (stuckBefore.length > 0 && result.type === "exit" && result.code !== 0) {
-    // Apt retries unfinished packages with every change, and exits with their failure.
+    // With every change apt also retries other, unfinished packages, and exits with their failure. The change has still
+    // succeeded if only packages that were stuck before are stuck, and ours is as wanted.
     const stuck = await ctx.apt.unfinished();
     const isTheirs = stuck.length > 0 && stuck.every((name) => stuckBefore.includes(name));
     if (isTheirs && isAsWanted(resource, await installed(resource, ctx))) return { plan, stuck };
@@ -325,6 +338,7 @@ async function requireOffered(resource: PackageResource, ctx: ResourceContext): 
   throw new Refused({ code: "PACKAGE_UNKNOWN", message, value, next: `apt-cache policy ${name}` });
 }
 
+/** For a package that is in no list: throws `Refused` if fetching the lists failed, which may be the real cause. */
 function requireFetched(value: string, { apt }: ResourceContext): void {
   if (apt.fetchFailure === null) return;
   const message = `It is in no list of packages, and not all lists could be fetched: apt-get ${apt.fetchFailure}.`;

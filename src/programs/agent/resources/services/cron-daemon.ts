@@ -1,4 +1,7 @@
-/** Whether anything runs the jobs of cron: other packages bring /etc/cron.d to machines that have no cron. */
+/**
+ * Checks that a cron daemon is installed to run the job of a `cron` resource. That /etc/cron.d exists does not show it,
+ * because other packages bring that folder to machines without cron.
+ */
 import { existsSync } from "node:fs";
 import type { CronResource } from "../../../../core/policy/resource.ts";
 import { Refused } from "../../../../adapters/os/refused.ts";

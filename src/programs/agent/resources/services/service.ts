@@ -1,4 +1,8 @@
-/** A service of systemd; systemd-unit.ts reads its state. */
+/**
+ * The `service` resource: enables, disables, starts, stops or restarts a unit with `systemctl`. After a start it
+ * watches the unit for a few seconds, to catch a crash. A restart or stop of the agent's own unit is deferred until the
+ * run is reported. systemd-unit.ts reads the state of units.
+ */
 import { existsSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
 import type { ErrorCode } from "../../../../core/kernel/errors/catalog.ts";
@@ -18,12 +22,16 @@ const queryTimeoutS = 30;
  */
 const changeTimeoutS = 600;
 
-/** How long a service has to run before its start counts, by whether it told systemd that it is ready. */
+/**
+ * How long a service has to stay up before its start counts as a success. `told`: its type tells systemd when it is
+ * ready. `unseen`: systemd takes it as started at once, so it is watched for longer.
+ */
 const steadyMs = { told: 1_000, unseen: 5_000 } as const;
 const pollMs = 250;
 
 const atWork = "its job is still at work; a later run sees how it ends";
 
+/** Finds the `systemctl` verbs that the unit needs. `isRefreshed` means that a changed resource has notified it. */
 export async function checkService(
   resource: ServiceResource,
   ctx: ResourceContext,
@@ -31,7 +39,7 @@ export async function checkService(
 ): Promise<CheckResult> {
   requireManager(resource, ctx);
   let unit = await loadUnit(resource, ctx);
-  // A restart would cut its work off, and what depends on it needs the result.
+  // A one-shot unit is still working. A restart would cut it off, and the resources that depend on it need its result.
   if (unit.isAtWork && (resource.running ?? isRefreshed)) throw new StillRunning(atWork);
   // A service that keeps crashing may be seen just while it runs.
   if (resource.running === true && !unit.awaitsRestart && unit.restarts > 0 && unit.ageMs < steadyMs.unseen)
@@ -52,7 +60,7 @@ export async function checkService(
 }
 
 function runningVerbs({ running }: ServiceResource, unit: Unit, isRefreshed: boolean): readonly string[] {
-  // `start` would wait for systemd's own next try.
+  // For a failed unit, `start` would wait for systemd's own next try.
   if (running === true && unit.hasFailed) return ["restart"];
   const isAsWanted = unit.isActive || (running === true && unit.isDone);
   if (running === true && !isAsWanted) return ["start"];
@@ -95,7 +103,10 @@ async function runVerbs(
   );
 }
 
-/** The unit once it has run for long enough, or has ended. `before`: what is known of it already. */
+/**
+ * Polls the unit until it has run for long enough or has ended, and returns its state. `before` is its state at an
+ * earlier look; null if it was just started.
+ */
 async function watch(resource: ServiceResource, before: Unit | null, ctx: ResourceContext): Promise<Unit> {
   let restarts = before?.restarts;
   let waitedMs = before?.ageMs ?? 0;
