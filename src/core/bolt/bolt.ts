@@ -286,7 +286,7 @@ export class Bolt implements Machine<BoltImage> {
     this.#journal.note({ what: "clock-trusted", detail });
   }
 
-  /** Stores the floor of the wall clock, if a write is due. */
+  /** Stores the floor of the wall clock if a write is due: the time below which the bolt's wall time never falls. */
   #writeFloor(): void {
     const writes = this.#world.takeWallWrites();
     if (writes.length === 0) return;
@@ -300,6 +300,10 @@ export class Bolt implements Machine<BoltImage> {
     this.#rooms.gossip.onLink(peer, up, why, this.#rooms.contexts.gossip);
   }
 
+  /**
+   * Lets the journal note the request if it is an order, and passes it to the room that handles it. A server that is
+   * stopping or has too many open calls answers BUSY.
+   */
   #request(input: Extract<Input, { type: "request" }>): void {
     const { call, request, from } = input;
     if ("admin" in request && request.admin.type === "journal-record") {
@@ -365,6 +369,7 @@ export class Bolt implements Machine<BoltImage> {
     this.#rooms.resume(waiting.operation, (to) => to.notStored, why);
   }
 
+  /** Stores new rows. If there is nothing to store, the room that waits for them is resumed at once. */
   #addRows(incoming: NewRows): void {
     if (!this.#intake.add(incoming)) this.#resumeStored(incoming.operation, []);
   }
@@ -385,7 +390,8 @@ export class Bolt implements Machine<BoltImage> {
 
   #offerFact(fact: Fact): void {
     const { ownIncarnations, incarnation } = this.#world;
-    // Two rooms may ask for the same jump; the maximum makes the second incarnation higher than the first.
+    // A jump asks for a new incarnation above `fact.above`. Two rooms may ask for the same jump; the maximum makes the
+    // second incarnation higher than the first.
     if (fact.type === "jump")
       ownIncarnations.add(drawIncarnation(Math.max(fact.above, incarnation), this.#rooms.contexts.status.random));
     if (fact.type === "service") this.#world.service = fact.state;
@@ -396,6 +402,7 @@ export class Bolt implements Machine<BoltImage> {
     this.#rooms.offer(fact);
   }
 
+  /** Copies the membership room's phase into the world, and tells all rooms if it has changed. */
   #followPhase(): void {
     const { phase, why } = this.#rooms.membership.phase();
     if (phase === this.#world.phase) return;

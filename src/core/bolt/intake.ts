@@ -71,6 +71,7 @@ export class Intake {
     from: BoltId | null,
   ): { readonly ready: readonly SignedRow[]; readonly early: readonly SignedRow[] } {
     const { self, now, rowRate } = this.#world;
+    // Rows that this bolt's own operator ordered it to accept are not limited.
     if (from !== null && from === self) return { ready, early };
     return {
       ready: rowRate.charge(ready, from, now),

@@ -1,8 +1,10 @@
 /**
  * Writes the journal of a bolt, its audit log of operators' orders and of events (JO-1 to JO-5). All commits and
- * answers pass through here, so no room can forget an entry. An order's entry is written in the commit that carries the
- * order out, whose continuation names the order's call in `forCall`. If there is no such commit, or the order fails
- * after it, the answer waits for a separate entry.
+ * answers pass through here, so no room can forget an entry.
+ *
+ * An order's entry is written in the same commit that carries the order out. A room marks that commit by naming the
+ * order's call in the field `forCall` of its continuation. If there is no such commit, or the order fails after it, a
+ * separate entry is written, and the answer waits for that.
  */
 import { encodeEnrollmentToken } from "../fleet-model/statement.ts";
 import { clonePlain, extended } from "../kernel/collections.ts";
@@ -132,6 +134,7 @@ export class JournalWriter {
     this.record(extended(open.order, { kind: "order", ...outcome }), response);
   }
 
+  /** Logs an event, and writes an entry for it unless its kind is in `unwritten`. */
   note(note: Note): void {
     this.#outbox.effect({ type: "note", note });
     const { what, about = null, detail = "" } = note;
@@ -150,8 +153,8 @@ export class JournalWriter {
   }
 
   /**
-   * Sends the responses that wait only for their entry, such as refusals. This is called while commits wait for the
-   * standby, because these responses must not (SB-6).
+   * Sends the responses that wait only for their journal entry, such as refusals, without waiting any longer. This is
+   * called while commits are held up by an absent standby, which must not delay such responses (SB-6).
    */
   releaseResponses(): void {
     const { storing } = this.#state;

@@ -95,6 +95,10 @@ export class WallClock {
     return this.#clock === null ? this.at(now) : this.#clock.readMs + this.#sinceMs(now);
   }
 
+  /**
+   * Takes a reading of the system clock. The wall time follows a reading that is ahead. It ignores one that is up to an
+   * hour behind, and falls back to one that is further behind, but not below the floor.
+   */
   read(readMs: number, now: Micros): void {
     const wallMs = this.at(now);
     if (this.#clock !== null) {

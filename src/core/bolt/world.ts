@@ -179,10 +179,12 @@ export interface RowRateImage {
 }
 
 /**
- * The rate limit on rows from other bolts (BO-12, T25). Rows are rare and kept for ever, so each is charged to a slowly
- * refilled budget of its author. When that is used up, the row is charged to a separate budget of the bolt that passes
- * it on. Honest bolts thus store only a bounded part of a flooded log, and other authors' rows that name that part need
- * not wait for it. A row over both limits is dropped, with all rows that name it; a later exchange fetches them.
+ * The rate limit on rows from other bolts (BO-12, T25). Rows are rare and kept for ever, so a bolt that floods its log
+ * must not fill the disks of the others. Each row is charged to a slowly refilled budget of its author (`#written`).
+ *
+ * Rows of honest authors may name flooded rows, and cannot be merged without them. So when the author's budget is used
+ * up, a row that another bolt passes on is charged to a separate budget of that bolt (`#handedOver`). A row over both
+ * limits is dropped, with all rows that name it; a later exchange fetches them.
  */
 export class RowRate {
   readonly #written: RateLimits;
@@ -231,7 +233,7 @@ export class RowRate {
 
 /**
  * The world at a start: an incarnation above all earlier ones, the roster from the checksummed disk, and the wall clock
- * above its floor. Rows that others waited for are requested again.
+ * above its stored floor. Rows that were waiting for missing ones were never stored, and have to be fetched again.
  */
 export function bootWorld(boot: Boot, now: Micros, random: Random): WorldImage {
   const roster = Roster.create();

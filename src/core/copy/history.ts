@@ -1,9 +1,11 @@
 /**
- * Decides whether one database is an earlier state of another (SB-3). A position identifies a commit by its number and
- * by a digest that chains it to all earlier commits.
+ * When a primary and its standby connect, they must know whether one database is an earlier state of the other, or the
+ * two have diverged (SB-3). A position identifies a commit by its number and by a digest that chains it to all earlier
+ * commits.
  *
- * While the replication log still has that commit, the digests are compared. For older commits the timelines are: each
- * server process writes under a new timeline, so a restored disk never continues an old one.
+ * While the replication log still has the commit in question, the digests are compared. For an older commit the
+ * timelines are compared instead. A timeline is an id under which one server process writes; each start takes a new
+ * one, so a restored disk never continues an old one.
  */
 import { concat } from "../kernel/bytes.ts";
 import { sha256Hex } from "../kernel/digest.ts";

@@ -21,7 +21,9 @@ import { copyNewer, copyPaused, outOfStep } from "./refusals.ts";
 
 export interface Keeper {
   isOpen: boolean;
+  /** The position (newest commit) and history of the complete copy; null while there is none. */
   head: CopyHead | null;
+  /** The wall time up to which the copy is known to have everything that the primary wrote. */
   upToMs: number;
   isSeeding: boolean;
   bytes: number;
@@ -79,6 +81,10 @@ export function onCopyMessage(
   }
 }
 
+/**
+ * Appends commits to the copy, if they continue it: the primary must name the copy's position, and each commit's digest
+ * must follow from the one before. Without commits it is a heartbeat, which says that the copy is up to date.
+ */
 function append(
   keeper: Keeper,
   { after, entries }: Extract<CopyMessage, { type: "append" }>,
@@ -113,6 +119,7 @@ function refuse(keeper: Keeper, refusal: Refusal): { readonly reply: CopyMessage
 /** Returns the reply to the message that led to the operation. */
 export function onCopyOutcome(keeper: Keeper, operation: CopyOperation, outcome: CopyOutcome): CopyMessage {
   if (outcome.type === "failed") {
+    // After a full disk the copy stays open. After any other failure it has to be opened again.
     keeper.isOpen &&= outcome.why === "full";
     return refuse(keeper, copyPaused("standby", outcome.why)).reply;
   }

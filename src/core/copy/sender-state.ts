@@ -88,6 +88,7 @@ export interface SenderView {
   readonly history: History;
   /** Null once the bolt has started. `seenMs` is the latest time recorded in its database. */
   readonly starting: { readonly seenMs: number } | null;
+  /** Whether somebody waits for the copy, so that the sender must not rest. */
   readonly isAwaited: boolean;
   /** A check skips runs before this time, because each side deletes them in its own order. */
   readonly retainedSinceMs: number;

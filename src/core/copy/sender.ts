@@ -1,6 +1,9 @@
 /**
- * The primary's end of the copy that its standby keeps, as a state machine: `nextAction` says what to do, and the
- * outcome moves it on. sender-state.ts explains positions and seeds.
+ * A standby keeps a copy of its primary's database. This file is the primary's end: it sends each commit from its
+ * replication log, or a seed if the log is not enough. A seed is a full transfer: a scan of all tables, then a replay
+ * of the commits made meanwhile. A position identifies a commit.
+ *
+ * The sender is a state machine: `nextAction` says what to do, and the outcome moves it on.
  *
  *   greeting --> comparing --the copy is behind or equal--> following --the log has a gap--.
  *      |             |--it is ahead, and the bolt has not started--> restoring --> restart  |
@@ -24,7 +27,7 @@ import { cursorAfter, firstCursor, scanAt, type Sender, type SenderAction, type 
 const heartbeatEvery = ofMs(10_000);
 /** Commits that nobody waits for are collected for this long and sent together. */
 const batchFor = ofMs(50);
-/** After a full page, a scan rests this many times as long as the page took to load. */
+/** After each page but a table's last, a scan rests this many times as long as the page took to load. */
 const restFactor = 15;
 const restMax = ofMs(250);
 
@@ -48,7 +51,8 @@ export function nextAction(sender: Sender, view: SenderView): SenderAction | Mic
     case "replaying":
       // SB-9: the pages were read at different moments, so the seed is consistent only once the replay reaches `end`.
       if (phase.at.number < phase.end.number) return loadLog(phase.at.number + 1, phase.end);
-      // If the old copy has the same position, a later greeting cannot show whether the seed replaced it.
+      // Remember the seed's position: if the reply is lost, the next greeting shows by it that the seed was finished.
+      // That proves nothing if the old copy has the same position, so then nothing is remembered.
       sender.finishing = phase.at.digest === sender.acknowledged?.digest ? null : phase.at.digest;
       return ask({ type: "finish-seed", position: phase.at, keepsPrevious: sender.reseed === "ordered" });
     case "following":
@@ -60,6 +64,11 @@ export function nextAction(sender: Sender, view: SenderView): SenderAction | Mic
   }
 }
 
+/**
+ * The next action while the copy follows: send the commits that it lacks, or else an empty `append` as a heartbeat.
+ * During `peer check` it first reads a page here, brings the copy up to the position of that page, and then asks the
+ * standby for the same page, to compare the two.
+ */
 function follow(sender: Sender, view: SenderView): SenderAction | Micros {
   const { check } = sender;
   const at = required(sender.acknowledged, "a copy follows from nowhere");
@@ -85,7 +94,9 @@ export function greet(sender: Sender): void {
   sender.retryAt = sender.restUntil = sender.heartbeatAt = micros(0);
 }
 
-/** Starts over after a backoff. A null `problem` means that the standby gave no answer. */
+/**
+ * Starts over after a backoff of 250 ms, doubling up to 4 s. A null `problem` means that the standby gave no answer.
+ */
 export function onFailure(sender: Sender, problem: Refusal | null, now: Micros): void {
   greet(sender);
   sender.problem = problem ?? sender.problem;
@@ -93,6 +104,7 @@ export function onFailure(sender: Sender, problem: Refusal | null, now: Micros):
   sender.retryAt = after(now, ofMs(250 << Math.min(4, sender.failures++)));
 }
 
+/** Handles the standby's reply to the message `asked`. */
 export function onReply(sender: Sender, asked: CopyMessage, reply: CopyMessage | Malformed, view: SenderView): void {
   if (reply instanceof Malformed) return onFailure(sender, copyNewer(reply.message), view.now);
   if (reply.type === "refused") {
@@ -108,6 +120,7 @@ export function onReply(sender: Sender, asked: CopyMessage, reply: CopyMessage |
   else if (sender.problem?.code !== "COPY_NEWER") sender.problem = sender.overruns > 1 ? seedOverrun : null;
 }
 
+/** The standby has confirmed that its copy is at this position, so all earlier problems are over. */
 function onAcknowledged(sender: Sender, position: Position, { now, head }: SenderView): void {
   [sender.phase, sender.acknowledged, sender.copyAt] = [{ type: "following" }, position, position.number];
   [sender.problem, sender.reseed, sender.failures] = [null, null, 0];
@@ -116,6 +129,7 @@ function onAcknowledged(sender: Sender, position: Position, { now, head }: Sende
   if (position.number === head?.number) sender.restUntil = after(now, batchFor);
 }
 
+/** Handles the answer to the greeting: the position of the standby's copy, or null if it has none and needs a seed. */
 function onHead(sender: Sender, copy: CopyHead | null): void {
   sender.copyAt = copy?.position.number ?? null;
   if (copy !== null) return void (sender.phase = { type: "comparing", copy });
@@ -123,10 +137,15 @@ function onHead(sender: Sender, copy: CopyHead | null): void {
   beginSeed(sender);
 }
 
+/**
+ * Decides what to do with the copy that the standby reported: follow on from it, seed it anew, restore this database
+ * from it, or stop. `logged` is the entry in this server's log that has the number of the copy's position, if any.
+ */
 function compare(sender: Sender, copy: CopyHead, logged: Position | undefined, view: SenderView): void {
   const isBehind = view.head !== null && leadsTo(copy.position, view.head, view.history, logged);
   [sender.acknowledged, sender.isHeard, sender.isCopyAhead] = [isBehind ? copy.position : null, true, false];
-  // SB-10: the seed was finished, and only the reply was lost. Another seed would replace `.previous`.
+  // SB-10: the seed was finished, and only the reply was lost. After `peer reseed` the standby keeps its old copy as
+  // `.previous`, which a second seed would overwrite.
   if (copy.position.digest === sender.finishing) sender.reseed = null;
   if (sender.reseed === "ordered" || (isBehind && sender.reseed !== null)) return beginSeed(sender);
   if (isBehind) {
@@ -157,7 +176,10 @@ function beginSeed(sender: Sender): void {
   sender.queue = [{ type: "pair" }, ask({ type: "begin-seed" })];
 }
 
-/** Loads and commits complete in order, so the page shows the database at `view.head`. */
+/**
+ * Handles a page read from this server's log or tables. Loads and commits complete in order, so the page shows the
+ * database at `view.head`. The scan does not rest once a seed has failed for being slower than the writes.
+ */
 export function onLoaded(sender: Sender, query: LoadQuery, page: LoadPage, took: Micros, view: SenderView): void {
   if (page.type === "log" && query.type === "log") return onEntries(sender, query.from, page.entries, view);
   if (page.type !== "scan" || query.type !== "scan")
@@ -167,6 +189,7 @@ export function onLoaded(sender: Sender, query: LoadQuery, page: LoadPage, took:
     sender.restUntil = after(view.now, micros(Math.min(restMax, restFactor * took)));
 }
 
+/** Handles commits read from the log: compares the copy with them, or sends them as part of a seed or to append. */
 function onEntries(sender: Sender, from: number, entries: readonly LogEntry[], view: SenderView): void {
   const { phase } = sender;
   const last = entries.at(-1)?.position;
@@ -185,12 +208,13 @@ function onEntries(sender: Sender, from: number, entries: readonly LogEntry[], v
   }
 }
 
+/** Handles a page of a table: sends it as part of a seed, or keeps it for the comparison of `peer check`. */
 function onScanned(sender: Sender, query: ScanQuery, { writes, next }: ScanPage, head: Position): void {
   const { phase, check } = sender;
   const bytes = encodeWrites(writes);
   if (phase.type === "scanning") {
-    // The replay starts after the first page, which has all evidence. Evidence has no key, so replaying it from an
-    // earlier position would store it twice.
+    // The replay starts at the position at which the first page was read. That page holds all evidence records. They
+    // have no key, so a replay from an earlier position would store them twice.
     const base = phase.base ?? head;
     const cursor = cursorAfter(query, next);
     sender.phase = cursor === null ? { type: "replaying", at: base, end: head } : { type: "scanning", cursor, base };
@@ -198,6 +222,7 @@ function onScanned(sender: Sender, query: ScanQuery, { writes, next }: ScanPage,
   } else if (check !== null) check.page = { at: head, query, bytes, records: writes.length, next };
 }
 
+/** Handles a page of the standby's copy: writes it to the database being restored, or compares it for `peer check`. */
 function onPage(sender: Sender, theirs: Page, view: SenderView): void {
   const { phase, check } = sender;
   if (phase.type === "restoring") {

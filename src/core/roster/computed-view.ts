@@ -149,6 +149,7 @@ export class ComputedView implements RosterView {
     return heads;
   }
 
+  /** The author's newest rows among those that count. For a bolt that is out, these may lie before its log's end. */
   #headsOf(author: BoltId): readonly RowId[] {
     const admitted = this.#walk.admitted.get(author);
     if (admitted === undefined && !this.recoveryKeys.has(author)) return [];
@@ -208,6 +209,10 @@ export class ComputedView implements RosterView {
     return { id, admit, why: { because: "not-authorized", row: this.#walk.supersededAdmits.get(admit) ?? null } };
   }
 
+  /**
+   * The rows that have lost their effect, each with the row that caused it: ADMITs whose invite was already used, rows
+   * beyond the cut of a removed bolt or of a replaced recovery key, and rows of keys whose admission was undone.
+   */
   #findUndone(): readonly UndoneRow[] {
     const undone: UndoneRow[] = [...this.#walk.supersededAdmits].map(([row, by]) => ({ row, by }));
     for (const { member, removes } of this.#walk.admitted.values()) {
@@ -275,6 +280,7 @@ export class ComputedView implements RosterView {
     return pins;
   }
 
+  /** The last counting STANDBY row of each bolt, in which it names its standby and its primaries. */
   #findNamings(): ReadonlyMap<BoltId, NameStandby> {
     const namings = new Map<BoltId, NameStandby>();
     for (const { message } of this.#index.namings()) {
@@ -291,6 +297,7 @@ export class ComputedView implements RosterView {
     });
   }
 
+  /** Finds logs with several heads (forks), and twin rows: two rows with one author, incarnation and seq. */
   #findAlarms(): readonly Alarm[] {
     const alarms: Alarm[] = [];
     for (const origin of this.#index.authors()) {

@@ -118,7 +118,10 @@ export function profileBytes(profile: SignedProfile): number {
   return profile.bytes.length + signatureBytes;
 }
 
-/** Answers a `reconcile` with at most `limitBytes` in all. */
+/**
+ * Answers a `reconcile` with at most `limitBytes` in all. The three lists of ids get up to a quarter each; rows and
+ * then profiles fill the rest.
+ */
 export function answerReconcile(roster: Roster, request: ReconcileRequest, limitBytes: number): ReconcileReply {
   const { vector, digest } = request;
   const { after, upTo } = vector;
@@ -181,6 +184,7 @@ export function answerFetch(roster: Roster, request: FetchRequest, limitBytes: n
   const held = request.ids.filter((id) => index.has(id));
   const heads = new Map(request.locator.map(({ author, ids }) => [author, ids.filter((id) => index.has(id))] as const));
   const located = new Set(heads.keys());
+  // Without a locator for an author, assume that the requester has that log up to `chainRows` before the wanted row.
   for (const id of held) {
     const row = index.get(id)?.message;
     if (row === undefined || located.has(row.origin)) continue;
@@ -296,6 +300,7 @@ function rowsToOffer(roster: Roster, reply: ReconcileReply): readonly SignedRow[
     const own = countingHeads(roster, author, saltOf(responderHeads));
     starts.push(...own.filter((id) => !isWithinHeads(id, known, index)));
   }
+  // In the other logs of the range the responder is not behind, so it holds this bolt's heads there.
   const others = [...view.countingHeads].filter(([author]) => isInRange(author, reply) && !heads.has(author));
   const also = others.flatMap(([, ids]) => ids);
   return missingFrom(starts, { heads, others: also }, index, (id) => view.counts(id));

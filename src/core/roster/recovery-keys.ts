@@ -42,11 +42,13 @@ function replacementOf(former: BoltId, before: WalkResult, index: RowIndex): Sig
     return consent !== null || isByOldest(row, before, index);
   });
   if (rows.length > 1) {
+    // Seniority is taken from a walk without any recovery key, so that the disputed keys cannot influence it.
     const { admitted } = walkWith(index, new Map());
     const orderOf = (row: SignedRow): number => admitted.get(row.message.origin)?.member.order ?? admitted.size;
     const lacksConsent = (row: SignedRow): number => Number(bodyOf(row).consent === null);
     rows.sort((a, b) => lacksConsent(a) - lacksConsent(b) || orderOf(a) - orderOf(b));
   }
+  // A candidate is valid if its author is still the oldest member when the walk is repeated with it in effect.
   return rows
     .slice(0, triesMax)
     .find((row) => isByOldest(row, walkWith(index, keysAfter(before.recoveryKeys, row, [])), index));

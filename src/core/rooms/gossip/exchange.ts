@@ -96,6 +96,9 @@ function begin(room: GossipRoom, peer: BoltId, ctx: GossipContext): void {
   call(run, { type: "fetch", ...wanted });
 }
 
+/**
+ * Sends a `reconcile` request: `next`, or if that is null the first one, which lists our newest rows of each author.
+ */
 function askFrom(run: ExchangeRun, next: ReconcileRequest | null): void {
   const { roster, now } = run.ctx.world;
   run.exchange.step = { phase: "reconciling" };
@@ -224,7 +227,11 @@ function offerNext(run: ExchangeRun, pages: readonly OfferPage[], next: Reconcil
   call(run, { type: "offer", ...page });
 }
 
-/** Shows our admission to a peer that does not know this key; accepts a removal that the peer shows. */
+/**
+ * Handles a refusal. If offered rows only wait at the peer for their ancestors, the exchange goes on. A row that comes
+ * with the refusal, such as our own removal, is stored. A peer that does not know this key is shown the rows that
+ * admitted us. In every other case the exchange ends.
+ */
 function onRefused(run: ExchangeRun, { refusal, row }: Extract<PeerReply, { type: "refused" }>): void {
   const { ctx, exchange } = run;
   const { step } = exchange;
@@ -253,7 +260,10 @@ export function firstPage(rows: readonly SignedRow[]): Record<"page" | "left", r
   return { page: rows.slice(0, count), left: rows.slice(count) };
 }
 
-/** Ends an exchange; its outcome decides when the next one may begin. */
+/**
+ * Ends an exchange, and decides when the next one with this peer may begin. It counts as a failure, which lengthens the
+ * backoff, if it broke off, or if it moved no rows although the digests still differ.
+ */
 function endExchange({ room, peer: id, exchange, ctx }: ExchangeRun, how: "done" | "presented" | "broke-off"): void {
   const { exchanges, peers } = room.state;
   const { world } = ctx;

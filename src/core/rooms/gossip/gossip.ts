@@ -1,10 +1,11 @@
 /**
  * The gossip room sends and receives beacons, tracks how fresh each peer is, makes rosters equal by exchanges, and
- * pushes new rows at once. This file routes each input to its feature. peer.ts explains marks and seats.
+ * pushes new rows at once. This file routes each input to its feature. Rules: docs/rules/GOSSIP.md.
  *
- *   created --start--> running --stop--> stopping        (stopping answers, and begins nothing)
+ * A bolt has a seat while the roster lists it as a member, or as orphaned. Its (high-water) mark is the incarnation and
+ * number of its newest beacon that was accepted here; marks are kept on disk so that old beacons cannot be replayed.
  *
- * Rules: docs/rules/GOSSIP.md.
+ * The room is created, then running, then stopping. While stopping it still answers, but begins nothing.
  */
 import { assertNever } from "../../kernel/assert.ts";
 import { clonePlain } from "../../kernel/collections.ts";
@@ -121,6 +122,7 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
         onBeacon(room, message.beacon, path, heldUs(heard.heldMs), ctx);
         return;
       }
+      // A peer shows us the newest beacon that it has of our own key, in case this bolt has forgotten it.
       case "newest":
         if (message.beacon.message.author === ctx.world.self) onOwnBeacon(room, message.beacon, ctx);
         return;
@@ -171,7 +173,7 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
     return foreign.flatMap(({ tag, from, at }) => (after(at, foreignFor) < now ? [] : [{ tag, from }]));
   }
 
-  /** Always returns the same map; its marks are updated in place. */
+  /** The marks of this bolt and of all bolts with a seat. It is always the same map, and is updated in place. */
   highWater(): ReadonlyMap<BoltId, { readonly incarnation: number; readonly number: number }> {
     return this.#room.authors;
   }

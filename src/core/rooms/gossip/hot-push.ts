@@ -36,7 +36,7 @@ import {
 export const pushedRowBytesMax = 1_115;
 
 const copies = 3;
-/** The gap before a copy, by the number of copies left after it. */
+/** The wait before the next copy, indexed by the number of copies that will still be left after that one. */
 const gaps = [ofMs(100), ofMs(50)] as const;
 
 /** Pushes an own row that is on disk. */
@@ -151,7 +151,11 @@ function showAdmission(to: BoltId, rows: readonly SignedRow[], ctx: GossipContex
   ctx.call({ bolt: to }, request, gossipSpans.exchangeTimeout, { type: "farewell", to, admission: left });
 }
 
-/** A peer answered the offer of our LEAVE, or a page of our admission. */
+/**
+ * Handles a peer's answer while this bolt delivers its LEAVE. `admission` says what was sent. "to show" means the first
+ * offer of the LEAVE, after which we may still have to show our admission. A list means a page of that admission, and
+ * holds the rows left to send. "shown" means the second and last offer.
+ */
 export function onFarewell({ state }: GossipRoom, outcome: CallOutcome, farewell: Farewell, ctx: GossipContext): void {
   if (!outcome.ok || !state.isLeavePending) return;
   const { reply } = outcome;

@@ -4,14 +4,13 @@
  * On a new stream each side says whether it hears the other by multicast, shows the newest beacon it has of the other,
  * and plans an exchange when rosters may differ (GS-7).
  *
- * Exchanges (GS-11): a beacon with another roster digest leads to one exchange after a short random wait, if the
- * digests still differ then. Often a pushed row or another exchange has made them equal. So one new row causes at most
- * one exchange per bolt, not one per pair of bolts (GS-12).
+ * Every beacon has a digest of its author's roster. One that differs from ours leads to one exchange after a random
+ * wait of up to 300 ms, if the digests still differ then (GS-11). Often a pushed row or another exchange has made them
+ * equal. So one new row causes at most one exchange per bolt, not one per pair of bolts (GS-12).
  *
- *   differs, the peer has rows that are new to us  -> wait up to 300 ms
- *   differs, its digest was ours a while ago,
- *     or its newest rows rank below ours           -> it will ask; wait one and a half intervals before we do
- *   audit, missing rows                            -> requested: begins even when digests are equal
+ * A peer seems to be behind if its digest was ours a while ago, or if its newest rows rank below ours. That peer will
+ * ask us, so we wait one and a half intervals longer. An exchange for the periodic audit or for missing rows is
+ * "requested": it begins even when the digests are equal.
  */
 import type { BoltId } from "../../kernel/id.ts";
 import { after, earliest, micros, type Micros } from "../../kernel/time.ts";
@@ -93,15 +92,19 @@ export function reportDisk({ state }: GossipRoom, ctx: GossipContext): void {
   }
 }
 
-/** Repeats the report to a peer that still sends on the stream: the first one did not arrive. */
+/**
+ * Called for a beacon that came on the stream. If we have told the peer that we hear its multicast, it should have
+ * stopped sending there, so the report was lost and is repeated.
+ */
 export function repeatHearing(id: BoltId, peer: Peer, ctx: GossipContext): void {
   if (peer.link?.saidHearing !== true) return;
   ctx.tell(id, { type: "hearing", multicast: true });
 }
 
 /**
- * Keeps one record for every other bolt with a seat on the roster. Bolts that were removed or have left get none, so
- * their datagrams are dropped at the cheapest check (GS-5). Their marks stay, in case a removal is undone.
+ * Keeps one record for every other bolt with a seat, that is, every member or orphaned bolt. Bolts that were removed or
+ * have left get none, so their datagrams are dropped at the cheapest check (GS-5). Their high-water marks stay, in case
+ * a removal is undone.
  */
 export function updatePeers(room: GossipRoom, ctx: GossipContext): void {
   const { world } = ctx;

@@ -15,6 +15,7 @@ export function announceProfile({ state }: GossipRoom, beacon: Beacon, ctx: Goss
   const profile = roster.profile(beacon.author);
   // Wait half an interval: after an ordinary start the streams are open by then.
   if (profile === undefined || now - state.sender.startedAt < interval / 2) return;
+  // A peer may lack it if we hear the peer by multicast, have no stream to it, and its roster differs from ours.
   const mayPeerLackIt = [...state.peers].some(([id, { multicastAt, newest }]) => {
     if (links.has(id) || multicastAt === null || newest === null) return false;
     return now - multicastAt <= 3 * interval && newest.message.digest !== beacon.digest;
@@ -24,6 +25,7 @@ export function announceProfile({ state }: GossipRoom, beacon: Beacon, ctx: Goss
   for (let part = 0; part < profileParts(profile); part++) ctx.multicast({ type: "profile", profile, part });
 }
 
+/** A bolt without any stream sends its PROFILE after every fourth beacon. */
 const aloneEvery = 4;
 
 /** A profile from the group is stored like any other, if it is newer than the one held. */

@@ -28,6 +28,7 @@ export function updateSender(room: GossipRoom, ctx: GossipContext): void {
   if (sender.dueAt === null) sendBeaconSoon(room, ctx);
 }
 
+/** Stores a new incarnation before any beacon is sent under it, and starts its beacon numbers at 0. */
 function reserve(sender: BeaconSender, ctx: GossipContext): void {
   const { incarnation } = ctx.world;
   if (sender.reservation.phase !== "none" && sender.reservation.incarnation === incarnation) return;
@@ -42,8 +43,9 @@ function reserve(sender: BeaconSender, ctx: GossipContext): void {
 }
 
 /**
- * Starts sending once the incarnation is stored, or the disk has failed. A silent bolt would look dead, so a failure
- * does not stop it. If it later starts with a lower incarnation, a peer shows it its newest beacon and it jumps above.
+ * Starts sending once the incarnation is stored, or the disk has failed. A silent bolt would look dead, so a failed
+ * disk does not stop the beacons. The next start may then draw a lower incarnation. In that case a peer shows this bolt
+ * its newest beacon, and the bolt raises its incarnation above that beacon's.
  */
 export function onReserved(room: GossipRoom, incarnation: number, ctx: GossipContext): void {
   const { sender } = room.state;
@@ -52,7 +54,10 @@ export function onReserved(room: GossipRoom, incarnation: number, ctx: GossipCon
   if (sendsBeacons(ctx.world) && room.state.phase === "running") sendBeacon(room, ctx);
 }
 
-/** Schedules an extra beacon within 200 ms, at most one a second: after a change of state, or for a new listener. */
+/**
+ * Schedules an extra beacon, after a change of state or for a new listener. It is sent within `soonWait` (100 ms), but
+ * at least `soonGap` (a second) after the last extra one.
+ */
 export function sendBeaconSoon({ state }: GossipRoom, ctx: GossipContext): void {
   const { sender } = state;
   if (sender.soonAt !== null || state.phase !== "running" || !sendsBeacons(ctx.world)) return;

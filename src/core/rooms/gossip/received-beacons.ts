@@ -70,8 +70,9 @@ export function onBeacon(
 }
 
 /**
- * Whether to accept a beacon below the mark. After our restart only the mark is left, so we have no beacon with which
- * to show the author that its disk was restored. Its own stream cannot carry replays, so it is believed.
+ * Whether to accept a beacon that is older than the peer's mark. A peer that was restored from a backup sends such
+ * beacons, and is normally shown its newer one so that it catches up. After our own restart we have only the mark, and
+ * no beacon to show. The peer is then believed if the beacon came on its own stream, which cannot carry replays.
  */
 function isBelievedBelowMark({ newest }: Peer, path: BeaconPath): boolean {
   return newest === null && path === "stream";
@@ -112,7 +113,10 @@ function acceptBeacon(
 
 const idle = { phase: "idle" } as const;
 
-/** Handles another copy of the newest beacon, which may show that multicast works or that the beacon is older. */
+/**
+ * Handles a beacon with the same number as the newest one. If its contents differ, the peer is a duplicate. Otherwise
+ * it may show that the beacon is older than assumed, or that multicast from this peer works.
+ */
 function onRepeatedBeacon(
   room: GossipRoom,
   peer: Peer,
@@ -136,6 +140,7 @@ function noteMulticast({ state }: GossipRoom, id: BoltId, peer: Peer, message: B
   peer.multicastNumber = message.number;
   if (peer.link === null || peer.link.saidHearing === true) return;
   reportHearing(id, peer, ctx);
+  // The peer stops counting as heard by multicast after three silent intervals, so it is checked just after those.
   checkBy(state, after(ctx.world.now, micros(3 * intervalOf(peer) + 1)));
 }
 
@@ -163,7 +168,10 @@ function rememberedFor(interval: Micros): number {
   return Math.max(gossipSpans.longestRest, 20 * interval);
 }
 
-/** Records that the peer has a new incarnation. The old one becomes the rival, whose later beacons are evidence. */
+/**
+ * Records that the peer has a new incarnation. The last beacon of the old one is kept as `rival`: should the old
+ * incarnation send later beacons, two processes may be using the key.
+ */
 export function onNewIncarnation(peer: Peer, message: Beacon): void {
   if (peer.mark.incarnation > 0) {
     peer.evidence ??= noEvidence();
@@ -178,6 +186,8 @@ export function onOlderIncarnation(id: BoltId, peer: Peer, message: Beacon, ctx:
   const { rival } = peer.evidence;
   if (rival !== null && compareMarks(message, rival) <= 0) return;
   peer.evidence.rival = { incarnation: message.incarnation, number: message.number };
+  // It is no evidence if it was written before the newer incarnation began, or if the last direct beacon was of this
+  // same incarnation: only a fresh drop counts.
   if (message.wallMs <= peer.beganWallMs || peer.directIncarnation === message.incarnation) return;
   peer.directIncarnation = message.incarnation;
   addEvidence(id, peer.evidence, intervalOf(peer), ctx);
@@ -193,7 +203,11 @@ export function onSameNumber(id: BoltId, peer: Peer, beacon: SignedBeacon, ctx: 
   markDuplicate(id, peer.evidence, "two different heartbeats under one number", ctx);
 }
 
-/** Handles a beacon of this bolt's own key. */
+/**
+ * Handles a beacon signed with this bolt's own key. One of this process is an echo and is ignored, unless its number
+ * was never sent. Any other comes from before a restore or from a clone. It is evidence of a clone if it was written
+ * after our start. If its incarnation is higher than ours, this bolt jumps: it raises its incarnation above that one.
+ */
 export function onOwnBeacon({ state }: GossipRoom, beacon: SignedBeacon, ctx: GossipContext): void {
   const { sender } = state;
   const { world } = ctx;
@@ -225,11 +239,12 @@ export function onOwnBeacon({ state }: GossipRoom, beacon: SignedBeacon, ctx: Go
 }
 
 /**
- * Reports a beacon of this key that announced another fleet: this disk may have been restored from a backup (T55).
+ * Handles a beacon of this key that this process did not send. If the beacon announces another fleet than the one on
+ * this disk, the disk may have been restored from a backup, and the other rooms are told (T55).
  *
- * The beacon counts as this bolt's own past if it was written before the start, or arrives within one interval of it.
- * Otherwise it is a clone's, or our clock was set back. Then the members are only asked who serves our envoys, which is
- * harmless beside a clone.
+ * The beacon counts as this bolt's own past if it was written before the start, or arrives within one interval of the
+ * start; its fleet is then fetched back (`past-beacon`). Otherwise it is a clone's, or our clock was set back. Then the
+ * members are only asked who serves our envoys (`served-elsewhere`), which is harmless beside a clone.
  */
 function reportPastBeacon(sender: GossipRoom["state"]["sender"], beacon: SignedBeacon, ctx: GossipContext): void {
   const { message } = beacon;
@@ -253,6 +268,7 @@ function noEvidence(): DuplicateEvidence {
   return { rival: null, count: 0, firstAt: 0 as Micros, lastAt: 0 as Micros, isMarked: false };
 }
 
+/** Counts one sign of a duplicate, and marks the bolt once there are enough over a long enough time. */
 function addEvidence(id: BoltId, evidence: DuplicateEvidence, interval: Micros, ctx: GossipContext): void {
   const { now } = ctx.world;
   if (evidence.count === 0 || now - evidence.lastAt > rememberedFor(interval)) {

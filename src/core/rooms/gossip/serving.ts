@@ -67,6 +67,9 @@ export function onNotTaken(call: CallId, why: StoreFailure, ctx: GossipContext):
   refuse(call, failedWrite(why), null, ctx);
 }
 
+/**
+ * Answers a bolt without a seat. One that left or was removed gets the row that says so; an unknown one may present.
+ */
 function onNonMember(room: GossipRoom, call: CallId, from: BoltId, request: PeerRequest, ctx: GossipContext): void {
   const out = exitRow(from, ctx.world);
   if (out !== null) return refuse(call, out.message.body.kind === "leave" ? notAMember : removed(from), out, ctx);
@@ -75,8 +78,8 @@ function onNonMember(room: GossipRoom, call: CallId, from: BoltId, request: Peer
 }
 
 /**
- * Collects the pages of a presentation; after the last they are checked together with the roster, and stored or
- * forgotten.
+ * Collects the pages of a presentation. After the last page the rows are merged into a scratch copy of the roster. They
+ * are stored if they give the sender a seat there; otherwise the refusal names the row that undid its admission.
  */
 function onPresent({ state }: GossipRoom, call: CallId, from: BoltId, request: Present, ctx: GossipContext): void {
   const { now } = ctx.world;

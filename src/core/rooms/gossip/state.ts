@@ -30,6 +30,7 @@ export const gossipLimits = {
   presentedRows: 16_384,
   /** The most bytes of one presentation, since single rows may be long. */
   presentedBytes: 33_554_432,
+  /** The most incarnations of one process; beyond that it does not raise its incarnation for a beacon any more. */
   livedIncarnations: 1_024,
 } as const;
 
@@ -53,7 +54,9 @@ export const gossipSpans: {
   queryTimeout: ofMs(2_000),
   /** A beacon after a change of own state is sent after a random wait up to this. */
   soonWait: ofMs(100),
+  /** The least time between two such beacons; also the unit of backoffs and other short waits. */
   soonGap: ofMs(1_000),
+  /** The longest backoff. */
   longestRest: ofMs(60_000),
   intervalShortest: ofMs(100),
   intervalLongest: ofMs(3_600_000),
@@ -106,7 +109,9 @@ export interface Peer {
   /** When the newest beacon came, less the time relays held it; without one, when this bolt began to wait for it. */
   at: Micros;
   path: BeaconSource;
+  /** How far the peer's wall clock is ahead of ours, by its newest beacon. */
   skewMs: number | null;
+  /** When the peer's last beacon by multicast came, and in `multicastNumber` the number of that beacon. */
   multicastAt: Micros | null;
   multicastNumber: number;
   link: Link | null;
@@ -147,6 +152,7 @@ export interface BeaconSender {
   startedAt: Micros;
   /** The newest beacon of an earlier incarnation that peers showed. */
   past: HighWaterMark | null;
+  /** When this bolt last raised its incarnation above that of a beacon with its own key. */
   jumpedAt: Micros | null;
   evidence: DuplicateEvidence | null;
 }
@@ -233,6 +239,7 @@ export interface GossipState {
   /** Replace this map instead of changing it: the keyring detects changes by its identity. */
   repointed: ReadonlyMap<BoltId, string>;
   readonly presenters: Map<BoltId, Presenter>;
+  /** When the rows of a presenter were last checked against the roster (serving.ts). */
   checkedAt: Micros | null;
   /** This bolt has left, and no peer has its LEAVE yet (hot-push.ts). */
   isLeavePending: boolean;

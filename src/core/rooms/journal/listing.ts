@@ -42,6 +42,10 @@ export function listEntries(call: CallId, request: JournalListRequest, ctx: Jour
   askForPages(call, { bolts: bolts.value, request: queryFor }, { type: "list", request, positions }, ctx);
 }
 
+/**
+ * Merges the bolts' pages into the answer, with two cursors: `next` continues this listing, and `follow` reads forward,
+ * for a caller that waits for new entries.
+ */
 export function answerList(call: CallId, listing: Listing, replies: readonly MemberReply[], ctx: JournalContext): void {
   const { world } = ctx;
   const { isForward } = listing.request;

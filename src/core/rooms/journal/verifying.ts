@@ -1,8 +1,10 @@
 /**
- * Carries out `audit verify` (JO-9). The asked bolt computes every hash itself, and trusts no bolt about its own
- * journal.
+ * Carries out `audit verify`, which finds out whether any bolt's journal was shortened or rewritten (JO-9). The asked
+ * bolt computes every hash itself, and trusts no bolt about its own journal.
  *
- *   members report the heads that they witnessed --> each journal is read and compared with these --> verdicts
+ * It first collects the testimonies of all members: the heads (newest entries) of other bolts' journals that they hold
+ * as witnesses. It then reads each journal, checks its hash chain and compares it with those heads. A fault that is
+ * found is called a break.
  */
 import { required } from "../../kernel/assert.ts";
 import { compareText } from "../../kernel/collections.ts";
@@ -94,7 +96,7 @@ export function checkPage(
   const before = check.last.seq;
   for (const record of reply.records)
     if (record.seq > check.last.seq && record.seq <= head.seq) checkRecord(checking, record);
-  // The reading ends: each round must advance, and the range is no longer than a journal keeps.
+  // A lying bolt cannot keep the reading going: each page must advance, and the range is at most what a journal keeps.
   if (!reply.more || check.last.seq === before || check.last.seq === head.seq) {
     endCheck(checking, head);
     return false;
@@ -104,6 +106,10 @@ export function checkPage(
   return true;
 }
 
+/**
+ * Fixes the head at which the check ends, and starts it at the oldest entry that a journal must keep. A witness that
+ * has seen a later entry than this head shows that the journal was shortened.
+ */
 function beginCheck(checking: Checking, head: JournalHead): JournalHead {
   const { check, nowMs } = checking;
   check.head = head;
@@ -117,6 +123,7 @@ function beginCheck(checking: Checking, head: JournalHead): JournalHead {
   return head;
 }
 
+/** Checks that an entry continues the chain, and that it has the hash that witnesses hold for its number. */
 function checkRecord(checking: Checking, record: JournalRecord): void {
   const { check, nowMs } = checking;
   const { seq, hash, wallMs } = record;
@@ -132,12 +139,17 @@ function checkRecord(checking: Checking, record: JournalRecord): void {
   check.entries++;
 }
 
+/** Ends the check: the last entry read must be the head that the bolt announced. */
 function endCheck(checking: Checking, { seq, hash }: JournalHead): void {
   const { check, nowMs } = checking;
   if (check.last.hash !== hash) check.undated ??= { fault: check.last.seq < seq ? "shortened" : "rewritten", seq };
   dateFault(checking, nowMs);
 }
 
+/**
+ * Records a pending fault as a break at this time. The time in a faulty entry cannot be trusted, so a fault waits in
+ * `undated` for the next valid entry, or for the end of the check.
+ */
 function dateFault(checking: Checking, wallMs: number): void {
   const { undated } = checking.check;
   if (undated !== null) addBreak(checking, { ...undated, wallMs, witness: null });

@@ -53,11 +53,13 @@ export function testimoniesReply({ testimonies }: JournalState): PeerReply {
   return { type: "testimonies", testimonies: [...testimonies.values()].slice(-journalLimits.witnessed) };
 }
 
+/** Schedules `tellHead`. */
 export function tellSoon(state: JournalState, { now, links }: World): void {
   const at = after(now, tellDelay);
   if (links.size > 0 && (state.tellAt === null || at < state.tellAt)) state.tellAt = at;
 }
 
+/** Sends this bolt's head to its witnesses, except those that already have it. Peers without journals are skipped. */
 export function tellHead(state: JournalState, head: JournalHead, ctx: JournalContext): void {
   state.tellAt = null;
   const { roster, self, links } = ctx.world;
@@ -73,6 +75,7 @@ export function tellHead(state: JournalState, head: JournalHead, ctx: JournalCon
   }
 }
 
+/** Handles a witness's reply. A release without journals is replaced by the next peer; any other failure is retried. */
 export function onTold(state: JournalState, bolt: BoltId, outcome: CallOutcome, world: World): void {
   if (outcome.ok && outcome.reply.type === "accepted") return;
   if (outcome.ok && keepsNoJournal(outcome.reply)) {
@@ -91,11 +94,13 @@ export function onHead(state: JournalState, bolt: BoltId, head: JournalHead, ctx
   else if (held.hash !== head.hash) follow(state, bolt, held, ctx);
 }
 
+/** Asks the bolt for its entries after the head that is held here; `onFollowed` gets them. */
 function follow(state: JournalState, bolt: BoltId, held: JournalHead, ctx: JournalContext): void {
   state.following.set(bolt, false);
   ctx.call({ bolt }, entriesAfter(held.seq), timeout, { type: "followed", bolt });
 }
 
+/** Checks the entries, stores the new head or the break, and asks again if the bolt has still more. */
 export function onFollowed(state: JournalState, bolt: BoltId, outcome: CallOutcome, ctx: JournalContext): void {
   const wasToldMore = state.following.get(bolt) === true;
   state.following.delete(bolt);
@@ -128,6 +133,7 @@ function walk(
   return { head: last, fault: null };
 }
 
+/** Stores a testimony. It is moved to the end of the map, which is kept in the order of changes. */
 function keep({ testimonies }: JournalState, testimony: Testimony, ctx: JournalContext): void {
   const { bolt, head, broken } = testimony;
   testimonies.delete(bolt);

@@ -119,6 +119,7 @@ function stageOf(count: Count): StageReport {
   if (counted >= nodes) {
     const most = Math.floor(nodes * (1 + graceShare));
     const untilMs = (fullSinceMs ?? nowMs) + graceMs;
+    // The free tier, which has no license id, gets no grace period.
     if (id !== null && counted < most && nowMs < untilMs) {
       const why = `${sum}; up to ${most} are let in until ${wallText(untilMs)}.`;
       return { stage: "grace", why, blockedAtMs: untilMs };

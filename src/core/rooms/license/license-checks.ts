@@ -189,6 +189,7 @@ function differingParts(machine: MachineFingerprint, machines: readonly MachineF
   return differing.reduce((nearest, one) => (one.length < nearest.length ? one : nearest), machinePartNames);
 }
 
+/** Whether the machine may still come to match: its fingerprint is incomplete, or only the network card differs. */
 function mayFitLater({ machine }: License, { machines }: LicenseContext): boolean {
   if (machine === null) return false;
   return machines.length === 0 || differingParts(machine, machines).every((part) => part === interfacePartName);

@@ -1,8 +1,10 @@
 /**
- * The license room counts envoys against this bolt's license. A peer's count is capped by the license in its PROFILE,
- * once the signature is verified. The time at which the limit was reached is stored on disk.
+ * The license room counts envoys against this bolt's license, and refuses enrollments beyond it. In aggregate mode the
+ * envoys of all bolts count, as their beacons report them. So that one bolt cannot block all others by reporting too
+ * many, each peer counts at most up to the limit of its own license, which travels in its PROFILE. That license must
+ * carry a valid signature of our authority; otherwise the limit of the free tier applies.
  *
- *   PROFILE with a license of our authority --verify--> its limit        another or none --> the free tier
+ * The time at which our limit was reached (`fullSinceMs`) starts a grace period, and is stored on disk.
  */
 import { memoized } from "../../kernel/collections.ts";
 import { NextDeadline, after, ofMs, type Deadline, type Micros } from "../../kernel/time.ts";
@@ -162,6 +164,7 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
     return { type: "licence", licence: license, limits };
   }
 
+  /** Starts to verify the license in each peer's changed PROFILE. Until that succeeds, the peer's limit is null. */
   #readLimits(profiles: readonly SignedProfile[], ctx: LicensingContext): void {
     const authority = this.#license(ctx.world)?.authority;
     for (const { message } of profiles) {
@@ -176,6 +179,7 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
     }
   }
 
+  /** Collects the numbers for the counting rule (counting.ts): the envoys of each bolt that counts, and the time. */
   #count(world: World): Count {
     const { config, wallMs, clockMs } = world;
     const reports = config.licenseMode === "aggregate" ? this.#peers.reports(world) : this.#partners(world);
@@ -225,7 +229,10 @@ function idsOf(reports: readonly Pick<BoltReport, "id">[]): BoltId[] {
   return reports.map(({ id }) => id);
 }
 
-/** How far the median clock of the bolts is ahead of ours, so that setting ours back revives no license (T56). */
+/**
+ * How far the median clock of the bolts is ahead of ours, so that setting ours back revives no license (T56). Our own
+ * clock is the 0 in the list. With fewer than two fresh peers there is no majority, and the result is 0.
+ */
 function aheadMs(others: readonly Pick<BoltReport, "skewMs" | "ageMs" | "staleAfterMs">[]): number {
   const fresh = others.filter(({ ageMs, staleAfterMs }) => ageMs !== null && ageMs < staleAfterMs);
   const skews = fresh.map(({ skewMs }) => skewMs).filter((skewMs) => skewMs !== null);

@@ -93,9 +93,9 @@ export function returnAttempt(attempts: RateLimits, source: string): void {
 }
 
 /**
- * The rate limit on rows that can wait (AD-22, T25). It is half the rate at which other bolts accept one author's rows
- * (BO-12), so joins and removals always have room and no honest bolt is throttled. The burst allows a thousand invites
- * and as many pins.
+ * The rate limit on this bolt's rows of the kinds that are not urgent, listed in `canWait` (AD-22, T25). It is half the
+ * rate at which other bolts accept one author's rows (BO-12), so joins and removals always have room and no honest bolt
+ * is throttled. The burst allows a thousand invites and as many pins.
  */
 export const statementPace: RateLimit = { burst: 2_048, every: 2 * secondUs, namesMax: 1 };
 

@@ -1,7 +1,10 @@
 /**
- * Decides whether a request to join is admitted. Its claim is what the joiner signed: the invite, and its own key,
- * name, patterns and addresses. All checks run in a fixed order before the invite is spent (AD-5, T7). They have no
- * effects, so the admitting bolt repeats them just before it writes.
+ * A server that wants to join a spanner sends a member a signed request. This file decides whether that member admits
+ * it. The request is called a join claim here (not to be confused with a CLAIM row). It names an invite, and the
+ * joiner's key, name, patterns and addresses.
+ *
+ * An invite admits only one key, so all checks run, in a fixed order, before it is spent (AD-5, T7). They have no
+ * effects, so the admitting bolt repeats them just before it writes the ADMIT row.
  */
 import { sameTexts } from "../../kernel/collections.ts";
 import { required } from "../../kernel/assert.ts";
@@ -33,8 +36,9 @@ export type Verdict =
   | { readonly type: "admit"; readonly invite: Invite };
 
 /**
- * Whether a member asks to join again, without an invite (AD-29). Such a claim names the GENESIS in place of a MINT; a
- * bolt of an earlier release answers it with ALREADY_MEMBER.
+ * Whether the request is a return: a member has lost its database but still has its key, and asks for the roster again
+ * without an invite (AD-29). Such a claim names the GENESIS where others name the invite's MINT row. A bolt of an
+ * earlier release answers it with ALREADY_MEMBER.
  */
 export function isReturn({ genesis, mint }: Pick<JoinClaim, "genesis" | "mint">): boolean {
   return mint === genesis;
@@ -79,11 +83,14 @@ function knownKeyVerdict(claim: JoinClaim, view: RosterView, invite: Invite | un
   if (standing.status === "left") {
     return rejected(refusals.alreadyMember("This key was a member and left for good.", refusals.newKey));
   }
+  // The joiner repeats a request that has succeeded, as when the answer was lost. It gets the same ADMIT again.
   const own = invite?.admits.find((admit) => admit.key === claim.key && admit.counts);
   if (own !== undefined) return { type: "admitted", row: own.row };
-  // Such a proof never expires, so anyone who saw it could replay it to read the member list. It is refused while that
-  // member is connected.
+  // The signed request for a return never expires, so anyone who saw it could replay it to read the member list. It is
+  // therefore refused while the member with that key is connected here, and so evidently has no need to return.
   if (isReturn(claim) && world.links.has(claim.key)) return rejected(refusals.keyInUse(member.name));
+  // Two kinds of members get the row that admitted them without showing its invite: one that returns, provided that
+  // this bolt is a member itself, and a successor.
   if (isReturn(claim) ? isMember(world) : isSuccessor(member, world))
     return { type: "admitted", row: member.admittedBy };
   const row = world.roster.get(member.admittedBy) ?? null;
@@ -95,14 +102,17 @@ function knownKeyVerdict(claim: JoinClaim, view: RosterView, invite: Invite | un
 }
 
 /**
- * Whether the member succeeded a bolt that left. A successor has no ADMIT: whatever invite it shows, it gets the LEAVE
- * that names it, and the invite stays unspent.
+ * Whether the member took the place of a bolt that left. Such a successor is admitted by that bolt's LEAVE row, not by
+ * an ADMIT. Whatever invite it shows, it is answered with that LEAVE, and the invite stays unspent.
  */
 function isSuccessor(member: Member, world: World): boolean {
   return world.roster.get(member.admittedBy)?.message.body.kind === "leave";
 }
 
-/** The refusal of an invite that nobody can redeem any more. */
+/**
+ * The checks that any member can make from its roster: the request has the wrong invite secret or uses the recovery
+ * key, or the invite is spent, revoked or void. Null if all pass.
+ */
 function closedInviteRefusal(claim: JoinClaim, view: RosterView, invite: Invite, world: World): Refusal | null {
   if (claim.tokenKey !== invite.tokenKey) return refusals.bundleCorrupt(invite.mint);
   if (view.recoveryKeys.has(claim.key)) return refusals.keyRejected(claim.key, "it is the recovery key");
@@ -118,7 +128,10 @@ function closedInviteRefusal(claim: JoinClaim, view: RosterView, invite: Invite,
   return null;
 }
 
-/** The checks that only the admitting bolt can make: expiry, its own incarnation, the claim, the disk. */
+/**
+ * The checks that only the admitting bolt makes: expiry by its clock, whether it has restarted since it made a bearer
+ * invite, whether the joiner's details are valid and fit into the spanner, and whether the disk takes writes.
+ */
 function admissionRefusal(claim: JoinClaim, invite: Invite, world: World, neighbors: Neighbors): Refusal | null {
   if (world.wallMs >= invite.expiresMs) return refusals.inviteExpired(invite.mint, invite.expiresMs, world.wallMs);
   if (invite.bound === null && !world.ownIncarnations.has(invite.incarnation)) {
@@ -137,7 +150,7 @@ function admissionRefusal(claim: JoinClaim, invite: Invite, world: World, neighb
   );
 }
 
-/** Orders and `policy.accept` name bolts, so no two members have one name. */
+/** Refuses a name that a member already has. Commands and the setting `policy.accept` refer to bolts by name. */
 function nameRefusal(name: string, members: readonly Member[]): Refusal | null {
   const key = members.find((member) => member.name === name)?.id.slice(0, 12);
   if (key === undefined) return null;
@@ -151,6 +164,7 @@ function nameRefusal(name: string, members: readonly Member[]): Refusal | null {
   };
 }
 
+/** A key-bound invite fixes the joiner's key, name and patterns. Refuses a request that differs in any of them. */
 function boundRefusal(claim: JoinClaim, invite: Invite): Refusal | null {
   const { bound } = invite;
   if (bound === null) return null;
@@ -166,7 +180,10 @@ const nameForm = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/;
 /** Bytes of a row besides the claim: head, keys, proofs and lengths, generously. */
 const rowOverheadBytes = 1_024;
 
-/** The first error in a bolt's details, or null. Checked before the invite is spent, as such a row would be ignored. */
+/**
+ * The first error in a bolt's name, addresses or patterns, or null. An ADMIT row with such an error would be ignored,
+ * so this is checked before the invite is spent.
+ */
 export function claimRefusal(claimed: MemberDetails): Refusal | null {
   if (!nameForm.test(claimed.name)) {
     return claimInvalid("A bolt's name has 1 to 63 of a-z, 0-9 and -, and no - at its ends.", claimed.name);
@@ -213,9 +230,9 @@ function textsBytes(texts: readonly string[]): number {
 }
 
 /**
- * Refuses patterns that share a hostname with those of a member other than `except`, and names both patterns and the
- * hostname (T7). If that member was never heard here, the advice is to remove it: it may be a joiner that lost
- * its key after it was admitted.
+ * Refuses patterns that share a hostname with those of a member other than `except`. The refusal names both patterns
+ * and an example of such a hostname, the `witness` (T7). If the other member was never heard here, the advice is to
+ * remove it: it may be an earlier joiner that lost its key after it was admitted.
  */
 export function overlapRefusal(
   world: World,

@@ -82,7 +82,10 @@ function isNewClaim(patterns: readonly string[], world: World): boolean {
   return !sameTexts(patterns, ownPatterns(world));
 }
 
-/** Whether this bolt is a successor that has written no CLAIM. Its inherited patterns then override server.yaml. */
+/**
+ * Whether this bolt took the place of one that left, and has written no CLAIM since. It then serves the patterns of the
+ * bolt that left, whatever server.yaml says.
+ */
 export function hasInheritedPatterns({ self, roster }: Pick<World, "self" | "roster">): boolean {
   const key = required(self, "a member has no key");
   const admitted = required(roster.view().byId.get(key), "a member is missing from its own view").admittedBy;
@@ -111,7 +114,8 @@ function newClaimRefusal(patterns: readonly string[], room: MembershipRoom, worl
 export function draftClaim(order: ClaimOrder, room: MembershipRoom, world: World): Outcome<Claim> {
   if (!isMember(world)) return refused(refusals.notAMember(world.phase));
   const refusal = newClaimRefusal(order.patterns, room, world);
-  // No operator would retry an automatic claim, so it is written anyway and waits for the standby.
+  // The claim at a start has no operator who could retry it. So it is not refused just because this bolt is waiting for
+  // its standby; the write waits too.
   const isWritten = refusal === null || (order.call === null && refusal.code === "STANDBY_AWAITED");
   return isWritten ? done({ kind: "claim", patterns: order.patterns }) : refused(refusal);
 }

@@ -60,6 +60,7 @@ export function onCopiedRows(
   ctx.addRows(reading.rows, reading.profiles, { type: "copied-rows", primary }, primary);
 }
 
+/** Ends a reading, notes whether any row was not accepted, and starts another if the copy has changed meanwhile. */
 export function endReading(primary: BoltId, room: MembershipRoom, ctx: MembershipContext): void {
   const reading = readingOf(primary, room);
   reading.hasGaps ||= reading.rows.some(({ message }) => ctx.world.roster.get(message.id) === undefined);

@@ -79,7 +79,10 @@ function checkTarget(text: string, room: MembershipRoom, world: World): Outcome<
   return refusal === null ? found : refused(refusal);
 }
 
-/** Refuses if this bolt has itself seen a sign of life. A key without a seat has none, as its beacons are dropped. */
+/**
+ * Refuses if this bolt has itself seen a recent sign of life: an open stream, or a beacon. For a key that is not a
+ * member `silenceOf` is null, because its beacons are dropped; that is no sign of life.
+ */
 function aliveRefusal({ id, name }: Member, room: MembershipRoom, world: World): Refusal | null {
   if (id === world.self) return refusals.takeoverOfItself(name);
   if (world.links.has(id)) return refusals.notDead(name, "a stream to it is open", null);
@@ -248,6 +251,7 @@ export function answerRemoteOrder(remote: RemoteOrder, ctx: MembershipContext): 
   ctx.call({ bolt: remote.by }, { type: "fetch", ...fetch }, timeout, { type: "remote-row", remote: next });
 }
 
+/** Stores the fetched rows. Whether or not any came, `answerRemoteOrder` runs again after the store. */
 export function onRemoteRow(outcome: CallOutcome, remote: RemoteOrder, ctx: MembershipContext): void {
   if (outcome.ok && outcome.reply.type === "fetch") {
     return ctx.addRows(outcome.reply.rows, [], { type: "remote-row", remote }, remote.by);
@@ -265,6 +269,7 @@ function uncertainRefusal(order: RemoteOrder["order"], name: string): Refusal {
   return order.type === "remove" ? refusals.removeUncertain(name, order.target) : refusals.returnUncertain(name);
 }
 
+/** The answer for the operator, if the row really is the ordered one and by that bolt; otherwise "uncertain". */
 function answerBy({ message }: SignedRow, { order, by }: RemoteOrder, world: World): AdminAnswer {
   const { id, origin, body } = message;
   if (origin === by && order.type === "remove" && body.kind === "remove" && body.target === order.target) {

@@ -108,9 +108,10 @@ export function onFoundingFailed(call: CallId, why: StoreFailure, room: Membersh
 }
 
 /**
- * Writes the PROFILE if it differs from the newest one on the roster. It must outrank every profile that this key has
- * signed, so if the stored one has a higher incarnation, the bolt first jumps above it. If a thief of the key has
- * signed one above `followableMax`, nothing is written.
+ * Writes the PROFILE if it differs from the newest one on the roster. The new one must outrank every profile that this
+ * key has signed. So if the stored one has a higher incarnation, as after a restore from a backup, the bolt first
+ * raises its own incarnation above it (a jump), and this function runs again. If a thief of the key has signed an
+ * incarnation above `followableMax`, the highest that a bolt jumps over, nothing is written.
  */
 export function registerProfile(room: MembershipRoom, ctx: MembershipContext): void {
   const { world } = ctx;

@@ -95,6 +95,7 @@ function countOwnOpenInvites(world: World): number {
   return open;
 }
 
+/** Whether an invite of this bolt can still be used. A bearer invite ends with the process that minted it. */
 function isOpen(invite: Invite, world: World): boolean {
   const lives = invite.bound !== null || world.ownIncarnations.has(invite.incarnation);
   return lives && invite.admits.length === 0 && invite.revoked === null && invite.expiresMs > world.wallMs;

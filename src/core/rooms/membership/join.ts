@@ -1,5 +1,6 @@
 /**
- * The joiner's side of a join: it asks one URL after another for the rows that admit it, and verifies them.
+ * The joiner's side of a join. The operator gives this server a bundle, the decoded text of an invite. The server asks
+ * one member's URL after another for the rows that admit it, page by page, and verifies them (AD-11).
  *
  *   idle --join--> asking(url, page) --page--> asking(same url, next page)
  *                        |  |--final refusal--> idle, refused
@@ -8,9 +9,8 @@
  *                        |  `--last page, verified--> taking --rows on disk--> idle, a member
  *                        |                            `--disk failed--> idle, refused; the same key may ask again
  *
- * Carries AD-11. The joiner's clock plays no part (T6). After a lost answer it is uncertain whether the invite was
- * spent on this key, until an ADMIT or a final refusal settles that. A member that has lost its database, and shows
- * another invite than the one that admitted it, asks once more for the whole roster (AD-29).
+ * The joiner's clock plays no part (T6). After a lost answer it is uncertain whether the invite was spent on this key,
+ * until an ADMIT or a final refusal settles that.
  */
 import { required } from "../../kernel/assert.ts";
 import type { BoltId, RowId } from "../../kernel/id.ts";
@@ -154,6 +154,10 @@ export function onJoinReply(outcome: CallOutcome, attempt: number, room: Members
   onUnproven(join, room, ctx);
 }
 
+/**
+ * Handles a call that brought no answer. If the request may have arrived, the invite may be spent, and that is
+ * remembered. A timeout while the invite is already uncertain gets its own refusal, since answers are lost repeatedly.
+ */
 function onLost(
   failure: Extract<CallOutcome, { ok: false }>,
   join: PendingJoin,
@@ -184,6 +188,9 @@ function onRefused(
 ): void {
   const url = required(join.urls[join.urlIndex], "a join is past its last URL");
   const { bundle } = join;
+  // A member that has lost its database may show another invite than the one that admitted it, and is told that it is a
+  // member already. It then asks once more, as a returning member, for the whole roster. Such a request names the
+  // GENESIS in place of the invite (AD-29).
   const isSeated = reply.refusal.code === "ALREADY_MEMBER" && reply.row !== null;
   if (isSeated && whyLost(ctx.world) !== null && !isReturn(bundle)) {
     const again = { bundle: { ...bundle, mint: bundle.genesis }, page: 0, announced: null, rows: [] };
@@ -233,7 +240,10 @@ function onUnproven(join: PendingJoin, room: MembershipRoom, ctx: MembershipCont
   onUnverified(refusals.inviteUncertain(join.bundle.mint, unproven), join, room, ctx);
 }
 
-/** Handles an answer that proves nothing. Its sender may have passed our proof on, so the invite may be spent. */
+/**
+ * Handles an answer that does not prove our admission. The server that gave it may still have passed our signed request
+ * on to a member, so the invite may be spent.
+ */
 function onUnverified(refusal: Refusal, join: PendingJoin, room: MembershipRoom, ctx: MembershipContext): void {
   rememberUncertain(room.state, pairOf(join, ctx));
   ctx.note({ what: "join-answer-disbelieved", detail: refusal.code });

@@ -136,6 +136,7 @@ function withHeader(
   return done({ header, body: body.value });
 }
 
+/** The secret of the recovery key if that key signs the row; null means this bolt's own key. */
 function signerOf(order: LogOrder): Secret | null {
   return order.type === "remove" ? (order.recovery?.seed ?? null) : null;
 }
@@ -181,6 +182,7 @@ function settle(order: LogOrder, outcome: Outcome<SignedRow>, room: MembershipRo
 
 type PolicyOrder = Extract<LogOrder, { type: "policy" }>;
 
+/** Queues the rows for a policy that the policy room wants published; a rollback is announced in a row before it. */
 export function onPublish(
   { call, tree, bytes, comment, above, rollback }: Extract<Fact, { type: "publish" }>,
   room: MembershipRoom,

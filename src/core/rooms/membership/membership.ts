@@ -138,7 +138,10 @@ export class Membership implements Room<MembershipContinuations, MembershipState
     };
   }
 
-  /** Redeems a proof. The attempts of an anonymous client are counted by source; those relayed by a bolt are not. */
+  /**
+   * Handles a proof, which is a joiner's signed request to be admitted. Requests straight from a joiner are
+   * rate-limited by network source, and refused if its release is too old. Those relayed by a bolt skip both checks.
+   */
   #onProof(
     call: CallId,
     from: PeerCaller,
@@ -177,6 +180,7 @@ export class Membership implements Room<MembershipContinuations, MembershipState
     writeNext(this.#room, ctx);
   }
 
+  /** Publishes what a member says of itself: its patterns and its PROFILE, and in a pair its standby. */
   #introduce(ctx: MembershipContext): void {
     claimConfigured(this.#room, ctx);
     registerProfile(this.#room, ctx);

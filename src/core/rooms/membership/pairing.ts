@@ -50,8 +50,12 @@ export function onStandbyNamed({ message: { body } }: SignedRow, ctx: Membership
 }
 
 /**
- * The patterns that a standalone server must claim now, or null for no change. One server of a pair owns all hostnames;
- * the other gives its claim up only while it has a stream to that owner.
+ * The patterns that a standalone server must claim now, or null for no change.
+ *
+ * One server of a pair, the owner, claims "*" and the other nothing. The owner is chosen among the members that have a
+ * standby or, if none has, among those not declared dead: the first that has patterns already, or else the oldest. The
+ * owner claims "*" only when no other active claim overlaps. The other server gives up its claim only while it has a
+ * stream to the owner.
  */
 function newPatterns({ roster, self, links }: World): readonly string[] | null {
   const { members, standbys, fenced } = roster.view();
@@ -64,7 +68,10 @@ function newPatterns({ roster, self, links }: World): readonly string[] | null {
   return links.has(owner.id) && members.some(({ id, patterns }) => id === self && patterns.length > 0) ? [] : null;
 }
 
-/** Refuses the orders that a standalone server takes only when it is in a pair. */
+/**
+ * Refuses membership requests at a standalone server that is not in a pair. It still takes `init` and `join` if
+ * server.yaml names a peer, because they form the pair, and always the three requests in the first line.
+ */
 export function whyNotStandalone(type: AdminRequest["type"], world: World): Refusal | null {
   if (type === "identity" || type === "reconfigure" || type === "promote") return null;
   const { standby, standbyOf } = world.config.peers ?? noPeers;

@@ -37,6 +37,9 @@ export function onPromote(call: CallId, request: Promote, ctx: MembershipContext
   ctx.gather(call, question, { ...request, target });
 }
 
+/**
+ * The primary to take over from: the one that `text` names, or without a name the only one this server stands by for.
+ */
 function primaryOf(text: string | null, world: World): Outcome<BoltId> {
   const view = world.roster.view();
   const primaries = pairingOf(view, world.self).primaries.filter((bolt) => !hasDeparted(view, bolt));
@@ -59,6 +62,7 @@ function primaryOf(text: string | null, world: World): Outcome<BoltId> {
   return refused({ code: "TARGET_FENCED", message, next: `vigocli peer return ${own}, then promote it` });
 }
 
+/** Queues the TAKEOVER once the primary and the other bolts were asked, unless something speaks against it. */
 export function onPrimaryProbed(
   call: CallId,
   probe: PromotionProbe,
@@ -76,6 +80,7 @@ export function onPrimaryProbed(
   if (!queueRow(room.state, { type: "promote", call, target })) ctx.refuse(call, refusals.busy);
 }
 
+/** Refuses if the primary shows a sign of life, or if this server has not run long enough to tell. */
 function whyAlive(
   target: BoltId,
   replies: readonly MemberReply[],

@@ -43,6 +43,10 @@ function headsOf(key: BoltId, { roster }: World): ReplaceRecovery["cut"] {
   return roster.index.headIds(key).slice(0, rowLimits.cutHeads);
 }
 
+/**
+ * The recovery keys that were replaced, with the bolt that did so. A replacement without the former key's consent can
+ * be undone by removing that bolt with `undoCut`, the rows it wrote just before; otherwise `undoCut` is null.
+ */
 export function formerKeys(world: World): FormerRecoveryKey[] {
   return [...world.roster.view().recoveryKeys].flatMap(([key, { replacedBy }]) => {
     const row = replacedBy === null ? undefined : world.roster.get(replacedBy)?.message;
@@ -61,6 +65,10 @@ export function onReplaceRecovery(call: CallId, request: RecoveryReplacement, ct
   ctx.gather(call, { kind: "heads", bolts, request: { type: "peer-view" } }, request);
 }
 
+/**
+ * Checks a replacement. The request states the spanner, the replacing bolt and the former key's newest rows (`cut`) as
+ * the operator saw them; if any of these has changed since, it is refused.
+ */
 function whyNotReplace({ genesis, by, former, key, cut }: RecoveryReplacement, world: World): Refusal | null {
   const view = world.roster.view();
   const [oldest] = view.members;
@@ -93,6 +101,7 @@ export function onLevelsGathered(
   if (!queueRow(state, { type: "recovery", call, request, asked })) ctx.refuse(call, refusals.busy);
 }
 
+/** Refuses unless every other member has answered, with a protocol level that knows RECOVERY rows. */
 function whyNotAll(replies: readonly MemberReply[], world: World): Refusal | null {
   const older = replies.filter(({ reply }) => reply?.type === "peer-view" && reply.view.level < recoveryLevel);
   if (older.length > 0) {

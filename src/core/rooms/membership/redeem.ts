@@ -84,6 +84,7 @@ function awaitAdmission(redemption: Redemption, room: MembershipRoom, ctx: Membe
   answerRefused(redemption, refusals.inviteUncertain(mint, "The disk failed as this admission was written down"), ctx);
 }
 
+/** Queues the ADMIT for this proof, or lets the proof wait if an ADMIT for its invite is being written. */
 function startAdmission(redemption: Redemption, room: MembershipRoom, ctx: MembershipContext): void {
   const { mint, key } = redemption.proof.message.claim;
   const { state } = room;
@@ -243,6 +244,10 @@ export function onRelayNotStored(
   answerRefused(redemption, { ...refusal, next: "run the same join again --from another member" }, ctx);
 }
 
+/**
+ * The minter gave no usable answer. Its ADMIT may have reached this bolt by gossip anyway, so that is checked first.
+ * `perhapsDone` says whether the request may have reached the minter.
+ */
 function onRelayLost(
   perhapsDone: boolean,
   redemption: Redemption,

@@ -75,6 +75,10 @@ function dryRunAnswer(target: Member, by: BoltId | null, cut: readonly RowId[]):
   return { type: "removed", target: target.id, row: null, by, cut, notAsked: [], dryRun: true };
 }
 
+/**
+ * Finds the bolt to remove, and checks that this server may ask. With the recovery key even an orphaned or removed
+ * server may. A bolt that is removed already can be removed again only with an explicit cut or the recovery key.
+ */
 function findTarget(request: RemoveRequest, world: World): Outcome<Member> {
   const { phase } = standingOf(world);
   const mayAsk = phase === "member" || ((phase === "orphaned" || phase === "removed") && request.recovery !== null);
@@ -88,6 +92,7 @@ function findTarget(request: RemoveRequest, world: World): Outcome<Member> {
   return isRepeat ? refused(refusals.removedKey(found.value.id)) : found;
 }
 
+/** For a target that is removed already: its REMOVE row, which is sent along with the refusal. */
 function removalRow(refusal: Refusal, request: RemoveRequest, world: World): SignedRow | null {
   if (refusal.code !== "REMOVED") return null;
   const found = findBolt(world.roster.view(), request.bolt);
@@ -203,6 +208,7 @@ export function onRemoveSettled(order: RemoveOrder, outcome: Outcome<SignedRow>,
   });
 }
 
+/** Relays the removal to the oldest linked member that is older than the target. */
 function askElder(
   call: CallId,
   target: Member,
@@ -226,7 +232,8 @@ function callElder(continuation: ElderContinuation, ctx: MembershipContext): voi
 }
 
 /**
- * The elder removed the target, refused, or did not answer. The next one is tried unless this one may have removed it.
+ * Handles the reply of the elder to which a removal was relayed. The next elder is tried only if this one surely did
+ * nothing: the call never reached it, or it told us to try another bolt.
  */
 export function onElderReply(outcome: CallOutcome, continuation: ElderContinuation, ctx: MembershipContext): void {
   const { call, target, elder } = continuation;
@@ -288,14 +295,20 @@ export function cutRefusal(roster: Roster, target: Member, cut: readonly RowId[]
 const fetchRoundsMax = 8;
 const headsBytes = 60 * 1024;
 
-/** Stores the rows that a member sent. Returns false if its reply has none, which ends the rounds with it. */
+/**
+ * Stores the target's rows that a member sent for the cut. Returns false if the reply is of another kind or missing;
+ * that member is then not asked again.
+ */
 export function takeHeads(call: CallId, { bolt, reply }: MemberReply, rounds: number, ctx: MembershipContext): boolean {
   if (reply?.type !== "heads" && reply?.type !== "fetch") return false;
   ctx.addRows(reply.rows, [], { type: "heads-taken", call, bolt, rounds }, bolt);
   return true;
 }
 
-/** Fetches missing ancestors from the same member. If its rows were not stored, the REMOVE fails with the reason. */
+/**
+ * Runs after a member's rows were stored. If some refer to rows that are missing here, asks the same member for those;
+ * otherwise marks the member as done. If the disk has failed, the REMOVE will be refused for that reason later.
+ */
 export function onHeadsTaken(
   { call, bolt, rounds }: Extract<MembershipContinuation, { type: "heads-taken" }>,
   ctx: MembershipContext,

@@ -38,11 +38,13 @@ export function standingOf(world: World): Standing {
 }
 
 /**
- * The standing that follows from a REMOVE or LEAVE of this server that cannot be merged yet, because it refers to rows
- * that are missing here. Members send no rows to a server that is out, so they may never come. Once a stream to
- * the remover is open they do come, and the roster alone decides.
+ * Finds out whether this server is out of the spanner although its view still lists it as a member. That happens when a
+ * REMOVE or LEAVE of this server has arrived but waits, because it refers to rows that are missing here. Members send
+ * no rows to a server that is out, so the missing rows may never come, and the waiting row has to be believed. Once a
+ * stream to the remover is open they do come, and the roster alone decides.
  *
- * A waiting REMOVE of this server's sponsor counts too, even with open streams, since those bring no rows.
+ * A waiting REMOVE of this server's sponsor, the bolt that admitted it, can void that admission. Such a row is believed
+ * even with open streams, since those bring no rows.
  */
 function exitByWaitingRow({ self, roster, links }: World): Standing | undefined {
   if (self === null || roster.waitingCount() === 0) return undefined;
@@ -57,7 +59,9 @@ function exitByWaitingRow({ self, roster, links }: World): Standing | undefined 
     if (body.kind === "leave" && origin === self && links.size === 0) return { phase: "left", why: leftText };
     if (body.kind !== "remove" || body.target !== self || !isElder(view, origin, own)) continue;
     const remover = origin === view.recoveryKey ? view.members.find((one) => one !== own)?.id : origin;
-    // Only a stream to the remover counts. Others may lead to bolts that were removed too, and lack the same rows.
+    // If the remover is a member, only a stream to it brings the missing rows: other streams may lead to bolts that
+    // were removed too, and lack the same rows. If it is not, any stream will do. For the recovery key, the oldest
+    // other member stands in as the remover.
     if (remover !== undefined && isMemberKey(view, remover) ? links.has(remover) : links.size > 0) continue;
     return { phase: "removed", why: `Removed by ${nameIn(view, origin)} (row ${id.slice(0, 12)}).` };
   }
@@ -69,7 +73,8 @@ function isElder(view: RosterView, key: BoltId, { order }: Member): boolean {
 }
 
 /**
- * Whether the row voids this member's admission: it removes a sponsor up the chain, with a cut before that admission.
+ * Whether the row voids this member's admission. It does if it removes the member's sponsor, or that sponsor's sponsor
+ * and so on, with a cut that leaves out the row by which the removed bolt admitted the next in that chain.
  */
 function cutsOff({ origin, body }: Row, member: Member, roster: Roster): boolean {
   const view = roster.view();

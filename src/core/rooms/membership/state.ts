@@ -45,6 +45,7 @@ export interface Requester {
 /** A join proof that waits for its answer. */
 export interface Redemption {
   readonly call: CallId;
+  /** "join" if the joiner asked here itself, "redeem" if another bolt relayed its proof. */
   readonly via: "join" | "redeem";
   /** The network source of an anonymous client, whose attempt is refunded on success; null for a bolt. */
   readonly source: string | null;
@@ -98,6 +99,7 @@ export type LogOrder =
       readonly tree: string;
       readonly bytes: Uint8Array;
       readonly comment: string;
+      /** The new policy gets a version number above this one. */
       readonly above: number;
     }
   | { readonly type: "rollback"; readonly body: AnnounceRollback }
@@ -152,7 +154,7 @@ export interface PendingJoin {
   /** Index of the current URL. */
   readonly urlIndex: number;
   readonly page: number;
-  /** The ADMIT and page count that page 0 announced; null before it came. */
+  /** The ADMIT and the number of pages that the first page announced; null until that page has come. */
   readonly announced: { readonly admit: RowId; readonly pages: number } | null;
   readonly rows: readonly SignedRow[];
   /** The most telling failure so far. */
@@ -197,6 +199,7 @@ export interface MembershipState {
   /** The standing by the roster, as last read. */
   standing: { readonly phase: Phase; readonly why: string };
   change: MembershipChange;
+  /** Numbers the joins of this server, so that a late reply to an earlier one is ignored. */
   attempt: number;
   readonly logWriter: { writing: LogOrder | null; queue: LogOrder[] };
   readonly admissions: Map<RowId, PendingAdmission>;
@@ -205,6 +208,7 @@ export interface MembershipState {
   relays: number;
   /** `mint:key` pairs that may have been redeemed although no answer came; oldest first. */
   readonly uncertain: Set<string>;
+  /** The rate limit on join requests, by network source. */
   readonly attempts: RateLimits;
   /** The rate limit on statements of this bolt's operators (answers.ts). */
   readonly statements: RateLimits;
@@ -283,7 +287,7 @@ export interface Neighbors {
   hasHeard(bolt: BoltId): boolean;
   /** The highest incarnation in a beacon of the bolt; null when none came. */
   incarnationOf(bolt: BoltId): number | null;
-  /** How long this process has heard nothing of the bolt; null for a key without a seat. */
+  /** How long this process has heard nothing of the bolt; null for a key that is not a member. */
   silenceOf(bolt: BoltId, world: World): Silence | null;
 }
 

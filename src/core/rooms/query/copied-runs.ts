@@ -12,7 +12,7 @@ import type { CallId, CallOutcome, World } from "../context.ts";
 import { gatherLimits } from "../gather.ts";
 import type { CopiedRuns, QueryContext } from "./state.ts";
 
-/** The bolt to ask for a copy of this bolt's database: ourselves, or its standby if that is linked. Null if neither. */
+/** Who has a copy of the database of `bolt`: this server, or else the standby of `bolt` if it is linked; or null. */
 export function keeperOf(bolt: BoltId, world: World): BoltId | null {
   if (wholeUpTo(bolt, world) !== undefined) return world.self;
   const standby = world.roster.view().standbys.get(bolt);
@@ -44,6 +44,7 @@ export function readCopy(asked: CopiedRuns, ctx: QueryContext): void {
   ctx.load({ type: "copied-envoys", envoys: [], hostname: text }, { ...asked, type: "copied-name" });
 }
 
+/** Goes on with the key that the copy has for the hostname, or else with the key in the replica of that fleet. */
 export function onCopiedName(asked: CopiedRuns, page: LoadPage, ctx: QueryContext): void {
   const found = page.type === "copied-envoys" ? page.found.filter(({ primary }) => primary === asked.bolt) : [];
   const named = found.find(({ record }) => record.state.type !== "removed") ?? found[0];

@@ -85,6 +85,10 @@ function pageAnswer(
   return { type: "envoys", envoys: rows.map((one) => reportOf(one, world)), ...known, next: cursor, ...answerSources };
 }
 
+/**
+ * The answer for one envoy. If several bolts list the same key, the row with the highest placement counts. If the text
+ * fits no key or several, the answer is a refusal.
+ */
 function envoyAnswer(parts: readonly Part[], text: string, answerSources: AnswerSources, world: World): AdminAnswer {
   const best = new Map<string, SourcedRow & { readonly detail: EnvoyDetail }>();
   for (const { source, found } of parts) {
@@ -133,7 +137,10 @@ function vectorOf(sources: readonly EnvoySource[]): string {
   );
 }
 
-/** Whether a part satisfies the read preference of the caller (QU-1). */
+/**
+ * Whether a part is as recent as the caller asked for (QU-1). A live part always is, and a missing one never. A part
+ * from a replica must be within the maximum age; without one it is enough unless every bolt was to be called.
+ */
 function isAcceptable(source: EnvoySource, caller: AdminCaller, room: QueryRoom, world: World): boolean {
   if (source.source !== "cache") return source.source === "live";
   if (caller.isAtVersions) return true;

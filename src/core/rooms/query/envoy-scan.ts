@@ -98,6 +98,8 @@ export function rowMatcher(filter: EnvoyFilter, bolt: BoltId, routing: Routing):
     (policyVersion === null || row.policyVersion === policyVersion) &&
     (glob === null || matchesPattern(glob, row.hostname)) &&
     (requiresMisplaced === null || isMisplaced(row, bolt, routing) === requiresMisplaced);
+  // The costs are relative to comparing the fields of one row. A glob that is split into literal `pieces` is cheaper to
+  // match than any other, and routing a hostname to see whether it is misplaced costs most.
   const globCost = glob === null ? 0 : glob.pieces === null ? 8 : 2;
   const parts = glob === null ? [] : (glob.pieces ?? [glob.prefix, glob.suffix]).filter((part) => part !== "");
   const excludes = (chunk: Chunk): boolean => parts.some((part) => !chunk.hasInHostname(part));
@@ -105,7 +107,12 @@ export function rowMatcher(filter: EnvoyFilter, bolt: BoltId, routing: Routing):
   return { matches, excludes, isByState, cost: 1 + globCost + (requiresMisplaced === null ? 0 : 30) };
 }
 
-/** Continues a scan until it is done or has used up the budget. Rows with equal sort values arrive in page order. */
+/**
+ * Continues a scan until it is done or has used up the budget. The tree yields rows in the order of their hostnames.
+ * When sorting by hostname, the scan therefore starts at the cursor and ends with the first full page. For any other
+ * order it reads all rows, collects candidates, and cuts them back to one page whenever they exceed four pages. Rows
+ * with equal sort values arrive in page order.
+ */
 export function continueScan(
   progress: ScanProgress,
   tree: FleetTree,
@@ -118,6 +125,7 @@ export function continueScan(
   const kept = [...progress.kept];
   const takenOut = [...progress.takenOut];
   const isAfter = followsPosition(query);
+  // The sort value of the worst row that is kept; null until more than a page has been collected.
   let last = sort === "hostname" ? null : keepFirstPage(kept, query);
   let left = budget;
   let at = progress.at;

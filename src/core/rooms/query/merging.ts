@@ -33,6 +33,10 @@ interface Head extends SourcedRow {
   readonly at: number;
 }
 
+/**
+ * Merges sorted pages by always taking the first of their next rows. A row is skipped if it repeats the one before, or
+ * if another bolt has the envoy, or has removed it, with a higher placement.
+ */
 export function mergePages(pages: ReadonlyMap<BoltId, EnvoyPage>, { sort, descending, limit }: PageOrder): Merged {
   const headOf = (bolt: BoltId, rows: readonly FleetRow[], at: number): Head[] => {
     const row = rows[at];

@@ -1,12 +1,14 @@
 /**
- * Turns an offset into a cursor: finds the row just before the offset in the sorted rows of all fleets held
- * here, so that the page after it can be requested like any other. Each step counts rows in groups, and the next step
- * looks only at the group that contains the row:
+ * Bolts page through envoys by cursor ("after this row"), but a caller may ask for the page at an offset ("from row
+ * 50,000"). This file turns the offset into a cursor without sorting all rows: it finds the row just before the offset
+ * in the fleets held here. Each step counts rows in groups, and the next step looks only at the group that contains the
+ * row:
  *
  *   ranges of sort values --> one value --> the chunks of its rows --> the row --> the page after it
  *
- * A chunk is a run of neighboring rows in a fleet's tree. When sorting by hostname, the search begins with the chunks.
- * As soon as few rows are left, they are collected and sorted.
+ * A sort value is the number by which a row is sorted, such as the time of its last run. A chunk is a run of
+ * neighboring rows in a fleet's tree. When sorting by hostname, the search begins with the chunks. As soon as few rows
+ * are left, they are collected and sorted. `rank` is the place of the wanted row among the rows still in question.
  */
 import { compareKeys, type FleetRow, type FleetKey } from "../../fleet-model/fleet-row.ts";
 import { chunkRowsMax, type FleetTree } from "../../fleet-model/fleet-tree.ts";
@@ -68,6 +70,7 @@ export function groupingOf(
     const value = sortValueOf(row, sort);
     if (value < from || value >= below) return null;
     if (width === "chunk") return chunk;
+    // With the width "row" each row is a group of its own, whose number encodes where `rowAmong` finds the row.
     return width === "row" ? chunk * chunkRowsMax + place : Math.floor(value / width);
   };
   return { filter, groupOf, isByState: width !== "row" && ["status", "drift", "reachability"].includes(sort) };
@@ -121,6 +124,7 @@ function rowAt({ query, rank, from, below }: OffsetRequest, fleets: readonly Cou
   const total = sums.reduce((sum, of) => sum + (of.at(-1) ?? 0), 0);
   if (total === 0) return null;
   const index = query.descending ? Math.max(0, total - 1 - rank) : Math.min(rank, total - 1);
+  // The number of counted rows, in all fleets, that sort before the key. Only the chunk with the key is looked into.
   const countBefore = (key: FleetKey): number =>
     fleets.reduce((sum, fleet, place) => {
       const chunk = fleet.tree.chunkOf(key);

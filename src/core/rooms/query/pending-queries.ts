@@ -76,6 +76,7 @@ export function startQuery(
     bolts,
     request: (bolt) => requestOf(request, versions.get(bolt) ?? null),
   };
+  // `gather` returns false if it cannot start the calls; it has then refused the caller.
   if (pending.isAsking && !ctx.gather(caller.call, question, { type: "parts", query: number })) return budget;
   room.queries.set(number, pending);
   for (const { bolt, at, isCalled, why } of targets) if (!isCalled) startScan(room, pending, bolt, at, why, ctx.world);
@@ -112,6 +113,7 @@ export function onParts(room: QueryRoom, number: number, replies: readonly Membe
   continueQuery(room, number, pending, queryLimits.budget, ctx);
 }
 
+/** The part of an answer that a bolt's own reply makes; null if it did not reply with envoys. */
 function livePart({ bolt, reply }: MemberReply, world: World): Part | null {
   if (reply?.type !== "envoys" && reply?.type !== "envoy") return null;
   const name = nameOf(world, bolt);
@@ -158,6 +160,7 @@ function continueQuery(
   }
   if (pending.scans.length > 0 || pending.isAsking) return left;
   room.queries.delete(number);
+  // A query for failing resources only counts the failing envoys here, and then goes on to read their runs.
   if (pending.caller.type === "failures") {
     const { status } = countsOf(talliesOf(pending.parts), allEnvoys);
     readFailures(room, pending.caller.call, status.failed + status.degraded, ctx);
@@ -187,7 +190,10 @@ function followStep(
   return startQuery(room, pending.caller, nextStep(request, fleets), targets, ctx, budget);
 }
 
-/** Caches each fleet with its moves applied, so that all steps of a scan share one tree. */
+/**
+ * Moves are the changes to a fleet's rows for envoys that are on their way from one bolt to another. This cache holds
+ * each fleet with its moves applied, so that all steps of a scan share one tree.
+ */
 const treesWithMoves = new WeakMap<readonly RowChange[], FleetTree>();
 
 /** A version of a fleet with these moves applied; null if that version has been dropped. */
@@ -205,7 +211,10 @@ function scannedTree(
   return changed;
 }
 
-/** Continues one scan and returns its cost. */
+/**
+ * Continues the first scan of a query, and returns how much of the budget it used. Depending on the request, a scan
+ * looks up one envoy, counts rows, or collects a page. A finished scan is replaced by its part of the answer.
+ */
 function scanFleet(room: QueryRoom, pending: PendingQuery, scan: LocalScan, budget: number, world: World): number {
   const { source, version } = scan;
   const tree = scannedTree(room, source.bolt, version, scan.moves, world);

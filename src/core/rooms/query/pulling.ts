@@ -41,7 +41,7 @@ const callsMax = 2_048;
 /** Fleets in one request, which has to fit a message. */
 const requestsMax = 512;
 
-/** Starts the regular pulls, or stops them. */
+/** Starts the regular pulls at a random point of the first interval, or stops them if this bolt is in no spanner. */
 export function schedulePulls(room: QueryRoom, isIn: boolean, ctx: QueryContext): void {
   if (!isIn) {
     room.nextPullAt = null;
@@ -61,6 +61,13 @@ function jittered(span: Micros, ctx: QueryContext): Micros {
   return micros(span * 0.9 + ctx.random.below(Math.max(1, span / 5)));
 }
 
+/**
+ * Ends the current exchange, stores what it brought, and starts one with another peer if anything is still wanted.
+ *
+ * Two kinds of fleets are wanted. `behind` are those whose replica differs from the author's beacon; a linked author is
+ * the preferred peer. `sought` are those of silent bolts. No beacon tells their newest version, so several peers are
+ * each asked once for what they have.
+ */
 function pullFromNextPeer(room: QueryRoom, askedPeers: readonly BoltId[], ctx: QueryContext): void {
   const { links } = ctx.world;
   room.pull = null;
@@ -92,7 +99,10 @@ function pullFromNextPeer(room: QueryRoom, askedPeers: readonly BoltId[], ctx: Q
   call(room, pull, { type: "fleet", requests }, ctx);
 }
 
-/** Without a beacon it requests a version that nobody has, so the peer sends the newest one that it can prove. */
+/**
+ * The request for one fleet. If there is no beacon of the author, it names a version that nobody has, so that the peer
+ * sends the newest one it can prove.
+ */
 function fleetRequestFor(room: QueryRoom, author: BoltId, ctx: QueryContext): FleetRequest {
   const beacon = newestBeaconOf(room, author, ctx.world);
   const held = room.replicas.get(author)?.history.version ?? null;
@@ -119,6 +129,10 @@ export function onPulled(room: QueryRoom, outcome: CallOutcome, number: number, 
   pullFromNextPeer(room, pull.askedPeers, ctx);
 }
 
+/**
+ * Handles a reply, whose parts answer the open requests in order. A part that continues on a further page ends the
+ * reply. The requests that are still open are then sent again.
+ */
 function onParts(room: QueryRoom, pull: Pull, parts: readonly FleetPart[], ctx: QueryContext): void {
   if (parts.length === 0) return pullFromNextPeer(room, pull.askedPeers, ctx);
   for (const part of parts) {
@@ -168,6 +182,7 @@ function patchedRows(room: QueryRoom, { author, held }: FleetRequest, patches: r
   return tree ? patches.map((patch) => applyPatch(tree, patch)).filter((row) => row !== null) : [];
 }
 
+/** Handles the last or only page for one fleet: applies the changes, or queues the fleet to be fetched by chunks. */
 function onPart(room: QueryRoom, pull: Pull, request: FleetRequest, part: FleetPart, ctx: QueryContext): void {
   const { world } = ctx;
   if (part.type === "none") {
@@ -230,6 +245,10 @@ function askDigests(
   call(room, pull, { type: "chunks", request: { author, version, selection: { type: "digests", from } } }, ctx);
 }
 
+/**
+ * Handles a page of digests or of chunks. The digests must add up to the signed root hash, and each chunk must match
+ * its digest. If a check fails or a page brings nothing, this fleet is given up for this exchange.
+ */
 function onChunks(room: QueryRoom, pull: Pull, received: ChunksPart, ctx: QueryContext): void {
   const { transfer } = pull;
   if (transfer === null) return;
@@ -256,6 +275,7 @@ function onChunks(room: QueryRoom, pull: Pull, received: ChunksPart, ctx: QueryC
 /** More chunks than the largest fleet has. */
 const chunksMax = 400_000;
 
+/** Requests the next missing chunks. When none is missing, builds the new replica from fetched and held chunks. */
 function askChunks(room: QueryRoom, pull: Pull, ctx: QueryContext): void {
   const { transfer } = pull;
   if (transfer === null) return;

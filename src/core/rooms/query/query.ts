@@ -222,7 +222,10 @@ function hasFleet({ phase, self }: World): boolean {
   return self !== null && (phase === "member" || phase === "leaving" || phase === "orphaned");
 }
 
-/** Between two spanners a server still has the envoys of its first one (GR-2). */
+/**
+ * Whether the roster still lists this server as a member, whatever its phase. A server that is on its way from a
+ * spanner of its own into another one keeps serving its envoys meanwhile (GR-2).
+ */
 function servesAlone({ self, roster }: World): boolean {
   return self !== null && roster.view().byId.get(self)?.standing.status === "member";
 }

@@ -1,7 +1,13 @@
 /**
- * Maintains the replicas of other bolts' fleets. The author of a fleet is the bolt that serves it. A replica is
- * accepted only with a proof: a beacon, signed by the author, that has the replica's root hash. So it does not matter
- * which peer relayed the rows (FT-6). pulling.ts fetches the rows.
+ * Any bolt answers queries about all envoys, also while other bolts are down. For that it keeps a replica of every
+ * other bolt's fleet: the list of that bolt's envoys, one row for each. The bolt that serves a fleet is its author.
+ * This file decides which replicas to keep, drop or update; pulling.ts fetches the rows.
+ *
+ * Every beacon has the version and root hash of its author's fleet. A replica is accepted only with a proof: a beacon,
+ * signed by the author, that has the replica's root hash. So it does not matter which peer relayed the rows (FT-6).
+ *
+ * Replicas also serve for recovery. A bolt that was restored from a backup has an outdated fleet. When a peer shows it
+ * a beacon that it sent before the restore, it fetches the fleet of that beacon back from the peers' replicas.
  */
 import { sorted } from "../../kernel/collections.ts";
 import { FleetHistory, compareFleetVersions, type FleetVersion } from "../../fleet-model/fleet-history.ts";
@@ -23,7 +29,10 @@ export function beaconVersion({ message }: SignedBeacon): FleetVersion {
   return { incarnation: message.incarnation, version: message.fleet.version };
 }
 
-/** The beacon that proves this version: the author's newest, or the one that a peer sent. Null if neither does. */
+/**
+ * The beacon that proves this version of a fleet: the author's newest, or `shown`, which a peer sent with the rows.
+ * Null if neither has this version.
+ */
 export function proofOf(
   room: QueryRoom,
   author: BoltId,
@@ -33,7 +42,8 @@ export function proofOf(
 ): SignedBeacon | null {
   for (const beacon of [newestBeaconOf(room, author, world), shown]) {
     if (beacon === null || beacon.message.author !== author) continue;
-    // Beacons since the restore do not prove the fleet from before it.
+    // A bolt fetches its own fleet only after it was restored from a backup. It needs the fleet from before the
+    // restore, which the beacons that it has sent since do not prove.
     if (author === world.self && world.ownIncarnations.has(beacon.message.incarnation)) continue;
     const isOurs = beacon.message.genesis === world.roster.view().genesis;
     if (isOurs && compareFleetVersions(beaconVersion(beacon), version) === 0) return beacon;
@@ -41,7 +51,11 @@ export function proofOf(
   return null;
 }
 
-/** Updates the replicas from beacons alone, and returns the bolts whose rows have to be fetched. */
+/**
+ * Compares every replica with its author's newest beacon, and returns the bolts whose rows have to be fetched. It also
+ * drops the replicas of bolts that are neither members nor recently departed. Finally it lists the silent bolts, whose
+ * last fleets only other peers can supply: the departed ones, and members with neither a beacon nor a link.
+ */
 export function updateFromBeacons(room: QueryRoom, ctx: QueryContext): BoltId[] {
   const { world } = ctx;
   const behind: BoltId[] = [];
@@ -62,8 +76,9 @@ export function updateFromBeacons(room: QueryRoom, ctx: QueryContext): BoltId[] 
     if (replica !== undefined && isRejected(room, id, beacon, ctx)) continue;
     if (!confirmUnchanged(room, id, beacon, world)) behind.push(id);
   }
-  const known = room.lastFleets.silent;
-  if (silent.some((id) => !known.includes(id))) room.lastFleets.answered = [];
+  // When a further bolt is silent, the peers that were already asked for such fleets have to be asked again.
+  const silentBefore = room.lastFleets.silent;
+  if (silent.some((id) => !silentBefore.includes(id))) room.lastFleets.answered = [];
   room.lastFleets.silent = silent;
   return behind;
 }
@@ -71,7 +86,7 @@ export function updateFromBeacons(room: QueryRoom, ctx: QueryContext): BoltId[] 
 /** The most former members whose last fleets are kept. */
 const departedMax = 32;
 
-/** The other bolts that left or were removed last. */
+/** The other bolts that most recently left or were removed. Only their standing has a `row`: the LEAVE or REMOVE. */
 function lastDeparted({ roster, self }: World): readonly BoltId[] {
   const { admitted, members } = roster.view();
   if (admitted.length === members.length) return [];
@@ -84,13 +99,16 @@ function lastDeparted({ roster, self }: World): readonly BoltId[] {
     .map(({ id }) => id);
 }
 
-/** The intervals that an author is given to jump above a beacon that it was shown. */
+/** How many beacon intervals an author is given to raise its incarnation above that of a beacon it was shown. */
 const jumpIntervals = 3;
 
 /**
- * Whether to keep a replica, from disk or from a relay, that is ahead of its author's newest beacon. The author
- * may have been restored from a backup. If it is linked, it is shown the replica's proof, so that it can jump above it
- * and fetch its fleet back. If it does not do so in time, the replica is dropped.
+ * Handles a replica that is newer than the author's newest beacon here, and returns true if it stays as it is.
+ *
+ * If both are of one incarnation, this bolt has only missed beacons. If the replica has a higher incarnation, the
+ * author may have been restored from a backup. As soon as the author is linked, this function sends it the replica's
+ * proof, so that the author can raise its incarnation and fetch its fleet back. If the author's beacons are still
+ * behind after `jumpIntervals`, the replica is deleted.
  */
 function keepsNewerReplica({ replicas, lastFleets }: QueryRoom, { message }: SignedBeacon, ctx: QueryContext): boolean {
   const { author, incarnation, number } = message;
@@ -117,9 +135,9 @@ function keepsNewerReplica({ replicas, lastFleets }: QueryRoom, { message }: Sig
 const firstBeacons = 8;
 
 /**
- * Whether the author has just restarted without any envoy, as after a lost database. The replica is kept during its
- * first beacons: the author fetches its fleet from it, and if the author fails again, it shows which envoys it had
- * (PL-21).
+ * Whether the author has just restarted without any envoy, as after a lost database. The replica is not emptied during
+ * the author's first beacons, for two reasons: the author fetches its fleet back from the replica, and if the author
+ * fails again, the replica still shows which envoys it had (PL-21).
  */
 function isStillEmpty({ replicas }: QueryRoom, { message }: SignedBeacon): boolean {
   const held = replicas.get(message.author)?.history;
@@ -132,7 +150,10 @@ export function momentOf(atMs: number, { now, wallMs }: World): Micros {
   return micros(now - ofMs(Math.max(0, wallMs - atMs)));
 }
 
-/** Offers `dead-bolts` when the fenced and departed bolts change, or whether a replica of one of them is held. */
+/**
+ * Tells the other rooms, by the fact `dead-bolts`, when the set of fenced and departed bolts has changed, or when the
+ * replica of such a bolt has appeared or gone.
+ */
 export function reportFencedBolts({ replicas, fencedBolts }: QueryRoom, ctx: QueryContext): void {
   const fenced = new Set([...ctx.world.roster.view().fenced.keys(), ...lastDeparted(ctx.world)]);
   let hasChanged = false;
@@ -164,7 +185,10 @@ function confirmUnchanged(room: QueryRoom, author: BoltId, beacon: SignedBeacon,
   return true;
 }
 
-/** A version below the one held, or the same with another root, is rejected and recorded once as evidence (FT-7). */
+/**
+ * Rejects a beacon whose fleet version is below the replica's, or equal to it but with another root hash. An author
+ * must never send either, so each such version is also logged and stored as evidence, once (FT-7).
+ */
 function isRejected(room: QueryRoom, author: BoltId, beacon: SignedBeacon, ctx: QueryContext): boolean {
   const replica = required(room.replicas.get(author), "the copy of a fleet is missing");
   const version = beaconVersion(beacon);
@@ -228,7 +252,11 @@ export function replaceReplica(
   return true;
 }
 
-/** Stores the proof, and gives the replica the age of the newest beacon. With an older proof it may really be older. */
+/**
+ * Stores the proof, and records when the replica was last known to be right: at the time of the author's newest beacon.
+ * If the proof is an earlier beacon, the rows may really be older than that. If no beacon of the author has come, the
+ * time in the proof is used, and the replica is marked as unconfirmed.
+ */
 function confirm(room: QueryRoom, author: BoltId, proof: SignedBeacon, world: World): void {
   const replica = required(room.replicas.get(author), "the copy of a fleet is missing");
   replica.proof = proof;
@@ -273,7 +301,8 @@ export function rowsAge(room: QueryRoom, bolt: BoltId, world: World): Micros | n
 }
 
 /**
- * Prepares a scan of a fleet held here, at a version or the current one. Returns a missing source if it is not held.
+ * Prepares a scan of a fleet held here, at the version `at`, or at the current one if that is null. If that version is
+ * not held, it returns a source marked as missing. `why` tells the operator why the bolt itself gave no answer.
  */
 export function localScan(
   room: QueryRoom,
@@ -308,8 +337,9 @@ export function localScan(
 export const versionZero: FleetVersion = { incarnation: 0, version: 0 };
 
 /**
- * Starts to fetch this bolt's own fleet from its peers after a restore from an old disk (T55). The current rows serve
- * as the replica, so that only differing chunks are fetched.
+ * Starts to fetch this bolt's own fleet from its peers after a restore from an old disk (T55). `beacon` is one that
+ * this bolt sent before the restore. The restored rows are entered as a replica of version zero, so that only the parts
+ * that differ are fetched.
  */
 export function startRecovery(room: QueryRoom, beacon: SignedBeacon, ctx: QueryContext): void {
   const { self, now } = ctx.world;
@@ -320,7 +350,7 @@ export function startRecovery(room: QueryRoom, beacon: SignedBeacon, ctx: QueryC
   room.nextPullAt = now;
 }
 
-/** Gives the fetched fleet to the envoys room. */
+/** Ends a recovery once the replica has left version zero: gives the fetched fleet to the envoys room. */
 export function finishRecovery(room: QueryRoom, ctx: QueryContext): void {
   const { self } = ctx.world;
   const replica = self === null || room.beforeRestore === null ? undefined : room.replicas.get(self);

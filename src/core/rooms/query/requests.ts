@@ -22,6 +22,7 @@ type ListRequest = Extract<AdminRequest, { type: "envoys" }>;
 type CountsRequest = Extract<AdminRequest, { type: "envoy-counts" }>;
 type ShowRequest = Extract<AdminRequest, { type: "envoy-show" }>;
 
+/** Starts the query for a page of envoys. A page at an offset is always made from the rows held here. */
 export function listEnvoys(room: QueryRoom, call: CallId, request: ListRequest, ctx: QueryContext): void {
   const { world } = ctx;
   const { filter, sort, descending, offset } = request;
@@ -143,6 +144,10 @@ interface Choice {
   readonly silent: ReadonlySet<string>;
 }
 
+/**
+ * Decides for each chosen bolt whether it is called, or its fleet is read here. This bolt is never called, nor is one
+ * that did not answer for the previous page (`silent`).
+ */
 function targetsOf(
   room: QueryRoom,
   readPreference: ReadPreference,

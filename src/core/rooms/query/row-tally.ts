@@ -43,6 +43,8 @@ export function continueTally(
   // Neighboring rows are mostly in the same group, so each such run is added at once.
   let group = 0;
   let size = 0;
+  // Runs are first added up in a cache: slot `group % slots` holds one group and its count, and is written to `counts`
+  // when another group needs the slot.
   const groups = new Float64Array(slots);
   const sizes = new Uint32Array(slots);
   const flushSlot = (slot: number): void => {
@@ -80,6 +82,7 @@ export function continueTally(
     }
     left -= rows.length * cost;
     let place = 0;
+    // If only the state matters, one sample row stands for all rows of the chunk that have its state.
     if (isByState && isGroupedByState) for (const state of chunk.states()) take(state.row, 0, state.count);
     else for (const row of rows) take(row, place++, 1);
   }

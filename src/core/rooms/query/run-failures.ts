@@ -50,7 +50,11 @@ function queryOf({ status }: FailingRunsPage, after: RunPosition | null): RunQue
   return { envoy: null, number: null, sinceMs: null, beforeMs: null, status, after, outcomes: true, limit: runPageMax };
 }
 
-/** Counts a page of one bolt; true when that bolt, or its copy, is asked for another. */
+/**
+ * Counts the failures in one bolt's page of runs, and asks for its next page: more of the same status, or after the
+ * failed runs the degraded ones. If the bolt gave no reply, starts over with the copy at its standby. Returns true if
+ * another reply is to come.
+ */
 export function takeFailures(
   room: QueryRoom,
   call: CallId,
@@ -102,6 +106,7 @@ function rowOf({ envoy, hostname }: PeerRun, fleets: Iterable<FleetTree>): Fleet
 function countFailures({ found, resources }: PendingFailures, { run }: PeerRun, { envoy, hostname }: FleetRow): void {
   found.add(envoy);
   const { startedMs, number } = run;
+  // Maps each failed resource to its error text. The key null stands for an error of the run as a whole.
   const failed = new Map<string | null, string>(run.error === null ? [] : [[null, run.error]]);
   for (const { id, result, detail } of run.outcomes) if (result === "failed") failed.set(id, detail);
   for (const [id, detail] of failed) {

@@ -91,6 +91,7 @@ function keyOf(room: QueryRoom, text: string | null, world: World): string | nul
       found.push({ row, bolt: id });
     }
   }
+  // The row with the highest placement comes first.
   found.sort((a, b) => compareByPlacement(b, a));
   // Keys that were removed are skipped: a fenced bolt may still list one, while the reinstalled machine has a new key.
   const out = new Set<EnvoyId>();
@@ -181,7 +182,10 @@ export function answerRuns(
   ctx.respond(call, { type: "runs", runs: reports, next: cursor, complete, bolts });
 }
 
-/** Merges the runs by time. An agent repeats its last run to a new bolt; it is listed under the earlier one. */
+/**
+ * Merges the bolts' runs into one page, newest first, and returns where the next page starts. An agent that moves
+ * repeats its last run to the new bolt; that run is listed once, under the bolt that received it first.
+ */
 function mergeRuns(
   parts: readonly RunPart[],
   query: RunQuery,
@@ -191,6 +195,8 @@ function mergeRuns(
     runs.map((peerRun) => ({ peerRun, bolt: source.bolt, position: positionOf(peerRun) })),
   );
   all.sort((a, b) => compareRunPositions(a.position, b.position) || a.peerRun.heldMs - b.peerRun.heldMs);
+  // A bolt with more runs than it sent may have some that belong right after its last one. So the page must stop at
+  // `bound`, the first such end.
   const ends = parts.flatMap(({ runs, more }) => {
     const last = runs.at(-1);
     return more && last !== undefined ? [positionOf(last)] : [];

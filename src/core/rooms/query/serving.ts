@@ -52,6 +52,10 @@ interface Sized {
   readonly bytes: number;
 }
 
+/**
+ * The answer for one fleet, within `left` bytes: "none" if nothing useful is held here, "outdated" if the caller has to
+ * fetch chunks, and otherwise a page of changes.
+ */
 function partOf(room: QueryRoom, request: FleetRequest, left: number, world: World): Sized {
   const { author, held } = request;
   const history = heldFleet(room, author, world);
@@ -81,6 +85,7 @@ function versionFor(
   return held !== null && compareFleetVersions(version, held) <= 0 ? null : { version, proof };
 }
 
+/** The changes from the caller's version to `to`; null if they are not known, or too many for a first transfer. */
 function deltaTo(history: FleetHistory, held: FleetVersion | null, to: FleetVersion): Delta | null {
   if (held !== null) return history.deltaBetween(held, to);
   const tree = required(history.treeAt(to), "a version of a fleet is missing");

@@ -47,7 +47,9 @@ export type QueryCaller =
       readonly call: CallId;
       /** The maximum age of replicas, µs; null: any. */
       readonly maxAge: Micros | null;
+      /** A replica is not enough if its bolt counts as stale. */
       readonly fresh: boolean;
+      /** The operator wants every bolt to be called, instead of reading the replicas. */
       readonly isFanOut: boolean;
       /** The request names versions: replicas with these are as good as live answers. */
       readonly isAtVersions: boolean;
@@ -189,8 +191,9 @@ export interface LastFleets {
   readonly unconfirmed: Set<BoltId>;
   /** When each author was shown that our replica has a higher incarnation than its beacons. */
   readonly shownAt: Map<BoltId, Micros>;
-  /** The bolts that send no beacons, and the peers that have already been asked for their fleets. */
+  /** The bolts that send no beacons: departed ones, and members that are neither heard nor linked. */
   silent: readonly BoltId[];
+  /** The peers that have already been asked for the fleets of the silent bolts. */
   answered: readonly BoltId[];
 }
 
@@ -203,6 +206,7 @@ export interface OutdatedReplica {
 
 /** A transfer of chunks: first all digests, then the rows of the missing chunks, by place. */
 export interface Transfer extends OutdatedReplica {
+  /** The number of rows in the fleet, and in `count` the number of its chunks. */
   readonly size: number;
   readonly count: number;
   readonly digests: readonly string[];
@@ -216,7 +220,9 @@ export interface Pull {
   /** The peers asked in this interval. */
   readonly askedPeers: readonly BoltId[];
   calls: number;
+  /** The fleets for which the peer's answer is not complete yet. */
   requests: readonly FleetRequest[];
+  /** The fleets that wait to be fetched by chunks, after `transfer`. */
   outdated: readonly OutdatedReplica[];
   /** The pages received for the first of the requests. */
   partial:

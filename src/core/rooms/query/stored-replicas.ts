@@ -75,6 +75,11 @@ export function onReplicasWritten(room: QueryRoom, ctx: QueryContext): void {
   storeReplicas(room, ctx);
 }
 
+/**
+ * The write that brings the stored replica up to date, or null if none is needed yet. Within a tier-2 interval of the
+ * last write, two changes wait: a newer proof for the same rows, and changes to many chunks that leave the envoys and
+ * their placements as they are.
+ */
 function dueWrite(
   author: BoltId,
   { history: { tree }, proof, confirmedAt }: Replica,

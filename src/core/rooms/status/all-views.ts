@@ -43,6 +43,10 @@ export function askForViews(
   );
 }
 
+/**
+ * Answers from the members' views. For `verify` it first sends a `reconcile` request, the start of a roster exchange,
+ * to each bolt whose digest differs; the replies show which rows differ.
+ */
 export function onViews(
   call: CallId,
   { asked, live }: ViewsQuestion,

@@ -96,6 +96,7 @@ function whyNot({ owner }: Entry<PatternOwner>, owned: Route | undefined): strin
   return owned?.pattern === null ? "the pin takes precedence" : "a younger claim";
 }
 
+/** What would change the owner, if a standby serves the hostname or would do so next; undefined otherwise. */
 function standbyChange(routing: Routing, hostname: Hostname): readonly string[] | undefined {
   const owned = routing.route(hostname);
   if (owned?.inPlaceOf !== undefined) return [`With vigocli peer return ${owned.inPlaceOf.name}: that bolt again.`];

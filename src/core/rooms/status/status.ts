@@ -140,6 +140,7 @@ export class Status implements Pick<Room<StatusContinuations, never>, "handlers"
   }
 }
 
+/** The phase shown in standalone mode. Internally such a server is a member of a spanner of one or two. */
 function standalonePhase(standing: Standing, members: number): Standing {
   if (standing.phase === "removed" || standing.phase === "left") return standing;
   return {

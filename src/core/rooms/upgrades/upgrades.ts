@@ -93,6 +93,10 @@ export class Upgrades implements Room<Continuations, UpgradesState> {
     };
   }
 
+  /**
+   * Handles an agent's report. On "started" it is offered the program for its kind of machine. Its word that it has
+   * upgraded is not enough: the upgrade succeeds only when it checks in with the new version.
+   */
   onProgress(call: CallId, envoy: EnvoyId, { kind, state, why }: UpgradeProgress, ctx: Context): void {
     const upgrade = this.#underWay(envoy, ctx.world);
     if (upgrade === undefined) return ctx.respond(call, { type: "refused", refusal: notOrdered });
@@ -113,6 +117,7 @@ export class Upgrades implements Room<Continuations, UpgradesState> {
     return clonePlain(this.#upgrades);
   }
 
+  /** Answers the request here, or relays it to the bolt that it names. */
   #route(call: CallId, { bolt, order }: UpgradeRequest, ctx: Context): void {
     const { world } = ctx;
     if (bolt === ownName(world) || bolt === world.self) return this.#answer(call, order, ctx);
@@ -123,6 +128,7 @@ export class Upgrades implements Room<Continuations, UpgradesState> {
     ctx.call({ bolt: id }, { type: "upgrades", order }, callTimeout, { type: "relayed", call, name, forCall: call });
   }
 
+  /** Begins the ordered upgrade unless it is under way, and reports it. Without an order, reports all upgrades. */
   #answer(call: CallId, order: UpgradeOrder | null, ctx: Context): void {
     const { world } = ctx;
     const all = [...this.#upgrades.values()];
@@ -133,6 +139,7 @@ export class Upgrades implements Room<Continuations, UpgradesState> {
     ctx.respond(call, { type: "upgrades", version: world.config.softwareVersion, upgrades });
   }
 
+  /** Checks that the envoy can be upgraded, records the upgrade, and tells its agent by a push. */
   #begin(order: UpgradeOrder, all: readonly Upgrade[], ctx: Context): UpgradeReport | Refusal {
     const { world } = ctx;
     const { envoy } = order;
