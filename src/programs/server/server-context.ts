@@ -42,7 +42,7 @@ export interface ServerContext {
   readonly license: LicenseInForce;
   /** The license file in force; empty on the free tier. */
   readonly licenseFile: Uint8Array;
-  /** A better license counts once a missing part of this machine, such as a network interface, appears. */
+  /** Whether a better license is installed that waits for a part of this machine, such as a network interface. */
   readonly isLicenseAwaited: boolean;
   readonly machine: Pick<KnownMachine, "fingerprints">;
   readonly identity: Identity;
@@ -92,6 +92,7 @@ export async function openServer(options: OpenServerOptions): Promise<ServerCont
 async function openLocked(options: OpenServerOptions, lock: DataDirLock): Promise<ServerContext> {
   const { config, signatures, log, machine, onCommitted: reportCommit } = options;
   const { dataDir } = config;
+  // A restore of a backup that was cut off has left only a part of the files.
   requireRestored(dataDir);
   requireSecretModes(dataDir);
   const retired = finishRetiring(dataDir);
@@ -106,12 +107,15 @@ async function openLocked(options: OpenServerOptions, lock: DataDirLock): Promis
   const identity = openOwnIdentity(dataDir, signatures, log);
   const databaseFile = join(dataDir, "db", "vigo.db");
   makeFolder(join(dataDir, "db"), secretFolderMode);
+  // A database that was taken back from the standby replaces the old one here. The old one is read first, because it
+  // knows which version of the policy the stacks/ folder holds.
   const former = await readFormerState(databaseFile, signatures);
   if (adoptRestored(databaseFile))
     log.warn("the database was taken back from the standby; any older one is vigo.db.previous");
   const self = boltIdOf(identity.key.publicKey);
   const found = loadMemberMark(dataDir);
   const mark = found?.key === self ? found : null;
+  // A new key has no database yet. For any other key, a missing database has been lost.
   const isFresh = identity.wasMade || consumeFreshMark(dataDir);
   if (!isFresh && mark === null && !existsSync(databaseFile)) log.warn(noDatabase, { key: self });
   const onCommitted = (tookMs: number, failure: StoreFailure | null): void => {

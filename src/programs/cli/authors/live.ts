@@ -62,13 +62,17 @@ export async function fetchVersion(session: Session, named?: string): Promise<Fe
   };
 }
 
-/** Fetches the live version, and throws `Refused` unless `acceptLive` accepts it. */
+/**
+ * Fetches the live version. Throws `Refused` if signatures are missing, or if it contradicts what vigocli has seen
+ * before (`acceptLive`). `allowsConflict` tolerates a list of authors that differs from that of another bolt.
+ */
 export async function fetchLive(session: Session, allowsConflict = false): Promise<Fetched> {
   const live = await fetchVersion(session);
   requireSignedLive(session, live.standing, live.lists, allowsConflict);
   return live;
 }
 
+/** A null `standing` means that the bolt shows no authors. `acceptLive` refuses that if it has shown some before. */
 function requireSignedLive(
   session: Session,
   standing: VersionStanding | null,

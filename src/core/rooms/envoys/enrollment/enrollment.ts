@@ -1,12 +1,14 @@
 /**
  * Enrollment (EN-2 to EN-5): an agent asks any bolt, and the owner of its hostname decides and uses up its token. A key
  * on record gets its placement again. An agent that asks again may be on record elsewhere, because an answer was lost;
- * so all bolts are asked first, for routing may lead to another one by now (EN-3).
+ * so all bolts are asked first: its hostname may have another owner than at its first request (EN-3).
  *
  *   first request ----------------------------------> enrolled by the owner of its hostname
  *   repeated --all linked bolts are asked--unknown--> the same
  *                                        --known----> answered by the bolt that has it; while that one is unreachable
  *                                                     the agent waits, unless the bolt is fenced
+ *
+ * The end of this file answers `envoys expected`, which lists the agents that have enrolled and not yet checked in.
  */
 import type { AgentReply, AgentRequest } from "../../../fleet-model/agent.ts";
 import { compareKeys } from "../../../fleet-model/fleet-row.ts";
@@ -247,7 +249,8 @@ export function onEnvoyLookedUp(
 /**
  * A placement above any that this key can have had, for an enrollment while some bolt does not reply. That bolt may
  * remember a removal of the envoy at a placement that no other bolt knows, and would later remove the newly enrolled
- * envoy too. The fence is set to the clock in seconds, which is high enough because no envoy is adopted once a second.
+ * envoy too. The fence is set to the clock in seconds, which is high enough: otherwise a fence only rises by one for
+ * each adoption.
  */
 function aboveAnyKnown(last: Placement | null, { token }: EnrollmentRequest, { wallMs }: World): Placement {
   const { fence, owner } = last ?? firstPlacement(token.message.issuer);
@@ -280,6 +283,7 @@ export function expectedReply(room: EnvoysRoom, world: World): PeerReply {
 
 /**
  * Whether an envoy that was offered to this bolt is served by some bolt, and so is not worth listing as expected.
+ * Unlike in `expectedReply`, the states have their usual meanings here: `granted` is offered, and `held` is served.
  * `base` is its placement before the offer. A linked bolt counts if it serves that placement or a higher one. What is
  * known of any other bolt may be old, so there only a higher placement counts.
  */
