@@ -11,7 +11,7 @@ import type { RefusalCode } from "../../../core/kernel/refusal.ts";
 import { errorOf, hasTrait } from "../../../core/kernel/errors/catalog.ts";
 import { resourceId, type CommandResource, type Resource } from "../../../core/policy/resource.ts";
 import type { CheckResult } from "../resources/context.ts";
-import { foldersAbove } from "../../../core/policy/subject.ts";
+import { foldersAbove, pathOf } from "../../../core/policy/subject.ts";
 import { unlessRefused, type PlannedTree } from "./planned-tree.ts";
 import { isConstant, pathsIn, readsOnlyNamed, wordsIn } from "./shell-text.ts";
 
@@ -51,7 +51,7 @@ export class Doubts {
   add(resource: Resource, { leaves = [], packages }: Effects = {}): void {
     const id = resourceId(resource);
     this.#last.any = id;
-    if ("path" in resource || resource.kind === "cron") return;
+    if (pathOf(resource) !== null) return;
     this.#last.unseen = id;
     if (resource.kind === "service") this.#last.service = id;
     if (resource.kind === "user" || resource.kind === "group") {
@@ -103,7 +103,7 @@ export class Doubts {
       if (kind === "file" && ensure === "present") return null;
       return mayDo(this.#related(resource, path), `change ${path}`);
     }
-    if (resource.kind === "cron") return null;
+    if (pathOf(resource) !== null) return null;
     const byName = this.#named.get(resource.name);
     if (resource.kind !== "package") {
       const namesake = this.#unseen.has(`package ${resource.name}`) ? `package ${resource.name}` : undefined;
