@@ -8,7 +8,7 @@ export function plantViolation(folder: string): void {
   const shared = join(folder, ".build", "run", "shared");
   const found = readdirSync(shared).filter((name) => {
     const text = readFileSync(join(shared, name), "utf8");
-    const broken = text.replace("waiting > rowsWaiting", "waiting >= 0");
+    const broken = text.replace("waiting > rowsWaitingMax", "waiting >= 0");
     if (broken !== text) writeFileSync(join(shared, name), broken);
     return broken !== text;
   });

@@ -166,7 +166,7 @@ export class Session {
   }
 }
 
-/** The fields of the verb's answer. Throws `Refused` for a refusal, and ANSWER_INVALID for the answer to another verb. */
+/** The fields of the verb's answer. Throws `Refused` for a refusal, and ANSWER_INVALID for another verb's answer. */
 export function fieldsOf<Name extends VerbName>(verb: Name, json: AnswerJson): Answer<Name> {
   if (json.answer === "refused") throw new Refused(json.refusal);
   const { answer, ...fields } = json;
