@@ -42,6 +42,13 @@ function envoys(over: Partial<Extract<AdminAnswer, { type: "envoys" }>> = {}): A
   return json({ type: "envoys", ...list, complete: true, vector: "ea:7.9", bolts: [live], ...over });
 }
 
+function expecting(
+  { envoy, hostname, bolt, boltName }: ReturnType<typeof envoyReport>,
+  why: "enrolled" | "moved",
+): AnswerJson {
+  return json({ type: "expected", envoys: [{ envoy, hostname, bolt, boltName, why }], more: false, missing: [] });
+}
+
 /** Answers with this list, and expects no further envoys. */
 function listing(over: Parameters<typeof envoys>[0]): Answers {
   return (verb) =>
@@ -179,7 +186,7 @@ test("T5 a token is revoked by its text, which does not leave this machine", asy
 
 test("a list of all envoys says that others enrolled and never came; a filtered one does not ask", async () => {
   const one = envoyReport(3);
-  const told = json({ type: "expected", envoys: [{ ...one, why: "enrolled" }], more: false, missing: [] });
+  const told = expecting(one, "enrolled");
   const answers: Answers = (verb) => (verb === "expected" ? told : envoys());
   expect((await runAt("envoys list", answers)).err).toContain("1 more machine has enrolled");
   for (const words of ["--status failed", "-o json", "--source local", "--quiet"]) {
@@ -292,7 +299,7 @@ test("runs are rows, one run is its facts with what became of each resource", as
 
 test("a moving envoy has its remark, and is not told of a second time below the list", async () => {
   const envoy = envoyReport(3, { moving: { from: west, fromName: "west-1", sinceMs: 1_000 } });
-  const told = json({ type: "expected", envoys: [{ ...envoy, why: "moved" }], more: false, missing: [] });
+  const told = expecting(envoy, "moved");
   const listed = await runAt("envoys list", (verb) => (verb === "expected" ? told : envoys({ envoys: [envoy] })));
   expect(listed.out).toMatch(/ moving$/mu);
   expect(listed.err).not.toContain("more machine");

@@ -10,16 +10,16 @@ const hostnames = ["web1.east.test", "web10.east.test", "db1.east.test", "db1.we
 function fleet(source: EnvoySource["source"] = "live"): Answers {
   const all = hostnames.map((hostname, at) => envoyReport(at, { hostname: hostname as Hostname }));
   const bolts = [{ bolt: east, name: "east-1", source, ageMs: 0, version: null, why: null }];
-  const basis = { complete: true, vector: "", bolts, next: null };
+  const basis = { complete: true, vector: "", bolts };
   return (verb, input) => {
     const { envoy: name, hostname } = input as { envoy?: string; hostname?: string | null };
     const envoy = all.find((one) => one.hostname === name);
     const envoys = all.filter((one) => one.hostname.startsWith(hostname?.slice(0, -1) ?? ""));
     const placement = { fence: 0, generation: 1, owner: east };
     const found = envoy ? ({ ...envoy, name: "east-1", placement, state: "served", misplaced: null } as const) : null;
-    if (verb === "envoys") return json({ type: "envoys", envoys, ...basis });
+    if (verb === "envoys") return json({ type: "envoys", envoys, next: null, ...basis });
     if (verb === "expected") return json({ type: "expected", envoys: [], more: false, missing: [] });
-    if (verb === "runs") return json({ type: "runs", runs: [], ...basis });
+    if (verb === "runs") return json({ type: "runs", runs: [], next: null, complete: true, bolts });
     if (verb === "where") return json({ type: "where", where: { found, missing: [] } });
     if (verb === "envoy-show" && envoy) return json({ type: "envoy", envoy, token: null, seenMs: null, ...basis });
     return json({ type: "refused", refusal: { code: "ENVOY_UNKNOWN", message: "None." }, row: null });

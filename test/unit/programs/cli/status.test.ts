@@ -107,7 +107,8 @@ test("CN-3 T31 a name from elsewhere cannot steer the terminal", async () => {
 
 function views(missing: string | null): AnswerJson {
   const { phase, digest, rows, isolated, policy, bolts } = statusReport();
-  const sight: PeerView = { phase, digest, rows, isolated, policy, level: 2, bolts };
+  const seen = bolts.map(({ id, marks, ageMs, heardBy, linkUp }) => ({ id, marks, ageMs, heardBy, linkUp }));
+  const sight: PeerView = { phase, digest, rows, isolated, policy, level: 2, bolts: seen };
   return json({
     type: "all-views",
     views: [
