@@ -154,8 +154,12 @@ test("SC-10 the server gives pages and scripts no key, also none that a variable
 });
 
 test("SC-8 no problem of stacks/ quotes a key", () => {
-  const found = readStacksFolder(stacksWith({ resources: [{ file: "/key", content: `${pem}{{` }] }));
-  expect(found.ok ? "" : found.problems.map(problemText).join()).toMatch(/^[^Q]*Two braces[^Q]*$/u);
+  const folder = stacksWith({ resources: [{ file: "/key", content: `${pem}{{` }] });
+  const found = readStacksFolder(folder);
+  // The random name of the folder may hold the letter that the key is made of.
+  expect(found.ok ? "" : found.problems.map(problemText).join().replaceAll(folder, "")).toMatch(
+    /^[^Q]*Two braces[^Q]*$/u,
+  );
 });
 
 test("a source that others cannot read is warned of, unless the whole folder is like that", () => {
