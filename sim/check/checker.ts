@@ -15,6 +15,7 @@ import type { SimWorld } from "../world/world.ts";
 import { Ages } from "./ages.ts";
 import { Contacts } from "./contacts.ts";
 import { Counts } from "./counts.ts";
+import type { Excuse } from "./excuse.ts";
 import { Fleets } from "./fleets.ts";
 import { loadFindings, stateFindings } from "./bounds.ts";
 import { Logs } from "./logs.ts";
@@ -46,6 +47,8 @@ const periodicProbes = 200;
 const thoroughEvery = 50;
 
 export class Checker {
+  /** The names of the excuses that this run has needed. */
+  readonly excused = new Set<string>();
   readonly #violations = new Violations();
   readonly #ages = new Ages();
   readonly #contacts = new Contacts();
@@ -192,6 +195,11 @@ export class Checker {
       this.#violations.add({ oracle: "bug", atUs, event, bolt: process.name, text: bug.message });
     }
     return this.#violations.list();
+  }
+
+  /** Notes that this run needed an excuse. */
+  excuse({ name }: Excuse): void {
+    this.excused.add(name);
   }
 
   violations(): readonly Violation[] {

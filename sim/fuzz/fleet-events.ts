@@ -6,6 +6,7 @@
 import type { Actors } from "./actors.ts";
 import type { ScenarioRandom } from "./scenario-random.ts";
 import { momentText, momentAfter, type EventInput, type EventGenerator, type TimedEvent } from "./event-group.ts";
+import type { Theme } from "./theme.ts";
 
 /** How long after the last fault the operators let fenced bolts return, and activate drained ones. */
 const returnMs = 30_000;
@@ -142,22 +143,23 @@ const agentsRestored: EventGenerator = ({ actors, random, nowMs }) => {
   ];
 };
 
-/** A generator that is listed several times is picked more often. */
-export const fleetEvents: readonly EventGenerator[] = [
-  handOver,
-  handOver,
-  handOver,
-  drain,
-  drain,
-  fencing,
-  newEnvoys,
-  rebalance,
-  pinned,
-  envoyRemoval,
-  agentsFail,
-  agentsFail,
-  agentsRestored,
-];
+export const fleetTheme: Theme = () => ({
+  events: [
+    handOver,
+    handOver,
+    handOver,
+    drain,
+    drain,
+    fencing,
+    newEnvoys,
+    rebalance,
+    pinned,
+    envoyRemoval,
+    agentsFail,
+    agentsFail,
+    agentsRestored,
+  ],
+});
 
 /** A hostname pattern for one agent, for those of one bolt, or for all. */
 function agentsPattern(actors: Actors, random: ScenarioRandom): string {

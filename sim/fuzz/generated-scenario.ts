@@ -7,25 +7,36 @@ import { scenarioSchema, type Scenario } from "../scenario/grammar.ts";
 import { loadScenario } from "../scenario/load.ts";
 import { Actors } from "./actors.ts";
 import { ScenarioRandom } from "./scenario-random.ts";
-import { fleetEvents } from "./fleet-events.ts";
-import { inviteEvents } from "./invite-events.ts";
-import { inviteOf, membershipEvents } from "./membership-events.ts";
-import { policyEvents } from "./policy-events.ts";
-import { momentText, type EventGroup, type EventGenerator, type TimedEvent } from "./event-group.ts";
+import { fleetTheme } from "./fleet-events.ts";
+import { invitesTheme } from "./invite-events.ts";
+import { inviteOf, membershipTheme } from "./membership-events.ts";
+import { policyTheme } from "./policy-events.ts";
+import { momentText, type EventGroup, type TimedEvent } from "./event-group.ts";
 import { standbyWorld, type Setup } from "./standby-world.ts";
 import { temporaryFaults } from "./temporary-faults.ts";
+import type { Theme, ThemePlan } from "./theme.ts";
+import { authorsTheme } from "./themes/authors.ts";
+import { claimsTheme } from "./themes/claims.ts";
+import { enrollmentTheme } from "./themes/enrollment.ts";
+import { readsTheme } from "./themes/reads.ts";
+import { upgradesTheme } from "./themes/upgrades.ts";
 
-/** The generators of each topic; temporary faults belong to all of them. */
-const generatorsByTopic = {
-  membership: [membershipEvents],
-  fleet: [fleetEvents],
-  policy: [policyEvents],
-  invites: [inviteEvents],
-  all: [membershipEvents, fleetEvents, fleetEvents, policyEvents],
-} as const satisfies Readonly<Record<string, readonly (readonly EventGenerator[])[]>>;
+/** The themes of each topic; temporary faults belong to all of them. */
+const themesByTopic = {
+  membership: [membershipTheme],
+  fleet: [fleetTheme],
+  policy: [policyTheme],
+  invites: [invitesTheme],
+  all: [membershipTheme, fleetTheme, fleetTheme, policyTheme],
+  authors: [authorsTheme],
+  enrollment: [enrollmentTheme, fleetTheme],
+  claims: [claimsTheme, membershipTheme],
+  reads: [readsTheme, fleetTheme, policyTheme],
+  upgrades: [upgradesTheme, fleetTheme],
+} as const satisfies Readonly<Record<string, readonly Theme[]>>;
 
-export type Topic = keyof typeof generatorsByTopic | "standby";
-export const topics = [...Object.keys(generatorsByTopic), "standby"] as Topic[];
+export type Topic = keyof typeof themesByTopic | "standby";
+export const topics = [...Object.keys(themesByTopic), "standby"] as Topic[];
 
 export interface GeneratedScenario {
   readonly about: Topic;
@@ -35,6 +46,8 @@ export interface GeneratedScenario {
   readonly members: number;
   /** Settings and first steps that replace the usual admissions. The topic `standby` has them. */
   readonly setup?: Setup;
+  /** The settings that the themes ask for; later ones replace earlier ones. */
+  readonly settings?: readonly NonNullable<ThemePlan["bolts"]>[];
   /** Each group is the steps and faults that belong together, such as a crash and its repair. */
   readonly eventGroups: readonly EventGroup[];
   /** The time for faults: after the admissions, and before the repairs. */
@@ -50,11 +63,13 @@ export function generateScenario(about: Topic, seed: number): GeneratedScenario 
   const random = new ScenarioRandom(seed);
   if (about === "standby") return { about, seed, ...standbyWorld(random) };
   const members = random.between(3, 5);
-  const spares = about === "membership" || about === "all" ? random.between(0, 2) : about === "invites" ? 4 : 0;
+  const spares = ["membership", "all", "claims"].includes(about) ? random.between(0, 2) : about === "invites" ? 4 : 0;
   const actors = new Actors(members, spares, random.between(0, members - 1));
   const faultsEndMs = beginMs + 1_000 * random.between(30, 400);
-  const kinds = [temporaryFaults, ...generatorsByTopic[about]];
   const groups = about === "membership" || about === "invites" ? [] : enrollments(actors, random);
+  const plans = themesByTopic[about].map((theme) => theme({ random, actors, nowMs: beginMs, faultsEndMs }));
+  const kinds = [temporaryFaults, ...plans.map(({ events }) => events).filter(({ length }) => length > 0)];
+  groups.push(...plans.flatMap((plan) => plan.groups ?? []));
   for (let nowMs = beginMs; nowMs < faultsEndMs; nowMs += pauseMs(random)) {
     const events = random.pick(random.pick(kinds))({ random, actors, nowMs, faultsEndMs });
     if (events !== null) groups.push(events);
@@ -64,6 +79,7 @@ export function generateScenario(about: Topic, seed: number): GeneratedScenario 
     seed,
     servers: actors.servers.length,
     members,
+    settings: plans.map((plan) => plan.bolts ?? {}),
     eventGroups: groups,
     faultsMs: [beginMs, faultsEndMs],
   };
@@ -107,13 +123,27 @@ function admissions({ members, eventGroups: groups }: GeneratedScenario): EventG
   return [founded, ...(others.length > 0 ? [admitted] : []), ...invited];
 }
 
+function merged(settings: NonNullable<GeneratedScenario["settings"]>): object {
+  const each: Record<string, object> = {};
+  for (const [name, own] of settings.flatMap((one) => Object.entries(one.each ?? {})))
+    each[name] = { ...each[name], ...own };
+  return { ...settings.reduce((all, one) => ({ ...all, ...one }), {}), each };
+}
+
 function fileContent(generated: GeneratedScenario): object {
   const { about, seed, servers, setup, eventGroups: groups } = generated;
   const steps = [...(setup?.steps ?? admissions(generated)), ...groups.flat()].toSorted((a, b) => a.atMs - b.atMs);
   return {
     name: `fuzz ${about} ${seed}`,
     seed,
-    bolts: { count: servers, tier1: "5s", tier2: "1m", checkin: "10s", ...(setup && { each: setup.each }) },
+    bolts: {
+      count: servers,
+      tier1: "5s",
+      tier2: "1m",
+      checkin: "10s",
+      ...merged(generated.settings ?? []),
+      ...(setup && { each: setup.each }),
+    },
     ...(setup && { settle: setup.settle }),
     steps: steps.map(({ atMs, event }) => ({ at: momentText(atMs), ...event })),
   };

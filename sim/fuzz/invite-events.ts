@@ -1,5 +1,6 @@
 /** Generates the events of the topic `invites`: several servers use one invite, which may be revoked or expired. */
 import { momentAfter, type EventGenerator, type TimedEvent } from "./event-group.ts";
+import type { Theme } from "./theme.ts";
 
 const contested: EventGenerator = (context) => {
   const { actors, random, nowMs } = context;
@@ -22,4 +23,4 @@ const contested: EventGenerator = (context) => {
   return events;
 };
 
-export const inviteEvents: readonly EventGenerator[] = [contested];
+export const invitesTheme: Theme = () => ({ events: [contested] });

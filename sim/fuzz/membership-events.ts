@@ -5,6 +5,7 @@
  */
 import type { Server } from "./actors.ts";
 import { momentAfter, type EventGenerator, type GeneratorContext, type TimedEvent } from "./event-group.ts";
+import type { Theme } from "./theme.ts";
 
 /** The name under which a scenario keeps a bolt's invite, so that the bolt can join with it again. */
 export const inviteOf = (bolt: string): string => `for-${bolt}`;
@@ -101,14 +102,9 @@ const restored: EventGenerator = ({ actors, random, nowMs }) => {
   ];
 };
 
-export const membershipEvents: readonly EventGenerator[] = [
-  newcomer,
-  removal,
-  departure,
-  succession,
-  diskWiped,
-  restored,
-];
+export const membershipTheme: Theme = () => ({
+  events: [newcomer, removal, departure, succession, diskWiped, restored],
+});
 
 function join(server: Server, nowMs: number): void {
   server.phase = "member";

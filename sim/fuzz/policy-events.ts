@@ -1,5 +1,6 @@
 /** Generates the events of the topic `policy`: publications, edited machines, failing resources, compared answers. */
 import { momentText, momentAfter, type EventGenerator } from "./event-group.ts";
+import type { Theme } from "./theme.ts";
 
 const published: EventGenerator = ({ actors, random, nowMs }) => [
   { atMs: nowMs, event: { do: "publish", on: random.pick(actors.members()).name, says: `at ${momentText(nowMs)}` } },
@@ -30,12 +31,6 @@ const compared: EventGenerator = ({ actors, random, nowMs }) => {
   return [{ atMs: nowMs, event: { do: "compare-answers", on: random.pick(actors.members()).name, source } }];
 };
 
-export const policyEvents: readonly EventGenerator[] = [
-  published,
-  published,
-  rolledBack,
-  edited,
-  pushed,
-  broken,
-  compared,
-];
+export const policyTheme: Theme = () => ({
+  events: [published, published, rolledBack, edited, pushed, broken, compared],
+});

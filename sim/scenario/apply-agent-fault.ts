@@ -5,7 +5,7 @@
 import { assertNever } from "../../src/core/kernel/assert.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import { agentsOf } from "./hostnames.ts";
-import { numbered } from "./steps/fleet-steps.ts";
+import { numbered } from "./steps/step.ts";
 import type { Fault } from "./fault-forms.ts";
 import type { ScenarioRun } from "./scenario-run.ts";
 

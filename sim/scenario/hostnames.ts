@@ -5,7 +5,7 @@
 import { matches, parsePattern } from "../../src/core/pattern/glob.ts";
 import { parseHostname } from "../../src/core/pattern/hostname.ts";
 import type { Scenario } from "./grammar.ts";
-import { numbered } from "./steps/fleet-steps.ts";
+import { numbered } from "./steps/step.ts";
 
 /** A hostname with `{n}` for the numbers from 1 to `count`. */
 interface Series {

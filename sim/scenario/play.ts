@@ -102,6 +102,7 @@ export function play(scenario: Scenario, options: PlayOptions): Verdict {
   for (let atUs = everyUs; atUs <= endUs; atUs += everyUs) {
     world.run(atUs);
     checker.check();
+    run.model.check();
     expectations.check();
     options.onCheck?.(atUs, run);
     if (options.failsFast === true && checker.violations().length > 0) return verdictOf(run, options, [], atUs);
@@ -115,7 +116,12 @@ export function play(scenario: Scenario, options: PlayOptions): Verdict {
   const healthy = unjudged === null ? world.processes.filter((process) => process.isUp() && !process.isPaused()) : [];
   for (const pair of run.pairs) pair.finish(healthy, scenario.settle);
   checker.finish(healthy, run.pending(), scenario.settle);
-  return { ...verdictOf(run, options, refusals, endUs), ...(unjudged !== null && { unjudged }) };
+  // The audit lets the world run on. Its events are no part of the scenario, and so not of its fingerprint.
+  const verdict = verdictOf(run, options, refusals, endUs);
+  world.loop.probe = null;
+  run.model.audit(healthy, scenario.settle);
+  const violations = checker.violations();
+  return { ...verdict, ok: violations.length === 0, violations, ...(unjudged !== null && { unjudged }) };
 }
 
 function verdictOf(run: ScenarioRun, options: PlayOptions, refusals: readonly RunRefusal[], endUs: number): Verdict {
@@ -247,6 +253,7 @@ function configOf(scenario: Scenario, name: string, signatures: SignatureScheme)
 
 function applyEvent(run: ScenarioRun, event: ScenarioEvent, { onEvent }: PlayOptions): void {
   onEvent?.(event, run);
+  run.model.onEvent(event);
   run.world.loop.probe?.onScenarioStep(run.scenario.steps.indexOf(event));
   run.log("do" in event ? "step" : "fault", "", eventText(event));
   if ("do" in event) playStep(event, simOperator(run));

@@ -11,6 +11,7 @@ import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts
 import type { Checker } from "../check/checker.ts";
 import type { PairCheck } from "../check/copies.ts";
 import type { StoredCopies } from "../../src/adapters/store/stored-copies.ts";
+import { Model } from "../model/model.ts";
 import type { DiskImage } from "../world/disk.ts";
 import type { AgentDisk, SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
@@ -44,6 +45,7 @@ export class ScenarioRun {
   readonly scenario: Scenario;
   readonly world: SimWorld;
   readonly checker: Checker;
+  readonly model: Model;
   readonly invites = new Map<string, HeldInvite>();
   /** Agents by hostname. */
   readonly envoys = new Map<string, SimEnvoy>();
@@ -69,6 +71,8 @@ export class ScenarioRun {
   recovery: { readonly publicKey: BoltId; readonly seed: Secret } | null = null;
   /** The end of the last fault, µs. */
   healedUs = 0;
+  /** What the steps of each feature keep between them, by the function that made it. */
+  readonly stepStates = new Map<() => unknown, unknown>();
   readonly #byName = new Map<string, SimProcess>();
   readonly #pending = new Map<number, PendingRequest>();
   #nextRequest = 1;
@@ -77,6 +81,12 @@ export class ScenarioRun {
     this.scenario = scenario;
     this.world = world;
     this.checker = checker;
+    this.model = new Model({
+      scenario,
+      world,
+      fail: (promise, server, text) => checker.fail(promise, server?.name ?? "", text),
+      excuse: (excuse) => checker.excuse(excuse),
+    });
   }
 
   add(name: string, process: SimProcess): void {
@@ -115,7 +125,9 @@ export class ScenarioRun {
     const withdraw = request.type === "peer-reseed" ? this.pairOf(process)?.allowReseed() : undefined;
     const number = this.#nextRequest++;
     this.#pending.set(number, { what: `${order} on ${process.name}`, process, epoch: process.epoch() });
+    const tellModel = this.model.onRequest(process, request);
     this.world.ask(process, request, (answer) => {
+      tellModel(answer);
       this.#pending.delete(number);
       this.#passToChecker(process, request, answer);
       if (answer.type === "refused" || rostersDiffer(answer)) {

@@ -10,15 +10,27 @@ import type { SimProcess } from "../world/process.ts";
 import { compareAnswers } from "./answers.ts";
 import { agentsOf } from "./hostnames.ts";
 import { codeOf, type OperatorAnswer, type ScenarioRun } from "./scenario-run.ts";
-import type { HeldInvite, HeldToken, Operator, SettingChange } from "./steps/operator.ts";
+import type { HeldInvite, HeldToken, SettingChange, Simulator } from "./steps/operator.ts";
 
 const dayMs = 86_400_000;
 /** How long `vigo rename` tries. */
 const renameUs = 60_000_000;
 
-export function simOperator(run: ScenarioRun): Operator<SimEnvoy> {
-  const { world } = run;
+export function simOperator(run: ScenarioRun): Simulator {
+  const { world, stepStates } = run;
   return {
+    world,
+    simulator: () => simOperator(run),
+    server: (name) => run.bolt(name),
+    ask: (on, id, request, onAnswer) =>
+      ask(run, on, id, request, (answer) => {
+        if (answer.type !== "no process") onAnswer?.(answer);
+      }),
+    state<State>(make: () => State): State {
+      if (!stepStates.has(make)) stepStates.set(make, make());
+      // The map holds under each function what that function returned.
+      return stepStates.get(make) as State;
+    },
     invites: run.invites,
     marks: run.marks,
     recovery: { key: run.recovery, file: "" },

@@ -1,11 +1,15 @@
 /** All kinds of steps that operators take in scenarios. Each is declared in one of the files in steps/. */
 import { z } from "zod";
 import { required } from "../../src/core/kernel/assert.ts";
+import { enrollmentSteps } from "./steps/enrollment-steps.ts";
 import { fleetSteps } from "./steps/fleet-steps.ts";
 import { memberSteps } from "./steps/member-steps.ts";
 import type { Operator } from "./steps/operator.ts";
+import { policySteps } from "./steps/policy-steps.ts";
+import { readSteps } from "./steps/read-steps.ts";
+import { upgradeSteps } from "./steps/upgrade-steps.ts";
 
-const kinds = [...memberSteps, ...fleetSteps];
+const kinds = [...memberSteps, ...enrollmentSteps, ...fleetSteps, ...policySteps, ...upgradeSteps, ...readSteps];
 type Form = (typeof kinds)[number]["form"];
 
 export const stepForms = kinds.map(({ form }) => form) as [Form, ...Form[]];

@@ -6,6 +6,8 @@ import type { DatagramMessage, Packet } from "../../src/core/driver/codec.ts";
 import type { Frame } from "../../src/core/wire/frame.ts";
 import type { CarrierOutcome } from "../../src/core/driver/ports.ts";
 import type { SignatureScheme } from "../../src/core/driver/keys.ts";
+import type { AgentReply, AgentRequest } from "../../src/core/fleet-model/agent.ts";
+import type { AppliedRun } from "../../src/core/fleet-model/run.ts";
 import type { Bug } from "../../src/core/kernel/assert.ts";
 import type { BoltId, EnvoyId } from "../../src/core/kernel/id.ts";
 import type { Micros } from "../../src/core/kernel/time.ts";
@@ -61,6 +63,9 @@ export interface EnvoyContext<Envoy, Process> {
   byAddress(address: string): Process | undefined;
   /** Called when a bolt has served the agent by the placement it presented. */
   onServed(envoy: Envoy, by: Process): void;
+  /** Called when a bolt answers a request of the agent, in time or not. */
+  onBoltReply(envoy: Envoy, by: Process, request: AgentRequest, reply: AgentReply): void;
+  onRun(envoy: Envoy, run: AppliedRun): void;
   /** Called when the agent has saved a placement. */
   onPlaceSaved(envoy: Envoy): void;
 }

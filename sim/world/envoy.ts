@@ -40,8 +40,7 @@ interface OpenRequest {
   readonly id: number;
   /** The moment at which the request times out, µs. */
   readonly lateUs: number;
-  /** The placement that a check-in presents. */
-  readonly held: Placement | null;
+  readonly request: AgentRequest;
 }
 
 /**
@@ -305,6 +304,7 @@ export class SimEnvoy implements AgentPorts {
     const isQuiet = made.outcomes.length === 0;
     const tookMs = isQuiet ? 0 : 50 + random.below(randomStreams.runs, this.site, 2_000);
     const applied = appliedRun(made, catalog, version, trigger, { startedMs, tookMs });
+    this.#context.onRun(this, applied);
     if (isQuiet) this.#driver?.onApplied(applied, false);
     else this.#later(tookMs * 1_000, () => this.#driver?.onApplied(applied, false));
   }
@@ -323,8 +323,7 @@ export class SimEnvoy implements AgentPorts {
    */
   send(endpoint: BoltEndpoint, request: AgentRequest): void {
     const { loop, inBytes } = this.#context;
-    const held = request.type === "check-in" ? request.held : null;
-    const open: OpenRequest = { id: ++this.#requestId, lateUs: loop.nowUs + timeout, held };
+    const open: OpenRequest = { id: ++this.#requestId, lateUs: loop.nowUs + timeout, request };
     let target: SimProcess | undefined;
     for (const address of endpoint.addresses) if (target?.isUp() !== true) target = this.#context.byAddress(address);
     if (target === undefined || !target.isUp()) return this.#unreachable(open);
@@ -356,6 +355,7 @@ export class SimEnvoy implements AgentPorts {
   #onAnswer(target: SimProcess, reply: Packet<AgentReply>, open: OpenRequest): void {
     const { loop, inBytes, signatures } = this.#context;
     const { type: says } = reply.message;
+    this.#context.onBoltReply(this, target, open.request, reply.message);
     // A bolt that was paused may answer requests that have timed out; the agent may be served elsewhere by now.
     if (open.id !== this.#requestId) return;
     if (loop.nowUs > open.lateUs) return this.#timeOut(open);
@@ -364,7 +364,7 @@ export class SimEnvoy implements AgentPorts {
       this.#context.onServed(this, target);
       this.servedBy = target.bolt();
       this.#servedAt = target;
-      this.servedPlacement = open.held;
+      this.servedPlacement = open.request.type === "check-in" ? open.request.held : null;
       this.servedSaved = this.saved;
     }
     const delayUs = says === this.lostAnswerType ? null : agentDelayUs(this.#context, target.index, this.site);

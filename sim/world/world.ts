@@ -75,6 +75,8 @@ export class SimWorld {
   onNote: ((noted: NoteEvent) => void) | null = null;
   /** Called when a bolt serves an envoy, before the answer leaves. */
   onServed: ((envoy: SimEnvoy, by: SimProcess) => void) | null = null;
+  onBoltReply: EnvoyContext<SimEnvoy, SimProcess>["onBoltReply"] | null = null;
+  onRun: EnvoyContext<SimEnvoy, SimProcess>["onRun"] | null = null;
   /** Called when an agent has saved a placement. */
   onPlaceSaved: ((envoy: SimEnvoy) => void) | null = null;
   readonly #options: WorldOptions;
@@ -109,6 +111,8 @@ export class SimWorld {
       catalogs: new Catalogs(),
       byAddress: (address) => this.#byAddress(address),
       onServed: (served, by) => this.onServed?.(served, by),
+      onBoltReply: (envoy, by, request, reply) => this.onBoltReply?.(envoy, by, request, reply),
+      onRun: (envoy, run) => this.onRun?.(envoy, run),
       onPlaceSaved: (kept) => this.onPlaceSaved?.(kept),
     };
   }

@@ -6,7 +6,10 @@
 import type { BoltId, RowId } from "../../../src/core/kernel/id.ts";
 import type { Micros } from "../../../src/core/kernel/time.ts";
 import type { Secret } from "../../../src/core/kernel/verified.ts";
-import type { AdminRequest } from "../../../src/core/protocol/admin.ts";
+import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin.ts";
+import type { SimEnvoy } from "../../world/envoy.ts";
+import type { SimProcess } from "../../world/process.ts";
+import type { SimWorld } from "../../world/world.ts";
 import { allEnvoys, envoyPageMax, type ReadSource } from "../../../src/core/protocol/envoys.ts";
 import type { PeerSettings } from "../../../src/core/protocol/pair.ts";
 
@@ -81,6 +84,18 @@ export interface Operator<Machine = unknown> {
   mark(bolt: string, name: string): void;
   /** Changes one resource, or all, of those that the policy manages on a machine. */
   edit(machine: Machine, resource: string | undefined): void;
+  /** Absent on real processes. */
+  simulator?(): Simulator;
+}
+
+/** The operator of a simulated run, who also sees its world and the answers themselves. */
+export interface Simulator extends Operator<SimEnvoy> {
+  readonly world: SimWorld;
+  server(name: string): SimProcess;
+  /** As `give`. `onAnswer` is not called when the server is down, or dies before it answers. */
+  ask(on: string, id: string | undefined, request: AdminRequest, onAnswer?: (answer: AdminAnswer) => void): void;
+  /** The state that steps keep for later ones. `make` makes it at its first use in a run. */
+  state<State>(make: () => State): State;
 }
 
 /**

@@ -2,9 +2,10 @@
  * Declares one kind of step: its form in scenario files, and how it is played in the simulator and on real processes.
  */
 import { z } from "zod";
+import { required } from "../../../src/core/kernel/assert.ts";
 import type { BoltId } from "../../../src/core/kernel/id.ts";
 import { moment, name } from "../fields.ts";
-import type { Operator } from "./operator.ts";
+import type { Operator, Simulator } from "./operator.ts";
 
 const at = moment.describe("When, counted from the beginning.");
 const id = name("A name for expectations to ask for its answer.").optional();
@@ -30,6 +31,30 @@ export function stepKind<Verb extends string, Fields extends Shape>(
   { about, fields, ...rest }: { about: string; fields: Fields } & Omit<StepKind<Verb, Fields>, "form">,
 ): StepKind<Verb, Fields> {
   return { form: z.strictObject({ at, id, do: z.literal(verb), ...fields }).describe(about), ...rest };
+}
+
+/** Declares a kind of step that only the simulator can play, for the reason `notReal`. */
+export function simulatedStep<Verb extends string, Fields extends Shape>(
+  verb: Verb,
+  kind: {
+    about: string;
+    fields: Fields;
+    answers?: readonly string[];
+    notReal: string;
+    play: (step: z.output<Form<Verb, Fields>>, simulator: Simulator) => void;
+  },
+): StepKind<Verb, Fields> {
+  return stepKind(verb, {
+    ...kind,
+    play: (step, operator) => kind.play(step, required(operator.simulator?.(), "real processes play no such step")),
+  });
+}
+
+export const hosts = z.string().max(300).describe("Hostnames of agents, as a pattern.");
+
+/** A hostname with its number filled in. */
+export function numbered(hostname: string, number: number | string): string {
+  return hostname.replaceAll("{n}", String(number));
 }
 
 /** The field of most steps that says where the order is given. */

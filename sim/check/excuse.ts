@@ -1,0 +1,26 @@
+/**
+ * An excuse is a case in which an oracle or a judge lets a broken promise pass. It is allowed only for a limit that the
+ * manual admits, so each is declared with that sentence, and a test finds the sentence on its page (SM-101).
+ */
+export interface Excuse {
+  readonly name: string;
+  /** The oracles or promises that it softens, such as `I8` or `P2, P6`. */
+  readonly of: string;
+  /** A file in docs, and one sentence of it. */
+  readonly page: string;
+  readonly says: string;
+  /** The check of `doctor` that shows an operator that the limit has struck; null if no server can know that. */
+  readonly check: string | null;
+}
+
+const declared: Excuse[] = [];
+
+export function declareExcuse(excuse: Excuse): Excuse {
+  declared.push(excuse);
+  return excuse;
+}
+
+/** The excuses of all files that are loaded. */
+export function declaredExcuses(): readonly Excuse[] {
+  return declared;
+}

@@ -1,0 +1,55 @@
+/**
+ * What the operator of a simulated run knows: every request that was sent, the answer that it got, and every step and
+ * fault so far. The judges of the promises draw their conclusions from this, and from the simulated machines.
+ */
+import { errorOf } from "../../src/core/kernel/errors/catalog.ts";
+import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts";
+import type { ScenarioEvent } from "../scenario/grammar.ts";
+import type { SimProcess } from "../world/process.ts";
+
+/** An order or a question that an operator sent to a running server. */
+export interface SentRequest {
+  /** The server that got it, and the life of its process. */
+  readonly to: SimProcess;
+  readonly epoch: number;
+  readonly request: AdminRequest;
+  readonly sentUs: number;
+  /** Null while no answer has come, and for good if the process died first. */
+  answer: AdminAnswer | null;
+  answeredUs: number | null;
+}
+
+/** A server lost what it had stored between two moments, because its disk was emptied or restored from a backup. */
+export interface Rewind {
+  readonly server: SimProcess;
+  /** When the backup was taken; 0 for an empty disk. */
+  readonly toUs: number;
+  readonly atUs: number;
+}
+
+export class History {
+  /** In the order in which they were sent. */
+  readonly requests: SentRequest[] = [];
+  /** The steps and faults that have begun. */
+  readonly events: ScenarioEvent[] = [];
+  readonly rewinds: Rewind[] = [];
+
+  /** Whether the server has lost, by a rewind, what it stored at this moment. */
+  hasForgotten(server: SimProcess, storedUs: number): boolean {
+    return this.rewinds.some(
+      (rewind) => rewind.server === server && rewind.toUs <= storedUs && storedUs <= rewind.atUs,
+    );
+  }
+}
+
+/** An order is `uncertain` when it has no answer, or a refusal whose code says that it may have been carried out. */
+export function outcomeOf({ answer }: SentRequest): "confirmed" | "refused" | "uncertain" {
+  if (answer === null) return "uncertain";
+  if (answer.type !== "refused") return "confirmed";
+  return errorOf(answer.refusal.code).retry === "check first" ? "uncertain" : "refused";
+}
+
+export function isDryRun(request: AdminRequest): boolean {
+  const inner = "request" in request ? request.request : request;
+  return "dryRun" in inner && inner.dryRun;
+}

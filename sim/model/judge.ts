@@ -1,0 +1,54 @@
+/**
+ * A judge holds the product to one or more of the promises P1 to P10 (docs/PROMISES.md). It is written from the manual,
+ * and looks at bolts only as a user can: by answers, status, checks and check-ins. While the scenario runs it only
+ * watches, so that it changes no event. It may ask questions of its own in the audit that follows.
+ */
+import type { AgentReply, AgentRequest } from "../../src/core/fleet-model/agent.ts";
+import type { AppliedRun } from "../../src/core/fleet-model/run.ts";
+import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts";
+import type { Scenario, ScenarioEvent } from "../scenario/grammar.ts";
+import type { SimEnvoy } from "../world/envoy.ts";
+import type { SimProcess } from "../world/process.ts";
+import type { SimWorld } from "../world/world.ts";
+import type { Excuse } from "../check/excuse.ts";
+import type { History, SentRequest } from "./history.ts";
+
+export type PromiseId = `P${1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | 10}`;
+
+/** What a judge is given at the beginning of a run. */
+export interface Scene {
+  readonly scenario: Scenario;
+  readonly world: SimWorld;
+  readonly history: History;
+  /** Reports a broken promise. `server` is null when no single one is to blame. */
+  fail(promise: PromiseId, server: SimProcess | null, text: string): void;
+  /** Notes that a promise was not kept in a way that the manual admits. */
+  excuse(excuse: Excuse): void;
+}
+
+/** The questions after the end of a run. */
+export interface Audit {
+  /** The servers that run. It is empty when a fault never ends, so that nothing has to have come to rest. */
+  readonly running: readonly SimProcess[];
+  /** Those of them that say that they are members. */
+  readonly members: readonly SimProcess[];
+  /** How long nothing has happened, µs. */
+  readonly quietUs: number;
+  /** Asks a question, and lets simulated time pass until it is answered. Null when no answer comes. */
+  ask(server: SimProcess, request: AdminRequest): AdminAnswer | null;
+}
+
+export interface Judge {
+  /** Called just before a step or fault begins. */
+  onEvent?(event: ScenarioEvent): void;
+  /** Called just before the server gets the request. */
+  onRequest?(sent: SentRequest): void;
+  onAnswer?(sent: SentRequest, answer: AdminAnswer): void;
+  /** Called when a bolt answers an agent. The answer may still get lost. This is called very often. */
+  onBoltReply?(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void;
+  /** Called when a machine has applied a catalog. */
+  onRun?(envoy: SimEnvoy, run: AppliedRun): void;
+  /** Called about once a simulated second. */
+  check?(): void;
+  audit?(audit: Audit): void;
+}

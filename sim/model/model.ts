@@ -1,0 +1,86 @@
+/** The model of the promises: keeps the history of a run, and shows all that happens to the judges. */
+import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts";
+import type { ScenarioEvent } from "../scenario/grammar.ts";
+import type { SimProcess } from "../world/process.ts";
+import { enrollmentJudges } from "./enrollment/judges.ts";
+import { History, type SentRequest } from "./history.ts";
+import type { Audit, Judge, Scene } from "./judge.ts";
+import { memberJudges } from "./members/judges.ts";
+import { policyJudges } from "./policy/judges.ts";
+import { readJudges } from "./reads/judges.ts";
+import { troubleJudges } from "./trouble/judges.ts";
+
+/** How long the audit waits for an answer. */
+const answerWithinUs = 60_000_000;
+
+export class Model {
+  readonly history = new History();
+  readonly #scene: Scene;
+  readonly #judges: readonly Judge[];
+  /** When each backup of a server was taken, by its name. */
+  readonly #backupsUs = new Map<string, number>();
+
+  constructor(surroundings: Omit<Scene, "history">) {
+    const scene = { ...surroundings, history: this.history };
+    const judges = [policyJudges, enrollmentJudges, memberJudges, readJudges, troubleJudges].flatMap((of) => of(scene));
+    this.#scene = scene;
+    this.#judges = judges;
+    const ofReplies = judges.filter((judge) => judge.onBoltReply !== undefined);
+    const ofRuns = judges.filter((judge) => judge.onRun !== undefined);
+    scene.world.onBoltReply = (envoy, by, request, reply) => {
+      for (const judge of ofReplies) judge.onBoltReply?.(envoy, by, request, reply);
+    };
+    scene.world.onRun = (envoy, run) => {
+      for (const judge of ofRuns) judge.onRun?.(envoy, run);
+    };
+  }
+
+  onEvent(event: ScenarioEvent): void {
+    this.history.events.push(event);
+    if ("fault" in event && "bolt" in event) this.#noteRewind(event);
+    for (const judge of this.#judges) judge.onEvent?.(event);
+  }
+
+  /** Enters a request into the history. Returns the function that enters its answer. */
+  onRequest(to: SimProcess, request: AdminRequest): (answer: AdminAnswer) => void {
+    const { loop } = this.#scene.world;
+    const sent: SentRequest = { to, epoch: to.epoch(), request, sentUs: loop.nowUs, answer: null, answeredUs: null };
+    this.history.requests.push(sent);
+    for (const judge of this.#judges) judge.onRequest?.(sent);
+    return (answer) => {
+      sent.answer = answer;
+      sent.answeredUs = loop.nowUs;
+      for (const judge of this.#judges) judge.onAnswer?.(sent, answer);
+    };
+  }
+
+  check(): void {
+    for (const judge of this.#judges) judge.check?.();
+  }
+
+  audit(running: readonly SimProcess[], quietUs: number): void {
+    const members = running.filter((server) => server.status()?.phase === "member");
+    const audit: Audit = { running, members, quietUs, ask: (server, request) => this.#ask(server, request) };
+    for (const judge of this.#judges) judge.audit?.(audit);
+  }
+
+  #ask(server: SimProcess, request: AdminRequest): AdminAnswer | null {
+    const { world } = this.#scene;
+    const untilUs = world.loop.nowUs + answerWithinUs;
+    const answers: AdminAnswer[] = [];
+    world.ask(server, request, (answer) => answers.push(answer));
+    while (answers.length === 0 && world.loop.next(untilUs));
+    return answers[0] ?? null;
+  }
+
+  #noteRewind(fault: Extract<ScenarioEvent, { fault: string; bolt: string }>): void {
+    const { loop, processes } = this.#scene.world;
+    const rewind = (toUs: number): void => {
+      const server = processes.find(({ name }) => name === fault.bolt);
+      if (server !== undefined) this.history.rewinds.push({ server, toUs, atUs: loop.nowUs });
+    };
+    if (fault.fault === "keep-image") this.#backupsUs.set(fault.as, loop.nowUs);
+    else if (fault.fault === "old-image") rewind(this.#backupsUs.get(fault.image) ?? 0);
+    else if (fault.fault === "wipe" || fault.fault === "lose-disk") rewind(0);
+  }
+}

@@ -1,0 +1,86 @@
+/** The steps of scenario files that bring machines into the fleet, rename them and take them out. */
+import { z } from "zod";
+import { name, names, span } from "../fields.ts";
+import { typed } from "./operator.ts";
+import { hosts, numbered, on, stepKind } from "./step.ts";
+
+export const enrollmentSteps = [
+  stepKind("enrol", {
+    about: "New agents start and enroll, with a token of the bolt that they ask.",
+    fields: {
+      on: names("The bolt that makes the token and is asked first; several take turns."),
+      envoys: z.number().int().min(1).max(100_000).default(1).describe("How many agents start at each."),
+      hostname: z.string().max(300).describe("The hostname of each; {n} counts from 1, {name} is the bolt's name."),
+      apart: span("0s", "1h").prefault("1s").describe("The time between one bolt and the next."),
+      voucher: z
+        .string()
+        .max(300)
+        .optional()
+        .describe("Hostnames the token lets in, a pattern; `hostname` unless given."),
+      beside: name("The bolt whose side of the network the agents are on; `on` unless given.").optional(),
+    },
+    answers: ["voucher"],
+    play: (step, operator) => {
+      const enrollAt = (bolt: string): void => {
+        const hostname = step.hostname.replaceAll("{name}", bolt);
+        operator.createToken(bolt, step.voucher ?? numbered(hostname, "*"), step.envoys, {
+          id: step.id,
+          onResult: (token) => {
+            for (let number = 1; number <= step.envoys; number++)
+              token.enroll(numbered(hostname, number), step.beside ?? bolt);
+          },
+        });
+      };
+      for (const [at, bolt] of step.on.entries()) {
+        if (at === 0) enrollAt(bolt);
+        else operator.after(at * step.apart, () => enrollAt(bolt));
+      }
+    },
+  }),
+  stepKind("rename", {
+    about: "Agents are stopped, ask for other hostnames as `vigo rename` does, and are started again.",
+    fields: {
+      on: name("The bolt that makes the token."),
+      envoys: hosts,
+      to: z.string().max(300).describe("The new hostname of each; {n} counts from 1."),
+      voucher: z.string().max(300).optional().describe("Hostnames the token is for, a pattern; `to` unless given."),
+    },
+    answers: ["voucher"],
+    play: (step, operator) => {
+      const machines = operator.machines(step.envoys);
+      operator.createToken(step.on, step.voucher ?? numbered(step.to, "*"), Math.max(1, machines.length), {
+        id: step.id,
+        onResult: (token) => machines.forEach((machine, at) => token.rename(machine, numbered(step.to, at + 1))),
+      });
+    },
+  }),
+  stepKind("take-out", {
+    about: "An operator takes an envoy out of the fleet.",
+    fields: {
+      on,
+      envoy: z.string().max(300).describe("Its hostname."),
+      replace: z.boolean().default(false).describe("Another key is to come in its place."),
+    },
+    answers: ["taken-out"],
+    play: (step, operator) => {
+      const kind = step.replace ? "replace" : "remove";
+      operator.give(step.on, step.id, {
+        request: { type: "take-out", envoy: step.envoy, kind, dryRun: false },
+        command: typed(`envoys ${kind}`, {}, step.envoy),
+      });
+    },
+  }),
+  stepKind("admit-envoy", {
+    about: "An operator admits a machine that the last fleet of its removed bolt lacks.",
+    fields: {
+      on,
+      envoy: z.string().max(300).describe("Its hostname."),
+    },
+    answers: ["envoy-admitted"],
+    play: (step, operator) =>
+      operator.give(step.on, step.id, {
+        request: { type: "envoy-admit", envoy: step.envoy, dryRun: false },
+        command: typed("envoys admit", {}, step.envoy),
+      }),
+  }),
+] as const;

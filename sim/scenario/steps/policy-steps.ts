@@ -1,0 +1,70 @@
+/** The steps of scenario files that publish policies, and change what is on machines. */
+import { z } from "zod";
+import type { PushSelection } from "../../../src/core/protocol/push.ts";
+import { name } from "../fields.ts";
+import { policyContaining, stacksContaining } from "../publish.ts";
+import { typed } from "./operator.ts";
+import { hosts, keyOrNull, on, stepKind } from "./step.ts";
+
+export const policySteps = [
+  stepKind("edit", {
+    about: "Somebody changes things on machines that a policy manages.",
+    fields: {
+      envoys: hosts,
+      resource: z.string().max(512).optional().describe("Its id, such as `file /etc/scenario`; all unless given."),
+    },
+    play: (step, operator) =>
+      operator.machines(step.envoys).forEach((machine) => operator.edit(machine, step.resource)),
+  }),
+  stepKind("push", {
+    about: "An operator wants envoys to check in and to apply now.",
+    fields: {
+      on,
+      bolt: name("All envoys of this bolt.").optional(),
+      envoys: hosts.optional(),
+    },
+    answers: ["pushed"],
+    play: (step, operator) => {
+      const bolt = keyOrNull(operator, step.bolt);
+      const pattern = step.envoys;
+      const choice: PushSelection = pattern === undefined ? { type: "all" } : { type: "pattern", pattern };
+      operator.give(step.on, step.id, {
+        request: { type: "push", bolt, choice, dryRun: false },
+        command:
+          bolt === null ? typed("envoys push", { pattern: pattern ?? "*" }) : typed("spanner bolt push", {}, bolt),
+      });
+    },
+  }),
+  stepKind("publish", {
+    about: "A bolt publishes a policy.",
+    fields: {
+      on,
+      says: z.string().min(1).max(200).describe("A text that distinguishes it from other policies."),
+    },
+    answers: ["published"],
+    play: (step, operator) => {
+      const comment = step.says.slice(0, 100);
+      operator.give(step.on, step.id, {
+        request: { type: "config-publish", policy: policyContaining(step.says), comment, dryRun: false },
+        command: typed("config publish", { force: true, message: comment }),
+        stacks: stacksContaining(step.says),
+      });
+    },
+  }),
+  stepKind("rollback", {
+    about: "An old version of the policy is published again, and pushed.",
+    fields: {
+      on,
+      version: z.union([z.string().max(64), z.int().positive().transform(String)]).describe("Its number."),
+      push: z.boolean().optional().describe("With false, machines get it at their next check-in."),
+    },
+    answers: ["published"],
+    play: (step, operator) => {
+      const push = step.push ?? true;
+      operator.give(step.on, step.id, {
+        request: { type: "config-rollback", version: step.version, comment: "", push, dryRun: false },
+        command: typed("config rollback", { "no-push": !push }, step.version),
+      });
+    },
+  }),
+] as const;

@@ -1,0 +1,3 @@
+/** The steps of scenario files that upgrade agents. */
+
+export const upgradeSteps = [] as const;
