@@ -1,0 +1,65 @@
+/** P6 for invites: the state of each, by the rows and the clock of the bolt that is asked (AD-2 to AD-6). */
+import type { RowId } from "../../../src/core/kernel/id.ts";
+import type { InviteReport, InviteState } from "../../../src/core/protocol/membership.ts";
+import type { Scene } from "../judge.ts";
+import type { MemberList, RowOf } from "./member-list.ts";
+import { differences, reportOf, type Sight } from "./sights.ts";
+
+/** The invites whose ids begin with this text. */
+export function invitesNamed(list: MemberList, text: string): RowOf<"mint">[] {
+  return list.all("mint").filter(({ id }) => text !== "" && id.startsWith(text.toLowerCase()));
+}
+
+export function usesOf(list: MemberList, mint: RowId): RowOf<"admit">[] {
+  return list.all("admit").filter(({ body }) => body.mint === mint);
+}
+
+/** Which reasons close an invite. Whether it is void is undefined where this bolt need not know. */
+export function closedBy(
+  { world, history }: Pick<Scene, "world" | "history">,
+  sight: Sight,
+  mint: RowOf<"mint">,
+): Record<Exclude<InviteState, "open">, boolean | undefined> {
+  const { list, server } = sight;
+  const hasRestarted = (): boolean | undefined => {
+    const made = history.requests.find(({ answer }) => answer?.type === "invited" && answer.bundle?.mint === mint.id);
+    if (made === undefined || world.processes.filter(({ id }) => id === mint.origin).length > 1) return undefined;
+    if (made.epoch === made.to.epoch()) return false;
+    // Another bolt learns of the restart by a heartbeat.
+    return made.to === server || (reportOf(sight, mint.origin)?.incarnation ?? 0) > mint.incarnation ? true : undefined;
+  };
+  return {
+    spent: usesOf(list, mint.id).length > 0,
+    revoked: list.counting("revoke").some(({ origin, body }) => body.mint === mint.id && origin === mint.origin),
+    expired: server.clock.wallMs(world.loop.nowUs) >= mint.body.expiresMs,
+    void: !list.counts(mint.id) || (mint.body.bound === null && (!list.isMember(mint.origin) || hasRestarted())),
+  };
+}
+
+/** What is wrong in reports that should be about these invites. */
+export function wrongInInvites(
+  scene: Pick<Scene, "world" | "history">,
+  sight: Sight,
+  mints: readonly RowOf<"mint">[],
+  reports: readonly InviteReport[],
+): string[] {
+  if (mints.length !== reports.length) return [`shows ${reports.length} invites, not ${mints.length}`];
+  return mints.flatMap((mint, at) => {
+    const report = reports[at];
+    if (report === undefined) return [];
+    const closed = closedBy(scene, sight, mint);
+    const states = (["spent", "revoked", "expired", "void"] as const).filter(
+      (state) => closed[state] ?? report.state === state,
+    );
+    const uses = usesOf(sight.list, mint.id);
+    return differences("an invite", report, {
+      id: mint.id,
+      minter: mint.origin,
+      mode: mint.body.bound === null ? "bearer" : "key-bound",
+      state: states[0] ?? "open",
+      expiresMs: mint.body.expiresMs,
+      boundTo: mint.body.bound,
+      admitted: (uses.find((one) => sight.list.admits(one)) ?? uses[0])?.body.key ?? null,
+    });
+  });
+}

@@ -1,0 +1,114 @@
+/**
+ * Which drains and rebalances may be in force at a bolt, by the orders and their answers alone. An order may hold until
+ * a later one is confirmed; an uncertain one may or may not, and a restored disk brings earlier ones back.
+ */
+import type { BoltId } from "../../../src/core/kernel/id.ts";
+import type { MoveRequest } from "../../../src/core/protocol/moves.ts";
+import type { SimProcess } from "../../world/process.ts";
+import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
+import type { Scene } from "../judge.ts";
+
+type Verb = MoveRequest["type"];
+
+export interface MoveOrder {
+  readonly sent: SentRequest;
+  readonly verb: Verb;
+  /** The bolt that it is for; null for all. */
+  readonly server: SimProcess | null;
+  /** The bolt that a drain names as its target. */
+  readonly to: BoltId | null;
+  readonly perS: number;
+}
+
+/** How long after its answer an uncertain order may still arrive. */
+const lateUs = 30_000_000;
+const ends: readonly Verb[] = ["activate", "cancel"];
+
+export class MoveOrders {
+  readonly #scene: Pick<Scene, "world" | "history">;
+  readonly #orders: MoveOrder[] = [];
+
+  constructor(scene: Pick<Scene, "world" | "history">) {
+    this.#scene = scene;
+  }
+
+  /** Steps name the bolts of a drain by their keys. */
+  serverOf(key: string | null): SimProcess | undefined {
+    return this.#scene.world.processes.find(({ id }) => id === key);
+  }
+
+  add(sent: SentRequest): void {
+    const { request } = sent;
+    if ((request.type !== "drain" && request.type !== "rebalance") || isDryRun(request)) return;
+    const server = request.type === "drain" ? this.serverOf(request.bolt) : null;
+    const to = request.type === "drain" ? (this.serverOf(request.to)?.id ?? null) : null;
+    const perS = "perS" in request.request ? request.request.perS : 0;
+    if (server !== undefined) this.#orders.push({ sent, verb: request.request.type, server, to, perS });
+  }
+
+  /** The drains that may have been in force, paused or not, at some moment since `fromUs`. */
+  drains(server: SimProcess, fromUs: number): MoveOrder[] {
+    return this.#standing(server, ["start"], ["start", ...ends], fromUs);
+  }
+
+  /** Those that may also have been running. */
+  runningDrains(server: SimProcess, fromUs: number): MoveOrder[] {
+    const mayRun = this.#standing(server, ["start", "resume"], ["pause", ...ends], fromUs).length > 0;
+    return mayRun ? this.drains(server, fromUs) : [];
+  }
+
+  mayBePaused(server: SimProcess, fromUs: number): boolean {
+    return this.#standing(server, ["pause"], ["start", "resume", ...ends], fromUs).length > 0;
+  }
+
+  /** Whether the bolt may have been without a drain at some moment since `fromUs`. */
+  mayBeActive(server: SimProcess, fromUs: number): boolean {
+    const isDrained = this.#at(server, ["start"]).some((order) => this.#holds(order, server, fromUs));
+    return !isDrained || this.#standing(server, ends, ["start"], fromUs).length > 0;
+  }
+
+  /** The rebalances that were not stopped before `fromUs`. They may have ended by themselves. */
+  rebalances(server: SimProcess, fromUs: number): MoveOrder[] {
+    return this.#standing(server, ["rebalance"], ["rebalance", "rebalance-stop"], fromUs);
+  }
+
+  /** The last order about rebalances, if it is a start that this bolt has confirmed. */
+  confirmedRebalance(server: SimProcess): MoveOrder | undefined {
+    const { nowUs } = this.#scene.world.loop;
+    const isStopped = this.#standing(server, ["rebalance-stop"], ["rebalance"], nowUs).length > 0;
+    return isStopped ? undefined : this.#at(server, ["rebalance"]).findLast((order) => this.#holds(order, server, nowUs));
+  }
+
+  #at(server: SimProcess, verbs: readonly Verb[]): MoveOrder[] {
+    return this.#orders.filter(
+      (order) => verbs.includes(order.verb) && (order.server ?? server).id === server.id && outcomeAt(order, server) !== "refused",
+    );
+  }
+
+  /** The orders with these verbs that no order with one of the `opposites` has surely undone before `fromUs`. */
+  #standing(server: SimProcess, verbs: readonly Verb[], opposites: readonly Verb[], fromUs: number): MoveOrder[] {
+    const later = this.#at(server, opposites).filter((order) => this.#holds(order, server, fromUs));
+    return this.#at(server, verbs).filter((order) => {
+      const { sentUs, answeredUs } = order.sent;
+      const doneUs = (answeredUs ?? sentUs) + (outcomeAt(order, server) === "confirmed" ? 0 : lateUs);
+      return !later.some(({ sent }) => sent.sentUs > doneUs);
+    });
+  }
+
+  /** Whether the order was confirmed by then, and the bolt has neither lost it nor a twin that may have got it. */
+  #holds(order: MoveOrder, server: SimProcess, byUs: number): boolean {
+    const { world, history } = this.#scene;
+    const { sentUs, answeredUs } = order.sent;
+    if (answeredUs === null || answeredUs > byUs || outcomeAt(order, server) !== "confirmed") return false;
+    const isLost = history.rewinds.some((one) => one.server === server && one.toUs <= answeredUs && sentUs <= one.atUs);
+    return !isLost && !world.processes.some((other) => other !== server && other.id === server.id);
+  }
+}
+
+/** A rebalance has an outcome at each bolt. One that did not answer may have got the order. */
+function outcomeAt({ sent }: MoveOrder, server: SimProcess): ReturnType<typeof outcomeOf> {
+  if (sent.answer?.type !== "rebalance") return outcomeOf(sent);
+  const entry = sent.answer.bolts.find(({ bolt }) => bolt === server.id);
+  if (entry === undefined) return "refused";
+  return entry.report === null ? "uncertain" : "confirmed";
+}

@@ -1,0 +1,154 @@
+/**
+ * P2 and P8 for placements, as machines see them. A new machine lands at the owner of its hostname. It moves only by an
+ * order, to the bolt that the order means and at its rate, and is adopted only from a bolt that an operator gave up.
+ *
+ * A machine learns of a move when it next asks. So the move happened between its last served check-in and this reply,
+ * and an order is looked for in that span.
+ */
+import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
+import type { Placement } from "../../../src/core/fleet-model/placement.ts";
+import type { BoltId } from "../../../src/core/kernel/id.ts";
+import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
+import type { ScenarioEvent } from "../../scenario/grammar.ts";
+import type { SimEnvoy } from "../../world/envoy.ts";
+import type { SimProcess } from "../../world/process.ts";
+import type { SentRequest } from "../history.ts";
+import type { Judge, Scene } from "../judge.ts";
+import { mayHaveHappened } from "./effects.ts";
+import type { MoveOrder, MoveOrders } from "./move-orders.ts";
+import { ownerOf } from "./owners.ts";
+import type { Placements } from "./placements.ts";
+import type { Sight, Sights } from "./sights.ts";
+
+/** A hand-over is over, one way or the other, this long after it began. */
+const handOverUs = 6_000_000;
+
+export class MovesJudge implements Judge {
+  readonly #scene: Scene;
+  readonly #sights: Sights;
+  readonly #orders: MoveOrders;
+  readonly #placements: Placements;
+  /** When each enrollment token was made. */
+  readonly #tokensUs = new Map<object, number>();
+  /** The number of machines that only this order can have moved. */
+  readonly #moved = new Map<string, number>();
+  /** When a process was last held up, so that a hand-over may have taken longer. */
+  #stalledUntilUs = 0;
+
+  constructor(scene: Scene, sights: Sights, orders: MoveOrders, placements: Placements) {
+    this.#scene = scene;
+    this.#sights = sights;
+    this.#orders = orders;
+    this.#placements = placements;
+  }
+
+  onEvent(event: ScenarioEvent): void {
+    if (!("fault" in event)) return;
+    if (event.fault === "agent-old-image") for (const envoy of this.#scene.world.envoys) this.#placements.keep(envoy);
+    if (event.fault === "pause" || event.fault === "disk-slow")
+      this.#stalledUntilUs = Math.max(this.#stalledUntilUs, event.until ?? Infinity);
+  }
+
+  onAnswer({ request, to }: SentRequest, answer: AdminAnswer): void {
+    if (answer.type === "token-created" && answer.token !== null) {
+      this.#tokensUs.set(answer.token, this.#scene.world.loop.nowUs);
+      this.#sights.ofAll();
+    }
+    if (request.type === "reassign" && answer.type === "reassigned" && this.#orders.serverOf(request.to) !== undefined) {
+      if (answer.placement.owner !== request.to) this.#scene.fail("P2", to, `has reassigned ${answer.hostname} to another bolt than was ordered`);
+    }
+  }
+
+  onBoltReply(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void {
+    if (reply.type !== "placed" && reply.type !== "enrolled" && reply.type !== "refused") return;
+    if (!this.#sights.isSmallWorld()) return;
+    if (reply.type === "refused") {
+      if (request.type === "enroll" && reply.refusal.code === "NO_OWNER") this.#judgeLanding(envoy, by, request, null);
+      return;
+    }
+    const { placement } = reply.assignment.message;
+    if (!this.#placements.give(envoy, placement)) return;
+    const owner = this.#scene.world.byId(placement.owner);
+    if (request.type === "enroll" && owner !== undefined && placement.generation === 1) this.#judgeLanding(envoy, owner, request, owner.id);
+    // A machine that has asked for another name goes to the owner of that name.
+    if (request.type !== "check-in" || envoy.onRenamed !== null || placement.owner === request.held.owner) return;
+    if (placement.fence === request.held.fence) this.#judgeHandOver(envoy, by, request.held, placement);
+    else if (placement.fence === request.held.fence + 1) this.#judgeAdoption(envoy, by, request.held, placement);
+  }
+
+  /** The bolt that enrolls a machine, or says that nobody owns it, is judged by what it knew since the token was made. */
+  #judgeLanding(envoy: SimEnvoy, server: SimProcess, request: Extract<AgentRequest, { type: "enroll" }>, owner: BoltId | null): void {
+    const sight = this.#steadySince(server, this.#tokensUs.get(envoy.enrollment.token) ?? -1);
+    if (sight === null || request.renames !== undefined || (request.again && owner !== null)) return;
+    const hostname = request.hostname.toLowerCase();
+    const due = ownerOf(sight, hostname)?.bolt ?? null;
+    if (due === owner) return;
+    this.#scene.fail("P8", server, `${owner === null ? "finds no owner for" : "has enrolled"} ${hostname}, which belongs to ${this.#name(due)}`);
+  }
+
+  /** Failover is never automatic (PL-10), and a fenced bolt takes no machines (PL-16). */
+  #judgeAdoption(envoy: SimEnvoy, by: SimProcess, held: Placement, placement: Placement): void {
+    const isGivenUp = this.#scene.history.requests.some((sent) => {
+      const { type } = sent.request;
+      return ["takeover", "promote", "remove", "remove-signed", "leave"].includes(type) && mayHaveHappened(sent);
+    });
+    const sight = placement.generation === 0 ? this.#steadySince(by, this.#placements.servedUs(envoy)) : null;
+    const now = placement.generation === 0 ? this.#sights.of(by) : null;
+    const wasLost =
+      now === null ||
+      now.list.all("takeover").some(({ body }) => body.target === held.owner) ||
+      now.list.all("remove").some(({ body }) => body.target === held.owner) ||
+      !now.list.isMember(held.owner);
+    const isBack = sight !== null && sight.list.isMember(held.owner) && !sight.list.isFenced(held.owner);
+    if (!isGivenUp || (by.id !== held.owner && (!wasLost || isBack)))
+      this.#scene.fail("P2", by, `lets ${envoy.hostname} be adopted from ${this.#name(held.owner)}, which no operator has given up`);
+    else if (placement.owner === by.id && sight?.list.isFenced(by.id) === true)
+      this.#scene.fail("P2", by, `adopts ${envoy.hostname}, although it is fenced`);
+  }
+
+  #judgeHandOver(envoy: SimEnvoy, by: SimProcess, held: Placement, placement: Placement): void {
+    const { world } = this.#scene;
+    // Only the source tells of a move at once. Others may pass on a later one, or a promise of long ago.
+    const isDirect = by.id === held.owner && placement.generation === held.generation + 1;
+    const lastUs = this.#placements.servedUs(envoy) - handOverUs;
+    const fromUs = isDirect && lastUs > this.#stalledUntilUs ? lastUs : 0;
+    const sources = isDirect ? [by] : world.processes;
+    const to = placement.owner;
+    const isReassigned = this.#placements.ordersAbout(envoy, "reassign").some(({ request, answer, answeredUs }) => {
+      const isOver = answer?.type === "reassigned" && (answeredUs ?? 0) < fromUs;
+      return request.type === "reassign" && request.to === to && !isOver;
+    });
+    const drains = sources.flatMap((one) => this.#orders.runningDrains(one, fromUs)).filter((one) => (one.to ?? to) === to);
+    const sight = isDirect ? this.#steadySince(by, fromUs) : null;
+    const isHome = sight === null || ownerOf(sight, envoy.hostname.toLowerCase())?.bolt === to;
+    const rebalances = isHome ? sources.flatMap((one) => this.#orders.rebalances(one, fromUs)) : [];
+    const [order, other] = [...drains, ...rebalances];
+    const what = `${envoy.hostname} to ${this.#name(to)}`;
+    const target = world.byId(to);
+    if (target !== undefined && !this.#orders.mayBeActive(target, fromUs - handOverUs))
+      this.#scene.fail("P2", by, `has handed ${what}, which is being drained`);
+    if (isReassigned) return;
+    if (order === undefined) this.#scene.fail("P2", by, `has handed ${what}, and no order in force says so`);
+    else if (other === undefined && isDirect) this.#judgeRate(order, by);
+  }
+
+  /** A bolt begins hand-overs once a second. It has had no more turns than seconds, even if it has restarted. */
+  #judgeRate({ sent, perS, verb }: MoveOrder, source: SimProcess): void {
+    const key = `${source.index} ${sent.sentUs} ${verb}`;
+    const moved = (this.#moved.get(key) ?? 0) + 1;
+    this.#moved.set(key, moved);
+    // A clock may run a tenth too fast.
+    const turns = Math.ceil((1.1 * (this.#scene.world.loop.nowUs - sent.sentUs)) / 1_000_000);
+    if (moved > perS * turns) this.#scene.fail("P2", source, `has moved ${moved} machines in ${turns} s, at a rate of ${perS}`);
+  }
+
+  /** What a server knows, if it has known the same since then. */
+  #steadySince(server: SimProcess, fromUs: number): Sight | null {
+    const sight = this.#sights.of(server);
+    return sight !== null && sight.sinceUs <= fromUs ? sight : null;
+  }
+
+  #name(bolt: BoltId | null): string {
+    return (bolt === null ? undefined : this.#scene.world.byId(bolt)?.name) ?? "nobody";
+  }
+}

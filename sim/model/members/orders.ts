@@ -1,0 +1,173 @@
+/**
+ * P2, P6 and P8 for orders about members. An order is refused when the manual bars it, and for no untrue reason. A
+ * confirmed one has its row and its effect. No bolt is admitted, removed, fenced or pinned without an order.
+ *
+ * An order takes time, and nobody knows at which moment it was decided. So its bars are worked out at its beginning and
+ * at its end, and only those count that are the same both times.
+ */
+import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin.ts";
+import type { Row } from "../../../src/core/roster/row.ts";
+import { isDryRun, type SentRequest } from "../history.ts";
+import type { Judge, PromiseId, Scene } from "../judge.ts";
+import { barsOf, joinBars, type Bars } from "./bars.ts";
+import { asksFor, mayHaveHappened, missingEffects, rowIn } from "./effects.ts";
+import type { Sight, Sights } from "./sights.ts";
+
+/** The requests that are judged here: those that a bolt decides alone, and those in which others have a say. */
+const decidedBy: Partial<Record<AdminRequest["type"], "one" | "several">> = {
+  init: "one",
+  consent: "one",
+  invite: "one",
+  "invite-show": "one",
+  "invite-revoke": "one",
+  reconfigure: "one",
+  "route-explain": "one",
+  pin: "one",
+  "bolt-show": "one",
+  repoint: "one",
+  leave: "one",
+  "remove-signed": "one",
+  promote: "one",
+  "recovery-replace": "one",
+  join: "several",
+  remove: "several",
+  takeover: "several",
+  return: "several",
+  drain: "several",
+  reassign: "several",
+};
+
+/** An order that takes longer has waited for a timeout, in which much may have changed and changed back. */
+const quickUs = 1_000_000;
+
+export class OrdersJudge implements Judge {
+  readonly #scene: Scene;
+  readonly #sights: Sights;
+  readonly #begun = new Map<SentRequest, { readonly all: readonly Sight[]; readonly bars: Bars }>();
+
+  constructor(scene: Scene, sights: Sights) {
+    this.#scene = scene;
+    this.#sights = sights;
+  }
+
+  onRequest(sent: SentRequest): void {
+    if (decidedBy[sent.request.type] === undefined) return;
+    const all = this.#look(sent);
+    this.#begun.set(sent, { all, bars: this.#bars(sent, all) });
+  }
+
+  onAnswer(sent: SentRequest, answer: AdminAnswer): void {
+    const begun = this.#begun.get(sent);
+    if (begun === undefined) return;
+    this.#begun.delete(sent);
+    const all = this.#look(sent);
+    // Each server as it is now, but with the rows that it had before, if it has got only that of this order since.
+    const steady = all.flatMap((now) => {
+      const before = begun.all.find(({ server }) => server === now.server);
+      if (before === undefined || !hasGotOnly(sent, answer, before, now)) return [];
+      return { ...now, list: before.list, status: { ...now.status, phase: before.status.phase } };
+    });
+    if (this.#scene.world.loop.nowUs - sent.sentUs < quickUs) this.#judgeBars(sent, answer, begun.bars, this.#bars(sent, steady));
+    if (answer.type === "refused" || isDryRun(sent.request)) return;
+    const isHere = ({ server }: Sight): boolean => server === sent.to;
+    const before = begun.all.find(isHere);
+    const now = all.find(isHere);
+    const row = rowIn(answer);
+    const wrong = now === undefined || row === null || now.list.rows.has(row) ? [] : ["has confirmed an order whose row it lacks"];
+    if (before !== undefined && now !== undefined) {
+      if (steady.some(isHere)) wrong.push(...missingEffects(sent, answer, before, now));
+      wrong.push(...lostByCut(sent, answer, begun.all, now));
+    }
+    for (const text of wrong) this.#scene.fail("P2", sent.to, text);
+  }
+
+  audit(): void {
+    this.#sights.ofAll();
+    const orders = this.#scene.history.requests.filter(mayHaveHappened);
+    const seen = new Set<string>();
+    for (const list of this.#sights.lists()) {
+      for (const row of list.rows.values()) {
+        if (seen.has(row.id)) continue;
+        seen.add(row.id);
+        if (row.body.kind === "genesis" || orders.some((sent) => asksFor(sent, row, list))) continue;
+        const text = `a row of the kind ${row.body.kind} was written without an order, or against a refusal`;
+        this.#scene.fail("P2", this.#scene.world.byId(row.origin) ?? null, text);
+      }
+    }
+  }
+
+  #look({ to, request }: SentRequest): Sight[] {
+    if (decidedBy[request.type] === "several") return this.#sights.ofAll();
+    const sight = this.#sights.of(to);
+    return sight === null ? [] : [sight];
+  }
+
+  #bars(sent: SentRequest, all: readonly Sight[]): Bars {
+    const { request, to } = sent;
+    const scene = this.#scene;
+    if (new Set(scene.world.processes.map(({ id }) => id)).size < scene.world.processes.length) return {};
+    const here = all.find(({ server }) => server === to);
+    if (request.type !== "join") {
+      const isMember = here?.status.phase === "member" || (here?.status.phase === "standalone" && request.type === "promote");
+      return here !== undefined && isMember ? barsOf(request, { scene, here, all }) : {};
+    }
+    // A join is judged where a server without rows asks only the minter, or one member with the same rows.
+    const asked = all.find(({ server }) => server.config.addresses.api.join() === request.from.join());
+    const minter = all.find(({ server }) => server.id === request.bundle.minter);
+    const isBound = asked?.list.all("mint").some(({ id, body }) => id === request.bundle.mint && body.bound !== null);
+    const decider = isBound === true ? asked : minter;
+    if (here !== undefined || request.dryRun || asked === undefined || decider?.list !== asked.list) return {};
+    if (decider.status.phase !== "member" || to.config.mode !== "spanner" || !this.#runsAsConfigured(sent)) return {};
+    return joinBars(request, { id: to.id, name: to.config.name, patterns: to.config.patterns }, { scene, here: decider, all });
+  }
+
+  /** A reload that was refused leaves server.yaml other than the settings in use. */
+  #runsAsConfigured({ to, epoch }: SentRequest): boolean {
+    const last = this.#scene.history.requests.findLast(
+      (one) => one.to === to && one.epoch === epoch && one.request.type === "reconfigure" && !one.request.dryRun,
+    );
+    return last === undefined || last.answer?.type === "reconfigured";
+  }
+
+  #judgeBars({ request, to }: SentRequest, answer: AdminAnswer, first: Bars, last: Bars): void {
+    const lastly = new Map(Object.entries(last));
+    for (const [code, isBarred] of Object.entries(first)) {
+      if (isBarred === undefined || isBarred !== lastly.get(code)) continue;
+      // The dry run of an order for another bolt does not ask that bolt.
+      const isAccepted = answer.type !== "refused" && !(isDryRun(request) && request.type === "reassign");
+      if (isBarred && isAccepted) this.#scene.fail(promiseOf(request, code), to, `accepts ${request.type} in spite of ${code}`);
+      if (!isBarred && answer.type === "refused" && answer.refusal.code === code)
+        this.#scene.fail(promiseOf(request, code), to, `refuses ${request.type} with ${code}, which is not true`);
+    }
+  }
+}
+
+function promiseOf({ type }: AdminRequest, code: string): PromiseId {
+  if (["PATTERN_OVERLAP", "CLAIM_INVALID", "HOSTNAME_INVALID"].includes(code)) return "P8";
+  return type === "join" || type.startsWith("invite") ? "P6" : "P2";
+}
+
+/** Whether the only new row of a server, if any, is the one by which this order was carried out. */
+function hasGotOnly(sent: SentRequest, answer: AdminAnswer, before: Sight, now: Sight): boolean {
+  if (before.list === now.list) return true;
+  const added = [...now.list.rows.values()].filter(({ id }) => !before.list.rows.has(id));
+  const isOrdered = (row: Row): boolean => {
+    if (answer.type === "reconfigured") return answer.claimed && row.body.kind === "claim" && row.origin === sent.to.id;
+    return answer.type === "revoked" ? row.body.kind === "revoke" : row.id === rowIn(answer);
+  };
+  return now.list.rows.size === before.list.rows.size + added.length && added.length <= 1 && added.every(isOrdered);
+}
+
+/** AD-16: without a cut, a removal keeps all that the members held who were asked. */
+function lostByCut({ request, to }: SentRequest, answer: AdminAnswer, before: readonly Sight[], now: Sight): string[] {
+  if (request.type !== "remove" || request.cut !== null || answer.type !== "removed") return [];
+  const own = before.find(({ server }) => server === to);
+  const isWrittenHere = answer.by === to.id || request.recovery !== null;
+  const asked = before.filter(({ server, status }) => {
+    if (server.id === answer.target || own?.list.isMember(server.id) !== true) return false;
+    return isWrittenHere && now.list.isMember(server.id) && !answer.notAsked.includes(status.name);
+  });
+  const isKept = ({ id, origin }: Row): boolean => origin !== answer.target || now.list.isWithin(id, answer.cut);
+  const loser = asked.find(({ list }) => ![...list.rows.values()].every(isKept));
+  return loser === undefined ? [] : [`has cut off rows of a removed bolt that ${loser.server.name} held`];
+}

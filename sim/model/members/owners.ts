@@ -1,0 +1,95 @@
+/** P8: who owns a hostname, by trying every claim in the order of age (VI-15, VI-16, VI-22, SB-14). */
+import type { BoltId } from "../../../src/core/kernel/id.ts";
+import type { RouteReport } from "../../../src/core/protocol/moves.ts";
+import { fits, isValidHostname, normalForm, sharedHostname } from "./globs.ts";
+import { differences, stateOf, type Sight } from "./sights.ts";
+
+interface Claim {
+  readonly bolt: BoltId;
+  readonly pattern: string;
+}
+
+/** The claims of all members, oldest first. */
+export function claimsOf({ list }: Sight): Claim[] {
+  return list.members
+    .flatMap(({ id, claims }) => claims.map(({ pattern, age }) => ({ bolt: id, pattern: normalForm(pattern), age })))
+    .sort((a, b) => a.age - b.age);
+}
+
+function activeClaims(sight: Sight): Claim[] {
+  return claimsOf(sight).filter(({ bolt }) => stateOf(sight, bolt) === "active");
+}
+
+/** The owner, and the pattern that says so; that is null for a pin. The bolt `without` counts as draining. */
+export function ownerOf(
+  sight: Sight,
+  hostname: string,
+  without?: BoltId,
+): { readonly bolt: BoltId; readonly pattern: string | null } | null {
+  const pin = sight.list.pins().get(hostname);
+  const matching = claimsOf(sight).filter(({ pattern }) => fits(pattern, hostname));
+  for (const { bolt, pattern } of [...(pin === undefined ? [] : [{ bolt: pin.bolt, pattern: null }]), ...matching]) {
+    const takers = sight.list.isMember(bolt) ? [bolt, sight.list.standbyOf(bolt) ?? bolt] : [];
+    const taker = takers.find((one) => one !== without && stateOf(sight, one) === "active");
+    if (taker !== undefined) return { bolt: taker, pattern };
+  }
+  return null;
+}
+
+/** Whether one of these patterns shares a hostname with an active member other than `own`. */
+export function overlaps(sight: Sight, patterns: readonly string[], own: BoltId): boolean {
+  return activeClaims(sight).some(
+    ({ bolt, pattern }) => bolt !== own && patterns.some((one) => sharedHostname(normalForm(one), pattern) !== null),
+  );
+}
+
+/** What is wrong in the answer of `route explain`. */
+export function wrongInRoute(sight: Sight, asked: string, route: RouteReport): string[] {
+  if (!isValidHostname(asked)) return ["explains the route of a text that is no hostname"];
+  const hostname = asked.toLowerCase();
+  const nameOf = (bolt: BoltId): string => sight.list.seats.get(bolt)?.name ?? bolt.slice(0, 12);
+  const owner = ownerOf(sight, hostname);
+  const pinned = sight.list.pins().get(hostname)?.bolt;
+  const others = claimsOf(sight).filter(({ bolt, pattern }) => bolt !== owner?.bolt && fits(pattern, hostname));
+  const text = ({ bolt, pattern }: Claim): string => `${nameOf(bolt)} ${pattern}`;
+  const active = activeClaims(sight).map(text);
+  const nearest = route.nearest.map(text).filter((one) => active.includes(one)).length;
+  return differences(
+    `the route of ${hostname}`,
+    { ...route, others: route.others.map(text), nearest },
+    {
+      hostname,
+      owner: owner?.bolt ?? null,
+      ownerName: owner && nameOf(owner.bolt),
+      pattern: owner?.pattern ?? null,
+      pin: pinned === undefined ? null : { bolt: pinned, name: nameOf(pinned), state: stateOf(sight, pinned) },
+      others: others.map(text),
+      nearest: owner === null ? Math.min(active.length, 3) : 0,
+    },
+  ).slice(0, 1);
+}
+
+/** What is wrong in the pattern conflicts of a status: each claim that overlaps an older one loses to the oldest. */
+export function wrongInContests(sight: Sight): string[] {
+  const claims = activeClaims(sight);
+  const contests = claims.flatMap((loser, at) => {
+    const winner = claims
+      .slice(0, at)
+      .find(({ bolt, pattern }) => bolt !== loser.bolt && sharedHostname(loser.pattern, pattern) !== null);
+    return winner === undefined ? [] : [[winner.bolt, winner.pattern, loser.bolt, loser.pattern]];
+  });
+  const { contested, bolts } = sight.status;
+  const isWitnessed = contested.every(
+    ({ witness, winnerPattern, loserPattern }) =>
+      isValidHostname(witness) && fits(winnerPattern, witness) && fits(loserPattern, witness),
+  );
+  const shown = {
+    conflicts: contested.map((one) => [one.winner, one.winnerPattern, one.loser, one.loserPattern]),
+    "marks of conflicts": bolts.filter(({ marks }) => marks.includes("contested")).map(({ name }) => name),
+  };
+  const parties = bolts.filter(({ id }) => contests.flat().includes(id)).map(({ name }) => name);
+  return [
+    ...differences("the status", shown, { conflicts: contests, "marks of conflicts": parties }),
+    ...(isWitnessed ? [] : ["shows a pattern conflict with a hostname that the two patterns do not share"]),
+  ];
+}

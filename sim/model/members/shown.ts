@@ -1,0 +1,117 @@
+/**
+ * P2, P6 and P8 for questions: what a bolt shows of members, pins, routes, invites and the recovery key is what its rows
+ * mean. The status is also judged after every order about members, and all of it once more in the audit.
+ */
+import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin.ts";
+import type { Body } from "../../../src/core/roster/row.ts";
+import type { SimProcess } from "../../world/process.ts";
+import type { Judge, PromiseId, Scene } from "../judge.ts";
+import { sharedHostname } from "./globs.ts";
+import { invitesNamed, wrongInInvites } from "./invites.ts";
+import type { MemberList } from "./member-list.ts";
+import { claimsOf, wrongInContests, wrongInRoute } from "./owners.ts";
+import { differences, stateOf, type Sight, type Sights } from "./sights.ts";
+
+/** The rows of those commands that a status has to list once they are undone. */
+const commands: readonly Body["kind"][] = ["admit", "claim", "mint", "remove", "leave", "takeover", "return", "policy", "pin"];
+const probesMax = 24;
+
+export function shownJudge(scene: Scene, sights: Sights): Judge {
+  const judged = new Set<MemberList>();
+  const report = (promise: PromiseId, { server }: Sight, texts: readonly string[]): void => {
+    for (const text of texts) scene.fail(promise, server, text);
+  };
+  const judgeStatus = (sight: Sight): void => {
+    report("P2", sight, wrongInStatus(sight));
+    if (!judged.has(sight.list)) report("P8", sight, wrongInContests(sight));
+    judged.add(sight.list);
+  };
+  const judgeAnswer = (server: SimProcess, request: AdminRequest, answer: AdminAnswer | null): void => {
+    const sight = answer === null || answer.type === "refused" ? null : sights.of(server);
+    if (sight === null || answer === null) return;
+    judgeStatus("status" in answer && answer.type === "bolt" ? { ...sight, status: answer.status } : sight);
+    report("P2", sight, wrongInAnswer(sight, request, answer));
+    if (request.type === "route-explain" && answer.type === "route")
+      report("P8", sight, wrongInRoute(sight, request.hostname, answer.route));
+    const mints = "invite" in request ? invitesNamed(sight.list, request.invite) : sight.list.all("mint");
+    if (answer.type === "invites") report("P6", sight, wrongInInvites(scene, sight, mints, answer.invites));
+    if (answer.type === "revoked") report("P6", sight, wrongInInvites(scene, sight, mints, [answer.invite]));
+  };
+  return {
+    onAnswer: ({ to, request }, answer) => judgeAnswer(to, request, answer),
+    audit({ running, ask }) {
+      const asked = new Set<MemberList>();
+      for (const server of running) {
+        const sight = sights.of(server);
+        if (sight === null) continue;
+        judgeStatus(sight);
+        if (asked.has(sight.list)) continue;
+        asked.add(sight.list);
+        const routes = probesOf(sight).map((hostname) => ({ type: "route-explain", hostname }) as const);
+        for (const request of [{ type: "pins" }, { type: "invite-list" }, { type: "recovery-show" }, ...routes] as const)
+          judgeAnswer(server, request, ask(server, request));
+      }
+    },
+  };
+}
+
+/** The hostnames whose owners are most likely wrong: those of conflicts, pinned ones, and one for each claim. */
+function probesOf(sight: Sight): string[] {
+  const witnesses = sight.status.contested.map(({ witness }) => witness);
+  const claimed = claimsOf(sight).flatMap(({ pattern }) => sharedHostname(pattern, "*") ?? []);
+  return [...new Set([...witnesses, ...sight.list.pins().keys(), ...claimed])].slice(0, probesMax);
+}
+
+export function wrongInStatus({ server, status, list }: Sight): string[] {
+  const undone = new Set(status.undone.map(({ row }) => row));
+  const cuts = list.counting("remove").map(({ body }) => body);
+  const unlisted = [...list.rows.values()].filter(({ id, origin, body }) => {
+    if (list.counts(id) || undone.has(id) || !commands.includes(body.kind) || !list.seats.has(origin)) return false;
+    return cuts.some(({ target, cut }) => target === origin && !list.isWithin(id, cut));
+  });
+  const spentTwice = list.all("admit").filter((row) => !list.admits(row));
+  const standing = [...undone].filter((row) => list.counts(row) && !spentTwice.some(({ id }) => id === row));
+  const isShownAsIn = status.phase === "member" || status.phase === "leaving";
+  const found = [
+    ...unlisted.map(({ body }) => `does not list a row of the kind ${body.kind} as undone, which lies beyond a cut`),
+    ...standing.map(() => "lists a row as undone that counts"),
+    ...(isShownAsIn && !list.isMember(server.id) ? ["calls itself a member, and is none by its own rows"] : []),
+  ];
+  if (!list.isMember(server.id) || status.phase !== "member") return found;
+  const shown = status.bolts.map(({ id, name, order, patterns, marks }) => {
+    return { id, name, order, patterns, fence: marks.includes("fenced"), standby: status.standbys?.[id] ?? null };
+  });
+  if (shown.length !== list.members.length) return [`shows ${shown.length} members, not ${list.members.length}`];
+  const wrong = list.members.flatMap(({ id, name, order, claims }, at) => {
+    const patterns = claims.map(({ pattern }) => pattern);
+    const truth = { id, name, order, patterns, fence: list.isFenced(id), standby: list.standbyOf(id) };
+    return differences(`the status of ${name}`, shown[at] ?? {}, truth);
+  });
+  return [...found, ...wrong.slice(0, 1)];
+}
+
+function wrongInAnswer(sight: Sight, request: AdminRequest, answer: AdminAnswer): string[] {
+  const { list, server } = sight;
+  if (answer.type === "pins") {
+    const pins = [...list.pins()].sort(([a], [b]) => (a < b ? -1 : 1));
+    const shown = answer.pins.map(({ hostname, bolt, state, row, by }) => [hostname, bolt, state, row, by]);
+    const entries = pins.map(([hostname, { bolt, row }]) => [hostname, bolt, stateOf(sight, bolt), row.id, row.origin]);
+    return differences("the list of pins", { entries: shown }, { entries });
+  }
+  if (answer.type === "recovery") {
+    const [oldest] = list.members;
+    const former = [...list.recoveryKeys.keys()].slice(0, -1);
+    return differences(
+      "the report of the recovery key",
+      { ...answer, former: answer.former.map(({ key }) => key) },
+      { key: list.recoveryKey(), oldest: oldest === undefined ? null : { bolt: oldest.id, name: oldest.name }, former },
+    );
+  }
+  if (answer.type === "identity") {
+    const own = sight.status.phase === "member" && list.seats.size > 1 ? list.seats.get(server.id) : undefined;
+    const claimed = own && { name: own.name, patterns: own.claims.map(({ pattern }) => pattern) };
+    return differences("the identity", answer, { key: server.id, tlsPin: server.config.tlsPin, ...claimed });
+  }
+  if (answer.type !== "bolt" || request.type !== "bolt-show") return [];
+  return differences("the report of a bolt", answer, { bolt: list.named(request.bolt)[0]?.id });
+}

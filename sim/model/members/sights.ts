@@ -1,0 +1,82 @@
+/**
+ * What a server can know at some moment: its status, and the member list that the rows on its disk amount to. Judging
+ * each server by its own rows needs no guess about what a split has let through, so it holds under every fault.
+ */
+import type { BoltId } from "../../../src/core/kernel/id.ts";
+import type { BoltReport, StatusReport } from "../../../src/core/protocol/status.ts";
+import type { SimProcess } from "../../world/process.ts";
+import type { SimWorld } from "../../world/world.ts";
+import { MemberList } from "./member-list.ts";
+
+export interface Sight {
+  readonly server: SimProcess;
+  readonly status: StatusReport;
+  readonly list: MemberList;
+  /** Since when this process is known to have had the same rows and profiles. */
+  readonly sinceUs: number;
+}
+
+/** Beyond these sizes the twins would take too long. */
+const largest = { servers: 40, envoys: 5_000, rows: 600 };
+
+export class Sights {
+  readonly #world: SimWorld;
+  /** By the digest that a status shows. */
+  readonly #lists = new Map<string, MemberList | null>();
+  readonly #last = new Map<SimProcess, Sight & { readonly epoch: number }>();
+
+  constructor(world: SimWorld) {
+    this.#world = world;
+  }
+
+  isSmallWorld(): boolean {
+    return this.#world.processes.length <= largest.servers && this.#world.envoys.length <= largest.envoys;
+  }
+
+  /** Null for a server that is down or in no spanner, or has rows on their way to its disk. */
+  of(server: SimProcess | undefined): Sight | null {
+    const status = server !== undefined && this.isSmallWorld() ? server.status() : null;
+    if (server === undefined || status === null || status.digest === null || status.rows > largest.rows) return null;
+    if (!this.#lists.has(status.digest)) {
+      const { rows } = server.disk.saved();
+      if (rows.length !== status.rows) return null;
+      this.#lists.set(status.digest, MemberList.of(rows.map(({ message }) => message)));
+    }
+    const list = this.#lists.get(status.digest) ?? null;
+    if (list === null) return null;
+    const last = this.#last.get(server);
+    const epoch = server.epoch();
+    const sinceUs = last?.list === list && last.epoch === epoch ? last.sinceUs : this.#world.loop.nowUs;
+    const sight = { server, status, list, sinceUs, epoch };
+    this.#last.set(server, sight);
+    return sight;
+  }
+
+  ofAll(): Sight[] {
+    return this.isSmallWorld() ? this.#world.processes.flatMap((server) => this.of(server) ?? []) : [];
+  }
+
+  /** All member lists that were seen in this run. */
+  lists(): MemberList[] {
+    return [...this.#lists.values()].filter((list) => list !== null);
+  }
+}
+
+export function reportOf({ status }: { readonly status: Pick<StatusReport, "bolts"> }, bolt: BoltId): BoltReport | undefined {
+  return status.bolts.find(({ id }) => id === bolt);
+}
+
+export function stateOf(sight: Sight, bolt: BoltId): "active" | "draining" | "fenced" | "out" {
+  if (!sight.list.isMember(bolt)) return "out";
+  if (sight.list.isFenced(bolt)) return "fenced";
+  return reportOf(sight, bolt)?.marks.includes("draining") === true ? "draining" : "active";
+}
+
+/** Compares what is shown with what is true, field by field. Returns a sentence for each field that differs. */
+export function differences<Shown extends object>(what: string, shown: Shown, truth: Partial<Record<keyof Shown, unknown>>): string[] {
+  const given = new Map<string, unknown>(Object.entries(shown));
+  return Object.entries(truth).flatMap(([field, value]) => {
+    const said = JSON.stringify(given.get(field));
+    return said === JSON.stringify(value) ? [] : `${what} has the wrong ${field}: ${said}, not ${JSON.stringify(value)}`;
+  });
+}
