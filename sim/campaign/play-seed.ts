@@ -6,6 +6,7 @@
  */
 import { inspect } from "node:util";
 import { required } from "../../src/core/kernel/assert.ts";
+import { listenToMarks } from "../../src/core/kernel/mark.ts";
 import { reportOf, type RunReport } from "../cli/report.ts";
 import {
   generateScenario,
@@ -22,6 +23,7 @@ import { aim } from "./aim.ts";
 import { findCause, kindsOf, type Cause } from "./causes.ts";
 import { cellsMet, type Coverage } from "./coverage.ts";
 import { phaseOf, phaseOfCopy, type Moment } from "./phases.ts";
+import { reachedIn } from "./reach.ts";
 
 export interface SeedOrder {
   readonly topic: Topic;
@@ -37,6 +39,8 @@ export interface SeedOrder {
 export interface SeedResult {
   /** The cells of the coverage table that the runs have met. */
   readonly cells: readonly string[];
+  /** The marks, steps, faults and excuses that the runs have reached. */
+  readonly reached: readonly string[];
   readonly wasAimed: boolean;
   readonly failure: Cause | null;
   /** The last run of the whole scenario. */
@@ -54,6 +58,7 @@ export interface SeedHost {
 
 interface Played {
   readonly moments: readonly Moment[];
+  readonly reached: readonly string[];
   readonly report: RunReport;
 }
 
@@ -65,14 +70,15 @@ const timelessHost: SeedHost = { nowMs: () => 0, isStopped: () => false };
 export async function playSeed(order: SeedOrder, host = timelessHost): Promise<SeedResult> {
   const generated = generateScenario(order.topic, order.seed);
   const scenario = loadGenerated(generated);
-  const { moments, report } = playOnce(scenario, order, host);
+  const { moments, reached, report } = playOnce(scenario, order, host);
   const cells = cellsMet(scenario, moments);
   const aimed = order.aimBy === null || !report.ok ? null : aim(generated, scenario, moments, order.aimBy);
-  if (aimed === null) return { cells, wasAimed: false, ...(await judge(generated, report, order, host)) };
+  if (aimed === null) return { cells, reached, wasAimed: false, ...(await judge(generated, report, order, host)) };
   const again = loadGenerated(aimed);
   const second = playOnce(again, order, host);
   cells.push(...cellsMet(again, second.moments));
-  return { cells, wasAimed: true, ...(await judge(aimed, second.report, order, host)) };
+  const both = [...new Set([...reached, ...second.reached])];
+  return { cells, reached: both, wasAimed: true, ...(await judge(aimed, second.report, order, host)) };
 }
 
 /** The result of a seed whose thread hung or ran out of memory. Such a scenario cannot be shrunk. */
@@ -81,6 +87,7 @@ export function lostSeed({ topic, seed }: SeedOrder, why: string): SeedResult {
   const failure = newCause({ key: `lost: ${why}`, message: why }, generated);
   return {
     cells: [],
+    reached: [],
     wasAimed: false,
     failure,
     report: abortedRun(loadGenerated(generated), seed, "lost", why),
@@ -91,6 +98,8 @@ export function lostSeed({ topic, seed }: SeedOrder, why: string): SeedResult {
 /** Plays a scenario, and collects the moments at which a bolt was in some phase of a protocol. */
 function playOnce(scenario: Scenario, { seed, inBytes, realCrypto = false }: SeedOrder, host: SeedHost): Played {
   const moments: Moment[] = [];
+  const marks = new Set<string>();
+  listenToMarks((mark) => marks.add(mark));
   const startedMs = host.nowMs();
   try {
     const verdict = play(scenario, {
@@ -107,12 +116,12 @@ function playOnce(scenario: Scenario, { seed, inBytes, realCrypto = false }: See
         if (phase !== undefined) for (const bolt of pair) moments.push({ phase, bolt, atUs });
       },
     });
-    return { moments, report: reportOf("", verdict, host.nowMs() - startedMs) };
+    return { moments, reached: reachedIn(verdict.run, marks), report: reportOf("", verdict, host.nowMs() - startedMs) };
   } catch (caught) {
     // An exception is a finding like any other: a shard that ended here could never be resumed.
     // Its stack comes second, because the first text decides which failures count as the same.
     const stack = inspect(caught).split("\n").slice(1).join(" ").replace(/\s+/gu, " ").trim();
-    return { moments, report: abortedRun(scenario, seed, "exception", String(caught), stack) };
+    return { moments, reached: [], report: abortedRun(scenario, seed, "exception", String(caught), stack) };
   }
 }
 

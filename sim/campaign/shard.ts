@@ -29,12 +29,25 @@ export const shardSchema = z.object({
   /** The software versions that played them. */
   versions: z.array(z.string()),
   coverage: z.record(z.string(), count),
+  /** The number of seeds that reached each thing that reach.ts names. Files of earlier builds lack this. */
+  reached: z.record(z.string(), count).default({}),
   causes: z.array(causeSchema),
 });
 export type Shard = z.infer<typeof shardSchema>;
 
 export function newShard(plan: Plan, shard: number): Shard {
-  return { format: 1, plan, shard, played: 0, aimed: 0, wall_ms: 0, versions: [], coverage: {}, causes: [] };
+  return {
+    format: 1,
+    plan,
+    shard,
+    played: 0,
+    aimed: 0,
+    wall_ms: 0,
+    versions: [],
+    coverage: {},
+    reached: {},
+    causes: [],
+  };
 }
 
 /** The seeds of a shard: from `first` up to, but without, `end` (CP-1). */
@@ -44,7 +57,7 @@ export function seedsOf({ plan, shard }: Pick<Shard, "plan" | "shard">): { first
   return { first: after(shard - 1), end: after(shard) };
 }
 
-export function topicOf(plan: Plan, seed: number): Topic {
+export function topicOf(plan: Pick<Plan, "topics">, seed: number): Topic {
   return required(plan.topics[seed % plan.topics.length], "a campaign has no topic");
 }
 

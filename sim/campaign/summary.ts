@@ -2,9 +2,9 @@
  * Adds up the results of one campaign of random scenarios, or of several (CP-4). A campaign's range of seeds is split
  * into shards, each of which is played and saved by itself.
  */
-import { topics } from "../fuzz/generated-scenario.ts";
 import { mergeCauses, type Cause } from "./causes.ts";
 import { addCoverage, type Coverage } from "./coverage.ts";
+import { excusesIn, neverReached, type NeverReached } from "./reach.ts";
 import { newShard, optionsOf, seedsOf, topicOf, type Shard } from "./shard.ts";
 
 /** A shard with the folder in which it can be resumed. */
@@ -20,6 +20,9 @@ export interface Summary {
   readonly unfinished: readonly { readonly options: string; readonly folder: string; readonly seeds_left: number }[];
   readonly causes: readonly Cause[];
   readonly coverage: Coverage;
+  readonly never_reached: NeverReached;
+  /** For each excuse that was needed, the number of runs that needed it. */
+  readonly excused: Coverage;
 }
 
 /** Lists every shard of these shards' campaigns: the copy that has played most, or an empty shard if none was found. */
@@ -38,6 +41,8 @@ export function allShards(found: readonly LocatedShard[]): LocatedShard[] {
 export function summaryOf(shards: readonly LocatedShard[]): Summary {
   const coverage: Coverage = {};
   for (const shard of shards) addCoverage(coverage, Object.entries(shard.coverage));
+  const reached: Coverage = {};
+  for (const shard of shards) addCoverage(reached, Object.entries(shard.reached));
   const causes = mergeCauses(shards.flatMap((shard) => shard.causes));
   const unfinished = shards.map((shard) => {
     const { first, end } = seedsOf(shard);
@@ -52,21 +57,19 @@ export function summaryOf(shards: readonly LocatedShard[]): Summary {
     unfinished: unfinished.filter(({ seeds_left }) => seeds_left > 0),
     causes,
     coverage,
+    never_reached: neverReached(reached),
+    excused: excusesIn(reached),
   };
 }
 
 /**
- * A seed's topic is chosen by the seed modulo the number of its campaign's topics. This is the factorial of the number
- * of all topics, so in every campaign the topics repeat after a round of so many seeds.
- */
-const round = topics.reduce((product, _, at) => product * (at + 1), 1);
-
-/**
  * Counts the distinct pairs of seed and topic that were played, without visiting each seed: campaigns may overlap.
- * Seeds with the same remainder modulo `round`, their place, have one topic within a campaign. So for each place a
- * shard has played a range of rounds, and the ranges of one topic and place are merged.
+ * The topics of every campaign repeat after a `round` of seeds, so seeds with the same remainder, their place, have one
+ * topic within a campaign. For each place a shard has played a range of rounds, and the ranges of one topic and place
+ * are merged.
  */
 function distinctSeeds(shards: readonly Shard[]): number {
+  const round = shards.reduce((multiple, { plan }) => leastCommonMultiple(multiple, plan.topics.length), 1);
   // For each topic and place in a round, this has the first round that is not counted yet.
   const reached = new Map<string, number>();
   let seeds = 0;
@@ -81,4 +84,10 @@ function distinctSeeds(shards: readonly Shard[]): number {
     }
   }
   return seeds;
+}
+
+function leastCommonMultiple(a: number, b: number): number {
+  let multiple = a;
+  while (multiple % b !== 0) multiple += a;
+  return multiple;
 }

@@ -127,13 +127,17 @@ function* orders(shard: Shard, isOver: () => boolean): Generator<SeedOrder> {
 }
 
 /** Adds the result of one seed to the shard. */
-function record(shard: Shard, { cells, wasAimed, failure }: SeedResult, out: string): void {
+function record(shard: Shard, { cells, reached, wasAimed, failure }: SeedResult, out: string): void {
   shard.played++;
   if (wasAimed) shard.aimed++;
   if (!shard.versions.includes(softwareVersion)) shard.versions.push(softwareVersion);
   addCoverage(
     shard.coverage,
     cells.map((cell) => [cell, 1]),
+  );
+  addCoverage(
+    shard.reached,
+    reached.map((thing) => [thing, 1]),
   );
   if (failure === null) return;
   // A new cause is printed at once, because the end may be hours away.

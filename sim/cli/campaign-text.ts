@@ -9,6 +9,8 @@ import { junitText } from "./junit.ts";
 import { spanText } from "./report.ts";
 
 const unfinishedMax = 10;
+/** The most names in one line; JSON has all. */
+const namedMax = 30;
 
 export function causeText(cause: Cause, folder: string, inBytes: boolean): string {
   const { message, count, runs, needs, file } = cause;
@@ -35,6 +37,24 @@ export function summaryText({ seeds, aimed, failed, wall_ms, causes, unfinished,
     ...(unfinished.length > unfinishedMax ? [`and ${unfinished.length - unfinishedMax} more shards`] : []),
     `${met} of ${faultKinds.length * phases.length} pairs of fault and phase were met`,
     `${seeds} seeds and ${aimed} aimed runs in ${spanText(wall_ms)}: ${failed} failed${why}`,
+  ]);
+}
+
+/** What no run has reached, and the excuses that runs have needed. */
+export function reachText({ never_reached: never, excused }: Summary): string {
+  const listed = (title: string, names: readonly string[]): string[] =>
+    names.length === 0
+      ? []
+      : [`${title} (${names.length}): ${names.slice(0, namedMax).join("; ")}${names.length > namedMax ? "; ..." : ""}`];
+  return textOf([
+    ...listed("steps never taken", never.steps),
+    ...listed("requests always refused", never.successes),
+    ...listed("faults never injected", never.faults),
+    ...listed("marks never reached", never.marks),
+    ...listed(
+      "excuses needed, with their seeds",
+      Object.entries(excused).map(([name, seeds]) => `${name} ${seeds}`),
+    ),
   ]);
 }
 

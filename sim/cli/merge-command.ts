@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import type { Command } from "commander";
 import { jsonLine, jsonText } from "../../src/adapters/terminal/output-formats.ts";
 import { allShards, summaryOf, type LocatedShard } from "../campaign/summary.ts";
-import { campaignJunit, causeText, coverageText, summaryText } from "./campaign-text.ts";
+import { campaignJunit, causeText, coverageText, reachText, summaryText } from "./campaign-text.ts";
 import { refuse } from "./failures.ts";
 import { format, type OutputFormat } from "./option-values.ts";
 import { canWrite, unwrittenText, writePieces } from "./out-file.ts";
@@ -67,6 +67,7 @@ export function reportShards(shards: readonly LocatedShard[], { out, junit, cove
   if (output === "text") {
     const inBytes = shards.some(({ plan }) => plan.bytes);
     if (coverage) process.stdout.write(coverageText(summary.coverage));
+    process.stdout.write(reachText(summary));
     process.stdout.write(causes.map((cause) => causeText(cause, out, inBytes)).join("") + summaryText(summary));
   } else process.stdout.write(output === "json" ? jsonText(summary) : jsonLine(summary));
   const why = [

@@ -1,8 +1,9 @@
 /** Plays random scenarios on a mutant, which is a build with one planted bug, until an oracle finds the bug. */
 import { Worker } from "node:worker_threads";
-import type { Topic } from "../fuzz/generated-scenario.ts";
+import { topicOf } from "../campaign/shard.ts";
+import { topics, type Topic } from "../fuzz/generated-scenario.ts";
 import { buildMutant } from "../mutants/build.ts";
-import type { Mutant } from "../mutants/catalog.ts";
+import { everyTopic, type Mutant } from "../mutants/catalog.ts";
 import type { Interval } from "./option-values.ts";
 import type { WorkerStart } from "./play-all.ts";
 import { playOrder, type PlayOrder, type PlayResult } from "./play-order.ts";
@@ -13,7 +14,7 @@ export interface MutantReport {
   readonly name: string;
   readonly area: string;
   readonly bug: string;
-  readonly about: Topic;
+  readonly about: Mutant["about"];
   /** A mutant is `broken` if it does not compile, throws or hangs. That says nothing about the oracles. */
   readonly result: "killed" | "survived" | "broken";
   readonly seeds_played: number;
@@ -41,7 +42,7 @@ export async function tryMutant(root: string, mutant: Mutant, [first, last]: Int
     const script = await buildMutant(root, "sim/cli/play-worker.ts", mutant);
     worker = new Worker(script, { eval: true, workerData: start, resourceLimits: playingThread });
     for (let seed = first; seed <= last; seed++) {
-      const order: PlayOrder = { file: about, seed, traceTo: null, timeline: "never" };
+      const order: PlayOrder = { file: topicFor(about, seed), seed, traceTo: null, timeline: "never" };
       count++;
       const played = (await askThread(worker, order, hangMs)) as PlayResult;
       const [violation] = played.report.violations;
@@ -57,6 +58,10 @@ export async function tryMutant(root: string, mutant: Mutant, [first, last]: Int
   } finally {
     await worker?.terminate();
   }
+}
+
+export function topicFor(about: Mutant["about"], seed: number): Topic {
+  return about === everyTopic ? topicOf({ topics }, seed) : about;
 }
 
 function causesOf(error: unknown): string {

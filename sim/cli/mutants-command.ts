@@ -5,17 +5,17 @@ import { codedLine } from "../../src/core/kernel/refusal.ts";
 import { jsonLine, jsonText } from "../../src/adapters/terminal/output-formats.ts";
 import { problemText } from "../../src/adapters/yaml/problem.ts";
 import { closestWord, quoted, sanitizeForTerminal } from "../../src/core/kernel/text.ts";
-import { topics, type Topic } from "../fuzz/generated-scenario.ts";
+import { topics } from "../fuzz/generated-scenario.ts";
 import { isCheckout } from "../mutants/build.ts";
-import { readCatalog, shippedCatalog, type Mutant } from "../mutants/catalog.ts";
+import { everyTopic, readCatalog, shippedCatalog, type Mutant } from "../mutants/catalog.ts";
 import { topFolder } from "./files.ts";
-import { tryMutant, type MutantReport } from "./mutant-trial.ts";
+import { topicFor, tryMutant, type MutantReport } from "./mutant-trial.ts";
 import { format, interval, workers, type Interval, type OutputFormat } from "./option-values.ts";
 
 interface MutantsOptions {
   readonly list: boolean;
   readonly catalog?: string;
-  readonly about?: Topic;
+  readonly about?: Mutant["about"];
   readonly seeds: Interval;
   readonly jobs: number;
   readonly output: OutputFormat;
@@ -28,7 +28,12 @@ export function addMutants(root: Command): void {
     .argument("[name...]", "mutants or whole areas; all unless given")
     .option("--list", "name them and play nothing", false)
     .addOption(new Option("--seeds <a..b>", "give up after these").argParser(interval).default([1, 10_000], "1..10000"))
-    .addOption(new Option("--about <topic>", "play this topic instead of each mutant's own").choices(topics))
+    .addOption(
+      new Option("--about <topic>", "play this topic instead of each mutant's own; campaign: all in turn").choices([
+        ...topics,
+        everyTopic,
+      ]),
+    )
     .option("--catalog <file>", "bugs of your own; their code is run")
     .option("--jobs <n>", "try so many mutants at once; the output stays in order", workers, 1)
     .option("-o, --output <format>", "text, json or jsonl", format, "text")
@@ -113,5 +118,7 @@ function resultText({ result, seeds_played: played, oracle, text }: MutantReport
 }
 
 function failingLines({ about, failing_anyway: seeds }: MutantReport): string[] {
-  return seeds.slice(0, 3).map((seed) => `      fails without it too: vigosim fuzz --about ${about} --seed ${seed}`);
+  return seeds
+    .slice(0, 3)
+    .map((seed) => `      fails without it too: vigosim fuzz --about ${topicFor(about, seed)} --seed ${seed}`);
 }

@@ -10,6 +10,9 @@ import { name } from "../scenario/fields.ts";
 /** The path of the shipped catalog, relative to the top of a checkout. */
 export const shippedCatalog = "sim/mutants/catalog.yaml";
 
+/** In place of a topic: all of them take turns, as in a campaign. */
+export const everyTopic = "campaign";
+
 const editSchema = z.strictObject({
   in: z.string().regex(/^src(?:\/[\w-]+)+\.ts$/u, "A bug is planted in a TypeScript file below src."),
   replace: z.string().trim().min(1).max(2_000),
@@ -18,7 +21,7 @@ const editSchema = z.strictObject({
 
 const entrySchema = editSchema.extend({
   bug: z.string().min(1).max(200),
-  about: z.enum(topics),
+  about: z.enum([...topics, everyTopic]).default(everyTopic),
   /** Further edits, for a bug that a second check in the code would otherwise hide. */
   and: z.array(editSchema).max(10).default([]),
 });
@@ -30,7 +33,7 @@ export interface Mutant {
   readonly area: string;
   readonly bug: string;
   /** The topic of random scenarios that is to find it. */
-  readonly about: Topic;
+  readonly about: Topic | typeof everyTopic;
   /** The changed text of each source, by absolute path. */
   readonly sources: ReadonlyMap<string, string>;
 }

@@ -310,3 +310,125 @@ standby:
     in: src/core/rooms/envoys/standby/copy-lookup.ts
     replace: return state.type !== "removed";
     with: return false;
+# Chosen by the promise that they break, by someone who had read no oracle.
+outside:
+  admit-without-second-check:
+    bug: "Breaks: An invite whose revocation was confirmed admits nobody."
+    about: invites
+    in: src/core/rooms/membership/redeem.ts
+    replace: 'return verdict.type === "admit" ? admitOf(pending.proof) : null;'
+    with: return admitOf(pending.proof);
+  overlap-admitted:
+    bug: "Breaks: A server whose patterns overlap those of a member is refused."
+    about: membership
+    in: src/core/rooms/membership/claim-check.ts
+    replace: overlapRefusal(world, neighbors, claim.patterns, claim.key) ??
+    with: ""
+  newest-claim-wins:
+    bug: "Breaks: The oldest claim wins an overlap."
+    about: all
+    in: src/core/roster/routing.ts
+    replace: compareRows(a.owner.age, b.owner.age)
+    with: compareRows(b.owner.age, a.owner.age)
+  cut-ignored:
+    bug: "Breaks: What a removed bolt writes after its removal does not count."
+    about: membership
+    in: src/core/roster/walk.ts
+    replace: if (author.removes.length > 0 && excludingRemove(id, author.removes, index) !== undefined) return false;
+    with: ""
+  stale-by-wrong-interval:
+    bug: "Breaks: A silent bolt is shown as stale after three heartbeats."
+    about: membership
+    in: src/core/rooms/gossip/peer.ts
+    replace: "micros(3 * (peer.newest === null ? clampInterval(world.config.tier1Us) : intervalOf(peer)))"
+    with: micros(3 * world.config.tier2Us)
+  drained-before-arrival:
+    bug: "Breaks: A bolt that is reported as drained can be switched off: every agent has arrived."
+    about: fleet
+    in: src/core/rooms/envoys/moves/drain.ts
+    replace: if (left + underway === 0) return "drained";
+    with: if (left === 0) return "drained";
+  adopts-without-takeover:
+    bug: "Breaks: Failover is never automatic: only an operator declares a bolt dead."
+    about: fleet
+    in: src/core/rooms/envoys/check-in/decision.ts
+    replace: isAdopting(world) && isLost(view, owner)
+    with: isAdopting(world)
+  token-one-use-too-many:
+    bug: "Breaks: An enrollment token for N machines admits at most N."
+    about: fleet
+    in: src/core/rooms/envoys/enrollment/enrollment.ts
+    replace: return spent < count ? null
+    with: return spent <= count ? null
+  rollback-to-wrong-version:
+    bug: "Breaks: A rollback to version N makes the content of version N live."
+    about: policy
+    in: src/core/rooms/policy/versions.ts
+    replace: String(version) === wanted
+    with: String(version + 1) === wanted
+  moved-to-older-policy:
+    bug: "Breaks: No machine is handed to a bolt that serves an older policy."
+    about: all
+    in: src/core/rooms/envoys/moves/hand-over.ts
+    replace: ?? policyBehind(request.policy, ctx.world);
+    with: ;
+  one-signature-is-enough:
+    bug: "Breaks: A machine applies only a release that has as many signatures as its list of authors asks for."
+    about: policy
+    in: src/core/authors/judge.ts
+    replace: if (signers.length < trust.terms.need) return
+    with: if (signers.length < 1) return
+  partial-called-complete:
+    bug: "Breaks: An answer that lacks a bolt says that it is partial."
+    about: policy
+    in: src/core/rooms/query/envoy-answers.ts
+    replace: const complete = sources.every(
+    with: const complete = sources.some(
+  page-skips-a-row:
+    bug: "Breaks: Paging through the fleet lists every machine."
+    about: policy
+    in: src/core/rooms/query/merging.ts
+    replace: "next: last?.position ?? null }"
+    with: "next: head.position }"
+  license-not-asked:
+    bug: "Breaks: A full or expired license lets no further machine in."
+    about: fleet
+    in: src/core/rooms/envoys/enrollment/enrollment.ts
+    replace: whyNotNamed(room, newcomer, ctx.world) ?? ctx.world.license.refusal();
+    with: whyNotNamed(room, newcomer, ctx.world);
+  journal-head-not-saved:
+    bug: "Breaks: The audit journal is one unbroken chain across restarts."
+    about: all
+    in: src/core/bolt/journal-writer.ts
+    replace: '{ type: "setting", name: headSetting, value: `${record.seq} ${record.hash}` },'
+    with: ""
+  upgrade-dry-run-upgrades:
+    bug: "Breaks: A dry run of an upgrade changes no machine."
+    about: fleet
+    in: src/core/rooms/upgrades/upgrades.ts
+    replace: if (order.dryRun) return upgrade;
+    with: ""
+  acknowledged-one-early:
+    bug: "Breaks: With sync: one, the standby has every acknowledged write."
+    about: standby
+    in: src/core/driver/copying-store.ts
+    replace: ({ number }) => number > acknowledged)
+    with: ({ number }) => number > acknowledged + 1)
+  runs-not-copied:
+    bug: "Breaks: The copy of a standby holds the runs of its primary."
+    about: standby
+    in: src/core/driver/copying-store.ts
+    replace: encodeWrites(all.filter(isCopied));
+    with: encodeWrites(all.filter(isCopied).filter(({ type }) => type !== "run"));
+  push-runs-nothing:
+    bug: "Breaks: A push makes the machine apply its policy now."
+    about: policy
+    in: src/core/agent/agent.ts
+    replace: if (reply.push > 0) this.#work.requestRun("push");
+    with: ""
+  backoff-without-limit:
+    bug: "Breaks: After an outage every agent is back within an interval or two."
+    about: fleet
+    in: src/core/agent/delays.ts
+    replace: Math.min(firstRetry * 2 ** Math.min(failures, 20), (interval * 2) / 3)
+    with: firstRetry * 2 ** Math.min(failures, 20)

@@ -5,6 +5,7 @@
 import { z } from "zod";
 import { size } from "../../src/adapters/yaml/amounts.ts";
 import { micros } from "../../src/core/kernel/time.ts";
+import { tinyLimits } from "../../src/core/protocol/tiny-limits.ts";
 import { expectationSchema } from "./expectation-forms.ts";
 import { faultSchema } from "./fault-forms.ts";
 import { stepSchema } from "./steps.ts";
@@ -69,6 +70,10 @@ const bolts = z.strictObject({
   license_mode: settings.license_mode.default("local"),
   nodes: settings.nodes.default(1_000_000),
   license_ends: settings.license_ends.prefault("3650d"),
+  tiny: z
+    .array(z.enum(tinyLimits))
+    .optional()
+    .describe("Internal limits that are made tiny, so that a small fleet fills pages and queues."),
   each: z.record(z.string(), own).default({}).describe("Settings of single bolts."),
 });
 

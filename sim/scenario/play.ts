@@ -234,6 +234,7 @@ function configOf(scenario: Scenario, name: string, signatures: SignatureScheme)
   const peers = peersOf(scenario, name);
   return {
     ...(peers === null ? {} : { peers }),
+    ...(bolts.tiny === undefined ? {} : { tiny: bolts.tiny }),
     mode: own?.standalone === true ? "standalone" : "spanner",
     licenseMode: own?.license_mode ?? bolts.license_mode,
     license: simLicense(name, terms, signatures),

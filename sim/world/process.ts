@@ -13,7 +13,8 @@ import { toMs, type Micros } from "../../src/core/kernel/time.ts";
 import { recoveryEveryMs, recoveryRestMs } from "../../src/adapters/store/recovery-pace.ts";
 import { Codec } from "../../src/core/driver/codec.ts";
 import { Driver, type DriverParts, type Observer } from "../../src/core/driver/driver.ts";
-import type { FilePort, Ports, StorePort } from "../../src/core/driver/ports.ts";
+import { limitOf } from "../../src/core/protocol/tiny-limits.ts";
+import type { CopiesPort, FilePort, Ports, StorePort } from "../../src/core/driver/ports.ts";
 import type { Signer } from "../../src/core/wire/signatures.ts";
 import { noteTexts, type Belonging, type BoltConfig, type Note } from "../../src/core/rooms/context.ts";
 import { belongingIn } from "../../src/core/rooms/membership/lost-database.ts";
@@ -312,7 +313,7 @@ export class SimProcess implements Endpoint {
       clock: { now: () => this.#now(), wallMs: () => this.clock.wallMs(context.loop.nowUs) },
       store,
       files: store,
-      ...(this.config.peers === undefined ? {} : { copies: this.copies.port(host, () => this.restart()) }),
+      ...(this.config.peers === undefined ? {} : { copies: this.#copiesPort(host) }),
       net: {
         multicast: (datagram) => {
           this.#effect(marks.multicast, nobody, 0);
@@ -348,6 +349,11 @@ export class SimProcess implements Endpoint {
       note: (note) => this.#note(note),
       stopped: () => this.#end(false),
     };
+  }
+
+  #copiesPort(host: DiskHost): CopiesPort {
+    const port = this.copies.port(host, () => this.restart());
+    return { ...port, pageRecords: limitOf(this.config, "copy-page", port.pageRecords ?? 128) };
   }
 
   /** Wraps a callback so that it runs on the process of this epoch, and not at all once that has ended. */

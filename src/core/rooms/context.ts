@@ -32,6 +32,7 @@ import type { DuplicateEnvoy } from "../protocol/duplicates.ts";
 import type { Question } from "./gather.ts";
 import type { PeerSettings } from "../protocol/pair.ts";
 import type { CopyStatus } from "../protocol/copy.ts";
+import type { TinyLimit } from "../protocol/tiny-limits.ts";
 
 /** Identifies a call, outgoing or incoming, until it is answered. */
 export type CallId = number;
@@ -66,6 +67,8 @@ export interface BoltConfig {
   readonly peers?: PeerSettings;
   /** The spanner that the key belonged to. Given only at a start without rows, when the database has been lost. */
   readonly former?: Belonging;
+  /** Only simulations have these. */
+  readonly tiny?: readonly TinyLimit[];
 }
 
 /** The spanner of a key, as its host remembers it outside of the database. */

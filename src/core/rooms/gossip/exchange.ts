@@ -13,6 +13,7 @@ import { assertNever } from "../../kernel/assert.ts";
 import type { BoltId, RowId } from "../../kernel/id.ts";
 import { after, micros } from "../../kernel/time.ts";
 import type { PeerReply, PeerRequest } from "../../protocol/peer.ts";
+import { limitOf } from "../../protocol/tiny-limits.ts";
 import {
   ancestryOf,
   exchangeLimits,
@@ -69,7 +70,7 @@ export function onExchangesDue(room: GossipRoom, ctx: GossipContext): void {
 /** Another exchange waits while a young one runs, because that one may already settle the difference. */
 function mayBegin({ state }: GossipRoom, ctx: GossipContext): boolean {
   const { running } = state.exchanges;
-  if (running.size >= gossipLimits.exchanges) return false;
+  if (running.size >= limitOf(ctx.world.config, "exchanges", gossipLimits.exchanges)) return false;
   for (const { startedAt } of running.values()) {
     if (ctx.world.now - startedAt < gossipSpans.exchangeYoung) return false;
   }

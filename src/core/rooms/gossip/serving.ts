@@ -11,6 +11,7 @@ import { answerFetch, answerReconcile, exchangeLimits, rowBytes } from "../../ro
 import { Roster } from "../../roster/roster.ts";
 import type { SignedRow } from "../../roster/row.ts";
 import type { PeerRequest } from "../../protocol/peer.ts";
+import { limitOf } from "../../protocol/tiny-limits.ts";
 import type { PeerCaller, RequestHandlers } from "../room.ts";
 import type { CallId, World } from "../context.ts";
 import { failedWrite } from "../storage.ts";
@@ -28,7 +29,7 @@ const checkGap = ofMs(100);
 
 export function peerHandlers(room: GossipRoom, ctx: GossipContext): RequestHandlers {
   const { world } = ctx;
-  const { pageBytes } = exchangeLimits;
+  const pageBytes = limitOf(world.config, "roster-page", exchangeLimits.pageBytes);
   const ifSeated =
     <Request extends PeerRequest>(answer: (request: Request, call: CallId, from: BoltId) => void) =>
     (request: Request, call: CallId, from: PeerCaller): void => {

@@ -8,6 +8,7 @@
 import { required } from "../../kernel/assert.ts";
 import type { BoltId } from "../../kernel/id.ts";
 import type { LoadPage } from "../../protocol/durable.ts";
+import { limitOf } from "../../protocol/tiny-limits.ts";
 import { isMember } from "./standing.ts";
 import type { CopyReading, MembershipContext, MembershipRoom } from "./state.ts";
 
@@ -35,7 +36,8 @@ export function readCopies({ state }: MembershipRoom, ctx: MembershipContext, is
 }
 
 function loadPage(primary: BoltId, table: "rows" | "profiles", after: string, ctx: MembershipContext): void {
-  const query = { type: "scan", copyOf: primary, table, after, heldSinceMs: 0, limit: pageRecords } as const;
+  const limit = limitOf(ctx.world.config, "copy-page", pageRecords);
+  const query = { type: "scan", copyOf: primary, table, after, heldSinceMs: 0, limit } as const;
   ctx.load(query, { type: "copied-rows", primary, table });
 }
 

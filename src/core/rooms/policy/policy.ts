@@ -57,6 +57,7 @@ import { givePart, giveToAgent, onPartRead } from "./serve-files.ts";
 import type { FileOutcome, FilePartRequest } from "../../protocol/files.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
 import type { VersionReport } from "../../protocol/policy.ts";
+import { limitOf } from "../../protocol/tiny-limits.ts";
 import { historyAnswer } from "./versions.ts";
 import { followAuthors, initialAuthors, mayServe, resetAuthors, answerAuthors, withOwnLists } from "./authors.ts";
 import { exportVersion, notePull, onExportLoaded } from "./export.ts";
@@ -261,14 +262,25 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
     const { policy } = ctx.world;
     if (policy?.digest === request.tree) {
       const bytes = policy.bytes();
-      const page = bytes.slice(request.from, request.from + publishingLimits.pageBytes);
+      const page = bytes.slice(
+        request.from,
+        request.from + limitOf(ctx.world.config, "policy-page", publishingLimits.pageBytes),
+      );
       return ctx.respond(call, { type: "policy-page", bytes: page, length: bytes.length });
     }
     if (!this.#room.held.has(request.tree)) {
       return ctx.respond(call, { type: "policy-page", bytes: null, length: 0 });
     }
     const { tree: digest, from: first } = request;
-    ctx.load({ type: "policy", digest, from: first, limit: publishingLimits.pageBytes }, { type: "page", call });
+    ctx.load(
+      {
+        type: "policy",
+        digest,
+        from: first,
+        limit: limitOf(ctx.world.config, "policy-page", publishingLimits.pageBytes),
+      },
+      { type: "page", call },
+    );
   }
 
   /** `hostname` is the agent's name in the fleet; null for an agent that is not in it. */

@@ -21,6 +21,7 @@ import {
   type FleetRequest,
   type SignedBeacon,
 } from "../../protocol/fleet.ts";
+import { limitOf } from "../../protocol/tiny-limits.ts";
 import type { CallId, World } from "../context.ts";
 import { heldFleet } from "./replicas.ts";
 import { versionText } from "./cursors.ts";
@@ -36,7 +37,7 @@ const wholeRows = 512;
 /** Answers with parts in the order of the requests, as many as fit and at least one. */
 export function answerFleet(room: QueryRoom, call: CallId, requests: readonly FleetRequest[], ctx: QueryContext): void {
   const parts: FleetPart[] = [];
-  let left: number = fleetLimits.pageBytes;
+  let left = limitOf(ctx.world.config, "fleet-page", fleetLimits.pageBytes);
   for (const request of requests) {
     const { part, bytes } = partOf(room, request, left, ctx.world);
     if (parts.length > 0 && bytes > left) break;
@@ -63,7 +64,7 @@ function partOf(room: QueryRoom, request: FleetRequest, left: number, world: Wor
   if (history === null || available === null) return { part: { type: "none" }, bytes: partBytes };
   const { version, proof } = available;
   const head = partBytes + (proof === null ? 0 : proofBytes);
-  const delta = deltaTo(history, held, version);
+  const delta = deltaTo(history, held, version, world);
   if (delta === null) return { part: { type: "outdated", proof }, bytes: head };
   const base = held === null ? null : history.changedSince(held);
   const page = pageOf(delta, base, request.after, left - head);
@@ -86,10 +87,10 @@ function versionFor(
 }
 
 /** The changes from the caller's version to `to`; null if they are not known, or too many for a first transfer. */
-function deltaTo(history: FleetHistory, held: FleetVersion | null, to: FleetVersion): Delta | null {
+function deltaTo(history: FleetHistory, held: FleetVersion | null, to: FleetVersion, { config }: World): Delta | null {
   if (held !== null) return history.deltaBetween(held, to);
   const tree = required(history.treeAt(to), "a version of a fleet is missing");
-  return tree.size > wholeRows ? null : { rows: [...tree.rows()], removed: [] };
+  return tree.size > limitOf(config, "whole-fleet", wholeRows) ? null : { rows: [...tree.rows()], removed: [] };
 }
 
 interface Page {
@@ -171,7 +172,7 @@ export function answerChunks(
     const rows = tree.chunks[place]?.rows;
     if (rows === undefined) break;
     bytes += rows.reduce((sum, row) => sum + rowSize(row), 0);
-    if (chunks.length > 0 && bytes > fleetLimits.pageBytes) break;
+    if (chunks.length > 0 && bytes > limitOf(ctx.world.config, "fleet-page", fleetLimits.pageBytes)) break;
     chunks.push(rows);
   }
   ctx.respond(call, { type: "chunks", part: { type: "chunks", chunks } });

@@ -9,6 +9,7 @@ import { Chunk, FleetTree } from "../../fleet-model/fleet-tree.ts";
 import type { BoltId } from "../../kernel/id.ts";
 import { toMs } from "../../kernel/time.ts";
 import type { FleetCopyWrite, SavedFleetCopy } from "../../protocol/fleet.ts";
+import { limitOf } from "../../protocol/tiny-limits.ts";
 import type { World } from "../context.ts";
 import { beaconVersion, momentOf } from "./replicas.ts";
 import type { LastFleets, QueryContext, QueryRoom, Replica, StoredReplica } from "./state.ts";
@@ -56,7 +57,7 @@ export function storeReplicas({ replicas, lastFleets }: QueryRoom, ctx: QueryCon
     stored.delete(author);
     writes.push({ type: "fleet-copy", author, head: null, added: [], dropped: [] });
   }
-  let left = commitChunks;
+  let left = limitOf(world.config, "fleet-commit", commitChunks);
   for (const [author, replica] of replicas) {
     const write = author === world.self ? null : dueWrite(author, replica, stored.get(author), world);
     if (write === null) continue;

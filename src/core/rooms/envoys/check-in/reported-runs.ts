@@ -11,6 +11,7 @@ import { rateLimitWait, takeFromLimit } from "../../../kernel/rate-limit.ts";
 import type { Refusal } from "../../../kernel/refusal.ts";
 import { toMs } from "../../../kernel/time.ts";
 import type { StoreFailure } from "../../../protocol/durable.ts";
+import { limitOf } from "../../../protocol/tiny-limits.ts";
 import type { CallId } from "../../context.ts";
 import { failedWrite, whyNoWrites } from "../../storage.ts";
 import * as refusals from "../refusals.ts";
@@ -38,7 +39,7 @@ export function takeReport(room: EnvoysRoom, call: CallId, envoy: EnvoyId, repor
   const noWrites = whyNoWrites(ctx.world);
   if (noWrites !== null) return ctx.respond(call, waitReply(noWrites, (noWrites.retryAfterS ?? 30) * 1_000));
   const isBusy = room.reporting.has(envoy) || room.writing.has(envoy);
-  if (isBusy || room.reporting.size >= envoysLimits.reporting)
+  if (isBusy || room.reporting.size >= limitOf(ctx.world.config, "reports", envoysLimits.reporting))
     return ctx.respond(call, waitReply(refusals.busy, 1_000));
   const pace = { ...runPace, every: Math.min(runPace.every, ctx.world.config.checkinUs / 2) };
   const waitUs = rateLimitWait(room.runPace, envoy, pace, ctx.world.now);

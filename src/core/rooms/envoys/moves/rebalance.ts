@@ -22,6 +22,7 @@ import {
   type RebalanceRequest,
 } from "../../../protocol/moves.ts";
 import type { PeerReply } from "../../../protocol/peer.ts";
+import { limitOf } from "../../../protocol/tiny-limits.ts";
 import { findBolt, nameOf } from "../../../roster/names.ts";
 import type { CallId, CallOutcome, World } from "../../context.ts";
 import type { MemberReply } from "../../gather.ts";
@@ -170,7 +171,10 @@ export function continueReport(room: EnvoysRoom, ctx: EnvoysContext): void {
   if (planning === undefined) return;
   const choose = targetChooser(room, planning.move, ctx.world);
   planning.envoys ??= choose === null ? [] : [...room.ledger.awaitedEnvoys()];
-  const page = planning.envoys.slice(planning.looked, planning.looked + pageMax);
+  const page = planning.envoys.slice(
+    planning.looked,
+    planning.looked + limitOf(ctx.world.config, "envoy-page", pageMax),
+  );
   planning.looked += page.length;
   for (const envoy of page) {
     const record = room.ledger.get(envoy)?.record;

@@ -27,6 +27,7 @@ import {
   type PushResult,
   type PushedEnvoy,
 } from "../../../protocol/push.ts";
+import { limitOf } from "../../../protocol/tiny-limits.ts";
 import { findBolt, nameOf } from "../../../roster/names.ts";
 import type { CallId, World } from "../../context.ts";
 import type { MemberReply } from "../../gather.ts";
@@ -130,7 +131,7 @@ export function onPushTried(
 
 /** Stores the next page of a job. */
 function storeNextPage(room: EnvoysRoom, number: number, job: PushJob, ctx: EnvoysContext): void {
-  const page = job.left.splice(-pageMax).reverse();
+  const page = job.left.splice(-limitOf(ctx.world.config, "envoy-page", pageMax)).reverse();
   const envoys = page.filter((envoy) => isChosen(room, job, envoy));
   job.underway += envoys.length;
   if (job.dryRun) for (const envoy of envoys) count(room, job, envoy, false);

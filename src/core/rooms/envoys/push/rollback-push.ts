@@ -6,6 +6,7 @@
  */
 import type { EnvoyId } from "../../../kernel/id.ts";
 import { micros, ofMs, type Micros } from "../../../kernel/time.ts";
+import { limitOf } from "../../../protocol/tiny-limits.ts";
 import { LivePolicy } from "../../../policy/live.ts";
 import type { EnvoysContext, EnvoysRoom, RollbackPushState } from "../state.ts";
 
@@ -52,7 +53,7 @@ export class RollbackPush {
     const { now, policy } = ctx.world;
     if (this.#left.length === 0 || now < this.#nextAt) return;
     let pushed = 0;
-    for (const envoy of this.#left.splice(-pageMax).reverse()) {
+    for (const envoy of this.#left.splice(-limitOf(ctx.world.config, "envoy-page", pageMax)).reverse()) {
       const entry = served.get(envoy);
       if (entry === undefined || entry.isOffline) continue;
       const fingerprint = policy?.fingerprintFor(entry.hostname);

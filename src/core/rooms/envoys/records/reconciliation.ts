@@ -14,6 +14,7 @@ import type { SignedReceipt } from "../../../fleet-model/statement.ts";
 import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
 import { after, micros, ofMs, type Micros } from "../../../kernel/time.ts";
 import { takenMax, type PeerReply } from "../../../protocol/peer.ts";
+import { limitOf } from "../../../protocol/tiny-limits.ts";
 import type { CallId, CallOutcome, World } from "../../context.ts";
 import type { EnvoysContext, EnvoysRoom, Reconciliation } from "../state.ts";
 import { arrivedState, removedRecord } from "./placement-transitions.ts";
@@ -100,7 +101,7 @@ function envoysInQuestion({ ledger, served, reconciliation }: EnvoysRoom): reado
 }
 
 function askPage(reconciliation: Reconciliation, bolt: BoltId, from: number, ctx: EnvoysContext): void {
-  const envoys = reconciliation.envoys.slice(from, from + takenMax);
+  const envoys = reconciliation.envoys.slice(from, from + limitOf(ctx.world.config, "reconciliation-page", takenMax));
   if (envoys.length === 0) {
     reconciliation.awaited.delete(bolt);
     reconciliation.answered.add(bolt);

@@ -11,6 +11,7 @@ import type { BoltId } from "../../../kernel/id.ts";
 import { after } from "../../../kernel/time.ts";
 import type { KeptStatus } from "../../../protocol/copy.ts";
 import type { LoadPage } from "../../../protocol/durable.ts";
+import { limitOf } from "../../../protocol/tiny-limits.ts";
 import { isLost } from "../../../roster/view.ts";
 import type { World } from "../../context.ts";
 import { whyNoWrites } from "../../storage.ts";
@@ -57,7 +58,8 @@ function loadPage(primary: BoltId, walk: CopyWalk, room: EnvoysRoom, ctx: Envoys
   if (walk.next === null || walk.isLoading || room.writing.size() > writingMax || whyNoWrites(ctx.world) !== null)
     return;
   walk.isLoading = true;
-  const page = { table: "envoys", after: walk.next, heldSinceMs: 0, limit: pageRecords } as const;
+  const limit = limitOf(ctx.world.config, "copy-page", pageRecords);
+  const page = { table: "envoys", after: walk.next, heldSinceMs: 0, limit } as const;
   ctx.load({ type: "scan", copyOf: primary, ...page }, { type: "copy-page", primary });
 }
 

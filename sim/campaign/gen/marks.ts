@@ -1,0 +1,2 @@
+/** The marks of the core. `npm run generate` writes this file. */
+export const marks: readonly string[] = [];

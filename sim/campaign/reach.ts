@@ -1,0 +1,59 @@
+/**
+ * What the runs of a campaign have reached: the kinds of steps, of successful answers and of faults, the marks in rare
+ * branches of the core, and the excuses of oracles. A campaign proves nothing about the rest, so it names that.
+ */
+import { faultForms } from "../scenario/fault-forms.ts";
+import { wordOf } from "../world/order-words.ts";
+import type { ScenarioRun } from "../scenario/scenario-run.ts";
+import { stepForms } from "../scenario/steps.ts";
+import type { Coverage } from "./coverage.ts";
+import { marks } from "./gen/marks.ts";
+
+export interface NeverReached {
+  readonly steps: readonly string[];
+  /** Requests that were sent, and refused every time. */
+  readonly successes: readonly string[];
+  readonly faults: readonly string[];
+  readonly marks: readonly string[];
+}
+
+/** Each entry is a kind, a space and a name. */
+export function reachedIn({ model, checker }: ScenarioRun, reachedMarks: ReadonlySet<string>): string[] {
+  const { events, requests } = model.history;
+  const succeeded = requests.filter(({ answer }) => answer !== null && answer.type !== "refused");
+  return [
+    ...new Set([
+      ...events.map((event) => ("do" in event ? `step ${event.do}` : `fault ${event.fault}`)),
+      ...requests.map(({ request }) => `request ${wordOf(request.type)}`),
+      ...succeeded.map(({ request }) => `success ${wordOf(request.type)}`),
+      ...Array.from(reachedMarks, (name) => `mark ${name}`),
+      ...Array.from(checker.excused, (name) => `excuse ${name}`),
+    ]),
+  ];
+}
+
+export function neverReached(reached: Coverage): NeverReached {
+  const missing = (kind: string, names: readonly string[]): string[] =>
+    names.filter((name) => !(`${kind} ${name}` in reached));
+  return {
+    steps: missing(
+      "step",
+      stepForms.map(({ shape }) => shape.do.value),
+    ),
+    successes: missing("success", Object.keys(countsOf("request", reached))),
+    faults: missing(
+      "fault",
+      faultForms.map(({ shape }) => shape.fault.value),
+    ),
+    marks: missing("mark", marks),
+  };
+}
+
+export function excusesIn(reached: Coverage): Coverage {
+  return countsOf("excuse", reached);
+}
+
+function countsOf(kind: string, reached: Coverage): Coverage {
+  const entries = Object.entries(reached).filter(([key]) => key.startsWith(`${kind} `));
+  return Object.fromEntries(entries.map(([key, count]) => [key.slice(kind.length + 1), count]));
+}

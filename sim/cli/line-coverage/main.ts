@@ -1,0 +1,70 @@
+/**
+ * `npm run coverage`: the share of the core's lines that the seeds of a campaign reach, and the files with the most
+ * lines that they miss. It runs the compiler's output, because the bundled vigosim has no separate files.
+ */
+import { availableParallelism } from "node:os";
+import { Command } from "commander";
+import { interval, workers, type Interval } from "../option-values.ts";
+import { inThreads } from "../threads.ts";
+import type { CountedLine } from "./lines.ts";
+import type { ThreadCoverage } from "./thread.ts";
+
+const filesNamed = 25;
+
+const options = new Command("npm run coverage --")
+  .description("Count the lines of src/core that random scenarios reach.")
+  .option("--seeds <a..b>", "the seeds; topics take turns", interval, [1, 2_000])
+  .option("--jobs <n>", "play so many at once", workers, availableParallelism())
+  .option("--lines", "print every line that was missed, as compiled", false)
+  .parse()
+  .opts<{ seeds: Interval; jobs: number; lines: boolean }>();
+
+const [first, last] = options.seeds;
+const seeds = Array.from({ length: last - first + 1 }, (_, at) => first + at);
+const shares = Array.from({ length: options.jobs }, (_, job) => seeds.filter((seed) => seed % options.jobs === job));
+const files = new Map<string, readonly CountedLine[]>();
+const failedSeeds: number[] = [];
+// All orders are dealt out at once, so each thread gets exactly one.
+const program = new URL("./thread.js", import.meta.url);
+for await (const share of inThreads<number[], ThreadCoverage>(program, null, shares.values(), options.jobs)) {
+  failedSeeds.push(...share.failedSeeds);
+  for (const [path, lines] of share.files) files.set(path, joined(files.get(path) ?? [], lines));
+}
+
+const all = [...files].map(([path, lines]) => ({ path, lines, missed: lines.filter(({ isReached }) => !isReached) }));
+for (const folder of [...new Set(all.map(({ path }) => folderOf(path)))].sort())
+  printShare(
+    folder,
+    all.filter(({ path }) => folderOf(path) === folder),
+  );
+printShare("all of src/core", all);
+print("\nlines missed:");
+const gaps = all.filter(({ missed }) => missed.length > 0).sort((a, b) => b.missed.length - a.missed.length);
+for (const { path, lines, missed } of options.lines ? gaps : gaps.slice(0, filesNamed)) {
+  print(`${String(missed.length).padStart(5)} of ${String(lines.length).padEnd(4)} ${path.replace(/js$/u, "ts")}`);
+  if (options.lines) for (const { number, text } of missed) print(`${String(number).padStart(12)}  ${text}`);
+}
+print(`\n${seeds.length} seeds: ${failedSeeds.length} failed ${failedSeeds.slice(0, 20).join(" ")}`.trimEnd());
+if (failedSeeds.length > 0) process.exitCode = 1;
+
+function joined(before: readonly CountedLine[], lines: readonly CountedLine[]): CountedLine[] {
+  const byNumber = new Map(before.map((line) => [line.number, line]));
+  for (const line of lines) if (byNumber.get(line.number)?.isReached !== true) byNumber.set(line.number, line);
+  return [...byNumber.values()].sort((a, b) => a.number - b.number);
+}
+
+/** A room, or a folder directly below src/core. */
+function folderOf(path: string): string {
+  const folders = path.split("/").slice(0, -1);
+  return folders.slice(0, folders[0] === "rooms" ? 2 : 1).join("/");
+}
+
+function printShare(title: string, some: typeof all): void {
+  const count = some.reduce((sum, { lines }) => sum + lines.length, 0);
+  const reached = count - some.reduce((sum, { missed }) => sum + missed.length, 0);
+  print(`${title.padEnd(18)} ${((100 * reached) / count).toFixed(1).padStart(5)}%  ${reached} of ${count}`);
+}
+
+function print(line: string): void {
+  process.stdout.write(`${line}\n`);
+}
