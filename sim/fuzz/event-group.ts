@@ -8,6 +8,7 @@ import { ofMs } from "../../src/core/kernel/time.ts";
 import type { eventSchema } from "../scenario/grammar.ts";
 import type { Actors } from "./actors.ts";
 import type { ScenarioRandom } from "./scenario-random.ts";
+import type { WorldPlan } from "./world-plan.ts";
 
 type WithoutMoment<Event> = Event extends unknown ? Omit<Event, "at"> : never;
 /** A step or fault as it is written in a scenario file, without its `at`. */
@@ -23,6 +24,8 @@ export type EventGroup = readonly TimedEvent[];
 export interface GeneratorContext {
   readonly random: ScenarioRandom;
   readonly actors: Actors;
+  /** The shape, size and intervals that the seed has drawn. */
+  readonly world: WorldPlan;
   readonly nowMs: number;
   /** The end of all faults; the operators' repairs come after it. */
   readonly faultsEndMs: number;

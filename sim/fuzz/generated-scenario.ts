@@ -1,57 +1,75 @@
 /**
- * Generates a random scenario from a seed: a spanner is founded, events follow, and at the end all faults are over.
- * The scenario is fair, which means that any violation in it is a bug in the bolts.
+ * Generates a random scenario from a seed: a world comes about, events follow, and at the end all faults are over and
+ * an operator repairs what needs him. The scenario is fair, which means that any violation in it is a bug in the bolts.
  */
 import { Document, visit } from "yaml";
+import { parseDuration } from "../../src/adapters/yaml/units.ts";
 import { scenarioSchema, type Scenario } from "../scenario/grammar.ts";
 import { loadScenario } from "../scenario/load.ts";
 import { Actors } from "./actors.ts";
+import { carelessOrders } from "./careless-operator.ts";
 import { ScenarioRandom } from "./scenario-random.ts";
+import { admissions, enrollments, growth } from "./first-steps.ts";
 import { fleetTheme } from "./fleet-events.ts";
 import { invitesTheme } from "./invite-events.ts";
-import { inviteOf, membershipTheme } from "./membership-events.ts";
+import { lastingFaults } from "./lasting-faults.ts";
+import { membershipTheme } from "./membership-events.ts";
 import { policyTheme } from "./policy-events.ts";
-import { momentText, type EventGroup, type TimedEvent } from "./event-group.ts";
-import { standbyWorld, type Setup } from "./standby-world.ts";
-import { temporaryFaults } from "./temporary-faults.ts";
+import { momentText, type EventGenerator, type EventGroup, type GeneratorContext } from "./event-group.ts";
+import { standbyEvents } from "./standby-events.ts";
+import { ifItFits, nextGroup, someOf } from "./swarm.ts";
+import { agentFaults, networkFaults, serverFaults } from "./temporary-faults.ts";
 import type { Theme, ThemePlan } from "./theme.ts";
 import { authorsTheme } from "./themes/authors.ts";
 import { claimsTheme } from "./themes/claims.ts";
 import { enrollmentTheme } from "./themes/enrollment.ts";
 import { readsTheme } from "./themes/reads.ts";
 import { upgradesTheme } from "./themes/upgrades.ts";
+import { drawWorld, usualIntervals, type BoltSettings, type RunSettings, type Shape } from "./world-plan.ts";
 
-/** The themes of each topic; temporary faults belong to all of them. */
+const standbyTheme: Theme = ({ world, random }) => ({
+  events: standbyEvents(world.isMutual || random.percent(75) ? "b1" : "b2"),
+});
+
+/** The themes that each topic always has. A seed adds a few of the others. */
 const themesByTopic = {
   membership: [membershipTheme],
   fleet: [fleetTheme],
   policy: [policyTheme],
   invites: [invitesTheme],
-  all: [membershipTheme, fleetTheme, fleetTheme, policyTheme],
+  all: [],
   authors: [authorsTheme],
   enrollment: [enrollmentTheme, fleetTheme],
   claims: [claimsTheme, membershipTheme],
   reads: [readsTheme, fleetTheme, policyTheme],
-  upgrades: [upgradesTheme, fleetTheme],
+  upgrades: [upgradesTheme],
+  standby: [standbyTheme],
 } as const satisfies Readonly<Record<string, readonly Theme[]>>;
 
-export type Topic = keyof typeof themesByTopic | "standby";
-export const topics = [...Object.keys(themesByTopic), "standby"] as Topic[];
+export type Topic = keyof typeof themesByTopic;
+export const topics = Object.keys(themesByTopic) as Topic[];
+
+const allThemes: readonly Theme[] = [...new Set(Object.values(themesByTopic).flat())];
+/** The themes that need a spanner that other servers can join. */
+const ofMembers: ReadonlySet<Theme> = new Set([membershipTheme, invitesTheme, claimsTheme]);
 
 export interface GeneratedScenario {
   readonly about: Topic;
   readonly seed: number;
-  /** The number of servers; the first `members` of them join before the events. */
+  /** The number of servers; the first `members` of them join before the events. A single server founds nothing. */
   readonly servers: number;
   readonly members: number;
-  /** Settings and first steps that replace the usual admissions. The topic `standby` has them. */
-  readonly setup?: Setup;
-  /** The settings that the themes ask for; later ones replace earlier ones. */
-  readonly settings?: readonly NonNullable<ThemePlan["bolts"]>[];
+  /** The settings that make a pair or a standalone server. */
+  readonly shaping: BoltSettings;
+  /** The settings that the seed has drawn, and those of the themes; later ones replace earlier ones. */
+  readonly settings: readonly BoltSettings[];
+  readonly runSettings: readonly RunSettings[];
   /** Each group is the steps and faults that belong together, such as a crash and its repair. */
   readonly eventGroups: readonly EventGroup[];
   /** The time for faults: after the admissions, and before the repairs. */
   readonly faultsMs: readonly [begin: number, end: number];
+  /** Whether the last repairs end every drain. */
+  readonly activates: boolean;
   /** Set when a campaign has added a fault. */
   readonly isAimed?: true;
 }
@@ -61,91 +79,126 @@ const beginMs = 60_000;
 /** The same topic and seed always give the same scenario. */
 export function generateScenario(about: Topic, seed: number): GeneratedScenario {
   const random = new ScenarioRandom(seed);
-  if (about === "standby") return { about, seed, ...standbyWorld(random) };
-  const members = random.between(3, 5);
-  const spares = ["membership", "all", "claims"].includes(about) ? random.between(0, 2) : about === "invites" ? 4 : 0;
-  const actors = new Actors(members, spares, random.between(0, members - 1));
-  const faultsEndMs = beginMs + 1_000 * random.between(30, 400);
-  const groups = about === "membership" || about === "invites" ? [] : enrollments(actors, random);
-  const plans = themesByTopic[about].map((theme) => theme({ random, actors, nowMs: beginMs, faultsEndMs }));
-  const kinds = [temporaryFaults, ...plans.map(({ events }) => events).filter(({ length }) => length > 0)];
-  groups.push(...plans.flatMap((plan) => plan.groups ?? []));
-  for (let nowMs = beginMs; nowMs < faultsEndMs; nowMs += pauseMs(random)) {
-    const events = random.pick(random.pick(kinds))({ random, actors, nowMs, faultsEndMs });
-    if (events !== null) groups.push(events);
-  }
+  const own: readonly Theme[] = themesByTopic[about];
+  const shape = drawShape(own, random);
+  const others = allThemes.filter((theme) => {
+    if (own.includes(theme)) return false;
+    if (theme === standbyTheme) return shape === "pair" && random.percent(75);
+    return random.percent(about === "all" ? 45 : 12);
+  });
+  const themes = [...own, ...others];
+  const spares = themes.includes(invitesTheme) ? 3 : themes.includes(membershipTheme) ? random.between(0, 2) : 0;
+  const { plan: world, shaping, settings, runSettings } = drawWorld(shape, spares, random);
+  const actors = new Actors(world.members, world.spares, shape === "pair" ? 1 : random.between(0, world.members - 1));
+  const faultsEndMs = beginMs + 1_000 * random.between(30, world.isLarge ? 60 : random.pick([90, 180, 300]));
+  const context = { random, actors, world, nowMs: beginMs, faultsEndMs };
+  const first = enrollments(context);
+  const plans = themes.map((theme): ThemePlan => ifItFits(() => theme(context)) ?? { events: [] });
+  const lists = plans.flatMap(({ events }, at) => {
+    const isOwn = at < own.length;
+    const some = someOf(events, random.pick(isOwn ? [100, 100, 60] : [100, 50]), random);
+    return isOwn ? [some, some] : [some];
+  });
+  const planned = [...plans.flatMap((plan) => plan.groups ?? []), ...drawEvents(lists, context)];
+  const careless = carelessOrders(planned, random.pick([0, 0, 15, 50]), context);
   return {
     about,
     seed,
     servers: actors.servers.length,
-    members,
-    settings: plans.map((plan) => plan.bolts ?? {}),
-    eventGroups: groups,
+    members: world.members,
+    shaping,
+    settings: [...settings, ...plans.flatMap((plan) => plan.bolts ?? [])],
+    runSettings,
+    eventGroups: [...first, ...planned, ...careless],
     faultsMs: [beginMs, faultsEndMs],
+    activates: random.percent(60),
   };
 }
 
-/** Enrolls one to three envoys at each member. */
-function enrollments({ servers, envoys: known }: Actors, random: ScenarioRandom): EventGroup[] {
-  return servers
-    .filter(({ phase }) => phase === "member")
-    .map(({ name }, at) => {
-      const envoys = random.between(1, 3);
-      for (let number = 1; number <= envoys; number++) known.set(`web${number}.${name}.example.com`, name);
-      const event = { do: "enrol", on: name, envoys, hostname: `web{n}.${name}.example.com` } as const;
-      return [{ atMs: 30_000 + 1_000 * at, event }];
-    });
+function drawShape(own: readonly Theme[], random: ScenarioRandom): Shape {
+  if (own.includes(standbyTheme)) return "pair";
+  if (random.percent(own.some((theme) => ofMembers.has(theme)) ? 4 : 12)) return "single";
+  return random.percent(25) ? "pair" : "spanner";
+}
+
+/** The events between `nowMs` and the end of the faults: about a third are faults that belong to no theme. */
+function drawEvents(ofThemes: readonly (readonly EventGenerator[])[], context: GeneratorContext): EventGroup[] {
+  const { random, actors, world, faultsEndMs } = context;
+  const some = (all: readonly EventGenerator[], runs: number): EventGenerator[][] =>
+    random.percent(runs) ? [someOf(all, random.pick([20, 50, 100]), random)] : [];
+  const faults = [
+    ...some(networkFaults, 85),
+    ...some(serverFaults, 85),
+    ...some(agentFaults, 20),
+    ...some(lastingFaults, 25),
+  ];
+  const themes = ofThemes.filter(({ length }) => length > 0);
+  const faultPercent = themes.length === 0 ? 100 : random.pick([15, 35, 50]);
+  const pace = random.pick(world.shape === "pair" ? [2, 4] : [1, 2, 4]);
+  let growsMs = world.shape === "single" && random.percent(50) ? random.between(beginMs, faultsEndMs) : Infinity;
+  const groups: EventGroup[] = [];
+  for (let nowMs = beginMs; nowMs < faultsEndMs; nowMs += 1 + Math.floor(pauseMs(random) / pace)) {
+    if (nowMs >= growsMs) {
+      groups.push(growth(actors, nowMs));
+      growsMs = Infinity;
+    }
+    const group = nextGroup(random.percent(faultPercent) ? faults : themes, { ...context, nowMs });
+    if (group !== null) groups.push(group);
+  }
+  return groups;
 }
 
 /** The pause before the next events: often short, sometimes long enough to recover. */
 function pauseMs(random: ScenarioRandom): number {
   const kind = random.between(1, 10);
-  if (kind <= 4) return random.between(0, 1_500);
-  return 1_000 * (kind <= 8 ? random.between(1, 15) : random.between(15, 90));
+  if (kind <= 4) return random.between(0, random.pick([100, 1_500]));
+  return kind <= 8 ? random.between(1_000, 15_000) : random.between(15_000, 90_000);
 }
 
-/** The founding and the admissions. A bolt that loses its disk later gets an invite of its own, to use again. */
-function admissions({ members, eventGroups: groups }: GeneratedScenario): EventGroup {
-  const joiners = Array.from({ length: members - 1 }, (_, at) => `b${at + 2}`);
-  const emptied = new Set(
-    groups.flat().flatMap(({ event }) => ("fault" in event && event.fault === "wipe" ? event.bolt : [])),
-  );
-  const others = joiners.filter((bolt) => !emptied.has(bolt));
-  const founded: TimedEvent = { atMs: 0, event: { do: "found", on: "b1" } };
-  const admitted: TimedEvent = { atMs: 2_000, event: { do: "admit", bolts: others, by: "b1" } };
-  const invited = joiners.flatMap((bolt): TimedEvent[] => {
-    if (!emptied.has(bolt)) return [];
-    return [
-      { atMs: 5_000, event: { do: "invite", on: "b1", as: inviteOf(bolt) } },
-      { atMs: 6_000, event: { do: "join", bolt, with: inviteOf(bolt) } },
-    ];
-  });
-  return [founded, ...(others.length > 0 ? [admitted] : []), ...invited];
+/** The settings of all servers. Those of single servers are merged too, as far as these exist. */
+function merged({ servers, shaping, settings }: GeneratedScenario): BoltSettings {
+  const each: NonNullable<BoltSettings["each"]> = {};
+  for (const [name, own] of [...settings, shaping].flatMap((one) => Object.entries(one.each ?? {})))
+    if (Number(name.slice(1)) <= servers) each[name] = { ...each[name], ...own };
+  return { ...settings.reduce<BoltSettings>((all, one) => ({ ...all, ...one }), usualIntervals), each };
 }
 
-function merged(settings: NonNullable<GeneratedScenario["settings"]>): object {
-  const each: Record<string, object> = {};
-  for (const [name, own] of settings.flatMap((one) => Object.entries(one.each ?? {})))
-    each[name] = { ...each[name], ...own };
-  return { ...settings.reduce((all, one) => ({ ...all, ...one }), {}), each };
+/** The longest interval of this name that any server has; 0 if none sets it. */
+function longestMs(bolts: BoltSettings, name: "tier1" | "stale_after" | "checkin"): number {
+  const all: Partial<Record<typeof name, string | undefined>>[] = [bolts, ...Object.values(bolts.each ?? {})];
+  return Math.max(...all.map((one) => (parseDuration(one[name] ?? "0s") ?? 0) / 1_000));
+}
+
+/**
+ * Three rounds of repairs, since one repair may need another first. They begin when the last planned step is over and
+ * a bolt that is off has become stale.
+ */
+function repairs({ eventGroups, faultsMs, activates }: GeneratedScenario, bolts: BoltSettings): EventGroup {
+  const staleMs = Math.max(longestMs(bolts, "stale_after"), 3 * longestMs(bolts, "tier1"));
+  const firstMs = Math.max(faultsMs[1] + Math.max(staleMs, 30_000), ...eventGroups.flat().map(({ atMs }) => atMs));
+  return [5_000, 20_000, 35_000].map((ms) => ({ atMs: firstMs + ms, event: { do: "repair", activate: activates } }));
+}
+
+/**
+ * After two failures of its disk a bolt waits a minute before it restarts (SV-33), and its agents are told to wait half
+ * a minute. News then takes up to eight heartbeats, and an agent finds its bolt within four check-ins.
+ */
+function settleMs(bolts: BoltSettings): number {
+  return 90_000 + 8 * longestMs(bolts, "tier1") + 4 * longestMs(bolts, "checkin");
 }
 
 function fileContent(generated: GeneratedScenario): object {
-  const { about, seed, servers, setup, eventGroups: groups } = generated;
-  const steps = [...(setup?.steps ?? admissions(generated)), ...groups.flat()].toSorted((a, b) => a.atMs - b.atMs);
+  const { about, seed, servers, members, eventGroups: groups } = generated;
+  const bolts = merged(generated);
+  const isSingle = members === 1 && bolts.each?.["b1"]?.standalone === true;
+  const steps = [...(isSingle ? [] : admissions(members, groups)), ...groups.flat(), ...repairs(generated, bolts)];
   return {
     name: `fuzz ${about} ${seed}`,
     seed,
-    bolts: {
-      count: servers,
-      tier1: "5s",
-      tier2: "1m",
-      checkin: "10s",
-      ...merged(generated.settings ?? []),
-      ...(setup && { each: setup.each }),
-    },
-    ...(setup && { settle: setup.settle }),
-    steps: steps.map(({ atMs, event }) => ({ at: momentText(atMs), ...event })),
+    ...generated.runSettings.reduce((all, one) => ({ ...all, ...one }), {}),
+    bolts: { count: servers, ...bolts },
+    settle: momentText(settleMs(bolts)),
+    steps: steps.toSorted((a, b) => a.atMs - b.atMs).map(({ atMs, event }) => ({ at: momentText(atMs), ...event })),
   };
 }
 

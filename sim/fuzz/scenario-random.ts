@@ -2,6 +2,9 @@
 import { required } from "../../src/core/kernel/assert.ts";
 import { SimRandom, randomStreams } from "../world/sim-random.ts";
 
+/** Thrown by `pick`. A generator that throws it does not fit the world at this moment, and another is tried. */
+export class NothingToPick extends Error {}
+
 export class ScenarioRandom {
   readonly #chance: SimRandom;
 
@@ -19,9 +22,10 @@ export class ScenarioRandom {
     return this.between(1, 100) <= times;
   }
 
-  /** One of the items; throws when there are none. */
+  /** One of the items; throws `NothingToPick` when there are none. */
   pick<Item>(items: readonly Item[]): Item {
-    return required(items[this.between(0, items.length - 1)], "there is nothing to pick from");
+    if (items.length === 0) throw new NothingToPick("there is nothing to pick from");
+    return required(items[this.between(0, items.length - 1)], "a picked item is missing");
   }
 
   /** One of the items; undefined when there are none. */

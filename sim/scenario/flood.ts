@@ -10,6 +10,7 @@ import type { SimProcess } from "../world/process.ts";
 /** Writes `count` claims of the bolt's own patterns; its process has to be down. */
 export function floodDisk(process: SimProcess, count: number, signatures: SignatureScheme): void {
   const { rows } = process.disk.saved();
+  if (rows.length === 0) return;
   const roster = Roster.create();
   roster.merge(rows);
   const wallMs = rows.at(-1)?.message.wallMs ?? 0;

@@ -88,6 +88,7 @@ export const scenarioSchema = z.strictObject({
   rules: z.array(z.string()).max(20).default([]).describe("The rules of docs/RULES.md without which it fails."),
   seed: z.number().int().min(0).max(Number.MAX_SAFE_INTEGER).default(1).describe("Unless --seed is given."),
   heap: size().optional().describe("Memory its run takes, when that is more than Node gives a process."),
+  bytes: z.boolean().optional().describe("Always plays it as --bytes does, with every message encoded and decoded."),
   bolts,
   network: network.prefault({}),
   steps: z.array(eventSchema).max(10_000).describe("Steps and faults, in any order."),

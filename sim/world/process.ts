@@ -172,6 +172,13 @@ export class SimProcess implements Endpoint {
     if (this.isUp()) this.restart();
   }
 
+  /** Deletes `bolt/member.json` and restarts, so that a server that has lost its database begins anew. */
+  beginEmpty(): void {
+    this.crash(false);
+    this.#former = null;
+    this.start();
+  }
+
   restart(): void {
     this.crash(false);
     this.start();

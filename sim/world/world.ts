@@ -70,6 +70,8 @@ export class SimWorld {
     readonly atUs: number;
     readonly event: number;
   }[] = [];
+  /** The next steps that refusals have advised, until an operator follows one. */
+  readonly advice: { readonly server: SimProcess; readonly next: string }[] = [];
   /** Called after every event with the bolts whose state may have changed. */
   onStep: ((touched: readonly SimProcess[]) => void) | null = null;
   onNote: ((noted: NoteEvent) => void) | null = null;
@@ -187,6 +189,8 @@ export class SimWorld {
     process.run((driver) => {
       const answered = (given: AdminAnswer): void => {
         this.loop.mark(marks.answered, process.index, nobody, wordOf(given.type).length);
+        const next = given.type === "refused" ? given.refusal.next : undefined;
+        if (next !== undefined) this.advice.push({ server: process, next });
         answer(given);
       };
       driver.onAdmin("operator", request, answered, simulatedOrder(request));

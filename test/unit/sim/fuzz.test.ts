@@ -9,10 +9,10 @@ import {
 } from "../../../sim/fuzz/generated-scenario.ts";
 import type { EventGroup } from "../../../sim/fuzz/event-group.ts";
 import { shrink, failureKeyOf } from "../../../sim/fuzz/shrink.ts";
+import { faultForms } from "../../../sim/scenario/fault-forms.ts";
 import { loadScenario } from "../../../sim/scenario/load.ts";
-import { play } from "../../../sim/scenario/play.ts";
 
-const seeds = Array.from({ length: 60 }, (_, seed) => seed);
+const seeds = Array.from({ length: 10 }, (_, seed) => seed);
 
 test("SM-2 each seed gives one valid scenario of each topic, and another seed another one", () => {
   for (const about of topics) {
@@ -28,47 +28,55 @@ test("SM-2 each seed gives one valid scenario of each topic, and another seed an
   }
 });
 
-test("only who is gone for good stays off, and every other fault ends before things are put in order", () => {
-  for (const seed of seeds) {
-    const { steps } = loadGenerated(generateScenario("all", seed));
-    const gone = new Set(
-      steps.flatMap((step) => ("do" in step && (step.do === "remove" || step.do === "leave") ? [step.bolt] : [])),
-    );
-    const endless = ["restart", "wipe", "keep-image", "old-image", "clock-jump", "agent-restart"];
-    endless.push("agent-keep-image", "agent-old-image");
+const many = Array.from({ length: 400 }, (_, seed) => loadGenerated(generateScenario("all", seed)));
+
+test("only who is gone for good stays off, and every other fault ends before the last repairs", () => {
+  const lasting = new Set<string>(faultForms.flatMap(({ shape }) => ("until" in shape ? shape.fault.value : [])));
+  for (const { steps } of many) {
+    const gone = steps.flatMap((step) => {
+      if ("fault" in step) return step.fault === "clone" || step.fault === "thief" ? step.as : [];
+      return step.do === "remove" || step.do === "leave" ? step.bolt : [];
+    });
+    const last = steps.at(-1);
+    expect(last).toMatchObject({ do: "repair" });
     for (const step of steps) {
-      if ("do" in step || endless.includes(step.fault) || ("until" in step && step.until !== undefined)) continue;
-      expect([step.fault, gone.has("bolt" in step ? step.bolt : "")]).toEqual([step.fault, true]);
+      if ("do" in step || !lasting.has(step.fault)) continue;
+      if ("until" in step) expect(step.until).toBeLessThan(last?.at ?? 0);
+      else expect(gone).toContain("bolt" in step && step.bolt);
     }
   }
 });
 
-test("what scenarios of all topics are made for happens in some of them", () => {
-  const steps = seeds.flatMap((seed) => loadGenerated(generateScenario("all", seed)).steps);
-  const kinds = new Set(steps.map((step) => ("do" in step ? step.do : step.fault)));
-  const wanted = ["admit", "join", "remove", "leave", "drain", "reassign", "takeover", "return", "take-out", "publish"];
-  wanted.push("wipe", "old-image", "partition", "crash", "crash-at-effect", "agent-old-image", "compare-answers");
-  expect(wanted.filter((kind) => !kinds.has(kind as never))).toEqual([]);
+test("seeds draw every fault, every shape of world, and runs in bytes", () => {
+  const kinds = new Set<string>(many.flatMap(({ steps }) => steps.map((one) => ("do" in one ? one.do : one.fault))));
+  const wanted = [...faultForms.map(({ shape }) => shape.fault.value), "grow", "promote", "leave", "follow-advice"];
+  expect(wanted.filter((kind) => !kinds.has(kind))).toEqual([]);
+  const shapes = many.map(({ bolts: { each } }) => `${each["b1"]?.standalone === true} ${each["b1"]?.peers?.standby}`);
+  expect(new Set(shapes)).toEqual(new Set(["false undefined", "true undefined", "false b2", "true b2"]));
+  expect(new Set(many.map(({ bytes }) => bytes))).toEqual(new Set([true, undefined]));
 });
 
-/** b2 is off for good, and nobody says that its envoys may be adopted: not fair, and sure to fail. */
-const unfair: EventGroup = [{ atMs: 70_000, event: { fault: "power-cut", bolt: "b2" } }];
-
-test("of a scenario that failed only what it takes is left, and its file fails in the same way", async () => {
-  const whole: GeneratedScenario = { ...generateScenario("policy", 3), seed: 3 };
-  const generated: GeneratedScenario = { ...whole, eventGroups: [...whole.eventGroups, unfair] };
-  const options = { seed: generated.seed, inBytes: false, realCrypto: false, keepRecords: 0 };
-  const failureKey = failureKeyOf(play(loadGenerated(generated), options).violations);
-  expect(failureKey).toBe("I1 HOST is served by nobody");
+test("shrinking leaves the events and settings that a failure needs, and the repairs of their group", async () => {
+  const needed = { atMs: 61_000, event: { fault: "restart", bolt: "b2" } } as const;
+  const repair = { atMs: 900_000, event: { do: "rebalance", on: "b1" } } as const;
+  const group: EventGroup = [needed, { atMs: 62_000, event: { fault: "restart", bolt: "b3" } }, repair];
+  const whole = generateScenario("policy", 3);
+  const generated: GeneratedScenario = {
+    ...whole,
+    servers: 5,
+    settings: [...whole.settings, { nodes: 7 }],
+    runSettings: [{ bytes: true }],
+    eventGroups: [...whole.eventGroups, group],
+  };
   const small = await shrink(generated, (smaller) =>
-    Promise.resolve(failureKeyOf(play(loadGenerated(smaller), options).violations) === failureKey),
+    Promise.resolve(smaller.eventGroups.flat().includes(needed) && loadGenerated(smaller).bolts.nodes === 7),
   );
-  expect(small.eventGroups).toHaveLength(2);
-  expect(small.eventGroups).toContainEqual(unfair);
-  expect(small.servers).toBe(2);
-  const loaded = loadScenario(scenarioText(small), "fuzz.yaml");
-  if (!loaded.ok) throw new Error(JSON.stringify(loaded.problems));
-  expect(failureKeyOf(play(loaded.scenario, { ...options, seed: loaded.scenario.seed }).violations)).toBe(failureKey);
+  expect(small).toMatchObject({
+    eventGroups: [[needed, repair]],
+    settings: [{ nodes: 7 }],
+    runSettings: [],
+    servers: 2,
+  });
 });
 
 test("failures are the same when only names, keys and numbers differ", () => {

@@ -1,0 +1,69 @@
+name: a restored bolt that alone remembers a removed machine
+about: A random scenario in which the bolts are right, although an oracle could easily hold it against them.
+seed: 90011605
+bolts: {count: 4, tier1: 5s, tier2: 1m, checkin: 10s, each: {}}
+steps:
+  - {at: 0s, do: found, on: b1}
+  - {at: 2s, do: admit, bolts: [b2, b3], by: b1}
+  - {at: 30s, do: enrol, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
+  - {at: 31s, do: enrol, on: b2, envoys: 1, hostname: "web{n}.b2.example.com"}
+  - {at: 32s, do: enrol, on: b3, envoys: 1, hostname: "web{n}.b3.example.com"}
+  - {at: 43s326ms, fault: keep-image, bolt: b3, as: b3-at-71153}
+  - {at: 47s883ms, fault: keep-image, bolt: b1, as: b1-at-69676}
+  - {at: 1m, do: rebalance, on: b1}
+  - {at: 1m676ms, do: push, on: b3, envoys: "*"}
+  - {at: 1m9s676ms, fault: old-image, bolt: b1, image: b1-at-69676}
+  - {at: 1m11s153ms, fault: old-image, bolt: b3, image: b3-at-71153}
+  - {at: 1m12s500ms, fault: partition, groups: [[b2], [b1, b3, b4]], until: 1m46s734ms}
+  - {at: 1m18s734ms, fault: agent-keep-image, envoys: "*.b3.example.com", as: agents-at-180321}
+  - {at: 1m41s500ms, fault: pause, bolt: b3, until: 1m52s532ms}
+  - {at: 1m42s641ms, fault: clock-jump, bolt: b3, by: -10m}
+  - {at: 1m43s425ms, do: compare-answers, on: b2, source: fanout}
+  - {at: 1m44s815ms, do: pin, on: b2, hostname: web1.b3.example.com, to: b1}
+  - {at: 1m44s853ms, do: drain, on: b3, bolt: b1, rate: 50}
+  - {at: 2m44s853ms, do: reassign, on: b1, envoy: web2.b1.example.com, from: b1, to: b3}
+  - {at: 2m45s444ms, do: drain, on: b1, bolt: b1, rate: 1}
+  - {at: 2m45s478ms, fault: keep-image, bolt: b1, as: b1-at-391448}
+  - {at: 2m58s444ms, do: rebalance, on: b1}
+  - {at: 2m59s586ms, do: take-out, on: b2, envoy: web3.b1.example.com}
+  - {at: 2m59s755ms, do: rollback, on: b2, version: "3", push: true}
+  - {at: 3m157ms, fault: clock-jump, bolt: b2, by: -1d}
+  - {at: 3m321ms, fault: agent-old-image, envoys: "*.b3.example.com", copy: agents-at-180321}
+  - {at: 3m8s321ms, do: remove, on: b3, bolt: b2}
+  - {at: 3m10s664ms, fault: power-cut, bolt: b2}
+  - {at: 3m39s266ms, fault: keep-image, bolt: b1, as: b1-at-296667}
+  - {at: 4m26s321ms, do: rollback, on: b1, version: "1", push: true}
+  - {at: 4m36s155ms, fault: keep-image, bolt: b3, as: b3-at-365114}
+  - {at: 4m37s321ms, fault: partition, groups: [[b1, b2, b4], [b3]], until: 4m55s815ms}
+  - {at: 4m39s321ms, fault: loss, share: 23%, until: 5m5s753ms}
+  - {at: 4m40s99ms, fault: loss, share: 29%, until: 5m38s705ms}
+  - {at: 4m52s906ms, fault: crash-at-effect, bolt: b1, number: 13, until: 4m56s222ms}
+  - {at: 4m52s906ms, do: reassign, on: b3, envoy: web1.b3.example.com, from: b3, to: b1}
+  - {at: 4m52s977ms, do: edit, envoys: "*"}
+  - {at: 4m53s990ms, do: edit, envoys: "*"}
+  - {at: 4m55s379ms, fault: power-cut, bolt: b3, until: 5m48s394ms}
+  - {at: 4m56s667ms, fault: old-image, bolt: b1, image: b1-at-296667}
+  - {at: 5m10s667ms, do: push, on: b3, envoys: "*"}
+  - {at: 5m11s114ms, do: rollback, on: b3, version: "3", push: true}
+  - {at: 5m19s114ms, do: compare-answers, on: b3, source: fanout}
+  - {at: 5m54s855ms, do: takeover, on: b1, bolt: b3}
+  - {at: 6m5s114ms, fault: old-image, bolt: b3, image: b3-at-365114}
+  - {at: 6m20s114ms, do: admit, bolts: b4, by: b1}
+  - {at: 6m20s493ms, do: enrol, on: b1, envoys: 1, hostname: "at380493-{n}.b1.example.com"}
+  - {at: 6m21s589ms, do: drain, on: b4, bolt: b4, rate: 50}
+  - {at: 6m22s448ms, fault: agent-crash, envoys: "*", until: 6m53s384ms}
+  - {at: 6m27s448ms, do: remove, on: b4, bolt: b3}
+  - {at: 6m31s202ms, do: drain-order, on: b4, bolt: b4, order: resume}
+  - {at: 6m31s448ms, fault: old-image, bolt: b1, image: b1-at-391448}
+  - {at: 6m43s448ms, do: push, on: b4, envoys: "*"}
+  - {at: 6m46s448ms, do: compare-answers, on: b4, source: fanout}
+  - {at: 7m448ms, do: rollback, on: b1, version: "1", push: true}
+  - {at: 7m13s448ms, do: enrol, on: b1, envoys: 2, hostname: "at433448-{n}.b1.example.com"}
+  - {at: 7m14s301ms, fault: lost-answer, envoys: at380493-1.b1.example.com, until: 7m19s, says: placed}
+  - {at: 7m19s, fault: stop, bolt: b3}
+  - {at: 7m49s, do: remove, on: b1, bolt: b2, recovery: true}
+  - {at: 7m49s, do: return, on: b1, bolt: b3}
+  - {at: 7m49s, do: remove, on: b1, bolt: b3, recovery: true}
+  - {at: 8m19s, do: drain-order, on: b1, bolt: b1, order: activate}
+  - {at: 8m19s, do: drain-order, on: b1, bolt: b1, order: activate}
+  - {at: 8m19s, do: drain-order, on: b1, bolt: b4, order: activate}

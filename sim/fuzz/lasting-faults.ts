@@ -1,0 +1,85 @@
+/**
+ * Generates the faults that do not end by themselves: lost and restored disks, clones, thieves, floods and changes of
+ * address. A group has the steps that the manual asks for at once; the step `repair` at the end does the rest.
+ */
+import type { Server } from "./actors.ts";
+import { momentAfter, momentText, type EventGenerator, type GeneratorContext } from "./event-group.ts";
+
+/** Members without a fault that have been there from the beginning, and are in no pair. */
+function unpaired({ actors, world, nowMs }: GeneratorContext): Server[] {
+  const paired = world.shape === "pair" ? ["b1", "b2"] : [];
+  return actors.idle(nowMs).filter(({ name, sinceMs }) => sinceMs === 0 && !paired.includes(name));
+}
+
+/** The anchor keeps its disk, so that somebody has the member list. */
+const diskLost: EventGenerator = (context) => {
+  const { actors, random, nowMs } = context;
+  const server = random.pick(unpaired(context).filter((one) => one !== actors.anchor));
+  const endMs = momentAfter(context, 300, 40_000);
+  server.busyUntilMs = endMs;
+  return [
+    { atMs: nowMs, event: { fault: "lose-disk", bolt: server.name, until: momentText(endMs) } },
+    { atMs: endMs + random.between(100, 20_000), event: { do: "repair" } },
+  ];
+};
+
+const restored: EventGenerator = (context) => {
+  const { random, nowMs } = context;
+  const { name: bolt } = random.pick(unpaired(context));
+  const image = `backup-${bolt}-${nowMs}`;
+  return [
+    { atMs: random.between(25_000, nowMs - 1), event: { fault: "keep-image", bolt, as: image } },
+    { atMs: nowMs, event: { fault: "old-image", bolt, image } },
+  ];
+};
+
+/** A copy of a server runs beside it for a while, and is then stopped for good. */
+const cloned: EventGenerator = (context) => {
+  const { random, nowMs } = context;
+  const { name: bolt } = random.pick(unpaired(context));
+  const clone = `clone-${nowMs}`;
+  return [
+    { atMs: nowMs, event: { fault: "clone", bolt, as: clone } },
+    { atMs: momentAfter(context, 1_000, 60_000), event: { fault: "power-cut", bolt: clone } },
+  ];
+};
+
+/** A thief runs a backup of a server. The operator stops the server, and removes it with or without a cut. */
+const stolen: EventGenerator = (context) => {
+  const { actors, random, nowMs, faultsEndMs } = context;
+  const server = random.pick(unpaired(context).filter((one) => actors.removable(nowMs).includes(one)));
+  server.phase = "gone";
+  const { name: bolt } = server;
+  const thief = `thief-${nowMs}`;
+  const takenMs = random.between(25_000, nowMs - 1);
+  const noticedMs = momentAfter(context, 5_000, 60_000);
+  const cut = random.percent(50) ? { cut: thief } : {};
+  const removal = { do: "remove", on: actors.anchor.name, bolt, recovery: true, ...cut } as const;
+  return [
+    { atMs: takenMs, event: { fault: "keep-image", bolt, as: thief } },
+    { atMs: takenMs, event: { do: "mark", bolt, as: thief } },
+    { atMs: nowMs, event: { fault: "thief", bolt, image: thief, as: thief } },
+    {
+      atMs: momentAfter(context, 0, 5_000),
+      event: { do: "pin", on: thief, hostname: "web1.b1.example.com", to: bolt },
+    },
+    { atMs: noticedMs, event: { fault: "stop", bolt } },
+    { atMs: noticedMs, event: removal },
+    { atMs: faultsEndMs + 1, event: { fault: "power-cut", bolt: thief } },
+    { atMs: faultsEndMs + 30_000, event: removal },
+  ];
+};
+
+const flooded: EventGenerator = (context) => {
+  const { name: bolt } = context.random.pick(context.world.isStandalone ? [] : unpaired(context));
+  return [{ atMs: context.nowMs, event: { fault: "flood", bolt, rows: context.random.pick([3, 30, 300]) } }];
+};
+
+/** The anchor keeps its address, because agents that know only old addresses have to enroll again. */
+const moved: EventGenerator = (context) => {
+  const { actors, random, nowMs } = context;
+  const { name } = random.pick(actors.idle(nowMs).filter((one) => one !== actors.anchor));
+  return [{ atMs: nowMs, event: { fault: "move", bolts: name } }];
+};
+
+export const lastingFaults: readonly EventGenerator[] = [diskLost, restored, restored, cloned, stolen, flooded, moved];

@@ -1,0 +1,145 @@
+/** The steps of scenario files in which the operator decides by what he sees: the status of servers, or a refusal. */
+import { z } from "zod";
+import { boxSecret, signerOf } from "../../../src/core/driver/keys.ts";
+import { ofMs } from "../../../src/core/kernel/time.ts";
+import type { AdminRequest } from "../../../src/core/protocol/admin.ts";
+import type { StatusReport } from "../../../src/core/protocol/status.ts";
+import type { SimProcess } from "../../world/process.ts";
+import type { Simulator } from "./operator.ts";
+import { simulatedStep } from "./step.ts";
+
+const notReal = "It reads what only the simulator can see at once.";
+const inviteTtl = ofMs(30 * 86_400_000);
+
+export const repairSteps = [
+  simulatedStep("repair", {
+    about: "An operator reads the status of every server, and does what the manual says about each problem.",
+    fields: { activate: z.boolean().default(false).describe("Also ends every drain.") },
+    notReal,
+    play: (step, simulator) => {
+      const running = simulator.world.processes.filter((server) => server.isUp() && !server.isPaused());
+      const members = running.filter((server) => server.status()?.phase === "member");
+      for (const server of running) {
+        const status = server.status();
+        if (status === null) endWaiting(server, simulator);
+        else if (status.phase === "member") repairMember(server, status, step.activate, simulator);
+        else bringBack(server, status, members, simulator);
+      }
+    },
+  }),
+  simulatedStep("follow-advice", {
+    about: "An operator gives the order that the last refusal with such advice named as the next step.",
+    fields: {},
+    notReal,
+    play: (step, simulator) => {
+      for (const { server, next } of simulator.world.advice.splice(0).toReversed()) {
+        const request = advisedRequest(next);
+        if (request !== null) return simulator.ask(server.name, step.id, request);
+      }
+    },
+  }),
+] as const;
+
+/** A primary whose start waits for its standby goes on without it. */
+function endWaiting(server: SimProcess, simulator: Simulator): void {
+  simulator.ask(server.name, undefined, { type: "status" }, (answer) => {
+    if (answer.type !== "refused") return;
+    const next = answer.refusal.next ?? "";
+    if (next.includes("peer reseed")) simulator.ask(server.name, undefined, { type: "peer-reseed", dryRun: false });
+    else if (next.includes("set peers.sync to none")) simulator.reload(server.name, undefined, { sync: "none" });
+  });
+}
+
+function repairMember(server: SimProcess, status: StatusReport, activates: boolean, simulator: Simulator): void {
+  const ask = (request: AdminRequest): void => simulator.ask(server.name, undefined, request);
+  for (const { id: bolt, marks } of status.bolts) {
+    const other = simulator.world.byId(bolt);
+    if (other === server) {
+      if (marks.includes("fenced")) ask({ type: "return", bolt, dryRun: false });
+      if (marks.includes("draining") && activates) ask(activation(bolt));
+    } else if (other?.isUp() !== true) {
+      if (!marks.includes("fenced")) ask({ type: "takeover", bolt, dryRun: false });
+    } else if (marks.includes("link down")) {
+      for (const address of other.config.addresses.grpc) ask({ type: "repoint", bolt, address, dryRun: false });
+    }
+  }
+  const { sending, standby } = status.pair ?? {};
+  if (sending?.problem?.code === "COPY_DIVERGED") ask({ type: "peer-reseed", dryRun: false });
+  const isStandbyAway =
+    simulator.world.processes.find(({ name }) => name === standby?.name)?.status()?.phase !== "member";
+  if (sending?.isSynchronous === true && isStandbyAway) simulator.reload(server.name, undefined, { sync: "none" });
+}
+
+/** Repairs a running server that is no member. One that never was, or that is out for good, is left alone. */
+function bringBack(
+  server: SimProcess,
+  status: StatusReport,
+  members: readonly SimProcess[],
+  simulator: Simulator,
+): void {
+  const sponsors = members.filter((one) => one.status()?.bolts.some(({ id }) => id === server.id) === true);
+  const [first] = members;
+  if (status.lostDatabase !== undefined) {
+    for (const sponsor of sponsors.slice(0, 1)) joinAgain(server, sponsor, simulator);
+    if (status.lostDatabase.next?.includes("delete bolt/member.json") === true) server.beginEmpty();
+  } else if (first !== undefined && (status.phase === "orphaned" || sponsors.length > 0)) {
+    const { name } = sponsors[0] ?? first;
+    simulator.invite(name, inviteTtl, server.name, {
+      onResult: (invite) => invite?.join(server.name, [name], { onResult: () => undefined }),
+    });
+  } else if (status.phase === "unadmitted" && server.index === 0 && simulator.recovery.key === null) {
+    simulator.give(server.name, undefined, { request: { type: "init", dryRun: false }, command: [] });
+  }
+}
+
+/** Plays `join --again`, whose made-up invite names the GENESIS row and has a key that nobody knows. */
+function joinAgain(server: SimProcess, sponsor: SimProcess, simulator: Simulator): void {
+  const status = sponsor.status();
+  if (status === null || status.genesis === null) return;
+  const { genesis, spannerId } = status;
+  const seed = new Uint8Array(32).fill(7);
+  const { signatures } = simulator.world;
+  const tokenKey = signerOf(signatures, signatures.generate(seed)).id;
+  const { tlsPin: pin, addresses } = sponsor.config;
+  const bundle = {
+    genesis,
+    spannerId,
+    mint: genesis,
+    minter: sponsor.id,
+    tokenKey,
+    expiresMs: 0,
+    pin,
+    addresses: addresses.api,
+  };
+  const tokenSeed = boxSecret("token key", seed);
+  const request = { type: "join", bundle, tokenSeed, from: addresses.api, linkLocal: false, dryRun: false } as const;
+  simulator.ask(server.name, undefined, request);
+}
+
+function activation(bolt: string): AdminRequest {
+  return { type: "drain", bolt, to: null, request: { type: "activate", dryRun: false } };
+}
+
+/** Commands that refusals advise, and the request of each for its operand. */
+const advised: readonly (readonly [RegExp, (operand: string) => AdminRequest])[] = [
+  [/bolt activate ([\w-]+)/u, activation],
+  [/(?:bolt|peer) return ([\w-]+)/u, (bolt) => ({ type: "return", bolt, dryRun: false })],
+  [/bolt drain ([\w-]+) --dead/u, (bolt) => ({ type: "takeover", bolt, dryRun: false })],
+  [
+    /bolt drain ([\w-]+)/u,
+    (bolt) => ({ type: "drain", bolt, to: null, request: { type: "start", to: null, perS: 50, dryRun: false } }),
+  ],
+  [/envoys replace ([\w.-]+)/u, (envoy) => ({ type: "take-out", envoy, kind: "replace", dryRun: false })],
+  [/envoys admit (\w+)/u, (envoy) => ({ type: "envoy-admit", envoy, dryRun: false })],
+  [/peer (reseed)/u, () => ({ type: "peer-reseed", dryRun: false })],
+  [/server (promote)/u, () => ({ type: "promote", bolt: null, withoutCopy: false, dryRun: false })],
+  [/--(without-copy)/u, () => ({ type: "promote", bolt: null, withoutCopy: true, dryRun: false })],
+];
+
+function advisedRequest(next: string): AdminRequest | null {
+  for (const [command, requestOf] of advised) {
+    const operand = command.exec(next)?.[1];
+    if (operand !== undefined) return requestOf(operand);
+  }
+  return null;
+}
