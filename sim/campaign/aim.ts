@@ -31,6 +31,7 @@ export function aim(
     const atMs = Math.floor(moment.atUs / 1_000) + random.between(1, 3);
     const others = servers.filter((name) => name !== moment.bolt);
     return shortFaults(moment.bolt, others, momentText(atMs + lastsMs), random)
+      .filter((event) => others.length > 0 || !("groups" in event || "from" in event))
       .filter((event) => canStrike(event, moment.atUs, scenario.steps))
       .map((event) => ({ timed: { atMs, event }, runs: coverage[cellOf(event.fault, phase)] ?? 0 }));
   });

@@ -160,7 +160,7 @@ function createRun(scenario: Scenario, options: PlayOptions): ScenarioRun {
   const world = new SimWorld({
     seed: options.seed,
     signatures,
-    inBytes: options.inBytes,
+    inBytes: options.inBytes || scenario.bytes === true,
     keepRecords: options.keepRecords,
     latencyUs: scenario.network.latency,
     ...(options.recorderOf === undefined ? {} : { recorderOf: options.recorderOf }),

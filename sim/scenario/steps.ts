@@ -7,9 +7,18 @@ import { memberSteps } from "./steps/member-steps.ts";
 import type { Operator } from "./steps/operator.ts";
 import { policySteps } from "./steps/policy-steps.ts";
 import { readSteps } from "./steps/read-steps.ts";
+import { repairSteps } from "./steps/repair-steps.ts";
 import { upgradeSteps } from "./steps/upgrade-steps.ts";
 
-const kinds = [...memberSteps, ...enrollmentSteps, ...fleetSteps, ...policySteps, ...upgradeSteps, ...readSteps];
+const kinds = [
+  ...memberSteps,
+  ...enrollmentSteps,
+  ...fleetSteps,
+  ...policySteps,
+  ...upgradeSteps,
+  ...readSteps,
+  ...repairSteps,
+];
 type Form = (typeof kinds)[number]["form"];
 
 export const stepForms = kinds.map(({ form }) => form) as [Form, ...Form[]];
