@@ -1,5 +1,6 @@
 /** Draws the world of a random scenario: its shape, its size, its intervals, its network and its clocks. */
 import type { z } from "zod";
+import { tinyLimits } from "../../src/core/protocol/tiny-limits.ts";
 import type { scenarioSchema } from "../scenario/grammar.ts";
 import type { ScenarioRandom } from "./scenario-random.ts";
 
@@ -63,7 +64,7 @@ export function drawWorld(shape: Shape, spares: number, random: ScenarioRandom):
   return {
     plan,
     shaping: shapingOf(plan, random),
-    settings: [...settings, ...network.settings, ...drawClocks(names, random)],
+    settings: [...settings, ...network.settings, ...drawClocks(names, random), ...drawTinyLimits(random)],
     runSettings: [...network.runSettings, ...(random.percent(17) ? [{ bytes: true }] : [])],
   };
 }
@@ -119,6 +120,10 @@ function drawNetwork(names: readonly string[], random: ScenarioRandom): Pick<Dra
   if (far.length > 0) settings.push({ each: Object.fromEntries(far.map((name) => [name, { segment: "far" }])) });
   const network = { ...latency, ...(far.length > 0 && { between: random.pick(["5ms..10ms", "40ms..150ms"]) }) };
   return { settings, runSettings: Object.keys(network).length > 0 ? [{ network }] : [] };
+}
+
+function drawTinyLimits(random: ScenarioRandom): BoltSettings[] {
+  return random.percent(35) ? [{ tiny: tinyLimits.filter(() => random.percent(50)) }] : [];
 }
 
 function drawClocks(names: readonly string[], random: ScenarioRandom): BoltSettings[] {
