@@ -1,5 +1,6 @@
 /** Generates the events of the topic `policy`: publications, edited machines, failing resources, compared answers. */
 import { momentText, momentAfter, type EventGenerator } from "./event-group.ts";
+import { missedPublishes } from "./missed-publishes.ts";
 import type { Theme } from "./theme.ts";
 
 const published: EventGenerator = ({ actors, random, nowMs }) => [
@@ -31,6 +32,14 @@ const compared: EventGenerator = ({ actors, random, nowMs }) => {
   return [{ atMs: nowMs, event: { do: "compare-answers", on: random.pick(actors.members()).name, source } }];
 };
 
+const missed: EventGenerator = (context) => {
+  const { actors, random } = context;
+  const publisher = random.pick(actors.members());
+  const heir = random.pickAny(actors.others(publisher))?.name;
+  if (heir === undefined) return null;
+  return missedPublishes(context, publisher.name, heir, { do: "takeover", on: heir, bolt: publisher.name }, 18_000);
+};
+
 export const policyTheme: Theme = () => ({
-  events: [published, published, rolledBack, edited, pushed, broken, compared],
+  events: [published, published, rolledBack, edited, pushed, broken, compared, missed],
 });

@@ -127,6 +127,11 @@ export class SimEnvoy implements AgentPorts {
     return this.#driver !== null;
   }
 
+  /** Rises with each start and each crash. */
+  life(): number {
+    return this.#life;
+  }
+
   /** Whether it runs and follows redirects. */
   isHealthy(): boolean {
     return this.isUp() && !this.ignoresRedirects;

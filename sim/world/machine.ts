@@ -6,7 +6,7 @@ import type { AppliedRun, ResourceOutcome, Run, RunTrigger } from "../../src/cor
 import { Malformed } from "../../src/core/kernel/bytes.ts";
 import { decodeCatalog } from "../../src/core/policy/codec.ts";
 import type { Catalog } from "../../src/core/policy/live.ts";
-import { resourceId } from "../../src/core/policy/resource.ts";
+import { resourceId, type Resource } from "../../src/core/policy/resource.ts";
 
 /** The parts of a resource that a simulated machine uses. */
 interface SimResource {
@@ -14,6 +14,11 @@ interface SimResource {
   /** The desired state as text. */
   readonly wanted: string;
   readonly dependsOn: readonly string[];
+}
+
+/** What a machine has once this resource is applied: all its fields, by name. */
+export function stateOf(resource: Resource): string {
+  return JSON.stringify(Object.entries(resource).toSorted(([a], [b]) => (a < b ? -1 : 1)));
 }
 
 /** A cache of decoded catalogs by fingerprint: thousands of agents apply the same few. */
@@ -30,7 +35,7 @@ export class Catalogs {
         ? null
         : decoded.map((resource) => ({
             id: resourceId(resource),
-            wanted: JSON.stringify(resource),
+            wanted: stateOf(resource),
             dependsOn: resource.dependsOn,
           }));
     this.#read.set(fingerprint, resources);
@@ -46,6 +51,15 @@ export class SimMachine {
   readonly #broken = new Set<string>();
   /** The catalog that the machine matches, with the result of applying it again; null when resources may differ. */
   #settled: { readonly fingerprint: string; readonly result: ApplyResult } | null = null;
+
+  /** The state of a resource; undefined if it was never applied. */
+  stateOf(id: string): string | undefined {
+    return this.#applied.get(id);
+  }
+
+  isBroken(id: string): boolean {
+    return this.#broken.has(id);
+  }
 
   /** Edits a managed resource by hand, or all of them. */
   edit(id: string | null): void {

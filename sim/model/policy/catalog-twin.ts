@@ -1,0 +1,71 @@
+/**
+ * What a policy gives a machine, worked out in the slow and obvious way from the manual: the first line that matches,
+ * its crates in turn, the line's variables over the crate's, and each resource after what it depends on and before
+ * what it notifies.
+ */
+import type { Policy, PolicyLine } from "../../../src/core/policy/policy.ts";
+import { resourceId, type Resource } from "../../../src/core/policy/resource.ts";
+import { matches, parsePattern } from "../../../src/core/pattern/glob.ts";
+import { parseHostname } from "../../../src/core/pattern/hostname.ts";
+
+const made = new WeakMap<PolicyLine, readonly Resource[]>();
+
+export function isMatch(pattern: string, name: string): boolean {
+  const parsed = parsePattern(pattern);
+  const hostname = parseHostname(name);
+  return pattern === name || (parsed.ok && hostname.ok && matches(parsed.value, hostname.value));
+}
+
+/** The resources in the order of a run; null when no line matches. */
+export function resourcesFor(policy: Policy, hostname: string): readonly Resource[] | null {
+  const line = policy.lines.find(({ match }) => isMatch(match, hostname));
+  if (line === undefined) return null;
+  const resources = made.get(line) ?? inOrder(declaredBy(policy, line));
+  made.set(line, resources);
+  return resources;
+}
+
+function declaredBy({ crates }: Policy, line: PolicyLine): ReadonlyMap<string, Resource> {
+  const byId = new Map<string, Resource>();
+  for (const crate of line.crates.flatMap((name) => crates.filter((one) => one.name === name))) {
+    const values = [...line.variables, ...crate.variables];
+    const valueOf = (whole: string, name: string | undefined): string =>
+      values.find(([known]) => known === name)?.[1] ?? whole;
+    const fill = (_key: string, value: unknown): unknown =>
+      typeof value === "string" ? value.replaceAll(/\{\{\{\{|\{\{ *([\w.]+) *\}\}/gu, valueOf) : value;
+    for (const declared of crate.resources) {
+      // Only texts are replaced, so the shape stays that of a resource.
+      const resource = JSON.parse(JSON.stringify(declared), fill) as Resource;
+      const earlier = byId.get(resourceId(resource));
+      byId.set(resourceId(resource), earlier === undefined ? resource : merged(earlier, resource));
+    }
+  }
+  return byId;
+}
+
+/** A second declaration sets what the first leaves out, and adds to its lists. */
+function merged(first: Resource, second: Resource): Resource {
+  const fields = new Map<string, unknown>(Object.entries(first));
+  for (const [name, value] of Object.entries<unknown>(second)) {
+    const before = fields.get(name);
+    fields.set(name, Array.isArray(before) ? [...new Set([before, value].flat())] : (before ?? value));
+  }
+  return { ...first, ...Object.fromEntries(fields) };
+}
+
+function inOrder(byId: ReadonlyMap<string, Resource>): readonly Resource[] {
+  const ordered: Resource[] = [];
+  const visited = new Set<string>();
+  const visit = (id: string): void => {
+    const resource = byId.get(id);
+    if (resource === undefined || visited.has(id)) return;
+    visited.add(id);
+    for (const [otherId, other] of byId) {
+      if (otherId === id) resource.dependsOn.forEach(visit);
+      else if (other.notify.includes(id)) visit(otherId);
+    }
+    ordered.push(resource);
+  };
+  for (const id of byId.keys()) visit(id);
+  return ordered;
+}

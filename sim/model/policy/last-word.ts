@@ -1,0 +1,131 @@
+/**
+ * P2 for publishes and rollbacks: a bolt serves only what was published, a rollback to a version has that version's
+ * content, and in the end all bolts serve one version, which nothing that any of them has served or confirmed replaces.
+ */
+import { encodePolicy, unsigned } from "../../../src/core/policy/codec.ts";
+import { policyDigest } from "../../../src/core/policy/live.ts";
+import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
+import type { Published } from "../../../src/core/protocol/policy.ts";
+import type { ServedPolicy } from "../../../src/core/protocol/status.ts";
+import type { SimProcess } from "../../world/process.ts";
+import type { SentRequest } from "../history.ts";
+import type { Audit, Judge, Scene } from "../judge.ts";
+import { spareUs } from "./patience.ts";
+import { described, type Publication, type Publications } from "./publications.ts";
+
+/** A server has served or confirmed a version, which it stored between these moments. */
+interface Sighting {
+  readonly server: SimProcess;
+  readonly served: ServedPolicy;
+  readonly genesis: string | null;
+  readonly atUs: number;
+}
+
+/** The most servers whose status is read at each check. */
+const watchedMax = 24;
+
+export class LastWord implements Judge {
+  readonly #scene: Scene;
+  readonly #publications: Publications;
+  readonly #sightings: Sighting[] = [];
+  readonly #lastSeen = new Map<SimProcess, string>();
+
+  constructor(scene: Scene, publications: Publications) {
+    this.#scene = scene;
+    this.#publications = publications;
+  }
+
+  onAnswer({ to, request }: SentRequest, answer: AdminAnswer): void {
+    if (answer.type !== "published" || (request.type !== "config-publish" && request.type !== "config-rollback"))
+      return;
+    if (request.type === "config-rollback") this.#judgeRollback(to, request.version, request.push ?? true, answer);
+    else if (answer.tree !== policyDigest(request.policy) && !this.#publications.hasAuthors())
+      this.#scene.fail("P2", to, "confirms other bytes than were published");
+    if (answer.isNew && !request.dryRun && request.sent !== "proposal") this.#see(to, answer);
+  }
+
+  check(): void {
+    const { world, history } = this.#scene;
+    if (!history.requests.some(({ request }) => request.type === "config-publish")) return;
+    for (const server of world.processes.slice(0, watchedMax)) {
+      const served = server.status()?.policy ?? null;
+      const key = `${server.epoch()} ${served?.row} ${served?.version}`;
+      if (served === null || this.#lastSeen.get(server) === key) continue;
+      this.#lastSeen.set(server, key);
+      this.#see(server, served);
+      if (this.#publications.behind(served).length === 0)
+        this.#scene.fail("P1", server, `serves a version ${served.version} that was refused, or never published`);
+    }
+  }
+
+  audit(audit: Audit): void {
+    if (spareUs(audit) < 0) return;
+    const firsts = new Map<string | null, SimProcess>();
+    for (const server of audit.running.slice(0, watchedMax)) {
+      const status = server.status();
+      if (status === null || (status.phase !== "member" && status.phase !== "standalone")) continue;
+      const peers = status.phase === "member" ? audit.members.filter((one) => one.genesis() === server.genesis()) : [];
+      this.#judgeLive(server, status.policy, peers);
+      if (status.phase !== "member" || server.config.policyAccept !== null || this.#publications.hasAuthors()) continue;
+      const first = firsts.get(status.genesis) ?? server;
+      firsts.set(status.genesis, first);
+      const other = first.status()?.policy ?? null;
+      // A server that has joined keeps its own policy while the spanner has none.
+      if ((other?.row ?? status.policy?.row ?? null) !== null && other?.tree !== status.policy?.tree)
+        this.#scene.fail("P2", server, `ends with another policy than ${first.name}`);
+    }
+  }
+
+  #see(server: SimProcess, served: ServedPolicy): void {
+    this.#sightings.push({ server, served, genesis: server.genesis(), atUs: this.#scene.world.loop.nowUs });
+  }
+
+  #judgeLive(server: SimProcess, served: ServedPolicy | null, peers: readonly SimProcess[]): void {
+    const publications = this.#publications;
+    const live = served === null ? [] : publications.behind(served);
+    if (live.some(({ sent }) => !acceptsFrom(server, sent.to)) && live.length === 1 && served?.row !== null)
+      this.#scene.fail("P3", server, `serves ${described(live)}, although policy.accept does not name that bolt`);
+    for (const sighting of this.#sightings) {
+      const isHeld = sighting.server === server || (peers.includes(sighting.server) && sighting.served.row !== null);
+      if (!isHeld || sighting.genesis !== server.genesis() || this.#mayBeLost(sighting)) continue;
+      const owed = publications.behind(sighting.served);
+      if (owed.length === 0 || !owed.every((one) => this.#isOwed(one, server))) continue;
+      if (served === null || publications.replace(owed, live))
+        return this.#scene.fail("P2", server, `ends with ${described(live)}, which ${described(owed)} had replaced`);
+    }
+  }
+
+  #isOwed(publication: Publication, server: SimProcess): boolean {
+    return acceptsFrom(server, publication.sent.to) && !this.#publications.mayBeVoid(publication);
+  }
+
+  #mayBeLost({ server, atUs }: Sighting): boolean {
+    return this.#scene.history.hasForgotten(server, atUs);
+  }
+
+  #judgeRollback(server: SimProcess, named: string, push: boolean, { rollback, tree }: Published): void {
+    const publications = this.#publications;
+    const fail = (text: string): void => this.#scene.fail("P2", server, `a rollback to ${named} ${text}`);
+    if (rollback?.push !== push) return fail("is not pushed as ordered");
+    if (!/^v?\d{1,5}$/u.test(named)) return;
+    const version = Number(named.replace("v", ""));
+    if (rollback.to !== version) return fail(`goes to version ${rollback.to}`);
+    const known = [...publications.treesNumbered(version)].map((one) => this.#bodyOf(one));
+    const body = this.#bodyOf(tree);
+    // The number may also belong to a version whose answer was lost, or that a bolt has published again by itself.
+    const isOpen = publications.all.some(({ answer, fenced }) => answer === null || fenced.length > 0);
+    if (body !== null && !known.includes(body) && !known.includes(null) && !isOpen)
+      fail("has the content of another version");
+  }
+
+  #bodyOf(tree: string): string | null {
+    const content = this.#publications.contentOf(tree);
+    return content === null ? null : policyDigest(encodePolicy(unsigned(content)));
+  }
+}
+
+/** Whether `policy.accept` of a server lets it serve what was published at another. */
+export function acceptsFrom(server: SimProcess, publisher: SimProcess): boolean {
+  const names = server.config.policyAccept;
+  return names === null || server.id === publisher.id || names.includes(publisher.name) || names.includes(publisher.id);
+}

@@ -1,0 +1,51 @@
+/** How long the judges of this folder wait for things, by the settings and faults of the scenario. */
+import type { SimEnvoy } from "../../world/envoy.ts";
+import type { SimProcess } from "../../world/process.ts";
+import type { Audit, Scene } from "../judge.ts";
+
+/** The longest run of a simulated machine, with some room. */
+export const runUs = 3_000_000;
+/** While policies are signed, runs of one catalog are this far apart. */
+export const signedPauseUs = 30_000_000;
+/** The time to open streams again. */
+const redialUs = 30_000_000;
+/** The beacon intervals in which a version reaches every bolt. */
+const spreadIntervals = 8;
+const followedMax = 100;
+
+/** The quiet time that is left after every bolt has had time to get the live version; negative if there was too little. */
+export function spareUs({ members, quietUs }: Audit): number {
+  return quietUs - redialUs - spreadIntervals * Math.max(0, ...members.map(({ config }) => config.tier1Us));
+}
+
+/** Whether no fault was in force between a moment and now, or had ended shortly before. */
+export function isCalmSince({ history, scenario }: Scene, sinceUs: number): boolean {
+  const fromUs = sinceUs - 4 * redialUs - 3 * scenario.bolts.checkin;
+  return history.events.every((event) => {
+    if (!("fault" in event) || event.fault === "resource-fails") return true;
+    return "until" in event && event.until !== undefined && event.until < fromUs;
+  });
+}
+
+/** The server that has served the machine within the last three intervals, by the placement on its disk. */
+export function serverOf({ world, scenario }: Scene, envoy: SimEnvoy): SimProcess | undefined {
+  const owner = envoy.placement()?.owner;
+  const isRecent = (envoy.servedMs ?? -Infinity) * 1_000 > world.loop.nowUs - 3 * scenario.bolts.checkin;
+  const isServed = envoy.isHealthy() && envoy.refusal === null && envoy.lostAnswerType === null && isRecent;
+  return isServed && owner !== undefined && envoy.servedPlacement?.owner === owner ? world.byId(owner) : undefined;
+}
+
+/** A state for each of the first machines that a judge meets. A large fleet is judged by these. */
+export class Followed<State> {
+  readonly states = new Map<SimEnvoy, State>();
+  readonly #make: () => State;
+
+  constructor(make: () => State) {
+    this.#make = make;
+  }
+
+  of(envoy: SimEnvoy): State | undefined {
+    if (this.states.size < followedMax && !this.states.has(envoy)) this.states.set(envoy, this.#make());
+    return this.states.get(envoy);
+  }
+}

@@ -1,0 +1,180 @@
+/**
+ * The publishes and rollbacks of a run, and which of them replace which. The judges of this folder share this record.
+ *
+ * One publication replaces another if its bolt served the other when it was ordered, or had confirmed the other. It
+ * also replaces what a bolt wrote unseen after a takeover had fenced that bolt. Any other two were made side by side,
+ * and either may win.
+ */
+import { Malformed } from "../../../src/core/kernel/bytes.ts";
+import { decodePolicy } from "../../../src/core/policy/codec.ts";
+import { policyDigest } from "../../../src/core/policy/live.ts";
+import type { Policy } from "../../../src/core/policy/policy.ts";
+import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
+import type { Published } from "../../../src/core/protocol/policy.ts";
+import type { ServedPolicy } from "../../../src/core/protocol/status.ts";
+import type { SimProcess } from "../../world/process.ts";
+import { outcomeOf, type SentRequest } from "../history.ts";
+import type { Judge, Scene } from "../judge.ts";
+
+export interface Publication {
+  readonly sent: SentRequest;
+  /** The digest of its bytes; null for a rollback without an answer. */
+  tree: string | null;
+  /** Null until it is confirmed as a new version. */
+  answer: Published | null;
+  readonly isSigned: boolean;
+  /** What its bolt served or had confirmed when it was ordered, and all that those follow. */
+  readonly follows: ReadonlySet<Publication>;
+  /** The bolts that its bolt showed as fenced when it was ordered. */
+  readonly fenced: readonly string[];
+}
+
+export class Publications implements Judge {
+  readonly all: Publication[] = [];
+  readonly #scene: Scene;
+  readonly #contents = new Map<string, Policy>();
+  /** The trees that were seen under each version number. */
+  readonly #numbered = new Map<number, Set<string>>();
+
+  constructor(scene: Scene) {
+    this.#scene = scene;
+  }
+
+  onRequest(sent: SentRequest): void {
+    const { request, to } = sent;
+    if ((request.type !== "config-publish" && request.type !== "config-rollback") || request.dryRun) return;
+    const tree = request.type === "config-publish" ? this.#learn(request.policy) : null;
+    const status = to.status();
+    const own = this.all.filter((one) => one.sent.to === to && one.answer !== null && this.#isKept(one));
+    const follows = new Set([...own.flatMap(withPast), ...this.#surelyBehind(status?.policy ?? null)]);
+    const fenced = status?.bolts.flatMap(({ id, marks }) => (marks.includes("fenced") ? id : [])) ?? [];
+    this.all.push({ sent, tree, answer: null, isSigned: request.sent !== undefined, follows, fenced });
+  }
+
+  onAnswer(sent: SentRequest, answer: AdminAnswer): void {
+    const one = this.all.findLast((other) => other.sent === sent);
+    if (one === undefined || outcomeOf(sent) === "uncertain") return;
+    if (answer.type !== "published" || !answer.isNew) return void this.all.splice(this.all.indexOf(one), 1);
+    // A bolt adds the lists of authors who have turned signing off, which changes the digest and nothing else.
+    const content = this.contentOf(one.tree);
+    if (content !== null && !this.#contents.has(answer.tree)) this.#contents.set(answer.tree, content);
+    one.tree = answer.tree;
+    one.answer = answer;
+    this.#number(answer);
+  }
+
+  /** Null when the operator cannot know it. */
+  contentOf(tree: string | null): Policy | null {
+    return this.#contents.get(tree ?? "") ?? null;
+  }
+
+  treesNumbered(version: number): ReadonlySet<string> {
+    return this.#numbered.get(version) ?? new Set();
+  }
+
+  /** Whether an author has ever sent a policy. */
+  hasAuthors(): boolean {
+    return this.all.some(({ isSigned }) => isSigned);
+  }
+
+  /**
+   * The publications that a served version may be. There are several when its row is in no answer: an answer may be
+   * lost, and bolts publish the same bytes again when they found a spanner or settle a takeover.
+   */
+  behind(served: ServedPolicy): readonly Publication[] {
+    const { row, tree } = served;
+    const named = row === null ? undefined : this.all.find(({ answer }) => answer?.row === row);
+    if (named !== undefined) return [named];
+    this.#number(served);
+    const alike = this.all.filter((one) => one.tree === tree);
+    const isUnknown = alike.length === 0;
+    if (isUnknown && !this.hasAuthors()) return [];
+    const open = this.all.filter((one) => one.answer === null && (isUnknown ? !one.isSigned : one.tree === null));
+    const numbered = alike.filter(({ answer }) => answer === null || answer.version === served.version);
+    return [...(row === null && numbered.length > 0 ? numbered : alike), ...open];
+  }
+
+  /** Whether each of `later` replaces each of `earlier`. */
+  replace(later: readonly Publication[], earlier: readonly Publication[]): boolean {
+    const replacesAll = (one: Publication): boolean =>
+      earlier.every((other) => one.follows.has(other) || this.#isFencedOut(other, one));
+    return later.length > 0 && earlier.length > 0 && later.every(replacesAll);
+  }
+
+  /** Whether an operator has ordered that this publication need not stay: by a cut, or by a reset of the authors. */
+  mayBeVoid({ sent }: Publication): boolean {
+    return this.#scene.history.requests.some((other) => {
+      const { request } = other;
+      const isVoiding = request.type === "remove" ? request.cut !== null : request.type === "authors-reset";
+      return isVoiding && outcomeOf(other) !== "refused" && (request.type === "remove" || other.sentUs >= sent.sentUs);
+    });
+  }
+
+  /** Whether `old` was written by a bolt that `fresh` found fenced, without knowing of `fresh` and before a return. */
+  #isFencedOut(old: Publication, fresh: Publication): boolean {
+    const { sent, answer } = old;
+    // Signed versions are ordered by their releases, and bolts that have fenced each other by their rows.
+    if (answer === null || fresh.isSigned || old.isSigned || !fresh.fenced.includes(sent.to.id)) return false;
+    if (old.follows.has(fresh) || this.#mayBeFenced(fresh.sent.to)) return false;
+    const answeredUs = sent.answeredUs ?? Infinity;
+    // A bolt that knows of a version gives its own a higher number.
+    if (answeredUs >= fresh.sent.sentUs && answer.version > (fresh.answer?.version ?? 0)) return false;
+    return !this.#scene.history.requests.some(
+      (other) => other.request.type === "return" && other.sentUs <= answeredUs && other.sentUs >= this.#fencedUs(fresh),
+    );
+  }
+
+  /** A moment before the takeover that this publication knew of. */
+  #fencedUs({ sent }: Publication): number {
+    const { requests } = this.#scene.history;
+    return requests.find((one) => isTakeover(one) && one.sentUs <= sent.sentUs)?.sentUs ?? 0;
+  }
+
+  #mayBeFenced(server: SimProcess): boolean {
+    return this.#scene.history.requests.some((one) => {
+      const { request, to } = one;
+      if (!isTakeover(one) || to === server) return false;
+      const bolt = request.type === "takeover" || request.type === "promote" ? request.bolt : null;
+      return bolt === null ? server.config.peers?.standby === to.name : [server.id, server.name].includes(bolt);
+    });
+  }
+
+  #surelyBehind(served: ServedPolicy | null): readonly Publication[] {
+    const [first, ...others] = served === null ? [] : this.behind(served);
+    if (first === undefined) return [];
+    return withPast(first).filter((one) => others.every((other) => other === one || other.follows.has(one)));
+  }
+
+  #isKept({ sent }: Publication): boolean {
+    const { rewinds } = this.#scene.history;
+    return !rewinds.some(({ server, atUs }) => server === sent.to && atUs >= sent.sentUs);
+  }
+
+  #learn(bytes: Uint8Array): string {
+    const tree = policyDigest(bytes);
+    const content = decodePolicy(bytes);
+    if (!(content instanceof Malformed)) this.#contents.set(tree, content);
+    return tree;
+  }
+
+  #number({ version, tree }: ServedPolicy): void {
+    this.#numbered.set(version, new Set([...this.treesNumbered(version), tree]));
+  }
+}
+
+function withPast(one: Publication): Publication[] {
+  return [one, ...one.follows];
+}
+
+function isTakeover(sent: SentRequest): boolean {
+  return (sent.request.type === "takeover" || sent.request.type === "promote") && outcomeOf(sent) !== "refused";
+}
+
+/** Names publications in the text of a violation. */
+export function described(publications: readonly Publication[]): string {
+  const [first] = publications;
+  if (first === undefined) return "nothing";
+  const { sent, answer } = first;
+  const what = answer === null ? "a version" : `version ${answer.version}`;
+  return `${what} (ordered at ${sent.to.name} at ${sent.sentUs / 1e6}s)`;
+}

@@ -1,0 +1,160 @@
+/**
+ * P2 for pushes: a machine that the answer lists makes a run, at once if the push was delivered. The answer lists the
+ * machines that were chosen and no others, and no machine runs for a push that nobody ordered.
+ */
+import type { AppliedRun } from "../../../src/core/fleet-model/run.ts";
+import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
+import { pushLimits, type PushAnswer, type PushRequest, type PushSelection } from "../../../src/core/protocol/push.ts";
+import type { SimEnvoy } from "../../world/envoy.ts";
+import { outcomeOf, type SentRequest } from "../history.ts";
+import type { Audit, Judge, Scene } from "../judge.ts";
+import { isMatch } from "./catalog-twin.ts";
+import { isCalmSince, runUs, serverOf, signedPauseUs, spareUs } from "./patience.ts";
+import type { Publications } from "./publications.ts";
+
+/** A machine when a push was ordered. */
+interface Before {
+  readonly life: number;
+  readonly placement: ReturnType<SimEnvoy["placement"]>;
+  readonly hostname: string;
+  readonly isServed: boolean;
+}
+
+interface Owed extends Before {
+  readonly envoy: SimEnvoy;
+  readonly sent: SentRequest;
+  readonly isDelivered: boolean;
+}
+
+const machinesMax = 300;
+
+export class Pushes implements Judge {
+  readonly #scene: Scene;
+  readonly #publications: Publications;
+  /** The pushes that were no dry runs. */
+  readonly #orders: { readonly sent: SentRequest; readonly choice: PushSelection }[] = [];
+  readonly #before = new Map<SentRequest, ReadonlyMap<SimEnvoy, Before>>();
+  readonly #pushedUs = new Map<SimEnvoy, number>();
+  #owed: Owed[] = [];
+
+  constructor(scene: Scene, publications: Publications) {
+    this.#scene = scene;
+    this.#publications = publications;
+  }
+
+  onRequest(sent: SentRequest): void {
+    const { request } = sent;
+    if (request.type !== "push") return;
+    if (!request.dryRun) this.#orders.push({ sent, choice: request.choice });
+    const envoys = this.#scene.world.envoys.slice(0, machinesMax);
+    this.#before.set(sent, new Map(envoys.map((envoy) => [envoy, this.#stateOf(envoy)])));
+  }
+
+  onAnswer(sent: SentRequest, answer: AdminAnswer): void {
+    const before = this.#before.get(sent);
+    this.#before.delete(sent);
+    if (before === undefined || sent.request.type !== "push" || answer.type !== "pushed") return;
+    this.#judgeList(sent, sent.request, answer, before);
+    if (sent.request.dryRun) return;
+    const listed = new Map(answer.report.envoys.map(({ envoy, result }) => [envoy, result]));
+    for (const [envoy, state] of before) {
+      const result = listed.get(envoy.id);
+      // `unreachable` also stands for the machines of a bolt that did not answer.
+      if (result === undefined || (result === "unreachable" && answer.missing.length > 0)) continue;
+      if (envoy.work?.policy?.catalog) this.#owed.push({ ...state, envoy, sent, isDelivered: result === "delivered" });
+    }
+  }
+
+  onRun(envoy: SimEnvoy, { trigger }: AppliedRun): void {
+    if (trigger !== "push") return;
+    const { world } = this.#scene;
+    if (this.#pushedUs.size < machinesMax || this.#pushedUs.has(envoy)) this.#pushedUs.set(envoy, world.loop.nowUs);
+    if (!this.#orders.some(({ sent }) => outcomeOf(sent) !== "refused"))
+      this.#scene.fail("P1", null, `${envoy.hostname} runs for a push that was refused or a dry run`);
+  }
+
+  check(): void {
+    if (this.#owed.length === 0) return;
+    const { world, scenario } = this.#scene;
+    this.#owed = this.#owed.filter((owed) => this.#isOpen(owed));
+    const { latency, between = latency } = scenario.network;
+    const pauseUs = this.#publications.hasAuthors() ? signedPauseUs : 0;
+    const soonUs = 2 * runUs + pauseUs + 50 * Math.max(latency.max, between.max);
+    const late = this.#owed.find(({ sent, isDelivered, envoy, placement }) => {
+      const isLate = isDelivered && world.loop.nowUs > (sent.answeredUs ?? Infinity) + soonUs;
+      return isLate && envoy.placement() === placement && isCalmSince(this.#scene, sent.sentUs);
+    });
+    if (late === undefined || serverOf(this.#scene, late.envoy) === undefined) return;
+    this.#owed = [];
+    this.#scene.fail("P2", late.sent.to, `${late.hostname} does not run, although the push was delivered`);
+  }
+
+  audit(audit: Audit): void {
+    if (spareUs(audit) < 3 * this.#scene.scenario.bolts.checkin) return;
+    for (const owed of this.#owed) {
+      if (!this.#isOpen(owed) || serverOf(this.#scene, owed.envoy) === undefined) continue;
+      this.#scene.fail("P2", owed.sent.to, `${owed.hostname} never runs for the push at ${owed.sent.sentUs / 1e6}s`);
+    }
+  }
+
+  /**
+   * An agent that starts runs in any case. A push is stored at the machine's bolt alone, so it is lost with that disk,
+   * and does not follow a machine that fails over.
+   */
+  #isOpen({ envoy, sent, life, placement }: Owed): boolean {
+    if ((this.#pushedUs.get(envoy) ?? -1) >= sent.sentUs || envoy.life() !== life) return false;
+    if (!envoy.work?.policy?.catalog || envoy.placement()?.fence !== placement?.fence) return false;
+    return !this.#scene.history.rewinds.some(({ atUs }) => atUs >= sent.sentUs);
+  }
+
+  #judgeList(
+    sent: SentRequest,
+    { bolt, choice, dryRun }: PushRequest,
+    { report, missing }: PushAnswer,
+    before: ReadonlyMap<SimEnvoy, Before>,
+  ): void {
+    const fail = (text: string): void => this.#scene.fail("P2", sent.to, `the answer to a push ${text}`);
+    const stray = report.envoys.find(({ envoy, hostname }) => !mayChoose(choice, envoy, hostname));
+    if (stray !== undefined) return fail(`lists ${stray.hostname}, which was not chosen`);
+    if (dryRun && report.counts.delivered > 0) return fail("is delivered, although it is a dry run");
+    if (report.envoys.length >= pushLimits.listed) return;
+    for (const result of ["delivered", "queued", "unreachable"] as const) {
+      if (report.envoys.filter((one) => one.result === result).length !== report.counts[result])
+        return fail(`counts other machines as ${result} than it lists`);
+    }
+    if (missing.length > 0 || !isCalmSince(this.#scene, sent.sentUs) || this.#hasMoves()) return;
+    for (const [envoy, { placement, hostname, isServed }] of before) {
+      const isAsked = placement !== null && (bolt === null || bolt === placement.owner);
+      const isHere = isAsked && this.#scene.world.byId(placement.owner)?.genesis() === sent.to.genesis();
+      if (!isServed || !isHere || !chooses(choice, envoy.id, hostname)) continue;
+      if (!report.envoys.some((one) => one.envoy === envoy.id)) return fail(`leaves out ${hostname}`);
+    }
+  }
+
+  /** Whether any order was given after which a machine may be between two bolts, or at none. */
+  #hasMoves(): boolean {
+    const moving = /^(?:reassign|drain|rebalance|take-out|takeover|promote|remove|leave|peer)/u;
+    const { requests, events } = this.#scene.history;
+    return (
+      requests.some(({ request }) => moving.test(request.type)) ||
+      events.some((event) => "do" in event && event.do === "rename")
+    );
+  }
+
+  #stateOf(envoy: SimEnvoy): Before {
+    const hostname = envoy.saved?.receipt.message.hostname ?? envoy.hostname;
+    const isServed = serverOf(this.#scene, envoy) !== undefined;
+    return { life: envoy.life(), placement: envoy.placement(), hostname, isServed };
+  }
+}
+
+function chooses(choice: PushSelection, key: string, hostname: string): boolean {
+  if (choice.type === "names") return choice.names.includes(hostname) || choice.names.includes(key);
+  return choice.type === "all" || isMatch(choice.pattern, hostname);
+}
+
+/** A name may also be the beginning of a key or of a hostname. */
+function mayChoose(choice: PushSelection, key: string, hostname: string): boolean {
+  if (choice.type !== "names") return chooses(choice, key, hostname);
+  return choice.names.some((name) => key.startsWith(name) || hostname.startsWith(name.toLowerCase()));
+}
