@@ -14,6 +14,7 @@ import {
   type TimedEvent,
 } from "./event-group.ts";
 import { inviteOf } from "./membership-events.ts";
+import { missedPublishes } from "./missed-publishes.ts";
 
 const primary = "b1";
 const standby = "b2";
@@ -76,6 +77,10 @@ const failover: EventGenerator = (context) => {
     ...sometimes(50, backMs + 2_000, { do: "rebalance", on: standby }),
   ];
 };
+
+/** The standby is promoted although it has missed publishes. */
+const behind: EventGenerator = (context) =>
+  missedPublishes(context, primary, standby, { do: "promote", on: standby }, 4_000);
 
 /** A planned switch: the primary is drained to its standby, and later made active again. */
 const switchover: EventGenerator = (context) => [
@@ -216,6 +221,8 @@ export function standbyEvents(loser: string): readonly EventGenerator[] {
     reseeded,
     resynced,
     fork,
+    behind,
+    behind,
     (context) => writesAt(context.nowMs, context),
     (context) => diskLost(loser, context),
   ];
