@@ -1,5 +1,8 @@
-/** The pages of docs/reference, made from the schemas of server.yaml and scenarios and from the catalog of errors. */
+/** The pages of docs/reference, made from the schemas of server.yaml and scenarios, the errors and the excuses. */
+import { declaredExcuses } from "../../../sim/check/excuse.ts";
 import { scenarioJsonSchema } from "../../../sim/scenario/grammar.ts";
+// The oracles declare their excuses when they are loaded.
+import "../../../sim/scenario/play.ts";
 import { keysReadAtStart } from "../../adapters/config/reload.ts";
 import { serverJsonSchema } from "../../adapters/config/schema.ts";
 import { required } from "../../core/kernel/assert.ts";
@@ -29,7 +32,28 @@ interface Schema {
 
 /** The text of each page, by the name of its file. */
 export function referencePages(): Record<string, string> {
-  return { "settings.md": settingsPage(), "scenarios.md": scenariosPage(), "codes.md": codesPage() };
+  return {
+    "settings.md": settingsPage(),
+    "scenarios.md": scenariosPage(),
+    "codes.md": codesPage(),
+    "excuses.md": excusesPage(),
+  };
+}
+
+function excusesPage(): string {
+  const rows = declaredExcuses().map(({ name, of, page: file, says, check }) => [
+    name,
+    of,
+    `[${file.replace(/\.md$/u, "")}](../${file}): ${says.replaceAll(/\[([^\]]*)\]\([^)]*\)/gu, "$1")}`,
+    check === null ? "none" : code(check),
+  ]);
+  return page("What the simulator excuses", [
+    "Each row is a limit of the product, in which an oracle or a judge of [the promises](../PROMISES.md) lets a run pass.",
+    table(
+      ["excuse", "softens", "the manual says", "check"],
+      rows.toSorted((a, b) => (String(a) < String(b) ? -1 : 1)),
+    ),
+  ]);
 }
 
 function settingsPage(): string {
