@@ -160,7 +160,7 @@ function createRun(scenario: Scenario, options: PlayOptions): ScenarioRun {
   const world = new SimWorld({
     seed: options.seed,
     signatures,
-    inBytes: options.inBytes,
+    inBytes: options.inBytes || scenario.bytes === true,
     keepRecords: options.keepRecords,
     latencyUs: scenario.network.latency,
     ...(options.recorderOf === undefined ? {} : { recorderOf: options.recorderOf }),
@@ -234,6 +234,7 @@ function configOf(scenario: Scenario, name: string, signatures: SignatureScheme)
   const peers = peersOf(scenario, name);
   return {
     ...(peers === null ? {} : { peers }),
+    ...(bolts.tiny === undefined ? {} : { tiny: bolts.tiny }),
     mode: own?.standalone === true ? "standalone" : "spanner",
     licenseMode: own?.license_mode ?? bolts.license_mode,
     license: simLicense(name, terms, signatures),
