@@ -46,14 +46,20 @@ const drain: EventGenerator = (context) => {
   const bolt = random.pick(actors.members());
   const to = random.pick(actors.members());
   const where = random.percent(40) ? { to: to.name } : {};
-  const rate = random.pick([1, 50]);
+  const rate = random.pick([1, 1, 2, 50]);
   const events: TimedEvent[] = [{ atMs: nowMs, event: { do: "drain", on: on.name, bolt: bolt.name, rate, ...where } }];
-  if (random.percent(40)) {
-    const order = random.pick(["pause", "resume", "cancel", "activate"] as const);
-    events.push({
-      atMs: momentAfter(context, 0, 30_000),
-      event: { do: "drain-order", on: on.name, bolt: bolt.name, order },
-    });
+  const soonMs = (): number => momentAfter(context, 0, random.pick([2, 2_500, 2_500, 30_000]));
+  for (let left = random.pick([0, 0, 1, 1, 3]); left > 0; left--) {
+    const order = random.pick(["pause", "pause", "resume", "cancel", "activate"] as const);
+    events.push({ atMs: soonMs(), event: { do: "drain-order", on: on.name, bolt: bolt.name, order } });
+  }
+  if (random.percent(20)) events.push({ atMs: soonMs(), event: { fault: "restart", bolt: bolt.name } });
+  const watched = { on: random.pick(actors.members()).name, bolt: bolt.name };
+  events.push({ atMs: soonMs(), event: { do: "drain-status", ...watched } });
+  const endMs = momentAfter(context, 5_000, 60_000);
+  if (endMs > nowMs + 500 && bolt.busyUntilMs <= nowMs && random.percent(50)) {
+    bolt.busyUntilMs = endMs;
+    events.push({ atMs: nowMs + 500, event: { do: "switch-off-drained", ...watched, until: momentText(endMs) } });
   }
   if (random.percent(60)) {
     const event = { do: "drain-order", on: actors.anchor.name, bolt: bolt.name, order: "activate" } as const;
@@ -80,13 +86,53 @@ const fencing: EventGenerator = (context) => {
       atMs: momentAfter(context, 18_000, 60_000),
       event: { do: "takeover", on: random.pick(actors.others(server)).name, bolt },
     },
+    ...(random.percent(40) ? [{ atMs: endMs + random.between(0, 9_000), event: { do: "return", on: bolt, bolt } as const }] : []),
     { atMs: faultsEndMs + returnMs, event: { do: "return", on: actors.anchor.name, bolt } },
   ];
 };
 
-const rebalance: EventGenerator = ({ actors, random, nowMs }) => [
-  { atMs: nowMs, event: { do: "rebalance", on: random.pick(actors.members()).name } },
-];
+/** A rebalance, often after pins that give it work. */
+const rebalance: EventGenerator = (context) => {
+  const { actors, random, nowMs } = context;
+  const member = (): string => random.pick(actors.members()).name;
+  const on = member();
+  const pins = [...actors.envoys.keys()].slice(0, random.pick([0, 3, 8])).map((hostname): TimedEvent => {
+    return { atMs: nowMs, event: { do: "pin", on, hostname, to: member() } };
+  });
+  const ordered = { ...context, nowMs: momentAfter(context, 0, 2_000) };
+  const later = random.pick<EventInput>([
+    { do: "rebalance-order", on: member(), order: "stop" },
+    { do: "rebalance-order", on: member(), order: "status" },
+    { fault: "restart", bolt: member() },
+  ]);
+  return [
+    ...pins,
+    { atMs: ordered.nowMs, event: { do: "rebalance", on, rate: random.pick([1, 50]) } },
+    { atMs: momentAfter(ordered, 0, 2_500), event: later },
+  ];
+};
+
+const question: EventGenerator = ({ actors, random, nowMs, world }) => {
+  const on = random.pick(actors.members()).name;
+  const hostname = random.pick([...actors.envoys.keys()]);
+  const events: EventInput[] = [
+    { do: "where", on, hostname },
+    { do: "explain-route", on, hostname },
+    world.shape === "pair" ? { do: "peer-check", on: "b1" } : { do: "list-pins", on },
+  ];
+  return events.map((event) => ({ atMs: nowMs, event }));
+};
+
+/** The operator takes a bolt for dead that may well be alive, or only cut off from the bolt that he asks. */
+const hastyTakeover: EventGenerator = (context) => {
+  const { actors, random, nowMs, world } = context;
+  const on = random.pick(actors.members()).name;
+  const bolt = random.pick(actors.members()).name;
+  const atMs = momentAfter(context, world.staleMs / 2, world.staleMs + 5_000);
+  const order: TimedEvent = { atMs, event: { do: "takeover", on, bolt } };
+  if (on === bolt || atMs + 1_000 > context.faultsEndMs) return [order];
+  return [{ atMs: nowMs, event: { fault: "partition", groups: [[on], [bolt]], until: momentText(atMs + 1_000) } }, order];
+};
 
 const pinned: EventGenerator = ({ actors, random, nowMs }) => {
   const hostname = random.pickAny([...actors.envoys.keys()]);
@@ -154,6 +200,8 @@ export const fleetTheme: Theme = () => ({
     newEnvoys,
     rebalance,
     pinned,
+    question,
+    hastyTakeover,
     envoyRemoval,
     agentsFail,
     agentsFail,

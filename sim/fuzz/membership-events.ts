@@ -4,7 +4,7 @@
  * what is planned for each server; its anchor is a bolt that stays a member, and so can give the final orders.
  */
 import type { Server } from "./actors.ts";
-import { momentAfter, type EventGenerator, type GeneratorContext, type TimedEvent } from "./event-group.ts";
+import { momentAfter, type EventGenerator, type EventInput, type GeneratorContext, type TimedEvent } from "./event-group.ts";
 import type { Theme } from "./theme.ts";
 
 /** The name under which a scenario keeps a bolt's invite, so that the bolt can join with it again. */
@@ -102,8 +102,75 @@ const restored: EventGenerator = ({ actors, random, nowMs }) => {
   ];
 };
 
+/** A bolt gives orders after a mark, and is removed with a cut at that mark, which undoes them. */
+const cutOff: EventGenerator = (context) => {
+  const { actors, random, nowMs } = context;
+  const server = random.pick(actors.removable(nowMs));
+  const { name: bolt } = server;
+  const other = (): string => random.pick(actors.others(server)).name;
+  const cut = `${bolt}-until-${nowMs}`;
+  const orders: EventInput[] = [
+    { do: "pin", on: bolt, hostname: `web1.${other()}.example.com`, to: other() },
+    { do: "claim", bolt, patterns: [`*.${bolt}.example.com`, `*.${bolt}.example.net`] },
+    { do: "admit", bolts: random.pick(actors.servers).name, by: bolt },
+    { do: "remove", on: bolt, bolt: random.pick(actors.removable(nowMs)).name },
+    { do: "takeover", on: bolt, bolt: other() },
+  ];
+  const cutMs = momentAfter(context, 1_000, 20_000);
+  const removal = { on: other(), bolt, cut };
+  const removed = random.pick<EventInput>([
+    { do: "remove", ...removal },
+    { do: "remove", ...removal, recovery: true },
+    { do: "remove-signed", ...removal, via: random.pick([removal.on, other()]) },
+  ]);
+  server.phase = "gone";
+  return [
+    { atMs: nowMs, event: { do: "mark", bolt, as: cut } },
+    ...orders.filter(() => random.percent(50)).map((event) => ({ atMs: nowMs + random.between(1, 900), event })),
+    { atMs: cutMs, event: removed },
+    // A mark of one bolt is no cut for another.
+    ...(random.percent(15) ? [{ atMs: cutMs, event: { do: "remove", ...removal, bolt: other() } as const }] : []),
+  ];
+};
+
+/** The recovery key is replaced. Sometimes the former key then tries to undo that, by removing the oldest bolt. */
+const newRecoveryKey: EventGenerator = (context) => {
+  const { actors, random, nowMs } = context;
+  const oldest = random.pick(actors.members().slice(0, random.pick([1, 1, 1, 3])));
+  const { name: bolt } = oldest;
+  const cut = `${bolt}-before-${nowMs}`;
+  const on = random.pick(actors.members()).name;
+  const mayGo = actors.removable(nowMs).includes(oldest) && random.percent(40);
+  const undone: TimedEvent = { atMs: momentAfter(context, 500, 9_000), event: { do: "remove-signed", on, bolt, cut, former: true } };
+  return [
+    { atMs: nowMs, event: { do: "mark", bolt, as: cut } },
+    { atMs: nowMs, event: { do: "replace-recovery", on: bolt, lost: random.percent(50) } },
+    ...(mayGo ? [undone] : []),
+    { atMs: momentAfter(context, 500, 15_000), event: { do: "show-recovery", on } },
+  ];
+};
+
+/** Questions, and orders that are mostly refused, at any server. */
+const anywhere: EventGenerator = ({ actors, random, nowMs }) => {
+  const on = random.pick(actors.servers).name;
+  const bolt = random.pick(actors.servers).name;
+  const member = random.pick(actors.members()).name;
+  const events: EventInput[] = [
+    { do: "identity", on },
+    { do: "show-bolt", on, named: random.pick([bolt, bolt.toUpperCase(), "b", "c", "7", "nobody"]) },
+    { do: "list-invites", on },
+    { do: "show-recovery", on },
+    { do: "return", on, bolt },
+    { do: "repoint", on, bolt, to: random.pick([`${bolt}:1530`, `${bolt}:1530`, bolt, "[::1]:0"]) },
+    { do: "found", on: member },
+    { do: "remove", on: member, bolt: random.pick([member, "b1"]) },
+    { do: "leave", bolt: member, successor: random.pick(actors.members()).name },
+  ];
+  return events.filter(() => random.percent(35)).map((event) => ({ atMs: nowMs, event }));
+};
+
 export const membershipTheme: Theme = () => ({
-  events: [newcomer, removal, departure, succession, diskWiped, restored],
+  events: [newcomer, removal, departure, succession, diskWiped, restored, cutOff, newRecoveryKey, anywhere],
 });
 
 function join(server: Server, nowMs: number): void {

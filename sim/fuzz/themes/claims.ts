@@ -1,4 +1,102 @@
-/** The theme `claims` of random scenarios. */
+/**
+ * The theme `claims`: bolts claim patterns that overlap or nearly do, also on two sides of a split and when they join.
+ * Machines enroll under hostnames that fit, and the operator pins such hostnames and asks where they belong.
+ */
+import { drawHostname, patternFor, typedHostname, wrongPattern } from "../drawn-patterns.ts";
+import { momentAfter, momentText, type EventGenerator, type EventInput, type GeneratorContext, type TimedEvent } from "../event-group.ts";
 import type { Theme } from "../theme.ts";
 
-export const claimsTheme: Theme = () => ({ events: [] });
+export const claimsTheme: Theme = ({ random }) => {
+  const hostnames = Array.from({ length: random.between(2, 8) }, () => drawHostname(random));
+  const hostname = (): string => (random.percent(80) ? random.pick(hostnames) : drawHostname(random));
+  const claimed = new Map<string, string[]>();
+
+  /** A claim that keeps some of the bolt's patterns, so that their ages differ. */
+  const claimOf = (bolt: string, fitting = hostname()): EventInput => {
+    const kept = (claimed.get(bolt) ?? []).filter(() => random.percent(70)).slice(0, 20);
+    const more = Array.from({ length: random.pick([0, 0, 0, 1, 2, 12]) }, () => patternFor(drawHostname(random), random));
+    const drawn = [patternFor(fitting, random), ...kept, ...more];
+    claimed.set(bolt, drawn);
+    return { do: "claim", bolt, patterns: [...drawn, `*.${bolt}.example.com`] };
+  };
+  const explained = ({ actors }: GeneratorContext, atMs: number, asked = hostname()): TimedEvent => {
+    const on = random.pick(random.percent(90) ? actors.members() : actors.servers).name;
+    return { atMs, event: { do: "explain-route", on, hostname: typedHostname(asked, random) } };
+  };
+
+  const claim: EventGenerator = (context) => {
+    const { actors, nowMs } = context;
+    const { name } = random.pick(actors.members());
+    const again = random.percent(15) ? [{ atMs: nowMs + random.between(0, 2), event: claimOf(name) }] : [];
+    return [{ atMs: nowMs, event: claimOf(name) }, ...again, explained(context, momentAfter(context, 5, 3_000))];
+  };
+
+  /** A real server would not start with a wrong pattern, so the operator corrects it at once. */
+  const slip: EventGenerator = ({ actors, nowMs }) => {
+    const { name: bolt } = random.pick(actors.members());
+    return [
+      { atMs: nowMs, event: { do: "claim", bolt, patterns: [wrongPattern(random)] } },
+      { atMs: nowMs, event: claimOf(bolt) },
+    ];
+  };
+
+  /** Two bolts that cannot hear each other claim one hostname. */
+  const conflict: EventGenerator = (context) => {
+    const { actors, nowMs } = context;
+    const one = random.pick(actors.members());
+    const other = random.pick(actors.others(one));
+    const endMs = momentAfter(context, 2_000, 20_000);
+    if (endMs <= nowMs + 1_000) return null;
+    const shared = hostname();
+    return [
+      { atMs: nowMs, event: { fault: "isolate", bolts: one.name, until: momentText(endMs) } },
+      ...[one, other].map(({ name }) => ({ atMs: nowMs + random.between(1, 900), event: claimOf(name, shared) })),
+      explained(context, endMs + random.between(0, 15_000), shared),
+    ];
+  };
+
+  /** A server joins with patterns of its own, or under the name of a member, and then as it should. */
+  const newcomer: EventGenerator = (context) => {
+    const { actors, nowMs } = context;
+    const { name: bolt } = random.pick(actors.servers.filter(({ phase }) => phase === "out"));
+    const by = random.pick(actors.members()).name;
+    const admitted: TimedEvent = { atMs: nowMs + 10, event: { do: "admit", bolts: bolt, by } };
+    if (random.percent(70)) return [{ atMs: nowMs, event: claimOf(bolt) }, admitted];
+    return [
+      { atMs: nowMs, event: { do: "set-name", bolt, name: random.pick(actors.members()).name } },
+      admitted,
+      { atMs: nowMs + 3_000, event: { do: "set-name", bolt, name: bolt } },
+    ];
+  };
+
+  const boundInvite: EventGenerator = ({ actors, nowMs }) => {
+    const on = random.pick(actors.members()).name;
+    const patterns = [random.percent(15) ? wrongPattern(random) : patternFor(hostname(), random)];
+    const ttl = random.pick(["59s", "1m", "1h", "1h", "1h", "30d", "31d"]);
+    return [{ atMs: nowMs, event: { do: "bind-invite", on, for: random.pick(actors.servers).name, patterns, ttl } }];
+  };
+
+  const enrollment: EventGenerator = ({ actors, nowMs }) => {
+    const on = random.pick(actors.members()).name;
+    const name = hostname();
+    if (actors.envoys.has(name)) return null;
+    actors.envoys.set(name, on);
+    return [{ atMs: nowMs, event: { do: "enrol", on, hostname: name } }];
+  };
+
+  const pin: EventGenerator = (context) => {
+    const { actors, nowMs } = context;
+    const on = random.pick(actors.members()).name;
+    const pinned = hostname();
+    const to = random.percent(70) ? { to: random.pick(actors.servers).name } : {};
+    return [
+      { atMs: nowMs, event: { do: "pin", on, hostname: typedHostname(pinned, random), ...to } },
+      { atMs: momentAfter(context, 5, 9_000), event: { do: "list-pins", on: random.pick(actors.members()).name } },
+      explained(context, momentAfter(context, 5, 9_000), pinned),
+    ];
+  };
+
+  const question: EventGenerator = (context) => [1, 2, 3].map((ms) => explained(context, context.nowMs + ms));
+
+  return { events: [claim, claim, claim, slip, conflict, conflict, newcomer, newcomer, boundInvite, enrollment, enrollment, pin, question] };
+};

@@ -40,13 +40,13 @@ export class DrainsJudge implements Judge {
 
   onRequest(sent: SentRequest): void {
     this.#orders.add(sent);
-    if (sent.request.type === "drain") this.#held.set(sent, this.#machinesAt(sent.request.bolt));
+    if (sent.request.type === "drain") this.#held.set(sent, this.#machinesAt(this.#orders.partiesOf(sent).from?.id));
   }
 
   onAnswer(sent: SentRequest, answer: AdminAnswer): void {
     const { request, sentUs } = sent;
     const held = this.#held.get(sent);
-    const server = request.type === "drain" ? this.#orders.serverOf(request.bolt) : undefined;
+    const { from: server, to } = this.#orders.partiesOf(sent);
     this.#held.delete(sent);
     if (request.type !== "drain" || server === undefined || held === undefined) return;
     const verb = request.request.type;
@@ -61,8 +61,8 @@ export class DrainsJudge implements Judge {
     const due = { start: "draining", resume: "draining", pause: "paused", activate: "active", cancel: "active" }[verb];
     if (report.state !== due && (report.state !== "drained" || due === "active"))
       this.#scene.fail("P2", server, `is ${report.state} after ${isDryRun(request) ? "a dry run of " : ""}${verb}`);
-    const to = verb === "start" ? request.to : null;
-    if (report.plan.some((part) => part.to === server.id || (to !== null && part.to !== to)))
+    
+    if (report.plan.some((part) => part.to === server.id || part.to !== (to?.id ?? part.to)))
       this.#scene.fail("P2", server, "plans to drain machines to another bolt than it should");
   }
 
@@ -85,13 +85,15 @@ export class DrainsJudge implements Judge {
     }
   }
 
-  #machinesAt(bolt: string): Map<SimEnvoy, Placement | null> {
+  #machinesAt(bolt: string | undefined): Map<SimEnvoy, Placement | null> {
     const here = this.#scene.world.envoys.filter((envoy) => envoy.placement()?.owner === bolt);
     return new Map(here.map((envoy) => [envoy, envoy.placement()]));
   }
 
   #judgeDrained(server: SimProcess, held: ReadonlyMap<SimEnvoy, Placement | null>): void {
-    const { history } = this.#scene;
+    const { history, world } = this.#scene;
+// Of two servers with one key, each knows only its own machines.
+if (world.processes.some((other) => other !== server && other.id === server.id)) return;
     const rewoundUs = history.rewinds.findLast((one) => one.server === server)?.atUs ?? -1;
     for (const [envoy, placement] of held) {
       if (envoy.placement() !== placement || !this.#placements.dependsOnOwner(envoy)) continue;

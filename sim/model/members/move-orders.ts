@@ -7,6 +7,7 @@ import type { MoveRequest } from "../../../src/core/protocol/moves.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
 import type { Scene } from "../judge.ts";
+import type { Sights } from "./sights.ts";
 
 type Verb = MoveRequest["type"];
 
@@ -20,6 +21,12 @@ export interface MoveOrder {
   readonly perS: number;
 }
 
+/** The bolts that a drain or a reassignment names. */
+interface Parties {
+  readonly from: SimProcess | undefined;
+  readonly to: SimProcess | undefined;
+}
+
 /** How long after its answer an uncertain order may still arrive. */
 const lateUs = 30_000_000;
 const ends: readonly Verb[] = ["activate", "cancel"];
@@ -27,23 +34,36 @@ const ends: readonly Verb[] = ["activate", "cancel"];
 export class MoveOrders {
   readonly #scene: Pick<Scene, "world" | "history">;
   readonly #orders: MoveOrder[] = [];
+  readonly #sights: Sights;
+  readonly #parties = new Map<SentRequest, Parties>();
 
-  constructor(scene: Pick<Scene, "world" | "history">) {
+  constructor(scene: Pick<Scene, "world" | "history">, sights: Sights) {
     this.#scene = scene;
-  }
-
-  /** Steps name the bolts of a drain by their keys. */
-  serverOf(key: string | null): SimProcess | undefined {
-    return this.#scene.world.processes.find(({ id }) => id === key);
+    this.#sights = sights;
   }
 
   add(sent: SentRequest): void {
     const { request } = sent;
+    if (request.type === "drain" || request.type === "reassign") {
+      const from = this.#named(sent, request.type === "drain" ? request.bolt : request.from);
+      this.#parties.set(sent, { from, to: request.to === null ? undefined : this.#named(sent, request.to) });
+    }
     if ((request.type !== "drain" && request.type !== "rebalance") || isDryRun(request)) return;
-    const server = request.type === "drain" ? this.serverOf(request.bolt) : null;
-    const to = request.type === "drain" ? (this.serverOf(request.to)?.id ?? null) : null;
+    const { from, to } = this.partiesOf(sent);
+    const server = request.type === "drain" ? from : null;
     const perS = "perS" in request.request ? request.request.perS : 0;
-    if (server !== undefined) this.#orders.push({ sent, verb: request.request.type, server, to, perS });
+    if (server !== undefined) this.#orders.push({ sent, verb: request.request.type, server, to: to?.id ?? null, perS });
+  }
+
+  partiesOf(sent: SentRequest): Parties {
+    return this.#parties.get(sent) ?? { from: undefined, to: undefined };
+  }
+
+  /** The server that a key or a name meant to the bolt that got the order. */
+  #named({ to }: SentRequest, text: string): SimProcess | undefined {
+    const { processes } = this.#scene.world;
+    const byKey = (key: string | undefined): SimProcess | undefined => processes.find(({ id }) => id === key);
+    return byKey(text) ?? byKey(this.#sights.of(to)?.list.named(text)[0]?.id) ?? processes.find(({ name }) => name === text);
   }
 
   /** The drains that may have been in force, paused or not, at some moment since `fromUs`. */

@@ -49,14 +49,13 @@ export class MovesJudge implements Judge {
       this.#stalledUntilUs = Math.max(this.#stalledUntilUs, event.until ?? Infinity);
   }
 
-  onAnswer({ request, to }: SentRequest, answer: AdminAnswer): void {
+  onAnswer(sent: SentRequest, answer: AdminAnswer): void {
     if (answer.type === "token-created" && answer.token !== null) {
       this.#tokensUs.set(answer.token, this.#scene.world.loop.nowUs);
       this.#sights.ofAll();
     }
-    if (request.type === "reassign" && answer.type === "reassigned" && this.#orders.serverOf(request.to) !== undefined) {
-      if (answer.placement.owner !== request.to) this.#scene.fail("P2", to, `has reassigned ${answer.hostname} to another bolt than was ordered`);
-    }
+    if (answer.type === "reassigned" && answer.placement.owner !== this.#orders.partiesOf(sent).to?.id)
+this.#scene.fail("P2", sent.to, `has reassigned ${answer.hostname} to another bolt than was ordered`);
   }
 
   onBoltReply(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void {
@@ -114,9 +113,9 @@ export class MovesJudge implements Judge {
     const fromUs = isDirect && lastUs > this.#stalledUntilUs ? lastUs : 0;
     const sources = isDirect ? [by] : world.processes;
     const to = placement.owner;
-    const isReassigned = this.#placements.ordersAbout(envoy, "reassign").some(({ request, answer, answeredUs }) => {
-      const isOver = answer?.type === "reassigned" && (answeredUs ?? 0) < fromUs;
-      return request.type === "reassign" && request.to === to && !isOver;
+    const isReassigned = this.#placements.ordersAbout(envoy, "reassign").some((sent) => {
+      const isOver = sent.answer?.type === "reassigned" && (sent.answeredUs ?? 0) < fromUs;
+      return this.#orders.partiesOf(sent).to?.id === to && !isOver;
     });
     const drains = sources.flatMap((one) => this.#orders.runningDrains(one, fromUs)).filter((one) => (one.to ?? to) === to);
     const sight = isDirect ? this.#steadySince(by, fromUs) : null;

@@ -1,8 +1,13 @@
 /** The steps of scenario files that decide which bolt serves an envoy, also after a failure. */
 import { z } from "zod";
-import { name, syncMode } from "../fields.ts";
-import { typed } from "./operator.ts";
-import { keyOrNull, on, stepKind } from "./step.ts";
+import type { ScanCursor } from "../../../src/core/protocol/copy.ts";
+import { moment, name, syncMode } from "../fields.ts";
+import { typed, type Order } from "./operator.ts";
+import { keyOrNull, on, simulatedStep, stepKind } from "./step.ts";
+
+const hostname = z.string().max(300).describe("The hostname.");
+/** How often an operator who waits for a drain asks for its status. */
+const pollUs = 700_000;
 
 export const fleetSteps = [
   stepKind("reassign", {
@@ -27,7 +32,7 @@ export const fleetSteps = [
     about: "An operator says which bolt a hostname belongs to.",
     fields: {
       on,
-      hostname: z.string().max(300).describe("The hostname."),
+      hostname,
       to: name("The bolt it belongs to; patterns decide again unless given.").optional(),
     },
     answers: ["pinned"],
@@ -151,4 +156,90 @@ export const fleetSteps = [
       });
     },
   }),
+  stepKind("drain-status", {
+    about: "Somebody asks how far a drain is.",
+    fields: { on, bolt: name("The bolt that is drained.") },
+    answers: ["drain"],
+    play: (step, operator) => operator.give(step.on, step.id, drainStatus(operator.keyOf(step.bolt))),
+  }),
+  simulatedStep("switch-off-drained", {
+    about: "An operator asks for the status of a drain again and again, and cuts the power as soon as it says drained.",
+    fields: {
+      on,
+      bolt: name("The bolt that is drained."),
+      until: moment.describe("When he stops asking, or switches it on again."),
+    },
+    answers: ["drain"],
+    notReal: "Steps cannot cut the power of a real process.",
+    play: (step, simulator) => {
+      const server = simulator.server(step.bolt);
+      const leftUs = (): number => step.until - simulator.world.loop.nowUs;
+      const poll = (pauseUs: number): void =>
+        simulator.ask(step.on, step.id, drainStatus(server.id).request, (answer) => {
+          if (answer.type !== "drain" || answer.report.state === "active" || leftUs() <= pauseUs) return;
+          if (answer.report.state !== "drained") return simulator.after(pauseUs, () => poll(Math.round(pauseUs * 1.2)));
+          simulator.after(0, () => {
+            if (!server.isUp() || server.isPaused()) return;
+            server.crash(true);
+            simulator.after(leftUs(), () => server.start());
+          });
+        });
+      poll(pollUs);
+    },
+  }),
+  stepKind("rebalance-order", {
+    about: "A rebalance is stopped, or somebody asks how far it is.",
+    fields: { on, order: z.enum(["stop", "status"]).describe("The order to the rebalance.") },
+    answers: ["rebalance"],
+    play: (step, operator) => {
+      const request = step.order === "stop" ? ({ type: "rebalance-stop", dryRun: false } as const) : ({ type: "rebalance-status" } as const);
+      operator.give(step.on, step.id, { request: { type: "rebalance", request }, command: step.order === "stop" ? typed("spanner rebalance-stop", {}) : ["spanner", "rebalance-status"] });
+    },
+  }),
+  stepKind("explain-route", {
+    about: "Somebody asks which bolt a hostname belongs to.",
+    fields: { on, hostname },
+    answers: ["route"],
+    play: (step, operator) =>
+      operator.give(step.on, step.id, {
+        request: { type: "route-explain", hostname: step.hostname },
+        command: ["spanner", "route", "explain", "--", step.hostname],
+      }),
+  }),
+  stepKind("list-pins", {
+    about: "Somebody asks for all pinned hostnames.",
+    fields: { on },
+    answers: ["pins"],
+    play: (step, operator) => operator.give(step.on, step.id, { request: { type: "pins" }, command: ["spanner", "route", "pins"] }),
+  }),
+  stepKind("where", {
+    about: "Somebody asks which bolt serves a machine.",
+    fields: { on, hostname },
+    answers: ["where"],
+    play: (step, operator) =>
+      operator.give(step.on, step.id, {
+        request: { type: "where", envoy: step.hostname },
+        command: ["envoys", "where", "--", step.hostname],
+      }),
+  }),
+  simulatedStep("peer-check", {
+    about: "The database of a primary is compared with the copy at its standby, page by page.",
+    fields: { on: name("The primary.") },
+    answers: ["peer-checked"],
+    notReal: "vigocli joins the pages into one answer.",
+    play: (step, simulator) => {
+      const check = (from: ScanCursor | null): void =>
+        simulator.ask(step.on, step.id, { type: "peer-check", from }, (answer) => {
+          if (answer.type === "peer-checked" && answer.next !== null) simulator.after(1_000, () => check(answer.next));
+        });
+      check(null);
+    },
+  }),
 ] as const;
+
+function drainStatus(bolt: string): Order {
+  return {
+    request: { type: "drain", bolt, to: null, request: { type: "status" } },
+    command: ["spanner", "bolt", "drain-status", bolt],
+  };
+}

@@ -6,10 +6,11 @@
 import { z } from "zod";
 import type { ErrorCode } from "../../../src/core/kernel/errors/catalog.ts";
 import { toHex } from "../../../src/core/kernel/hex.ts";
-import { ofMs } from "../../../src/core/kernel/time.ts";
+import { ofMs, toMs } from "../../../src/core/kernel/time.ts";
 import { name, names, span } from "../fields.ts";
 import { typed, type Operator, type Successor } from "./operator.ts";
-import { on, stepKind } from "./step.ts";
+import { recoveryKeyOf, recoverySteps } from "./recovery-steps.ts";
+import { on, simulatedStep, stepKind } from "./step.ts";
 
 const patterns = z.array(z.string().max(253)).max(64).describe("Hostname patterns.");
 
@@ -143,7 +144,7 @@ export const memberSteps = [
           type: "remove",
           bolt,
           cut: mark === undefined ? null : [mark],
-          recovery: recovery?.key ?? null,
+          recovery: step.recovery ? recoveryKeyOf(operator) : null,
           dryRun: false,
         },
         command: typed("spanner bolt remove", { "recovery-key-file": recovery?.file }, bolt),
@@ -182,6 +183,60 @@ export const memberSteps = [
     },
     notReal: "Its address is one of the simulated network.",
   }),
+  simulatedStep("set-name", {
+    about: "spanner.name in server.yaml is changed, and the server is restarted if it runs.",
+    fields: { bolt: name("The server."), name: name("Its new name; the scenario goes on calling it by the old one.") },
+    notReal: "Real processes are found by their names.",
+    play: (step, simulator) => {
+      const server = simulator.server(step.bolt);
+      server.config = { ...server.config, name: step.name };
+      if (server.isUp() && !server.isPaused()) server.restart();
+    },
+  }),
+  stepKind("bind-invite", {
+    about: "An invite is ordered for a key, with patterns and a lifetime that may be wrong. Nobody uses it.",
+    fields: { on, for: name("The server whose key and name it is bound to."), patterns, ttl: span().prefault("24h").describe("How long it may be used.") },
+    answers: ["invited"],
+    play: (step, operator) => {
+      const bound = { key: operator.keyOf(step.for), name: step.for, patterns: step.patterns };
+      const ttlMs = toMs(step.ttl);
+      operator.give(step.on, step.id, { request: { type: "invite", ttlMs, bound, dryRun: false }, command: [] });
+    },
+    notReal: "vigocli refuses wrong values before a bolt sees them.",
+  }),
+  stepKind("list-invites", {
+    about: "Somebody asks for all invites, or for one.",
+    fields: {
+      on,
+      invite: name("The only one to show.").optional(),
+      digits: z.number().int().min(1).max(64).default(64).describe("How much of its id is given."),
+    },
+    answers: ["invites"],
+    play: (step, operator) => {
+      const invite = operator.invites.get(step.invite ?? "")?.mint.slice(0, step.digits);
+      operator.give(step.on, step.id, {
+        request: invite === undefined ? { type: "invite-list" } : { type: "invite-show", invite },
+        command: ["spanner", "invite", ...(invite === undefined ? ["list"] : ["show", invite])],
+      });
+    },
+  }),
+  stepKind("show-bolt", {
+    about: "Somebody asks for one bolt.",
+    fields: { on, named: z.string().max(64).describe("Its name or key, or the beginning of either.") },
+    answers: ["bolt"],
+    play: (step, operator) =>
+      operator.give(step.on, step.id, {
+        request: { type: "bolt-show", bolt: step.named },
+        command: ["spanner", "bolt", "show", "--", step.named],
+      }),
+  }),
+  stepKind("identity", {
+    about: "Somebody asks a server for its key, name and patterns.",
+    fields: { on },
+    answers: ["identity"],
+    play: (step, operator) => operator.give(step.on, step.id, { request: { type: "identity" }, command: ["spanner", "identity"] }),
+  }),
+  ...recoverySteps,
 ] as const;
 
 /** Admits the joiners one after the other. Each attempt takes a new invite. */
