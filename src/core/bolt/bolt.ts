@@ -244,7 +244,7 @@ export class Bolt implements Machine<BoltImage> {
       case "request":
         return this.#request(input);
       case "reply":
-        return this.#rooms.onReply(this.#pending.endCall(input.call), input.outcome);
+        return this.#reply(input);
       case "stored":
         this.#journal.settle(input.ticket, true);
         return this.#stored(this.#pending.endTicket(input.ticket), input.signed);
@@ -322,6 +322,13 @@ export class Bolt implements Machine<BoltImage> {
     if (forbidden === null && this.#rooms.onRequest(input)) return;
     const unknown = { code: "NOT_SUPPORTED", message: "This server does not know that request." } as const;
     this.#rooms.contexts.status.refuse(call, forbidden ?? unknown);
+  }
+
+  #reply({ call, outcome }: Extract<Input, { type: "reply" }>): void {
+    const waiting = this.#pending.endCall(call);
+    if (!outcome.ok && outcome.perhapsDone && waiting !== null && "continuation" in waiting)
+      this.#journal.onUnanswered(waiting.continuation.forCall);
+    this.#rooms.onReply(waiting, outcome);
   }
 
   #endTicket({ ticket }: { readonly ticket: Ticket }): Operation | null {

@@ -9,6 +9,8 @@
 import { encodeEnrollmentToken } from "../fleet-model/statement.ts";
 import { clonePlain, extended } from "../kernel/collections.ts";
 import { sha256Hex } from "../kernel/digest.ts";
+import { errorOf } from "../kernel/errors/catalog.ts";
+import { mark } from "../kernel/mark.ts";
 import type { Refusal } from "../kernel/refusal.ts";
 import type { Deadline } from "../kernel/time.ts";
 import { roleRefusal } from "../protocol/access.ts";
@@ -37,8 +39,11 @@ export interface JournalWriterImage {
   /** `head` is the newest entry, and `stored` the newest one that has reached the disk. */
   head: JournalHead;
   stored: JournalHead;
-  /** The orders that are not answered yet. `isWritten` means that a commit already carries the order's entry. */
-  readonly orders: Map<CallId, { readonly order: Order; isWritten: boolean }>;
+  /**
+   * The orders that are not answered yet. `isWritten` means that a commit already carries the order's entry, and
+   * `isUncertain` that it was relayed to a bolt that may have got it and gave no answer.
+   */
+  readonly orders: Map<CallId, { readonly order: Order; isWritten: boolean; isUncertain?: true }>;
   /**
    * Entries on their way to disk. `response` is sent once the entry is stored. `isAlone` means that the commit contains
    * nothing else.
@@ -111,6 +116,12 @@ export class JournalWriter {
     return actor === null || relayedOrderOf(request) === null ? request : extended(request, { actor });
   }
 
+  /** Notes that the call which relayed this order has got no reply, and may have arrived. */
+  onUnanswered(call: CallId | null = null): void {
+    const open = call === null ? undefined : this.#state.orders.get(call);
+    if (open?.order.input.every(([name]) => name !== "dryRun") === true) open.isUncertain = true;
+  }
+
   /** Requests a commit. The first commit that carries out an order also writes that order's entry. */
   commit(waiting: PendingTicket, writes: readonly Write[], drafts: readonly Draft[]): void {
     const ticket = this.#pending.ticket(waiting);
@@ -124,11 +135,12 @@ export class JournalWriter {
   }
 
   /** Answers a call. The answer to an order is sent only after its entry is on disk. */
-  respond(response: Response): void {
+  respond(given: Response): void {
     const { orders } = this.#state;
-    const open = orders.size === 0 ? undefined : orders.get(response.call);
-    if (open === undefined) return this.#outbox.effect(response);
-    orders.delete(response.call);
+    const open = orders.size === 0 ? undefined : orders.get(given.call);
+    if (open === undefined) return this.#outbox.effect(given);
+    orders.delete(given.call);
+    const response = open.isUncertain === true ? asUncertain(given) : given;
     const outcome = outcomeOf(response.answer);
     if (open.isWritten && outcome.result === "done") return this.#outbox.effect(response);
     this.record(extended(open.order, { kind: "order", ...outcome }), response);
@@ -216,6 +228,16 @@ export class JournalWriter {
     this.#outbox.effect({ type: "note", note: { what: "not-journaled", detail: text } });
     this.#outbox.effect(response);
   }
+}
+
+/** A refusal says that nothing was changed, unless its code is one of "check first". */
+function asUncertain(response: Response): Response {
+  const { answer } = response;
+  if (answer.type !== "refused" || errorOf(answer.refusal.code).retry === "check first") return response;
+  mark("a relayed order got no answer");
+  const message = "The order was passed on to another bolt, which gave no answer. It may have been carried out.";
+  const next = "vigocli spanner status; check whether it was, before you give it again";
+  return { ...response, answer: { ...answer, refusal: { code: "NO_ANSWER", message, next } } };
 }
 
 function writesOf(record: JournalRecord): readonly Write[] {
