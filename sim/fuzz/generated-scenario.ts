@@ -6,6 +6,7 @@ import { Document, visit } from "yaml";
 import { scenarioSchema, type Scenario } from "../scenario/grammar.ts";
 import { loadScenario } from "../scenario/load.ts";
 import { Actors } from "./actors.ts";
+import { withDryRuns } from "./dry-run-events.ts";
 import { ScenarioRandom } from "./scenario-random.ts";
 import { fleetTheme } from "./fleet-events.ts";
 import { invitesTheme } from "./invite-events.ts";
@@ -61,6 +62,11 @@ const beginMs = 60_000;
 /** The same topic and seed always give the same scenario. */
 export function generateScenario(about: Topic, seed: number): GeneratedScenario {
   const random = new ScenarioRandom(seed);
+  const generated = generateWorld(about, seed, random);
+  return { ...generated, eventGroups: withDryRuns(generated.eventGroups, random) };
+}
+
+function generateWorld(about: Topic, seed: number, random: ScenarioRandom): GeneratedScenario {
   if (about === "standby") return { about, seed, ...standbyWorld(random) };
   const members = random.between(3, 5);
   const spares = ["membership", "all", "claims"].includes(about) ? random.between(0, 2) : about === "invites" ? 4 : 0;

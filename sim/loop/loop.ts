@@ -62,6 +62,11 @@ export class Loop {
     return this.#isHandling ? this.#current : 0;
   }
 
+  /** The number of the event that scheduled the one being handled; 0 between two events. */
+  parent(): number {
+    return this.#isHandling ? this.#queue.parent : 0;
+  }
+
   /** The number of the event that was scheduled last. */
   lastScheduled(): number {
     return this.#sequence;

@@ -5,6 +5,7 @@
 import { errorOf } from "../../src/core/kernel/errors/catalog.ts";
 import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts";
 import type { ScenarioEvent } from "../scenario/grammar.ts";
+import { orderIn } from "../world/orders.ts";
 import type { SimProcess } from "../world/process.ts";
 
 /** An order or a question that an operator sent to a running server. */
@@ -50,6 +51,5 @@ export function outcomeOf({ answer }: SentRequest): "confirmed" | "refused" | "u
 }
 
 export function isDryRun(request: AdminRequest): boolean {
-  const inner = "request" in request ? request.request : request;
-  return "dryRun" in inner && inner.dryRun;
+  return orderIn(request)?.dryRun === true;
 }

@@ -3,6 +3,7 @@
  * and looks at bolts only as a user can: by answers, status, checks and check-ins. While the scenario runs it only
  * watches, so that it changes no event. It may ask questions of its own in the audit that follows.
  */
+import type { Effect, Input } from "../../src/core/bolt/machine.ts";
 import type { AgentReply, AgentRequest } from "../../src/core/fleet-model/agent.ts";
 import type { AppliedRun } from "../../src/core/fleet-model/run.ts";
 import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts";
@@ -48,6 +49,11 @@ export interface Judge {
   onBoltReply?(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void;
   /** Called when a machine has applied a catalog. */
   onRun?(envoy: SimEnvoy, run: AppliedRun): void;
+  /**
+   * Called after each step of a bolt, so very often. No user sees this: it is only for judges that have to know what
+   * followed from a request, or what a bolt was told by its disk and its streams.
+   */
+  onInput?(server: SimProcess, input: Input, effects: readonly Effect[]): void;
   /** Called about once a simulated second. */
   check?(): void;
   audit?(audit: Audit): void;

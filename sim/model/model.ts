@@ -1,4 +1,5 @@
 /** The model of the promises: keeps the history of a run, and shows all that happens to the judges. */
+import type { Effect, Input } from "../../src/core/bolt/machine.ts";
 import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts";
 import type { ScenarioEvent } from "../scenario/grammar.ts";
 import type { SimProcess } from "../world/process.ts";
@@ -17,6 +18,7 @@ export class Model {
   readonly history = new History();
   readonly #scene: Scene;
   readonly #judges: readonly Judge[];
+  readonly #ofInputs: readonly Judge[];
   /** When each backup of a server was taken, by its name. */
   readonly #backupsUs = new Map<string, number>();
 
@@ -25,6 +27,7 @@ export class Model {
     const judges = [policyJudges, enrollmentJudges, memberJudges, readJudges, troubleJudges].flatMap((of) => of(scene));
     this.#scene = scene;
     this.#judges = judges;
+    this.#ofInputs = judges.filter((judge) => judge.onInput !== undefined);
     const ofReplies = judges.filter((judge) => judge.onBoltReply !== undefined);
     const ofRuns = judges.filter((judge) => judge.onRun !== undefined);
     scene.world.onBoltReply = (envoy, by, request, reply) => {
@@ -52,6 +55,10 @@ export class Model {
       sent.answeredUs = loop.nowUs;
       for (const judge of this.#judges) judge.onAnswer?.(sent, answer);
     };
+  }
+
+  onInput(server: SimProcess, input: Input, effects: readonly Effect[]): void {
+    for (const judge of this.#ofInputs) judge.onInput?.(server, input, effects);
   }
 
   check(): void {

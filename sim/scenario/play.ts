@@ -167,6 +167,7 @@ function createRun(scenario: Scenario, options: PlayOptions): ScenarioRun {
     watch: (process, input, now, effects) => {
       world.loop.probe?.onInput(process.index, input, effects);
       checker.watch(process, input, now, effects);
+      run?.model.onInput(process, input, effects);
       if (input.type === "request") options.onRequest?.(process.name, input.request, world.loop.nowUs);
       if (run !== null) for (const pair of run.pairs) pair.watch(process, input, effects);
       for (const effect of effects) {
@@ -256,6 +257,6 @@ function applyEvent(run: ScenarioRun, event: ScenarioEvent, { onEvent }: PlayOpt
   run.model.onEvent(event);
   run.world.loop.probe?.onScenarioStep(run.scenario.steps.indexOf(event));
   run.log("do" in event ? "step" : "fault", "", eventText(event));
-  if ("do" in event) playStep(event, simOperator(run));
+  if ("do" in event) run.dryRuns.during(event.dry_run, () => playStep(event, simOperator(run)));
   else applyFault(run, event);
 }

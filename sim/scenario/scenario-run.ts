@@ -17,6 +17,7 @@ import type { AgentDisk, SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
 import { wordOf } from "../world/order-words.ts";
 import type { SimWorld } from "../world/world.ts";
+import { DryRuns } from "./dry-runs.ts";
 import { EventLog, type LogEntry } from "./event-log.ts";
 import type { Scenario } from "./grammar.ts";
 import type { HeldInvite } from "./steps/operator.ts";
@@ -46,6 +47,7 @@ export class ScenarioRun {
   readonly world: SimWorld;
   readonly checker: Checker;
   readonly model: Model;
+  readonly dryRuns = new DryRuns();
   readonly invites = new Map<string, HeldInvite>();
   /** Agents by hostname. */
   readonly envoys = new Map<string, SimEnvoy>();
@@ -114,6 +116,10 @@ export class ScenarioRun {
    * Sends an operator's request. `onAnswer` is called once, also when no process runs, but never when the process dies.
    */
   ask(process: SimProcess, request: AdminRequest, onAnswer: (answer: OperatorAnswer) => void): void {
+    this.dryRuns.ask(request, onAnswer, (sent, onItsAnswer) => this.#send(process, sent, onItsAnswer));
+  }
+
+  #send(process: SimProcess, request: AdminRequest, onAnswer: (answer: OperatorAnswer) => void): void {
     const order = wordOf(request.type);
     if (!process.isUp()) {
       this.#refused(process.name, order, "no process");
@@ -122,7 +128,7 @@ export class ScenarioRun {
     // An order to reseed replaces the standby's copy, which the oracle of the pair has to permit. It is permitted
     // before the answer, which under `sync: one` may come only after the new copy is whole. A refusal withdraws the
     // permission.
-    const withdraw = request.type === "peer-reseed" ? this.pairOf(process)?.allowReseed() : undefined;
+    const withdraw = request.type === "peer-reseed" && !request.dryRun ? this.pairOf(process)?.allowReseed() : undefined;
     const number = this.#nextRequest++;
     this.#pending.set(number, { what: `${order} on ${process.name}`, process, epoch: process.epoch() });
     const tellModel = this.model.onRequest(process, request);

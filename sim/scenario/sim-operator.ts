@@ -36,7 +36,7 @@ export function simOperator(run: ScenarioRun): Simulator {
     recovery: { key: run.recovery, file: "" },
     keyOf: (server) => run.bolt(server).id,
     machines: (pattern) => agentsOf(run, pattern),
-    after: (delayUs, action) => world.at(world.loop.nowUs + delayUs, action),
+    after: (delayUs, action) => world.at(world.loop.nowUs + delayUs, run.dryRuns.keeping(action)),
     recordAnswer: (id, word) => run.recordAnswer(id, word),
     give(on, id, { request }) {
       ask(run, on, id, request, (answer) => {
@@ -67,7 +67,13 @@ export function simOperator(run: ScenarioRun): Simulator {
         else run.recordAnswer(id, codeOf(answer));
       });
     },
-    reload: (server, id, change) => ask(run, server, id, reconfigure(run.bolt(server), change)),
+    reload(server, id, change) {
+      const process = run.bolt(server);
+      const { config } = process;
+      const request = reconfigure(process, change);
+      if (run.dryRuns.isOnly()) process.config = config;
+      ask(run, server, id, request);
+    },
     compareAnswers: (on, id, source) => compareAnswers(run, run.bolt(on), source, (word) => run.recordAnswer(id, word)),
     start: (server) => run.bolt(server).start(),
     grow: (server) => run.bolt(server).enterSpannerMode(),

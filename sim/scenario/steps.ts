@@ -45,5 +45,5 @@ export function playStep(step: Step, operator: Operator): void {
 
 /** Why real processes cannot play this step; undefined when they can. */
 export function whyNotReal(step: Step): string | undefined {
-  return kindOf(step).notReal;
+  return step.dry_run === undefined ? kindOf(step).notReal : "Only the simulator plays dry_run.";
 }

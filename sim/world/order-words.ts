@@ -5,6 +5,7 @@
  */
 import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts";
 import type { Order } from "../../src/core/protocol/journal.ts";
+import { orderIn } from "./orders.ts";
 
 const formerNames: { readonly [Type in AdminRequest["type"] | AdminAnswer["type"]]?: string } = {
   "token-create": "voucher",
@@ -21,8 +22,7 @@ export function wordOf(type: AdminRequest["type"] | AdminAnswer["type"]): string
 
 /** The journal's entry for the request of a simulated operator; undefined for a question or a dry run. */
 export function simulatedOrder(request: AdminRequest): Order | undefined {
-  const inner = "request" in request ? request.request : request;
-  if (!("dryRun" in inner) || inner.dryRun) return undefined;
+  if (orderIn(request)?.dryRun !== false) return undefined;
   const actor = { name: "operator", role: "owner", address: "local", credential: "socket" } as const;
   return { verb: wordOf(request.type), actor, input: [] };
 }

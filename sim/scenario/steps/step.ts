@@ -9,10 +9,14 @@ import type { Operator, Simulator } from "./operator.ts";
 
 const at = moment.describe("When, counted from the beginning.");
 const id = name("A name for expectations to ask for its answer.").optional();
+const dryRun = z
+  .union([z.literal(true), z.literal("first")])
+  .optional()
+  .describe("With true its orders are only dry runs; with first each is given after its dry run.");
 
 type Shape = z.core.$ZodLooseShape;
 type Form<Verb extends string, Fields extends Shape> = z.ZodObject<
-  { at: typeof at; id: typeof id; do: z.ZodLiteral<Verb> } & Fields,
+  { at: typeof at; id: typeof id; dry_run: typeof dryRun; do: z.ZodLiteral<Verb> } & Fields,
   z.core.$strict
 >;
 
@@ -30,7 +34,7 @@ export function stepKind<Verb extends string, Fields extends Shape>(
   verb: Verb,
   { about, fields, ...rest }: { about: string; fields: Fields } & Omit<StepKind<Verb, Fields>, "form">,
 ): StepKind<Verb, Fields> {
-  return { form: z.strictObject({ at, id, do: z.literal(verb), ...fields }).describe(about), ...rest };
+  return { form: z.strictObject({ at, id, dry_run: dryRun, do: z.literal(verb), ...fields }).describe(about), ...rest };
 }
 
 /** Declares a kind of step that only the simulator can play, for the reason `notReal`. */
