@@ -1,6 +1,7 @@
 /** The judges of P1 and P10. */
 import type { Judge, Scene } from "../judge.ts";
+import { NoChange } from "./no-change.ts";
 
-export function troubleJudges(_scene: Scene): Judge[] {
-  return [];
+export function troubleJudges(scene: Scene): Judge[] {
+  return [new NoChange(scene)];
 }

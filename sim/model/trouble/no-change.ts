@@ -1,0 +1,197 @@
+/**
+ * The judge of P1: what was refused, or was a dry run, changed nothing, at any bolt. And a dry run answers as the order
+ * does that follows it, unless something came between them. It knows no kind of order, so it holds for all.
+ */
+import { isDeepStrictEqual } from "node:util";
+import type { Effect, Input } from "../../../src/core/bolt/machine.ts";
+import { compareText } from "../../../src/core/kernel/collections.ts";
+import { errorOf } from "../../../src/core/kernel/errors/catalog.ts";
+import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
+import type { StatusReport } from "../../../src/core/protocol/status.ts";
+import { declareExcuse } from "../../check/excuse.ts";
+import { dryRunOf, orderIn } from "../../world/orders.ts";
+import type { SimProcess } from "../../world/process.ts";
+import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
+import type { Judge, Scene } from "../judge.ts";
+import { Consequences, keptOffer } from "./consequences.ts";
+
+/** In larger worlds a status costs too much to take two for each order. */
+const statusServersMax = 20;
+
+const leftOffer = declareExcuse({
+  name: "a refused reassign leaves its offer",
+  of: "P1",
+  page: "SCRIPTING.md",
+  says: "A refused `reassign` may leave its offer on record at the target, where it serves no machine.",
+  check: null,
+});
+
+const targetNotAsked = declareExcuse({
+  name: "a dry run does not ask the receiving side",
+  of: "P1",
+  page: "SCRIPTING.md",
+  says: "The dry run of a `join` does not ask the spanner, nor that of a `reassign` the target, so these may still refuse.",
+  check: null,
+});
+
+interface Order {
+  readonly sent: SentRequest;
+  /** The first lasting thing that followed from it; null without one. */
+  changed: string | null;
+  /** The answer to its dry run, if that came just before. */
+  readonly preview: AdminAnswer | null;
+  /** The last step of each server for this order or its dry run, and whether other steps came between them. */
+  readonly lastSteps: Map<SimProcess, number>;
+  isDisturbed: boolean;
+  /** Whether a server has asked a spanner to admit it, or a bolt has offered an envoy to another. */
+  hasAskedReceiver: boolean;
+  hasLeftOffer: boolean;
+}
+
+export class NoChange implements Judge {
+  readonly #scene: Scene;
+  readonly #consequences: Consequences;
+  readonly #orders = new WeakMap<SentRequest, Order>();
+  #lastDryRun: Order | null = null;
+
+  constructor(scene: Scene) {
+    this.#scene = scene;
+    this.#consequences = new Consequences(scene.world.loop);
+  }
+
+  onRequest(sent: SentRequest): void {
+    if (orderIn(sent.request) === null) return;
+    const dry = this.#dryRunBefore(sent);
+    const order: Order = {
+      sent,
+      changed: null,
+      preview: dry?.sent.answer ?? null,
+      lastSteps: dry?.lastSteps ?? new Map<SimProcess, number>(),
+      isDisturbed: dry?.isDisturbed ?? false,
+      hasAskedReceiver: false,
+      hasLeftOffer: false,
+    };
+    this.#orders.set(sent, order);
+    const isSmall = this.#scene.world.processes.length <= statusServersMax;
+    const before = isSmall && !sent.to.isPaused() ? sent.to.status() : null;
+    const nextStep = this.#consequences.stepsOf(sent.to) + 1;
+    this.#consequences.follow(sent.request, {
+      onStep: (server, number) => {
+        order.isDisturbed ||= (order.lastSteps.get(server) ?? number - 1) !== number - 1;
+        order.lastSteps.set(server, number);
+        // A change that is only in memory shows in the status, if the order is the server's very next step.
+        if (server === sent.to && number === nextStep && isChanged(before, server))
+          this.#onChange(order, `a change of the status of ${server.name}`);
+      },
+      onCall: (type) => (order.hasAskedReceiver ||= ["join-order", "offer-envoy", "offer-expected"].includes(type)),
+      onLasting: (server, what, isDone) => {
+        if (what === keptOffer && sent.request.type === "reassign" && !sent.request.dryRun) order.hasLeftOffer = true;
+        else if (isDone || isDryRun(sent.request)) this.#onChange(order, `${what} at ${server.name}`);
+      },
+    });
+  }
+
+  onInput(server: SimProcess, input: Input, effects: readonly Effect[]): void {
+    this.#consequences.onInput(server, input, effects);
+  }
+
+  onAnswer(sent: SentRequest, answer: AdminAnswer): void {
+    const order = this.#orders.get(sent);
+    if (order === undefined) return;
+    if (isDryRun(sent.request)) {
+      this.#lastDryRun = order;
+      if ("dryRun" in answer && !answer.dryRun) this.#fail(order, "was a dry run, and its answer denies that");
+      return;
+    }
+    if ("dryRun" in answer && answer.dryRun) this.#fail(order, "was no dry run, and its answer says that it was");
+    this.#judgeChange(order);
+    if (order.hasLeftOffer && outcomeOf(sent) === "refused") this.#scene.excuse(leftOffer);
+    const difference = order.preview === null || order.isDisturbed ? null : differenceOf(order.preview, answer);
+    if (difference === null) return;
+    if (answer.type === "refused" && order.hasAskedReceiver) this.#scene.excuse(targetNotAsked);
+    else this.#fail(order, `answers otherwise than its dry run: ${difference}`);
+  }
+
+  #dryRunBefore({ to, request, sentUs }: SentRequest): Order | null {
+    const last = this.#lastDryRun;
+    if (last?.sent.to !== to || last.sent.answeredUs !== sentUs || isDryRun(request)) return null;
+    return isDeepStrictEqual(last.sent.request, dryRunOf(request)) ? last : null;
+  }
+
+  #onChange(order: Order, what: string): void {
+    if (order.changed !== null) return;
+    order.changed = what;
+    this.#judgeChange(order);
+  }
+
+  #judgeChange(order: Order): void {
+    const { sent, changed } = order;
+    if (changed === null) return;
+    if (isDryRun(sent.request)) this.#fail(order, `was a dry run, and led to ${changed}`);
+    else if (sent.answer?.type === "refused" && outcomeOf(sent) === "refused")
+      this.#fail(order, `was refused with ${sent.answer.refusal.code}, and led to ${changed}`);
+  }
+
+  #fail({ sent }: Order, text: string): void {
+    this.#scene.fail("P1", sent.to, `the order ${sent.request.type} of ${sent.sentUs / 1e6}s ${text}`);
+  }
+}
+
+/** Whether the status differs in something that neither time nor a look at it changes. */
+function isChanged(before: StatusReport | null, server: SimProcess): boolean {
+  const after = before === null ? null : server.status();
+  return before !== null && after !== null && !isDeepStrictEqual(settingsIn(before), settingsIn(after));
+}
+
+function settingsIn({ digest, policy, pair, bolts, licence }: StatusReport): unknown {
+  const ofBolts = bolts.map(({ patterns, marks, staleAfterMs, intervalMs, addresses }) => [
+    patterns,
+    marks.includes("draining"),
+    staleAfterMs,
+    intervalMs,
+    addresses,
+  ]);
+  return [digest, policy, pair?.sync, licence.nodes, ofBolts];
+}
+
+/** How the answer to an order differs from that to its dry run; null when it does not, or may. */
+export function differenceOf(dry: AdminAnswer, real: AdminAnswer): string | null {
+  if (isPassing(dry) || isPassing(real)) return null;
+  if (wordOf(dry) !== wordOf(real)) return `${wordOf(real)} after ${wordOf(dry)}`;
+  if (dry.type === "refused") return null;
+  const field = differingField(dry, real, dry.type);
+  return field === null ? null : `in ${field}`;
+}
+
+/** Whether the answer is a refusal that only an attempt can meet: one of a disk, a network, or a busy bolt. */
+function isPassing(answer: AdminAnswer): boolean {
+  if (answer.type !== "refused") return false;
+  return answer.refusal.code === "STORAGE_READONLY" || errorOf(answer.refusal.code).retry !== "no";
+}
+
+function wordOf(answer: AdminAnswer): string {
+  return answer.type === "refused" ? answer.refusal.code : answer.type;
+}
+
+/** The fields that only one of the two answers fills, or that tell of the carrying out. */
+const outcomeFields =
+  /(?:^|\.)(?:dryRun|endpoints|notAsked|preview|invite\.state|report\.(?:stragglers|counts|envoys\.\d+\.result))$/u;
+
+/** The path of the first field that differs. A dry run has null for what does not exist yet, such as a row. */
+function differingField(dry: unknown, real: unknown, path: string): string | null {
+  if (dry === null || dry === real || outcomeFields.test(path)) return null;
+  if (typeof dry !== "object" || typeof real !== "object" || real === null) return path;
+  if (Array.isArray(dry) && Array.isArray(real) && dry.length !== real.length) return path;
+  const reals = new Map(entriesOf(real));
+  for (const [name, value] of entriesOf(dry)) {
+    const inner = differingField(value, reals.get(name), `${path}.${name}`);
+    if (inner !== null) return inner;
+  }
+  return null;
+}
+
+/** The items of a list may come in any order, because bolts answer in any. Each begins with what it is about. */
+function entriesOf(value: object): [string, unknown][] {
+  const textOf = (item: unknown): string => JSON.stringify(item);
+  return Object.entries(Array.isArray(value) ? value.toSorted((a, b) => compareText(textOf(a), textOf(b))) : value);
+}
