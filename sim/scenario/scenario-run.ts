@@ -128,7 +128,8 @@ export class ScenarioRun {
     // An order to reseed replaces the standby's copy, which the oracle of the pair has to permit. It is permitted
     // before the answer, which under `sync: one` may come only after the new copy is whole. A refusal withdraws the
     // permission.
-    const withdraw = request.type === "peer-reseed" && !request.dryRun ? this.pairOf(process)?.allowReseed() : undefined;
+    const withdraw =
+      request.type === "peer-reseed" && !request.dryRun ? this.pairOf(process)?.allowReseed() : undefined;
     const number = this.#nextRequest++;
     this.#pending.set(number, { what: `${order} on ${process.name}`, process, epoch: process.epoch() });
     const tellModel = this.model.onRequest(process, request);

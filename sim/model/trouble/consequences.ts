@@ -132,6 +132,9 @@ export class Consequences {
 
 function lastingIn({ writes, drafts: [draft] }: Extract<Effect, { type: "store" }>): string | null {
   if (draft?.type === "assignment" && draft.record.state.type === "granted") return keptOffer;
+  // The target of a hand-over may prove that the agent has long been elsewhere, which the source then notes.
+  if (draft?.type === "assignment" && "agent" in draft.record.state && draft.record.state.agent === "arrived")
+    return null;
   if (draft !== undefined) return `a signed ${draft.type === "row" ? `${draft.draft.body.kind} row` : draft.type}`;
   const write = writes.find((one) => !bookkeeping.has(one.type) && !("name" in one && one.name === "journal-head"));
   return write === undefined ? null : `a write of ${write.type === "setting" ? write.name : write.type}`;

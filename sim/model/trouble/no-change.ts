@@ -175,7 +175,7 @@ function wordOf(answer: AdminAnswer): string {
 
 /** The fields that only one of the two answers fills, or that tell of the carrying out. */
 const outcomeFields =
-  /(?:^|\.)(?:dryRun|endpoints|notAsked|preview|invite\.state|report\.(?:stragglers|counts|envoys\.\d+\.result))$/u;
+  /(?:^|\.)(?:dryRun|endpoints|notAsked|missing|preview|invite\.state|report\.(?:stragglers|counts|envoys\.\d+\.result))$/u;
 
 /** The path of the first field that differs. A dry run has null for what does not exist yet, such as a row. */
 function differingField(dry: unknown, real: unknown, path: string): string | null {
