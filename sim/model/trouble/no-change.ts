@@ -67,7 +67,7 @@ export class NoChange implements Judge {
       changed: null,
       preview: dry?.sent.answer ?? null,
       lastSteps: dry?.lastSteps ?? new Map<SimProcess, number>(),
-      isDisturbed: dry?.isDisturbed ?? false,
+      isDisturbed: dry !== null && (dry.isDisturbed || this.#isBesideAnother(sent)),
       hasAskedReceiver: false,
       hasLeftOffer: false,
     };
@@ -116,6 +116,12 @@ export class NoChange implements Judge {
     const last = this.#lastDryRun;
     if (last?.sent.to !== to || last.sent.answeredUs !== sentUs || isDryRun(request)) return null;
     return isDeepStrictEqual(last.sent.request, dryRunOf(request)) ? last : null;
+  }
+
+  /** Whether another request is under way, whose write may come first. */
+  #isBesideAnother(sent: SentRequest): boolean {
+    const recent = this.#scene.history.requests.slice(-100);
+    return recent.some((one) => one !== sent && one.answer === null && one.epoch === one.to.epoch());
   }
 
   #onChange(order: Order, what: string): void {
@@ -175,7 +181,7 @@ function wordOf(answer: AdminAnswer): string {
 
 /** The fields that only one of the two answers fills, or that tell of the carrying out. */
 const outcomeFields =
-  /(?:^|\.)(?:dryRun|endpoints|notAsked|missing|preview|invite\.state|report\.(?:stragglers|counts|envoys\.\d+\.result))$/u;
+  /(?:^|\.)(?:dryRun|endpoints|notAsked|missing|preview|invite\.state|report\.(?:stragglers|counts|envoys\.\d+))$/u;
 
 /** The path of the first field that differs. A dry run has null for what does not exist yet, such as a row. */
 function differingField(dry: unknown, real: unknown, path: string): string | null {
