@@ -29,14 +29,28 @@ const wrongPatterns = [
   `*${"[ab]".repeat(62)}cc`,
 ];
 
-const wrongHostnames = ["", "db..org", ".db.org", "db.org.", "-db.org", "db-.org", "db_1.org", "d\u00e4.org", "*.org", `${"a".repeat(64)}.org`, `${"abc.".repeat(63)}org`];
+const wrongHostnames = [
+  "",
+  "db..org",
+  ".db.org",
+  "db.org.",
+  "-db.org",
+  "db-.org",
+  "db_1.org",
+  "d\u00e4.org",
+  "*.org",
+  `${"a".repeat(64)}.org`,
+  `${"abc.".repeat(63)}org`,
+];
 
 export function drawHostname(random: ScenarioRandom): string {
   // Labels and names at the limits of their length decide whether some patterns overlap.
   if (random.percent(3)) return `${"a".repeat(random.between(60, 63))}.org`;
   if (random.percent(1)) return `${`${"a".repeat(61)}.`.repeat(4)}${random.pick(["org", "b.org"])}`;
   const machine = `${random.pick(["db", "db", "web", "a", "aba", "z"])}${random.pick(["", "-"])}${random.pick([0, 1, 2, 9, 12])}`;
-  return [machine, ...random.pick([[], ["east"], ["west"], ["a", "east"]]), random.pick(["org", "org", "net"])].join(".");
+  return [machine, ...random.pick([[], ["east"], ["west"], ["a", "east"]]), random.pick(["org", "org", "net"])].join(
+    ".",
+  );
 }
 
 /** A hostname as an operator may type it: sometimes in capitals, sometimes wrong. */

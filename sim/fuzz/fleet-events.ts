@@ -86,7 +86,9 @@ const fencing: EventGenerator = (context) => {
       atMs: momentAfter(context, 18_000, 60_000),
       event: { do: "takeover", on: random.pick(actors.others(server)).name, bolt },
     },
-    ...(random.percent(40) ? [{ atMs: endMs + random.between(0, 9_000), event: { do: "return", on: bolt, bolt } as const }] : []),
+    ...(random.percent(40)
+      ? [{ atMs: endMs + random.between(0, 9_000), event: { do: "return", on: bolt, bolt } as const }]
+      : []),
     { atMs: faultsEndMs + returnMs, event: { do: "return", on: actors.anchor.name, bolt } },
   ];
 };
@@ -131,7 +133,10 @@ const hastyTakeover: EventGenerator = (context) => {
   const atMs = momentAfter(context, world.staleMs / 2, world.staleMs + 5_000);
   const order: TimedEvent = { atMs, event: { do: "takeover", on, bolt } };
   if (on === bolt || atMs + 1_000 > context.faultsEndMs) return [order];
-  return [{ atMs: nowMs, event: { fault: "partition", groups: [[on], [bolt]], until: momentText(atMs + 1_000) } }, order];
+  return [
+    { atMs: nowMs, event: { fault: "partition", groups: [[on], [bolt]], until: momentText(atMs + 1_000) } },
+    order,
+  ];
 };
 
 const pinned: EventGenerator = ({ actors, random, nowMs }) => {

@@ -15,9 +15,13 @@ const contested: EventGenerator = (context) => {
   const aroundUse = (): number => usedMs + random.between(0, random.pick([5, 3_000]));
   if (random.percent(30)) events.push({ atMs: aroundUse(), event: { do: "revoke", on, invite } });
   if (random.percent(20)) events.push({ atMs: aroundUse(), event: { fault: "restart", bolt: on } });
-  if (random.percent(15)) events.push({ atMs: aroundUse(), event: { do: "revoke", on: random.pick(actors.members()).name, invite } });
+  if (random.percent(15))
+    events.push({ atMs: aroundUse(), event: { do: "revoke", on: random.pick(actors.members()).name, invite } });
   const asked = random.percent(50) ? { invite, digits: random.pick([1, 12, 64]) } : {};
-  events.push({ atMs: aroundUse() + random.pick([0, 5_000]), event: { do: "list-invites", on: random.pick(actors.members()).name, ...asked } });
+  events.push({
+    atMs: aroundUse() + random.pick([0, 5_000]),
+    event: { do: "list-invites", on: random.pick(actors.members()).name, ...asked },
+  });
   for (let left = random.between(1, 3); left > 0; left--) {
     const bolt = random.pick(strangers);
     const via = random.pick(actors.members()).name;

@@ -4,7 +4,13 @@
  * what is planned for each server; its anchor is a bolt that stays a member, and so can give the final orders.
  */
 import type { Server } from "./actors.ts";
-import { momentAfter, type EventGenerator, type EventInput, type GeneratorContext, type TimedEvent } from "./event-group.ts";
+import {
+  momentAfter,
+  type EventGenerator,
+  type EventInput,
+  type GeneratorContext,
+  type TimedEvent,
+} from "./event-group.ts";
 import type { Theme } from "./theme.ts";
 
 /** The name under which a scenario keeps a bolt's invite, so that the bolt can join with it again. */
@@ -141,7 +147,10 @@ const newRecoveryKey: EventGenerator = (context) => {
   const cut = `${bolt}-before-${nowMs}`;
   const on = random.pick(actors.members()).name;
   const mayGo = actors.removable(nowMs).includes(oldest) && random.percent(40);
-  const undone: TimedEvent = { atMs: momentAfter(context, 500, 9_000), event: { do: "remove-signed", on, bolt, cut, former: true } };
+  const undone: TimedEvent = {
+    atMs: momentAfter(context, 500, 9_000),
+    event: { do: "remove-signed", on, bolt, cut, former: true },
+  };
   return [
     { atMs: nowMs, event: { do: "mark", bolt, as: cut } },
     { atMs: nowMs, event: { do: "replace-recovery", on: bolt, lost: random.percent(50) } },

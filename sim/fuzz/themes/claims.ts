@@ -3,7 +3,14 @@
  * Machines enroll under hostnames that fit, and the operator pins such hostnames and asks where they belong.
  */
 import { drawHostname, patternFor, typedHostname, wrongPattern } from "../drawn-patterns.ts";
-import { momentAfter, momentText, type EventGenerator, type EventInput, type GeneratorContext, type TimedEvent } from "../event-group.ts";
+import {
+  momentAfter,
+  momentText,
+  type EventGenerator,
+  type EventInput,
+  type GeneratorContext,
+  type TimedEvent,
+} from "../event-group.ts";
 import type { Theme } from "../theme.ts";
 
 export const claimsTheme: Theme = ({ random }) => {
@@ -14,7 +21,9 @@ export const claimsTheme: Theme = ({ random }) => {
   /** A claim that keeps some of the bolt's patterns, so that their ages differ. */
   const claimOf = (bolt: string, fitting = hostname()): EventInput => {
     const kept = (claimed.get(bolt) ?? []).filter(() => random.percent(70)).slice(0, 20);
-    const more = Array.from({ length: random.pick([0, 0, 0, 1, 2, 12]) }, () => patternFor(drawHostname(random), random));
+    const more = Array.from({ length: random.pick([0, 0, 0, 1, 2, 12]) }, () =>
+      patternFor(drawHostname(random), random),
+    );
     const drawn = [patternFor(fitting, random), ...kept, ...more];
     claimed.set(bolt, drawn);
     return { do: "claim", bolt, patterns: [...drawn, `*.${bolt}.example.com`] };
@@ -98,5 +107,21 @@ export const claimsTheme: Theme = ({ random }) => {
 
   const question: EventGenerator = (context) => [1, 2, 3].map((ms) => explained(context, context.nowMs + ms));
 
-  return { events: [claim, claim, claim, slip, conflict, conflict, newcomer, newcomer, boundInvite, enrollment, enrollment, pin, question] };
+  return {
+    events: [
+      claim,
+      claim,
+      claim,
+      slip,
+      conflict,
+      conflict,
+      newcomer,
+      newcomer,
+      boundInvite,
+      enrollment,
+      enrollment,
+      pin,
+      question,
+    ],
+  };
 };

@@ -42,8 +42,13 @@ export function barsOf(request: AdminRequest, situation: Situation): Bars {
       return { HOSTNAME_INVALID: !isValidHostname(request.hostname), NO_ROSTER: false };
     case "pin": {
       const HOSTNAME_INVALID = !isValidHostname(request.hostname);
-      if (request.to === null) return { HOSTNAME_INVALID, NOT_PINNED: !list.pins().has(request.hostname.toLowerCase()) };
-      return about(list, request.to, ({ id }) => ({ HOSTNAME_INVALID, TARGET_NOT_A_MEMBER: !list.isMember(id), TOO_MANY_PINS: false }));
+      if (request.to === null)
+        return { HOSTNAME_INVALID, NOT_PINNED: !list.pins().has(request.hostname.toLowerCase()) };
+      return about(list, request.to, ({ id }) => ({
+        HOSTNAME_INVALID,
+        TARGET_NOT_A_MEMBER: !list.isMember(id),
+        TOO_MANY_PINS: false,
+      }));
     }
     case "bolt-show":
       return about(list, request.bolt, () => ({}));
@@ -56,7 +61,11 @@ export function barsOf(request: AdminRequest, situation: Situation): Bars {
     case "recovery-replace":
       return {
         NOT_THE_OLDEST: list.members[0]?.id !== server.id,
-        KEY_REJECTED: request.former !== list.recoveryKey() || list.recoveryKeys.has(request.key) || list.seats.has(request.key) || undefined,
+        KEY_REJECTED:
+          request.former !== list.recoveryKey() ||
+          list.recoveryKeys.has(request.key) ||
+          list.seats.has(request.key) ||
+          undefined,
         NO_ANSWER: list.members.some(({ id }) => isDown(id, situation)) || undefined,
       };
     case "takeover":
@@ -66,9 +75,13 @@ export function barsOf(request: AdminRequest, situation: Situation): Bars {
     case "return":
       return at(situation, request.bolt, (there) => ({ NOT_FENCED: !there.list.isFenced(there.server.id) }));
     case "drain":
-      return at(situation, request.bolt, (there) => (request.request.type === "start" ? drainBars(request.to, there, list) : {}));
+      return at(situation, request.bolt, (there) =>
+        request.request.type === "start" ? drainBars(request.to, there, list) : {},
+      );
     case "reassign":
-      return about(list, request.to, ({ id }) => at(situation, request.from, (source) => reassignBars(id, source, situation)));
+      return about(list, request.to, ({ id }) =>
+        at(situation, request.from, (source) => reassignBars(id, source, situation)),
+      );
     default:
       return {};
   }
@@ -77,7 +90,8 @@ export function barsOf(request: AdminRequest, situation: Situation): Bars {
 /** The bars of an order that names a bolt. */
 function about(list: MemberList, text: string, bars: (seat: Seat) => Bars): Bars {
   const [seat, other] = list.named(text);
-  if (seat === undefined || other !== undefined) return { BOLT_UNKNOWN: seat === undefined, BOLT_AMBIGUOUS: other !== undefined };
+  if (seat === undefined || other !== undefined)
+    return { BOLT_UNKNOWN: seat === undefined, BOLT_AMBIGUOUS: other !== undefined };
   return { BOLT_AMBIGUOUS: false, ...bars(seat) };
 }
 
@@ -121,14 +135,16 @@ function claimBars(patterns: readonly string[], here: Sight): Bars {
   const isHeir = own !== undefined && list.rows.get(own.admittedBy)?.body.kind === "leave";
   const isOverlap = overlaps(here, fresh, server.id);
   return {
-    CLAIM_INVALID: !patterns.every(isValidPattern) || (patterns.join().length > 14_000 ? undefined : patterns.length > 64),
+    CLAIM_INVALID:
+      !patterns.every(isValidPattern) || (patterns.join().length > 14_000 ? undefined : patterns.length > 64),
     PATTERN_OVERLAP: isOverlap && isHeir ? undefined : isOverlap,
   };
 }
 
 function leaveBars({ successor }: Request<"leave">, here: Sight): Bars {
   const { list, server } = here;
-  if (successor === null) return { ENVOYS_HERE: list.members.length > 1 && (reportOf(here, server.id)?.counters.envoys ?? 0) > 0 };
+  if (successor === null)
+    return { ENVOYS_HERE: list.members.length > 1 && (reportOf(here, server.id)?.counters.envoys ?? 0) > 0 };
   const wasAdmitted = list.seats.has(successor.key) || list.all("admit").some(({ body }) => body.key === successor.key);
   return { ENVOYS_HERE: false, ALREADY_MEMBER: wasAdmitted || undefined };
 }
@@ -159,7 +175,9 @@ function takeoverBars(target: BoltId, situation: Situation): Bars {
   const ageAt = (sight: Sight): number => reportOf(sight, target)?.ageMs ?? NaN;
   if (seen.linkUp === true || ageAt(here) < seen.staleAfterMs) return { ...found, NOT_DEAD: true };
   const linked = here.status.bolts.filter(({ linkUp }) => linkUp === true);
-  const ages = linked.map(({ id }) => all.find(({ server }) => server.id === id)).map((one) => (one ? ageAt(one) : NaN));
+  const ages = linked
+    .map(({ id }) => all.find(({ server }) => server.id === id))
+    .map((one) => (one ? ageAt(one) : NaN));
   const isSilent = isDown(target, situation) && [ageAt(here), ...ages].every((age) => age > seen.staleAfterMs);
   const isHeard = ages.length > 0 && ages.every((age) => age < seen.staleAfterMs) && !here.list.isFenced(target);
   return { ...found, NOT_DEAD: isSilent ? false : isHeard || undefined };
@@ -184,14 +202,19 @@ function promotionBars({ bolt, withoutCopy }: Request<"promote">, here: Sight): 
 
 /** The other bolts that may take envoys from this one. */
 export function targetsOf(source: Sight): BoltId[] {
-  return source.status.bolts.flatMap(({ id, linkUp }) => (linkUp === true && stateOf(source, id) === "active" ? id : []));
+  return source.status.bolts.flatMap(({ id, linkUp }) =>
+    linkUp === true && stateOf(source, id) === "active" ? id : [],
+  );
 }
 
 /** DR-6. */
 function drainBars(to: string | null, source: Sight, names: MemberList): Bars {
   const hasNoTarget = targetsOf(source).length === 0;
   if (to === null) return { LAST_BOLT: hasNoTarget };
-  return about(names, to, ({ id }) => ({ ...targetBars(id, source, source), TARGET_UNAVAILABLE: reportOf(source, id)?.linkUp === false }));
+  return about(names, to, ({ id }) => ({
+    ...targetBars(id, source, source),
+    TARGET_UNAVAILABLE: reportOf(source, id)?.linkUp === false,
+  }));
 }
 
 /** The target of a hand-over has the last word on whether it takes envoys. */
@@ -227,8 +250,15 @@ export function joinBars(
   const seat = list.seats.get(joiner.id);
   const isAdmittedByIt = usesOf(list, bundle.mint).some((row) => row.body.key === joiner.id && list.admits(row));
   const isHeir = seat !== undefined && list.rows.get(seat.admittedBy)?.body.kind === "leave";
-  if (seat !== undefined && seat.standing !== "member") return { REMOVED: seat.standing === "removed", ALREADY_MEMBER: seat.standing === "left" };
-  const open = { TOKEN_SPENT: false, TOKEN_REVOKED: false, TOKEN_EXPIRED: false, PATTERN_OVERLAP: false, NAME_TAKEN: false };
+  if (seat !== undefined && seat.standing !== "member")
+    return { REMOVED: seat.standing === "removed", ALREADY_MEMBER: seat.standing === "left" };
+  const open = {
+    TOKEN_SPENT: false,
+    TOKEN_REVOKED: false,
+    TOKEN_EXPIRED: false,
+    PATTERN_OVERLAP: false,
+    NAME_TAKEN: false,
+  };
   if (seat !== undefined) return isAdmittedByIt || isHeir ? { ...open, ALREADY_MEMBER: false } : open;
   const [mint] = invitesNamed(list, bundle.mint);
   if (mint === undefined) return {};

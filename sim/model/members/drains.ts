@@ -50,7 +50,11 @@ export class DrainsJudge implements Judge {
     this.#held.delete(sent);
     if (request.type !== "drain" || server === undefined || held === undefined) return;
     const verb = request.request.type;
-    if (answer.type === "refused" && answer.refusal.code === "NOT_DRAINING" && !this.#orders.mayBeActive(server, sentUs))
+    if (
+      answer.type === "refused" &&
+      answer.refusal.code === "NOT_DRAINING" &&
+      !this.#orders.mayBeActive(server, sentUs)
+    )
       this.#scene.fail("P2", server, "says that it is not draining, and its drain was never ended");
     if (answer.type !== "drain") return;
     const { report } = answer;
@@ -61,7 +65,7 @@ export class DrainsJudge implements Judge {
     const due = { start: "draining", resume: "draining", pause: "paused", activate: "active", cancel: "active" }[verb];
     if (report.state !== due && (report.state !== "drained" || due === "active"))
       this.#scene.fail("P2", server, `is ${report.state} after ${isDryRun(request) ? "a dry run of " : ""}${verb}`);
-    
+
     if (report.plan.some((part) => part.to === server.id || part.to !== (to?.id ?? part.to)))
       this.#scene.fail("P2", server, "plans to drain machines to another bolt than it should");
   }
@@ -92,13 +96,18 @@ export class DrainsJudge implements Judge {
 
   #judgeDrained(server: SimProcess, held: ReadonlyMap<SimEnvoy, Placement | null>): void {
     const { history, world } = this.#scene;
-// Of two servers with one key, each knows only its own machines.
-if (world.processes.some((other) => other !== server && other.id === server.id)) return;
+    // Of two servers with one key, each knows only its own machines.
+    if (world.processes.some((other) => other !== server && other.id === server.id)) return;
     const rewoundUs = history.rewinds.findLast((one) => one.server === server)?.atUs ?? -1;
     for (const [envoy, placement] of held) {
       if (envoy.placement() !== placement || !this.#placements.dependsOnOwner(envoy)) continue;
       if (this.#placements.servedUs(envoy) <= rewoundUs && rewoundUs >= 0) this.#scene.excuse(forgottenMachines);
-      else return this.#scene.fail("P7", server, `is called drained, and ${envoy.hostname} knows no other bolt as its own`);
+      else
+        return this.#scene.fail(
+          "P7",
+          server,
+          `is called drained, and ${envoy.hostname} knows no other bolt as its own`,
+        );
     }
   }
 
@@ -126,8 +135,14 @@ if (world.processes.some((other) => other !== server && other.id === server.id))
     const hasTarget = drains.every(({ to }) => (to === null ? targets.length > 0 : targets.includes(to)));
     for (const { envoy: id, hostname, why } of stragglers) {
       const envoy = this.#scene.world.envoys.find((one) => one.id === id);
-      if (why === "NO_TARGET" && hasTarget) this.#scene.fail("P2", server, `finds no target for ${hostname}, and there is one`);
-      if (why === "NOT_ARRIVED" && envoy !== undefined && this.#placements.isSettled(envoy) && envoy.placement()?.owner !== server.id)
+      if (why === "NO_TARGET" && hasTarget)
+        this.#scene.fail("P2", server, `finds no target for ${hostname}, and there is one`);
+      if (
+        why === "NOT_ARRIVED" &&
+        envoy !== undefined &&
+        this.#placements.isSettled(envoy) &&
+        envoy.placement()?.owner !== server.id
+      )
         this.#scene.fail("P7", server, `is never drained: it waits for ${hostname}, which another bolt serves`);
     }
   }

@@ -48,7 +48,8 @@ export function asksFor({ request, to }: SentRequest, { id, origin, body }: Row,
       return request.type === "leave" && isOwn && request.successor?.key === body.successor?.key;
     case "remove":
       if (request.type === "remove-signed") return request.row.message.id === id;
-      if (request.type !== "remove" || (request.recovery !== null && request.recovery.publicKey !== origin)) return false;
+      if (request.type !== "remove" || (request.recovery !== null && request.recovery.publicKey !== origin))
+        return false;
       return names(request.bolt, body.target) && (request.cut === null || request.cut.join() === body.cut.join());
     case "takeover":
       if (request.type === "promote") return isOwn && names(request.bolt ?? body.target, body.target);
@@ -56,7 +57,12 @@ export function asksFor({ request, to }: SentRequest, { id, origin, body }: Row,
     case "return":
       return request.type === "return" && names(request.bolt, origin);
     case "pin":
-      return request.type === "pin" && isOwn && request.hostname.toLowerCase() === body.hostname && names(request.to, body.bolt);
+      return (
+        request.type === "pin" &&
+        isOwn &&
+        request.hostname.toLowerCase() === body.hostname &&
+        names(request.to, body.bolt)
+      );
     case "recovery":
       return request.type === "recovery-replace" && isOwn && request.key === body.key;
     default:
@@ -69,9 +75,16 @@ export function mayHaveHappened(sent: SentRequest): boolean {
 }
 
 /** What is missing after a confirmed order, during which the bolt has got no other rows. */
-export function missingEffects({ request }: SentRequest, answer: AdminAnswer, before: Sight, { list, server }: Sight): string[] {
-  const lacks = (isThere: boolean, what: string): string[] => (isThere ? [] : [`has confirmed ${what}, which has no effect`]);
-  const meant = (text: string | null): BoltId | undefined => (text === null ? undefined : before.list.named(text)[0]?.id);
+export function missingEffects(
+  { request }: SentRequest,
+  answer: AdminAnswer,
+  before: Sight,
+  { list, server }: Sight,
+): string[] {
+  const lacks = (isThere: boolean, what: string): string[] =>
+    isThere ? [] : [`has confirmed ${what}, which has no effect`];
+  const meant = (text: string | null): BoltId | undefined =>
+    text === null ? undefined : before.list.named(text)[0]?.id;
   // oxlint-disable-next-line typescript/switch-exhaustiveness-check -- other orders have other judges
   switch (request.type) {
     case "invite": {
@@ -79,21 +92,38 @@ export function missingEffects({ request }: SentRequest, answer: AdminAnswer, be
       if (mint === undefined) return lacks(false, "an invite");
       // The row is dated a moment after its end was worked out.
       const ttlS = Math.round((mint.body.expiresMs - mint.wallMs) / 1_000);
-      return differences("a new invite", { ttlS, bound: mint.body.bound }, { ttlS: Math.round(request.ttlMs / 1_000), bound: request.bound });
+      return differences(
+        "a new invite",
+        { ttlS, bound: mint.body.bound },
+        { ttlS: Math.round(request.ttlMs / 1_000), bound: request.bound },
+      );
     }
     case "invite-revoke":
-      return lacks(list.counting("revoke").some(({ body }) => body.mint.startsWith(request.invite.toLowerCase())), "a revocation");
+      return lacks(
+        list.counting("revoke").some(({ body }) => body.mint.startsWith(request.invite.toLowerCase())),
+        "a revocation",
+      );
     case "leave":
       return lacks(list.seats.get(server.id)?.standing === "left", "a leave");
     case "remove":
     case "remove-signed":
       if (answer.type !== "removed" || !before.list.isMember(server.id)) return [];
-      return lacks(list.seats.get(answer.target)?.standing === "removed" && (request.type !== "remove" || answer.target === meant(request.bolt)), "a removal");
+      return lacks(
+        list.seats.get(answer.target)?.standing === "removed" &&
+          (request.type !== "remove" || answer.target === meant(request.bolt)),
+        "a removal",
+      );
     case "takeover":
     case "promote":
       return lacks("target" in answer && list.isFenced(meant(request.bolt) ?? answer.target), "a takeover");
     case "return":
-      return lacks(!list.takeovers.some(({ id, body }) => body.target === meant(request.bolt) && answer.type === "returned" && answer.takeovers.includes(id)), "a return");
+      return lacks(
+        !list.takeovers.some(
+          ({ id, body }) =>
+            body.target === meant(request.bolt) && answer.type === "returned" && answer.takeovers.includes(id),
+        ),
+        "a return",
+      );
     case "pin":
       return lacks(list.pins().get(request.hostname.toLowerCase())?.bolt === meant(request.to), "a pin");
     case "recovery-replace":
@@ -102,7 +132,10 @@ export function missingEffects({ request }: SentRequest, answer: AdminAnswer, be
       const own = list.seats.get(server.id);
       const isHeir = own !== undefined && list.rows.get(own.admittedBy)?.body.kind === "leave";
       const isFree = before.status.phase !== "member" || (isHeir && answer.type === "reconfigured" && !answer.claimed);
-      return lacks(isFree || own?.claims.map(({ pattern }) => pattern).join() === request.settings.patterns.join(), "a claim");
+      return lacks(
+        isFree || own?.claims.map(({ pattern }) => pattern).join() === request.settings.patterns.join(),
+        "a claim",
+      );
     }
     default:
       return [];

@@ -18,6 +18,6 @@ export function memberJudges(scene: Scene): Judge[] {
     new OrdersJudge(scene, sights),
     new DrainsJudge(scene, sights, orders, placements),
     new MovesJudge(scene, sights, orders, placements),
-new LocationsJudge(scene, sights, orders, placements),
+    new LocationsJudge(scene, sights, orders, placements),
   ];
 }

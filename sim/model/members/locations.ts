@@ -40,7 +40,11 @@ export class LocationsJudge implements Judge {
 
   onRequest(sent: SentRequest): void {
     const { request } = sent;
-    if (request.type === "where") this.#asked.set(sent, this.#served().find(({ envoy }) => envoy.hostname === request.envoy));
+    if (request.type === "where")
+      this.#asked.set(
+        sent,
+        this.#served().find(({ envoy }) => envoy.hostname === request.envoy),
+      );
     if (request.type !== "rebalance" || request.request.type !== "rebalance") return;
     this.#sights.ofAll();
     this.#rebalanced.set(sent, this.#served());
@@ -55,7 +59,9 @@ export class LocationsJudge implements Judge {
     for (const { bolt, report } of answer.bolts) {
       const server = this.#scene.world.byId(bolt);
       if (server === undefined || report === null) continue;
-      const mayRun = verb === "rebalance" || (verb === "rebalance-status" && this.#orders.rebalances(server, sent.sentUs).length > 0);
+      const mayRun =
+        verb === "rebalance" ||
+        (verb === "rebalance-status" && this.#orders.rebalances(server, sent.sentUs).length > 0);
       const isWrong = report.state === "rebalancing" ? !mayRun : verb === "rebalance";
       if (isWrong) this.#scene.fail("P2", server, `is ${report.state} after ${verb}`);
       if (verb === "rebalance" && !this.#orders.mayBeActive(server, sent.sentUs))
@@ -75,8 +81,17 @@ export class LocationsJudge implements Judge {
       if (!left.includes(served) || (answer.where.found?.misplaced ?? null) === null) continue;
       const status = ask(server, { type: "rebalance", request: { type: "rebalance-status" } });
       const report = status?.type === "rebalance" ? status.bolts.find(({ bolt }) => bolt === server.id)?.report : null;
-      if (report && report.stragglers.length < 100 && !report.stragglers.some(({ envoy }) => envoy === served.envoy.id) && report.left * 2_000_000 < quietUs)
-        this.#scene.fail("P2", server, `has confirmed a rebalance, and keeps ${served.envoy.hostname} without a reason`);
+      if (
+        report &&
+        report.stragglers.length < 100 &&
+        !report.stragglers.some(({ envoy }) => envoy === served.envoy.id) &&
+        report.left * 2_000_000 < quietUs
+      )
+        this.#scene.fail(
+          "P2",
+          server,
+          `has confirmed a rebalance, and keeps ${served.envoy.hostname} without a reason`,
+        );
     }
   }
 
@@ -86,9 +101,12 @@ export class LocationsJudge implements Judge {
     const { world, history } = this.#scene;
     return world.envoys.flatMap((envoy) => {
       const placement = envoy.placement();
-      if (placement === null || !this.#placements.isSettled(envoy) || !this.#placements.dependsOnOwner(envoy)) return [];
+      if (placement === null || !this.#placements.isSettled(envoy) || !this.#placements.dependsOnOwner(envoy))
+        return [];
       const owners = world.processes.filter(({ id }) => id === placement.owner);
-      const isForgotten = history.rewinds.some(({ server, atUs }) => owners.includes(server) && atUs >= this.#placements.servedUs(envoy));
+      const isForgotten = history.rewinds.some(
+        ({ server, atUs }) => owners.includes(server) && atUs >= this.#placements.servedUs(envoy),
+      );
       return isForgotten || owners.length > 1 || envoy.onRenamed !== null ? [] : { envoy, placement };
     });
   }
@@ -97,10 +115,17 @@ export class LocationsJudge implements Judge {
   #leftBehind(server: SimProcess): Served[] {
     const order = this.#orders.confirmedRebalance(server);
     const sight = this.#sights.of(server);
-    if (order === undefined || sight === null || sight.sinceUs > order.sent.sentUs || server.config.policyAccept !== null) return [];
+    if (
+      order === undefined ||
+      sight === null ||
+      sight.sinceUs > order.sent.sentUs ||
+      server.config.policyAccept !== null
+    )
+      return [];
     if (this.#orders.drains(server, order.sent.sentUs).length > 0) return [];
     return (this.#rebalanced.get(order.sent) ?? []).filter(({ envoy, placement }) => {
-      const isStill = placement.owner === server.id && envoy.placement() === placement && this.#placements.isSettled(envoy);
+      const isStill =
+        placement.owner === server.id && envoy.placement() === placement && this.#placements.isSettled(envoy);
       return isStill && (ownerOf(sight, envoy.hostname)?.bolt ?? server.id) !== server.id;
     });
   }
@@ -109,21 +134,40 @@ export class LocationsJudge implements Judge {
     const sight = this.#sights.of(server);
     if (sight === null) return;
     const fail = (text: string): void => this.#scene.fail("P2", server, text);
-    if (served !== undefined && missing.length === 0 && sight.list.isMember(served.placement.owner) && this.#placements.dependsOnOwner(served.envoy)) {
+    if (
+      served !== undefined &&
+      missing.length === 0 &&
+      sight.list.isMember(served.placement.owner) &&
+      this.#placements.dependsOnOwner(served.envoy)
+    ) {
       const { envoy, placement } = served;
       if (found === null || (found.envoy === envoy.id && comparePlacements(found.placement, placement) < 0))
         fail(`does not know where ${envoy.hostname} is served, although every bolt has answered`);
-      else if (found.envoy === envoy.id && comparePlacements(found.placement, placement) === 0 && envoy.placement() === placement && found.state !== "served")
+      else if (
+        found.envoy === envoy.id &&
+        comparePlacements(found.placement, placement) === 0 &&
+        envoy.placement() === placement &&
+        found.state !== "served"
+      )
         fail(`shows ${envoy.hostname} as ${found.state}, and it is served`);
     }
     if (found === null) return;
     // A machine that an operator has reassigned stays, unless its hostname is pinned.
     const owner = ownerOf(sight, found.hostname);
-    const isHome = owner === null || owner.bolt === found.bolt || (found.placedBy === "operator" && owner.pattern !== null);
+    const isHome =
+      owner === null || owner.bolt === found.bolt || (found.placedBy === "operator" && owner.pattern !== null);
     const shown = { bolt: found.bolt, home: found.misplaced?.to ?? null };
-    differences(`the place of ${found.hostname}`, shown, { bolt: found.placement.owner, home: isHome ? null : owner.bolt }).forEach(fail);
+    differences(`the place of ${found.hostname}`, shown, {
+      bolt: found.placement.owner,
+      home: isHome ? null : owner.bolt,
+    }).forEach(fail);
     const isReassigned = this.#placements.wasReassignedTo(found.envoy, found.placement);
-    if (isReassigned && found.state === "served" && found.placedBy !== "operator" && this.#scene.history.rewinds.length === 0)
+    if (
+      isReassigned &&
+      found.state === "served" &&
+      found.placedBy !== "operator" &&
+      this.#scene.history.rewinds.length === 0
+    )
       fail(`has forgotten that an operator has placed ${found.hostname}`);
   }
 }

@@ -49,7 +49,7 @@ export class MemberList {
     const ordered = rows.toSorted((a, b) => a.rank - b.rank || (a.id < b.id ? -1 : 1));
     const genesis = ordered[0]?.body;
     if (genesis?.kind !== "genesis") return null;
-    for (let list = new MemberList(ordered, new Map([[genesis.recoveryKey, null]])); ; ) {
+    for (let list = new MemberList(ordered, new Map([[genesis.recoveryKey, null]])); ;) {
       const [row, rival] = list.#replacements();
       if (rival !== undefined) return null;
       if (row === undefined) return list;
@@ -136,7 +136,10 @@ export class MemberList {
     const wanted = text.toLowerCase();
     const isWhole = ({ id, name }: Seat): boolean => id === wanted || name === wanted;
     const begins = ({ id, name }: Seat): boolean => wanted !== "" && (id.startsWith(wanted) || name.startsWith(wanted));
-    const found = [isWhole, begins].flatMap((fits) => [this.members.filter(fits), [...this.seats.values()].filter(fits)]);
+    const found = [isWhole, begins].flatMap((fits) => [
+      this.members.filter(fits),
+      [...this.seats.values()].filter(fits),
+    ]);
     return found.find(({ length }) => length > 0) ?? [];
   }
 
@@ -163,7 +166,12 @@ export class MemberList {
 
   #admissionBy(row: RowOf<"genesis" | "admit">, id: BoltId): Admission {
     const age = this.#ordered.indexOf(row);
-    return { id, name: row.body.name, admittedBy: row.id, claims: row.body.patterns.map((pattern) => ({ pattern, age })) };
+    return {
+      id,
+      name: row.body.name,
+      admittedBy: row.id,
+      claims: row.body.patterns.map((pattern) => ({ pattern, age })),
+    };
   }
 
   /** Seats a key, and then its successor. So far only rows of older bolts and of recovery keys count (VI-6). */

@@ -63,7 +63,9 @@ export class MoveOrders {
   #named({ to }: SentRequest, text: string): SimProcess | undefined {
     const { processes } = this.#scene.world;
     const byKey = (key: string | undefined): SimProcess | undefined => processes.find(({ id }) => id === key);
-    return byKey(text) ?? byKey(this.#sights.of(to)?.list.named(text)[0]?.id) ?? processes.find(({ name }) => name === text);
+    return (
+      byKey(text) ?? byKey(this.#sights.of(to)?.list.named(text)[0]?.id) ?? processes.find(({ name }) => name === text)
+    );
   }
 
   /** The drains that may have been in force, paused or not, at some moment since `fromUs`. */
@@ -96,12 +98,17 @@ export class MoveOrders {
   confirmedRebalance(server: SimProcess): MoveOrder | undefined {
     const { nowUs } = this.#scene.world.loop;
     const isStopped = this.#standing(server, ["rebalance-stop"], ["rebalance"], nowUs).length > 0;
-    return isStopped ? undefined : this.#at(server, ["rebalance"]).findLast((order) => this.#holds(order, server, nowUs));
+    return isStopped
+      ? undefined
+      : this.#at(server, ["rebalance"]).findLast((order) => this.#holds(order, server, nowUs));
   }
 
   #at(server: SimProcess, verbs: readonly Verb[]): MoveOrder[] {
     return this.#orders.filter(
-      (order) => verbs.includes(order.verb) && (order.server ?? server).id === server.id && outcomeAt(order, server) !== "refused",
+      (order) =>
+        verbs.includes(order.verb) &&
+        (order.server ?? server).id === server.id &&
+        outcomeAt(order, server) !== "refused",
     );
   }
 

@@ -55,7 +55,7 @@ export class MovesJudge implements Judge {
       this.#sights.ofAll();
     }
     if (answer.type === "reassigned" && answer.placement.owner !== this.#orders.partiesOf(sent).to?.id)
-this.#scene.fail("P2", sent.to, `has reassigned ${answer.hostname} to another bolt than was ordered`);
+      this.#scene.fail("P2", sent.to, `has reassigned ${answer.hostname} to another bolt than was ordered`);
   }
 
   onBoltReply(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void {
@@ -68,7 +68,8 @@ this.#scene.fail("P2", sent.to, `has reassigned ${answer.hostname} to another bo
     const { placement } = reply.assignment.message;
     if (!this.#placements.give(envoy, placement)) return;
     const owner = this.#scene.world.byId(placement.owner);
-    if (request.type === "enroll" && owner !== undefined && placement.generation === 1) this.#judgeLanding(envoy, owner, request, owner.id);
+    if (request.type === "enroll" && owner !== undefined && placement.generation === 1)
+      this.#judgeLanding(envoy, owner, request, owner.id);
     // A machine that has asked for another name goes to the owner of that name.
     if (request.type !== "check-in" || envoy.onRenamed !== null || placement.owner === request.held.owner) return;
     if (placement.fence === request.held.fence) this.#judgeHandOver(envoy, by, request.held, placement);
@@ -76,13 +77,22 @@ this.#scene.fail("P2", sent.to, `has reassigned ${answer.hostname} to another bo
   }
 
   /** The bolt that enrolls a machine, or says that nobody owns it, is judged by what it knew since the token was made. */
-  #judgeLanding(envoy: SimEnvoy, server: SimProcess, request: Extract<AgentRequest, { type: "enroll" }>, owner: BoltId | null): void {
+  #judgeLanding(
+    envoy: SimEnvoy,
+    server: SimProcess,
+    request: Extract<AgentRequest, { type: "enroll" }>,
+    owner: BoltId | null,
+  ): void {
     const sight = this.#steadySince(server, this.#tokensUs.get(envoy.enrollment.token) ?? -1);
     if (sight === null || request.renames !== undefined || (request.again && owner !== null)) return;
     const hostname = request.hostname.toLowerCase();
     const due = ownerOf(sight, hostname)?.bolt ?? null;
     if (due === owner) return;
-    this.#scene.fail("P8", server, `${owner === null ? "finds no owner for" : "has enrolled"} ${hostname}, which belongs to ${this.#name(due)}`);
+    this.#scene.fail(
+      "P8",
+      server,
+      `${owner === null ? "finds no owner for" : "has enrolled"} ${hostname}, which belongs to ${this.#name(due)}`,
+    );
   }
 
   /** Failover is never automatic (PL-10), and a fenced bolt takes no machines (PL-16). */
@@ -100,7 +110,11 @@ this.#scene.fail("P2", sent.to, `has reassigned ${answer.hostname} to another bo
       !now.list.isMember(held.owner);
     const isBack = sight !== null && sight.list.isMember(held.owner) && !sight.list.isFenced(held.owner);
     if (!isGivenUp || (by.id !== held.owner && (!wasLost || isBack)))
-      this.#scene.fail("P2", by, `lets ${envoy.hostname} be adopted from ${this.#name(held.owner)}, which no operator has given up`);
+      this.#scene.fail(
+        "P2",
+        by,
+        `lets ${envoy.hostname} be adopted from ${this.#name(held.owner)}, which no operator has given up`,
+      );
     else if (placement.owner === by.id && sight?.list.isFenced(by.id) === true)
       this.#scene.fail("P2", by, `adopts ${envoy.hostname}, although it is fenced`);
   }
@@ -117,7 +131,9 @@ this.#scene.fail("P2", sent.to, `has reassigned ${answer.hostname} to another bo
       const isOver = sent.answer?.type === "reassigned" && (sent.answeredUs ?? 0) < fromUs;
       return this.#orders.partiesOf(sent).to?.id === to && !isOver;
     });
-    const drains = sources.flatMap((one) => this.#orders.runningDrains(one, fromUs)).filter((one) => (one.to ?? to) === to);
+    const drains = sources
+      .flatMap((one) => this.#orders.runningDrains(one, fromUs))
+      .filter((one) => (one.to ?? to) === to);
     const sight = isDirect ? this.#steadySince(by, fromUs) : null;
     const isHome = sight === null || ownerOf(sight, envoy.hostname.toLowerCase())?.bolt === to;
     const rebalances = isHome ? sources.flatMap((one) => this.#orders.rebalances(one, fromUs)) : [];
@@ -138,7 +154,8 @@ this.#scene.fail("P2", sent.to, `has reassigned ${answer.hostname} to another bo
     this.#moved.set(key, moved);
     // A clock may run a tenth too fast.
     const turns = Math.ceil((1.1 * (this.#scene.world.loop.nowUs - sent.sentUs)) / 1_000_000);
-    if (moved > perS * turns) this.#scene.fail("P2", source, `has moved ${moved} machines in ${turns} s, at a rate of ${perS}`);
+    if (moved > perS * turns)
+      this.#scene.fail("P2", source, `has moved ${moved} machines in ${turns} s, at a rate of ${perS}`);
   }
 
   /** What a server knows, if it has known the same since then. */

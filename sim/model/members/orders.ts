@@ -67,13 +67,15 @@ export class OrdersJudge implements Judge {
       if (before === undefined || !hasGotOnly(sent, answer, before, now)) return [];
       return { ...now, list: before.list, status: { ...now.status, phase: before.status.phase } };
     });
-    if (this.#scene.world.loop.nowUs - sent.sentUs < quickUs) this.#judgeBars(sent, answer, begun.bars, this.#bars(sent, steady));
+    if (this.#scene.world.loop.nowUs - sent.sentUs < quickUs)
+      this.#judgeBars(sent, answer, begun.bars, this.#bars(sent, steady));
     if (answer.type === "refused" || isDryRun(sent.request)) return;
     const isHere = ({ server }: Sight): boolean => server === sent.to;
     const before = begun.all.find(isHere);
     const now = all.find(isHere);
     const row = rowIn(answer);
-    const wrong = now === undefined || row === null || now.list.rows.has(row) ? [] : ["has confirmed an order whose row it lacks"];
+    const wrong =
+      now === undefined || row === null || now.list.rows.has(row) ? [] : ["has confirmed an order whose row it lacks"];
     if (before !== undefined && now !== undefined) {
       if (steady.some(isHere)) wrong.push(...missingEffects(sent, answer, before, now));
       wrong.push(...lostByCut(sent, answer, begun.all, now));
@@ -108,7 +110,8 @@ export class OrdersJudge implements Judge {
     if (new Set(scene.world.processes.map(({ id }) => id)).size < scene.world.processes.length) return {};
     const here = all.find(({ server }) => server === to);
     if (request.type !== "join") {
-      const isMember = here?.status.phase === "member" || (here?.status.phase === "standalone" && request.type === "promote");
+      const isMember =
+        here?.status.phase === "member" || (here?.status.phase === "standalone" && request.type === "promote");
       return here !== undefined && isMember ? barsOf(request, { scene, here, all }) : {};
     }
     // A join is judged where a server without rows asks only the minter, or one member with the same rows.
@@ -118,7 +121,11 @@ export class OrdersJudge implements Judge {
     const decider = isBound === true ? asked : minter;
     if (here !== undefined || request.dryRun || asked === undefined || decider?.list !== asked.list) return {};
     if (decider.status.phase !== "member" || to.config.mode !== "spanner" || !this.#runsAsConfigured(sent)) return {};
-    return joinBars(request, { id: to.id, name: to.config.name, patterns: to.config.patterns }, { scene, here: decider, all });
+    return joinBars(
+      request,
+      { id: to.id, name: to.config.name, patterns: to.config.patterns },
+      { scene, here: decider, all },
+    );
   }
 
   /** A reload that was refused leaves server.yaml other than the settings in use. */
@@ -135,7 +142,8 @@ export class OrdersJudge implements Judge {
       if (isBarred === undefined || isBarred !== lastly.get(code)) continue;
       // The dry run of an order for another bolt does not ask that bolt.
       const isAccepted = answer.type !== "refused" && !(isDryRun(request) && request.type === "reassign");
-      if (isBarred && isAccepted) this.#scene.fail(promiseOf(request, code), to, `accepts ${request.type} in spite of ${code}`);
+      if (isBarred && isAccepted)
+        this.#scene.fail(promiseOf(request, code), to, `accepts ${request.type} in spite of ${code}`);
       if (!isBarred && answer.type === "refused" && answer.refusal.code === code)
         this.#scene.fail(promiseOf(request, code), to, `refuses ${request.type} with ${code}, which is not true`);
     }

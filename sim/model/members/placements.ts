@@ -62,11 +62,17 @@ export class Placements {
   }
 
   /** Whether a bolt has confirmed that a reassignment gave this placement to this key. */
-wasReassignedTo(envoy: string, placement: Placement): boolean {
-return this.#scene.history.requests.some(({ answer }) => answer?.type === "reassigned" && !answer.dryRun && answer.envoy === envoy && isSamePlacement(answer.placement, placement));
-}
+  wasReassignedTo(envoy: string, placement: Placement): boolean {
+    return this.#scene.history.requests.some(
+      ({ answer }) =>
+        answer?.type === "reassigned" &&
+        !answer.dryRun &&
+        answer.envoy === envoy &&
+        isSamePlacement(answer.placement, placement),
+    );
+  }
 
-#hasGoneBack({ id }: SimEnvoy, held: Placement): boolean {
+  #hasGoneBack({ id }: SimEnvoy, held: Placement): boolean {
     const left = this.#left.get(id);
     return left !== undefined && comparePlacements(held, left) < 0;
   }

@@ -13,7 +13,17 @@ import { claimsOf, wrongInContests, wrongInRoute } from "./owners.ts";
 import { differences, stateOf, type Sight, type Sights } from "./sights.ts";
 
 /** The rows of those commands that a status has to list once they are undone. */
-const commands: readonly Body["kind"][] = ["admit", "claim", "mint", "remove", "leave", "takeover", "return", "policy", "pin"];
+const commands: readonly Body["kind"][] = [
+  "admit",
+  "claim",
+  "mint",
+  "remove",
+  "leave",
+  "takeover",
+  "return",
+  "policy",
+  "pin",
+];
 const probesMax = 24;
 
 export function shownJudge(scene: Scene, sights: Sights): Judge {
@@ -48,7 +58,12 @@ export function shownJudge(scene: Scene, sights: Sights): Judge {
         if (asked.has(sight.list)) continue;
         asked.add(sight.list);
         const routes = probesOf(sight).map((hostname) => ({ type: "route-explain", hostname }) as const);
-        for (const request of [{ type: "pins" }, { type: "invite-list" }, { type: "recovery-show" }, ...routes] as const)
+        for (const request of [
+          { type: "pins" },
+          { type: "invite-list" },
+          { type: "recovery-show" },
+          ...routes,
+        ] as const)
           judgeAnswer(server, request, ask(server, request));
       }
     },

@@ -62,7 +62,10 @@ export class Sights {
   }
 }
 
-export function reportOf({ status }: { readonly status: Pick<StatusReport, "bolts"> }, bolt: BoltId): BoltReport | undefined {
+export function reportOf(
+  { status }: { readonly status: Pick<StatusReport, "bolts"> },
+  bolt: BoltId,
+): BoltReport | undefined {
   return status.bolts.find(({ id }) => id === bolt);
 }
 
@@ -73,10 +76,16 @@ export function stateOf(sight: Sight, bolt: BoltId): "active" | "draining" | "fe
 }
 
 /** Compares what is shown with what is true, field by field. Returns a sentence for each field that differs. */
-export function differences<Shown extends object>(what: string, shown: Shown, truth: Partial<Record<keyof Shown, unknown>>): string[] {
+export function differences<Shown extends object>(
+  what: string,
+  shown: Shown,
+  truth: Partial<Record<keyof Shown, unknown>>,
+): string[] {
   const given = new Map<string, unknown>(Object.entries(shown));
   return Object.entries(truth).flatMap(([field, value]) => {
     const said = JSON.stringify(given.get(field));
-    return said === JSON.stringify(value) ? [] : `${what} has the wrong ${field}: ${said}, not ${JSON.stringify(value)}`;
+    return said === JSON.stringify(value)
+      ? []
+      : `${what} has the wrong ${field}: ${said}, not ${JSON.stringify(value)}`;
   });
 }

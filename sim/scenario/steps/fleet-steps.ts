@@ -192,8 +192,14 @@ export const fleetSteps = [
     fields: { on, order: z.enum(["stop", "status"]).describe("The order to the rebalance.") },
     answers: ["rebalance"],
     play: (step, operator) => {
-      const request = step.order === "stop" ? ({ type: "rebalance-stop", dryRun: false } as const) : ({ type: "rebalance-status" } as const);
-      operator.give(step.on, step.id, { request: { type: "rebalance", request }, command: step.order === "stop" ? typed("spanner rebalance-stop", {}) : ["spanner", "rebalance-status"] });
+      const request =
+        step.order === "stop"
+          ? ({ type: "rebalance-stop", dryRun: false } as const)
+          : ({ type: "rebalance-status" } as const);
+      operator.give(step.on, step.id, {
+        request: { type: "rebalance", request },
+        command: step.order === "stop" ? typed("spanner rebalance-stop", {}) : ["spanner", "rebalance-status"],
+      });
     },
   }),
   stepKind("explain-route", {
@@ -210,7 +216,8 @@ export const fleetSteps = [
     about: "Somebody asks for all pinned hostnames.",
     fields: { on },
     answers: ["pins"],
-    play: (step, operator) => operator.give(step.on, step.id, { request: { type: "pins" }, command: ["spanner", "route", "pins"] }),
+    play: (step, operator) =>
+      operator.give(step.on, step.id, { request: { type: "pins" }, command: ["spanner", "route", "pins"] }),
   }),
   stepKind("where", {
     about: "Somebody asks which bolt serves a machine.",

@@ -195,7 +195,12 @@ export const memberSteps = [
   }),
   stepKind("bind-invite", {
     about: "An invite is ordered for a key, with patterns and a lifetime that may be wrong. Nobody uses it.",
-    fields: { on, for: name("The server whose key and name it is bound to."), patterns, ttl: span().prefault("24h").describe("How long it may be used.") },
+    fields: {
+      on,
+      for: name("The server whose key and name it is bound to."),
+      patterns,
+      ttl: span().prefault("24h").describe("How long it may be used."),
+    },
     answers: ["invited"],
     play: (step, operator) => {
       const bound = { key: operator.keyOf(step.for), name: step.for, patterns: step.patterns };
@@ -234,7 +239,8 @@ export const memberSteps = [
     about: "Somebody asks a server for its key, name and patterns.",
     fields: { on },
     answers: ["identity"],
-    play: (step, operator) => operator.give(step.on, step.id, { request: { type: "identity" }, command: ["spanner", "identity"] }),
+    play: (step, operator) =>
+      operator.give(step.on, step.id, { request: { type: "identity" }, command: ["spanner", "identity"] }),
   }),
   ...recoverySteps,
 ] as const;

@@ -78,7 +78,9 @@ export const recoverySteps = [
         const signature = signerFromSecret(signatures, key.seed).sign(inDomain(rowDomain, draft.payload));
         const row = checkRow({ payload: draft.payload, signature }, signatures);
         if (row instanceof Malformed) return simulator.recordAnswer(step.id, "ANSWER_INVALID");
-        simulator.after(1_000, () => simulator.ask(step.via ?? step.on, step.id, { type: "remove-signed", row, dryRun: false }));
+        simulator.after(1_000, () =>
+          simulator.ask(step.via ?? step.on, step.id, { type: "remove-signed", row, dryRun: false }),
+        );
       });
     },
   }),
