@@ -22,6 +22,7 @@ import {
 } from "../status/trouble-text.ts";
 import { slipFindings, type SlipFacts } from "./slip-checks.ts";
 import { pairFindings } from "./pair-checks.ts";
+import { removalFindings } from "./removal-checks.ts";
 
 /** Facts that a status does not contain. A check whose facts are missing reports less, or nothing. */
 export interface CheckFacts extends SpannerFacts, SlipFacts, DatabaseFacts {
@@ -50,6 +51,7 @@ export function runChecks(status: StatusJson, facts: CheckFacts): Finding[] {
     ...timeFindings(facts),
     ...duplicateFindings(status),
     ...unconfirmedFindings(status),
+    ...removalFindings(status),
     ...(status.lostDatabase === undefined ? [phaseFinding(status)] : []),
     ...nameFindings(status),
     ...(status.mode === "spanner" ? spannerFindings(status, facts) : clockFindings(status.bolts)),

@@ -143,6 +143,8 @@ export const statusSchema = z
       .exactOptional()
       .describe("The first envoys of all bolts whose key two machines use."),
     unconfirmed: strings.exactOptional().describe("The first hostnames of machines that wait here to be admitted."),
+    removalsUnchecked: z.boolean().exactOptional().describe("It serves without having compared removals with a peer."),
+    sharedHostnames: strings.exactOptional().describe("The first hostnames that are served under two keys."),
     findings: z.array(findingSchema).exactOptional().describe("Older and simulated servers leave them out."),
     reloads: z
       .object({ count: z.number(), refusal: refusalSchema.nullable() })

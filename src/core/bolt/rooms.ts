@@ -137,7 +137,8 @@ export class Rooms {
       (bolt === world.self ? this.envoys.rows.upToDate(world) : this.query.replicaOf(bolt))?.tree ?? null;
     world.duplicates = (): readonly DuplicateEnvoy[] => this.envoys.duplicates.current(world);
     world.moving = this.envoys.rows.moving(world);
-    world.locationsFrom = (by, envoy): readonly EnvoyLocation[] => this.query.lastKnownLocations(by, envoy);
+    world.locationsFrom = (by, envoy): readonly EnvoyLocation[] =>
+      this.envoys.withRemovals(this.query.lastKnownLocations(by, envoy), world);
     world.standingOf = (key): AgentStanding => standingOf(this.envoys, key, world);
     world.oldAgents = (from): OldAgentsPage => this.envoys.served.old.page(from);
     world.withdrawnVersions = (): readonly number[] => this.policy.withdrawn(world);

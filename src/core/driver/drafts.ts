@@ -10,6 +10,8 @@ import { signProfile, signRow } from "../wire/rows.ts";
 import type { Signer } from "../wire/signatures.ts";
 import { signAssignment, signFallback, signEnrollmentToken } from "../wire/statements.ts";
 import { signerFromSecret, type SignatureScheme } from "./keys.ts";
+import { removalPageDomain } from "../fleet-model/removal-page.ts";
+import { pageSetting } from "../protocol/removals.ts";
 
 export function signDraft(draft: Draft, self: Signer, signatures: SignatureScheme): Signed {
   switch (draft.type) {
@@ -27,6 +29,10 @@ export function signDraft(draft: Draft, self: Signer, signatures: SignatureSchem
       return { type: "enrollment-token", token: signEnrollmentToken(draft.token, self) };
     case "fallback":
       return { type: "fallback", fallback: signFallback(draft.fallback, self) };
+    case "removals": {
+      const { slot, payload } = draft;
+      return { type: "removals", slot, page: { payload, signature: self.sign(inDomain(removalPageDomain, payload)) } };
+    }
     case "consent": {
       const bytes = successionBytes(draft.genesis, draft.leaver, self.id);
       return { type: "consent", signature: self.sign(inDomain(successionDomain, bytes)) };
@@ -44,6 +50,8 @@ export function writeOf(signed: Signed): Write[] {
       return [{ type: "profile", profile: signed.profile }];
     case "assignment":
       return [{ type: "envoy", record: signed.record, assignment: signed.assignment }];
+    case "removals":
+      return [pageSetting(signed.slot, signed.page)];
     case "enrollment-token":
     case "fallback":
     case "consent":

@@ -20,6 +20,7 @@ import type { Profile, SignedProfile } from "../roster/profile.ts";
 import type { RowDraft, SignedRow } from "../roster/row.ts";
 import type { FleetCopyWrite, SavedFleetCopy } from "./fleet.ts";
 import type { JournalPage, JournalQuery, JournalRecord } from "./journal.ts";
+import type { RemovalPage } from "../fleet-model/removal-page.ts";
 
 /**
  * One durable write, which replaces an earlier one of the same name. Profiles and high-water marks only rise: a lower
@@ -85,6 +86,8 @@ export type Draft =
   | { readonly type: "assignment"; readonly assignment: Assignment; readonly record: EnvoyRecord }
   | { readonly type: "enrollment-token"; readonly token: EnrollmentToken }
   | { readonly type: "fallback"; readonly fallback: Fallback }
+  /** A page of the removal log, which is stored in this slot. */
+  | { readonly type: "removals"; readonly slot: number; readonly payload: Uint8Array }
   /** This bolt's consent to take over from a leaver. */
   | { readonly type: "consent"; readonly genesis: RowId; readonly leaver: BoltId };
 
@@ -95,6 +98,7 @@ export type Signed =
   | { readonly type: "assignment"; readonly assignment: SignedAssignment; readonly record: EnvoyRecord }
   | { readonly type: "enrollment-token"; readonly token: SignedEnrollmentToken }
   | { readonly type: "fallback"; readonly fallback: SignedFallback }
+  | { readonly type: "removals"; readonly slot: number; readonly page: RemovalPage }
   | { readonly type: "consent"; readonly signature: Uint8Array };
 
 /** The durable state at a start. Its rows come from the bolt's own checksummed disk and are not verified again. */

@@ -28,6 +28,7 @@ import type { IssuedEnrollmentToken, TokenEnvoys } from "./enrollment-tokens.ts"
 import type { FilePart, FilePartRequest } from "./files.ts";
 import type { DuplicateNotice } from "./duplicates.ts";
 import type { MoveNotice } from "./moving.ts";
+import type { RemovalPeerReply, RemovalPeerRequest } from "./removals.ts";
 
 /** The location of an envoy in the records of one bolt. */
 export interface EnvoyLocation {
@@ -90,6 +91,7 @@ export type PeerRequest = BareRequest & { readonly actor?: Actor };
 
 type BareRequest =
   | JournalPeerRequest
+  | RemovalPeerRequest
   | ({ readonly type: "reconcile" } & ReconcileRequest)
   | ({ readonly type: "fetch" } & FetchRequest)
   | { readonly type: "offer"; readonly rows: readonly SignedRow[]; readonly profiles: readonly SignedProfile[] }
@@ -181,6 +183,7 @@ export interface PolicyReference {
 
 export type PeerReply =
   | JournalPeerReply
+  | RemovalPeerReply
   | ({ readonly type: "reconcile" } & ReconcileReply)
   | ({ readonly type: "fetch" } & FetchReply)
   | { readonly type: "accepted" }

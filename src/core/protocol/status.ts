@@ -132,6 +132,10 @@ export interface StatusReport {
   readonly duplicates?: readonly DuplicateEnvoy[];
   /** The first hostnames of the machines that wait at this bolt to be admitted; left out without any. */
   readonly unconfirmed?: readonly string[];
+  /** Set while this bolt serves without having compared its removals with its peers since its start. */
+  readonly removalsUnchecked?: boolean;
+  /** The first hostnames that an envoy of this bolt shares with another key; left out without any. */
+  readonly sharedHostnames?: readonly string[];
   /** Envoys between two bolts, which no bolt counts; left out without any. */
   readonly moving?: number;
   /** What has happened and what helps; left out unless this server has lost its database. */

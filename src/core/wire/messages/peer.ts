@@ -17,6 +17,7 @@ import * as orders from "./orders.ts";
 import { beacon, durationMs, envoyName, idPrefix } from "./peer-parts.ts";
 import * as placements from "./placements.ts";
 import * as queries from "./queries.ts";
+import * as removals from "./removals.ts";
 import * as roster from "./roster.ts";
 import * as status from "./status.ts";
 
@@ -51,6 +52,10 @@ const requests: Codec<PeerRequest, wire.Request["request"]> = union("a request",
   "reconcile-envoys": named("taken", placements.reconcile),
   locate: only("envoy", envoyName),
   duplicate: placements.duplicate,
+
+  "removal-digests": named("removalDigests", removals.digests),
+  "removal-pages": named("removalPages", removals.pages),
+  "removal-offer": named("removalOffer", only("page", removals.page)),
 
   move: only("request", orders.move),
   push: orders.push,
@@ -108,6 +113,9 @@ export const replies: Codec<PeerReply, wire.Reply["reply"]> = union("a reply", {
   reassigned: placements.reassigned,
   "reconcile-envoys": named("taken", placements.reconcileReply),
   located: placements.located,
+
+  "removal-digests": named("removalDigests", removals.digestsReply),
+  "removal-pages": named("removalPages", removals.pagesReply),
 
   moves: only("report", orders.moveReport),
   pushed: only("report", orders.pushReport),

@@ -33,6 +33,7 @@ import * as refusals from "../refusals.ts";
 import { envoysLimits, type EnvoysContext, type EnvoysContinuation, type EnvoysRoom, type Rename } from "../state.ts";
 import { takenElsewhere } from "../records/lookup.ts";
 import { whyNotAccepted } from "../../accepted-bolts.ts";
+import { logUse } from "../removals/token-uses.ts";
 
 type RenameRequest = Extract<AgentRequest, { type: "enroll" }> & { readonly renames: Placement };
 
@@ -105,6 +106,7 @@ function grantName(room: EnvoysRoom, call: CallId, rename: Rename, type: Enrollm
     self,
   );
   writeRecord(room, record, true, { type, call }, ctx);
+  logUse(room, token, record, ctx.world);
 }
 
 /** Hands the envoy over and frees its old hostname, once the owner of the new one has stored it. */

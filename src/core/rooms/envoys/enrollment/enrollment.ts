@@ -41,6 +41,7 @@ import * as refusals from "../refusals.ts";
 import type { EnvoysRoom, EnvoysContext } from "../state.ts";
 import { unconfirmedHere } from "../check-in/unconfirmed.ts";
 import { usesInCopies } from "../standby/copy-walk.ts";
+import { logUse, usesHere } from "../removals/token-uses.ts";
 
 export const relayTimeout: Micros = ofMs(8_000);
 
@@ -135,12 +136,13 @@ function enrollHere(
   if (refusal !== null) return ctx.respond(call, refusedReply(type, refusal));
   const self = required(ctx.world.self, "the owner of a hostname has no key");
   const record = enrolledRecord(
-    room.ledger.get(newcomer.envoy)?.record,
+    room.ledger.recordOrRemoval(newcomer.envoy),
     newcomer,
     enrollmentTokenId(newcomer.token),
     self,
   );
   writeRecord(room, record, true, { type, call }, ctx);
+  logUse(room, newcomer.token, record, ctx.world);
 }
 
 /** Why this bolt, the owner of the hostname, does not give it to the key. */
@@ -186,11 +188,11 @@ function judgeEnrollmentToken(
   const parsed = parsePattern(pattern);
   if (!parsed.ok || !matches(parsed.value, hostname)) return refusals.enrollmentTokenRefused(`it is for ${pattern}`);
   const id = enrollmentTokenId(token);
-  if (isRevoked(id, world)) return refusals.enrollmentTokenRefused("an operator revoked it");
+  if (isRevoked(room, id, world)) return refusals.enrollmentTokenRefused("an operator revoked it");
   // A standby that replaces its primary adds the uses at the primary. They are null while still being counted.
   const before = usesInCopies(room, id, world);
   if (before === null) return refusals.busy;
-  const spent = before + room.ledger.usesOf(id) + room.writing.usesOf(id);
+  const spent = before + usesHere(room, token, world);
   return spent < count ? null : refusals.enrollmentTokenRefused(`all ${count} of its uses are spent`);
 }
 
