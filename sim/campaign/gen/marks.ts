@@ -1,2 +1,7 @@
 /** The marks of the core. `npm run generate` writes this file. */
-export const marks: readonly string[] = [];
+export const marks: readonly string[] = [
+  "a bolt brought its removals into another spanner",
+  "a bolt got its own removals back from a peer",
+  "a bolt served a machine that the log has as removed",
+  "a bolt served without having compared its removals",
+];

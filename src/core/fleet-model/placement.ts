@@ -45,6 +45,19 @@ export function handedTo(held: Placement, owner: BoltId): Placement {
   return { fence: held.fence, generation: held.generation + 1, owner };
 }
 
+/** More adoptions than an envoy can have had without the bolt that removes it hearing of any. */
+const unseenAdoptionsMax = 1_000;
+
+/**
+ * The highest placement that a removal ends, if `known` is the highest on record. No adoption or hand-over gets above
+ * it, and an enrollment that knows of it begins there (PL-102). An enrollment that cannot ask all bolts takes its fence
+ * from the clock, so the removal reaches at least as high.
+ */
+export function endedByRemoval(known: Placement, wallMs: number): Placement {
+  const wanted = Math.max(known.fence + unseenAdoptionsMax, Math.floor(wallMs / 1_000));
+  return { ...known, fence: Math.max(known.fence, Math.min(wanted, placementMax / 2 - 1)) };
+}
+
 /** The placement after an adoption by `owner`. */
 export function adoptedBy(held: Placement, owner: BoltId): Placement {
   return { fence: held.fence + 1, generation: 0, owner };

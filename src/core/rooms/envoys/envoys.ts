@@ -10,7 +10,7 @@ import type { ContactRequest } from "../../fleet-model/agent.ts";
 import { assertNever } from "../../kernel/assert.ts";
 import { clonePlain } from "../../kernel/collections.ts";
 import { NextDeadline, type Deadline, type Micros } from "../../kernel/time.ts";
-import type { EnvoyId } from "../../kernel/id.ts";
+import type { BoltId, EnvoyId } from "../../kernel/id.ts";
 import type { Counters } from "../../protocol/fleet.ts";
 import type { SavedState } from "../../protocol/durable.ts";
 import type { CallId, World } from "../context.ts";
@@ -38,7 +38,14 @@ import { ServedEnvoys } from "./records/presence.ts";
 import * as pushes from "./push/push.ts";
 import * as moving from "./moves/rebalance.ts";
 import * as refusals from "./refusals.ts";
-import { noPushes, type EnvoysRoom, type EnvoysState, type EnvoysContext, type EnvoysContinuations } from "./state.ts";
+import {
+  noPushes,
+  type EnvoysRoom,
+  type EnvoysState,
+  type EnvoysContext,
+  type EnvoysContinuations,
+  type PendingAnswer,
+} from "./state.ts";
 import {
   followFence,
   noReconciliation,
@@ -53,6 +60,22 @@ import { unconfirmedHere } from "./check-in/unconfirmed.ts";
 import { followPairs, onPairDue } from "./standby/pair-duties.ts";
 import { pairReport, unpaired } from "./standby/pair-state.ts";
 import type { StatusReport } from "../../protocol/status.ts";
+import type { EnvoyLocation } from "../../protocol/peer.ts";
+import { savedPages } from "../../protocol/removals.ts";
+import { continueCatchUp, isCatchingUp, isUnchecked, park } from "./removals/catch-up.ts";
+import { checkDeadFleets, enforce, withRemovals } from "./removals/enforcement.ts";
+import { continueRounds, onLinked } from "./removals/exchange.ts";
+import { flush } from "./removals/log-writer.ts";
+import { RemovalLog } from "./removals/removal-log.ts";
+import { initialRemovals } from "./removals/removals-state.ts";
+import {
+  followProfiles,
+  followRecord,
+  followSpanner,
+  removalOutcomes,
+  removalsDueAt,
+  startRemovals,
+} from "./removals/removals.ts";
 
 /** The status names at most this many of the agents that wait for an operator to admit them. */
 const unconfirmedNamed = 3;
@@ -67,7 +90,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
 
   constructor(state: EnvoysState) {
     const ownFleet = new OwnFleet(state.ownFleet);
-    const ledger = new Ledger(state.entries);
+    const ledger = new Ledger(state.entries, new RemovalLog(state.removalPages));
     this.#room = {
       ledger,
       writing: new PendingRecords(state.writing, ledger),
@@ -95,6 +118,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       pair: clonePlain(state.pair),
       moving: clonePlain(state.moving),
       duplicates: new Map(state.duplicates),
+      removals: clonePlain(state.removals),
     };
     this.#rollbackPush = new RollbackPush(state.rollbackPush);
     this.rows = new OwnRows(this.#room);
@@ -105,8 +129,11 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
   static initial(saved: Pick<SavedState, "envoys" | "settings" | "health" | "presence">): EnvoysState {
     const entries = saved.envoys;
     const served = entries.flatMap(({ record }) => (record.state.type === "held" ? [record.envoy] : []));
+    const removalPages = savedPages(saved.settings);
     return {
       entries,
+      removalPages,
+      removals: initialRemovals(removalPages.keys()),
       writing: [],
       offers: new Map(),
       arrivalChecks: new Set(),
@@ -137,6 +164,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     notices.retellMoves(this.#room, null);
     tokens.recallRevoked(this.#room, ctx.world);
     tokens.offerRevoked(this.#room, ctx);
+    startRemovals(this.#room, ctx);
     if (drain !== null) applyDrain(this.#room, drain, ctx);
     if (rebalance !== null) moving.applyRebalance(this.#room, rebalance, ctx);
   }
@@ -151,7 +179,13 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     const unconfirmed = unconfirmedHere(this.#room, unconfirmedNamed, world).map(({ hostname }) => hostname);
     const pair = pairReport(this.#room.pair, world);
     const paired = pair === null ? status : { ...status, pair };
-    return unconfirmed.length === 0 ? paired : { ...paired, unconfirmed };
+    const checked = isUnchecked(this.#room) && servesAgents(world) ? { ...paired, removalsUnchecked: true } : paired;
+    return unconfirmed.length === 0 ? checked : { ...checked, unconfirmed };
+  }
+
+  /** Rows of another bolt's fleet, corrected by the removal log. */
+  withRemovals(found: readonly EnvoyLocation[], world: World): readonly EnvoyLocation[] {
+    return withRemovals(this.#room.ledger, found, world);
   }
 
   /** Number of envoys that enrolled here and have not checked in. */
@@ -172,11 +206,20 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     this.#room.served.onVanished(envoy, now, this.#room.unchangedReply.spreadMs);
   }
 
-  /**
-   * Answers a check-in, an enrollment or a report of a run. A standby first looks some agents up in its copies of its
-   * primaries' databases, and then comes here again with `hasAskedCopies`.
-   */
-  onAgent(call: CallId, envoy: EnvoyId, request: ContactRequest, ctx: EnvoysContext, hasAskedCopies = false): void {
+  /** Answers a check-in, an enrollment or a report of a run. Just after a start the answer may wait for a moment. */
+  onAgent(call: CallId, envoy: EnvoyId, request: ContactRequest, ctx: EnvoysContext): void {
+    const waits = isCatchingUp(this.#room) && servesAgents(ctx.world);
+    if (!waits || !park(this.#room, { call, envoy, request }, ctx.world)) this.#answerAgent(call, envoy, request, ctx);
+  }
+
+  /** A standby first looks some agents up in its copies of its primaries' databases, and comes back `hasAskedCopies`. */
+  #answerAgent(
+    call: CallId,
+    envoy: EnvoyId,
+    request: ContactRequest,
+    ctx: EnvoysContext,
+    hasAskedCopies = false,
+  ): void {
     const { phase } = ctx.world;
     if (!servesAgents(ctx.world)) return ctx.respond(call, waitReply(refusals.notServing(phase), 30_000));
     if (isRemembering(this.#room, ctx.world)) return ctx.respond(call, waitReply(refusals.remembering, 2_000));
@@ -203,27 +246,40 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       followFence(room, ctx);
       markFallbackStale(room);
       followPairs(room, ctx.world);
+      followSpanner(room, ctx);
     };
     return {
       ...requestHandlers(room, ctx),
       ...replyHandlers(room, ctx),
-      ...copyHandlers(room, (call, envoy, request) => this.onAgent(call, envoy, request, ctx, true), ctx),
+      ...copyHandlers(room, (call, envoy, request) => this.#answerAgent(call, envoy, request, ctx, true), ctx),
       ...this.#storeHandlers(ctx),
       start: () => this.#start(ctx),
-      stop: () => storeAllPresence(room, ctx),
+      stop: () => {
+        storeAllPresence(room, ctx);
+        flush(room, ctx);
+        for (const { call } of room.removals.catchUp.parked.splice(0))
+          ctx.respond(call, waitReply(refusals.remembering, 2_000));
+      },
       due: () => this.#onDue(ctx),
       facts: {
         "past-beacon": () => beginRemembering(room, ctx),
         "past-fleet": ({ rows }) => rememberFleet(room, rows, ctx),
         renamed: (fact) => followRenames(room, fact, ctx),
-        "dead-bolts": () => tellRemoved(room),
+        "dead-bolts": () => {
+          tellRemoved(room);
+          checkDeadFleets(room, ctx);
+        },
         "served-elsewhere": () => reconcileOnce(room, ctx),
         "rolled-back": ({ before }) => this.#rollbackPush.begin(room, before, ctx.world.now),
         linked: ({ bolt }) => {
           room.pair.asking.delete(bolt);
           notices.retellMoves(room, bolt);
+          onLinked(room, bolt, ctx);
         },
-        merged: followRoster,
+        merged: ({ profiles }) => {
+          followRoster();
+          followProfiles(room, profiles, ctx.world);
+        },
         "own-row": followRoster,
         phase: followRoster,
         service: followRoster,
@@ -234,20 +290,24 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
 
   #storeHandlers(ctx: EnvoysContext): OutcomeHandlers<EnvoysContinuations>["store"] {
     const room = this.#room;
+    const removals = removalOutcomes(room, ctx);
     return {
       stored: {
+        ...removals.stored,
         write: ({ record, answer }, [item]) => {
           const assignment = item?.type === "assignment" ? item.assignment : (this.#assignment(record.envoy) ?? null);
           const entry: LedgerEntry = { record: pushes.withLatePush(room, record), assignment };
-          this.#enter(entry, ctx);
+          this.#enter(entry, ctx, removerOf(answer, ctx.world));
           const { state } = entry.record;
           if (state.type === "moved" && state.agent !== "arrived") handOver.expectArrival(room, ctx);
           answerStored(room, answer, entry, ctx);
+          enforce(room, ctx);
         },
         arrived: ({ records }) => {
           for (const record of records)
             this.#enter({ record, assignment: this.#assignment(record.envoy) ?? null }, ctx);
           handOver.checkArrivalsSooner(room, records.length, ctx);
+          enforce(room, ctx);
         },
         run: ({ call, envoy, health }) => onRunStored(room, call, envoy, health, ctx),
         "push-stored": ({ job, envoys }) => pushes.onPushStored(room, job, envoys, ctx),
@@ -263,6 +323,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
         fallback: (_, [item]) => onFallbackSigned(room, item?.type === "fallback" ? item.fallback : null),
       },
       notStored: {
+        ...removals.notStored,
         write: ({ record, answer }, why) => {
           room.writing.remove(record.envoy);
           answerNotStored(room, answer, record, why, ctx);
@@ -293,6 +354,10 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     this.#rollbackPush.continue(this.#room, ctx);
     storePresence(this.#room, ctx);
     onPairDue(this.#room, ctx);
+    flush(this.#room, ctx);
+    continueRounds(this.#room, ctx);
+    for (const { call, envoy, request } of continueCatchUp(this.#room, ctx.world))
+      this.#answerAgent(call, envoy, request, ctx);
   }
 
   deadline(): Deadline | undefined {
@@ -309,6 +374,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       .consider(moves.rebalanceAt, "rebalance")
       .consider(reconciliation.nextAt, "ask who was taken over")
       .consider(this.#room.pair.dueAt, "look after the pair")
+      .consider(removalsDueAt(this.#room), "look after the removal log")
       .take();
   }
 
@@ -334,6 +400,8 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       ownFleet: room.ownFleet.image(),
       pair: clonePlain(room.pair),
       duplicates: new Map(room.duplicates),
+      removalPages: room.ledger.log.pages(),
+      removals: clonePlain(room.removals),
       spreadMs: room.unchangedReply.spreadMs,
     };
   }
@@ -342,8 +410,11 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     return this.#room.ledger.get(envoy)?.assignment;
   }
 
-  /** Puts a record that has reached the disk into effect: in the ledger, among the served envoys, and in the fleet. */
-  #enter(entry: LedgerEntry, ctx: EnvoysContext): void {
+  /**
+   * Puts a record that has reached the disk into effect: in the ledger, among the served envoys, and in the fleet.
+   * `remover` is the bolt at which an operator ordered a tombstone.
+   */
+  #enter(entry: LedgerEntry, ctx: EnvoysContext, remover: BoltId | null = null): void {
     notices.noteMove(this.#room, entry.record, ctx);
     const { envoy, state } = entry.record;
     this.#room.writing.remove(envoy);
@@ -352,7 +423,13 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     if (state.type === "held") this.#room.served.add(state.receipt.message, ctx.world.config.checkinUs);
     else this.#room.served.remove(envoy);
     this.#room.ownFleet.markDirty(entry.record.envoy);
+    followRecord(this.#room, entry.record, remover, ctx.world);
   }
+}
+
+function removerOf(answer: PendingAnswer, { self }: World): BoltId | null {
+  if (answer.type !== "taken-out") return null;
+  return answer.caller.type === "peer" ? answer.caller.bolt : self;
 }
 
 /** Agents are served on while a bolt is orphaned, is leaving, or changes from its own spanner to another one (GR-2). */

@@ -23,6 +23,7 @@ import { waitReply } from "./check-in/replies.ts";
 import { askCopies, catchUp, foundIn, needsCopiesForName, whyNotByCopies } from "./standby/copy-lookup.ts";
 import { onCopyPage } from "./standby/copy-walk.ts";
 import type { CopiedEnrollment } from "./standby/pair-state.ts";
+import { removalOutcomes, removalRequests } from "./removals/removals.ts";
 
 type Outcomes = OutcomeHandlers<EnvoysContinuations>;
 
@@ -45,6 +46,7 @@ export function requestHandlers(room: EnvoysRoom, ctx: EnvoysContext): RequestHa
       expected: (_, call) => enrollment.listExpected(room, call, ctx),
     },
     member: {
+      ...removalRequests(room, ctx),
       "offer-envoy": (request, call, from) => handOver.takeOffer(room, call, from, request, ctx),
       "offer-expected": (request, call, from) => handOver.takeOffer(room, call, from, request, ctx),
       moving: ({ notices }, call) => ctx.respond(call, takeNotices(room, notices, ctx)),
@@ -60,7 +62,7 @@ export function requestHandlers(room: EnvoysRoom, ctx: EnvoysContext): RequestHa
       },
       reassign: (request, call, from) =>
         handOver.obeyIfAccepted(from, call, ctx, () => handOver.reassignForPeer(room, call, request, ctx)),
-      "take-out": ({ request }, call) => takeOutHere(room, { type: "peer", call }, request, ctx),
+      "take-out": ({ request }, call, bolt) => takeOutHere(room, { type: "peer", call, bolt }, request, ctx),
       push: (request, call) => pushes.push(room, { type: "peer", call }, request, ctx),
       move: ({ request }, call, from) => {
         const carryOut = (): void => moving.carryOutMove(room, { type: "peer", call }, request, ctx);
@@ -74,7 +76,7 @@ export function requestHandlers(room: EnvoysRoom, ctx: EnvoysContext): RequestHa
       "token-envoys": (request, call) => ctx.respond(call, tokenEnvoysReply(room, request)),
       locate: ({ envoy }, call) => ctx.respond(call, locatedReply(room.ledger, envoy)),
       "enrollment-tokens": ({ id }, call) => ctx.respond(call, tokens.issuedTokens(room, id, world)),
-      "enrollment-token-uses": ({ ids }, call) => ctx.respond(call, tokens.tokenUses(room, ids)),
+      "enrollment-token-uses": ({ ids }, call) => ctx.respond(call, tokens.tokenUses(room, ids, world)),
       "old-agents": ({ from }, call) => ctx.respond(call, { type: "old-agents", ...room.served.old.page(from) }),
       expected: (_, call) => ctx.respond(call, enrollment.expectedReply(room, world)),
       "revoke-enrollment-token": (request, call) =>
@@ -136,6 +138,7 @@ export function copiesQuestionFor(
 export function replyHandlers(room: EnvoysRoom, ctx: EnvoysContext): Outcomes["call"] & Outcomes["gather"] {
   return {
     replied: {
+      ...removalOutcomes(room, ctx).replied,
       "relayed-enrollment": ({ call, owner }, outcome) =>
         enrollment.onRelayedEnrollment(room, outcome, call, owner, ctx),
       "relayed-rename": (relayed, outcome) => onRelayedRename(room, outcome, relayed, ctx),

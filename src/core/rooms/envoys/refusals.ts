@@ -13,7 +13,7 @@ export const busy: Refusal = {
 
 export const remembering: Refusal = {
   code: "REMEMBERING",
-  message: "This bolt was restored from an older state, and is asking its peers which envoys it serves.",
+  message: "This bolt has just started or was restored, and is asking its peers what it has missed.",
   retryAfterS: 2,
 };
 

@@ -33,6 +33,8 @@ import type { KnownDuplicate } from "../../protocol/duplicates.ts";
 import type { FleetKey } from "../../fleet-model/fleet-row.ts";
 import type { RateLimits } from "../../kernel/rate-limit.ts";
 import type { CopyContinuation, PairState } from "./standby/pair-state.ts";
+import type { RemovalPage } from "../../fleet-model/removal-page.ts";
+import type { RemovalContinuations, RemovalsState } from "./removals/removals-state.ts";
 
 /** A token that this bolt remembers until it expires: one it made, or revoked in place of its maker. */
 export interface KeptEnrollmentToken extends IssuedEnrollmentToken {
@@ -77,13 +79,16 @@ export interface TakeOutJob {
   readonly left: readonly BoltId[];
   /** The first bolt has done it, so the envoy is out. */
   readonly isOut: boolean;
+  /** It is no repetition of a removal that some bolt has on record. */
+  readonly isNew: boolean;
   /** Names of bolts that may still have it on record. */
   readonly missing: readonly string[];
 }
 
 /** The caller of a removal: a peer, or a job of this bolt. */
 export type TakeOutCaller =
-  { readonly type: "peer"; readonly call: CallId } | { readonly type: "job"; readonly job: TakeOutJob };
+  | { readonly type: "peer"; readonly call: CallId; readonly bolt: BoltId }
+  | { readonly type: "job"; readonly job: TakeOutJob };
 
 /** The caller of a request: an operator at this bolt, or a peer on behalf of one. */
 export interface OperatorCaller {
@@ -144,7 +149,8 @@ export interface EnvoysContinuations {
     | { readonly type: "fallback" }
     | { readonly type: "run"; readonly call: CallId; readonly envoy: EnvoyId; readonly health: Health }
     | { readonly type: "push-stored"; readonly job: number; readonly envoys: readonly EnvoyId[] }
-    | { readonly type: "arrived"; readonly records: readonly EnvoyRecord[] };
+    | { readonly type: "arrived"; readonly records: readonly EnvoyRecord[] }
+    | RemovalContinuations["store"];
   readonly call:
     | {
         readonly type: "relayed-revoke";
@@ -172,7 +178,8 @@ export interface EnvoysContinuations {
     | { readonly type: "moves-told" }
     | { readonly type: "arrivals"; readonly target: BoltId }
     | { readonly type: "taken-out"; readonly bolt: BoltId; readonly job: TakeOutJob }
-    | { readonly type: "pushed"; readonly job: number; readonly envoy: EnvoyId };
+    | { readonly type: "pushed"; readonly job: number; readonly envoy: EnvoyId }
+    | RemovalContinuations["call"];
   readonly load: CopyContinuation;
   readonly gather: FanOutPurpose;
 }
@@ -217,6 +224,9 @@ export interface EnvoysState {
   readonly moving: MovingState;
   /** Envoys whose key two machines use. Missing in recordings of older builds. */
   readonly duplicates?: ReadonlyMap<EnvoyId, KnownDuplicate>;
+  /** The pages of the removal log, by slot. */
+  readonly removalPages: ReadonlyMap<number, RemovalPage>;
+  readonly removals: RemovalsState;
 }
 
 /** The latest fallback list of this bolt; see fallback-list.ts. */
@@ -325,6 +335,7 @@ export interface EnvoysRoom {
   readonly pair: PairState;
   readonly moving: MovingState;
   readonly duplicates: Map<EnvoyId, KnownDuplicate>;
+  readonly removals: RemovalsState;
 }
 
 export const envoysLimits = {

@@ -10,6 +10,8 @@
  *   4. it is being handed over                  it is redirected to the target (redirects.ts)
  *   5. a removed bolt placed it, unconfirmed    it waits for an operator (unconfirmed.ts)
  *   6. otherwise                                its record and its placement decide (placement-transitions.ts)
+ *
+ * From step 4 on, a removal in the log counts like a tombstone here (enforcement.ts).
  */
 import type { AgentReply, CheckIn } from "../../../fleet-model/agent.ts";
 import { canRise, comparePlacements, isSamePlacement, type Placement } from "../../../fleet-model/placement.ts";
@@ -22,6 +24,7 @@ import { isLost } from "../../../roster/view.ts";
 import { whyNotAccepted } from "../../accepted-bolts.ts";
 import type { World } from "../../context.ts";
 import {
+  decideLifted,
   decidePlacement,
   isOfThisSpanner,
   type PlacementContext,
@@ -35,7 +38,8 @@ import { needsCopiesForEnvoy } from "../standby/copy-lookup.ts";
 import type { EnvoysRoom } from "../state.ts";
 import { redirectToStandby, redirectToTarget } from "./redirects.ts";
 import { elsewhereReply, placedReply, waitReply } from "./replies.ts";
-import { judgeAssignment, type Unconfirmed } from "./unconfirmed.ts";
+import { conflictOf, judgeAssignment, type Unconfirmed } from "./unconfirmed.ts";
+import { recordForCheckIn } from "../removals/enforcement.ts";
 
 export type CheckInDecision =
   /** The agent gets its policy, and nothing is written. */
@@ -64,8 +68,13 @@ export function decideCheckIn(
   world: World,
   hasAskedCopies: boolean,
 ): CheckInDecision {
-  const isUsual = !room.writing.has(envoy) && isServed(room.served.get(envoy), request, world);
+  const isUsual = !isChanging(room, envoy) && isServed(room.served.get(envoy), request, world);
   return isUsual ? serveAsUsual : decideUnserved(room, envoy, request, world, hasAskedCopies);
+}
+
+/** Whether the record is being stored, or has to be rewritten for a removal. */
+function isChanging({ writing, removals: { overruled } }: EnvoysRoom, envoy: EnvoyId): boolean {
+  return writing.has(envoy) || (overruled.size > 0 && overruled.has(envoy));
 }
 
 /** Steps 1 to 3. They are kept out of `decideCheckIn`, so that it is small enough for V8 to inline. */
@@ -86,9 +95,16 @@ function decideUnserved(
 
 /** Steps 4 to 6: where an agent with valid statements belongs. */
 function decideWhere(room: EnvoysRoom, presented: PresentedPlacement & CheckIn, world: World): CheckInDecision {
-  const redirect = redirectToTarget(room, presented, world);
+  const { record, isLifted } = recordForCheckIn(room.ledger, presented, world);
+  const redirect = record?.state.type === "removed" ? null : redirectToTarget(room, presented, world);
   if (redirect !== null) return { type: "redirect", redirect };
-  const placement = decidePlacement(room.ledger.get(presented.envoy)?.record, presented, placementContext(world));
+  const isReadmitted = isLifted && record !== undefined;
+  const conflict = isReadmitted ? conflictOf(room, presented, world) : null;
+  if (conflict !== null) return refuse(conflict);
+  const context = placementContext(world);
+  const placement = isReadmitted
+    ? decideLifted(record, presented, context)
+    : decidePlacement(record, presented, context);
   const isWritten = "write" in placement && placement.write !== null;
   const doubt = isWritten ? judgeAssignment(room, presented, world) : null;
   if (doubt?.type === "unconfirmed") return doubt;

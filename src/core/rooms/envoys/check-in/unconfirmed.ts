@@ -108,7 +108,8 @@ export function heldBackReply(
   return { type: "wait", retryMs: Math.round(toMs(world.config.checkinUs)), refusal };
 }
 
-function conflictOf({ ledger, writing }: EnvoysRoom, key: FleetKey, world: World): Refusal | null {
+/** The refusal for a key whose hostname another key has, here or at another bolt. */
+export function conflictOf({ ledger, writing }: EnvoysRoom, key: FleetKey, world: World): Refusal | null {
   const holder = ledger.holderOf(key.hostname) ?? writing.holderOf(key.hostname) ?? key.envoy;
   return holder === key.envoy ? takenElsewhere(key, world) : refusals.identityConflict(key.hostname);
 }
@@ -181,7 +182,10 @@ export function admitHere(
   const { world } = ctx;
   const waiting = room.unconfirmed.get(envoy);
   const record = room.ledger.get(envoy)?.record;
-  if (waiting?.hostname !== hostname || (record && comparePlacements(placementOf(record), waiting.placement) > 0))
+  // The tombstone of a removal that a cut has undone does not keep the machine out.
+  const isUndone = record?.state.type === "removed" && room.ledger.log.removalsOf(envoy)[0]?.isUndone === true;
+  const known = record === undefined || isUndone ? null : placementOf(record);
+  if (waiting?.hostname !== hostname || (known !== null && comparePlacements(known, waiting.placement) > 0))
     return replyAdmitted(caller, nobodyWaits(hostname, []), ctx);
   const noRoom = isFull(room) ? refusals.tooManyEnvoys : mustWait(room, envoy) ? refusals.busy : null;
   const refusal = conflictOf(room, waiting, world) ?? whyNoWrites(world) ?? noRoom;

@@ -4,6 +4,7 @@
  *
  * The maker of a token revokes it: its PROFILE names the id to every owner until the token would have expired (EN-7).
  * When the maker is away, or has forgotten the token, the bolt that is asked does so, if it has the token's text.
+ * Earlier releases know only that way. The revocation also enters the removal log, which no restore takes back.
  *
  *   request --who made it?--> the maker --stored--> named in its PROFILE
  *                             away or unknown, terms known --stored here--> named in this bolt's PROFILE
@@ -39,6 +40,8 @@ import {
   type KeptEnrollmentToken,
   type OperatorCaller,
 } from "../state.ts";
+import { announce, expectEntry } from "../removals/log-writer.ts";
+import { forgottenUses } from "../removals/token-uses.ts";
 
 /** Endpoints in a token: enough that one is reachable, few enough to copy the token by hand. */
 export const tokenEndpoints = 3;
@@ -122,18 +125,19 @@ function tokensQuestion(room: EnvoysRoom, id: string, world: World): Question {
 /** The second step of `envoys token list`: all bolts have named their tokens, and are now asked for the uses. */
 export function countUses(room: EnvoysRoom, call: CallId, replies: readonly MemberReply[], ctx: EnvoysContext): void {
   const missing = missingBolts(replies, "enrollment-tokens", ctx.world);
-  const tokens = reportsOf(replies, ctx.world).sort((a, b) => b.madeMs - a.madeMs);
+  const tokens = reportsOf(room, replies, ctx.world).sort((a, b) => b.madeMs - a.madeMs);
   const more = replies.some(({ reply }) => reply?.type === "enrollment-tokens" && reply.more);
   const ids = tokens.slice(0, enrollmentTokenLimits.counted).map(({ id }) => id);
   const list = { tokens, more, missing };
   if (ids.length === 0) return answerTokens(call, list, [], ctx);
   const request = { type: "enrollment-token-uses", ids } as const;
-  ctx.gather(call, { kind: "records", request, own: tokenUses(room, ids) }, { type: "uses", list });
+  ctx.gather(call, { kind: "records", request, own: tokenUses(room, ids, ctx.world) }, { type: "uses", list });
 }
 
 /** The number of agents enrolled here with each token. */
-export function tokenUses({ ledger }: EnvoysRoom, ids: readonly string[]): PeerReply {
-  return { type: "enrollment-token-uses", counts: ids.map((id) => ledger.usesOf(id)) };
+export function tokenUses(room: EnvoysRoom, ids: readonly string[], world: World): PeerReply {
+  const counts = ids.map((id) => room.ledger.usesOf(id) + forgottenUses(room, id, world));
+  return { type: "enrollment-token-uses", counts };
 }
 
 /** The last step of `envoys token list`: sums each token's uses over all bolts, and answers the operator. */
@@ -160,8 +164,9 @@ export function issuedTokens(room: EnvoysRoom, id: string, world: World): PeerRe
   return { type: "enrollment-tokens", tokens: listed, more: fitting.length > listed.length };
 }
 
-/** Whether a token is revoked: the PROFILE of some member names its id (EN-7). */
-export function isRevoked(token: string, { roster }: World): boolean {
+/** Whether a token is revoked: the removal log or the PROFILE of some member names its id (EN-7). */
+export function isRevoked({ ledger }: EnvoysRoom, token: string, { roster }: World): boolean {
+  if (ledger.log.isRevoked(token)) return true;
   const { byId } = roster.view();
   return roster.profiles().some(({ message: { origin, revoked } }) => {
     return revoked.includes(token) && byId.get(origin)?.standing.status === "member";
@@ -214,11 +219,11 @@ export function tokensSetting({ tokens }: EnvoysRoom): {
 }
 
 /** All tokens in these replies, with the bolts that made them. */
-export function reportsOf(replies: readonly MemberReply[], world: World): EnrollmentTokenReport[] {
+export function reportsOf(room: EnvoysRoom, replies: readonly MemberReply[], world: World): EnrollmentTokenReport[] {
   return replies.flatMap(({ bolt, reply }) => {
     if (reply?.type !== "enrollment-tokens") return [];
     const made = { issuer: bolt, issuerName: nameOf(world, bolt) };
-    return reply.tokens.map((one) => ({ ...one, ...made, isRevoked: one.isRevoked || isRevoked(one.id, world) }));
+    return reply.tokens.map((one) => ({ ...one, ...made, isRevoked: one.isRevoked || isRevoked(room, one.id, world) }));
   });
 }
 
@@ -248,7 +253,7 @@ export function onEnrollmentTokenFound(
   ctx: EnvoysContext,
 ): void {
   const caller: OperatorCaller = { type: "admin", call };
-  const [token, ...others] = reportsOf(replies, ctx.world);
+  const [token, ...others] = reportsOf(room, replies, ctx.world);
   if (others.length > 0) return refuse(caller, refusals.enrollmentTokenAmbiguous(text, others.length + 1), ctx);
   if (token === undefined) {
     const isOpen = terms !== null && terms.expiresMs > ctx.world.wallMs;
@@ -273,7 +278,7 @@ export function onRelayedRevoke(
   const caller: OperatorCaller = { type: "admin", call };
   if (!outcome.ok) return revokeForMaker(room, caller, token, dryRun, ctx);
   if (outcome.reply.type === "refused") return refuse(caller, outcome.reply.refusal, ctx);
-  answerRevoked(caller, token, dryRun, ctx);
+  answerRevoked(room, caller, token, dryRun, ctx);
 }
 
 /** Revokes a token that this bolt signed. */
@@ -316,7 +321,7 @@ function storeRevoked(
   const refusal = whyNotRevoke(token, open, world);
   if (refusal !== null) return refuse(caller, refusal, ctx);
   const answer = revokedEnrollmentToken(token, world);
-  if (dryRun) return answerRevoked(caller, answer, dryRun, ctx);
+  if (dryRun) return answerRevoked(room, caller, answer, dryRun, ctx);
   // A token that is revoked already is stored again, because the first write may not be on disk yet.
   const revoked = { ...token, isRevoked: true };
   const held = rememberedTokens(room, world);
@@ -340,12 +345,13 @@ export function onRevoked(
   ctx: EnvoysContext,
 ): void {
   offerRevoked(room, ctx);
+  if (waits === 0) expectEntry(room, { type: "revocation", token: token.id }, ctx.world);
   // With a synchronous standby, the operator is answered only once the standby has the revocation, which it learns from
   // the PROFILE alone. So the answer waits for two empty commits, counted by `waits`. The commit of the PROFILE begins
   // before the second of them, and commits end in order (SB-38).
   if (ctx.world.copy?.sending?.isSynchronous === true && waits < 2)
     return ctx.store([], [], { type: "revoked", caller, token, waits: waits + 1 });
-  answerRevoked(caller, token, false, ctx);
+  answerRevoked(room, caller, token, false, ctx);
 }
 
 /**
@@ -367,6 +373,7 @@ export function offerRevoked(room: EnvoysRoom, ctx: EnvoysContext): void {
 }
 
 function answerRevoked(
+  room: EnvoysRoom,
   caller: OperatorCaller,
   token: RevokedEnrollmentToken,
   dryRun: boolean,
@@ -375,7 +382,9 @@ function answerRevoked(
   if (caller.type === "peer") return ctx.respond(caller.call, { type: "accepted" });
   const { id, issuer, issuerName, pattern, count, expiresMs } = token;
   const revoked = { id, issuer, issuerName, pattern, count, expiresMs };
-  ctx.respond(caller.call, { type: "token-revoked", token: revoked, dryRun });
+  const answer = { type: "token-revoked", token: revoked, dryRun } as const;
+  if (dryRun) return ctx.respond(caller.call, answer);
+  announce(room, [{ type: "revocation", token: id }], { call: caller.call, answer }, ctx);
 }
 
 function revokedEnrollmentToken(token: KeptEnrollmentToken, world: World): RevokedEnrollmentToken {

@@ -8,26 +8,25 @@
  */
 import type { FleetRow } from "../../../fleet-model/fleet-row.ts";
 import type { EnvoyRecord } from "../../../fleet-model/record.ts";
-import { after, micros } from "../../../kernel/time.ts";
+import { after } from "../../../kernel/time.ts";
 import type { World } from "../../context.ts";
 import type { EnvoysContext, EnvoysRoom } from "../state.ts";
 import { removedRecord } from "./placement-transitions.ts";
 import { reconcileOnce, restartReconciliation } from "./reconciliation.ts";
-
-/** Intervals after which a silent bolt is stale, unless server.yaml sets a time. */
-const staleIntervals = 3;
+import { isCatchingUp, staleAfter } from "../removals/catch-up.ts";
 
 export function beginRemembering(room: EnvoysRoom, ctx: EnvoysContext): void {
   const { world } = ctx;
   // Members are asked which envoys they took over even if the old rows never come. Peers may replace their copy with
   // this process's fleet before they have sent it.
   reconcileOnce(room, ctx);
-  const { staleAfterUs, tier1Us } = world.config;
-  room.reconciliation.rememberUntil = after(world.now, staleAfterUs ?? micros(staleIntervals * tier1Us));
+  room.reconciliation.rememberUntil = after(world.now, staleAfter(world));
 }
 
-export function isRemembering({ reconciliation }: EnvoysRoom, { now }: World): boolean {
-  return reconciliation.rememberUntil !== null && now < reconciliation.rememberUntil;
+/** Whether agents have to wait, for this bolt's earlier fleet or for the removals that its peers know. */
+export function isRemembering(room: EnvoysRoom, { now }: World): boolean {
+  const { rememberUntil } = room.reconciliation;
+  return isCatchingUp(room) || (rememberUntil !== null && now < rememberUntil);
 }
 
 /**
@@ -57,7 +56,8 @@ function recoveredRecord(room: EnvoysRoom, row: FleetRow, owner: NonNullable<Wor
   const placement = { fence, generation, owner };
   // A row that is placed by "nobody" announces that the envoy was removed.
   if (placedBy === "nobody") return [removedRecord(undefined, { envoy, hostname, last: placement, kind: "remove" })];
-  if (room.ledger.holderOf(hostname) !== undefined) return [];
+  const holder = room.ledger.holderOf(hostname);
+  if (holder !== undefined && !room.removals.overruled.has(holder)) return [];
   const state = { type: "granted", how: "enrolled", placement, base: null } as const;
   return [{ envoy, hostname, placedBy, token: null, state }];
 }

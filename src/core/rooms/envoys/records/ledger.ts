@@ -2,8 +2,14 @@
  * The envoys on record at this bolt, and how they are found. The ledger holds exactly what is on disk: an entry is
  * added when its write is durable. Until then the record is among the pending ones.
  */
-import { isEnrolling, isKeyBeginning, type EnvoyRecord, type EnvoyState } from "../../../fleet-model/record.ts";
-import type { Placement } from "../../../fleet-model/placement.ts";
+import {
+  isEnrolling,
+  isKeyBeginning,
+  placementOf,
+  type EnvoyRecord,
+  type EnvoyState,
+} from "../../../fleet-model/record.ts";
+import { comparePlacements, type Placement } from "../../../fleet-model/placement.ts";
 import type { SignedAssignment, SignedReceipt } from "../../../fleet-model/statement.ts";
 import { required } from "../../../kernel/assert.ts";
 import { parseEnvoyId, type BoltId, type EnvoyId } from "../../../kernel/id.ts";
@@ -11,6 +17,8 @@ import { compareText, sorted } from "../../../kernel/collections.ts";
 import { done, refused, type Outcome } from "../../../kernel/refusal.ts";
 import { isHostname, type Hostname } from "../../../pattern/hostname.ts";
 import * as refusals from "../refusals.ts";
+import { RemovalLog } from "../removals/removal-log.ts";
+import { removedRecord } from "./placement-transitions.ts";
 
 export interface LedgerEntry {
   readonly record: EnvoyRecord;
@@ -25,6 +33,8 @@ export interface HandedOverEnvoy {
 }
 
 export class Ledger {
+  /** What was removed at any bolt. It may overrule a record, and knows envoys that have none here. */
+  readonly log: RemovalLog;
   readonly #entries = new Map<EnvoyId, LedgerEntry>();
   /** The key that occupies a hostname: of an envoy that is granted or held, else of one that moved away. */
   readonly #byName = new Map<Hostname, EnvoyId>();
@@ -39,8 +49,18 @@ export class Ledger {
   /** Number of records of envoys that were taken out, or have arrived elsewhere. */
   #gone = 0;
 
-  constructor(entries: Iterable<LedgerEntry>) {
+  constructor(entries: Iterable<LedgerEntry>, log: RemovalLog = new RemovalLog()) {
+    this.log = log;
     for (const entry of entries) this.put(entry);
+  }
+
+  /** The record of an envoy, or a tombstone if the log has a removal of this spanner that reaches as high. */
+  recordOrRemoval(envoy: EnvoyId): EnvoyRecord | undefined {
+    const record = this.#entries.get(envoy)?.record;
+    const removal = this.log.removalsOf(envoy).find(({ isFormer }) => !isFormer);
+    if (removal === undefined || (record !== undefined && comparePlacements(placementOf(record), removal.last) > 0))
+      return record;
+    return removedRecord(record, { ...removal, hostname: record?.hostname ?? removal.hostname });
   }
 
   get(envoy: EnvoyId): LedgerEntry | undefined {

@@ -3,11 +3,11 @@
  * own envoys to other rooms.
  */
 import type { FleetHistory } from "../../../fleet-model/fleet-history.ts";
-import { fleetRow, type FleetKey, type FleetRow } from "../../../fleet-model/fleet-row.ts";
+import { fleetRow, isServedRow, type FleetKey, type FleetRow } from "../../../fleet-model/fleet-row.ts";
 import { misplaced, placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
 import { comparePlacements, type Placement } from "../../../fleet-model/placement.ts";
 import { noHealth } from "../../../fleet-model/run.ts";
-import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
+import { parseEnvoyId, type BoltId, type EnvoyId } from "../../../kernel/id.ts";
 import type { Hostname } from "../../../pattern/hostname.ts";
 import type { AdminRequest } from "../../../protocol/admin.ts";
 import type { EnvoyDetail } from "../../../protocol/envoys.ts";
@@ -80,7 +80,9 @@ export interface HeldRecord extends EnvoyLocation {
 
 /** The records of this bolt. `text`: a hostname, a key or the beginning of one. */
 export function locatedReply(ledger: Ledger, text: string): PeerReply {
-  return { type: "located", found: toLocated(recordsOf(ledger, text, locationsMax)) };
+  const key = parseEnvoyId(text.toLowerCase());
+  const envoys = key === undefined ? recordsOf(ledger, text, locationsMax).map(({ envoy }) => envoy) : [key];
+  return { type: "located", found: toLocated(envoys.flatMap((envoy) => ledger.recordOrRemoval(envoy) ?? [])) };
 }
 
 /** Records in the form for other bolts. */
@@ -210,7 +212,10 @@ function isFromDead(record: EnvoyRecord, { owner }: Placement, world: World): bo
   const view = world.roster.view();
   const { fenced, admitted, members } = view;
   const departed = admitted.length === members.length ? [] : admitted.filter(({ id }) => hasDeparted(view, id));
-  const hasRow = (bolt: BoltId): boolean => world.locationsFrom(bolt, record).some(({ state }) => state !== "removed");
+  const hasRow = (bolt: BoltId): boolean => {
+    const row = bolt === world.self ? undefined : world.fleetOf(bolt)?.get(record);
+    return row !== undefined && isServedRow(row);
+  };
   return (
     (owner !== world.self && fenced.has(owner)) || [...fenced.keys(), ...departed.map(({ id }) => id)].some(hasRow)
   );
@@ -241,7 +246,7 @@ function removedRow({ envoy, hostname }: EnvoyRecord, { fence, generation }: Pla
  */
 export function hostnameInFleet(ledger: Ledger, key: FleetKey, world: World): Hostname | null {
   if (world.phase === "removed" || world.phase === "left") return null;
-  const record = ledger.get(key.envoy)?.record;
+  const record = ledger.recordOrRemoval(key.envoy);
   if (record?.state.type === "held") return record.hostname;
   const copies = world.roster.view().members.flatMap(({ id }) => world.locationsFrom(id, key));
   const removals = copies.filter(({ state }) => state === "removed").map(({ placement }) => placement);

@@ -207,6 +207,31 @@ export function enrolledRecord(
   return { envoy, hostname, placedBy: "route", token, ...earlierTokensOf(record), state };
 }
 
+/** The record of an envoy that is let in again without a token, because its removal at `last` is lifted. */
+export function readmittedRecord(record: EnvoyRecord, last: Placement, self: BoltId): EnvoyRecord {
+  const placement = handedTo(handedTo(last, self), self);
+  return { ...record, state: { type: "granted", how: "enrolled", placement, base: null } };
+}
+
+/**
+ * Decides a check-in by a tombstone whose removal is lifted. The bolt lets the envoy in again if the agent's placement
+ * is its own, or if it could adopt the envoy.
+ */
+export function decideLifted(
+  tombstone: EnvoyRecord,
+  presented: PresentedPlacement,
+  context: PlacementContext,
+): PlacementDecision {
+  const { held, receipt, adoptionRequest } = presented;
+  const last = placementOf(tombstone);
+  const by = context.higherPlacement(presented, last);
+  if (by !== null && by !== "removed") return { type: "placed", write: { ...tombstone, state: arrivedState(by) } };
+  if (receipt === null) return { type: "show" };
+  const isAdopted = adoptionRequest?.message.adopter === context.self && context.mayAdopt(held.owner);
+  if (held.owner !== context.self && !isAdopted) return { type: "elsewhere", write: null };
+  return { type: "placed", write: readmittedRecord(tombstone, last, context.self) };
+}
+
 /**
  * The record at the owner of an envoy's new hostname. `base`: its placement under the old one. Coming from another bolt
  * it is an offer, which is void once the agent goes elsewhere (PL-4).

@@ -1,11 +1,12 @@
 /**
  * Removal of an envoy from the fleet (PL-19): all bolts are asked for its record, then each that has one replaces it
- * with a tombstone, the owner first. When the owner refuses, nothing has changed anywhere.
+ * with a tombstone, the owner first. When the owner refuses, nothing has changed anywhere. At last the removal enters
+ * the log that all bolts hold.
  *
- *   request --who has it?--> the owner --removed--> the others, one by one --> answered, naming missing bolts
+ *   request --who has it?--> the owner --removed--> the others, one by one --> logged --> answered, naming missing bolts
  *                                      --refused--> refused
  */
-import { comparePlacements } from "../../../fleet-model/placement.ts";
+import { comparePlacements, endedByRemoval } from "../../../fleet-model/placement.ts";
 import { placementOf } from "../../../fleet-model/record.ts";
 import type { BoltId } from "../../../kernel/id.ts";
 import type { Refusal } from "../../../kernel/refusal.ts";
@@ -20,6 +21,7 @@ import { removedRecord } from "./placement-transitions.ts";
 import { writeRecord } from "./record-writer.ts";
 import * as refusals from "../refusals.ts";
 import { refuse, type EnvoysRoom, type EnvoysContext, type TakeOutCaller, type TakeOutJob } from "../state.ts";
+import { announce, removalEntry } from "../removals/log-writer.ts";
 
 const timeout = ofMs(5_000);
 
@@ -42,10 +44,15 @@ export function onTakeOutLookedUp(
   const caller = { type: "admin", call } as const;
   if (first === undefined) return refuse(caller, refusals.noEnvoyFound(text, missing), ctx);
   if (others.length > 0) return refuse(caller, refusals.envoyAmbiguous(text, others.length + 1), ctx);
-  const left = boltsToCall(first, heldRecords(replies), ctx.world);
+  // A machine whose removal a cut has undone may be removed again before it is back.
+  const isUndone = first.state === "removed" && room.ledger.log.removalsOf(first.envoy)[0]?.isUndone === true;
+  const isNew = first.state !== "removed" || isUndone;
+  const left = boltsToCall(first, isNew, heldRecords(replies), ctx.world);
   if (left.length === 0) return refuse(caller, refusals.alreadyRemoved(first.hostname), ctx);
-  const { envoy, hostname, placement: last } = first;
-  continueTakeOut(room, { call, request: { envoy, hostname, last, kind, dryRun }, left, isOut: false, missing }, ctx);
+  const { envoy, hostname, placement } = first;
+  const last = isNew ? endedByRemoval(placement, ctx.world.wallMs) : placement;
+  const order = { envoy, hostname, last, kind, dryRun };
+  continueTakeOut(room, { call, request: order, left, isOut: false, isNew, missing }, ctx);
 }
 
 /**
@@ -53,14 +60,15 @@ export function onTakeOutLookedUp(
  * agree; then this bolt keeps the first tombstone, so that all bolts learn of the removal.
  */
 function boltsToCall(
-  { envoy, state, placement }: HeldRecord,
+  { envoy, placement }: HeldRecord,
+  isNew: boolean,
   records: readonly HeldRecord[],
   world: World,
 ): readonly BoltId[] {
   const { byId, fenced } = world.roster.view();
   const has = records.filter((one) => one.envoy === envoy && one.state !== "removed").map(({ holder }) => holder);
   const reached = has.filter((bolt) => bolt === world.self || world.links.has(bolt));
-  if (state === "removed") return reached;
+  if (!isNew) return reached;
   const { owner } = placement;
   const isThere = byId.get(owner)?.standing.status === "member" && !fenced.has(owner);
   const first = isThere ? owner : world.self;
@@ -73,7 +81,10 @@ function continueTakeOut(room: EnvoysRoom, { left: [bolt, ...left], ...rest }: T
   if (bolt === undefined) {
     const { envoy, hostname, last, kind, dryRun } = request;
     const name = nameOf(ctx.world, last.owner);
-    return ctx.respond(call, { type: "taken-out", envoy, hostname, bolt: last.owner, name, kind, missing, dryRun });
+    const answer = { type: "taken-out", envoy, hostname, bolt: last.owner, name, kind, missing, dryRun } as const;
+    if (dryRun) return ctx.respond(call, answer);
+    const entry = removalEntry(request, { by: job.isNew ? ctx.world.self : null, isFinal: job.isNew }, ctx.world);
+    return announce(room, [entry], { call, answer }, ctx);
   }
   if (bolt === ctx.world.self) return takeOutHere(room, { type: "job", job }, request, ctx);
   ctx.call({ bolt }, { type: "take-out", request }, timeout, { type: "taken-out", forCall: job.call, bolt, job });

@@ -1,0 +1,73 @@
+/**
+ * The messages by which bolts make their removal logs equal, and how a page of that log is stored. A page's id is the
+ * hash of its bytes. Pages are sorted into buckets by their ids, and each bucket has a digest.
+ */
+import type { RemovalPage } from "../fleet-model/removal-page.ts";
+import { fromBase64, toBase64 } from "../kernel/base64.ts";
+import { concat } from "../kernel/bytes.ts";
+import type { EnvoyId } from "../kernel/id.ts";
+import type { Hostname } from "../pattern/hostname.ts";
+
+export const removalLimits = {
+  buckets: 64,
+  /** Ids in one request. A caller that has more in a bucket is sent some pages that it has. */
+  held: 3_000,
+  /** Pages in one reply, and their bytes. */
+  pages: 64,
+  replyBytes: 61_440,
+} as const;
+
+export interface BucketDigest {
+  readonly bucket: number;
+  readonly digest: string;
+}
+
+export type RemovalPeerRequest =
+  /** Compares logs. If they differ the called bolt compares in turn, unless this call `isReturned` for that reason. */
+  | { readonly type: "removal-digests"; readonly digest: string; readonly isReturned: boolean }
+  /** Requests the pages of a bucket whose ids are above `after` and not in `held`. */
+  | {
+      readonly type: "removal-pages";
+      readonly bucket: number;
+      readonly after: string;
+      readonly held: readonly string[];
+    }
+  /** Brings a page that an operator waits for; the reply is `accepted` once it is on disk. */
+  | { readonly type: "removal-offer"; readonly page: RemovalPage };
+
+export type RemovalPeerReply =
+  /** `buckets` is empty if the logs are equal. `isChecked`: the called bolt has caught up since its own start. */
+  | { readonly type: "removal-digests"; readonly buckets: readonly BucketDigest[]; readonly isChecked: boolean }
+  /** `next` is the `after` of the following request; empty at the end of the bucket. */
+  | { readonly type: "removal-pages"; readonly pages: readonly RemovalPage[]; readonly next: string };
+
+/** A removal that a cut undoes. `isNameTaken`: another key has the hostname, so the machine stays out. */
+export interface UndoneRemoval {
+  readonly envoy: EnvoyId;
+  readonly hostname: Hostname;
+  readonly isNameTaken: boolean;
+}
+
+/** Pages are stored as settings, which earlier releases keep, back up and copy to a standby without reading them. */
+const settingPrefix = "removals:";
+const signatureBytes = 64;
+
+/** The write that stores a page. `slot` is its number at this bolt, which a longer version takes over. */
+export function pageSetting(
+  slot: number,
+  { payload, signature }: RemovalPage,
+): { readonly type: "setting"; readonly name: string; readonly value: string } {
+  return { type: "setting", name: `${settingPrefix}${slot}`, value: toBase64(concat(signature, payload)) };
+}
+
+/** The stored pages by their slots, in the order of those. */
+export function savedPages(settings: ReadonlyMap<string, string>): Map<number, RemovalPage> {
+  const pages: [number, RemovalPage][] = [];
+  for (const [name, value] of settings) {
+    if (!name.startsWith(settingPrefix)) continue;
+    const bytes = fromBase64(value);
+    const page = { payload: bytes.subarray(signatureBytes), signature: bytes.subarray(0, signatureBytes) };
+    pages.push([Number(name.slice(settingPrefix.length)), page]);
+  }
+  return new Map(pages.sort(([a], [b]) => a - b));
+}

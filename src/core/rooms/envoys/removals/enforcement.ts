@@ -1,0 +1,139 @@
+/**
+ * Puts the removal log into effect (PL-19). A record that a removal ends becomes a tombstone, so that the bolt stops
+ * serving, counting and listing the envoy. A bolt without a record writes none, and looks the agent up when it asks.
+ *
+ * A removal is "lifted" if a cut has undone it, or if it is of an earlier spanner and the machine has been let into this
+ * one. Tombstones of it may be at any bolt, so the machine gets a placement above it, as after an enrollment.
+ */
+import { isServedRow } from "../../../fleet-model/fleet-row.ts";
+import { comparePlacements, type Placement } from "../../../fleet-model/placement.ts";
+import { placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
+import type { SignedReceipt } from "../../../fleet-model/statement.ts";
+import type { EnvoyId } from "../../../kernel/id.ts";
+import { mark } from "../../../kernel/mark.ts";
+import type { EnvoyLocation } from "../../../protocol/peer.ts";
+import { isLost } from "../../../roster/view.ts";
+import type { World } from "../../context.ts";
+import type { Ledger } from "../records/ledger.ts";
+import {
+  arrivedState,
+  readmittedRecord,
+  removedRecord,
+  type PresentedPlacement,
+} from "../records/placement-transitions.ts";
+import { isFull, mustWait, writeRecords } from "../records/record-writer.ts";
+import { envoysLimits, type EnvoysContext, type EnvoysRoom } from "../state.ts";
+import type { KnownRemoval } from "./removal-log.ts";
+
+/** The highest removal of an envoy, if it ends a placement. `isLifted`: so are all that end that placement. */
+interface Verdict {
+  readonly removal: KnownRemoval;
+  readonly isLifted: boolean;
+}
+
+/** Null when no removal ends the placement. Without its receipt, a removal of an earlier spanner cannot be judged. */
+function verdictOn(
+  removals: readonly KnownRemoval[],
+  placement: Placement,
+  receipt: SignedReceipt | null,
+  world: World,
+): Verdict | null {
+  const ending = removals.filter(
+    ({ last, isFormer }) => comparePlacements(placement, last) <= 0 && (!isFormer || receipt !== null),
+  );
+  const [removal] = ending;
+  if (removal === undefined) return null;
+  const isOfThisSpanner = receipt?.message.genesis === world.roster.view().genesis;
+  return { removal, isLifted: ending.every(({ isUndone, isFormer }) => isUndone || (isFormer && isOfThisSpanner)) };
+}
+
+/** The record that the log demands in place of this one; null when it stands. */
+function overrulingRecord({ log }: Ledger, record: EnvoyRecord, world: World): EnvoyRecord | null {
+  const { state, envoy, hostname } = record;
+  if (state.type === "removed" || world.self === null) return null;
+  const receipt = state.type === "held" ? state.receipt : null;
+  const verdict = verdictOn(log.removalsOf(envoy), placementOf(record), receipt, world);
+  if (verdict === null) return null;
+  const { last, kind } = verdict.removal;
+  if (!verdict.isLifted) return removedRecord(record, { envoy, hostname, last, kind });
+  return state.type === "held" ? readmittedRecord(record, last, world.self) : null;
+}
+
+/** Notes whether the log overrules the record of this envoy; `enforce` then rewrites it. */
+export function checkRecord({ ledger, removals }: EnvoysRoom, envoy: EnvoyId, world: World): void {
+  const record = ledger.log.isEmpty() ? undefined : ledger.get(envoy)?.record;
+  if (record !== undefined && overrulingRecord(ledger, record, world) !== null) removals.overruled.add(envoy);
+  else removals.overruled.delete(envoy);
+}
+
+/** Rewrites the overruled records that can be written now. It is called again whenever records have been stored. */
+export function enforce(room: EnvoysRoom, ctx: EnvoysContext): void {
+  const { ledger, writing, removals } = room;
+  if (removals.overruled.size === 0 || ctx.world.storeFailed !== null) return;
+  const records: EnvoyRecord[] = [];
+  for (const envoy of removals.overruled) {
+    if (writing.size() + records.length >= envoysLimits.writing) break;
+    const record = writing.has(envoy) ? undefined : ledger.get(envoy)?.record;
+    if (record === undefined) continue;
+    const next = overrulingRecord(ledger, record, ctx.world);
+    if (next === null) removals.overruled.delete(envoy);
+    else records.push(next);
+    if (next !== null && record.state.type === "held") mark("a bolt served a machine that the log has as removed");
+  }
+  writeRecords(room, records, ctx);
+}
+
+/**
+ * Writes tombstones for removed envoys that the last known fleet of a dead bolt still lists. Only a tombstone gives
+ * the row that takes such an envoy out of the lists, and the bolt that wrote the first one may be gone.
+ */
+export function checkDeadFleets(room: EnvoysRoom, ctx: EnvoysContext): void {
+  const { ledger } = room;
+  const { world } = ctx;
+  if (ledger.log.isEmpty() || world.storeFailed !== null || isFull(room)) return;
+  const view = world.roster.view();
+  const records = new Map<EnvoyId, EnvoyRecord>();
+  for (const { id: owner } of view.admitted) {
+    if (owner === world.self || !isLost(view, owner)) continue;
+    for (const row of world.fleetOf(owner)?.rows() ?? []) {
+      const { envoy, hostname, fence, generation } = row;
+      if (!isServedRow(row) || ledger.get(envoy) !== undefined || mustWait(room, envoy)) continue;
+      const verdict = verdictOn(ledger.log.removalsOf(envoy), { fence, generation, owner }, null, world);
+      if (verdict?.isLifted === false) records.set(envoy, removedRecord(undefined, { ...verdict.removal, hostname }));
+    }
+  }
+  writeRecords(room, [...records.values()], ctx);
+}
+
+/** The rows of another bolt's fleet, in which the envoys that the log has as removed are marked so. */
+export function withRemovals({ log }: Ledger, found: readonly EnvoyLocation[], world: World): readonly EnvoyLocation[] {
+  if (found.length === 0 || log.isEmpty()) return found;
+  return found.map((one) => {
+    const verdict = one.state === "held" ? verdictOn(log.removalsOf(one.envoy), one.placement, null, world) : null;
+    return verdict?.isLifted === false ? { ...one, state: "removed", placement: verdict.removal.last } : one;
+  });
+}
+
+/**
+ * The record by which a check-in is decided: the one in the ledger, as the log corrects it. With `isLifted` it is a
+ * tombstone whose removal is lifted, and the agent may be let in above it.
+ */
+export function recordForCheckIn(
+  ledger: Ledger,
+  { envoy, hostname, held, receipt }: PresentedPlacement,
+  world: World,
+): { readonly record: EnvoyRecord | undefined; readonly isLifted: boolean } {
+  const record = ledger.get(envoy)?.record;
+  const removals = ledger.log.removalsOf(envoy);
+  const [highest] = removals;
+  if (highest === undefined || (record !== undefined && comparePlacements(placementOf(record), highest.last) > 0))
+    return { record, isLifted: false };
+  const verdict = verdictOn(removals, held, receipt, world);
+  if (verdict !== null) {
+    const { last, kind } = verdict.removal;
+    return { record: removedRecord(record, { envoy, hostname, last, kind }), isLifted: verdict.isLifted };
+  }
+  // Only an enrollment gets above a final removal, so this bolt has forgotten one, or the agent brings one from another.
+  const hasEnrolled = record?.state.type === "removed" && highest.isFinal && comparePlacements(held, highest.last) > 0;
+  return { record: hasEnrolled ? { ...record, state: arrivedState(highest.last) } : record, isLifted: false };
+}
