@@ -71,10 +71,47 @@ const failover: EventGenerator = (context) => {
     { atMs: nowMs + random.between(0, 150), event: gone },
     { atMs: promotedMs, event: { do: "promote", on: standby, without_copy: random.percent(20) } },
     ...sometimes(60, promotedMs + random.between(0, 6_000), { do: "enrol", on: standby, hostname }),
+    ...sometimes(40, promotedMs + random.between(0, 6_000), { do: "publish", on: standby, says: `fix at ${nowMs}` }),
+    ...sometimes(25, promotedMs + random.between(0, 6_000), { do: "take-out", on: standby, envoy: known() }),
+    ...sometimes(40, momentAfter(context, 200, 12_000), write(context)),
     ...sometimes(30, momentAfter(context, 16_000, 25_000), { do: "takeover", on: last, bolt: primary }),
     ...sometimes(90, backMs, { do: "return", on: primary, bolt: primary }),
     ...sometimes(50, backMs + 2_000, { do: "rebalance", on: standby }),
   ];
+};
+
+/**
+ * The standby is off while the primary publishes, takes a machine out and revokes a token. Then the primary dies, the
+ * standby takes over with a copy that lacks all of that, and an operator publishes there.
+ */
+const failoverBehind: EventGenerator = (context) => {
+  const { actors, random, nowMs, faultsEndMs } = context;
+  const diesMs = nowMs + random.between(1_000, 12_000);
+  if (diesMs + 6_000 > faultsEndMs || actors.idle(nowMs).length < actors.servers.length) return null;
+  const backMs = reserve(primary, context, diesMs - nowMs + 6_000, diesMs - nowMs + 40_000);
+  if (backMs === null || reserve(standby, context, diesMs - nowMs, diesMs - nowMs) === null) return null;
+  const meanwhile = (event: EventInput): TimedEvent => ({ atMs: random.between(nowMs + 100, diesMs - 100), event });
+  const promotedMs = diesMs + random.between(3_500, 5_500);
+  const afterwards = (event: EventInput): TimedEvent => ({ atMs: promotedMs + random.between(100, 8_000), event });
+  const token = `behind-${nowMs}`;
+  const returnMs = random.percent(50) ? backMs + random.between(500, 15_000) : faultsEndMs + repairMs;
+  const hostname = `late${nowMs}.b1.example.com`;
+  const events: TimedEvent[] = [
+    { atMs: nowMs - 500, event: { do: "make-token", on: primary, as: token, hostnames: "*", uses: 3 } },
+    { atMs: nowMs, event: { fault: "crash", bolt: standby, until: momentText(diesMs + 100) } },
+    ...Array.from({ length: random.between(0, 4) }, (_, at) => {
+      return meanwhile({ do: "publish", on: primary, says: `unseen ${at + 1} at ${momentText(nowMs)}` });
+    }),
+    meanwhile({ do: "take-out", on: primary, envoy: random.pickAny([...actors.envoys.keys()]) ?? hostname }),
+    meanwhile({ do: "revoke-token", on: primary, enrollment_token: token }),
+    { atMs: diesMs, event: { fault: random.pick(["crash", "power-cut"]), bolt: primary, until: momentText(backMs) } },
+    { atMs: promotedMs, event: { do: "promote", on: standby } },
+    { atMs: returnMs, event: { do: "return", on: random.pick([primary, standby]), bolt: primary } },
+    { atMs: returnMs + 2_000, event: { do: "rebalance", on: standby } },
+    { atMs: returnMs + 20_000, event: { do: "enrol-with", enrollment_token: token, hostname, via: standby } },
+  ];
+  const fix = afterwards({ do: "publish", on: standby, says: `fix after ${momentText(promotedMs)}` });
+  return random.percent(75) ? [...events, fix] : events;
 };
 
 /** A planned switch: the primary is drained to its standby, and later made active again. */
@@ -205,6 +242,8 @@ export function standbyEvents(loser: string): readonly EventGenerator[] {
     failover,
     failover,
     failover,
+    failoverBehind,
+    failoverBehind,
     shortFault,
     shortFault,
     shortFault,

@@ -22,12 +22,16 @@ export class Hostnames {
 
   constructor({ steps }: Scenario) {
     for (const step of steps) {
-      if (!("do" in step) || step.do !== "enrol") continue;
-      for (const on of step.on) this.#add(step.hostname.replaceAll("{name}", on), step.envoys);
+      if (!("do" in step)) continue;
+      if (step.do === "enrol-with") this.#add(step.hostname, step.envoys);
+      if (step.do === "enrol") for (const on of step.on) this.#add(step.hostname.replaceAll("{name}", on), step.envoys);
     }
     const machines = this.#series.reduce((sum, { count }) => sum + count, 0);
     // A rename may give its new hostname to any number of the machines.
-    for (const step of steps) if ("envoys" in step && "to" in step) this.#add(step.to, machines);
+    for (const step of steps) {
+      if ("envoys" in step && "to" in step) this.#add(step.to, machines);
+      if ("do" in step && step.do === "rename-with") this.#add(step.hostname, machines);
+    }
   }
 
   has(name: string): boolean {

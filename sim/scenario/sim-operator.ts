@@ -1,4 +1,5 @@
 /** The operator of a simulated scenario: sends requests to bolts, and records the answers for expectations. */
+import type { EnrollmentSettings } from "../../src/core/agent/machine.ts";
 import type { SignedEnrollmentToken } from "../../src/core/fleet-model/statement.ts";
 import { toMs } from "../../src/core/kernel/time.ts";
 import type { Secret } from "../../src/core/kernel/verified.ts";
@@ -8,13 +9,15 @@ import { noPeers } from "../../src/core/protocol/pair.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
 import { compareAnswers } from "./answers.ts";
+import { applyFault } from "./apply-fault.ts";
 import { agentsOf } from "./hostnames.ts";
 import { codeOf, type OperatorAnswer, type ScenarioRun } from "./scenario-run.ts";
+import { endpointOf, renameSettings } from "./steps/agent-settings.ts";
 import type { HeldInvite, HeldToken, SettingChange, Simulator } from "./steps/operator.ts";
 
 const dayMs = 86_400_000;
-/** How long `vigo rename` tries. */
-const renameUs = 60_000_000;
+/** How long `vigo rename` and `vigo enroll --again` try. */
+const commandUs = 60_000_000;
 
 export function simOperator(run: ScenarioRun): Simulator {
   const { world, stepStates } = run;
@@ -30,6 +33,13 @@ export function simOperator(run: ScenarioRun): Simulator {
       if (!stepStates.has(make)) stepStates.set(make, make());
       // The map holds under each function what that function returned.
       return stepStates.get(make) as State;
+    },
+    enroll: (settings, beside) => enroll(run, settings, beside),
+    enrollAgain: (envoy, settings) => enrollAgain(run, envoy, settings),
+    reloadAsIs: (server, id) => ask(run, server, id, reconfigure(run.bolt(server))),
+    cause(fault) {
+      run.model.onEvent(fault);
+      applyFault(run, fault);
     },
     invites: run.invites,
     marks: run.marks,
@@ -67,7 +77,10 @@ export function simOperator(run: ScenarioRun): Simulator {
         else run.recordAnswer(id, codeOf(answer));
       });
     },
-    reload: (server, id, change) => ask(run, server, id, reconfigure(run.bolt(server), change)),
+    reload(server, id, change) {
+      changeSettings(run.bolt(server), change);
+      ask(run, server, id, reconfigure(run.bolt(server)));
+    },
     compareAnswers: (on, id, source) => compareAnswers(run, run.bolt(on), source, (word) => run.recordAnswer(id, word)),
     start: (server) => run.bolt(server).start(),
     grow: (server) => run.bolt(server).enterSpannerMode(),
@@ -107,40 +120,49 @@ function heldInvite(run: ScenarioRun, bundle: Bundle, tokenSeed: Secret): HeldIn
 }
 
 function heldToken(run: ScenarioRun, minter: SimProcess, token: SignedEnrollmentToken): HeldToken<SimEnvoy> {
-  const endpoint = { bolt: minter.id, addresses: minter.config.addresses.grpc, tlsPin: minter.config.tlsPin };
+  const endpoints = [endpointOf(minter)];
   return {
-    enroll(hostname, beside) {
-      run.envoys.set(hostname, run.world.addEnvoy({ hostname, token, endpoints: [endpoint] }, run.bolt(beside)));
+    enroll: (hostname, beside) => enroll(run, { hostname, token, endpoints }, beside),
+    rename(envoy, hostname) {
+      const settings = renameSettings(envoy, hostname, token);
+      if (settings !== null) enrollAgain(run, envoy, settings);
     },
-    rename: (envoy, hostname) => rename(run, envoy, hostname, token),
   };
 }
 
-/** Plays `vigo rename`. Steps and expectations know the machine by its new name as soon as the agent has saved it. */
-function rename(run: ScenarioRun, envoy: SimEnvoy, hostname: string, token: SignedEnrollmentToken): void {
-  if (envoy.saved === null || !envoy.isUp()) return;
-  const { placement, addresses, tlsPin } = envoy.saved.assignment.message;
-  envoy.askedNames = [...envoy.askedNames, hostname];
+function enroll(run: ScenarioRun, settings: EnrollmentSettings, beside: string): void {
+  run.envoys.set(settings.hostname, run.world.addEnvoy(settings, run.bolt(beside)));
+}
+
+/** Steps and expectations know the machine by a new name as soon as the agent has saved it. */
+function enrollAgain(run: ScenarioRun, envoy: SimEnvoy, settings: EnrollmentSettings): void {
+  if (!envoy.isUp()) return;
+  const { hostname } = settings;
+  if (hostname !== envoy.hostname) envoy.askedNames = [...envoy.askedNames, hostname];
   envoy.onRenamed = (name) => {
-    run.envoys.delete(envoy.hostname);
+    if (run.envoys.get(envoy.hostname) === envoy) run.envoys.delete(envoy.hostname);
     run.envoys.set(name, envoy);
     envoy.hostname = name;
   };
+  const { saved } = envoy;
   envoy.crash();
-  envoy.start({ hostname, token, endpoints: [{ bolt: placement.owner, addresses, tlsPin }], renames: placement });
-  // If the agent has not got the name by then, the command gives up, and the agent starts under its old name.
-  run.world.at(run.world.loop.nowUs + renameUs, () => {
-    if (!envoy.isUp() || envoy.hostname === hostname) return;
+  envoy.start(settings);
+  // If the command has not succeeded by then, it gives up, and the agent starts with what it had.
+  run.world.at(run.world.loop.nowUs + commandUs, () => {
+    if (!envoy.isUp() || envoy.saved !== saved) return;
     envoy.crash();
     envoy.start();
   });
 }
 
-/** Changes the settings of the process, and gives the request with which a reload passes them to its bolt. */
-function reconfigure(process: SimProcess, change: SettingChange): AdminRequest {
+function changeSettings(process: SimProcess, change: SettingChange): void {
   const { config } = process;
   if ("patterns" in change) process.config = { ...config, ...change };
   else process.config = { ...config, peers: { ...(config.peers ?? noPeers), ...change } };
+}
+
+/** The request with which a reload passes the settings of a process to its bolt. */
+function reconfigure(process: SimProcess): AdminRequest {
   const { patterns, peers, tier1Us, tier2Us, checkinUs, staleAfterUs, tlsPin, caCertificate, license } = process.config;
   const settings = {
     patterns,

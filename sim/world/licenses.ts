@@ -8,12 +8,15 @@ export interface SimLicense {
   readonly nodes: number;
   /** Counted from the beginning, ms. */
   readonly endsMs: number;
+  /** `forged`: its limit was changed after it was signed. `foreign`: another authority has signed it. */
+  readonly flaw?: "forged" | "foreign";
 }
 
-export function simLicense(name: string, { nodes, endsMs }: SimLicense, signatures: SignatureScheme): Uint8Array {
-  const authority = signatures.generate(new Uint8Array(32).fill(0x11));
+export function simLicense(name: string, { nodes, endsMs, flaw }: SimLicense, signatures: SignatureScheme): Uint8Array {
+  const authority = signatures.generate(new Uint8Array(32).fill(flaw === "foreign" ? 0x12 : 0x11));
   const dates = { issuedMs: epochMs - 86_400_000, expiresMs: epochMs + Math.ceil(endsMs / 1_000) * 1_000 };
   const terms: LicenseTerms = { id: name, customer: "Simulated", tier: "commercial", nodes, ...dates, machine: null };
-  const signature = signatures.sign(authority, licenseBytes(terms, authority.publicKey));
+  const signed = flaw === "forged" ? { ...terms, nodes: nodes + 1 } : terms;
+  const signature = signatures.sign(authority, licenseBytes(signed, authority.publicKey));
   return licenseFile(terms, authority.publicKey, signature);
 }

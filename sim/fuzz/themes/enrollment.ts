@@ -1,4 +1,211 @@
-/** The theme `enrollment` of random scenarios. */
+/**
+ * The theme `enrollment` of random scenarios: tokens that are kept and used later, rightly and wrongly; machines that
+ * are taken out, reinstalled, renamed and enrolled again; licenses with few seats; backups and restores.
+ */
+import { momentAfter, momentText, type EventGenerator, type TimedEvent, type EventGroup, type EventInput, type GeneratorContext } from "../event-group.ts";
 import type { Theme } from "../theme.ts";
+import { licensePlan } from "./licenses.ts";
 
-export const enrollmentTheme: Theme = () => ({ events: [] });
+/** A token that an earlier group makes. It is for the hostnames that begin with its name. */
+interface PlannedToken {
+  readonly name: string;
+  readonly maker: string;
+  readonly uses: number;
+  /** The bolt under whose domain most of its machines are named, so that they exhaust its count there. */
+  readonly owner: string;
+}
+
+const anyBolt = ({ actors, random }: GeneratorContext): string => random.pick(actors.members()).name;
+const anyEnvoy = ({ actors, random }: GeneratorContext): string | undefined => random.pickAny([...actors.envoys.keys()]);
+const at = (atMs: number, event: EventInput): TimedEvent => ({ atMs, event });
+
+/** A pause between two steps of a group: often within one commit or call, sometimes long enough for news to spread. */
+function laterMs({ random }: GeneratorContext, fromMs: number): number {
+  return fromMs + random.between(1, random.pick([10, 2_000, 30_000, 60_000]));
+}
+
+/** The generators of one scenario, which share its tokens. */
+class EnrollmentEvents {
+  readonly #tokens: PlannedToken[] = [];
+  #names = 0;
+
+  /** Plans a token, and gives the step that makes it a second before this moment. */
+  #newToken(context: GeneratorContext, hostnames?: string): readonly [PlannedToken, TimedEvent] {
+    const { random, nowMs } = context;
+    const maker = anyBolt(context);
+    const owner = random.percent(50) ? maker : anyBolt(context);
+    const token = { name: `t${++this.#names}x${nowMs}`, maker, uses: random.pick([1, 1, 2, 3, 5]), owner };
+    const { name: as, uses } = token;
+    const ttl = random.pick(["1m", "2m", "1d", "1d", "30d"]);
+    if (hostnames === undefined) this.#tokens.push(token);
+    return [token, at(nowMs - 1_000, { do: "make-token", on: maker, as, hostnames: hostnames ?? `${as}-*`, uses, ttl })];
+  }
+
+  /** New machines for a token; now and then with a hostname that it is not for, or that no bolt claims. */
+  #use(context: GeneratorContext, { name, owner }: PlannedToken, atMs: number, envoys: number): TimedEvent {
+    const { actors, random } = context;
+    const bolt = random.percent(80) ? owner : anyBolt(context);
+    const domain = random.percent(4) ? "example.org" : `${bolt}.example.com`;
+    const hostname = `${random.percent(8) ? "other" : name}-${++this.#names}-{n}.${domain}`;
+    if (atMs <= context.nowMs) actors.envoys.set(hostname.replace("{n}", "1"), bolt);
+    const via = random.percent(60) ? { via: anyBolt(context) } : {};
+    return at(atMs, { do: "enrol-with", enrollment_token: name, hostname, envoys, ...via });
+  }
+
+  #revoke(context: GeneratorContext, { name, maker }: PlannedToken, atMs: number): TimedEvent {
+    const { random } = context;
+    const how = { by_text: random.percent(40), digits: random.pick([1, 12, 64, 64]), dry_run: random.percent(12) };
+    const on = random.percent(40) ? maker : anyBolt(context);
+    return at(atMs, { do: "revoke-token", on, enrollment_token: name, ...how });
+  }
+
+  #takeOut(context: GeneratorContext, envoy: string, atMs: number, replace = context.random.percent(30)): TimedEvent {
+    const { actors, random } = context;
+    const on = (random.percent(50) ? actors.envoys.get(envoy) : undefined) ?? anyBolt(context);
+    return at(atMs, { do: "take-out", on, envoy, replace, by_key: random.percent(25), dry_run: random.percent(8) });
+  }
+
+  readonly madeAndUsed: EventGenerator = (context) => {
+    const { random, nowMs } = context;
+    const [token, made] = this.#newToken(context);
+    const first = this.#use(context, token, nowMs, random.between(1, token.uses + 1));
+    return [made, first, this.#use(context, token, laterMs(context, nowMs), random.between(1, 2))];
+  };
+
+  readonly usedLater: EventGenerator = (context) => {
+    const token = context.random.pickAny(this.#tokens);
+    return token === undefined ? null : [this.#use(context, token, context.nowMs, context.random.between(1, 2))];
+  };
+
+  readonly revoked: EventGenerator = (context) => {
+    const { random, nowMs } = context;
+    const older = random.percent(50) ? random.pickAny(this.#tokens) : undefined;
+    const [token, ...made] = older === undefined ? this.#newToken(context) : [older];
+    return [...made, this.#revoke(context, token, nowMs), this.#use(context, token, laterMs(context, nowMs), 1)];
+  };
+
+  readonly asked: EventGenerator = (context) => {
+    const { random, nowMs } = context;
+    const on = anyBolt(context);
+    const name = random.pickAny(this.#tokens)?.name ?? "none";
+    const wrong = random.pick([{ uses: 0 }, { uses: 100_001 }, { hostnames: "a b" }, { dry_run: true }]);
+    const event = random.pick<EventInput>([
+      { do: "list-tokens", on },
+      { do: "list-tokens", on },
+      { do: "token-uses", on, enrollment_token: name },
+      { do: "make-token", on, as: "wrong", hostnames: "*", ...wrong },
+    ]);
+    return [at(nowMs, event)];
+  };
+
+  /** A machine is taken out, and perhaps enrolls again with its key. */
+  readonly takenOut: EventGenerator = (context) => {
+    const { random, nowMs } = context;
+    const envoy = anyEnvoy(context);
+    if (envoy === undefined) return null;
+    const out = random.percent(85) ? [this.#takeOut(context, envoy, nowMs)] : [];
+    if (out.length > 0 && random.percent(40)) return out;
+    const [{ name }, made] = this.#newToken(context, envoy);
+    const again = { do: "enrol-again", enrollment_token: name, envoys: envoy, via: anyBolt(context) } as const;
+    return [...out, made, at(laterMs(context, nowMs), again)];
+  };
+
+  /** Another key asks for a hostname, mostly after the operator has freed it, and with the same token if possible. */
+  readonly reinstalled: EventGenerator = (context) => {
+    const { random, nowMs } = context;
+    const hostname = anyEnvoy(context);
+    if (hostname === undefined) return null;
+    const own = this.#tokens.find(({ name }) => hostname.startsWith(`${name}-`));
+    const [{ name }, ...made] = own === undefined ? this.#newToken(context, hostname) : [own];
+    const out = random.percent(70) ? [this.#takeOut(context, hostname, nowMs, random.percent(70))] : [];
+    const how = { via: anyBolt(context), reinstalled: random.percent(50) };
+    return [...made, ...out, at(laterMs(context, nowMs), { do: "enrol-with", enrollment_token: name, hostname, ...how })];
+  };
+
+  /** A machine asks for a free or a taken hostname, and another machine perhaps for the one that it leaves. */
+  readonly renamed: EventGenerator = (context) => {
+    const { actors, random, nowMs } = context;
+    const envoys = anyEnvoy(context);
+    if (envoys === undefined) return null;
+    const isForAll = random.percent(60);
+    const [{ name, owner }, made] = this.#newToken(context, isForAll ? "*" : undefined);
+    const fresh = `${random.percent(85) ? name : "other"}-renamed.${owner}.example.com`;
+    const hostname = (isForAll && random.percent(25) ? anyEnvoy(context) : undefined) ?? fresh;
+    if (hostname === fresh) actors.envoys.set(hostname, owner);
+    const rename = at(nowMs, { do: "rename-with", enrollment_token: name, envoys, hostname });
+    const heir = at(laterMs(context, nowMs), { do: "enrol", on: anyBolt(context), hostname: envoys });
+    return random.percent(50) ? [made, rename, heir] : [made, rename];
+  };
+
+  /** What is taken away between a backup and its restore has to stay away. */
+  readonly restored: EventGenerator = (context) => {
+    const { actors, random, nowMs } = context;
+    const [token, made] = this.#newToken(context);
+    const bolt = random.pick([token.maker, token.owner]);
+    const restoredMs = momentAfter(context, 2_000, 45_000);
+    const server = actors.idle(nowMs).find(({ name, sinceMs }) => name === bolt && sinceMs === 0);
+    if (server === undefined || restoredMs < nowMs + 2_000) return [made];
+    server.busyUntilMs = restoredMs;
+    actors.diskLostMs.set(bolt, restoredMs);
+    const backup = `at-${nowMs}`;
+    const meanwhile = (): number => random.between(nowMs + 1, restoredMs - 1);
+    const envoy = random.pickAny([...actors.envoys].filter(([, by]) => by === bolt))?.[0];
+    const events = [
+      made,
+      at(nowMs, { do: "backup", bolt, as: backup }),
+      random.percent(50) ? this.#revoke(context, token, meanwhile()) : this.#use(context, token, meanwhile(), token.uses),
+      at(restoredMs, { do: "restore", bolt, backup, keep_config: random.percent(50) }),
+      this.#use(context, token, laterMs(context, restoredMs), 1),
+    ];
+    if (envoy === undefined) return events;
+    const outMs = meanwhile();
+    const heir = at(outMs + 500, { do: "enrol", on: bolt, hostname: envoy });
+    return [...events, this.#takeOut(context, envoy, outMs), ...(random.percent(50) ? [heir] : [])];
+  };
+
+  /** A bolt is cut off and declared dead. Meanwhile machines are taken out, and hostnames given, on either side. */
+  readonly twoHistories: EventGenerator = (context) => {
+    const { actors, random, nowMs, faultsEndMs } = context;
+    const envoy = anyEnvoy(context);
+    const server = actors.idle(nowMs).find(({ name }) => name === actors.envoys.get(envoy ?? ""));
+    const other = server === undefined ? undefined : random.pickAny(actors.others(server))?.name;
+    const endMs = momentAfter(context, 40_000, 90_000);
+    if (envoy === undefined || server === undefined || other === undefined || endMs < nowMs + 25_000) return null;
+    server.busyUntilMs = endMs;
+    const { name: bolt } = server;
+    const until = momentText(endMs);
+    const outMs = nowMs + random.between(100, 3_000);
+    const gone = random.percent(50) ? [] : [at(outMs + 500, { fault: "power-cut", bolt, until })];
+    const returnMs = random.percent(50) ? endMs + random.between(1_000, 20_000) : faultsEndMs + 30_000;
+    return [
+      at(nowMs, { fault: "isolate", bolts: bolt, until }),
+      at(outMs, { do: "take-out", on: bolt, envoy }),
+      ...gone,
+      at(nowMs + random.between(18_000, 24_000), { do: "takeover", on: other, bolt }),
+      at(returnMs, { do: "return", on: other, bolt }),
+      at(returnMs + 5_000, { do: "rebalance", on: other }),
+    ];
+  };
+
+  /** A hostname is pinned to another bolt than the one that serves it, and a second key asks for it there. */
+  readonly contested: EventGenerator = (context): EventGroup | null => {
+    const hostname = anyEnvoy(context);
+    if (hostname === undefined) return null;
+    const on = anyBolt(context);
+    const { nowMs } = context;
+    return [at(nowMs, { do: "pin", on, hostname, to: on }), at(laterMs(context, nowMs), { do: "enrol", on, hostname })];
+  };
+}
+
+export const enrollmentTheme: Theme = (context) => {
+  const { madeAndUsed, usedLater, revoked, asked, takenOut, reinstalled, renamed, restored, twoHistories, contested } =
+    new EnrollmentEvents();
+  const licenses = licensePlan(context);
+  const often = [madeAndUsed, revoked, asked, takenOut, reinstalled, renamed, restored];
+  const events = [...often, ...often, usedLater, twoHistories, contested, ...licenses.events];
+  // A few groups are certain.
+  const first = [madeAndUsed, context.random.pick(often), context.random.pick(often)].map((generate, number) => {
+    return generate({ ...context, nowMs: context.nowMs + number }) ?? [];
+  });
+  return { ...licenses, groups: first, events };
+};

@@ -2,7 +2,9 @@
 import { z } from "zod";
 import { name, names, span } from "../fields.ts";
 import { typed } from "./operator.ts";
+import { serverSteps } from "./server-steps.ts";
 import { hosts, numbered, on, stepKind } from "./step.ts";
+import { dryRun, tokenSteps } from "./token-steps.ts";
 
 export const enrollmentSteps = [
   stepKind("enrol", {
@@ -60,13 +62,16 @@ export const enrollmentSteps = [
       on,
       envoy: z.string().max(300).describe("Its hostname."),
       replace: z.boolean().default(false).describe("Another key is to come in its place."),
+      by_key: z.boolean().default(false).describe("Names the machine by its key; only in the simulator."),
+      dry_run: dryRun,
     },
     answers: ["taken-out"],
     play: (step, operator) => {
       const kind = step.replace ? "replace" : "remove";
+      const [machine] = step.by_key ? (operator.simulator?.().machines(step.envoy) ?? []) : [];
       operator.give(step.on, step.id, {
-        request: { type: "take-out", envoy: step.envoy, kind, dryRun: false },
-        command: typed(`envoys ${kind}`, {}, step.envoy),
+        request: { type: "take-out", envoy: machine?.id ?? step.envoy, kind, dryRun: step.dry_run },
+        command: typed(`envoys ${kind}`, { "dry-run": step.dry_run }, step.envoy),
       });
     },
   }),
@@ -75,12 +80,15 @@ export const enrollmentSteps = [
     fields: {
       on,
       envoy: z.string().max(300).describe("Its hostname."),
+      dry_run: dryRun,
     },
     answers: ["envoy-admitted"],
     play: (step, operator) =>
       operator.give(step.on, step.id, {
-        request: { type: "envoy-admit", envoy: step.envoy, dryRun: false },
-        command: typed("envoys admit", {}, step.envoy),
+        request: { type: "envoy-admit", envoy: step.envoy, dryRun: step.dry_run },
+        command: typed("envoys admit", { "dry-run": step.dry_run }, step.envoy),
       }),
   }),
+  ...tokenSteps,
+  ...serverSteps,
 ] as const;

@@ -3,6 +3,7 @@
  * step is written once against this interface. Nothing here waits: results come by callback, because the simulator has
  * no promises. Servers are named as in the scenario.
  */
+import type { EnrollmentSettings } from "../../../src/core/agent/machine.ts";
 import type { BoltId, RowId } from "../../../src/core/kernel/id.ts";
 import type { Micros } from "../../../src/core/kernel/time.ts";
 import type { Secret } from "../../../src/core/kernel/verified.ts";
@@ -12,6 +13,7 @@ import type { SimProcess } from "../../world/process.ts";
 import type { SimWorld } from "../../world/world.ts";
 import { allEnvoys, envoyPageMax, type ReadSource } from "../../../src/core/protocol/envoys.ts";
 import type { PeerSettings } from "../../../src/core/protocol/pair.ts";
+import type { Fault } from "../fault-forms.ts";
 
 /** One order to a bolt, in the forms that the simulator and real processes need. */
 export interface Order {
@@ -96,6 +98,14 @@ export interface Simulator extends Operator<SimEnvoy> {
   ask(on: string, id: string | undefined, request: AdminRequest, onAnswer?: (answer: AdminAnswer) => void): void;
   /** The state that steps keep for later ones. `make` makes it at its first use in a run. */
   state<State>(make: () => State): State;
+  /** Starts a new machine on the side of the network where the server `beside` is. */
+  enroll(settings: EnrollmentSettings, beside: string): void;
+  /** Plays `vigo enroll --again` on a machine, or `vigo rename` if the settings say which placement it renames. */
+  enrollAgain(machine: SimEnvoy, settings: EnrollmentSettings): void;
+  /** Has a server read its settings again, as they are in its `config`. */
+  reloadAsIs(server: string, id: string | undefined): void;
+  /** Causes a fault, as if the scenario had it at this moment. */
+  cause(fault: Fault): void;
 }
 
 /**

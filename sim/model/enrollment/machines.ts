@@ -1,0 +1,161 @@
+/**
+ * What is known of each machine from the replies that its agent got: which hostnames it asked for and was given, with
+ * which tokens, and which orders may have taken it out.
+ */
+import { enrollmentUncertain, type AgentReply, type AgentRequest } from "../../../src/core/fleet-model/agent.ts";
+import { enrollmentTokenId, type Assignment, type SignedEnrollmentToken } from "../../../src/core/fleet-model/statement.ts";
+import { memoized } from "../../../src/core/kernel/collections.ts";
+import type { EnvoyId } from "../../../src/core/kernel/id.ts";
+import { matches, parsePattern } from "../../../src/core/pattern/glob.ts";
+import { parseHostname } from "../../../src/core/pattern/hostname.ts";
+import type { ScenarioEvent } from "../../scenario/grammar.ts";
+import type { SimEnvoy } from "../../world/envoy.ts";
+import type { SimProcess } from "../../world/process.ts";
+import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
+import type { Scene } from "../judge.ts";
+import type { News } from "./news.ts";
+
+/** Only the first machines of a large world are followed. */
+const machinesMax = 2_000;
+/** A reply within this time after the first request answers that request, and no later one. */
+const atOnceUs = 5_000_000;
+
+export type Enroll = Extract<AgentRequest, { type: "enroll" }>;
+
+export const idOf: (token: SignedEnrollmentToken) => string = memoized(enrollmentTokenId);
+
+export interface Removal {
+  readonly order: SentRequest;
+  readonly news: News;
+}
+
+export interface Machine {
+  readonly envoy: SimEnvoy;
+  /** Since when it may have been asking for what it has not got; null while it asks for nothing. */
+  askingSinceUs: number | null;
+  /** The hostnames that it has asked for, and those of them that a bolt has given it. */
+  readonly asked: Set<string>;
+  readonly given: Set<string>;
+  /** The last moment at which a bolt has enrolled it, or may have. */
+  enrolledUs: number;
+  /** The last removal that was confirmed or seen, unless it has enrolled since. */
+  removal: Removal | null;
+  /** The last reply to a request to enroll. */
+  last: { readonly request: Enroll; readonly reply: AgentReply; readonly atUs: number } | null;
+}
+
+/** A bolt has let a machine in, or given it another hostname, and has not merely repeated an earlier answer. */
+export interface Admission {
+  readonly machine: Machine;
+  readonly request: Enroll;
+  readonly assignment: Assignment;
+  /** The bolt that has decided; null if the machine may have been handed on since. */
+  readonly owner: SimProcess | null;
+  /** It was decided between this moment and now. */
+  readonly sinceUs: number;
+}
+
+export class Machines {
+  readonly #scene: Scene;
+  readonly #byKey = new Map<EnvoyId, Machine>();
+  readonly #takeOuts: SentRequest[] = [];
+  /** The machines that were made since this moment are not entered yet. */
+  #enteredUs = 0;
+
+  constructor(scene: Scene) {
+    this.#scene = scene;
+  }
+
+  get(key: EnvoyId): Machine | undefined {
+    return this.#byKey.get(key);
+  }
+
+  all(): Machine[] {
+    this.enter();
+    return [...this.#byKey.values()];
+  }
+
+  /** Whether some machines are not followed. */
+  isSample(): boolean {
+    return this.#scene.world.envoys.length > machinesMax;
+  }
+
+  /** Enters the machines that have started since the last call. */
+  enter(): void {
+    const { envoys, loop } = this.#scene.world;
+    for (let at = Math.min(envoys.length, machinesMax) - 1; at >= 0; at--) {
+      const envoy = envoys[at];
+      if (envoy === undefined || this.#byKey.get(envoy.id)?.envoy === envoy) break;
+      if (this.#byKey.has(envoy.id)) continue;
+      const names = { asked: new Set([envoy.enrollment.hostname.toLowerCase()]), given: new Set<string>() };
+      this.#byKey.set(envoy.id, { envoy, askingSinceUs: this.#enteredUs, ...names, enrolledUs: -1, removal: null, last: null });
+    }
+    this.#enteredUs = loop.nowUs;
+  }
+
+  onEvent(event: ScenarioEvent): void {
+    this.enter();
+    const asksAnew = "do" in event && ["rename", "rename-with", "enrol-again"].includes(event.do);
+    if (!asksAnew || !("envoys" in event) || typeof event.envoys !== "string") return;
+    for (const machine of this.#byKey.values())
+      if (fits(event.envoys, machine.envoy.hostname)) machine.askingSinceUs ??= this.#enteredUs;
+  }
+
+  onRequest(sent: SentRequest): void {
+    if (sent.request.type === "take-out" && !isDryRun(sent.request)) this.#takeOuts.push(sent);
+  }
+
+  /** The orders that have taken the machine out, or may have. */
+  takeOutsOf(machine: Machine): SentRequest[] {
+    return this.#takeOuts.filter((sent) => {
+      if (sent.answer?.type === "taken-out") return sent.answer.envoy === machine.envoy.id;
+      return outcomeOf(sent) === "uncertain" && sent.request.type === "take-out" && isNamed(machine, sent.request.envoy);
+    });
+  }
+
+  /** Whether the machine has asked for a hostname other than this one, or may be asking. */
+  mayBeRenamed({ asked, envoy }: Machine): boolean {
+    return asked.size > 1 || envoy.askedNames.length > 0;
+  }
+
+  /** Notes the reply to a request to enroll, and gives the admission if it is one. */
+  onReply(machine: Machine, request: Enroll, reply: AgentReply): Admission | null {
+    const { world } = this.#scene;
+    const { nowUs } = world.loop;
+    const { removal, askingSinceUs } = machine;
+    machine.asked.add(request.hostname.toLowerCase());
+    machine.last = { request, reply, atUs: nowUs };
+    const isUncertain = "refusal" in reply && reply.refusal.code === enrollmentUncertain;
+    if (reply.type !== "enrolled" && !isUncertain && !request.again) machine.askingSinceUs = nowUs;
+    if (reply.type !== "enrolled" && !isUncertain) return null;
+    if (request.renames === undefined) {
+      machine.enrolledUs = nowUs;
+      machine.removal = null;
+    }
+    if (reply.type !== "enrolled") return null;
+    const { message: assignment } = reply.assignment;
+    const issuer = world.byId(assignment.issuer);
+    const sinceUs = askingSinceUs ?? 0;
+    const wasOut = issuer !== undefined && removal?.news.isKnownTo(issuer, sinceUs) === true;
+    const isNew = wasOut || !machine.given.has(assignment.hostname);
+    machine.given.add(assignment.hostname);
+    machine.askingSinceUs = null;
+    if (!isNew) return null;
+    const isFirstReply = !request.again || nowUs - sinceUs < atOnceUs || assignment.placement.generation === 1;
+    const owner = isFirstReply ? (world.byId(assignment.placement.owner) ?? null) : null;
+    return { machine, request, assignment, owner, sinceUs };
+  }
+}
+
+/** Whether an operator may mean the machine by this text: a hostname, a short name, or the beginning of a key. */
+export function isNamed({ envoy, asked }: Machine, text: string): boolean {
+  const wanted = text.toLowerCase();
+  const names = [...asked, ...envoy.askedNames];
+  return envoy.id.startsWith(wanted) || names.some((name) => `${name}.`.startsWith(`${wanted}.`));
+}
+
+export function fits(pattern: string, name: string): boolean {
+  const parsed = parsePattern(pattern);
+  const hostname = parseHostname(name);
+  return parsed.ok && hostname.ok && matches(parsed.value, hostname.value);
+}

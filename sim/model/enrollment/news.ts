@@ -1,0 +1,150 @@
+/**
+ * Which bolts must have heard of something, such as a removal. A bolt knows what it has confirmed, and what a bolt
+ * knew with which it was in undisturbed contact for a while. It forgets what a backup or an empty disk lacks.
+ */
+import type { ScenarioEvent } from "../../scenario/grammar.ts";
+import { boltsMax } from "../../world/link-conditions.ts";
+import type { SimProcess } from "../../world/process.ts";
+import type { Scene } from "../judge.ts";
+
+/** Links that are slower than this one way count as disturbed. */
+const slowUs = 500_000;
+/** The time that a stream needs to open again after a long break. */
+const reconnectUs = 10_000_000;
+
+/** One piece of news, and since when each bolt has it. */
+export class News {
+  readonly heardUs = new Map<SimProcess, number>();
+  /** Restored bolts that can fetch it from any peer before they serve, and when they were restored. */
+  readonly recalledUs = new Map<SimProcess, number>();
+
+  isKnownTo(server: SimProcess, sinceUs: number): boolean {
+    const heardUs = this.recalledUs.get(server) ?? this.heardUs.get(server);
+    return heardUs !== undefined && heardUs <= sinceUs;
+  }
+
+  /** Whether no bolt is left that is sure to have it. */
+  isLost(): boolean {
+    return ![...this.heardUs.keys()].some((one) => one.isUp() && !isOutside(one));
+  }
+}
+
+export class Grapevine {
+  readonly #scene: Scene;
+  readonly #news: News[] = [];
+  /** For each pair of bolts in contact, since when, and the sum of their epochs. */
+  readonly #contacts = new Map<number, { readonly sinceUs: number; readonly epochs: number }>();
+  #isWatching = false;
+  #rewinds = 0;
+
+  constructor(scene: Scene) {
+    this.#scene = scene;
+  }
+
+  /** News that these bolts have from this moment on. */
+  tell(knowers: readonly (SimProcess | undefined)[]): News {
+    const news = new News();
+    for (const one of knowers) if (one !== undefined) news.heardUs.set(one, this.#scene.world.loop.nowUs);
+    this.#news.push(news);
+    this.watch();
+    return news;
+  }
+
+  /** Begins to follow the contacts, which costs time in large worlds. */
+  watch(): void {
+    this.#isWatching = true;
+  }
+
+  /** The time in which news passes between two bolts in contact: three heartbeats. */
+  spreadUs(a: SimProcess, b: SimProcess): number {
+    return 3 * Math.max(a.config.tier1Us, b.config.tier1Us) + reconnectUs;
+  }
+
+  /** Since when two bolts are in undisturbed contact; Infinity when they are not. */
+  contactSinceUs(a: SimProcess, b: SimProcess): number {
+    const contact = this.#contacts.get(pairKey(a, b));
+    return contact?.epochs === a.epoch() + b.epoch() ? contact.sinceUs : Infinity;
+  }
+
+  /** Whether every server that belongs to a spanner had the news by this moment. */
+  isKnownToAll(news: News, sinceUs: number): boolean {
+    return this.#scene.world.processes.every((one) => news.isKnownTo(one, sinceUs) || isOutside(one));
+  }
+
+  /** A fault may begin and end between two checks, so it ends contacts at once. */
+  onEvent(event: ScenarioEvent): void {
+    if (!("fault" in event) || "envoys" in event || event.fault === "keep-image") return;
+    for (const news of this.#news) news.recalledUs.clear();
+    this.#forget();
+    const { processes } = this.#scene.world;
+    const struck = "bolt" in event ? processes.filter(({ name }) => name === event.bolt) : processes;
+    if (struck === processes) this.#contacts.clear();
+    else for (const one of struck) for (const other of processes) this.#contacts.delete(pairKey(one, other));
+  }
+
+  check(): void {
+    if (!this.#isWatching) return;
+    const { processes, loop } = this.#scene.world;
+    const ready = processes.filter((one) => this.#isReady(one));
+    for (const a of ready) for (const b of ready) if (a.index < b.index) this.#noteContact(a, b);
+    for (const one of processes.filter((process) => !ready.includes(process)))
+      for (const other of processes) this.#contacts.delete(pairKey(one, other));
+    for (const news of this.#news) {
+      for (const one of ready) {
+        if (!news.heardUs.has(one) && this.#hasHeard(one, news)) news.heardUs.set(one, loop.nowUs);
+      }
+    }
+  }
+
+  #hasHeard(server: SimProcess, { heardUs }: News): boolean {
+    const { nowUs } = this.#scene.world.loop;
+    for (const [knower, sinceUs] of heardUs)
+      if (Math.max(sinceUs, this.contactSinceUs(server, knower)) + this.spreadUs(server, knower) <= nowUs) return true;
+    return false;
+  }
+
+  #forget(): void {
+    const { rewinds } = this.#scene.history;
+    for (const { server, toUs, atUs } of rewinds.slice(this.#rewinds)) {
+      for (const news of this.#news) {
+        if ((news.heardUs.get(server) ?? -1) < toUs) continue;
+        news.heardUs.delete(server);
+        const peers = this.#scene.world.processes.filter((one) => one !== server && !isOutside(one));
+        const isAtHand = peers.every((one) => news.heardUs.has(one) && this.contactSinceUs(server, one) <= atUs);
+        if (toUs > 0 && peers.length > 0 && isAtHand) news.recalledUs.set(server, atUs);
+      }
+    }
+    this.#rewinds = rewinds.length;
+  }
+
+  #isReady(server: SimProcess): boolean {
+    const { id, disk } = server;
+    if (!server.isUp() || server.isPaused() || disk.fault !== "none" || disk.slowUs > slowUs) return false;
+    const status = server.status();
+    if (status?.phase !== "member" || status.storeFailed !== null) return false;
+    if ((status.pair?.sending?.stalledSinceMs ?? null) !== null) return false;
+    return this.#scene.world.processes.every((other) => other === server || other.id !== id || !other.isUp());
+  }
+
+  #noteContact(a: SimProcess, b: SimProcess): void {
+    const isInContact = this.#reaches(a, b) && this.#reaches(b, a);
+    if (!isInContact) this.#contacts.delete(pairKey(a, b));
+    else if (this.contactSinceUs(a, b) === Infinity)
+      this.#contacts.set(pairKey(a, b), { sinceUs: this.#scene.world.loop.nowUs, epochs: a.epoch() + b.epoch() });
+  }
+
+  #reaches(from: SimProcess, to: SimProcess): boolean {
+    const { cutsStreams, streamLossPerMillion, minUs, spanUs } = this.#scene.world.conditions.link(from.index, to.index);
+    if (cutsStreams || streamLossPerMillion > 0 || minUs + spanUs > slowUs) return false;
+    return from.status()?.bolts.some(({ id, linkUp }) => id === to.id && linkUp === true) === true;
+  }
+}
+
+export function isOutside(server: SimProcess): boolean {
+  const phase = server.status()?.phase;
+  return phase === "removed" || phase === "left";
+}
+
+function pairKey({ index: a }: SimProcess, { index: b }: SimProcess): number {
+  return Math.min(a, b) * boltsMax + Math.max(a, b);
+}

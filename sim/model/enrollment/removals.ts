@@ -1,0 +1,97 @@
+/**
+ * P2 for machines: one that was taken out is not served until it enrolls anew, and no other is told that it is out.
+ * The answers to `envoys remove`, `replace` and `admit` name the machine that was meant.
+ */
+import { envoyTakenOut } from "../../../src/core/fleet-model/agent.ts";
+import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
+import type { SimProcess } from "../../world/process.ts";
+import { outcomeOf, type SentRequest } from "../history.ts";
+import type { Audit } from "../judge.ts";
+import { removalLost, removalUnheard, undoneByCut } from "./excuses.ts";
+import { mayBeCut, mayHaveForgotten, type Facts } from "./facts.ts";
+import { isNamed, type Admission, type Machine } from "./machines.ts";
+
+export class Removals {
+  readonly #facts: Facts;
+  /** The last admission of each machine that has enrolled anew. */
+  readonly #comebacks = new Map<Machine, Admission>();
+
+  constructor(facts: Facts) {
+    this.#facts = facts;
+  }
+
+  onAnswer(sent: SentRequest, answer: AdminAnswer): void {
+    const { scene, machines, grapevine } = this.#facts;
+    const { request, to } = sent;
+    if (request.type !== "take-out") return;
+    if (answer.type === "refused") return this.#judgeRefusal(sent, request.envoy, answer.refusal);
+    machines.enter();
+    const machine = answer.type === "taken-out" ? machines.get(answer.envoy) : undefined;
+    if (answer.type !== "taken-out" || machine === undefined) return;
+    if (!isNamed(machine, request.envoy) || answer.kind !== request.kind || answer.dryRun !== request.dryRun)
+      scene.fail("P2", to, `was to ${request.kind} ${request.envoy}, and says ${answer.kind} of ${answer.hostname}`);
+    // An enrollment at the same time may have come after the removal.
+    if (request.dryRun || machine.enrolledUs >= sent.sentUs && machine.given.size > 0 && machine.last?.request.again === true) return;
+    const owner = answer.missing.includes(answer.name) ? undefined : scene.world.byId(answer.bolt);
+    const isOwnerAsked = owner !== undefined && to.status()?.bolts.some(({ id, marks }) => id === owner.id && !marks.includes("fenced")) === true;
+    const by = isOwnerAsked && !mayHaveForgotten(scene, owner, sent.sentUs) ? [to, owner] : [to];
+    machine.removal = { order: sent, news: grapevine.tell(by) };
+  }
+
+  onServed({ envoy, removal }: Machine, by: SimProcess): void {
+    if (removal === null) return;
+    const { scene } = this.#facts;
+    if (!removal.news.isKnownTo(by, Infinity)) return scene.excuse(removal.news.isLost() ? removalLost : removalUnheard);
+    if (mayBeCut(scene)) return scene.excuse(undoneByCut);
+    scene.fail("P2", by, `serves ${envoy.hostname}, which an operator has taken out`);
+  }
+
+  /** Called when a bolt tells a machine that it is out. */
+  onTurnedAway(machine: Machine, by: SimProcess): void {
+    if (machine.removal !== null) return;
+    const { scene, machines, grapevine } = this.#facts;
+    const orders = machines.takeOutsOf(machine);
+    const [order] = orders;
+    if (order === undefined) return scene.fail("P2", by, `turns ${machine.envoy.hostname} away, which nobody has taken out`);
+    // Only an order that is over, and that no enrollment has followed, is now seen to have happened.
+    const isOver = orders.every((one) => outcomeOf(one) === "uncertain" && (one.answer !== null || one.to.epoch() !== one.epoch));
+    if (isOver && machine.enrolledUs < order.sentUs) machine.removal = { order, news: grapevine.tell([by]) };
+  }
+
+  onAdmission(admission: Admission): void {
+    if (admission.request.renames === undefined) this.#comebacks.set(admission.machine, admission);
+  }
+
+  /** A machine that has enrolled anew stays in. */
+  audit({ running }: Audit): void {
+    const { scene, machines } = this.#facts;
+    if (running.length === 0) return;
+    for (const [machine, { sinceUs, owner }] of this.#comebacks) {
+      const { envoy } = machine;
+      if (envoy.refusal !== envoyTakenOut || !envoy.isHealthy() || owner === null || !running.includes(owner)) continue;
+      const orders = machines.takeOutsOf(machine);
+      // The one removal that it has ended was confirmed before it asked.
+      const isEnded = orders.length === 1 && orders.every(({ answeredUs }) => answeredUs !== null && answeredUs <= sinceUs);
+      const isRestored = scene.history.events.some((event) => "fault" in event && event.fault === "agent-old-image");
+      if (isEnded && !isRestored && !mayHaveForgotten(scene, owner, sinceUs) && !mayBeCut(scene))
+        scene.fail("P2", owner, `has enrolled ${envoy.hostname} anew, which is out of the fleet again`);
+    }
+  }
+
+  /** A machine that is being served is neither unknown nor out already. */
+  #judgeRefusal(sent: SentRequest, text: string, { code, message }: { code: string; message: string }): void {
+    const { scene, machines } = this.#facts;
+    if (code !== envoyTakenOut && (code !== "ENVOY_UNKNOWN" || message.includes("did not answer"))) return;
+    const members = sent.to.status()?.bolts ?? [];
+    for (const machine of machines.all()) {
+      const { id, saved, servedMs } = machine.envoy;
+      const held = saved?.receipt.message;
+      const owner = held === undefined ? undefined : scene.world.byId(held.placement.owner);
+      if (owner === undefined || (text !== id && text !== held?.hostname) || servedMs === null) continue;
+      const isAsked = members.some((one) => one.id === owner.id && one.linkUp !== false && !one.marks.includes("stale"));
+      const isThere = machine.enrolledUs < sent.sentUs && !machines.mayBeRenamed(machine) && !mayHaveForgotten(scene, owner, 0);
+      if (isAsked && isThere && machine.envoy.refusal === null && machines.takeOutsOf(machine).length === 0)
+        scene.fail("P2", sent.to, `answers ${code} for ${machine.envoy.hostname}, which ${owner.name} serves`);
+    }
+  }
+}

@@ -1,0 +1,174 @@
+/**
+ * P6 for enrollment tokens, and P2 for their revocation. A token lets in only its hostnames, only until it ends or is
+ * revoked, and at each bolt only its count. A machine is refused a token only for one of these reasons.
+ */
+import type { SignedEnrollmentToken } from "../../../src/core/fleet-model/statement.ts";
+import type { Refusal } from "../../../src/core/kernel/refusal.ts";
+import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
+import type { SimProcess } from "../../world/process.ts";
+import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
+import { revocationUnheard, undoneByCut, usesLost } from "./excuses.ts";
+import { mayBeCut, mayHaveForgotten, type Facts } from "./facts.ts";
+import { fits, idOf, type Admission, type Enroll, type Machine } from "./machines.ts";
+import type { News } from "./news.ts";
+
+export interface Use extends Admission {
+  readonly atUs: number;
+}
+
+export interface Token {
+  readonly id: string;
+  readonly signed: SignedEnrollmentToken;
+  readonly order: SentRequest;
+  readonly uses: Use[];
+  /** The hostnames that each machine has asked for with it, and may have got. */
+  readonly askers: Map<Machine, Set<string>>;
+  /** One for each confirmed revocation. */
+  readonly revocations: News[];
+}
+
+export class Tokens {
+  readonly byId = new Map<string, Token>();
+  readonly #facts: Facts;
+  readonly #revokes: SentRequest[] = [];
+  /** When each bolt was seen to be out of the spanner, which cancels its tokens. */
+  readonly #departures = new Map<string, News>();
+
+  constructor(facts: Facts) {
+    this.#facts = facts;
+  }
+
+  onRequest(sent: SentRequest): void {
+    if (sent.request.type === "token-revoke" && !isDryRun(sent.request)) this.#revokes.push(sent);
+  }
+
+  onAnswer(sent: SentRequest, answer: AdminAnswer): void {
+    const { grapevine } = this.#facts;
+    if (answer.type === "token-created" && answer.token !== null) {
+      const id = idOf(answer.token);
+      this.byId.set(id, { id, signed: answer.token, order: sent, uses: [], askers: new Map(), revocations: [] });
+    } else if (answer.type === "token-revoked" && !isDryRun(sent.request))
+      this.byId.get(answer.token.id)?.revocations.push(grapevine.tell([sent.to]));
+    else if (answer.type === "removed" && !answer.dryRun && answer.by === sent.to.id && this.byId.size > 0)
+      this.#departures.set(answer.target, grapevine.tell([sent.to]));
+  }
+
+  /** Notes who may have used a token. `isInVain`: no request of this machine can have succeeded so far. */
+  onAsked(machine: Machine, { token, hostname }: Enroll, isInVain: boolean): void {
+    const askers = this.byId.get(idOf(token))?.askers;
+    askers?.set(machine, isInVain ? new Set() : (askers.get(machine) ?? new Set()).add(hostname));
+  }
+
+  onAdmission(admission: Admission): void {
+    const { scene, clocks } = this.#facts;
+    const { request, assignment, owner, sinceUs } = admission;
+    const token = this.byId.get(idOf(request.token));
+    if (token === undefined) return;
+    const { pattern, expiresMs, issuer } = token.signed.message;
+    const deciders = owner === null ? scene.world.processes : [owner];
+    const fail = (what: string): void => scene.fail("P6", owner, `lets ${assignment.hostname} in with a token ${what}`);
+    const isKnown = (news: News): boolean => deciders.every((one) => news.isKnownTo(one, sinceUs));
+    token.uses.push({ ...admission, atUs: scene.world.loop.nowUs });
+    if (!fits(pattern, assignment.hostname)) fail("for other hostnames");
+    if (deciders.every((one) => clocks.earliestMs(one, sinceUs) >= expiresMs)) fail("that has expired");
+    const departure = this.#departures.get(issuer);
+    if (departure !== undefined && isKnown(departure) && !mayBeCut(scene) && !this.#isMember(issuer, owner))
+      fail("of a bolt that was removed");
+    if (token.revocations.length > 0) {
+      if (!token.revocations.some(isKnown)) scene.excuse(revocationUnheard);
+      else if (mayBeCut(scene)) scene.excuse(undoneByCut);
+      else fail("that was revoked");
+    }
+    if (owner !== null) this.#judgeCount(token, owner, fail);
+  }
+
+  /** A refusal of the token needs a reason. */
+  onRefusal(machine: Machine, by: SimProcess, request: Enroll, { code, message }: Refusal): void {
+    const { scene, clocks, machines } = this.#facts;
+    const token = this.byId.get(idOf(request.token));
+    if (token === undefined || (code !== "VOUCHER_REFUSED" && code !== "VOUCHER_EXPIRED")) return;
+    const { pattern, expiresMs, count } = token.signed.message;
+    const isRight =
+      code === "VOUCHER_EXPIRED"
+        ? clocks.latestOfAllMs() >= expiresMs
+        : !fits(pattern, request.hostname) ||
+          machines.isSample() ||
+          this.mayBeRevoked(token) ||
+          this.mayBeVoid(token) ||
+          this.mostUses(token, machine, request.hostname) >= count;
+    if (!isRight) scene.fail("P6", by, `refuses ${request.hostname} a good token: ${message}`);
+  }
+
+  mayBeRevoked({ id }: Token): boolean {
+    return this.#revokes.some((sent) => {
+      if (sent.answer?.type === "token-revoked") return sent.answer.token.id === id;
+      return outcomeOf(sent) === "uncertain" && sent.request.type === "token-revoke" && id.startsWith(sent.request.token);
+    });
+  }
+
+  /** Whether its maker may be out of the spanner, or some server is in another spanner. */
+  mayBeVoid({ signed: { message } }: Token): boolean {
+    const { history, world } = this.#facts.scene;
+    const maker = world.byId(message.issuer);
+    const mayBeOut = history.requests.some((sent) => {
+      const { request, to } = sent;
+      const isAbout = request.type === "leave" ? to === maker : request.type === "remove" && request.bolt === message.issuer;
+      return isAbout && !isDryRun(request) && outcomeOf(sent) !== "refused";
+    });
+    const isDoubted = (server: SimProcess): boolean => {
+      const status = server.status();
+      if (status === null || status.genesis === null) return false;
+      return status.genesis !== message.genesis || (status.phase === "member" && !this.#isMember(message.issuer, server));
+    };
+    return mayBeOut || mayBeCut(this.#facts.scene) || world.processes.some(isDoubted);
+  }
+
+  /** The most uses that a token can have, beside that which one machine asks for. */
+  mostUses(token: Token, asker?: Machine, hostname?: string): number {
+    let uses = 0;
+    for (const machine of this.#facts.machines.all()) {
+      const names = token.askers.get(machine) ?? new Set();
+      const isOwn = machine.envoy.enrollment.token === token.signed;
+      // A request that has got no reply may have been carried out.
+      const mayHaveAsked = machine.askingSinceUs !== null && (isOwn || machine.given.size > 0);
+      if (machine === asker) uses += machine.given.size > 0 ? names.size : [...names].filter((one) => one !== hostname).length;
+      else if (!this.#isFreed(machine)) uses += Math.max(names.size, Number(mayHaveAsked)) + Number(mayHaveAsked && names.size > 0 && machine.given.size > 0);
+    }
+    return uses;
+  }
+
+  /** The uses that still count: `envoys replace` gives one back. */
+  lastingUses({ uses }: Token): Use[] {
+    const isReplace = ({ request }: SentRequest): boolean => request.type === "take-out" && request.kind === "replace";
+    const lasting = uses.filter(({ machine }) => !this.#facts.machines.takeOutsOf(machine).some(isReplace));
+    return [...new Map(lasting.map((use) => [use.machine, use])).values()];
+  }
+
+  #judgeCount(token: Token, owner: SimProcess, fail: (what: string) => void): void {
+    const { scene } = this.#facts;
+    const { count } = token.signed.message;
+    if (token.uses.length <= count) return;
+    const here = this.lastingUses(token).filter((use) => use.owner === owner);
+    if (here.length <= count) return;
+    const kept = here.filter(({ sinceUs }) => !mayHaveForgotten(scene, owner, sinceUs));
+    const isEmptied = scene.history.rewinds.some(({ server, toUs }) => server === owner && toUs === 0);
+    if (kept.length <= count && isEmptied) return scene.excuse(usesLost);
+    fail(kept.length > count ? "whose uses are spent" : "whose uses were spent before a restore");
+  }
+
+  /** Whether `envoys replace` has surely given back the one use of this machine, at every bolt. */
+  #isFreed(machine: Machine): boolean {
+    const { scene, machines } = this.#facts;
+    const order = machine.removal?.order;
+    if (order?.answer?.type !== "taken-out" || order.answer.kind !== "replace" || order.answer.missing.length > 0) return false;
+    const isPlain = machine.askingSinceUs === null && !machines.mayBeRenamed(machine) && machines.takeOutsOf(machine).length === 1;
+    // A reply that is on its way may have been decided before the removal.
+    const isSettled = (order.answeredUs ?? Infinity) + 10_000_000 < scene.world.loop.nowUs;
+    const hasPair = scene.world.processes.some(({ config }) => config.peers !== undefined);
+    return isPlain && isSettled && !hasPair && scene.history.rewinds.length === 0;
+  }
+
+  #isMember(bolt: string, at: SimProcess | null): boolean {
+    return at?.status()?.bolts.some(({ id, marks }) => id === bolt && !marks.includes("orphaned")) === true;
+  }
+}
