@@ -14,6 +14,7 @@ import {
   type TimedEvent,
 } from "./event-group.ts";
 import { inviteOf } from "./membership-events.ts";
+import { missedPublishes } from "./missed-publishes.ts";
 
 const primary = "b1";
 const standby = "b2";
@@ -113,6 +114,10 @@ const failoverBehind: EventGenerator = (context) => {
   const fix = afterwards({ do: "publish", on: standby, says: `fix after ${momentText(promotedMs)}` });
   return random.percent(75) ? [...events, fix] : events;
 };
+
+/** The standby is promoted although it has missed publishes. */
+const behind: EventGenerator = (context) =>
+  missedPublishes(context, primary, standby, { do: "promote", on: standby }, 4_000);
 
 /** A planned switch: the primary is drained to its standby, and later made active again. */
 const switchover: EventGenerator = (context) => [
@@ -255,6 +260,8 @@ export function standbyEvents(loser: string): readonly EventGenerator[] {
     reseeded,
     resynced,
     fork,
+    behind,
+    behind,
     (context) => writesAt(context.nowMs, context),
     (context) => diskLost(loser, context),
   ];

@@ -6,6 +6,7 @@ import type { Secret } from "../../src/core/kernel/verified.ts";
 import type { AdminRequest } from "../../src/core/protocol/admin.ts";
 import type { Bundle } from "../../src/core/protocol/membership.ts";
 import { noPeers } from "../../src/core/protocol/pair.ts";
+import type { BoltConfig } from "../../src/core/rooms/context.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
 import { compareAnswers } from "./answers.ts";
@@ -36,7 +37,7 @@ export function simOperator(run: ScenarioRun): Simulator {
     },
     enroll: (settings, beside) => enroll(run, settings, beside),
     enrollAgain: (envoy, settings) => enrollAgain(run, envoy, settings),
-    reloadAsIs: (server, id) => ask(run, server, id, reconfigure(run.bolt(server))),
+    installLicense: (server, id, license) => reload(run, server, id, { ...run.bolt(server).config, license }),
     cause(fault) {
       run.model.onEvent(fault);
       applyFault(run, fault);
@@ -46,7 +47,7 @@ export function simOperator(run: ScenarioRun): Simulator {
     recovery: { key: run.recovery, file: "" },
     keyOf: (server) => run.bolt(server).id,
     machines: (pattern) => agentsOf(run, pattern),
-    after: (delayUs, action) => world.at(world.loop.nowUs + delayUs, action),
+    after: (delayUs, action) => world.at(world.loop.nowUs + delayUs, run.dryRuns.keeping(action)),
     recordAnswer: (id, word) => run.recordAnswer(id, word),
     give(on, id, { request }) {
       ask(run, on, id, request, (answer) => {
@@ -77,10 +78,7 @@ export function simOperator(run: ScenarioRun): Simulator {
         else run.recordAnswer(id, codeOf(answer));
       });
     },
-    reload(server, id, change) {
-      changeSettings(run.bolt(server), change);
-      ask(run, server, id, reconfigure(run.bolt(server)));
-    },
+    reload: (server, id, change) => reload(run, server, id, changed(run.bolt(server).config, change)),
     compareAnswers: (on, id, source) => compareAnswers(run, run.bolt(on), source, (word) => run.recordAnswer(id, word)),
     start: (server) => run.bolt(server).start(),
     grow: (server) => run.bolt(server).enterSpannerMode(),
@@ -155,15 +153,19 @@ function enrollAgain(run: ScenarioRun, envoy: SimEnvoy, settings: EnrollmentSett
   });
 }
 
-function changeSettings(process: SimProcess, change: SettingChange): void {
-  const { config } = process;
-  if ("patterns" in change) process.config = { ...config, ...change };
-  else process.config = { ...config, peers: { ...(config.peers ?? noPeers), ...change } };
+function changed(config: BoltConfig, change: SettingChange): BoltConfig {
+  if ("patterns" in change) return { ...config, ...change };
+  return { ...config, peers: { ...(config.peers ?? noPeers), ...change } };
 }
 
-/** The request with which a reload passes the settings of a process to its bolt. */
-function reconfigure(process: SimProcess): AdminRequest {
-  const { patterns, peers, tier1Us, tier2Us, checkinUs, staleAfterUs, tlsPin, caCertificate, license } = process.config;
+/** Gives the process other settings, and passes them to its bolt. A dry run leaves the files as they are. */
+function reload(run: ScenarioRun, server: string, id: string | undefined, config: BoltConfig): void {
+  if (!run.dryRuns.isOnly()) run.bolt(server).config = config;
+  ask(run, server, id, reconfigure(config));
+}
+
+function reconfigure(config: BoltConfig): AdminRequest {
+  const { patterns, peers, tier1Us, tier2Us, checkinUs, staleAfterUs, tlsPin, caCertificate, license } = config;
   const settings = {
     patterns,
     tier1Ms: toMs(tier1Us),

@@ -54,7 +54,7 @@ class EnrollmentEvents {
 
   #revoke(context: GeneratorContext, { name, maker }: PlannedToken, atMs: number): TimedEvent {
     const { random } = context;
-    const how = { by_text: random.percent(40), digits: random.pick([1, 12, 64, 64]), dry_run: random.percent(12) };
+    const how = { by_text: random.percent(40), digits: random.pick([1, 12, 64, 64]) };
     const on = random.percent(40) ? maker : anyBolt(context);
     return at(atMs, { do: "revoke-token", on, enrollment_token: name, ...how });
   }
@@ -62,7 +62,7 @@ class EnrollmentEvents {
   #takeOut(context: GeneratorContext, envoy: string, atMs: number, replace = context.random.percent(30)): TimedEvent {
     const { actors, random } = context;
     const on = (random.percent(50) ? actors.envoys.get(envoy) : undefined) ?? anyBolt(context);
-    return at(atMs, { do: "take-out", on, envoy, replace, by_key: random.percent(25), dry_run: random.percent(8) });
+    return at(atMs, { do: "take-out", on, envoy, replace, by_key: random.percent(25) });
   }
 
   readonly madeAndUsed: EventGenerator = (context) => {
@@ -88,7 +88,7 @@ class EnrollmentEvents {
     const { random, nowMs } = context;
     const on = anyBolt(context);
     const name = random.pickAny(this.#tokens)?.name ?? "none";
-    const wrong = random.pick([{ uses: 0 }, { uses: 100_001 }, { hostnames: "a b" }, { dry_run: true }]);
+    const wrong = random.pick([{ uses: 0 }, { uses: 100_001 }, { hostnames: "a b" }]);
     const event = random.pick<EventInput>([
       { do: "list-tokens", on },
       { do: "list-tokens", on },

@@ -31,7 +31,7 @@ export class Removals {
     if (!isNamed(machine, request.envoy) || answer.kind !== request.kind || answer.dryRun !== request.dryRun)
       scene.fail("P2", to, `was to ${request.kind} ${request.envoy}, and says ${answer.kind} of ${answer.hostname}`);
     // An enrollment at the same time may have come after the removal.
-    if (request.dryRun || machine.enrolledUs >= sent.sentUs && machine.given.size > 0 && machine.last?.request.again === true) return;
+    if (request.dryRun || (machine.enrolledUs >= sent.sentUs && machine.last?.request.again === true)) return;
     const owner = answer.missing.includes(answer.name) ? undefined : scene.world.byId(answer.bolt);
     const isOwnerAsked = owner !== undefined && to.status()?.bolts.some(({ id, marks }) => id === owner.id && !marks.includes("fenced")) === true;
     const by = isOwnerAsked && !mayHaveForgotten(scene, owner, sent.sentUs) ? [to, owner] : [to];

@@ -102,8 +102,8 @@ export interface Simulator extends Operator<SimEnvoy> {
   enroll(settings: EnrollmentSettings, beside: string): void;
   /** Plays `vigo enroll --again` on a machine, or `vigo rename` if the settings say which placement it renames. */
   enrollAgain(machine: SimEnvoy, settings: EnrollmentSettings): void;
-  /** Has a server read its settings again, as they are in its `config`. */
-  reloadAsIs(server: string, id: string | undefined): void;
+  /** Replaces the license file of a server, and has it reload. */
+  installLicense(server: string, id: string | undefined, license: Uint8Array): void;
   /** Causes a fault, as if the scenario had it at this moment. */
   cause(fault: Fault): void;
 }

@@ -27,12 +27,10 @@ export const serverSteps = [
     answers: ["reconfigured"],
     notReal: "real servers of a testbed keep the license that they began with",
     play: ({ bolt, id, nodes, ends, file }, simulator) => {
-      const server = simulator.server(bolt);
       const flaw = file === "forged" || file === "foreign" ? { flaw: file } : {};
       const whole = simLicense(bolt, { nodes, endsMs: toMs(ends), ...flaw }, simulator.world.signatures);
       const license = whole.slice(0, file === "absent" ? 0 : file === "damaged" ? -2 : whole.length);
-      server.config = { ...server.config, license };
-      simulator.reloadAsIs(bolt, id);
+      simulator.installLicense(bolt, id, license);
     },
   }),
   stepKind("explain-license", {

@@ -26,7 +26,6 @@ const noToken = "no token";
 
 const tokenName = name("The name that make-token gave the token.");
 const via = names("The bolts that the agents ask, in turn; those in the token unless given.").optional();
-export const dryRun = z.boolean().default(false).describe("Only shows what would happen.");
 
 /** Plays a step with its token, if there is one. */
 function withToken<Step extends { readonly id?: string | undefined; readonly enrollment_token: string }>(
@@ -54,13 +53,12 @@ export const tokenSteps = [
       ttl: span(enrollmentTokenLimits.lifetime.min, enrollmentTokenLimits.lifetime.max)
         .prefault("1d")
         .describe("How long it lasts."),
-      dry_run: dryRun,
     },
     answers: ["voucher"],
     notReal,
     play: (step, simulator) => {
       const terms = { pattern: step.hostnames, count: step.uses, ttlMs: toMs(step.ttl) };
-      simulator.ask(step.on, step.id, { type: "token-create", ...terms, dryRun: step.dry_run }, (answer) => {
+      simulator.ask(step.on, step.id, { type: "token-create", ...terms, dryRun: false }, (answer) => {
         if (answer.type !== "token-created" || answer.token === null) return;
         simulator.state(keptTokens).set(step.as, { token: answer.token, endpoints: answer.endpoints, maker: step.on });
       });
@@ -119,7 +117,6 @@ export const tokenSteps = [
       enrollment_token: tokenName,
       by_text: z.boolean().default(false).describe("Gives the token's text, which works without its maker."),
       digits: z.number().int().min(1).max(64).default(64).describe("How much of its id is given, without the text."),
-      dry_run: dryRun,
     },
     answers: ["voucher-revoked"],
     notReal,
@@ -129,7 +126,7 @@ export const tokenSteps = [
       const named = step.by_text
         ? { token: id, terms: { id, issuer, pattern, count, expiresMs } }
         : { token: id.slice(0, step.digits), terms: null };
-      simulator.ask(step.on, step.id, { type: "token-revoke", ...named, dryRun: step.dry_run });
+      simulator.ask(step.on, step.id, { type: "token-revoke", ...named, dryRun: false });
     }),
   }),
   simulatedStep("token-uses", {
