@@ -2,7 +2,15 @@
  * The theme `enrollment` of random scenarios: tokens that are kept and used later, rightly and wrongly; machines that
  * are taken out, reinstalled, renamed and enrolled again; licenses with few seats; backups and restores.
  */
-import { momentAfter, momentText, type EventGenerator, type TimedEvent, type EventGroup, type EventInput, type GeneratorContext } from "../event-group.ts";
+import {
+  momentAfter,
+  momentText,
+  type EventGenerator,
+  type TimedEvent,
+  type EventGroup,
+  type EventInput,
+  type GeneratorContext,
+} from "../event-group.ts";
 import type { Theme } from "../theme.ts";
 import { licensePlan } from "./licenses.ts";
 
@@ -16,7 +24,8 @@ interface PlannedToken {
 }
 
 const anyBolt = ({ actors, random }: GeneratorContext): string => random.pick(actors.members()).name;
-const anyEnvoy = ({ actors, random }: GeneratorContext): string | undefined => random.pickAny([...actors.envoys.keys()]);
+const anyEnvoy = ({ actors, random }: GeneratorContext): string | undefined =>
+  random.pickAny([...actors.envoys.keys()]);
 const at = (atMs: number, event: EventInput): TimedEvent => ({ atMs, event });
 
 /** A pause between two steps of a group: often within one commit or call, sometimes long enough for news to spread. */
@@ -38,7 +47,10 @@ class EnrollmentEvents {
     const { name: as, uses } = token;
     const ttl = random.pick(["1m", "2m", "1d", "1d", "30d"]);
     if (hostnames === undefined) this.#tokens.push(token);
-    return [token, at(nowMs - 1_000, { do: "make-token", on: maker, as, hostnames: hostnames ?? `${as}-*`, uses, ttl })];
+    return [
+      token,
+      at(nowMs - 1_000, { do: "make-token", on: maker, as, hostnames: hostnames ?? `${as}-*`, uses, ttl }),
+    ];
   }
 
   /** New machines for a token; now and then with a hostname that it is not for, or that no bolt claims. */
@@ -119,7 +131,11 @@ class EnrollmentEvents {
     const [{ name }, ...made] = own === undefined ? this.#newToken(context, hostname) : [own];
     const out = random.percent(70) ? [this.#takeOut(context, hostname, nowMs, random.percent(70))] : [];
     const how = { via: anyBolt(context), reinstalled: random.percent(50) };
-    return [...made, ...out, at(laterMs(context, nowMs), { do: "enrol-with", enrollment_token: name, hostname, ...how })];
+    return [
+      ...made,
+      ...out,
+      at(laterMs(context, nowMs), { do: "enrol-with", enrollment_token: name, hostname, ...how }),
+    ];
   };
 
   /** A machine asks for a free or a taken hostname, and another machine perhaps for the one that it leaves. */
@@ -153,7 +169,9 @@ class EnrollmentEvents {
     const events = [
       made,
       at(nowMs, { do: "backup", bolt, as: backup }),
-      random.percent(50) ? this.#revoke(context, token, meanwhile()) : this.#use(context, token, meanwhile(), token.uses),
+      random.percent(50)
+        ? this.#revoke(context, token, meanwhile())
+        : this.#use(context, token, meanwhile(), token.uses),
       at(restoredMs, { do: "restore", bolt, backup, keep_config: random.percent(50) }),
       this.#use(context, token, laterMs(context, restoredMs), 1),
     ];

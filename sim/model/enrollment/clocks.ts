@@ -23,7 +23,10 @@ export class Clocks {
   constructor(scene: Scene) {
     this.#scene = scene;
     const { steps, bolts } = scene.scenario;
-    const ppms = [...steps.map((step) => ("ppm" in step ? step.ppm : 0)), ...Object.values(bolts.each).map(({ drift = 0 }) => drift)];
+    const ppms = [
+      ...steps.map((step) => ("ppm" in step ? step.ppm : 0)),
+      ...Object.values(bolts.each).map(({ drift = 0 }) => drift),
+    ];
     this.#drift = ppms.reduce((most, ppm) => Math.max(most, Math.abs(ppm)), 0) / 1_000_000;
   }
 

@@ -47,10 +47,15 @@ export class Hostnames {
       refusal === null &&
       (servedMs ?? -Infinity) * 1_000 > world.loop.nowUs - Math.min(quietUs / 2, 2 * scenario.bolts.checkin) &&
       members.some(({ id }) => id === saved?.receipt.message.placement.owner);
-    const served = machines.all().map(({ envoy }) => envoy).filter(isServed);
+    const served = machines
+      .all()
+      .map(({ envoy }) => envoy)
+      .filter(isServed);
     const names = served.map(({ saved }) => saved?.receipt.message.hostname ?? "").sort();
     for (const name of names.filter((one, at) => one === names[at + 1])) {
-      const spanners = served.flatMap(({ saved }) => (saved?.receipt.message.hostname === name ? saved.receipt.message.genesis : []));
+      const spanners = served.flatMap(({ saved }) =>
+        saved?.receipt.message.hostname === name ? saved.receipt.message.genesis : [],
+      );
       const isShown = members.some((one) => one.status()?.pair?.conflicts.some(({ hostname }) => hostname === name));
       if (!isShown && new Set(spanners).size < spanners.length)
         scene.fail("P6", null, `${name} is served under two keys, and no bolt says so`);
@@ -63,7 +68,8 @@ export class Hostnames {
     const { envoy, asked, removal, askingSinceUs } = machine;
     if (!asked.has(hostname) && !envoy.askedNames.includes(hostname)) return false;
     if (askingSinceUs !== null || mayBeCut(scene)) return true;
-    const isRenamed = asked.size === 2 && envoy.hostname !== hostname && envoy.saved?.receipt.message.hostname !== hostname;
+    const isRenamed =
+      asked.size === 2 && envoy.hostname !== hostname && envoy.saved?.receipt.message.hostname !== hostname;
     const freed = removal?.news ?? (isRenamed ? this.#renames.get(machine) : undefined);
     // A reply that is on its way may have been decided some seconds ago.
     return freed === undefined || !grapevine.isKnownToAll(freed, scene.world.loop.nowUs - 10_000_000);

@@ -3,7 +3,11 @@
  * which tokens, and which orders may have taken it out.
  */
 import { enrollmentUncertain, type AgentReply, type AgentRequest } from "../../../src/core/fleet-model/agent.ts";
-import { enrollmentTokenId, type Assignment, type SignedEnrollmentToken } from "../../../src/core/fleet-model/statement.ts";
+import {
+  enrollmentTokenId,
+  type Assignment,
+  type SignedEnrollmentToken,
+} from "../../../src/core/fleet-model/statement.ts";
 import { memoized } from "../../../src/core/kernel/collections.ts";
 import type { EnvoyId } from "../../../src/core/kernel/id.ts";
 import { matches, parsePattern } from "../../../src/core/pattern/glob.ts";
@@ -88,7 +92,14 @@ export class Machines {
       if (envoy === undefined || this.#byKey.get(envoy.id)?.envoy === envoy) break;
       if (this.#byKey.has(envoy.id)) continue;
       const names = { asked: new Set([envoy.enrollment.hostname.toLowerCase()]), given: new Set<string>() };
-      this.#byKey.set(envoy.id, { envoy, askingSinceUs: this.#enteredUs, ...names, enrolledUs: -1, removal: null, last: null });
+      this.#byKey.set(envoy.id, {
+        envoy,
+        askingSinceUs: this.#enteredUs,
+        ...names,
+        enrolledUs: -1,
+        removal: null,
+        last: null,
+      });
     }
     this.#enteredUs = loop.nowUs;
   }
@@ -109,7 +120,9 @@ export class Machines {
   takeOutsOf(machine: Machine): SentRequest[] {
     return this.#takeOuts.filter((sent) => {
       if (sent.answer?.type === "taken-out") return sent.answer.envoy === machine.envoy.id;
-      return outcomeOf(sent) === "uncertain" && sent.request.type === "take-out" && isNamed(machine, sent.request.envoy);
+      return (
+        outcomeOf(sent) === "uncertain" && sent.request.type === "take-out" && isNamed(machine, sent.request.envoy)
+      );
     });
   }
 

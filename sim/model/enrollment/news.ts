@@ -134,7 +134,10 @@ export class Grapevine {
   }
 
   #reaches(from: SimProcess, to: SimProcess): boolean {
-    const { cutsStreams, streamLossPerMillion, minUs, spanUs } = this.#scene.world.conditions.link(from.index, to.index);
+    const { cutsStreams, streamLossPerMillion, minUs, spanUs } = this.#scene.world.conditions.link(
+      from.index,
+      to.index,
+    );
     if (cutsStreams || streamLossPerMillion > 0 || minUs + spanUs > slowUs) return false;
     return from.status()?.bolts.some(({ id, linkUp }) => id === to.id && linkUp === true) === true;
   }

@@ -33,7 +33,9 @@ export class Removals {
     // An enrollment at the same time may have come after the removal.
     if (request.dryRun || (machine.enrolledUs >= sent.sentUs && machine.last?.request.again === true)) return;
     const owner = answer.missing.includes(answer.name) ? undefined : scene.world.byId(answer.bolt);
-    const isOwnerAsked = owner !== undefined && to.status()?.bolts.some(({ id, marks }) => id === owner.id && !marks.includes("fenced")) === true;
+    const isOwnerAsked =
+      owner !== undefined &&
+      to.status()?.bolts.some(({ id, marks }) => id === owner.id && !marks.includes("fenced")) === true;
     const by = isOwnerAsked && !mayHaveForgotten(scene, owner, sent.sentUs) ? [to, owner] : [to];
     machine.removal = { order: sent, news: grapevine.tell(by) };
   }
@@ -41,7 +43,8 @@ export class Removals {
   onServed({ envoy, removal }: Machine, by: SimProcess): void {
     if (removal === null) return;
     const { scene } = this.#facts;
-    if (!removal.news.isKnownTo(by, Infinity)) return scene.excuse(removal.news.isLost() ? removalLost : removalUnheard);
+    if (!removal.news.isKnownTo(by, Infinity))
+      return scene.excuse(removal.news.isLost() ? removalLost : removalUnheard);
     if (mayBeCut(scene)) return scene.excuse(undoneByCut);
     scene.fail("P2", by, `serves ${envoy.hostname}, which an operator has taken out`);
   }
@@ -52,9 +55,12 @@ export class Removals {
     const { scene, machines, grapevine } = this.#facts;
     const orders = machines.takeOutsOf(machine);
     const [order] = orders;
-    if (order === undefined) return scene.fail("P2", by, `turns ${machine.envoy.hostname} away, which nobody has taken out`);
+    if (order === undefined)
+      return scene.fail("P2", by, `turns ${machine.envoy.hostname} away, which nobody has taken out`);
     // Only an order that is over, and that no enrollment has followed, is now seen to have happened.
-    const isOver = orders.every((one) => outcomeOf(one) === "uncertain" && (one.answer !== null || one.to.epoch() !== one.epoch));
+    const isOver = orders.every(
+      (one) => outcomeOf(one) === "uncertain" && (one.answer !== null || one.to.epoch() !== one.epoch),
+    );
     if (isOver && machine.enrolledUs < order.sentUs) machine.removal = { order, news: grapevine.tell([by]) };
   }
 
@@ -71,7 +77,8 @@ export class Removals {
       if (envoy.refusal !== envoyTakenOut || !envoy.isHealthy() || owner === null || !running.includes(owner)) continue;
       const orders = machines.takeOutsOf(machine);
       // The one removal that it has ended was confirmed before it asked.
-      const isEnded = orders.length === 1 && orders.every(({ answeredUs }) => answeredUs !== null && answeredUs <= sinceUs);
+      const isEnded =
+        orders.length === 1 && orders.every(({ answeredUs }) => answeredUs !== null && answeredUs <= sinceUs);
       const isRestored = scene.history.events.some((event) => "fault" in event && event.fault === "agent-old-image");
       if (isEnded && !isRestored && !mayHaveForgotten(scene, owner, sinceUs) && !mayBeCut(scene))
         scene.fail("P2", owner, `has enrolled ${envoy.hostname} anew, which is out of the fleet again`);
@@ -88,8 +95,11 @@ export class Removals {
       const held = saved?.receipt.message;
       const owner = held === undefined ? undefined : scene.world.byId(held.placement.owner);
       if (owner === undefined || (text !== id && text !== held?.hostname) || servedMs === null) continue;
-      const isAsked = members.some((one) => one.id === owner.id && one.linkUp !== false && !one.marks.includes("stale"));
-      const isThere = machine.enrolledUs < sent.sentUs && !machines.mayBeRenamed(machine) && !mayHaveForgotten(scene, owner, 0);
+      const isAsked = members.some(
+        (one) => one.id === owner.id && one.linkUp !== false && !one.marks.includes("stale"),
+      );
+      const isThere =
+        machine.enrolledUs < sent.sentUs && !machines.mayBeRenamed(machine) && !mayHaveForgotten(scene, owner, 0);
       if (isAsked && isThere && machine.envoy.refusal === null && machines.takeOutsOf(machine).length === 0)
         scene.fail("P2", sent.to, `answers ${code} for ${machine.envoy.hostname}, which ${owner.name} serves`);
     }

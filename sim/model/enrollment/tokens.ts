@@ -102,7 +102,9 @@ export class Tokens {
   mayBeRevoked({ id }: Token): boolean {
     return this.#revokes.some((sent) => {
       if (sent.answer?.type === "token-revoked") return sent.answer.token.id === id;
-      return outcomeOf(sent) === "uncertain" && sent.request.type === "token-revoke" && id.startsWith(sent.request.token);
+      return (
+        outcomeOf(sent) === "uncertain" && sent.request.type === "token-revoke" && id.startsWith(sent.request.token)
+      );
     });
   }
 
@@ -112,13 +114,16 @@ export class Tokens {
     const maker = world.byId(message.issuer);
     const mayBeOut = history.requests.some((sent) => {
       const { request, to } = sent;
-      const isAbout = request.type === "leave" ? to === maker : request.type === "remove" && request.bolt === message.issuer;
+      const isAbout =
+        request.type === "leave" ? to === maker : request.type === "remove" && request.bolt === message.issuer;
       return isAbout && !isDryRun(request) && outcomeOf(sent) !== "refused";
     });
     const isDoubted = (server: SimProcess): boolean => {
       const status = server.status();
       if (status === null || status.genesis === null) return false;
-      return status.genesis !== message.genesis || (status.phase === "member" && !this.#isMember(message.issuer, server));
+      return (
+        status.genesis !== message.genesis || (status.phase === "member" && !this.#isMember(message.issuer, server))
+      );
     };
     return mayBeOut || mayBeCut(this.#facts.scene) || world.processes.some(isDoubted);
   }
@@ -131,8 +136,11 @@ export class Tokens {
       const isOwn = machine.envoy.enrollment.token === token.signed;
       // A request that has got no reply may have been carried out.
       const mayHaveAsked = machine.askingSinceUs !== null && (isOwn || machine.given.size > 0);
-      if (machine === asker) uses += machine.given.size > 0 ? names.size : [...names].filter((one) => one !== hostname).length;
-      else if (!this.#isFreed(machine)) uses += Math.max(names.size, Number(mayHaveAsked)) + Number(mayHaveAsked && names.size > 0 && machine.given.size > 0);
+      if (machine === asker)
+        uses += machine.given.size > 0 ? names.size : [...names].filter((one) => one !== hostname).length;
+      else if (!this.#isFreed(machine))
+        uses +=
+          Math.max(names.size, Number(mayHaveAsked)) + Number(mayHaveAsked && names.size > 0 && machine.given.size > 0);
     }
     return uses;
   }
@@ -160,8 +168,10 @@ export class Tokens {
   #isFreed(machine: Machine): boolean {
     const { scene, machines } = this.#facts;
     const order = machine.removal?.order;
-    if (order?.answer?.type !== "taken-out" || order.answer.kind !== "replace" || order.answer.missing.length > 0) return false;
-    const isPlain = machine.askingSinceUs === null && !machines.mayBeRenamed(machine) && machines.takeOutsOf(machine).length === 1;
+    if (order?.answer?.type !== "taken-out" || order.answer.kind !== "replace" || order.answer.missing.length > 0)
+      return false;
+    const isPlain =
+      machine.askingSinceUs === null && !machines.mayBeRenamed(machine) && machines.takeOutsOf(machine).length === 1;
     // A reply that is on its way may have been decided before the removal.
     const isSettled = (order.answeredUs ?? Infinity) + 10_000_000 < scene.world.loop.nowUs;
     const hasPair = scene.world.processes.some(({ config }) => config.peers !== undefined);
