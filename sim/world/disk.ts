@@ -71,6 +71,11 @@ export class SimDisk {
     this.watcher?.onRestored(image);
   }
 
+  /** Changes the durable content behind the back of the server. */
+  overwrite(batch: Batch): void {
+    this.#durable.apply(batch);
+  }
+
   /** The content that a start loads: with unsynced batches, which survive a crash of the process alone. */
   saved(): SavedState {
     if (this.#unsynced.length === 0) return this.#durable.saved();

@@ -3,6 +3,7 @@
  * of the type, except for the types listed here, which keep an older name. The length of an answer's word goes into the
  * fingerprint of a run, so another word would change the fingerprints.
  */
+import type { Actor, Role } from "../../src/core/protocol/access.ts";
 import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts";
 import type { Order } from "../../src/core/protocol/journal.ts";
 
@@ -19,10 +20,18 @@ export function wordOf(type: AdminRequest["type"] | AdminAnswer["type"]): string
   return formerNames[type] ?? type;
 }
 
+const owner: Actor = { name: "operator", role: "owner", address: "local", credential: "socket" };
+const actors = new WeakMap<AdminRequest, Actor>();
+
+/** Marks a request as that of somebody with this role. All others are an owner's. */
+export function givenAs(role: Role, request: AdminRequest): AdminRequest {
+  actors.set(request, { ...owner, name: `some-${role}`, role });
+  return request;
+}
+
 /** The journal's entry for the request of a simulated operator; undefined for a question or a dry run. */
 export function simulatedOrder(request: AdminRequest): Order | undefined {
   const inner = "request" in request ? request.request : request;
   if (!("dryRun" in inner) || inner.dryRun) return undefined;
-  const actor = { name: "operator", role: "owner", address: "local", credential: "socket" } as const;
-  return { verb: wordOf(request.type), actor, input: [] };
+  return { verb: wordOf(request.type), actor: actors.get(request) ?? owner, input: [] };
 }
