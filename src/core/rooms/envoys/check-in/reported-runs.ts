@@ -35,6 +35,8 @@ export function takeReport(room: EnvoysRoom, call: CallId, envoy: EnvoyId, repor
   const { run } = report;
   const isKnown = run.number < served.health.lastNumber || isNewestRun(served.health, run);
   if (isKnown) return ctx.respond(call, { type: "noted", last: served.health.lastNumber });
+  // An agent that was restored has given the number to another run. It takes higher ones when it hears of a higher.
+  if (run.number === served.health.lastNumber) return ctx.respond(call, { type: "noted", last: run.number + 1 });
   const noWrites = whyNoWrites(ctx.world);
   if (noWrites !== null) return ctx.respond(call, waitReply(noWrites, (noWrites.retryAfterS ?? 30) * 1_000));
   const isBusy = room.reporting.has(envoy) || room.writing.has(envoy);
