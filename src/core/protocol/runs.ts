@@ -85,7 +85,7 @@ export type RunsAnswer =
   | ({
       readonly type: "run-failures";
       readonly failures: readonly FailingResource[];
-      /** The number of envoys that failed or are degraded, by the rows held here. */
+      /** The number of envoys that failed or are degraded. Those of a silent bolt are counted in its last rows. */
       readonly failing: number;
       /** Whether there are others: runs of failing envoys that were not read, or resources that are not listed. */
       readonly more: boolean;

@@ -8,6 +8,7 @@
  *                                                                      --they do not--> the break is kept, and noted
  */
 import type { BoltId } from "../../kernel/id.ts";
+import { mark } from "../../kernel/mark.ts";
 import { after, ofMs } from "../../kernel/time.ts";
 import { entriesAfter, faultAfter } from "../../protocol/journal-chain.ts";
 import {
@@ -105,10 +106,20 @@ export function onFollowed(state: JournalState, bolt: BoltId, outcome: CallOutco
   const wasToldMore = state.following.get(bolt) === true;
   state.following.delete(bolt);
   const held = state.testimonies.get(bolt);
-  if (held === undefined || !outcome.ok || outcome.reply.type !== "journal") return;
+  if (held === undefined) return;
+  if (!outcome.ok || outcome.reply.type !== "journal") {
+    // The bolt takes its head for delivered, and tells it again only on a new stream.
+    const isOwed = wasToldMore || (!outcome.ok && outcome.why === "late");
+    if (!isOwed || !ctx.world.links.has(bolt)) return;
+    mark("a witness asks again for entries");
+    return follow(state, bolt, held.head, ctx);
+  }
   const { head, fault } = walk(held.head, outcome.reply);
   if (fault !== null) ctx.note({ what: "journal-broken", about: bolt, detail: `${fault.fault} at entry ${fault.seq}` });
-  if (fault !== null) setAlarm(state, bolt, true, ctx);
+  if (fault !== null) {
+    mark("a witness finds a break");
+    setAlarm(state, bolt, true, ctx);
+  }
   const broken = fault === null ? held.broken : { ...fault, wallMs: ctx.world.wallMs };
   const hasMoved = head.hash !== held.head.hash;
   if (hasMoved || fault !== null) keep(state, { bolt, head, broken }, ctx);

@@ -99,7 +99,7 @@ function envoyAnswer(parts: readonly Part[], text: string, answerSources: Answer
     }
   }
   const [first] = best.values();
-  const silent = answerSources.bolts.filter(({ source }) => source === "missing").map(({ name }) => name);
+  const silent = answerSources.bolts.filter(({ source }) => source !== "live").map(({ name }) => name);
   if (first === undefined) return { type: "refused", refusal: refusals.envoyUnknown(text, silent), row: null };
   if (best.size > 1) return { type: "refused", refusal: refusals.envoyAmbiguous(text, best.size), row: null };
   const { token, seenMs, agent: software } = first.detail;

@@ -162,13 +162,30 @@ function continueQuery(
   room.queries.delete(number);
   // A query for failing resources only counts the failing envoys here, and then goes on to read their runs.
   if (pending.caller.type === "failures") {
-    const { status } = countsOf(talliesOf(pending.parts), allEnvoys);
-    readFailures(room, pending.caller.call, status.failed + status.degraded, ctx);
+    const counts = pending.parts.map(
+      (part) => [part.source.bolt, countsOf(talliesOf([part]), allEnvoys).status] as const,
+    );
+    readFailures(room, pending.caller.call, new Map(counts), ctx);
     return left;
   }
   if (pending.request.type === "offset") return followStep(room, pending, pending.request, left, ctx);
+  const again = targetsToAsk(pending, ctx.world);
+  if (again !== null) return startQuery(room, pending.caller, pending.request, again, ctx, left);
   answer(pending, room, ctx);
   return left;
+}
+
+/**
+ * A copy cannot show that an envoy is unknown, for it may be older than the envoy. So when no part has it, the bolts
+ * whose copies were read are asked themselves. Null if there is no need.
+ */
+function targetsToAsk({ request, parts }: PendingQuery, { self, links }: World): Target[] | null {
+  const isUnasked = ({ source }: Part): boolean => source.source === "cache" && source.why === null;
+  if (request.type !== "envoy" || parts.some(({ found }) => found.length > 0) || !parts.some(isUnasked)) return null;
+  return parts.map(({ source: { bolt, why } }) => {
+    const isCalled = bolt !== self && why === null && links.has(bolt);
+    return { bolt, at: null, isCalled, why: isCalled || bolt === self ? null : (why ?? "unreachable") };
+  });
 }
 
 /** Takes the next step towards the page that begins at an offset, with the rest of the budget. */

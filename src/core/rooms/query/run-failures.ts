@@ -1,24 +1,30 @@
 /**
  * Finds which resources currently fail, and on how many envoys. Each bolt stores its own runs, so each is asked
- * for its newest failed ones, a page at a time. A run counts only if the fleet rows held here show it as its envoy's
- * latest.
+ * which of its envoys fail, and for its newest failed runs, a page at a time. A run counts only if its envoy's row shows
+ * it as the latest. For this bolt, and for one whose runs come from a copy, the rows are those held here.
  *
- *   failing envoys counted in the rows --> from each bolt pages of failed runs, then of degraded ones
+ *   from each bolt: the rows of failed envoys --> pages of failed runs --> the same for degraded ones
  *   a page came --> the next one, while envoys are missing --> all bolts are done: answered
  */
-import type { FleetRow } from "../../fleet-model/fleet-row.ts";
+import { isServedRow, type FleetKey, type FleetRow } from "../../fleet-model/fleet-row.ts";
 import type { FleetTree } from "../../fleet-model/fleet-tree.ts";
 import { compareRunPositions, type RunPosition } from "../../fleet-model/run.ts";
 import { compareText, sorted } from "../../kernel/collections.ts";
+import type { BoltId } from "../../kernel/id.ts";
 import { runPageMax } from "../../protocol/durable.ts";
+import { allEnvoys, envoyPageMax } from "../../protocol/envoys.ts";
+import type { PeerRequest } from "../../protocol/peer.ts";
 import type { FailingResource, PeerRun, RunQuery } from "../../protocol/runs.ts";
 import type { CallId } from "../context.ts";
 import type { MemberReply } from "../gather.ts";
 import { askCopy } from "./copied-runs.ts";
 import { sourcesOf } from "./envoy-answers.ts";
+import { compareByPlacement, type SourcedRow } from "./merging.ts";
 import { heldFleets } from "./replicas.ts";
 import { hasAllRuns, loadRuns, runPartOf, positionOf } from "./runs.ts";
-import type { FailingRunsPage, PendingFailures, QueryContext, QueryRoom } from "./state.ts";
+import type { FailingAt, FailingStatus, PendingFailures, QueryContext, QueryRoom } from "./state.ts";
+
+type Fleets = ReadonlyMap<BoltId, FleetTree>;
 
 const failureLimits = {
   /** The most pages of one status that one bolt is asked for. */
@@ -28,32 +34,34 @@ const failureLimits = {
   reported: 100,
 } as const;
 
-/** Asks all bolts for failed runs. `failing` is the number of failing envoys according to the rows held here. */
-export function readFailures(room: QueryRoom, call: CallId, failing: number, ctx: QueryContext): void {
-  const bolts = ctx.world.roster.view().members.map(({ id }) => id);
-  const pending: PendingFailures = {
-    type: "failures",
-    failing,
-    bolts,
-    pages: new Map(),
-    found: new Set(),
-    resources: new Map(),
-  };
-  const query = queryOf(firstPage, null);
-  const isStarted = ctx.gather(call, { kind: "failures", request: { type: "runs", query } }, pending);
-  if (isStarted) loadRuns(room, query, { type: "own-runs", call }, ctx);
+/** Asks all bolts for their failing envoys. `counts` has their numbers by the rows held here. */
+export function readFailures(
+  room: QueryRoom,
+  call: CallId,
+  counts: ReadonlyMap<BoltId, FailingAt["counts"]>,
+  ctx: QueryContext,
+): void {
+  const bolts = ctx.world.roster.view().members.map(({ id }): [BoltId, FailingAt] => {
+    const { failed = 0, degraded = 0 } = counts.get(id) ?? {};
+    return [id, { status: "failed", page: 0, rows: null, counts: { failed, degraded } }];
+  });
+  const pending: PendingFailures = { type: "failures", bolts: new Map(bolts), found: new Set(), resources: new Map() };
+  const isStarted = ctx.gather(call, { kind: "failures", request: rowsRequest("failed") }, pending);
+  if (isStarted) loadRuns(room, queryOf("failed", null), { type: "own-runs", call }, ctx);
 }
 
-const firstPage: FailingRunsPage = { status: "failed", page: 0 };
+function rowsRequest(status: FailingStatus): PeerRequest {
+  const order = { sort: "last-run", descending: true, after: null } as const;
+  return { type: "envoys", query: { filter: { ...allEnvoys, status }, ...order, limit: envoyPageMax, at: null } };
+}
 
-function queryOf({ status }: FailingRunsPage, after: RunPosition | null): RunQuery {
+function queryOf(status: FailingStatus, after: RunPosition | null): RunQuery {
   return { envoy: null, number: null, sinceMs: null, beforeMs: null, status, after, outcomes: true, limit: runPageMax };
 }
 
 /**
- * Counts the failures in one bolt's page of runs, and asks for its next page: more of the same status, or after the
- * failed runs the degraded ones. If the bolt gave no reply, starts over with the copy at its standby. Returns true if
- * another reply is to come.
+ * Takes one bolt's rows, or counts the failures in a page of its runs, and asks for what comes next. If the bolt gave
+ * no reply, starts over with the copy at its standby. Returns true if another reply is to come.
  */
 export function takeFailures(
   room: QueryRoom,
@@ -62,44 +70,69 @@ export function takeFailures(
   { bolt, reply }: MemberReply,
   ctx: QueryContext,
 ): boolean {
+  const at = pending.bolts.get(bolt);
+  if (at === undefined) return false;
   if (reply === null) {
-    pending.pages.delete(bolt);
-    return askCopy(call, queryOf(firstPage, null), bolt, ctx);
+    beginStatus(at, "failed");
+    return askCopy(call, queryOf("failed", null), bolt, ctx);
   }
-  if (reply.type !== "runs") return false;
-  const { runs, more } = reply;
-  const asked = pending.pages.get(bolt) ?? firstPage;
-  // The bolt that stores a run usually still serves its envoy, so its fleet is searched first.
   const fleets = heldFleets(
     room,
-    [bolt, ...pending.bolts].map((one) => [one, null] as const),
+    [...pending.bolts.keys()].map((one) => [one, null] as const),
     ctx.world,
   );
-  for (const one of runs) {
-    const row = pending.found.has(one.envoy) ? null : rowOf(one, fleets.values());
+  if (reply.type === "envoys") {
+    const rows = reply.rows.filter((row) => highestRow(row, { row, bolt }, fleets) === row);
+    at.rows = new Map(rows.map((row) => [row.envoy, row]));
+    at.counts[at.status] = reply.more ? Math.max(rows.length, at.counts[at.status]) : rows.length;
+    ctx.askAgain(call, bolt, { type: "runs", query: queryOf(at.status, null) });
+    return true;
+  }
+  if (reply.type !== "runs") return false;
+  for (const one of reply.runs) {
+    const row = pending.found.has(one.envoy) ? undefined : rowOf(one, at, fleets);
     if (row?.lastRun === one.run.number && row.lastRunMs === one.run.startedMs) countFailures(pending, one, row);
   }
-  const last = runs.at(-1);
-  const isNextAsked = more && asked.page + 1 < failureLimits.pages && pending.found.size < pending.failing;
-  const after = isNextAsked && last !== undefined ? positionOf(last) : null;
-  if (after === null && asked.status === "degraded") return false;
-  const next: FailingRunsPage = after === null ? { status: "degraded", page: 0 } : { ...asked, page: asked.page + 1 };
-  pending.pages.set(bolt, next);
-  const query = queryOf(next, after);
+  const last = reply.runs.at(-1);
+  const lacksSome =
+    at.rows === null
+      ? pending.found.size < failingIn(pending)
+      : [...at.rows.keys()].some((envoy) => !pending.found.has(envoy));
+  const after =
+    reply.more && lacksSome && ++at.page < failureLimits.pages && last !== undefined ? positionOf(last) : null;
+  if (after === null && at.status === "degraded") return false;
+  if (after === null) beginStatus(at, "degraded");
+  const query = queryOf(at.status, after);
   if (reply.copyUpToMs !== undefined) return askCopy(call, query, bolt, ctx);
   if (bolt === ctx.world.self) loadRuns(room, query, { type: "own-runs", call }, ctx);
-  else ctx.askAgain(call, bolt, { type: "runs", query });
+  else ctx.askAgain(call, bolt, after === null ? rowsRequest(at.status) : { type: "runs", query });
   return true;
 }
 
-/** The row of the envoy of a run in the first fleet that has one. */
-function rowOf({ envoy, hostname }: PeerRun, fleets: Iterable<FleetTree>): FleetRow | null {
-  if (hostname === null) return null;
-  for (const tree of fleets) {
-    const row = tree.get({ hostname, envoy });
-    if (row !== undefined) return row;
+function beginStatus(at: FailingAt, status: FailingStatus): void {
+  at.status = status;
+  at.page = 0;
+  at.rows = null;
+}
+
+function failingIn({ bolts }: PendingFailures): number {
+  return [...bolts.values()].reduce((sum, { counts }) => sum + counts.failed + counts.degraded, 0);
+}
+
+/** The row that says which run of an envoy is its newest: its bolt's own, or else one that is held here. */
+function rowOf({ envoy, hostname }: PeerRun, { rows }: FailingAt, fleets: Fleets): FleetRow | undefined {
+  if (rows !== null) return rows.get(envoy);
+  return hostname === null ? undefined : highestRow({ hostname, envoy }, null, fleets);
+}
+
+/** The envoy's row with the highest placement. The fleet of a bolt that it has left may still have another. */
+function highestRow(key: FleetKey, known: SourcedRow | null, fleets: Fleets): FleetRow | undefined {
+  let best = known;
+  for (const [bolt, tree] of fleets) {
+    const row = tree.get(key);
+    if (row !== undefined && (best === null || compareByPlacement({ row, bolt }, best) > 0)) best = { row, bolt };
   }
-  return null;
+  return best !== null && isServedRow(best.row) ? best.row : undefined;
 }
 
 /** Counts the envoy at each resource that failed in its newest run. */
@@ -123,10 +156,12 @@ function countFailures({ found, resources }: PendingFailures, { run }: PeerRun, 
 
 export function answerFailures(
   call: CallId,
-  { failing, found, resources }: PendingFailures,
+  pending: PendingFailures,
   replies: readonly MemberReply[],
   ctx: QueryContext,
 ): void {
+  const { found, resources } = pending;
+  const failing = Math.max(failingIn(pending), found.size);
   const parts = replies.map((one) => runPartOf(one, ctx.world));
   const all = sorted(
     resources.values(),

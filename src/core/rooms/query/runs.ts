@@ -4,7 +4,7 @@
  *
  *   started --> calls to other bolts, own runs loaded --all complete--> merged by time, answered
  */
-import type { BoltId, EnvoyId } from "../../kernel/id.ts";
+import { parseEnvoyId, type BoltId, type EnvoyId } from "../../kernel/id.ts";
 import { done } from "../../kernel/refusal.ts";
 import { isHostname } from "../../pattern/hostname.ts";
 import { findBolt, nameOf } from "../../roster/names.ts";
@@ -110,7 +110,8 @@ export function loadRuns(
   ctx: QueryContext,
 ): void {
   const { envoy: text, ...rest } = runQuery;
-  const envoy = text === null ? null : room.ownFleet.find(text);
+  // A whole key needs no record: the runs of an envoy that was taken out are still kept.
+  const envoy = text === null ? null : (parseEnvoyId(text) ?? room.ownFleet.find(text));
   // An unknown envoy has no runs: no run has the number 0.
   const query = text !== null && envoy === null ? { ...rest, envoy, number: 0 } : { ...rest, envoy };
   ctx.load({ type: "runs", ...query }, continuation);

@@ -140,20 +140,23 @@ export interface CopiedRuns {
   readonly isForPeer: boolean;
 }
 
-/** A page of failing runs that one bolt is asked for. */
-export interface FailingRunsPage {
-  readonly status: "failed" | "degraded";
-  readonly page: number;
+export type FailingStatus = "failed" | "degraded";
+
+/** How far the failures of one bolt have been read. */
+export interface FailingAt {
+  /** The status that is being read, and the page of its runs. */
+  status: FailingStatus;
+  page: number;
+  /** The bolt's own rows of the envoys with that status; null when the rows held here have to do. */
+  rows: ReadonlyMap<EnvoyId, FleetRow> | null;
+  /** The number of its failing envoys: by its own word, or else by the rows held here. */
+  readonly counts: Record<FailingStatus, number>;
 }
 
 /** A query for the failures of all bolts without an answer yet. */
 export interface PendingFailures {
   readonly type: "failures";
-  /** The number of envoys that fail, by the rows held here. */
-  readonly failing: number;
-  readonly bolts: readonly BoltId[];
-  /** The page that each bolt was last asked for, once it is past the first. */
-  readonly pages: Map<BoltId, FailingRunsPage>;
+  readonly bolts: ReadonlyMap<BoltId, FailingAt>;
   /** The envoys whose newest run has come. */
   readonly found: Set<EnvoyId>;
   readonly resources: Map<string, FailingResource & { readonly newest: RunPosition }>;
