@@ -1,6 +1,96 @@
-/** The judges of P4, P5 and P9. */
-import type { Judge, Scene } from "../judge.ts";
+/**
+ * The judges of P4, P5 and P9. While a run lasts they only collect what happens and what is answered. They judge at its
+ * end, because what a machine did after a question often shows what was true when it was asked.
+ */
+import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin.ts";
+import type { SimProcess } from "../../world/process.ts";
+import type { SentRequest } from "../history.ts";
+import type { Audit, Judge, Scene } from "../judge.ts";
+import { judgeEnvoyReadings, judgeLastRuns } from "./envoy-lists.ts";
+import { JournalJudge } from "./journals.ts";
+import { askLastQuestions } from "./last-questions.ts";
+import { MachineLog } from "./machine-log.ts";
+import type { Reading } from "./readings.ts";
+import { judgeRefusals } from "./refusals.ts";
+import { judgeRunReadings } from "./run-lists.ts";
+import { Weather } from "./weather.ts";
 
-export function readJudges(_scene: Scene): Judge[] {
-  return [];
+const questions = /^(?:envoys|envoy-counts|envoy-show|runs|run-show|run-failures|journal-list|journal-verify)$/u;
+/** Beyond this number of servers, only the asked one's status is looked at. */
+const serversMax = 30;
+
+export function readJudges(scene: Scene): Judge[] {
+  const { world } = scene;
+  const log = new MachineLog();
+  const journals = new JournalJudge(scene);
+  const readings: Reading[] = [];
+  const open = new Map<SentRequest, (answer: AdminAnswer) => void>();
+
+  const begin = (server: SimProcess, request: AdminRequest): ((answer: AdminAnswer) => void) => {
+    journals.onRequest(request);
+    const end = beginReading(scene, server, request);
+    return (answer) => void readings.push(end(answer));
+  };
+
+  const audit = ({ members, running, quietUs, ask }: Audit): void => {
+    const weather = new Weather(scene);
+    const isAtRest = running.length > 0 && quietUs > 2 * scene.scenario.bolts.checkin;
+    const evidence = { scene, log, weather, restUs: isAtRest ? world.loop.nowUs : Infinity };
+    const turn = world.loop.trace.count();
+    const server = members[turn % members.length];
+    if (server !== undefined) {
+      askLastQuestions(scene, server, Math.floor(turn / members.length), (request) => {
+        const end = questions.test(request.type) ? begin(server, request) : null;
+        const answer = ask(server, request);
+        if (answer === null) scene.fail("P5", server, `never answers ${request.type}`);
+        else end?.(answer);
+        return answer;
+      });
+    }
+    judgeRefusals(scene, readings);
+    judgeEnvoyReadings(evidence, readings);
+    judgeLastRuns(evidence);
+    judgeRunReadings(evidence, readings);
+    journals.judge(evidence, readings);
+  };
+
+  return [
+    {
+      onRun: (envoy, run) => log.onRun(envoy, run),
+      onBoltReply: (envoy, by, request, reply) => log.onBoltReply(envoy, by, request, reply, world.loop.nowUs),
+      onRequest(sent) {
+        if (questions.test(sent.request.type)) open.set(sent, begin(sent.to, sent.request));
+      },
+      onAnswer(sent, answer) {
+        open.get(sent)?.(answer);
+        if (!open.delete(sent)) journals.onAnswer(sent, answer);
+      },
+      audit,
+    },
+  ];
+}
+
+function membersOf(server: SimProcess): Reading["members"] {
+  const status = server.status();
+  return status?.phase === "member" ? status.bolts.map(({ id }) => id) : [];
+}
+
+/** Notes how things stand before a question. The function that it returns makes the reading, once the answer is there. */
+function beginReading({ world }: Scene, server: SimProcess, request: AdminRequest): (answer: AdminAnswer) => Reading {
+  const fromUs = world.loop.nowUs;
+  const before = membersOf(server);
+  const down = world.processes.filter((one) => !one.isUp()).map((one) => ({ one, epoch: one.epoch() }));
+  return (answer) => {
+    const after = membersOf(server);
+    const members = before.filter((id) => after.includes(id));
+    const silent = down.flatMap(({ one, epoch }) => (one.epoch() === epoch ? one.id : []));
+    const areAllThere =
+      members.length > 0 &&
+      after.length <= serversMax &&
+      after.every((id) => {
+        const status = world.byId(id)?.status();
+        return status?.phase === "member" && status.digest === server.status()?.digest;
+      });
+    return { server, request, answer, fromUs, toUs: world.loop.nowUs, members, silent, areAllThere };
+  };
 }

@@ -1,0 +1,329 @@
+/**
+ * P9: a journal has the orders that its bolt answered, its pages add up to what is on its disk, and `audit verify` calls
+ * it broken exactly when somebody has changed it.
+ */
+import { sha256Hex } from "../../../src/core/kernel/digest.ts";
+import type { BoltId } from "../../../src/core/kernel/id.ts";
+import type { Role } from "../../../src/core/protocol/access.ts";
+import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin.ts";
+import { entryOf } from "../../../src/core/protocol/journal-chain.ts";
+import type { JournalEntry, JournalListRequest, Order } from "../../../src/core/protocol/journal.ts";
+import { declareExcuse } from "../../check/excuse.ts";
+import { recordsOn } from "../../scenario/journal-tampering.ts";
+import { simulatedOrder } from "../../world/order-words.ts";
+import type { SimProcess } from "../../world/process.ts";
+import type { SentRequest } from "../history.ts";
+import type { Scene } from "../judge.ts";
+import type { Evidence } from "./fleet-truth.ts";
+import { groupBy, lastOf, readingsOf, walksOf, type Reading, type ReadingOf, type Walk } from "./readings.ts";
+import { judgeSources } from "./sources.ts";
+
+const notJournaled = declareExcuse({
+  name: "a disk that takes no writes takes no entries",
+  of: "P9",
+  page: "AUDIT.md",
+  says: "While the disk takes no writes, entries go to the log as `not-journaled`.",
+  check: "disk",
+});
+const wentWithDisk = declareExcuse({
+  name: "entries go with their disk",
+  of: "P9",
+  page: "AUDIT.md",
+  says: "A journal goes with its bolt's disk or identity, and others do not ask a removed bolt: export first.",
+  check: "journal",
+});
+
+/** So many refusals of one kind are written at once. */
+const refusalsAtOnce = 20;
+/** A bolt tells its witnesses within a second; the rest is for them to store it. */
+const witnessedUs = 2_000_000;
+const serversMax = 12;
+
+/** An entry that a journal has to have. `result` is null when it may be any. */
+interface Due {
+  readonly server: SimProcess;
+  readonly verb: string;
+  readonly actor: Order["actor"];
+  readonly via: BoltId | null;
+  readonly result: string | null;
+  readonly row: string | null;
+  readonly atUs: number;
+  /** Whether its bolt had a peer to tell. */
+  readonly hasWitness: boolean;
+}
+
+/** The roles that may give a relayed order, by the manual of access. */
+const movers: readonly Role[] = ["operator", "publisher", "owner"];
+const drainVerbs = {
+  start: "drain",
+  pause: "drain-pause",
+  resume: "drain-resume",
+  cancel: "drain-cancel",
+  activate: "activate",
+  status: "",
+};
+
+/** The bolts that carried out a confirmed order, by their keys, with the verb and the roles that it has there. */
+function carriedOut(
+  request: AdminRequest,
+  answer: AdminAnswer,
+): { bolts: string[]; verb: string; roles: readonly Role[] } | null {
+  if (request.type === "drain" && answer.type === "drain")
+    return { bolts: [answer.report.bolt], verb: drainVerbs[request.request.type], roles: movers };
+  if (request.type === "reassign" && answer.type === "reassigned")
+    return { bolts: [request.from], verb: "reassign", roles: movers };
+  if (request.type === "return" && answer.type === "returned")
+    return { bolts: [request.bolt], verb: "return", roles: ["owner"] };
+  if (request.type === "rebalance" && answer.type === "rebalance")
+    return {
+      bolts: answer.bolts.flatMap(({ bolt, report }) => (report === null ? [] : bolt)),
+      verb: request.request.type,
+      roles: movers,
+    };
+  if (request.type === "push" && answer.type === "pushed" && request.bolt !== null && answer.missing.length === 0)
+    return { bolts: [request.bolt], verb: request.choice.type === "all" ? "bolt-push" : "envoys-push", roles: movers };
+  return null;
+}
+
+function resultOf(answer: AdminAnswer): string {
+  if (answer.type === "refused") return answer.refusal.code;
+  const lacksBolts = ("missing" in answer && answer.missing.length > 0) || ("complete" in answer && !answer.complete);
+  return lacksBolts ? "partial" : "done";
+}
+
+function entriesOn(server: SimProcess): JournalEntry[] {
+  return recordsOn(server).flatMap((record) => entryOf(record) ?? []);
+}
+
+/** Whether the records on a disk are one chain from the first entry on. */
+function isWhole(server: SimProcess): boolean {
+  return recordsOn(server).every(({ seq, text, hash }, at, all) => {
+    const follows = at === 0 || text.includes(`"previous":"${all[at - 1]?.hash}"`);
+    return seq === at + 1 && sha256Hex(text) === hash && follows;
+  });
+}
+
+export class JournalJudge {
+  readonly #scene: Scene;
+  readonly #due: Due[] = [];
+  /** For each question to list or verify: the length of each journal, or -1 for one whose chain was torn. */
+  readonly #lengths = new Map<AdminRequest, ReadonlyMap<BoltId, number>>();
+
+  constructor(scene: Scene) {
+    this.#scene = scene;
+  }
+
+  onRequest(request: AdminRequest): void {
+    if (request.type !== "journal-verify" && (request.type !== "journal-list" || request.cursor !== null)) return;
+    const lengthOf = (server: SimProcess): number =>
+      this.#tamperings(server).length > 0 && !isWhole(server) ? -1 : recordsOn(server).length;
+    const servers = this.#scene.world.processes.slice(0, serversMax);
+    this.#lengths.set(request, new Map(servers.map((server) => [server.id, lengthOf(server)])));
+  }
+
+  onAnswer({ to, request }: SentRequest, answer: AdminAnswer): void {
+    if (request.type === "journal-record" && request.draft.kind === "order" && answer.type === "journal-recorded")
+      return this.#expect(to, { ...request.draft, via: null, row: null });
+    const order = simulatedOrder(request);
+    if (order === undefined) return;
+    const { actor } = order;
+    const row =
+      "row" in answer && typeof answer.row === "string" && /pinned|published|fenced/u.test(answer.type)
+        ? answer.row
+        : null;
+    this.#expect(to, { verb: order.verb, actor, via: null, result: resultOf(answer), row });
+    if (answer.type === "refused" && answer.refusal.code === "FORBIDDEN" && actor !== null) {
+      const mayGive = actor.role === "owner" || (movers.includes(actor.role) && request.type !== "return");
+      if (mayGive) this.#scene.fail("P9", to, `${order.verb} is forbidden to the role ${actor.role}`);
+    }
+    const relayed = carriedOut(request, answer);
+    for (const server of relayed === null ? [] : this.#scene.world.processes) {
+      if (relayed === null || server.id === to.id || !relayed.bolts.includes(server.id)) continue;
+      if (actor !== null && !relayed.roles.includes(actor.role))
+        this.#scene.fail("P9", server, `carried out ${relayed.verb} for the role ${actor.role}`);
+      this.#expect(server, { verb: relayed.verb, actor, via: to.id, result: "done", row: null });
+    }
+  }
+
+  #expect(server: SimProcess, entry: Omit<Due, "server" | "atUs" | "hasWitness">): void {
+    if (server.index >= serversMax) return;
+    const status = server.status();
+    if (server.disk.fault !== "none" || status?.storeFailed !== null) return this.#scene.excuse(notJournaled);
+    const hasWitness = status.phase === "member" && status.bolts.some(({ linkUp }) => linkUp === true);
+    this.#due.push({ ...entry, server, atUs: this.#scene.world.loop.nowUs, hasWitness });
+  }
+
+  #tamperings({ name, config }: SimProcess): { readonly at: number; readonly how: string }[] {
+    const { events } = this.#scene.history;
+    if (config.peers !== undefined) return [];
+    return events.flatMap((one) => ("do" in one && one.do === "tamper-journal" && one.bolt === name ? one : []));
+  }
+
+  #isUntouched({ weather }: Evidence, server: SimProcess): boolean {
+    const wasRewound = this.#scene.history.rewinds.some((rewind) => rewind.server === server);
+    return !wasRewound && this.#tamperings(server).length === 0 && !weather.hasTwin(server.id);
+  }
+
+  judge(evidence: Evidence, readings: readonly Reading[]): void {
+    for (const server of this.#scene.world.processes.slice(0, serversMax)) this.#judgeOrders(evidence, server);
+    const pages = readingsOf(readings, "journal-list", "journal-entries");
+    for (const page of pages) judgeSources(evidence, "P9", page);
+    const walks = walksOf(pages, ({ request, answer }) => (request.isForward ? answer.follow : answer.next));
+    for (const walk of walks) this.#judgeWalk(evidence, walk);
+    for (const reading of readingsOf(readings, "journal-verify", "journal-verified"))
+      this.#judgeVerdicts(evidence, reading);
+  }
+
+  #judgeOrders(evidence: Evidence, server: SimProcess): void {
+    const { history } = this.#scene;
+    if (this.#tamperings(server).length > 0 || evidence.weather.hasTwin(server.id)) return;
+    const fail = (text: string): void => this.#scene.fail("P9", server, `its journal ${text}`);
+    const entries = entriesOn(server).filter(({ kind }) => kind === "order");
+    const nameOf = ({
+      verb,
+      actor,
+      via,
+      result,
+    }: Pick<Due, "verb" | "actor" | "result"> & { via: string | null }): string =>
+      `${verb} by ${actor?.name} as ${actor?.role}${via === null ? "" : ` via ${via.slice(0, 10)}`}: ${result}`;
+    const written = groupBy(entries, nameOf);
+    const own = this.#due.filter((due) => due.server === server);
+    const kept = own.filter(
+      ({ atUs }) => !history.hasForgotten(server, atUs) && !history.hasForgotten(server, atUs - 30_000_000),
+    );
+    if (kept.length < own.length) this.#scene.excuse(wentWithDisk);
+    for (const [name, due] of groupBy(kept, nameOf)) {
+      const isPaced = due.some(
+        ({ result, actor }) => (result !== "done" && result !== "partial") || actor?.role === "viewer",
+      );
+      const found = written.get(name) ?? [];
+      if (found.length < Math.min(due.length, isPaced ? refusalsAtOnce : Infinity)) fail(`lacks ${name}`);
+      else if (due.some(({ row }) => row !== null && !found.some((entry) => entry.row === row)))
+        fail(`lacks the row of ${name}`);
+    }
+    // An order may have two entries, but only one of them says `done`. Questions and dry runs have none.
+    const given = history.requests
+      .filter(({ to }) => to === server)
+      .map(({ request }) => (request.type === "journal-record" ? request.draft : simulatedOrder(request))?.verb);
+    const done = entries.filter(({ via, result }) => via === null && result === "done");
+    for (const [verb, { length }] of groupBy(done, (entry) => entry.verb))
+      if (length > given.filter((one) => one === verb).length) fail(`has ${verb} more often than it was ordered`);
+  }
+
+  #judgeWalk(evidence: Evidence, walk: Walk<ReadingOf<"journal-list", "journal-entries">>): void {
+    const { request, server: asked } = walk[0];
+    const fail = (text: string): void => this.#scene.fail("P9", asked, `a list of entries ${text}`);
+    if (walk.some(({ answer }) => answer.entries.length > request.limit)) fail("has a page beyond its limit");
+    const all = walk.flatMap(({ answer }) => answer.entries);
+    for (const server of this.#scene.world.processes.slice(0, serversMax)) {
+      if (!this.#isUntouched(evidence, server)) continue;
+      const listed = all.filter(({ bolt }) => bolt === server.id);
+      if (
+        listed.some((entry) => sha256Hex(entry.text) !== entry.hash || !entry.text.includes(`"verb":"${entry.verb}"`))
+      )
+        fail("has an entry that is not its text");
+      const fitting = entriesOn(server)
+        .filter((entry) => fitsRequest(request, entry))
+        .map(({ seq }) => seq);
+      if (!request.isForward) fitting.reverse();
+      const start = request.isForward ? 0 : fitting.indexOf(listed[0]?.seq ?? 0);
+      if (listed.some(({ seq }, at) => seq !== fitting[start + at]))
+        fail(`skips, repeats or adds an entry of ${server.name}`);
+      // With a standby, an entry on the disk counts only once it is in the copy too.
+      const length = server.config.peers?.sync === undefined ? (this.#lengths.get(request)?.get(server.id) ?? 0) : 0;
+      const isRead = walk.every(({ answer }) =>
+        answer.bolts.some(({ bolt, source }) => bolt === server.id && source === "live"),
+      );
+      const lacksOne = fitting.some((seq) => seq <= length && !listed.some((entry) => entry.seq === seq));
+      if (isRead && lacksOne && lastOf(walk).answer.next === null && !evidence.weather.had(/disk-fsync/u))
+        fail(`ends without an entry of ${server.name}`);
+    }
+    const sign = request.isForward ? 1 : -1;
+    const isMerged = walk[0].answer.entries.every(
+      ({ wallMs }, at, page) => sign * (wallMs - (page[at - 1]?.wallMs ?? wallMs)) >= 0,
+    );
+    if (
+      !isMerged &&
+      !evidence.weather.had(/clock/u) &&
+      this.#scene.world.processes.every((one) => this.#isUntouched(evidence, one))
+    )
+      fail("is not in the order of time");
+  }
+
+  #judgeVerdicts(evidence: Evidence, reading: ReadingOf<"journal-verify", "journal-verified">): void {
+    const { request, answer, members, silent } = reading;
+    const fail = (text: string): void => this.#scene.fail("P9", reading.server, `audit verify ${text}`);
+    const { journals, intact, complete } = answer;
+    if (intact !== journals.every(({ state }) => state !== "broken")) fail("sums up otherwise than its journals say");
+    if (request.bolt === null && members.some((id) => !journals.some(({ bolt }) => bolt === id)))
+      fail("leaves out a bolt in silence");
+    const lacksOne =
+      journals.some(({ state }) => state === "missing") ||
+      members.some((id) => silent.includes(id) && !evidence.weather.hasTwin(id));
+    if (complete && lacksOne) fail("lacks a bolt, and says complete");
+    const isCalm = reading.areAllThere && evidence.weather.isCalm(reading);
+    if (!complete && isCalm) fail("is partial while all is well");
+    for (const { bolt, name, state, entries, head, witnesses } of journals) {
+      const server = this.#scene.world.byId(bolt);
+      const length = this.#lengths.get(request)?.get(bolt);
+      if (server === undefined || length === undefined || evidence.weather.hasTwin(bolt)) continue;
+      if (state === "broken" && this.#isUntouched(evidence, server))
+        fail(`calls the journal of ${name} broken, which nobody touched`);
+      if (state === "none") fail(`says that ${name} keeps no journal`);
+      if (state !== "intact") continue;
+      if (silent.includes(bolt)) fail(`vouches for ${name}, which is silent`);
+      if (request.sinceMs !== null) continue;
+      if (entries !== head?.seq) fail(`has not read all of the journal of ${name}`);
+      if (length < 0 && !isWhole(server)) fail(`calls the torn journal of ${name} intact`);
+      if (complete && this.#lostWhatWasWitnessed(evidence, server, reading))
+        fail(`calls the journal of ${name} intact, which has lost entries`);
+      const vouching = witnesses.filter(({ seq }) => seq === head?.seq).length;
+      const isOld = (entriesOn(server).at(-1)?.wallMs ?? 0) < server.clock.wallMs(reading.fromUs - witnessedUs);
+      if (
+        isCalm &&
+        isOld &&
+        reading.fromUs >= evidence.restUs &&
+        members.includes(bolt) &&
+        vouching < Math.min(3, members.length - 1)
+      )
+        fail(`finds too few witnesses of the newest entry of ${name}`);
+    }
+  }
+
+  /** Whether an entry that witnesses knew was lost or forged before the question, and all of them can still say so. */
+  #lostWhatWasWitnessed({ weather }: Evidence, server: SimProcess, { fromUs, toUs }: Reading): boolean {
+    const { rewinds, requests } = this.#scene.history;
+    const mayLackWitness =
+      rewinds.some((rewind) => rewind.server !== server) ||
+      requests.some(({ request }) => request.type === "remove" || request.type === "leave");
+    if (mayLackWitness || server.config.peers !== undefined) return false;
+    const forgings = this.#tamperings(server).flatMap(({ at, how }) => (how === "forge" ? { toUs: 0, atUs: at } : []));
+    const [loss, ...others] = [...rewinds, ...forgings].filter(({ atUs }) => atUs <= toUs);
+    if (loss === undefined || others.length > 0 || loss.atUs >= fromUs) return false;
+    return this.#due.some(({ server: writer, atUs, hasWitness, result }) => {
+      const isLost =
+        writer === server && loss.toUs + 30_000_000 * Math.sign(loss.toUs) < atUs && atUs + witnessedUs < loss.atUs;
+      return (
+        isLost &&
+        hasWitness &&
+        result === "done" &&
+        weather.isClear({ fromUs: atUs - 10_000_000, toUs: atUs + witnessedUs })
+      );
+    });
+  }
+}
+
+function fitsRequest(
+  { kind, verb, actor, result, sinceMs, beforeMs }: JournalListRequest,
+  entry: JournalEntry,
+): boolean {
+  const isInTime = entry.wallMs >= (sinceMs ?? 0) && entry.wallMs < (beforeMs ?? Infinity);
+  const isOfActor = actor === null || actor === entry.actor?.name;
+  return (
+    isInTime &&
+    isOfActor &&
+    (kind ?? entry.kind) === entry.kind &&
+    (verb ?? entry.verb) === entry.verb &&
+    (result ?? entry.result) === entry.result
+  );
+}

@@ -1,0 +1,76 @@
+/** The questions that one member is asked at the end of every run. Their answers are judged like all others. */
+import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin.ts";
+import { allEnvoys, envoySorts, type EnvoyFilter, type EnvoyReport } from "../../../src/core/protocol/envoys.ts";
+import type { SimProcess } from "../../world/process.ts";
+import type { Scene } from "../judge.ts";
+import type { RequestOf } from "./readings.ts";
+
+type Ask = (request: AdminRequest) => AdminAnswer | null;
+
+const pagesMax = 8;
+
+function readPages(ask: Ask, request: RequestOf<"envoys" | "runs" | "journal-list">): AdminAnswer[] {
+  const pages: AdminAnswer[] = [];
+  for (let cursor: string | null = null; pages.length < pagesMax;) {
+    const answer: AdminAnswer | null = ask({ ...request, cursor });
+    if (answer === null) break;
+    pages.push(answer);
+    if (!("next" in answer) || typeof answer.next !== "string") break;
+    cursor = answer.next;
+  }
+  return pages;
+}
+
+/** `turn` is any number that differs between runs; it chooses among the options. */
+export function askLastQuestions(scene: Scene, server: SimProcess, turn: number, ask: Ask): void {
+  const limit = Math.ceil(scene.world.envoys.length / 3) || 1;
+  const list = (filter: EnvoyFilter, source: "local" | "fanout", offset: number | null = null): EnvoyReport[] => {
+    const order = { sort: envoySorts[turn % envoySorts.length] ?? "hostname", descending: turn % 5 < 2 };
+    const readPreference = { source, maxAgeMs: null, fresh: false };
+    const page = {
+      type: "envoys",
+      bolt: null,
+      filter,
+      ...order,
+      cursor: null,
+      offset,
+      limit,
+      at: null,
+      readPreference,
+    } as const;
+    const answers = offset === null ? readPages(ask, page) : [ask(page)];
+    return answers.flatMap((answer) => (answer?.type === "envoys" ? answer.envoys : []));
+  };
+  const rows = list(allEnvoys, turn % 7 < 3 ? "fanout" : "local");
+  list(allEnvoys, "local", turn % (rows.length + 1));
+  ask({ type: "envoy-counts", bolt: null, filter: allEnvoys, at: null });
+  const row = rows[turn % rows.length];
+  if (row !== undefined) {
+    ask({ type: "envoy-show", envoy: row.hostname, readPreference: { source: null, maxAgeMs: null, fresh: false } });
+    ask({ type: "run-show", envoy: row.envoy, number: null });
+    judgeMisplaced(scene, server, rows.find(({ misplaced }) => misplaced) ?? row, ask);
+  }
+  ask({ type: "run-failures" });
+  const anyRun = { envoy: null, number: null, status: null, sinceMs: null, beforeMs: null };
+  readPages(ask, { type: "runs", bolt: null, query: { ...anyRun, limit: 10 * limit }, cursor: null });
+  const anyEntry = {
+    bolt: null,
+    kind: "order",
+    actor: null,
+    verb: null,
+    result: null,
+    sinceMs: null,
+    beforeMs: null,
+  } as const;
+  readPages(ask, { type: "journal-list", ...anyEntry, isForward: turn % 2 === 0, limit: 25, cursor: null });
+  ask({ type: "journal-verify", bolt: null, sinceMs: null });
+}
+
+/** Misplaced means served by another bolt than routing says, unless an operator put it there against a pattern. */
+function judgeMisplaced(scene: Scene, server: SimProcess, row: EnvoyReport, ask: Ask): void {
+  const answer = ask({ type: "route-explain", hostname: row.hostname });
+  if (answer?.type !== "route") return;
+  const { owner, pattern } = answer.route;
+  const isMisplaced = owner !== null && owner !== row.bolt && (pattern === null || row.placedBy !== "operator");
+  if (isMisplaced !== row.misplaced) scene.fail("P5", server, `is wrong about whether ${row.hostname} is misplaced`);
+}

@@ -1,0 +1,125 @@
+/** What really happened to each machine: the runs that it made, which bolt served it when, and which runs they took. */
+import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
+import { isSamePlacement, type Placement } from "../../../src/core/fleet-model/placement.ts";
+import type { AppliedRun, Run } from "../../../src/core/fleet-model/run.ts";
+import type { EnvoyId } from "../../../src/core/kernel/id.ts";
+import type { SimEnvoy } from "../../world/envoy.ts";
+import type { SimProcess } from "../../world/process.ts";
+import type { Span } from "./weather.ts";
+
+/** The time from the first to the last check-in that one server served under one placement, with one disk. */
+export interface Stay {
+  readonly server: SimProcess;
+  readonly placement: Placement;
+  readonly hostname: string;
+  readonly restores: number;
+  readonly fromUs: number;
+  toUs: number;
+  /** The life of the server's process, and the interval that it set, at the last check-in. */
+  epoch: number;
+  intervalUs: number;
+  /** The gaps between check-ins that were longer than two intervals, or in which the server restarted. */
+  readonly silences: Span[];
+}
+
+/** A run that a bolt has acknowledged. */
+export interface Acknowledged {
+  readonly run: Run;
+  readonly server: SimProcess;
+  readonly placement: Placement;
+  readonly atUs: number;
+  /** Whether the server acknowledges only what its standby has. */
+  readonly isSynced: boolean;
+}
+
+/** All machines with one key: more than one only after cloning. */
+export interface Machine {
+  readonly agent: SimEnvoy;
+  /** When a bolt first answered it. */
+  readonly knownUs: number;
+  readonly hostnames: Set<string>;
+  readonly stays: Stay[];
+  readonly made: AppliedRun[];
+  readonly acknowledged: Acknowledged[];
+  /** When a bolt last enrolled it. */
+  enrolledUs: number;
+  isCloned: boolean;
+}
+
+/** Larger worlds and longer runs are judged by a part. */
+const machinesMax = 1_000;
+const runsMax = 200_000;
+
+export class MachineLog {
+  readonly machines = new Map<EnvoyId, Machine>();
+  #runs = 0;
+
+  /** Whether every machine is followed. */
+  hasAllMachines(): boolean {
+    return this.machines.size < machinesMax;
+  }
+
+  /** Whether `made` has every run of the machines that are followed. */
+  hasAllRuns(): boolean {
+    return this.#runs < runsMax;
+  }
+
+  onRun({ id }: SimEnvoy, run: AppliedRun): void {
+    const machine = this.machines.get(id);
+    if (machine !== undefined && this.#runs++ < runsMax) machine.made.push(run);
+  }
+
+  onBoltReply(agent: SimEnvoy, server: SimProcess, request: AgentRequest, reply: AgentReply, nowUs: number): void {
+    const machine = this.machines.get(agent.id) ?? this.#follow(agent, nowUs);
+    if (machine === undefined) return;
+    if (machine.agent !== agent) machine.isCloned = true;
+    if (request.type === "check-in" && (reply.type === "same" || reply.type === "policy")) {
+      noteServed(machine, server, request, 1_000 * reply.nextMs, nowUs);
+    } else if (request.type === "report" && reply.type === "noted" && reply.last === request.run.number) {
+      const isSynced = server.config.peers?.sync === "one";
+      machine.acknowledged.push({ run: request.run, server, placement: request.held, atUs: nowUs, isSynced });
+    } else if (request.type === "enroll") {
+      machine.hostnames.add(request.hostname.toLowerCase());
+      if (reply.type === "enrolled") machine.enrolledUs = nowUs;
+    }
+  }
+
+  #follow(agent: SimEnvoy, knownUs: number): Machine | undefined {
+    if (!this.hasAllMachines()) return undefined;
+    const hostnames = new Set([agent.enrollment.hostname.toLowerCase()]);
+    const machine = {
+      agent,
+      knownUs,
+      hostnames,
+      stays: [],
+      made: [],
+      acknowledged: [],
+      enrolledUs: 0,
+      isCloned: false,
+    };
+    this.machines.set(agent.id, machine);
+    return machine;
+  }
+}
+
+function noteServed(
+  { stays, hostnames }: Machine,
+  server: SimProcess,
+  { held: placement, hostname }: { readonly held: Placement; readonly hostname: string },
+  intervalUs: number,
+  nowUs: number,
+): void {
+  const stay = stays.at(-1);
+  const epoch = server.epoch();
+  const { restores } = server.disk;
+  if (stay?.server !== server || stay.restores !== restores || !isSamePlacement(stay.placement, placement)) {
+    hostnames.add(hostname);
+    stays.push({ server, placement, hostname, restores, fromUs: nowUs, toUs: nowUs, epoch, intervalUs, silences: [] });
+    return;
+  }
+  if (stay.epoch !== epoch || nowUs - stay.toUs > 2 * stay.intervalUs)
+    stay.silences.push({ fromUs: stay.toUs, toUs: nowUs });
+  stay.toUs = nowUs;
+  stay.epoch = epoch;
+  stay.intervalUs = intervalUs;
+}

@@ -1,0 +1,248 @@
+/** P4 for runs: lists and single runs have each acknowledged run once and as it was, and `runs failures` is true. */
+import type { AppliedRun, Run } from "../../../src/core/fleet-model/run.ts";
+import { compareText } from "../../../src/core/kernel/collections.ts";
+import type { EnvoyId } from "../../../src/core/kernel/id.ts";
+import type { RunQuery, RunReport } from "../../../src/core/protocol/runs.ts";
+import { declareExcuse } from "../../check/excuse.ts";
+import { boundsOf, viewOf } from "./envoy-lists.ts";
+import { startUsOf, statusBy, type Evidence } from "./fleet-truth.ts";
+import type { Acknowledged, Machine } from "./machine-log.ts";
+import { groupBy, lastOf, readingsOf, spanOf, walksOf, type Reading, type ReadingOf, type Walk } from "./readings.ts";
+import { judgeSources, type Sourced } from "./sources.ts";
+import type { Span } from "./weather.ts";
+
+const wentWithDisk = declareExcuse({
+  name: "runs go with the disk or the bolt that kept them",
+  of: "P4",
+  page: "SCRIPTING.md",
+  says: "A run is lost with the disk of the bolt that took it, and is in no list once that bolt has left or was removed, unless a standby has a copy.",
+  check: null,
+});
+
+const reportedAgain = declareExcuse({
+  name: "a restored agent reports a run again",
+  of: "P4",
+  page: "SCRIPTING.md",
+  says: "An agent that was restored from a backup, or cloned, may report a run of that time again under a new number.",
+  check: null,
+});
+
+const onlyByKey = declareExcuse({
+  name: "a removed envoy has no name",
+  of: "P4",
+  page: "SCRIPTING.md",
+  says: "The runs of a removed envoy stay in `runs list`, and are found by its whole key alone.",
+  check: null,
+});
+
+/** The retention that the manual states. */
+const runsOfEnvoy = 100;
+const dayUs = 86_400_000_000;
+
+type Choice = Pick<RunQuery, "envoy" | "number" | "status" | "sinceMs" | "beforeMs">;
+type Position = Pick<RunReport, "startedMs" | "envoy" | "number">;
+
+function compare(a: Position, b: Position): number {
+  return b.startedMs - a.startedMs || compareText(b.envoy, a.envoy) || b.number - a.number;
+}
+
+function fits(
+  { number, status, sinceMs, beforeMs }: Choice,
+  run: Pick<Run, "number" | "startedMs" | "counts" | "error">,
+): boolean {
+  const isInTime = run.startedMs >= (sinceMs ?? 0) && run.startedMs < (beforeMs ?? Infinity);
+  return isInTime && (number ?? run.number) === run.number && (status ?? statusBy(run)) === statusBy(run);
+}
+
+export function judgeRunReadings(evidence: Evidence, readings: readonly Reading[]): void {
+  const pages = readingsOf(readings, "runs", "runs");
+  for (const page of pages) judgeSources(evidence, "P4", page);
+  for (const walk of walksOf(pages, ({ answer }) => answer.next)) judgeWalk(evidence, walk);
+  const anyRun = { status: null, sinceMs: null, beforeMs: null };
+  for (const reading of readingsOf(readings, "run-show", "run")) {
+    const { run } = reading.answer;
+    const choice = { ...anyRun, ...reading.request };
+    judgeSources(evidence, "P4", reading);
+    judgeReport(evidence, reading, choice, run, true);
+    if (dueRuns(evidence, choice, [reading]).some((due) => compare(due, run) < 0))
+      evidence.scene.fail("P4", reading.server, "shows another run than the newest that was asked for");
+  }
+  for (const reading of readingsOf(readings, "run-show", "refused")) {
+    if (reading.answer.refusal.code !== "RUN_UNKNOWN") continue;
+    const bolts = reading.members.map(
+      (bolt) => ({ bolt, name: "", source: "live", ageMs: 0, version: null, why: null }) as const,
+    );
+    if (
+      dueRuns(evidence, { ...anyRun, ...reading.request }, [{ ...reading, answer: { complete: true, bolts } }]).length >
+      0
+    )
+      evidence.scene.fail("P4", reading.server, "says that no bolt keeps a run that one has acknowledged");
+  }
+  for (const reading of readingsOf(readings, "run-failures", "run-failures")) judgeFailures(evidence, reading);
+}
+
+function judgeWalk(evidence: Evidence, walk: Walk<ReadingOf<"runs", "runs">>): void {
+  const { server, request } = walk[0];
+  const fail = (text: string): void => evidence.scene.fail("P4", server, `a list of runs ${text}`);
+  const runs = walk.flatMap(({ answer }) => answer.runs);
+  if (walk.some(({ answer }) => answer.runs.length > Math.max(1, request.query.limit)))
+    fail("has a page beyond its limit");
+  if (runs.some((run, at) => at > 0 && compare(runs[at - 1] ?? run, run) >= 0)) fail("is out of order");
+  for (const run of runs) judgeReport(evidence, walk[0], request.query, run, false);
+  const nameOf = ({ envoy, startedMs }: Position): string => `${envoy} ${startedMs}`;
+  const listed = groupBy(runs, nameOf);
+  for (const [run, ...others] of listed.values()) {
+    const machine = run && others.length > 0 ? evidence.log.machines.get(run.envoy) : undefined;
+    const made = machine?.made.filter(({ startedMs }) => startedMs === run?.startedMs).length ?? Infinity;
+    if (made > others.length || !evidence.log.hasAllRuns()) continue;
+    const numbers = new Set([run, ...others].map((one) => one?.number));
+    if (numbers.size > others.length && evidence.weather.had(/agent-old-image|agent-clone/u))
+      evidence.scene.excuse(reportedAgain);
+    else fail(`has a run of ${machine?.agent.hostname} twice`);
+  }
+  const last = lastOf(walk).answer.next === null ? null : runs.at(-1);
+  const lacking = dueRuns(evidence, request.query, walk).find(
+    (due) => !listed.has(nameOf(due)) && (last === null || (last !== undefined && compare(due, last) <= 0)),
+  );
+  if (lacking !== undefined)
+    fail(`lacks run ${lacking.number} of ${evidence.log.machines.get(lacking.envoy)?.agent.hostname}`);
+}
+
+/** Whether the text names this machine; undefined for a hostname that not only it has had, or not always. */
+function isNamed({ log }: Evidence, text: string | null, machine: Machine): boolean | undefined {
+  if (text === null || (text.length >= 10 && machine.agent.id.startsWith(text))) return true;
+  if (!machine.hostnames.has(text.toLowerCase())) return false;
+  const holders = [...log.machines.values()].filter(({ hostnames }) => hostnames.has(text));
+  return holders.length === 1 && machine.hostnames.size === 1 ? true : undefined;
+}
+
+/** The acknowledged runs that these answers have to know of. */
+function dueRuns(evidence: Evidence, choice: Choice, answers: Walk<Sourced>): Position[] {
+  const span = spanOf(answers);
+  const due: Position[] = [];
+  for (const [envoy, machine] of evidence.log.machines) {
+    if (machine.isCloned || isNamed(evidence, choice.envoy, machine) !== true) continue;
+    if (choice.envoy !== null && choice.envoy !== envoy && mayBeOut(evidence, machine, span)) {
+evidence.scene.excuse(onlyByKey);
+continue;
+}
+const highest = Math.max(0, ...machine.acknowledged.slice(-runsOfEnvoy).map(({ run }) => run.number));
+    for (const taken of machine.acknowledged) {
+      const { run } = taken;
+      if (taken.atUs >= span.fromUs || !fits(choice, run) || run.number <= highest - runsOfEnvoy + 1) continue;
+      if (isRetained(evidence, run, span) && answers.every((one) => hasSource(evidence, taken, one)))
+        due.push({ envoy, startedMs: run.startedMs, number: run.number });
+    }
+  }
+  return due;
+}
+
+function mayBeOut({ scene }: Evidence, { hostnames, agent }: Machine, { toUs }: Span): boolean {
+  return scene.history.requests.some(({ request, sentUs }) => {
+    if (request.type !== "take-out" || request.dryRun || sentUs > toUs) return false;
+    return hostnames.has(request.envoy.toLowerCase()) || agent.id.startsWith(request.envoy);
+  });
+}
+
+/** Runs expire by the clock of their bolt. */
+function isRetained({ scene }: Evidence, run: Run, { toUs }: Span): boolean {
+  const jumpsUs = scene.history.events.map((one) =>
+    "fault" in one && one.fault === "clock-jump" ? Math.abs(one.by) : 0,
+  );
+  const offUs = Object.values(scene.scenario.bolts.each).map(({ clock = 0 }) => Math.abs(clock));
+  const retentionUs = Math.min(...scene.world.processes.slice(0, 10).map(({ config }) => config.retentionUs));
+  const ageUs = [...jumpsUs, ...offUs].reduce((sum, one) => sum + one, toUs - startUsOf(run));
+  return ageUs < Math.max(retentionUs - dayUs, 0.8 * retentionUs);
+}
+
+/** Whether the answer claims to have read a disk, or a copy, that has this run. */
+function hasSource({ scene, weather }: Evidence, taken: Acknowledged, { answer, request, fromUs }: Sourced): boolean {
+  const { server, atUs, isSynced } = taken;
+  const source = answer.bolts.find(({ bolt }) => bolt === server.id);
+  if (source?.source === "missing" || weather.hasTwin(server.id)) return false;
+  const isCopyKept =
+    !weather.had(/copy-old-image/u) &&
+    scene.history.rewinds.every((rewind) => rewind.server === server) &&
+    !scene.history.requests.some((sent) => sent.request.type === "peer-reseed");
+  const isLost = source === undefined || scene.history.hasForgotten(server, atUs);
+  if (isLost && (request.bolt ?? null) === null) scene.excuse(wentWithDisk);
+  if (isLost) return false;
+  if (source.source === "live") return true;
+  const isInCopy = isSynced || (!weather.had(/clock/u) && atUs < fromUs - 1_000 * (source.ageMs ?? 0) - 5_000_000);
+  return isInCopy && isCopyKept;
+}
+
+function judgeReport(
+  evidence: Evidence,
+  { server }: Sourced,
+  choice: Choice,
+  report: RunReport,
+  hasOutcomes: boolean,
+): void {
+  const { scene, log } = evidence;
+  const machine = log.machines.get(report.envoy);
+  const fail = (text: string): void => scene.fail("P4", server, `shows a run of ${machine?.agent.hostname} ${text}`);
+  if (!fits(choice, report) || (machine && isNamed(evidence, choice.envoy, machine) === false))
+    fail("that was not asked for");
+  if (report.status !== statusBy(report)) fail("with a status that its counts do not have");
+  if (machine === undefined || !log.hasAllRuns()) return;
+  if (report.hostname !== null && !machine.hostnames.has(report.hostname)) fail("under another hostname");
+  if (!machine.made.some((run) => isSameRun(run, report, hasOutcomes))) fail("otherwise than it was");
+  if (!machine.stays.some((stay) => stay.server.id === report.bolt)) fail("at a bolt that never served it");
+}
+
+/** An agent that refuses a policy adds a failure of its own to what the machine did. */
+function isSameRun(run: AppliedRun, report: RunReport, hasOutcomes: boolean): boolean {
+  if (run.startedMs !== report.startedMs) return false;
+  const added = report.refusedPolicy === undefined || run.refusedPolicy !== undefined ? 0 : 1;
+  const textOf = (one: AppliedRun, more: number): string => {
+    const { ok, changed, failed, skipped } = one.counts;
+    const outcomes = hasOutcomes ? one.outcomes.slice(more).map(({ id, result, detail }) => [id, result, detail]) : [];
+    const facts = [one.tookMs, one.trigger, one.fingerprint, one.policyVersion, one.error];
+    return JSON.stringify([facts, ok, changed, failed - more, skipped, outcomes]);
+  };
+  return textOf(run, 0) === textOf(report, added);
+}
+
+function failedIn({ error, outcomes }: Run): (string | null)[] {
+  return [...(error === null ? [] : [null]), ...outcomes.flatMap(({ id, result }) => (result === "failed" ? id : []))];
+}
+
+function judgeFailures(evidence: Evidence, reading: ReadingOf<"run-failures", "run-failures">): void {
+  const { failures, failing, more, complete, bolts } = reading.answer;
+  const fail = (text: string): void => evidence.scene.fail("P4", reading.server, `runs failures ${text}`);
+  judgeSources(evidence, "P4", reading);
+  if (failures.some(({ envoys }, at) => envoys > (failures[at - 1]?.envoys ?? failing)))
+    fail("is out of order, or counts more than fail");
+  if (!more && failing > 0 && failures.length === 0) fail("names no resource, and says that none is left out");
+  if (!complete || bolts.some(({ source }) => source !== "live")) return;
+  const bounds = boundsOf(evidence, viewOf(evidence, [reading]));
+  const all = bounds(({ status }) => status && (status === "failed" || status === "degraded"));
+  if (failing < all.least || failing > all.most)
+    fail(`says that ${failing} envoys fail, and ${all.least} to ${all.most} do`);
+  if (more && all.least === all.most && all.most < 20 && evidence.weather.isCalm(reading))
+    fail("leaves out some of a few");
+  const taken = [...evidence.log.machines.values()].flatMap(({ acknowledged }) => acknowledged);
+  for (const resource of new Set([
+    ...taken.flatMap(({ run }) => failedIn(run)),
+    ...failures.map((one) => one.resource),
+  ])) {
+    const { least, most } = bounds(({ run }) =>
+      run === undefined ? undefined : run !== null && failedIn(run).includes(resource),
+    );
+    const count = failures.find((one) => one.resource === resource)?.envoys ?? 0;
+    if (count > most || (count < least && !more))
+      fail(`has ${count} envoys for a resource that fails on ${least} to ${most}`);
+  }
+  for (const { resource, example, detail, sinceMs } of failures) {
+    const run = runOf(evidence, example.envoy, example.number);
+    const said = resource === null ? run?.error : run?.outcomes.find(({ id }) => id === resource)?.detail;
+    if (run !== undefined && (said !== detail || sinceMs > run.startedMs)) fail("gives an example that was otherwise");
+  }
+}
+
+/** The run with this number, unless a restored agent may have given the number to two. */
+function runOf({ log, weather }: Evidence, envoy: EnvoyId, number: number): Run | undefined {
+  if (weather.had(/agent-old-image|agent-clone/u)) return undefined;
+  return log.machines.get(envoy)?.acknowledged.find(({ run }) => run.number === number)?.run;
+}

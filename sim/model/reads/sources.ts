@@ -1,0 +1,76 @@
+/** P5: an answer names every bolt with its true source, and calls itself complete exactly when it is. */
+import type { BoltId } from "../../../src/core/kernel/id.ts";
+import type { EnvoySource, ReadPreference } from "../../../src/core/protocol/envoys.ts";
+import type { PromiseId } from "../judge.ts";
+import type { Evidence } from "./fleet-truth.ts";
+import type { Reading } from "./readings.ts";
+
+export type Sourced = Reading<
+  { readonly type: string; readonly bolt?: string | null; readonly at?: string | null },
+  { readonly complete: boolean; readonly bolts: readonly EnvoySource[] }
+>;
+
+export function judgeSources({ scene, weather }: Evidence, promise: PromiseId, reading: Sourced): void {
+  const { server, request, answer, members, silent } = reading;
+  const fail = (text: string): void => scene.fail(promise, server, `an answer to ${request.type} ${text}`);
+  const named = answer.bolts.map(({ bolt }) => bolt);
+  const only = request.bolt ?? null;
+  const isOfNow = (request.at ?? null) === null;
+  if (new Set(named).size < named.length) fail("names a bolt twice");
+  if (only === null && isOfNow && members.some((bolt) => !named.includes(bolt))) fail("leaves out a bolt in silence");
+  if (only !== null && answer.bolts.some(({ bolt, name }) => name !== only && !bolt.startsWith(only)))
+    fail("has a bolt that was not asked for");
+  for (const { bolt, source, ageMs } of answer.bolts) {
+    if (source === "live" && silent.includes(bolt) && !weather.hasTwin(bolt)) fail("calls a silent bolt live");
+    if ((source === "missing") !== (ageMs === null)) fail("gives an age without rows, or rows without an age");
+    if (source === "missing" && answer.complete && members.includes(bolt)) fail("lacks a bolt, and says complete");
+  }
+  if (!answer.complete && answer.bolts.every(({ source }) => source === "live")) fail("is all live, and says partial");
+  if (!answer.complete && isOfNow && reading.areAllThere && weather.isCalm(reading))
+    fail("is partial while all is well");
+}
+
+/** Copies are as recent as the caller asked for, and in calm times lag by a few heartbeats at most. */
+export function judgeCopies({ scene, weather }: Evidence, reading: Sourced, wanted: ReadPreference): void {
+  const { server, request, answer } = reading;
+  if ((request.at ?? null) !== null) return;
+  const fail = (text: string): void => scene.fail("P5", server, `an answer to ${request.type} ${text}`);
+  const agesMs = answer.bolts.flatMap(({ source, ageMs }) => (source === "cache" ? (ageMs ?? 0) : []));
+  const oldestMs = Math.max(-1, ...agesMs);
+  const { staleAfterUs } = server.config;
+  const staleMs = Math.max(staleAfterUs ?? 0, 3 * weather.heartbeatUs) / 1_000;
+  const mostMs = Math.min(
+    wanted.maxAgeMs ?? (wanted.source === "fanout" ? -1 : Infinity),
+    wanted.fresh ? staleMs : Infinity,
+  );
+  if (answer.complete && oldestMs > mostMs) fail("rests on an older copy than was allowed, and says complete");
+  const isAnyAge = wanted.source !== "fanout" && wanted.maxAgeMs === null && !wanted.fresh;
+  if (!answer.complete && isAnyAge && answer.bolts.every(({ source }) => source !== "missing"))
+    fail("has all that was asked for, and says partial");
+  if (1_000 * oldestMs > 4 * weather.heartbeatUs && reading.areAllThere && weather.isCalm(reading))
+    fail("rests on an old copy while all is well");
+}
+
+/** For each bolt that all these answers have rows of, the moment up to which they claim to know it. */
+export function knownUpTo({ weather }: Evidence, readings: readonly Sourced[]): ReadonlyMap<BoltId, number> {
+  const known = new Map<BoltId, number>();
+  for (const { bolt } of readings[0]?.answer.bolts ?? []) {
+    const moments = readings.map(({ answer, fromUs, toUs }) => {
+      const { source = "missing", ageMs = null } = answer.bolts.find((one) => one.bolt === bolt) ?? {};
+      if (source !== "cache") return source === "live" ? fromUs : NaN;
+      // A copy is as old as its heartbeat, whose age a bolt can tell only if no clock and no queue deceives it.
+      const isAgeTrue = !weather.had(/clock|pause|delay|reorder|replay|wipe|lose-disk|^old-image/u, {
+        fromUs: 0,
+        toUs,
+      });
+      return isAgeTrue ? fromUs - 1_100 * (ageMs ?? 0) - 2 * weather.heartbeatUs : calmCopyUs(weather, fromUs, toUs);
+    });
+    const upToUs = Math.min(...moments);
+    if (!Number.isNaN(upToUs)) known.set(bolt, upToUs);
+  }
+  return known;
+}
+
+function calmCopyUs(weather: Evidence["weather"], fromUs: number, toUs: number): number {
+  return weather.isCalm({ fromUs, toUs }) ? fromUs - 8 * weather.heartbeatUs : 0;
+}

@@ -1,0 +1,82 @@
+/** Says from the steps and faults of a run when servers were left in peace, so that more may be asked of answers. */
+import type { BoltId } from "../../../src/core/kernel/id.ts";
+import type { AdminRequest } from "../../../src/core/protocol/admin.ts";
+import type { Fault } from "../../scenario/fault-forms.ts";
+import type { Scene } from "../judge.ts";
+
+/** A stretch of simulated time. */
+export interface Span {
+  readonly fromUs: number;
+  readonly toUs: number;
+}
+
+export function overlaps(a: Span, b: Span): boolean {
+  return a.fromUs <= b.toUs && b.fromUs <= a.toUs;
+}
+
+/** Faults that are over at once. Any other lasts until its `until`, or for ever. */
+const momentary = /^(?:restart|clock-jump|wipe|lose-disk|move|replay|noise|heal|agent-re.*|.*old-image)$/u;
+const harmless = /keep-image|capture/u;
+const ofMembers: ReadonlySet<AdminRequest["type"]> = new Set([
+  "join",
+  "leave",
+  "remove",
+  "takeover",
+  "promote",
+  "return",
+  "reconfigure",
+]);
+/** After two failures of its disk a server waits a minute before it restarts. */
+const restartUs = 70_000_000;
+
+export class Weather {
+  /** The longest interval between the heartbeats of any server. */
+  readonly heartbeatUs: number;
+  readonly #scene: Scene;
+  readonly #faults: readonly (Span & { readonly fault: Fault })[];
+
+  constructor(scene: Scene) {
+    this.#scene = scene;
+    this.heartbeatUs = Math.max(...scene.world.processes.map(({ config }) => config.tier1Us));
+    this.#faults = scene.history.events.flatMap((fault) => {
+      if (!("fault" in fault) || harmless.test(fault.fault)) return [];
+      const untilUs = "until" in fault ? fault.until : undefined;
+      return { fault, fromUs: fault.at, toUs: untilUs ?? (momentary.test(fault.fault) ? fault.at : Infinity) };
+    });
+  }
+
+  /** Whether a fault whose name fits was in effect at some moment of the span. */
+  had(kind: RegExp, span: Span = { fromUs: 0, toUs: Infinity }): boolean {
+    return this.#faults.some((one) => overlaps(one, span) && kind.test(one.fault.fault));
+  }
+
+  /** Whether no server and no link had a fault. */
+  isClear(span: Span): boolean {
+    return !this.#faults.some((one) => overlaps(one, span) && !("envoys" in one.fault));
+  }
+
+  /** Whether the bolts have had time to get over all faults and all changes of members. */
+  isCalm({ fromUs, toUs }: Span): boolean {
+    const span = { fromUs: fromUs - restartUs - 8 * this.heartbeatUs, toUs };
+    const { history, scenario } = this.#scene;
+    const isChanging = (atUs: number): boolean => span.fromUs <= atUs && atUs <= toUs;
+    return (
+      (scenario.network.between ?? scenario.network.latency).max < 500_000 &&
+      this.isClear(span) &&
+      !history.events.some((event) => "do" in event && /start|grow/u.test(event.do) && isChanging(event.at)) &&
+      !history.requests.some(({ request, sentUs }) => ofMembers.has(request.type) && isChanging(sentUs))
+    );
+  }
+
+  /** Whether the process of this server ran without a fault of its own. */
+  wasLeftAlone(name: string, span: Span): boolean {
+    const isHit = (fault: Fault): boolean => ("bolt" in fault ? fault.bolt === name : /move|heal/u.test(fault.fault));
+    const longer = { fromUs: span.fromUs - restartUs, toUs: span.toUs };
+    return !this.#faults.some((one) => overlaps(one, longer) && isHit(one.fault));
+  }
+
+  /** Whether two servers have this key. Nobody can tell which of them an answer is from. */
+  hasTwin(bolt: BoltId): boolean {
+    return this.had(/^(?:clone|thief)$/u) && this.#scene.world.processes.filter(({ id }) => id === bolt).length > 1;
+  }
+}
