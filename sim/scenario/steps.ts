@@ -7,9 +7,18 @@ import { memberSteps } from "./steps/member-steps.ts";
 import type { Operator } from "./steps/operator.ts";
 import { policySteps } from "./steps/policy-steps.ts";
 import { readSteps } from "./steps/read-steps.ts";
+import { repairSteps } from "./steps/repair-steps.ts";
 import { upgradeSteps } from "./steps/upgrade-steps.ts";
 
-const kinds = [...memberSteps, ...enrollmentSteps, ...fleetSteps, ...policySteps, ...upgradeSteps, ...readSteps];
+const kinds = [
+  ...memberSteps,
+  ...enrollmentSteps,
+  ...fleetSteps,
+  ...policySteps,
+  ...upgradeSteps,
+  ...readSteps,
+  ...repairSteps,
+];
 type Form = (typeof kinds)[number]["form"];
 
 export const stepForms = kinds.map(({ form }) => form) as [Form, ...Form[]];
@@ -45,5 +54,5 @@ export function playStep(step: Step, operator: Operator): void {
 
 /** Why real processes cannot play this step; undefined when they can. */
 export function whyNotReal(step: Step): string | undefined {
-  return kindOf(step).notReal;
+  return step.dry_run === undefined ? kindOf(step).notReal : "Only the simulator plays dry_run.";
 }

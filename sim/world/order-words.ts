@@ -6,6 +6,7 @@
 import type { Actor, Role } from "../../src/core/protocol/access.ts";
 import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts";
 import type { Order } from "../../src/core/protocol/journal.ts";
+import { orderIn } from "./orders.ts";
 
 const formerNames: { readonly [Type in AdminRequest["type"] | AdminAnswer["type"]]?: string } = {
   "token-create": "voucher",
@@ -31,7 +32,6 @@ export function givenAs(role: Role, request: AdminRequest): AdminRequest {
 
 /** The journal's entry for the request of a simulated operator; undefined for a question or a dry run. */
 export function simulatedOrder(request: AdminRequest): Order | undefined {
-  const inner = "request" in request ? request.request : request;
-  if (!("dryRun" in inner) || inner.dryRun) return undefined;
+  if (orderIn(request)?.dryRun !== false) return undefined;
   return { verb: wordOf(request.type), actor: actors.get(request) ?? owner, input: [] };
 }

@@ -82,7 +82,7 @@ function paging(context: GeneratorContext, limits: readonly number[]): object {
     limit: random.pick(limits),
     pages: 12,
     ...maybe(context, 40, { via: [anyBolt(context), anyBolt(context)] }),
-    ...maybe(context, 20, { apart: random.pick(["100ms", "2s"]) }),
+    ...maybe(context, 20, { gap: random.pick(["100ms", "2s"]) }),
     ...maybe(context, 6, { cursor: random.pick(["earlier", "earlier", "no cursor", "01ff"]) }),
   };
 }

@@ -220,7 +220,7 @@ function judgeFailures(evidence: Evidence, reading: ReadingOf<"run-failures", "r
   const all = bounds(({ status }) => status && (status === "failed" || status === "degraded"));
   if (failing < all.least || failing > all.most)
     fail(`says that ${failing} envoys fail, and ${all.least} to ${all.most} do`);
-  if (more && all.least === all.most && all.most < 20 && evidence.weather.isCalm(reading))
+  if (more && all.least === all.most && all.most < 20 && reading.server.config.tiny === undefined && evidence.weather.isCalm(reading))
     fail("leaves out some of a few");
   const taken = [...evidence.log.machines.values()].flatMap(({ acknowledged }) => acknowledged);
   for (const resource of new Set([

@@ -37,7 +37,7 @@ const pageFields = {
   limit: z.int().min(1).max(1_000).default(3).describe("The size of a page."),
   pages: z.int().min(1).max(1_000).default(20).describe("The most pages that are read."),
   via: names("The bolts that are asked for the later pages, in turn; `on` unless given.").optional(),
-  apart: span().prefault("0s").describe("The time between two pages."),
+  gap: span().prefault("0s").describe("The time between two pages."),
   cursor: text("A cursor for the first page; `earlier` is the last that any list gave."),
 };
 
@@ -98,7 +98,7 @@ function readPages(
       const next = step.follow === true && "follow" in answer ? answer.follow : "next" in answer ? answer.next : null;
       if (typeof next !== "string") return;
 kept.cursor = next;
-      if (page + 1 < step.pages) simulator.after(step.apart, () => read(next, page + 1));
+      if (page + 1 < step.pages) simulator.after(step.gap, () => read(next, page + 1));
     });
   };
   read(keptOr(step.cursor, kept.cursor), 0);
