@@ -30,7 +30,7 @@ const wentWithDisk = declareExcuse({
   of: "P9",
   page: "AUDIT.md",
   says: "A journal goes with its bolt's disk or identity, and others do not ask a removed bolt: export first.",
-  check: "journal",
+  check: "journal of NAME",
 });
 
 /** So many refusals of one kind are written at once. */
