@@ -172,7 +172,11 @@ function takeoverBars(target: BoltId, situation: Situation): Bars {
   const found = { TAKEOVER_SELF: target === here.server.id, BOLT_GONE: !here.list.isMember(target) };
   const seen = reportOf(here, target);
   if (seen === undefined) return found;
-  const ageAt = (sight: Sight): number => reportOf(sight, target)?.ageMs ?? NaN;
+  // An age from before the start of a process says nothing about the time since.
+const ageAt = (sight: Sight): number => {
+const report = reportOf(sight, target);
+return report?.heardBy === "none" ? NaN : (report?.ageMs ?? NaN);
+};
   if (seen.linkUp === true || ageAt(here) < seen.staleAfterMs) return { ...found, NOT_DEAD: true };
   const linked = here.status.bolts.filter(({ linkUp }) => linkUp === true);
   const ages = linked

@@ -14,7 +14,7 @@ export function usesOf(list: MemberList, mint: RowId): RowOf<"admit">[] {
   return list.all("admit").filter(({ body }) => body.mint === mint);
 }
 
-/** Which reasons close an invite. Whether it is void is undefined where this bolt need not know. */
+/** Which reasons close an invite. A reason is undefined where this bolt need not know it. */
 export function closedBy(
   { world, history }: Pick<Scene, "world" | "history">,
   sight: Sight,
@@ -28,10 +28,13 @@ export function closedBy(
     // Another bolt learns of the restart by a heartbeat.
     return made.to === server || (reportOf(sight, mint.origin)?.incarnation ?? 0) > mint.incarnation ? true : undefined;
   };
-  return {
+  // A bolt notices a jump of its clock late, and keeps its own time when the clock goes back or stands still.
+const hasWrongClock = history.events.some((event) => "fault" in event && (event.fault === "clock-jump" || event.fault === "clock-freeze") && event.bolt === server.name);
+const leftMs = mint.body.expiresMs - server.clock.wallMs(world.loop.nowUs);
+return {
     spent: usesOf(list, mint.id).length > 0,
     revoked: list.counting("revoke").some(({ origin, body }) => body.mint === mint.id && origin === mint.origin),
-    expired: server.clock.wallMs(world.loop.nowUs) >= mint.body.expiresMs,
+    expired: hasWrongClock || Math.abs(leftMs) < 10 ? undefined : leftMs < 0,
     void: !list.counts(mint.id) || (mint.body.bound === null && (!list.isMember(mint.origin) || hasRestarted())),
   };
 }

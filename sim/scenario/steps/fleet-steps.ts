@@ -198,7 +198,7 @@ export const fleetSteps = [
           : ({ type: "rebalance-status" } as const);
       operator.give(step.on, step.id, {
         request: { type: "rebalance", request },
-        command: step.order === "stop" ? typed("spanner rebalance-stop", {}) : ["spanner", "rebalance-status"],
+        command: step.order === "stop" ? typed("spanner rebalance", { stop: true }) : ["spanner", "rebalance-status"],
       });
     },
   }),
@@ -226,7 +226,7 @@ export const fleetSteps = [
     play: (step, operator) =>
       operator.give(step.on, step.id, {
         request: { type: "where", envoy: step.hostname },
-        command: ["envoys", "where", "--", step.hostname],
+        command: ["spanner", "route", "explain", "--", step.hostname],
       }),
   }),
   simulatedStep("peer-check", {
