@@ -270,6 +270,8 @@ export class SimProcess implements Endpoint {
     return {
       beforeStep: (machine, now) => recorder?.beforeStep(machine, now),
       afterStep: (input, now, effects) => {
+        // One action may take several steps, and answer an operator after each.
+        this.#lastStatus = null;
         recorder?.afterStep(input, now, effects);
         watch(this, input, now, effects);
       },
