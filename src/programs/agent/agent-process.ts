@@ -268,23 +268,11 @@ export class AgentProcess {
     this.#run(() => this.#driver.onReply(outcome));
   }
 
-  /**
-   * Has the authors' gate check a reply that serves a policy. Only the owner's reply to a check-in may do that; while
-   * the gate is on, any other such reply is turned into a refusal.
-   */
-  #throughGate(reply: AgentReply, request: AgentRequest): AgentReply {
-    const { gate } = this.#options;
-    if (gate === null || (reply.type !== "same" && reply.type !== "policy")) return reply;
-    if (request.type === "check-in" && request.adoptionRequest === null)
-      return gate.pass(reply, request.hostname, this.#policy);
-    const refusal = { code: "ANSWER_INVALID", message: "The bolt serves a policy where none was asked for." } as const;
-    return gate.isOn() ? { type: "refused", refusal } : reply;
-  }
-
   #outcomeOf(response: BoltResponse, request: AgentRequest): AgentOutcome {
     if (response.ok) {
       const reply = decodeAgentReply(response.reply, this.#options.verifier);
-      if (!(reply instanceof Malformed)) return { ok: true, reply: this.#throughGate(reply, request) };
+      if (!(reply instanceof Malformed))
+        return { ok: true, reply: this.#options.gate?.screen(reply, request, this.#policy) ?? reply };
       this.#options.host.log.warn("an answer cannot be read", { why: reply.message });
       return { ok: false, why: "late" };
     }

@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { backupPathOf, loadWithBackup, saveBothCopies } from "../../../adapters/os/backed-up-file.ts";
 import { loadFile, saveFile, secretFileMode } from "../../../adapters/os/files.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
+import { dryRunsKept, type SavedAuthors, type SignedPolicy } from "../../../core/agent/authors-gate.ts";
 import type { Trust } from "../../../core/authors/judge.ts";
 import { parseList, type AuthorList } from "../../../core/authors/list.ts";
 import { decodeWhole, equalBytes, Malformed, readOrThrow, Writer } from "../../../core/kernel/bytes.ts";
@@ -14,26 +15,6 @@ import { listOf, nullable, record, textOf, type Codec } from "../../../core/poli
 import { policyLimits } from "../../../core/policy/policy.ts";
 import { blobOf, signingLimits } from "../../../core/policy/signing.ts";
 
-/** What authors have signed for this machine. */
-export interface SignedPolicy {
-  readonly hostname: string;
-  /** The version that the bolt reported; nothing depends on it. */
-  readonly version: number;
-  readonly number: number;
-  readonly signers: readonly string[];
-  readonly catalog: Uint8Array | null;
-}
-
-export interface SavedAuthors {
-  readonly trust: Trust;
-  /** Whether root has given the pin of this list, or of an earlier one that led to it. */
-  readonly isPinned: boolean;
-  readonly policy: SignedPolicy | null;
-  /** The highest numbers of the dry runs made under this list, rising. */
-  readonly dryRuns: readonly number[];
-}
-
-export const dryRunsKept = 64;
 const format = 1;
 const bytesMax = policyLimits.catalogBytes + 65_536;
 

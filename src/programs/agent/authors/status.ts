@@ -6,7 +6,7 @@ import { namesOf } from "../../../core/authors/list.ts";
 import { pinText } from "../../../core/authors/release.ts";
 import { wallText } from "../../../core/kernel/time.ts";
 import { refusalLine } from "../resources/resource-refusal.ts";
-import { authorsLost } from "./gate.ts";
+import { authorsLost } from "../../../core/agent/authors-gate.ts";
 import { loadAuthors } from "./saved.ts";
 
 export type AuthorsStatus =

@@ -20,7 +20,7 @@ import {
 import { Malformed } from "../../../core/kernel/bytes.ts";
 import { softwareVersion } from "../../../core/kernel/software-version.ts";
 import { decodeAgentReply, encodeAgentRequest } from "../../../core/wire/agent-frames.ts";
-import { authorsLost } from "../authors/gate.ts";
+import { authorsLost } from "../../../core/agent/authors-gate.ts";
 import { loadAuthors } from "../authors/saved.ts";
 import { Downloads } from "../download.ts";
 import type { Send } from "../dry-run/ask-bolt.ts";
