@@ -1,6 +1,8 @@
 /** All kinds of steps that operators take in scenarios. Each is declared in one of the files in steps/. */
 import { z } from "zod";
 import { required } from "../../src/core/kernel/assert.ts";
+import { authorSteps } from "./steps/author-steps.ts";
+import { configSteps } from "./steps/config-steps.ts";
 import { enrollmentSteps } from "./steps/enrollment-steps.ts";
 import { fleetSteps } from "./steps/fleet-steps.ts";
 import { memberSteps } from "./steps/member-steps.ts";
@@ -15,6 +17,8 @@ const kinds = [
   ...enrollmentSteps,
   ...fleetSteps,
   ...policySteps,
+  ...configSteps,
+  ...authorSteps,
   ...upgradeSteps,
   ...readSteps,
   ...repairSteps,

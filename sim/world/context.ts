@@ -41,8 +41,8 @@ export interface ProcessContext<Process> {
   recorderOf(process: Process): Observer | null;
   multicast(from: Process, datagram: Packet<DatagramMessage>): void;
   join(from: Process, call: JoinCall): void;
-  /** Pushes to an agent on its open stream. */
-  push(from: Process, to: EnvoyId, timeout: Micros, done: (isDelivered: boolean) => void): void;
+  /** Pushes to an agent on its open stream; with `job`, for a dry run or an upgrade. */
+  push(from: Process, to: EnvoyId, timeout: Micros, done: (isDelivered: boolean) => void, job?: number): void;
   /** The bolt's number in the trace; `nobody` for an unknown key. */
   indexOf(bolt: BoltId): number;
   onNote(process: Process, note: Note): void;

@@ -338,9 +338,9 @@ export class SimProcess implements Endpoint {
           this.#effect(marks.join, nobody, 0);
           context.join(this, { url, pin, frame, timeout, done: this.#whileAlive(epoch, done) });
         },
-        push: (to, timeout, done) => {
+        push: (to, timeout, done, job) => {
           this.#effect(marks.push, nobody, 0);
-          context.push(this, to, timeout, this.#whileAlive(epoch, done));
+          context.push(this, to, timeout, this.#whileAlive(epoch, done), job);
         },
         followKeyring: (keyring) => context.streams.followKeyring(this, keyring),
       },

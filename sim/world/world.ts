@@ -287,11 +287,11 @@ export class SimWorld {
       recorderOf: ({ name }) => recorderOf?.(name) ?? null,
       multicast: (from, datagram) => this.multicast.send(from.index, datagram),
       join: (from, call) => this.#join(from, call),
-      push: (from, to, timeout, done) => {
+      push: (from, to, timeout, done, job) => {
         const envoy = this.#envoysById.get(to);
         if (envoy === undefined)
           this.loop.schedule(loop.nowUs + 1, events.envoy, from.index, nobody, () => done(false));
-        else envoy.push(from, timeout, done);
+        else envoy.push(from, timeout, done, job);
       },
       indexOf: (bolt) => this.#indexes.get(bolt) ?? nobody,
       onNote: (process, note) => this.onNote?.({ atUs: loop.nowUs, process, note }),

@@ -26,6 +26,14 @@ const leftOffer = declareExcuse({
   check: null,
 });
 
+const notSignedYet = declareExcuse({
+  name: "a dry run of an author's publish does not judge its signatures",
+  of: "P1",
+  page: "AUTHORS.md",
+  says: "A plain dry run comes before the signing, so the publish may still be refused for its signatures.",
+  check: null,
+});
+
 const targetNotAsked = declareExcuse({
   name: "a dry run does not ask the receiving side",
   of: "P1",
@@ -109,6 +117,8 @@ export class NoChange implements Judge {
     const difference = order.preview === null || order.isDisturbed ? null : differenceOf(order.preview, answer);
     if (difference === null) return;
     if (answer.type === "refused" && order.hasAskedReceiver) this.#scene.excuse(targetNotAsked);
+    else if (answer.type === "refused" && "sent" in sent.request && sent.request.sent !== undefined)
+      this.#scene.excuse(notSignedYet);
     else this.#fail(order, `answers otherwise than its dry run: ${difference}`);
   }
 
