@@ -3,6 +3,7 @@
  * policy's catalog.
  */
 import type { Bolt } from "../../src/core/bolt/bolt.ts";
+import { authorsOf } from "../world/authors.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { SimWorld } from "../world/world.ts";
@@ -18,10 +19,13 @@ const checkIns = 3;
 
 /** Checks the healthy bolts after `quietUs` without steps. */
 export function policyFindings(
-  { envoys }: Pick<SimWorld, "envoys">,
+  world: Pick<SimWorld, "envoys">,
   healthy: readonly SimProcess[],
   quietUs: number,
 ): (readonly [SimProcess, Finding])[] {
+  // Signed versions count in the order of their releases. The judges of P2 and P3 know that order.
+  if (authorsOf(world).lists.size > 0) return [];
+  const { envoys } = world;
   const members = healthy.filter((process) => process.status()?.phase === "member");
   return members.flatMap((process): (readonly [SimProcess, Finding])[] => {
     const bolt = process.bolt();

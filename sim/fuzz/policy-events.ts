@@ -1,4 +1,5 @@
 /** Generates the events of the topic `policy`: publications, edited machines, failing resources, compared answers. */
+import { configEvents } from "./config-events.ts";
 import { momentText, momentAfter, type EventGenerator } from "./event-group.ts";
 import { missedPublishes } from "./missed-publishes.ts";
 import type { Theme } from "./theme.ts";
@@ -15,9 +16,11 @@ const rolledBack: EventGenerator = ({ actors, random, nowMs }) => {
 
 const edited: EventGenerator = ({ nowMs }) => [{ atMs: nowMs, event: { do: "edit", envoys: "*" } }];
 
-const pushed: EventGenerator = ({ actors, random, nowMs }) => [
-  { atMs: nowMs, event: { do: "push", on: random.pick(actors.members()).name, envoys: "*" } },
-];
+const pushed: EventGenerator = ({ actors, random, nowMs }) => {
+  const on = random.pick(actors.members()).name;
+  const whom = random.pick([{ envoys: "*" }, { envoys: "web1.*" }, { bolt: random.pick(actors.members()).name }]);
+  return [{ atMs: nowMs, event: { do: "push", on, ...whom } }];
+};
 
 const broken: EventGenerator = (context) => {
   const { nowMs } = context;
@@ -33,13 +36,31 @@ const compared: EventGenerator = ({ actors, random, nowMs }) => {
 };
 
 const missed: EventGenerator = (context) => {
-  const { actors, random } = context;
+  const { actors, random, world } = context;
+  if (world.shape === "pair") return missedPublishes(context, "b1", "b2", { do: "promote", on: "b2" }, 4_000);
   const publisher = random.pick(actors.members());
-  const heir = random.pickAny(actors.others(publisher))?.name;
-  if (heir === undefined) return null;
-  return missedPublishes(context, publisher.name, heir, { do: "takeover", on: heir, bolt: publisher.name }, 18_000);
+  const heir = random.pick(actors.others(publisher)).name;
+  const takeover = { do: "takeover", on: heir, bolt: publisher.name } as const;
+  return missedPublishes(context, publisher.name, heir, takeover, world.staleMs + 3_000);
 };
 
-export const policyTheme: Theme = () => ({
-  events: [published, published, rolledBack, edited, pushed, broken, compared, missed],
-});
+/** In some spanners one bolt accepts the policies of some others only. */
+export const policyTheme: Theme = ({ actors, random, world }) => {
+  const events = [
+    published,
+    rolledBack,
+    edited,
+    edited,
+    pushed,
+    pushed,
+    broken,
+    compared,
+    missed,
+    missed,
+    ...configEvents,
+  ];
+  if (world.shape !== "spanner" || !random.percent(10)) return { events };
+  const choosy = random.pick(actors.others(actors.anchor));
+  const accept = actors.others(choosy).flatMap((one) => (one === actors.anchor || random.percent(30) ? one.name : []));
+  return { bolts: { each: { [choosy.name]: { accept } } }, events };
+};

@@ -1,6 +1,6 @@
 /** The policy that a scenario publishes. It applies to all envoys, and the text of one of its files identifies it. */
 import { encodePolicy } from "../../src/core/policy/codec.ts";
-import type { Policy } from "../../src/core/policy/policy.ts";
+import type { Crate, Policy } from "../../src/core/policy/policy.ts";
 
 const path = "/etc/scenario";
 const dependsOn = ["directory /srv/scenario"];
@@ -8,24 +8,24 @@ const dependsOn = ["directory /srv/scenario"];
 /** The ids of the resources in every policy. */
 export const resourceIds: readonly string[] = [`file ${path}`, ...dependsOn, "file /srv/scenario/page"];
 
-/** The encoded policy whose file has this text. */
-export function policyContaining(text: string): Uint8Array {
+/** The crate whose file has this text. */
+export function crateSaying(text: string): Crate {
   const owned = { mode: null, owner: null, group: null, dependsOn: [], notify: [] };
-  return encodePolicy({
-    lines: [{ match: "*", crates: ["scenario"], variables: [] }],
-    crates: [
-      {
-        name: "scenario",
-        variables: [],
-        resources: [
-          { kind: "file", path, ensure: "present", content: text, ...owned },
-          { kind: "directory", path: "/srv/scenario", ensure: "present", ...owned },
-          { kind: "file", path: "/srv/scenario/page", ensure: "present", content: "page", ...owned, dependsOn },
-        ],
-      },
+  return {
+    name: "scenario",
+    variables: [],
+    resources: [
+      { kind: "file", path, ensure: "present", content: text, ...owned },
+      { kind: "directory", path: "/srv/scenario", ensure: "present", ...owned },
+      { kind: "file", path: "/srv/scenario/page", ensure: "present", content: "page", ...owned, dependsOn },
     ],
-    sources: [],
-  });
+  };
+}
+
+/** The encoded policy that gives this crate to all machines. */
+export function policyContaining(text: string): Uint8Array {
+  const lines = [{ match: "*", crates: ["scenario"], variables: [] }];
+  return encodePolicy({ lines, crates: [crateSaying(text)], sources: [] });
 }
 
 /** The same policy as the files of stacks/, by their paths. JSON is YAML. */

@@ -7,7 +7,11 @@
 import type { EnvoyId } from "../../src/core/kernel/id.ts";
 import { micros, ofMs, toMs, type Micros } from "../../src/core/kernel/time.ts";
 import type { Bolt } from "../../src/core/bolt/bolt.ts";
-import { envoyUnconfirmed, type AgentReply, type AgentRequest } from "../../src/core/fleet-model/agent.ts";
+import { envoyUnconfirmed, type AgentReply, type AgentRequest, type Served } from "../../src/core/fleet-model/agent.ts";
+import { Gate, type SavedAuthors } from "../../src/core/agent/authors-gate.ts";
+import type { Pin } from "../../src/core/authors/release.ts";
+import { upgradeJob } from "../../src/core/fleet-model/upgrade.ts";
+import type { Refusal } from "../../src/core/kernel/refusal.ts";
 import type { Placement } from "../../src/core/fleet-model/placement.ts";
 import type { BoltEndpoint } from "../../src/core/fleet-model/statement.ts";
 import type { AgentBoot, AgentOutcome, SavedEnrollment, SavedWork } from "../../src/core/agent/machine.ts";
@@ -19,7 +23,8 @@ import type { Signer } from "../../src/core/wire/signatures.ts";
 import { randomStreams } from "./sim-random.ts";
 import { epochMs } from "./clock.ts";
 import { events, nobody } from "./kinds.ts";
-import { appliedRun, SimMachine } from "./machine.ts";
+import { fetchFiles, makeDryRun, type Ask } from "./agent-errands.ts";
+import { appliedRun, refusedRun, SimMachine, type ApplyResult } from "./machine.ts";
 import type { SimProcess } from "./process.ts";
 import { agentDelayUs, type EnvoyContext } from "./context.ts";
 
@@ -30,10 +35,13 @@ const syncUs = 1_000;
 const silenceUs = 80_000_000;
 const noNames: readonly string[] = [];
 
+const lineOf = ({ code, message }: Refusal): string => `${code}: ${message}`;
+
 type Context = EnvoyContext<SimEnvoy, SimProcess>;
 
 /** The state that survives a restart of the agent. */
-export type AgentDisk = Pick<SimEnvoy, "saved" | "work" | "unfinished" | "interval" | "spreadMs">;
+export type AgentDisk = Pick<SimEnvoy, "saved" | "work" | "unfinished" | "interval" | "spreadMs"> &
+  Partial<Pick<SimEnvoy, "authors">>;
 
 /** The current request; answers to earlier ones are ignored. */
 interface OpenRequest {
@@ -88,6 +96,14 @@ export class SimEnvoy implements AgentPorts {
   work: SavedWork | null = null;
   /** The number of runs in a row that the agent began and did not finish. */
   unfinished = 0;
+  /** The list of authors and the signed policy on its disk. */
+  authors: SavedAuthors | null = null;
+  /** Made when it has authors, or is first sent some. */
+  #gate: Gate | null = null;
+  /** Replaces the next reply that serves it, as a bolt in other hands would. */
+  forge: ((reply: Served) => Served) | null = null;
+  /** Whether its run is waiting for source files. */
+  isFetching = false;
   /** Its placement when an operator removed it from the fleet. */
   removedPlacement: Placement | null = null;
   /** Made at first use, because most machines of large worlds apply nothing. */
@@ -138,8 +154,8 @@ export class SimEnvoy implements AgentPorts {
   }
 
   image(): AgentDisk {
-    const { saved, work, unfinished, interval, spreadMs } = this;
-    return { saved, work, unfinished, interval, spreadMs };
+    const { saved, work, unfinished, interval, spreadMs, authors } = this;
+    return { saved, work, unfinished, interval, spreadMs, authors };
   }
 
   /** Replaces the disk while the agent is down. The last served placement is forgotten, as the disk may be older. */
@@ -151,16 +167,21 @@ export class SimEnvoy implements AgentPorts {
   /** Starts the agent from its disk. With `rename` it first enrolls again, under that hostname. */
   start(rename?: SimEnvoy["enrollment"]): void {
     if (this.#driver !== null) return;
+    const isNew = this.#life++ === 0;
+    const gate = this.authors === null ? null : this.#openGate();
+    this.#gate = gate;
+    this.work = gate?.restore(this.work) ?? this.work;
+    const { authors: _, ...disk } = this.image();
     const boot = {
       seed: this.#seed,
       envoy: this.id,
-      isNew: this.#life === 0,
-      ...this.image(),
+      isNew,
+      ...disk,
+      hasAuthors: gate?.isOn() === true,
       isOnce: false,
       askedNames: this.askedNames,
       ...(rename === undefined ? { enrollment: this.enrollment } : { enrollment: rename, saved: null }),
     };
-    this.#life++;
     this.#driver = new AgentDriver(boot, this.signer, this);
     this.#driver.start();
   }
@@ -175,6 +196,7 @@ export class SimEnvoy implements AgentPorts {
     this.#armedMs = null;
     this.servedBy = null;
     this.#crashPoint = null;
+    this.isFetching = false;
   }
 
   /**
@@ -203,9 +225,10 @@ export class SimEnvoy implements AgentPorts {
 
   /**
    * Delivers a bolt's push on the open stream. `done` is called once: with true when the agent's acknowledgement
-   * arrives, and with false after the timeout, or at once if no stream to that bolt is open.
+   * arrives, and with false after the timeout, or at once if no stream to that bolt is open. `job` is the
+   * number of a dry run.
    */
-  push(from: SimProcess, timeout: Micros, done: (isDelivered: boolean) => void): void {
+  push(from: SimProcess, timeout: Micros, done: (isDelivered: boolean) => void, job?: number): void {
     const { loop } = this.#context;
     const way = agentDelayUs(this.#context, from.index, this.site);
     // The acknowledgement takes the shortest delay, so that no later message on the stream overtakes it.
@@ -224,7 +247,8 @@ export class SimEnvoy implements AgentPorts {
     loop.schedule(loop.nowUs + way, events.envoy, this.site, from.index, () => {
       if (life !== this.#life) return;
       if (back !== null) loop.schedule(loop.nowUs + back, events.envoy, from.index, this.site, () => end(true));
-      this.#driver?.onPush();
+      if (job === undefined || job === upgradeJob) this.#driver?.onPush();
+      else this.#takeJob(from, job);
     });
   }
 
@@ -301,17 +325,121 @@ export class SimEnvoy implements AgentPorts {
     this.unfinished = count;
   }
 
-  /** A run without changes ends at once; any other takes some time. */
-  apply({ catalog, version, trigger }: ApplyRequest): void {
-    const { catalogs, loop, random } = this.#context;
+  /** A run begins with fetching the source files that the machine lacks. */
+  apply(request: ApplyRequest): void {
+    const { catalogs, loop } = this.#context;
     const startedMs = epochMs + Math.floor(loop.nowUs / 1_000);
-    const made = this.machine.apply(catalog, catalogs);
+    const { catalog } = request;
+    const hostname = this.saved?.receipt.message.hostname;
+    const refusal = this.#gate?.whyNotHeld(catalog.bytes, hostname ?? "") ?? null;
+    if (refusal !== null) return this.#endRun(request, refusedRun(lineOf(refusal)), startedMs);
+    const { machine } = this;
+    const lacked = machine.lackedFiles(catalog, catalogs);
+    if (lacked.length === 0 || hostname === undefined)
+      return this.#endRun(request, machine.apply(catalog, catalogs), startedMs);
+    this.isFetching = true;
+    const held = (machine.files ??= new Set());
+    const after = (delayUs: number, action: () => void): void => this.#later(delayUs, action);
+    fetchFiles({ hostname, bolts: this.#knownBolts(), held, after }, lacked, () => {
+      this.isFetching = false;
+      this.#endRun(request, machine.apply(catalog, catalogs), startedMs);
+    });
+  }
+
+  /** A run without changes ends at once; any other takes some time. */
+  #endRun({ catalog, version, trigger }: ApplyRequest, made: ApplyResult, startedMs: number): void {
     const isQuiet = made.outcomes.length === 0;
-    const tookMs = isQuiet ? 0 : 50 + random.below(randomStreams.runs, this.site, 2_000);
+    const tookMs = isQuiet ? 0 : 50 + this.#context.random.below(randomStreams.runs, this.site, 2_000);
     const applied = appliedRun(made, catalog, version, trigger, { startedMs, tookMs });
     this.#context.onRun(this, applied);
     if (isQuiet) this.#driver?.onApplied(applied, false);
     else this.#later(tookMs * 1_000, () => this.#driver?.onApplied(applied, false));
+  }
+
+  /** Plays `vigo authors reset`, with the agent stopped meanwhile. A pin never lowers the number under its list. */
+  pinAuthors(pin: Pin): void {
+    const wasUp = this.isUp();
+    const held = this.authors?.trust;
+    if (held?.list === pin.list && held.number >= pin.number) return;
+    this.crash();
+    this.authors = { trust: { ...pin, id: "", terms: null }, isPinned: true, policy: null, dryRuns: [] };
+    if (wasUp) this.start();
+  }
+
+  /** Asks its bolt for the catalog of a version, as `vigo run --dry-run` does. Null is the live version. */
+  tryVersion(version: string | null): void {
+    const hostname = this.saved?.receipt.message.hostname;
+    if (hostname === undefined) return;
+    this.#knownBolts()[0]?.({ type: "dry-run", question: { type: "published", hostname, version } }, () => undefined);
+  }
+
+  /** Sends a request beside those of its core, on a connection of its own. The reply is null when none comes in time. */
+  askAside(target: SimProcess | undefined, request: AgentRequest, done: (reply: AgentReply | null) => void): void {
+    const { loop, inBytes, signatures } = this.#context;
+    let isOver = false;
+    const end = (reply: AgentReply | Malformed | null): void => {
+      if (isOver) return;
+      isOver = true;
+      done(reply instanceof Malformed ? null : reply);
+    };
+    this.#later(target?.isUp() === true ? timeout : 1_000, () => end(null));
+    const wayUs = target === undefined ? null : agentDelayUs(this.#context, this.site, target.index);
+    if (target === undefined || wayUs === null) return;
+    const life = this.#life;
+    const arrival: Received<AgentRequest> = inBytes ? { bytes: encodeAgentRequest(request) } : { message: request };
+    const onReply = (reply: Packet<AgentReply>): void => {
+      target.beforeAnswer();
+      this.#context.onBoltReply(this, target, request, reply.message);
+      const backUs = agentDelayUs(this.#context, target.index, this.site);
+      if (backUs === null || life !== this.#life) return;
+      this.#later(backUs, () => end(inBytes ? decodeAgentReply(reply.bytes(), signatures) : reply.message));
+    };
+    loop.schedule(loop.nowUs + wayUs, events.envoy, target.index, this.site, () => {
+      target.run((driver) => driver.onAgent(this.id, arrival, onReply));
+    });
+  }
+
+  /** Its own bolt, and then up to two of its fallback list. */
+  #knownBolts(): Ask[] {
+    const { saved } = this;
+    if (saved === null) return [];
+    const own = saved.assignment.message;
+    const others = saved.fallback?.message.endpoints ?? [];
+    const [listed] = others.filter(({ bolt }) => bolt === own.placement.owner);
+    const endpoints = [listed ?? own, ...others.filter((one) => one !== listed).slice(0, 2)];
+    const servers = endpoints.map(({ addresses }) => this.#context.byAddress(addresses[0] ?? ""));
+    if (this.servedBy !== null && this.#servedAt !== null) servers[0] = this.#servedAt;
+    return servers.map((server) => (request, done) => this.askAside(server, request, done));
+  }
+
+  #takeJob(from: SimProcess, job: number): void {
+    makeDryRun(
+      (request, done) => this.askAside(from, request, done),
+      job,
+      (given) => {
+        const refusal = this.#gate?.whyNotJob(given, this.saved?.receipt.message.hostname ?? given.hostname) ?? null;
+        const report = this.machine.lookAt(refusal === null ? given.catalog : null, this.#context.catalogs);
+        return refusal === null ? report : { ...report, error: lineOf(refusal) };
+      },
+    );
+  }
+
+  #openGate(): Gate {
+    const life = this.#life;
+    const save = (saved: SavedAuthors): null => {
+      if (life === this.#life) this.#write(() => (this.authors = saved));
+      return null;
+    };
+    return new Gate(this.authors, { save, lineOf });
+  }
+
+  /** The reply as the agent's core gets it: after a thief, if there is one, and the gate for signed policies. */
+  #screened(reply: AgentReply, request: AgentRequest): AgentReply {
+    if (reply.type !== "same" && reply.type !== "policy") return reply;
+    const offered = this.forge?.(reply) ?? reply;
+    this.forge = null;
+    if (offered.signing !== undefined) this.#gate ??= this.#openGate();
+    return this.#gate?.screen(offered, request, this.work?.policy ?? null) ?? offered;
   }
 
   /** Writes to its disk, unless the agent crashes there. */
@@ -326,7 +454,8 @@ export class SimEnvoy implements AgentPorts {
    * Sends a request to the first address of the endpoint at which a bolt runs. The request ends in `#answer`, with the
    * bolt's reply or with a failure.
    */
-  send(endpoint: BoltEndpoint, request: AgentRequest): void {
+  send(endpoint: BoltEndpoint, asked: AgentRequest): void {
+    const request = this.#gate !== null && asked.type === "check-in" ? this.#gate.tell(asked) : asked;
     const { loop, inBytes } = this.#context;
     const open: OpenRequest = { id: ++this.#requestId, lateUs: loop.nowUs + timeout, request };
     let target: SimProcess | undefined;
@@ -386,8 +515,9 @@ export class SimEnvoy implements AgentPorts {
     });
   }
 
-  #onReply(open: OpenRequest, reply: AgentReply | Malformed): void {
-    if (reply instanceof Malformed) return this.#answer(open, { ok: false, why: "late" });
+  #onReply(open: OpenRequest, given: AgentReply | Malformed): void {
+    if (given instanceof Malformed) return this.#answer(open, { ok: false, why: "late" });
+    const reply = open.id === this.#requestId ? this.#screened(given, open.request) : given;
     if ("nextMs" in reply) {
       this.interval = ofMs(reply.nextMs);
       this.spreadMs = reply.spreadMs;

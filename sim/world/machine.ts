@@ -2,11 +2,13 @@
  * The machine under a simulated agent, reduced to the last applied state of each resource. A fault may edit resources
  * or make them fail; dependents of a failed resource are skipped, as on a real machine.
  */
+import type { DryRunReport } from "../../src/core/fleet-model/dry-run.ts";
 import type { AppliedRun, ResourceOutcome, Run, RunTrigger } from "../../src/core/fleet-model/run.ts";
 import { Malformed } from "../../src/core/kernel/bytes.ts";
 import { decodeCatalog } from "../../src/core/policy/codec.ts";
-import type { Catalog } from "../../src/core/policy/live.ts";
-import { resourceId, type Resource } from "../../src/core/policy/resource.ts";
+import { sourcesIn } from "../../src/core/policy/file-source.ts";
+import { catalogFingerprint, type Catalog } from "../../src/core/policy/live.ts";
+import { resourceId, type FileSource, type Resource } from "../../src/core/policy/resource.ts";
 
 /** The parts of a resource that a simulated machine uses. */
 interface SimResource {
@@ -14,6 +16,7 @@ interface SimResource {
   /** The desired state as text. */
   readonly wanted: string;
   readonly dependsOn: readonly string[];
+  readonly source: FileSource | undefined;
 }
 
 /** What a machine has once this resource is applied: all its fields, by name. */
@@ -37,6 +40,7 @@ export class Catalogs {
             id: resourceId(resource),
             wanted: stateOf(resource),
             dependsOn: resource.dependsOn,
+            source: sourcesIn([resource])[0],
           }));
     this.#read.set(fingerprint, resources);
     return resources;
@@ -48,6 +52,8 @@ export type ApplyResult = Pick<Run, "counts" | "outcomes" | "error">;
 
 export class SimMachine {
   readonly #applied = new Map<string, string>();
+  /** The digests of the source files that its agent has fetched; made at the first one. */
+  files: Set<string> | undefined;
   readonly #broken = new Set<string>();
   /** The catalog that the machine matches, with the result of applying it again; null when resources may differ. */
   #settled: { readonly fingerprint: string; readonly result: ApplyResult } | null = null;
@@ -78,11 +84,30 @@ export class SimMachine {
     this.#settled = null;
   }
 
+  /** The source files of a catalog that the agent has yet to fetch. */
+  lackedFiles(catalog: Catalog, catalogs: Catalogs): readonly FileSource[] {
+    if (this.#settled?.fingerprint === catalog.fingerprint) return noFiles;
+    return (catalogs.resources(catalog) ?? []).flatMap(({ source }) => (this.#lacks(source) ? source : []));
+  }
+
+  /** What a run of a catalog would change. */
+  lookAt(bytes: Uint8Array | null, catalogs: Catalogs): DryRunReport {
+    const resources = (bytes && catalogs.resources({ bytes, fingerprint: catalogFingerprint(bytes) })) ?? [];
+    const differing = resources.filter(({ id, wanted }) => this.#applied.get(id) !== wanted);
+    const counts = { ...nothing, unknown: 0, ok: resources.length - differing.length, changed: differing.length };
+    const outcomes = differing.slice(0, listedMax).map(({ id }) => ({ id, result: "changed", detail: "" }) as const);
+    return { counts, outcomes, error: null };
+  }
+
+  #lacks(source: FileSource | undefined): source is FileSource {
+    return source !== undefined && this.files?.has(source.digest) !== true;
+  }
+
   /** Applies a catalog. Returns the same object as before when there is again nothing to do. */
   apply(catalog: Catalog, catalogs: Catalogs): ApplyResult {
     if (this.#settled?.fingerprint === catalog.fingerprint) return this.#settled.result;
     const resources = catalogs.resources(catalog);
-    if (resources === null) return { counts: nothing, outcomes: [], error: "the catalog cannot be read" };
+    if (resources === null) return refusedRun("the catalog cannot be read");
     const outcomes: ResourceOutcome[] = [];
     const counts = { ...nothing };
     const failed = new Set<string>();
@@ -93,16 +118,17 @@ export class SimMachine {
       if (result !== "ok") outcomes.push({ id: resource.id, result, detail: details[result] });
     }
     const result = { counts, outcomes, error: null };
-    this.#settled = counts.changed === 0 ? { fingerprint: catalog.fingerprint, result } : null;
+    const isSettled = counts.changed === 0 && !resources.some(({ source }) => this.#lacks(source));
+    this.#settled = isSettled ? { fingerprint: catalog.fingerprint, result } : null;
     return result;
   }
 
   #applyResource(
-    { id, wanted, dependsOn }: SimResource,
+    { id, wanted, dependsOn, source }: SimResource,
     failed: ReadonlySet<string>,
   ): "ok" | ResourceOutcome["result"] {
     if (dependsOn.some((other) => failed.has(other))) return "skipped";
-    if (this.#broken.has(id)) return "failed";
+    if (this.#broken.has(id) || this.#lacks(source)) return "failed";
     if (this.#applied.get(id) === wanted) return "ok";
     this.#applied.set(id, wanted);
     return "changed";
@@ -120,5 +146,13 @@ export function appliedRun(
   return { counts, outcomes, error, startedMs, tookMs, fingerprint, policyVersion: version, trigger };
 }
 
+/** The result of a run that may apply nothing, for this reason. */
+export function refusedRun(error: string): ApplyResult {
+  return { counts: nothing, outcomes: [], error };
+}
+
+/** A dry run lists so many resources, and only counts the others. */
+const listedMax = 5;
+const noFiles: readonly FileSource[] = [];
 const nothing = { ok: 0, changed: 0, failed: 0, skipped: 0 };
 const details = { changed: "made as wanted", failed: "no space left on device", skipped: "what it needs failed" };

@@ -3,10 +3,14 @@
  * its crates in turn, the line's variables over the crate's, and each resource after what it depends on and before
  * what it notifies.
  */
+import { Malformed } from "../../../src/core/kernel/bytes.ts";
+import { decodeCatalog } from "../../../src/core/policy/codec.ts";
+import type { Catalog } from "../../../src/core/policy/live.ts";
 import type { Policy, PolicyLine } from "../../../src/core/policy/policy.ts";
 import { resourceId, type Resource } from "../../../src/core/policy/resource.ts";
 import { matches, parsePattern } from "../../../src/core/pattern/glob.ts";
 import { parseHostname } from "../../../src/core/pattern/hostname.ts";
+import { stateOf } from "../../world/machine.ts";
 
 const made = new WeakMap<PolicyLine, readonly Resource[]>();
 
@@ -23,6 +27,13 @@ export function resourcesFor(policy: Policy, hostname: string): readonly Resourc
   const resources = made.get(line) ?? inOrder(declaredBy(policy, line));
   made.set(line, resources);
   return resources;
+}
+
+/** Whether the catalog has exactly these resources, in this order. */
+export function isCatalogOf(catalog: Pick<Catalog, "bytes"> | null, wanted: readonly Resource[] | null): boolean {
+  if (catalog === null || wanted === null) return catalog === wanted;
+  const given = decodeCatalog(catalog.bytes);
+  return !(given instanceof Malformed) && given.map(stateOf).join() === wanted.map(stateOf).join();
 }
 
 function declaredBy({ crates }: Policy, line: PolicyLine): ReadonlyMap<string, Resource> {

@@ -1,11 +1,16 @@
 /** The judges of P3, and P2 for publishes, rollbacks and pushes. */
 import type { Judge, Scene } from "../judge.ts";
+import { Answers } from "./answers.ts";
+import { Errands } from "./errands.ts";
+import { Folders } from "./folders.ts";
 import { LastWord } from "./last-word.ts";
 import { Machines } from "./machines.ts";
 import { Publications } from "./publications.ts";
 import { Pushes } from "./pushes.ts";
+import { Signatures } from "./signatures.ts";
 
 export function policyJudges(scene: Scene): Judge[] {
   const publications = new Publications(scene);
-  return [publications, ...[LastWord, Machines, Pushes].map((Kind) => new Kind(scene, publications))];
+  const kinds = [LastWord, Machines, Pushes, Answers, Folders, Signatures, Errands];
+  return [publications, ...kinds.map((Kind) => new Kind(scene, publications))];
 }

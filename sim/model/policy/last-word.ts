@@ -7,10 +7,11 @@ import { policyDigest } from "../../../src/core/policy/live.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { Published } from "../../../src/core/protocol/policy.ts";
 import type { ServedPolicy } from "../../../src/core/protocol/status.ts";
+import { authorsOf } from "../../world/authors.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { SentRequest } from "../history.ts";
 import type { Audit, Judge, Scene } from "../judge.ts";
-import { spareUs } from "./patience.ts";
+import { spareUs, watchedMax } from "./patience.ts";
 import { described, type Publication, type Publications } from "./publications.ts";
 
 /** A server has served or confirmed a version, which it stored between these moments. */
@@ -20,9 +21,6 @@ interface Sighting {
   readonly genesis: string | null;
   readonly atUs: number;
 }
-
-/** The most servers whose status is read at each check. */
-const watchedMax = 24;
 
 export class LastWord implements Judge {
   readonly #scene: Scene;
@@ -66,7 +64,7 @@ export class LastWord implements Judge {
       if (status === null || (status.phase !== "member" && status.phase !== "standalone")) continue;
       const peers = status.phase === "member" ? audit.members.filter((one) => one.genesis() === server.genesis()) : [];
       this.#judgeLive(server, status.policy, peers);
-      if (status.phase !== "member" || server.config.policyAccept !== null || this.#publications.hasAuthors()) continue;
+      if (status.phase !== "member" || server.config.policyAccept !== null || !this.#areAuthorsAgreed()) continue;
       const first = firsts.get(status.genesis) ?? server;
       firsts.set(status.genesis, first);
       const other = first.status()?.policy ?? null;
@@ -74,6 +72,20 @@ export class LastWord implements Judge {
       if ((other?.row ?? status.policy?.row ?? null) !== null && other?.tree !== status.policy?.tree)
         this.#scene.fail("P2", server, `ends with another policy than ${first.name}`);
     }
+  }
+
+  /** Lists of authors that stand side by side keep bolts apart until somebody merges them, and so does a reset. */
+  #areAuthorsAgreed(): boolean {
+    const { world, history } = this.#scene;
+    const authors = authorsOf(world);
+    const publications = this.#publications;
+    const lists = publications.all.flatMap(
+      ({ tree }) => authors.stateOf(publications.contentOf(tree)?.signing)?.list ?? [],
+    );
+    const isOneLine = lists.every((a) =>
+      lists.every((b) => authors.descends(a, b.hash) || authors.descends(b, a.hash)),
+    );
+    return isOneLine && !history.requests.some(({ request }) => request.type === "authors-reset");
   }
 
   #see(server: SimProcess, served: ServedPolicy): void {
@@ -113,7 +125,7 @@ export class LastWord implements Judge {
     const known = [...publications.treesNumbered(version)].map((one) => this.#bodyOf(one));
     const body = this.#bodyOf(tree);
     // The number may also belong to a version whose answer was lost, or that a bolt has published again by itself.
-    const isOpen = publications.all.some(({ answer, fenced }) => answer === null || fenced.length > 0);
+    const isOpen = !publications.areAllKnown();
     if (body !== null && !known.includes(body) && !known.includes(null) && !isOpen)
       fail("has the content of another version");
   }

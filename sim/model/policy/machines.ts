@@ -4,21 +4,22 @@
  * has the content of the live version.
  */
 import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
+import type { Placement } from "../../../src/core/fleet-model/placement.ts";
 import type { AppliedRun } from "../../../src/core/fleet-model/run.ts";
-import { Malformed } from "../../../src/core/kernel/bytes.ts";
-import { decodeCatalog } from "../../../src/core/policy/codec.ts";
-import type { Catalog } from "../../../src/core/policy/live.ts";
-import { resourceId, type Resource } from "../../../src/core/policy/resource.ts";
+import { resourceId } from "../../../src/core/policy/resource.ts";
 import type { ServedPolicy } from "../../../src/core/protocol/status.ts";
 import { declareExcuse } from "../../check/excuse.ts";
 import type { ScenarioEvent } from "../../scenario/grammar.ts";
+import { authorsOf } from "../../world/authors.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import { stateOf } from "../../world/machine.ts";
 import type { SimProcess } from "../../world/process.ts";
+import type { SentRequest } from "../history.ts";
 import type { Audit, Judge, Scene } from "../judge.ts";
-import { isMatch, resourcesFor } from "./catalog-twin.ts";
+import { isCatalogOf, isMatch, resourcesFor } from "./catalog-twin.ts";
 import { acceptsFrom } from "./last-word.ts";
 import { Followed, runUs, serverOf, signedPauseUs, spareUs } from "./patience.ts";
+import { mayRefuse } from "./signatures.ts";
 import { described, type Publications } from "./publications.ts";
 
 const restoredAlone = declareExcuse({
@@ -26,6 +27,14 @@ const restoredAlone = declareExcuse({
   of: "P3",
   page: "BACKUP.md",
   says: "A standalone server also goes back to the backup's policy.",
+  check: null,
+});
+
+const fileLost = declareExcuse({
+  name: "a machine lacks a source file that no bolt has any more",
+  of: "P3",
+  page: "PUBLISHING.md",
+  says: "it serves the version anyway and keeps trying; its machines ask other bolts, and `doctor` names the file",
   check: null,
 });
 
@@ -39,6 +48,8 @@ interface Watched {
   /** The last offer of each catalog, by its fingerprint. */
   readonly offers: Map<string, Offer>;
   applied: { readonly fingerprint: string; readonly offer: Offer } | null;
+  /** Its placement when a move was first ordered, and what its bolt served then. */
+  leaving: { readonly placement: Placement; readonly served: ServedPolicy } | null;
   /** The last run, and the life of the agent in which it was made. */
   ranUs: number;
   life: number;
@@ -47,7 +58,13 @@ interface Watched {
 export class Machines implements Judge {
   readonly #scene: Scene;
   readonly #publications: Publications;
-  readonly #followed = new Followed<Watched>(() => ({ offers: new Map(), applied: null, ranUs: 0, life: -1 }));
+  readonly #followed = new Followed<Watched>(() => ({
+    offers: new Map(),
+    applied: null,
+    leaving: null,
+    ranUs: 0,
+    life: -1,
+  }));
 
   constructor(scene: Scene, publications: Publications) {
     this.#scene = scene;
@@ -64,13 +81,25 @@ export class Machines implements Judge {
     }
   }
 
+  onRequest({ request }: SentRequest): void {
+    if (!["reassign", "drain", "rebalance"].includes(request.type)) return;
+    for (const [envoy, watched] of this.#followed.states) {
+      const placement = envoy.placement();
+      if (placement === null || watched.leaving?.placement === placement) continue;
+      const served = this.#scene.world.byId(placement.owner)?.status()?.policy ?? null;
+      watched.leaving = served && { placement, served };
+    }
+  }
+
   onBoltReply(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void {
+    if (reply.type === "placed") this.#judgeMove(envoy, by, reply.assignment.message.placement);
     if (reply.type !== "policy" || request.type !== "check-in") return;
     const watched = this.#followed.of(envoy);
     const served = watched === undefined ? null : (by.status()?.policy ?? null);
     if (watched === undefined || served === null) return;
     const { catalog, version } = reply;
     if (catalog !== null) watched.offers.set(catalog.fingerprint, { by, served });
+    this.#judgeWithdrawn(by, served, reply.withdrawn ?? []);
     const content = this.#publications.contentOf(served.tree);
     if (version !== served.version)
       this.#scene.fail("P3", by, `calls its version ${served.version} version ${version}`);
@@ -78,13 +107,13 @@ export class Machines implements Judge {
       this.#scene.fail("P3", by, `gives ${request.hostname} another catalog than version ${version} has for it`);
   }
 
-  onRun(envoy: SimEnvoy, { fingerprint }: AppliedRun): void {
+  onRun(envoy: SimEnvoy, { fingerprint, error }: AppliedRun): void {
     const watched = this.#followed.states.get(envoy);
     if (watched === undefined) return;
     watched.ranUs = this.#scene.world.loop.nowUs;
     watched.life = envoy.life();
     const { applied } = watched;
-    if (applied?.fingerprint === fingerprint) return;
+    if (applied?.fingerprint === fingerprint || error !== null) return;
     const offer = watched.offers.get(fingerprint);
     watched.applied = offer === undefined ? null : { fingerprint, offer };
     if (applied !== null && offer !== undefined) this.#judgeChange(envoy, applied.offer, offer);
@@ -96,6 +125,7 @@ export class Machines implements Judge {
     const pauseUs = this.#publications.hasAuthors() ? signedPauseUs : 0;
     for (const [envoy, watched] of this.#followed.states) {
       if (watched.life !== envoy.life() || (envoy.work?.policy?.catalog ?? null) === null) watched.life = -1;
+      if (envoy.isFetching) watched.ranUs = world.loop.nowUs;
       const gapUs = Math.max(1.5 * (envoy.interval ?? scenario.bolts.checkin), pauseUs) + 2 * runUs;
       if (watched.life < 0 || world.loop.nowUs - watched.ranUs <= gapUs) continue;
       watched.life = -1;
@@ -111,7 +141,7 @@ export class Machines implements Judge {
     for (const envoy of world.envoys.filter((_, at) => at % stride === 0)) {
       const server = serverOf(this.#scene, envoy);
       const served = server?.status()?.policy ?? null;
-      if (server !== undefined && served !== null) this.#judgeContent(envoy, server, served);
+      if (server !== undefined && served !== null) this.#judgeContent(envoy, server, served, audit);
     }
   }
 
@@ -126,23 +156,58 @@ export class Machines implements Judge {
     this.#scene.fail("P3", to.by, `${envoy.hostname} goes back from ${described(had)} to ${described(gets)}`);
   }
 
-  #judgeContent(envoy: SimEnvoy, server: SimProcess, served: ServedPolicy): void {
+  /** No machine is handed to a bolt that serves an older policy than its own bolt did when the move was ordered. */
+  #judgeMove(envoy: SimEnvoy, by: SimProcess, { owner, fence, generation }: Placement): void {
+    const { world, history } = this.#scene;
+    const publications = this.#publications;
+    const { placement, served } = this.#followed.states.get(envoy)?.leaving ?? {};
+    if (served === undefined || placement?.owner !== by.id || placement !== envoy.placement()) return;
+    if (fence !== placement.fence || generation !== placement.generation + 1 || history.rewinds.length > 0) return;
+    const target = world.byId(owner);
+    const there = target?.status()?.policy ?? null;
+    if (target === undefined || there === null || served.row === null) return;
+    const had = publications.behind(served);
+    if (publications.replace(had, publications.behind(there)) && !had.some((one) => publications.mayBeVoid(one)))
+      this.#scene.fail("P3", by, `hands ${envoy.hostname} to ${target.name}, which serves an older version`);
+  }
+
+  /** A machine ends its run of a version that a rollback has withdrawn, so it has to be told of that version. */
+  #judgeWithdrawn(by: SimProcess, served: ServedPolicy, withdrawn: readonly number[]): void {
+    const publications = this.#publications;
+    if (!publications.areAllKnown() || publications.hasAuthors() || by.config.policyAccept !== null) return;
+    const [live, other] = publications.behind(served);
+    const to = other === undefined ? live?.answer?.rollback?.to : undefined;
+    const before = live && publications.servedBefore.get(live.sent);
+    if (to === undefined || !before || before.version <= to || served.version !== before.version + 1) return;
+    const isOfHere = (before.row === null) === (served.row === null) && served.version - to < 20;
+    if (isOfHere && !withdrawn.includes(before.version))
+      this.#scene.fail("P2", by, `does not tell machines that version ${before.version} is withdrawn`);
+  }
+
+  #judgeContent(envoy: SimEnvoy, server: SimProcess, served: ServedPolicy, audit: Audit): void {
     const content = this.#publications.contentOf(served.tree);
+    if (mayRefuse(authorsOf(this.#scene.world), envoy, content)) return;
     const hostname = envoy.saved?.receipt.message.hostname ?? envoy.hostname;
     const { machine } = envoy;
     const failed = new Set<string>();
     for (const resource of (content && resourcesFor(content, hostname)) ?? []) {
       const id = resourceId(resource);
       if (machine.isBroken(id) || resource.dependsOn.some((other) => failed.has(other))) failed.add(id);
-      else if (machine.stateOf(id) !== stateOf(resource))
-        return this.#scene.fail("P3", server, `${hostname} ends without the ${id} of version ${served.version}`);
+      else if (machine.stateOf(id) === stateOf(resource)) continue;
+      else if (resource.kind === "file" && resource.source && this.#isLost(resource.source.digest, server, audit))
+        return this.#scene.excuse(fileLost);
+      else return this.#scene.fail("P3", server, `${hostname} ends without the ${id} of version ${served.version}`);
     }
   }
-}
 
-/** Whether the catalog has exactly these resources, in this order. */
-export function isCatalogOf(catalog: Pick<Catalog, "bytes"> | null, wanted: readonly Resource[] | null): boolean {
-  if (catalog === null || wanted === null) return catalog === wanted;
-  const given = decodeCatalog(catalog.bytes);
-  return !(given instanceof Malformed) && given.map(stateOf).join() === wanted.map(stateOf).join();
+  /** Whether a file has gone with a disk or a bolt, and the machine's bolt says that it lacks files. */
+  #isLost(digest: string, server: SimProcess, audit: Audit): boolean {
+    const { history, world } = this.#scene;
+    const peers = audit.members.filter((one) => one.genesis() === server.genesis());
+    const hasLost = history.events.some((event) => "do" in event && event.do === "lose-files");
+    if (!hasLost && history.rewinds.length === 0 && peers.length === world.processes.length) return false;
+    if (peers.some((one) => one.disk.files.held.has(digest))) return false;
+    const answer = audit.ask(server, { type: "config-history" });
+    return answer?.type === "policy-history" && answer.versions.some(({ lacks }) => lacks !== undefined);
+  }
 }

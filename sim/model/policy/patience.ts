@@ -11,6 +11,8 @@ export const signedPauseUs = 30_000_000;
 const redialUs = 30_000_000;
 /** The beacon intervals in which a version reaches every bolt. */
 const spreadIntervals = 8;
+/** The most servers whose status is read at each check. */
+export const watchedMax = 24;
 const followedMax = 100;
 
 /** The quiet time that is left after every bolt has had time to get the live version; negative if there was too little. */
@@ -25,6 +27,15 @@ export function isCalmSince({ history, scenario }: Scene, sinceUs: number): bool
     if (!("fault" in event) || event.fault === "resource-fails") return true;
     return "until" in event && event.until !== undefined && event.until < fromUs;
   });
+}
+
+/** Whether any order was given after which a machine may be between two bolts, or at none. */
+export function hasMoves({ history }: Scene): boolean {
+  const moving = /^(?:reassign|drain|rebalance|take-out|takeover|promote|remove|leave|peer)/u;
+  return (
+    history.requests.some(({ request }) => moving.test(request.type)) ||
+    history.events.some((event) => "do" in event && ["rename", "grow"].includes(event.do))
+  );
 }
 
 /** The server that has served the machine within the last three intervals, by the placement on its disk. */

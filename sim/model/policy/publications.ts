@@ -36,15 +36,21 @@ export class Publications implements Judge {
   /** The trees that were seen under each version number. */
   readonly #numbered = new Map<number, Set<string>>();
 
+  /** What a server served when it got a request about policies; absent when it could not take the request at once. */
+  readonly servedBefore = new WeakMap<SentRequest, ServedPolicy | null>();
+
   constructor(scene: Scene) {
     this.#scene = scene;
   }
 
   onRequest(sent: SentRequest): void {
     const { request, to } = sent;
+    if (!request.type.startsWith("config-") && request.type !== "authors") return;
+    const status = to.status();
+    if (status !== null && !to.isPaused()) this.servedBefore.set(sent, status.policy);
+    if (status?.policy) this.#number(status.policy);
     if ((request.type !== "config-publish" && request.type !== "config-rollback") || request.dryRun) return;
     const tree = request.type === "config-publish" ? this.#learn(request.policy) : null;
-    const status = to.status();
     const own = this.all.filter((one) => one.sent.to === to && one.answer !== null && this.#isKept(one));
     const follows = new Set([...own.flatMap(withPast), ...this.#surelyBehind(status?.policy ?? null)]);
     const fenced = status?.bolts.flatMap(({ id, marks }) => (marks.includes("fenced") ? id : [])) ?? [];
@@ -70,6 +76,12 @@ export class Publications implements Judge {
 
   treesNumbered(version: number): ReadonlySet<string> {
     return this.#numbered.get(version) ?? new Set();
+  }
+
+  /** Whether each version number stands for one version that an answer has told of. */
+  areAllKnown(): boolean {
+    const { requests, rewinds } = this.#scene.history;
+    return rewinds.length === 0 && this.all.every(({ answer }) => answer !== null) && !requests.some(isTakeover);
   }
 
   /** Whether an author has ever sent a policy. */

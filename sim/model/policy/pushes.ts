@@ -9,7 +9,7 @@ import type { SimEnvoy } from "../../world/envoy.ts";
 import { outcomeOf, type SentRequest } from "../history.ts";
 import type { Audit, Judge, Scene } from "../judge.ts";
 import { isMatch } from "./catalog-twin.ts";
-import { isCalmSince, runUs, serverOf, signedPauseUs, spareUs } from "./patience.ts";
+import { hasMoves, isCalmSince, runUs, serverOf, signedPauseUs, spareUs } from "./patience.ts";
 import type { Publications } from "./publications.ts";
 
 /** A machine when a push was ordered. */
@@ -81,7 +81,7 @@ export class Pushes implements Judge {
     const pauseUs = this.#publications.hasAuthors() ? signedPauseUs : 0;
     const soonUs = 2 * runUs + pauseUs + 50 * Math.max(latency.max, between.max);
     const late = this.#owed.find(({ sent, isDelivered, envoy, placement }) => {
-      const isLate = isDelivered && world.loop.nowUs > (sent.answeredUs ?? Infinity) + soonUs;
+      const isLate = isDelivered && !envoy.isFetching && world.loop.nowUs > (sent.answeredUs ?? Infinity) + soonUs;
       return isLate && envoy.placement() === placement && isCalmSince(this.#scene, sent.sentUs);
     });
     if (late === undefined || serverOf(this.#scene, late.envoy) === undefined) return;
@@ -122,23 +122,13 @@ export class Pushes implements Judge {
       if (report.envoys.filter((one) => one.result === result).length !== report.counts[result])
         return fail(`counts other machines as ${result} than it lists`);
     }
-    if (missing.length > 0 || !isCalmSince(this.#scene, sent.sentUs) || this.#hasMoves()) return;
+    if (missing.length > 0 || !isCalmSince(this.#scene, sent.sentUs) || hasMoves(this.#scene)) return;
     for (const [envoy, { placement, hostname, isServed }] of before) {
       const isAsked = placement !== null && (bolt === null || bolt === placement.owner);
       const isHere = isAsked && this.#scene.world.byId(placement.owner)?.genesis() === sent.to.genesis();
       if (!isServed || !isHere || !chooses(choice, envoy.id, hostname)) continue;
       if (!report.envoys.some((one) => one.envoy === envoy.id)) return fail(`leaves out ${hostname}`);
     }
-  }
-
-  /** Whether any order was given after which a machine may be between two bolts, or at none. */
-  #hasMoves(): boolean {
-    const moving = /^(?:reassign|drain|rebalance|take-out|takeover|promote|remove|leave|peer)/u;
-    const { requests, events } = this.#scene.history;
-    return (
-      requests.some(({ request }) => moving.test(request.type)) ||
-      events.some((event) => "do" in event && event.do === "rename")
-    );
   }
 
   #stateOf(envoy: SimEnvoy): Before {

@@ -1,0 +1,251 @@
+/** P2 for what bolts say about versions: the answers to a publish and its preview, and to status, history, diff and export. */
+import { Malformed } from "../../../src/core/kernel/bytes.ts";
+import { decodePolicy } from "../../../src/core/policy/codec.ts";
+import type { PolicyDifference } from "../../../src/core/policy/difference.ts";
+import { policyDigest } from "../../../src/core/policy/live.ts";
+import type { Policy } from "../../../src/core/policy/policy.ts";
+import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
+import type { PolicyAnswer, Published, VersionReport } from "../../../src/core/protocol/policy.ts";
+import { sampleSecret } from "../../scenario/sample-crates.ts";
+import type { SimProcess } from "../../world/process.ts";
+import type { SentRequest } from "../history.ts";
+import type { Audit, Judge, Scene } from "../judge.ts";
+import { changesBetween, droppedBetween } from "./changes-twin.ts";
+import { hasMoves, isCalmSince, serverOf, spareUs } from "./patience.ts";
+import type { Publication, Publications } from "./publications.ts";
+
+type AnswerOf<Type> = Extract<PolicyAnswer, { type: Type }>;
+
+/** Every bolt keeps so many versions. */
+const keptVersions = 20;
+
+export class Answers implements Judge {
+  readonly #scene: Scene;
+  readonly #publications: Publications;
+
+  constructor(scene: Scene, publications: Publications) {
+    this.#scene = scene;
+    this.#publications = publications;
+  }
+
+  onAnswer(sent: SentRequest, answer: AdminAnswer): void {
+    if (!this.#publications.servedBefore.has(sent)) return;
+    const wrong = this.#whyWrong(sent, answer);
+    if (wrong !== null) this.#scene.fail("P2", sent.to, `the answer to ${sent.request.type} ${wrong}`);
+  }
+
+  /** At rest, the history calls the served version live, and a bolt holds the last twenty versions and no more. */
+  audit(audit: Audit): void {
+    const publications = this.#publications;
+    if (spareUs(audit) < 0 || publications.all.length === 0) return;
+    const { history, world } = this.#scene;
+    const isWhole = history.rewinds.length === 0 && audit.members.length === world.processes.length;
+    const hasAllFiles = !history.events.some((event) => "do" in event && event.do === "lose-files");
+    for (const server of audit.members.slice(0, 3)) {
+      const answer = audit.ask(server, { type: "config-history" });
+      const versions = answer?.type === "policy-history" ? answer.versions : [];
+      const served = server.status()?.policy ?? null;
+      if (!served?.row || !isWhole || server.config.policyAccept !== null || publications.hasAuthors()) continue;
+      const fail = (text: string): void => this.#scene.fail("P2", server, `its history ${text}`);
+      if (versions.find(({ isLive }) => isLive)?.tree !== served.tree) fail("does not call the served version live");
+      if (!publications.areAllKnown() || !hasAllFiles) continue;
+      const kept = new Set(versions.slice(-keptVersions).map(({ tree }) => tree));
+      const odd = versions.find(({ tree, isHeld }) => isHeld !== kept.has(tree));
+      if (odd !== undefined) fail(`${odd.isHeld ? "still holds" : "has lost"} version ${odd.version}`);
+    }
+  }
+
+  #whyWrong(sent: SentRequest, answer: AdminAnswer): string | null {
+    const isListing = answer.type === "published" || answer.type === "policy-changes" || answer.type === "refused";
+    if (isListing && JSON.stringify(answer).includes(sampleSecret)) return "shows a secret";
+    switch (answer.type) {
+      case "published":
+        return this.#whyWrongPublished(sent, answer);
+      case "policy-history":
+        return this.#whyWrongHistory(sent, answer);
+      case "policy-changes":
+        return this.#whyWrongDiff(sent, answer);
+      case "policy-export":
+        return this.#whyWrongExport(sent, answer);
+      case "policy-status":
+        return this.#whyWrongStatus(sent, answer);
+      case "refused":
+        return this.#whyWrongRefusal(sent, answer.refusal.code);
+      default:
+        return null;
+    }
+  }
+
+  #whyWrongPublished(sent: SentRequest, answer: Published): string | null {
+    const { request, to } = sent;
+    const publications = this.#publications;
+    const before = publications.servedBefore.get(sent) ?? null;
+    if (request.type !== "config-publish" && request.type !== "config-rollback") return null;
+    const content =
+      request.type === "config-publish" ? decodePolicy(request.policy) : publications.contentOf(answer.tree);
+    if (content instanceof Malformed || (content !== null && !isValid(content))) return "accepts an invalid policy";
+    if (answer.dryRun !== request.dryRun) return "is wrong about being a dry run";
+    if (answer.isNew && answer.version <= (before?.version ?? 0)) return "gives a new version an old number";
+    if (request.after !== undefined && request.after !== (before?.tree ?? "")) return "follows an outdated preview";
+    const old = publications.contentOf(before?.tree ?? null);
+    // What a publish is compared with is certain only if no other version can have come while it was under way.
+    if (content === null || (before !== null && old === null) || !this.#isAlone(sent)) return null;
+    if (answer.isNew === (answer.tree === before?.tree) && !publications.hasAuthors())
+      return "is wrong about what is live";
+    if (request.dryRun && answer.preview?.after !== (before?.tree ?? "")) return "names another version as live";
+    if (!hasChanges(answer, old, content)) return "lists other changes than it makes";
+    return old === null ? null : this.#whyWrongLeaving(to, answer, old, content);
+  }
+
+  /** Whether all other publications have had time to reach every bolt, and none was made since. */
+  #isAlone(sent: SentRequest): boolean {
+    const others = this.#publications.all.filter((one) => one.sent !== sent);
+    return isCalmSince(this.#scene, sent.sentUs) && others.every((one) => one.sent.sentUs < sent.sentUs - 3_000_000);
+  }
+
+  /** Packages, links and jobs are judged exactly. A file, folder or account may be kept by what needs it. */
+  #whyWrongLeaving(server: SimProcess, { leaving }: Published, old: Policy, content: Policy): string | null {
+    const { envoys } = this.#scene.world;
+    const isCounted = (one: (typeof envoys)[number]): boolean =>
+      serverOf(this.#scene, one)?.genesis() === server.genesis();
+    if (envoys.length > 500 || hasMoves(this.#scene) || !envoys.every(isCounted)) return null;
+    const dropped = droppedBetween(old, content, [...new Set(envoys.map(({ hostname }) => hostname))]);
+    const { stays, jobs } = leaving ?? {};
+    const listed = [...(stays?.resources ?? []), ...(jobs?.resources ?? [])];
+    if (stays?.resources.some(({ resource }) => resource.startsWith("cron ")) === true) return "says that a job stays";
+    for (const id of new Set([...dropped.keys(), ...listed.map(({ resource }) => resource)])) {
+      const machines = listed.reduce((sum, one) => sum + (one.resource === id ? one.machines : 0), 0);
+      const truly = dropped.get(id) ?? 0;
+      const isWrong = /^(?:package|symlink|cron|service) /u.test(id)
+        ? machines !== truly
+        : id.startsWith("file ") && machines > truly;
+      if (isWrong) return `says that ${id} leaves ${machines} machines, where it leaves ${truly}`;
+    }
+    return null;
+  }
+
+  #whyWrongHistory({ to }: SentRequest, { versions, older }: AnswerOf<"policy-history">): string | null {
+    if (versions.filter(({ isLive }) => isLive).length > 1) return "calls two versions live";
+    const wrong = versions.find((one) => !this.#isTrue(one));
+    if (wrong !== undefined) return `has a version ${wrong.version} that nobody has published so`;
+    const isListed = ({ answer }: Publication): boolean => versions.some(({ row }) => row === answer?.row);
+    const lacked = older > 0 ? undefined : this.#ownOf(to).find((one) => one.answer?.row !== null && !isListed(one));
+    return lacked === undefined ? null : `lacks version ${lacked.answer?.version}, which this bolt has confirmed`;
+  }
+
+  #isTrue(report: VersionReport): boolean {
+    const behind = this.#publications.behind(report);
+    const named = behind.find(({ answer }) => report.row !== null && answer?.row === report.row);
+    if (named === undefined) return behind.length > 0;
+    const { sent, answer } = named;
+    const comment = "comment" in sent.request ? sent.request.comment : "";
+    const isAsAnswered = report.version === answer?.version && report.tree === answer.tree;
+    const isAsOrdered = report.author === sent.to.id && (comment === "" || report.comment === comment);
+    return isAsAnswered && isAsOrdered && report.rollback?.to === answer.rollback?.to;
+  }
+
+  #whyWrongDiff({ request, to }: SentRequest, answer: AnswerOf<"policy-changes">): string | null {
+    const publications = this.#publications;
+    const { version, before } = answer;
+    if (request.type !== "config-diff") return null;
+    if (!isNamed(request.version, version) || !this.#isTrue(version)) return "is about another version";
+    const content = publications.contentOf(version.tree);
+    if (content === null || !publications.areAllKnown()) return null;
+    const olds =
+      before === null ? [null] : [...publications.treesNumbered(before)].map((one) => publications.contentOf(one));
+    if (before !== null && olds.includes(null)) return null;
+    if (!olds.some((old) => hasChanges(answer, old, content))) return "lists other changes than the version has made";
+    const numbers = publications.all.map((one) => one.answer?.version);
+    const isOneLine =
+      new Set(numbers).size === numbers.length && publications.all.every((one) => one.answer?.row !== null);
+    const isPlain = isOneLine && to.config.policyAccept === null && !publications.hasAuthors();
+    return isPlain && (before ?? 0) !== version.version - 1
+      ? "compares with another version than the one before"
+      : null;
+  }
+
+  #whyWrongExport(sent: SentRequest, { version, bytes }: AnswerOf<"policy-export">): string | null {
+    const { request } = sent;
+    const publications = this.#publications;
+    const tree = bytes === null ? undefined : policyDigest(bytes);
+    if (request.type !== "config-export") return null;
+    if (request.version === null) {
+      const served = publications.servedBefore.get(sent);
+      return tree === served?.tree && version === (served?.version ?? 0) ? null : "is not the served version";
+    }
+    if (/^\d{1,5}$/u.test(request.version) && version !== Number(request.version)) return "is another version";
+    return publications.areAllKnown() && !publications.treesNumbered(version).has(tree ?? "")
+      ? "has other bytes"
+      : null;
+  }
+
+  #whyWrongStatus(sent: SentRequest, { bolts, complete, live }: AnswerOf<"policy-status">): string | null {
+    if (complete !== bolts.every(({ missing }) => missing === null)) return "is wrong about being complete";
+    if (!this.#isAlone(sent)) return null;
+    for (const { bolt, name, serves, missing } of bolts) {
+      const truly = this.#scene.world.byId(bolt)?.status()?.policy;
+      if (missing === null && truly !== undefined && serves?.tree !== truly?.tree) return `is wrong about ${name}`;
+    }
+    const own = sent.to.status()?.policy;
+    return own?.row && live?.tree !== own.tree && !this.#publications.hasAuthors()
+      ? "names another version as live"
+      : null;
+  }
+
+  /** A bolt knows the versions that it has confirmed, and takes a valid policy. */
+  #whyWrongRefusal(sent: SentRequest, code: string): string | null {
+    const { request, to } = sent;
+    const publications = this.#publications;
+    if (request.type === "config-publish") {
+      const content = decodePolicy(request.policy);
+      const isPlain = !(content instanceof Malformed) && isValid(content) && request.sent === undefined;
+      const hasNoCause =
+        code === "POLICY_INVALID" || (code === "PLAN_CHANGED" && this.#isAsPreviewed(sent, request.after));
+      return isPlain && hasNoCause ? `refuses a sound policy with ${code}` : null;
+    }
+    if (!("version" in request) || !["VERSION_UNKNOWN", "VERSION_GONE"].includes(code)) return null;
+    const own = this.#ownOf(to).find(({ answer }) => `${answer?.version}` === request.version && answer?.row !== null);
+    const hasFiles = publications.contentOf(own?.tree ?? null)?.crates.some(({ name }) => name === "assets") === true;
+    const mayBeGone = request.type === "config-diff" || publications.all.length >= keptVersions || hasFiles;
+    const isOnlyOne = publications.areAllKnown() && publications.treesNumbered(Number(request.version)).size === 1;
+    const isDue = code === "VERSION_UNKNOWN" || (!mayBeGone && isOnlyOne);
+    return own !== undefined && isDue ? `is ${code} for a version that this bolt has confirmed` : null;
+  }
+
+  #isAsPreviewed(sent: SentRequest, after: string | undefined): boolean {
+    return (
+      this.#isAlone(sent) && (after === undefined || after === (this.#publications.servedBefore.get(sent)?.tree ?? ""))
+    );
+  }
+
+  /** What a member has confirmed in its present spanner, and cannot have lost. */
+  #ownOf(server: SimProcess): readonly Publication[] {
+    const { rewinds, requests } = this.#scene.history;
+    if (rewinds.some((one) => one.server === server) || server.status()?.phase !== "member") return [];
+    const joinedUs = requests.findLast(({ to, request }) => to === server && request.type === "join")?.sentUs ?? 0;
+    return this.#publications.all.filter(
+      (one) =>
+        one.sent.to === server &&
+        one.answer !== null &&
+        one.sent.sentUs > joinedUs &&
+        !this.#publications.mayBeVoid(one),
+    );
+  }
+}
+
+function isValid({ lines, crates, sources }: Policy): boolean {
+  const names = crates.map(({ name }) => name);
+  const areKnown = lines.every(
+    (line) => !line.match.includes(" ") && line.crates.every((name) => names.includes(name)),
+  );
+  return areKnown && new Set(names).size === names.length && !sources.some(({ path }) => path.includes(".."));
+}
+
+function isNamed(text: string, { version, row }: VersionReport): boolean {
+  return text.replace(/^v/iu, "") === `${version}` || row?.startsWith(text.toLowerCase()) === true;
+}
+
+function hasChanges({ changes, more }: PolicyDifference, before: Policy | null, after: Policy): boolean {
+  const listed = changes.map(({ what, of, name }) => `${what} ${of} ${name}`).sort();
+  return more > 0 || listed.join() === changesBetween(before, after).join();
+}

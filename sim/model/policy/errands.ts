@@ -1,0 +1,174 @@
+/**
+ * What bolts give agents beside their policy. A machine gets only the files and the catalogs for dry runs that are meant
+ * for it, makes only dry runs that its authors have signed, and the operator is told what the machine has found.
+ */
+import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
+import type { DryRunCatalog, DryRunQuestion, DryRunReport } from "../../../src/core/fleet-model/dry-run.ts";
+import { Malformed } from "../../../src/core/kernel/bytes.ts";
+import { sha256Hex } from "../../../src/core/kernel/digest.ts";
+import { decodePolicy } from "../../../src/core/policy/codec.ts";
+import { filesOf } from "../../../src/core/policy/file-source.ts";
+import type { Policy } from "../../../src/core/policy/policy.ts";
+import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
+import type { DryRunTarget, Published } from "../../../src/core/protocol/policy.ts";
+import { authorsOf } from "../../world/authors.ts";
+import type { SimEnvoy } from "../../world/envoy.ts";
+import type { SimProcess } from "../../world/process.ts";
+import type { SentRequest } from "../history.ts";
+import type { Judge, Scene } from "../judge.ts";
+import { isCatalogOf, resourcesFor } from "./catalog-twin.ts";
+import { acceptsFrom } from "./last-word.ts";
+import { hasMoves, isCalmSince, serverOf } from "./patience.ts";
+import type { Publications } from "./publications.ts";
+
+interface Trial {
+  readonly sent: SentRequest;
+  readonly on: DryRunTarget;
+  readonly policy: Policy;
+  /** Whether nothing stood in its way when it was ordered. */
+  readonly isPossible: boolean;
+  /** What the machine has reported since. */
+  readonly reports: DryRunReport[];
+  /** What the operator was told, until it is compared with those. */
+  told: DryRunReport | null;
+}
+
+export class Errands implements Judge {
+  readonly #scene: Scene;
+  readonly #publications: Publications;
+  readonly #trials: Trial[] = [];
+  /** The job that each machine was last given under each number, if it had authors then. */
+  readonly #jobs = new Map<number, { readonly given: DryRunCatalog; readonly list: string }>();
+  readonly #usedReleases = new Map<SimEnvoy, Set<string>>();
+
+  constructor(scene: Scene, publications: Publications) {
+    this.#scene = scene;
+    this.#publications = publications;
+  }
+
+  onRequest(sent: SentRequest): void {
+    const { request, to } = sent;
+    if (request.type !== "config-publish" || request.on === undefined) return;
+    const { on } = request;
+    const policy = decodePolicy(request.policy);
+    const machine = this.#scene.world.envoys.find(({ id }) => id === on.envoy);
+    const server = machine && serverOf(this.#scene, machine);
+    const isPossible = server?.id === on.bolt && acceptsFrom(server, to) && server.genesis() === to.genesis();
+    if (!(policy instanceof Malformed)) this.#trials.push({ sent, on, policy, isPossible, reports: [], told: null });
+  }
+
+  onAnswer(sent: SentRequest, answer: AdminAnswer): void {
+    if (answer.type === "published" && !answer.dryRun) return this.#judgeStandby(sent.to, answer);
+    const trial = this.#trials.find((one) => one.sent === sent);
+    if (trial === undefined) return;
+    const fail = (text: string): void => this.#scene.fail("P3", sent.to, `a dry run on ${trial.on.hostname} ${text}`);
+    if (answer.type === "refused") {
+      const { code } = answer.refusal;
+      const isDue = trial.isPossible && isCalmSince(this.#scene, sent.sentUs) && !hasMoves(this.#scene);
+      if (isDue && !this.#publications.hasAuthors() && code !== "BUSY") fail(`is refused with ${code}`);
+    }
+    if (answer.type !== "published") return;
+    const { on } = answer;
+    if (on === undefined) return fail("has not asked the machine");
+    trial.told = on;
+    if (on.isMatched !== (resourcesFor(trial.policy, on.hostname) !== null)) fail("is wrong about its line");
+    if (on.outcomes.length + on.more !== on.counts.changed) fail("miscounts what it does not list");
+  }
+
+  /** A bolt answers the operator before the machine, so the two are compared a moment later. */
+  check(): void {
+    const textOf = ({ counts: { ok, changed }, outcomes, error }: DryRunReport): string =>
+      [ok, changed, error, ...outcomes.map(({ id }) => id)].join();
+    for (const trial of this.#trials) {
+      const { told, reports, sent, on } = trial;
+      trial.told = null;
+      if (told !== null && reports.length > 0 && !reports.some((one) => textOf(one) === textOf(told)))
+        this.#scene.fail("P3", sent.to, `a dry run on ${on.hostname} tells other things than the machine has found`);
+    }
+  }
+
+  onBoltReply(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void {
+    if (request.type === "file-part") this.#judgeFile(envoy, by, request, reply);
+    if (request.type !== "dry-run") return;
+    const { question } = request;
+    if (question.type === "result") return this.#judgeReport(envoy, question);
+    if (reply.type !== "dry-run") return;
+    if (question.type === "published") return this.#judgeVersion(by, question, reply);
+    const isGiven = ({ on, policy, sent }: Trial): boolean =>
+      on.envoy === envoy.id &&
+      acceptsFrom(by, sent.to) &&
+      isCatalogOf(reply.catalog && { bytes: reply.catalog }, resourcesFor(policy, on.hostname));
+    if (!this.#trials.some(isGiven))
+      this.#scene.fail("P3", by, `gives ${envoy.hostname} a dry run that nobody may order`);
+    const list = envoy.authors?.trust.list;
+    if (list !== undefined) this.#jobs.set(question.job, { given: reply, list });
+  }
+
+  #judgeReport(envoy: SimEnvoy, { job, report }: Extract<DryRunQuestion, { type: "result" }>): void {
+    if (report === null) return;
+    for (const trial of this.#trials) if (trial.on.envoy === envoy.id) trial.reports.push(report);
+    const authors = authorsOf(this.#scene.world);
+    const { given, list: hash = "" } = this.#jobs.get(job) ?? {};
+    const list = authors.lists.get(hash);
+    this.#jobs.delete(job);
+    if (report.error !== null || list === undefined || list.need === 0 || envoy.authors?.trust.list !== hash) return;
+    const release = given?.signing?.release ?? null;
+    const used = this.#usedReleases.get(envoy) ?? new Set();
+    const id = release === null ? "" : sha256Hex(release.bytes);
+    const isForgotten = this.#scene.history.events.some((event) =>
+      "do" in event ? event.do === "pin-authors" : event.fault === "agent-old-image",
+    );
+    if (release === null || !authors.carriesEnough(release, "vigo-dry-run", list) || (used.has(id) && !isForgotten))
+      this.#scene.fail("P3", null, `${envoy.hostname} makes a dry run that its authors have not signed for this use`);
+    this.#usedReleases.set(envoy, used.add(id));
+  }
+
+  #judgeVersion(by: SimProcess, asked: Extract<DryRunQuestion, { type: "published" }>, given: DryRunCatalog): void {
+    const publications = this.#publications;
+    const served = by.status()?.policy ?? null;
+    const fail = (text: string): void => this.#scene.fail("P3", by, `a dry run of version ${given.version} ${text}`);
+    if (given.version !== Number(asked.version ?? served?.version ?? 0)) return fail("is not what was asked for");
+    if (given.isLive ? given.version !== (served?.version ?? 0) : asked.version === null)
+      return fail("is wrong about the live version");
+    if (served === null || (!given.isLive && !publications.areAllKnown())) return;
+    const trees = given.isLive ? [served.tree] : [...publications.treesNumbered(given.version)];
+    const fits = (content: Policy | null): boolean =>
+      content === null || isCatalogOf(given.catalog && { bytes: given.catalog }, resourcesFor(content, given.hostname));
+    if (!trees.some((tree) => fits(publications.contentOf(tree)))) fail(`has another catalog for ${given.hostname}`);
+  }
+
+  #judgeFile(
+    envoy: SimEnvoy,
+    by: SimProcess,
+    request: Extract<AgentRequest, { type: "file-part" }>,
+    reply: AgentReply,
+  ): void {
+    if (reply.type !== "file-part" || request.from > 0) return;
+    // The bolt decides before it reads, so another version may be live by the time of its reply.
+    const publications = this.#publications;
+    const names = (content: Policy | null): boolean =>
+      content === null ||
+      (resourcesFor(content, request.hostname) ?? []).some(
+        (one) => one.kind === "file" && one.source?.digest === request.digest,
+      );
+    const served = by.status()?.policy ?? null;
+    const version = served?.version ?? 0;
+    const isFresh = publications.all.some(({ sent }) => sent.sentUs > this.#scene.world.loop.nowUs - 5_000_000);
+    if (isFresh || !isCalmSince(this.#scene, this.#scene.world.loop.nowUs) || envoy.askedNames.length > 0) return;
+    if (served === null || !names(publications.contentOf(served.tree)))
+      this.#scene.fail("P3", by, `gives ${request.hostname} a file that version ${version} does not give it`);
+  }
+
+  /** With `sync: one`, a publish is confirmed only when the standby has its files. */
+  #judgeStandby(server: SimProcess, { tree }: Published): void {
+    const { world, history } = this.#scene;
+    const standby = world.byId(server.status()?.standbys?.[server.id] ?? server.id);
+    const mayDiffer = history.events.some(
+      (event) => "do" in event && ["set-sync", "lose-files", "repair"].includes(event.do),
+    );
+    if (server.config.peers?.sync !== "one" || standby === undefined || mayDiffer || history.rewinds.length > 0) return;
+    const content = this.#publications.contentOf(tree);
+    const lacked = content && filesOf(content).find(({ digest }) => !standby.disk.files.held.has(digest));
+    if (lacked) this.#scene.fail("P2", server, `confirms a publish while its standby lacks ${lacked.path}`);
+  }
+}
