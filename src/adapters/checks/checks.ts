@@ -10,7 +10,7 @@ import { databaseFindings, type DatabaseFacts } from "./database-checks.ts";
 import { duplicateAdvice, duplicateText } from "../wording/duplicate-text.ts";
 import { ok, type Finding } from "../status/finding.ts";
 import { timeAdvice, timeWarning } from "../wording/license-time.ts";
-import { clockFindings, spannerFindings, type SpannerFacts } from "./spanner-checks.ts";
+import { spannerFindings, standaloneFindings, type SpannerFacts } from "./spanner-checks.ts";
 import type { BoltJson, StatusJson } from "../status/status-json.ts";
 import {
   diskText,
@@ -32,9 +32,13 @@ export interface CheckFacts extends SpannerFacts, SlipFacts, DatabaseFacts {
   readonly brokenJournals?: readonly string[];
   /** Hostnames of this bolt's envoys that went offline most recently. */
   readonly offline?: readonly string[];
+  /** How long the oldest commit has waited for the disk. */
+  readonly commitWaitMs?: number;
 }
 
 const boltsNamed = 5;
+/** Agents and other bolts wait no longer than this for an answer. */
+const commitWaitMaxMs = 10_000;
 
 export function findingsOf(status: StatusJson): readonly Finding[] {
   return status.findings ?? runChecks(status, {});
@@ -52,7 +56,7 @@ export function runChecks(status: StatusJson, facts: CheckFacts): Finding[] {
     ...unconfirmedFindings(status),
     ...(status.lostDatabase === undefined ? [phaseFinding(status)] : []),
     ...nameFindings(status),
-    ...(status.mode === "spanner" ? spannerFindings(status, facts) : clockFindings(status.bolts)),
+    ...(status.mode === "spanner" ? spannerFindings(status, facts) : standaloneFindings(status)),
     ...pairFindings(status, facts),
     ...fleetFindings(status, facts),
     ...journalFindings(facts),
@@ -75,9 +79,17 @@ function licenseFinding({ stage, why, counted, nodes, expiresMs, blockedAtMs }: 
   return { check, result: stage === "blocked" ? "failed" : "warning", title, says: `${stage}: ${why}`, next };
 }
 
+const hungDisk: Finding = {
+  check: "disk",
+  result: "failed",
+  title: "The disk hangs",
+  says: `a write has waited for more than ${commitWaitMaxMs / 1_000} seconds; orders, enrollments and runs wait with it`,
+  next: "dmesg | tail; iostat -x 1; if it does not recover, stop vigosrv and let another server take over",
+};
+
 /** A failed disk refuses every change until it recovers; reads go on. */
-function diskFinding({ storeFailed }: StatusJson, { dataDir }: CheckFacts): Finding {
-  if (storeFailed === null) return ok("disk", "takes writes");
+function diskFinding({ storeFailed }: StatusJson, { dataDir, commitWaitMs = 0 }: CheckFacts): Finding {
+  if (storeFailed === null) return commitWaitMs > commitWaitMaxMs ? hungDisk : ok("disk", "takes writes");
   const place = dataDir === undefined ? "DATA_DIR" : quoted(dataDir);
   const look = {
     full: `df -h ${place}; make room, a tenth of the disk or 128 MiB`,

@@ -51,6 +51,16 @@ export function spannerFindings(status: StatusJson, facts: SpannerFacts): Findin
   ];
 }
 
+/** What the two servers of a standalone pair know of each other, and the checks of a pair do not say. */
+export function standaloneFindings({ bolts }: StatusJson): Finding[] {
+  const marked = (mark: BoltJson["marks"][number]): BoltJson[] => bolts.filter(({ marks }) => marks.includes(mark));
+  return [
+    ...clockFindings(bolts),
+    ...marked("disk failed").flatMap((peer) => peerFindings(peer, {})),
+    ...marked("duplicate").flatMap(standingFindings),
+  ];
+}
+
 /** Whether this bolt hears any other bolt at all, and if so, whether it hears them by multicast. */
 function reachFinding(status: StatusJson, peers: readonly BoltJson[], facts: SpannerFacts): Finding {
   const { name, isolated, multicastWorks } = status;

@@ -3,6 +3,7 @@
  * those of another bolt.
  */
 import { setTimeout } from "node:timers/promises";
+import { boltFacts, type TimedStore } from "../../adapters/checks/bolt-facts.ts";
 import { monotonicUs, wallMs } from "../../adapters/os/clock.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import type { Bolt } from "../../core/bolt/bolt.ts";
@@ -15,14 +16,13 @@ import type { BoltId } from "../../core/kernel/id.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import type { AdminAnswer } from "../../core/protocol/admin.ts";
 
-/** How many offline envoys a finding names. */
-const offlineNamed = 3;
 /** How long the peers get to report that the other bolt has given the pattern up. */
 const catchUpMs = 3_000;
 const catchUpStepMs = 100;
 
 export function monitorOf(
   bolt: Bolt,
+  store: TimedStore,
   links: PeerLinks,
   { config, tls, database }: ServerContext,
   { damage, ...outlets }: Pick<MonitorOptions, "log" | "onEvent"> & { readonly damage: () => Refusal | null },
@@ -34,12 +34,10 @@ export function monitorOf(
     clockMs: wallMs,
     facts: (status) => ({
       ...links.facts(status, performance.now()),
-      ...bolt.checkFacts(),
+      ...boltFacts(bolt, store),
       damage: damage(),
       hasDamagedRuns: database.stats().hasDamagedRuns,
       accept: config.acceptPolicyOf === "all" ? null : config.acceptPolicyOf,
-      policyLines: bolt.policy?.policy.lines,
-      offline: bolt.served.lastOffline(offlineNamed),
     }),
     hasInherited: (self) => hasInheritedPatterns({ self: self as BoltId, roster: bolt.roster }),
   });

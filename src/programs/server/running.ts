@@ -32,6 +32,7 @@ import { WakeTimer } from "./wake-timer.ts";
 import type { ConnectionShares } from "../../adapters/os/descriptors.ts";
 import { consumeClockTrust } from "../../adapters/os/clock-trust.ts";
 import { Refused } from "../../adapters/os/refused.ts";
+import { TimedStore } from "../../adapters/checks/bolt-facts.ts";
 import { monotonicUs, wallMs } from "../../adapters/os/clock.ts";
 import type { Log } from "../../adapters/os/log.ts";
 import type { StatusReport } from "../../core/protocol/status.ts";
@@ -112,15 +113,16 @@ export class RunningServer {
     this.#stopped = new Promise((resolve) => (this.#onStopped = resolve));
     this.#codec = new Codec(options.verifier, ctx.config.spannerId, options.verifier.strangers);
     this.#bolt = Bolt.create(boot, monotonicUs());
+    const store = new TimedStore(ctx.database.store, monotonicUs);
     this.#driver = new Driver({
       machine: this.#bolt,
-      ports: this.#ports(net.port),
+      ports: this.#ports(net.port, store),
       signatures,
       self: signerOf(signatures, ctx.identity.key),
       codec: this.#codec,
       observer: recorder,
     });
-    this.monitor = monitorOf(this.#bolt, net.links, ctx, {
+    this.monitor = monitorOf(this.#bolt, store, net.links, ctx, {
       damage: () => this.#damage,
       log: options.log,
       onEvent: (verb, detail) => recordEvent(this, verb, detail),
@@ -353,11 +355,11 @@ export class RunningServer {
     return readinessOf(this.#options.ctx.database.stats().failure, this.#bolt.view(monotonicUs()));
   }
 
-  #ports(net: NetPort): HostPorts {
+  #ports(net: NetPort, store: TimedStore): HostPorts {
     const { ctx, log, onRestored } = this.#options;
     return {
       clock: { now: monotonicUs, wallMs },
-      store: ctx.database.store,
+      store,
       files: ctx.files,
       copies: copiesPortOf(ctx, log, () => onRestored?.()),
       net,

@@ -1,0 +1,48 @@
+/** Gathers what the health checks need from a running bolt and its store, in vigosrv and in the simulator alike. */
+import type { Bolt } from "../../core/bolt/bolt.ts";
+import type { StorePort } from "../../core/driver/ports.ts";
+import { toMs, type Micros } from "../../core/kernel/time.ts";
+import type { CheckFacts } from "./checks.ts";
+
+/** How many offline envoys a finding names. */
+const offlineNamed = 3;
+
+export function boltFacts(bolt: Bolt, store: TimedStore): CheckFacts {
+  return {
+    ...bolt.checkFacts(),
+    policyLines: bolt.policy?.policy.lines,
+    offline: bolt.served.lastOffline(offlineNamed),
+    commitWaitMs: store.waitMs(),
+  };
+}
+
+/** A store that knows how long its oldest commit has waited. A disk that hangs shows in nothing else. */
+export class TimedStore implements StorePort {
+  readonly #store: StorePort;
+  readonly #now: () => Micros;
+  /** When each waiting commit began, the oldest first; commits end in that order. */
+  readonly #begun: Micros[] = [];
+
+  constructor(store: StorePort, now: () => Micros) {
+    this.#store = store;
+    this.#now = now;
+  }
+
+  commit(...[writes, done]: Parameters<StorePort["commit"]>): void {
+    this.#begun.push(this.#now());
+    this.#store.commit(writes, (failure) => {
+      this.#begun.shift();
+      done(failure);
+    });
+  }
+
+  load(...[query, done]: Parameters<StorePort["load"]>): void {
+    this.#store.load(query, done);
+  }
+
+  /** 0 while no commit waits. */
+  waitMs(): number {
+    const [oldest] = this.#begun;
+    return oldest === undefined ? 0 : toMs(this.#now()) - toMs(oldest);
+  }
+}
