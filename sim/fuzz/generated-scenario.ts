@@ -25,6 +25,7 @@ import { authorsTheme } from "./themes/authors.ts";
 import { claimsTheme } from "./themes/claims.ts";
 import { enrollmentTheme } from "./themes/enrollment.ts";
 import { readsTheme } from "./themes/reads.ts";
+import { troubleTheme } from "./themes/trouble.ts";
 import { upgradesTheme } from "./themes/upgrades.ts";
 import { drawWorld, usualIntervals, type BoltSettings, type RunSettings, type Shape } from "./world-plan.ts";
 
@@ -45,6 +46,7 @@ const themesByTopic = {
   reads: [readsTheme, fleetTheme, policyTheme],
   upgrades: [upgradesTheme],
   standby: [standbyTheme],
+  trouble: [troubleTheme],
 } as const satisfies Readonly<Record<string, readonly Theme[]>>;
 
 export type Topic = keyof typeof themesByTopic;

@@ -8,6 +8,7 @@ import type { Operator } from "./steps/operator.ts";
 import { policySteps } from "./steps/policy-steps.ts";
 import { readSteps } from "./steps/read-steps.ts";
 import { repairSteps } from "./steps/repair-steps.ts";
+import { statusSteps } from "./steps/status-steps.ts";
 import { upgradeSteps } from "./steps/upgrade-steps.ts";
 
 const kinds = [
@@ -16,6 +17,7 @@ const kinds = [
   ...fleetSteps,
   ...policySteps,
   ...upgradeSteps,
+  ...statusSteps,
   ...readSteps,
   ...repairSteps,
 ];

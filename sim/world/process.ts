@@ -10,6 +10,8 @@ import type { StatusReport } from "../../src/core/protocol/status.ts";
 import { Bug } from "../../src/core/kernel/assert.ts";
 import type { BoltId } from "../../src/core/kernel/id.ts";
 import { toMs, type Micros } from "../../src/core/kernel/time.ts";
+import { boltFacts, TimedStore } from "../../src/adapters/checks/bolt-facts.ts";
+import type { CheckFacts } from "../../src/adapters/checks/checks.ts";
 import { recoveryEveryMs, recoveryRestMs } from "../../src/adapters/store/recovery-pace.ts";
 import { Codec } from "../../src/core/driver/codec.ts";
 import { Driver, type DriverParts, type Observer } from "../../src/core/driver/driver.ts";
@@ -78,6 +80,8 @@ export class SimProcess implements Endpoint {
   #restsUntilUs = 0;
   /** Counts deadline events over all lives, so that their ids are unique. */
   #armings = 0;
+  /** The store of the last process. */
+  #timedStore: TimedStore | null = null;
   /** Counts actions on the process, to know whether `#lastStatus` is current. */
   #actions = 0;
   #lastStatus: { readonly atUs: number; readonly actions: number; readonly status: StatusReport | null } | null = null;
@@ -123,6 +127,12 @@ export class SimProcess implements Endpoint {
       this.#lastStatus = { atUs, actions: this.#actions, status: this.bolt()?.view(this.#now()) ?? null };
     }
     return this.#lastStatus.status;
+  }
+
+  /** What vigosrv would gather from its bolt for the checks of `doctor`. */
+  checkFacts(): CheckFacts {
+    const bolt = this.bolt();
+    return bolt === null || this.#timedStore === null ? {} : boltFacts(bolt, this.#timedStore);
   }
 
   beaconAgeMs(author: BoltId): number | null {
@@ -316,9 +326,10 @@ export class SimProcess implements Endpoint {
     const context = this.#context;
     const host = this.#diskHost(epoch);
     const store = this.#store(host);
+    this.#timedStore = new TimedStore(store, () => this.#now());
     return {
       clock: { now: () => this.#now(), wallMs: () => this.clock.wallMs(context.loop.nowUs) },
-      store,
+      store: this.#timedStore,
       files: store,
       ...(this.config.peers === undefined ? {} : { copies: this.#copiesPort(host) }),
       net: {
