@@ -1,0 +1,145 @@
+/**
+ * P10 for the numbers of offline and failing machines. They are held between two bounds, which follow from when each
+ * machine was last in touch with the bolt, and from the last run that it reported.
+ */
+import type { Input } from "../../../src/core/bolt/machine.ts";
+import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
+import type { BoltId, EnvoyId } from "../../../src/core/kernel/id.ts";
+import type { Counters } from "../../../src/core/protocol/fleet.ts";
+import type { SimProcess } from "../../world/process.ts";
+import { expectCheck, expectNoCheck, type Look } from "./look.ts";
+
+/** A machine is offline after so many of its check-in intervals, or so long after the span for coming back. */
+const silentIntervals = 2.5;
+const comeBackUs = 10_000_000;
+/** For timers that are coarse, and clocks that drift. */
+const slackUs = 3_000_000;
+const slackShare = 0.12;
+
+/** What a bolt has had of one machine. */
+interface Contact {
+  heardUs: number;
+  servedUs: number;
+  /** The longest time between two check-ins; a machine that checks in seldom is given longer. */
+  gapUs: number;
+  spreadUs: number;
+  /** When its connection ended; null if it has been heard since. */
+  vanishedUs: number | null;
+}
+
+export class MachinesShown {
+  readonly #contacts = new Map<BoltId, Map<EnvoyId, Contact>>();
+  readonly #reports = new Map<EnvoyId, { readonly isFailing: boolean; readonly atUs: number }>();
+  /** The counters that each server has shown of itself, and since when. */
+  readonly #own = new Map<SimProcess, { readonly text: string; readonly sinceUs: number }>();
+
+  onInput(server: SimProcess, input: Input, nowUs: number): void {
+    if (input.type === "vanished") this.#contact(server, input.envoy).vanishedUs ??= nowUs;
+    if (input.type === "request" && input.from.type === "envoy")
+      this.#contact(server, input.from.envoy).heardUs = nowUs;
+  }
+
+  onBoltReply(envoy: EnvoyId, by: SimProcess, request: AgentRequest, reply: AgentReply, nowUs: number): void {
+    if (reply.type === "noted" && request.type === "report") {
+      const { error, counts } = request.run;
+      this.#reports.set(envoy, { isFailing: error !== null || counts.failed > 0, atUs: nowUs });
+    }
+    if (reply.type !== "same" && reply.type !== "policy") return;
+    const contact = this.#contact(by, envoy);
+    contact.gapUs = Math.max(contact.gapUs, 1_000 * reply.nextMs, contact.servedUs < 0 ? 0 : nowUs - contact.servedUs);
+    contact.servedUs = contact.heardUs = nowUs;
+    contact.spreadUs = 1_000 * reply.spreadMs;
+    contact.vanishedUs = null;
+  }
+
+  judge(look: Look): void {
+    const { server, status, around } = look;
+    const own = status.bolts.find(({ id }) => id === server.id)?.counters;
+    if (own === undefined) return;
+    this.#judgeChecks(look);
+    this.#judgeOthers(look, own);
+    if (around.withKey(server.id).length > 1) return;
+    const contacts = [...(this.#contacts.get(server.id) ?? [])];
+    const present = contacts.filter(([, contact]) => isPresent(contact, look));
+    const absent = contacts.length - present.length;
+    look.expect(own.offline <= absent, () => `counts ${own.offline} machines as offline; at most ${absent} are`);
+    const reachable = contacts.filter(([, contact]) => !isOverdue(contact, look)).length;
+    const online = own.envoys - own.offline;
+    look.expect(online <= reachable, () => `counts ${online} machines as online; at most ${reachable} are`);
+    const restUs = 3 * server.config.checkinUs;
+    if (!around.isAtRest(restUs) || around.hasHad("agent-clone")) return;
+    const settled = present.flatMap(([envoy, { servedUs }]) => {
+      const report = this.#reports.get(envoy);
+      return report !== undefined && report.atUs < around.nowUs - restUs && servedUs > report.atUs ? [report] : [];
+    });
+    const least = settled.filter(({ isFailing }) => isFailing).length - Math.max(0, present.length - online);
+    const most = contacts.length - settled.filter(({ isFailing }) => !isFailing).length;
+    const failing = own.failed + own.degraded;
+    look.expect(
+      least <= failing && failing <= most,
+      () => `counts ${failing} failing machines, of ${least} to ${most}`,
+    );
+  }
+
+  /** The checks warn of the machines of all bolts but dead ones. */
+  #judgeChecks(look: Look): void {
+    const living = look.status.bolts.filter(({ marks }) => !(marks.includes("fenced") && marks.includes("stale")));
+    if (living.some(({ counters }) => counters.offline > 0)) expectCheck(look, "fleet", "machines are offline");
+    else expectNoCheck(look, "fleet");
+    if (living.some(({ counters }) => counters.failed + counters.degraded > 0))
+      expectCheck(look, "convergence", "machines are failing");
+    else expectNoCheck(look, "convergence");
+  }
+
+  /** Other bolts know a bolt's numbers a heartbeat later. */
+  #judgeOthers(look: Look, own: Counters): void {
+    const { server, status, around } = look;
+    if (this.#own.get(server)?.text !== textOf(own))
+      this.#own.set(server, { text: textOf(own), sinceUs: around.nowUs });
+    if (!around.isAtRest(3 * server.config.checkinUs)) return;
+    for (const { id, name, counters } of status.bolts) {
+      const fellow = id === server.id ? null : around.fellowOf(server, id);
+      const now = fellow?.status.bolts.find((bolt) => bolt.id === id)?.counters;
+      const known = fellow === null ? undefined : this.#own.get(fellow.peer);
+      if (now === undefined || known?.text !== textOf(now) || around.nowUs - known.sinceUs < 2 * around.heartbeatUs())
+        continue;
+      look.expect(
+        textOf(counters) === known.text,
+        () => `shows ${textOf(counters)} of ${name}, which has ${known.text}`,
+      );
+    }
+  }
+
+  #contact({ id }: SimProcess, envoy: EnvoyId): Contact {
+    let contacts = this.#contacts.get(id);
+    if (contacts === undefined) this.#contacts.set(id, (contacts = new Map<EnvoyId, Contact>()));
+    let contact = contacts.get(envoy);
+    if (contact === undefined)
+      contacts.set(envoy, (contact = { heardUs: 0, servedUs: -1, gapUs: 0, spreadUs: 0, vanishedUs: null }));
+    return contact;
+  }
+}
+
+/** Whether this process has served the machine so lately that it must count as online. */
+function isPresent({ servedUs, vanishedUs }: Contact, { server, around }: Look): boolean {
+  const agoUs = around.nowUs - servedUs;
+  const longestUs = Math.min(around.unchangedUs(server), silentIntervals * server.config.checkinUs * (1 - slackShare));
+  return servedUs >= 0 && vanishedUs === null && agoUs < longestUs;
+}
+
+/** Whether the machine must count as offline by now. Only the time counts in which the bolt could hear it. */
+function isOverdue({ heardUs, servedUs, gapUs, spreadUs, vanishedUs }: Contact, { server, around }: Look): boolean {
+  const listenedUs = around.unchangedUs(server);
+  const isAfter = (sinceUs: number, spanUs: number): boolean =>
+    Math.min(around.nowUs - sinceUs, listenedUs) > spanUs * (1 + slackShare) + slackUs;
+  const hasEnded = vanishedUs !== null && heardUs <= vanishedUs && around.nowUs - servedUs < listenedUs;
+  if (hasEnded && isAfter(vanishedUs, spreadUs + comeBackUs)) return true;
+  return isAfter(
+    heardUs,
+    silentIntervals * Math.max(gapUs, server.config.checkinUs) + spreadUs + comeBackUs * Number(vanishedUs !== null),
+  );
+}
+
+function textOf({ envoys, offline, failed, degraded }: Counters): string {
+  return `${envoys} envoys, ${offline} offline, ${failed} failed, ${degraded} degraded`;
+}

@@ -1,0 +1,147 @@
+/**
+ * What is really the case around the servers, and since when. It is sampled, so a "since" is never earlier than the
+ * truth. The judges of P10 ask it whether a check has had the time that the manual gives it.
+ */
+import type { BoltId } from "../../../src/core/kernel/id.ts";
+import type { StatusReport } from "../../../src/core/protocol/status.ts";
+import type { Fault } from "../../scenario/fault-forms.ts";
+import type { ScenarioEvent } from "../../scenario/grammar.ts";
+import type { SimProcess } from "../../world/process.ts";
+import type { Scene } from "../judge.ts";
+
+/** Faults that change something again and again while they last. */
+const restless: ReadonlySet<Fault["fault"]> = new Set(["flapping", "swizzle", "crash-loop", "agent-crash-loop"]);
+/** A bolt whose disk has failed twice waits a minute before it restarts, and a stream is dialled every 15 s at least. */
+const recoveryUs = 90_000_000;
+
+export class Surroundings {
+  readonly #scene: Scene;
+  readonly #lives: { readonly epoch: number; readonly isPaused: boolean; readonly sinceUs: number }[] = [];
+  readonly #faults = new Set<Fault["fault"]>();
+  /** The moments at which begun faults begin or end; some lie ahead. */
+  #changesUs: number[] = [];
+  #changedUs = 0;
+  #troubledUs = 0;
+  #orderedUs = 0;
+  #clocksChangedUs = 0;
+  #delayUs: number;
+
+  constructor(scene: Scene) {
+    const { latency, between = latency } = scene.scenario.network;
+    this.#scene = scene;
+    this.#delayUs = Math.max(latency.max, between.max);
+  }
+
+  get nowUs(): number {
+    return this.#scene.world.loop.nowUs;
+  }
+
+  /** The longest time that a message has ever been on its way, unless its link was cut. */
+  get delayUs(): number {
+    return this.#delayUs;
+  }
+
+  onEvent(event: ScenarioEvent): void {
+    if (!("fault" in event)) return;
+    const endUs = ("until" in event ? event.until : undefined) ?? event.at;
+    this.#faults.add(event.fault);
+    this.#changesUs.push(endUs);
+    this.#changedUs = Math.max(this.#changedUs, restless.has(event.fault) ? endUs : event.at);
+    this.#troubledUs = Math.max(this.#troubledUs, endUs);
+    if (event.fault.startsWith("clock")) this.#clocksChangedUs = Math.max(this.#clocksChangedUs, endUs);
+    if (event.fault === "delay") this.#delayUs += event.by.max;
+    if (event.fault === "reorder") this.#delayUs += event.by;
+    // A pause may be over before the next sample.
+    if (event.fault === "pause") this.#lives.length = 0;
+  }
+
+  /** Called when an order that is no dry run is given, and when it is answered. */
+  onOrder(): void {
+    this.#orderedUs = this.nowUs;
+  }
+
+  sample(): void {
+    const { nowUs } = this;
+    const { processes, conditions } = this.#scene.world;
+    if (this.#changesUs.some((atUs) => atUs <= nowUs)) {
+      this.#changedUs = Math.max(this.#changedUs, nowUs);
+      this.#changesUs = this.#changesUs.filter((atUs) => atUs > nowUs);
+    }
+    let isTroubled = conditions.rules().length > 0;
+    for (const server of processes) {
+      const life = this.#lives[server.index];
+      const isPaused = server.isPaused();
+      if (life?.epoch !== server.epoch() || life.isPaused !== isPaused) {
+        this.#lives[server.index] = { epoch: server.epoch(), isPaused, sinceUs: nowUs };
+        this.#changedUs = Math.max(this.#changedUs, nowUs);
+      }
+      isTroubled ||= isPaused || server.disk.fault !== "none" || server.disk.slowUs > 0 || server.copies.isFull;
+    }
+    if (isTroubled) this.#troubledUs = Math.max(this.#troubledUs, nowUs);
+  }
+
+  /** Whether one of these faults has begun so far. */
+  hasHad(...faults: Fault["fault"][]): boolean {
+    return faults.some((fault) => this.#faults.has(fault));
+  }
+
+  /** Whether some key may have two histories, because a disk went back or was copied. */
+  mayHaveTwoHistories(): boolean {
+    return this.hasHad("old-image", "wipe", "lose-disk", "clone", "thief", "copy-old-image");
+  }
+
+  /** How long the server has been running, paused or off. */
+  unchangedUs(server: SimProcess): number {
+    return this.nowUs - (this.#lives[server.index]?.sinceUs ?? this.nowUs);
+  }
+
+  /** How long no fault has begun or ended, and no server has started or stopped. */
+  steadyUs(): number {
+    return this.nowUs - this.#changedUs;
+  }
+
+  /** How long there has been no fault but servers and machines that stay off. */
+  calmUs(): number {
+    return Math.min(this.steadyUs(), this.nowUs - this.#troubledUs);
+  }
+
+  clocksSteadyUs(): number {
+    const { nowUs } = this;
+    const isFrozen = ({ clock }: SimProcess): boolean => clock.wallMs(nowUs) === clock.wallMs(nowUs + 1_000_000);
+    return this.hasHad("clock-freeze") && this.#scene.world.processes.some(isFrozen)
+      ? 0
+      : nowUs - this.#clocksChangedUs;
+  }
+
+  heartbeatUs(): number {
+    return this.#scene.world.processes.reduce((most, { config }) => Math.max(most, config.tier1Us), 0);
+  }
+
+  /** Whether faults and orders have been over for so long that all bolts have found each other, and `moreUs` longer. */
+  isAtRest(moreUs = 0): boolean {
+    const quietUs = Math.min(this.calmUs(), this.nowUs - this.#orderedUs);
+    return quietUs >= recoveryUs + 4 * this.heartbeatUs() + 10 * this.#delayUs + moreUs;
+  }
+
+  /** The machines that have this key: more than one after a clone or a theft. */
+  withKey(bolt: BoltId): SimProcess[] {
+    return this.#scene.world.processes.filter(({ id }) => id === bolt);
+  }
+
+  /** The one running server with this key, if it and `server` have each other as members and know where. */
+  fellowOf(server: SimProcess, bolt: BoltId): { readonly peer: SimProcess; readonly status: StatusReport } | null {
+    const [peer, ...twins] = this.withKey(bolt).filter((one) => one.isUp());
+    const [own, status] = [server.status(), peer?.status() ?? null];
+    if (peer === undefined || own === null || status === null || twins.length > 0 || own.genesis !== status.genesis)
+      return null;
+    if (this.withKey(server.id).some((one) => one !== server && one.isUp())) return null;
+    return knows(own, peer) && knows(status, server) ? { peer, status } : null;
+  }
+}
+
+function knows({ phase, bolts }: StatusReport, { id, config }: SimProcess): boolean {
+  const shown = bolts.find((bolt) => bolt.id === id);
+  if (shown === undefined || shown.marks.includes("orphaned") || !(phase === "member" || phase === "standalone"))
+    return false;
+  return shown.addresses.grpc.some((address) => config.addresses.grpc.includes(address));
+}

@@ -1,0 +1,168 @@
+/**
+ * The judge of P10: while something needs a person, a check of `doctor` says so in time; when all is well, all checks
+ * are ok; and the status is true. It looks at the servers in turn, and at each one that somebody asks.
+ */
+import { problemsOf } from "../../../src/adapters/status/finding.ts";
+import type { Effect, Input } from "../../../src/core/bolt/machine.ts";
+import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
+import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin.ts";
+import { agentsStartedBy } from "../../scenario/bounds.ts";
+import type { ScenarioEvent } from "../../scenario/grammar.ts";
+import { checksOf } from "../../world/doctor.ts";
+import type { SimEnvoy } from "../../world/envoy.ts";
+import { orderIn } from "../../world/orders.ts";
+import type { SimProcess } from "../../world/process.ts";
+import type { SentRequest } from "../history.ts";
+import type { Audit, Judge, Scene } from "../judge.ts";
+import { judgeBolts } from "./bolts-shown.ts";
+import { DisksShown } from "./disks-shown.ts";
+import { expectCheck, expectNoCheck, type Look } from "./look.ts";
+import { MachinesShown } from "./machines-shown.ts";
+import { Surroundings } from "./surroundings.ts";
+import { judgeAnswer } from "./views-shown.ts";
+
+/** A look costs as much as some dozen events, so only every so many checks has one. */
+const lookEvery = 5;
+/** With more agents than this, their check-ins are not followed. */
+const agentsMax = 2_000;
+/** The servers that the audit asks. */
+const auditedMax = 3;
+const dayMs = 86_400_000;
+const judgedAnswers: ReadonlySet<AdminAnswer["type"]> = new Set(["status", "bolt", "all-views", "verify", "evidence"]);
+
+export class TroubleSeen implements Judge {
+  readonly #scene: Scene;
+  readonly #around: Surroundings;
+  readonly #disks = new DisksShown();
+  readonly #machines: MachinesShown | null;
+  #checks = 0;
+
+  constructor(scene: Scene) {
+    this.#scene = scene;
+    this.#around = new Surroundings(scene);
+    const agents = scene.scenario.steps.reduce((sum, step) => sum + agentsStartedBy(step), 0);
+    this.#machines = agents <= agentsMax ? new MachinesShown() : null;
+  }
+
+  onEvent(event: ScenarioEvent): void {
+    this.#around.onEvent(event);
+  }
+
+  onRequest({ request }: SentRequest): void {
+    if (orderIn(request)?.dryRun === false) this.#around.onOrder();
+  }
+
+  onAnswer(sent: SentRequest, answer: AdminAnswer): void {
+    this.onRequest(sent);
+    if (judgedAnswers.has(answer.type)) this.#judgeAnswer(sent.to, sent.request, answer, sent.sentUs);
+  }
+
+  onInput(server: SimProcess, input: Input, effects: readonly Effect[]): void {
+    const { nowUs } = this.#scene.world.loop;
+    this.#disks.onInput(server, input, effects, nowUs);
+    this.#machines?.onInput(server, input, nowUs);
+  }
+
+  onBoltReply(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void {
+    this.#machines?.onBoltReply(envoy.id, by, request, reply, this.#scene.world.loop.nowUs);
+  }
+
+  check(): void {
+    const { processes } = this.#scene.world;
+    this.#around.sample();
+    if (++this.#checks % lookEvery !== 0) return;
+    const look = this.#lookAt(processes[(this.#checks / lookEvery) % processes.length]);
+    if (look !== null) this.#judge(look);
+  }
+
+  audit(audit: Audit): void {
+    const questions: AdminRequest[] = [{ type: "status" }, { type: "all-views" }, { type: "verify" }];
+    for (const [at, server] of audit.running.slice(0, auditedMax).entries()) {
+      for (const request of at === 0 ? questions : questions.slice(0, 1)) {
+        const sentUs = this.#around.nowUs;
+        const answer = audit.ask(server, request);
+        if (answer !== null) this.#judgeAnswer(server, request, answer, sentUs);
+      }
+    }
+  }
+
+  #judgeAnswer(server: SimProcess, request: AdminRequest, answer: AdminAnswer, sentUs: number): void {
+    this.#around.sample();
+    const look = this.#lookAt(server);
+    if (look === null) return;
+    if (answer.type === "status") this.#judge(look);
+    else judgeAnswer(look, request, answer, this.#around.nowUs - sentUs);
+  }
+
+  /** Null for a server that would give no answer now. */
+  #lookAt(server: SimProcess | undefined): Look | null {
+    const status = server === undefined || server.isPaused() || server.isResuming ? null : server.status();
+    if (server === undefined || status === null) return null;
+    const { history } = this.#scene;
+    const problems = new Map(problemsOf(checksOf(server)).map((finding) => [finding.check, finding]));
+    const expect = (holds: boolean, text: () => string): void => {
+      if (!holds) this.#scene.fail("P10", server, text());
+    };
+    return { server, status, problems, around: this.#around, history, expect };
+  }
+
+  #judge(look: Look): void {
+    const { world } = this.#scene;
+    judgeBolts(look, this.#scene);
+    this.#disks.judge(look, world);
+    this.#machines?.judge(look);
+    this.#judgeLicense(look);
+    this.#judgeClones(look);
+    this.#judgeAlarms(look);
+  }
+
+  /** The license warns from 90% of its limit and 30 days before its end, and fails at its end. */
+  #judgeLicense(look: Look): void {
+    const { server, status, around } = look;
+    const { processes, envoys } = this.#scene.world;
+    const { counted, nodes, expiresMs } = status.licence;
+    const leftMs = (of: SimProcess): number => (expiresMs ?? Infinity) - of.clock.wallMs(around.nowUs);
+    const isClockRead = around.clocksSteadyUs() > 31_000_000;
+    if (isClockRead && leftMs(server) < -1_000) expectCheck(look, "licence", "the license has ended", "failed");
+    else if (isClockRead && leftMs(server) < 29.9 * dayMs) expectCheck(look, "licence", "the license ends soon");
+    else if (counted >= 0.9 * nodes) expectCheck(look, "licence", `${counted} of ${nodes} seats are taken`);
+    else if (!around.hasHad("clock-jump") && processes.every((one) => leftMs(one) > 30.1 * dayMs))
+      if (envoys.length * processes.length < 0.9 * nodes) expectNoCheck(look, "licence");
+  }
+
+  /** Two servers that run with one key are marked by some bolt within eight heartbeats. */
+  #judgeClones({ server, status, around, expect }: Look): void {
+    const twins = around.withKey(server.id).filter((one) => one.status()?.phase === "member");
+    if (twins.length < 2 || around.calmUs() < 8 * around.heartbeatUs() + 15_000_000) return;
+    const witnesses = status.bolts.flatMap(({ id }) => (id === server.id ? [] : around.withKey(id)));
+    const views = witnesses.flatMap((one) => one.status()?.bolts.filter(({ id }) => id === server.id) ?? []);
+    if (views.length === 0) return;
+    const own = twins.flatMap((one) => one.status()?.bolts.filter(({ id }) => id === server.id) ?? []);
+    expect(
+      [...views, ...own].some(({ marks }) => marks.includes("duplicate")),
+      () => "runs twice, and no bolt says so",
+    );
+  }
+
+  /** Some checks have their cause only in a fault or an order of a certain kind. */
+  #judgeAlarms(look: Look): void {
+    const { status, around, history, problems } = look;
+    const { processes } = this.#scene.world;
+    if (!around.mayHaveTwoHistories() && !around.hasHad("flood")) {
+      const isTampered = history.events.some((event) => "do" in event && event.do === "tamper-journal");
+      for (const check of problems.keys())
+        if (check.startsWith("journal of ") && !isTampered) expectNoCheck(look, check);
+      look.expect(status.alarms.length === 0, () => `has the alarm ${status.alarms[0]?.kind} without a cause`);
+    }
+    if (status.unconfirmed !== undefined) expectCheck(look, "unconfirmed", "machines wait to be admitted");
+    if (status.foreign.length > 0) {
+      const founded = history.requests.filter(({ request }) => request.type === "init").length;
+      const mayBeOther = founded > 1 || processes.some(({ name }) => this.#scene.scenario.bolts.each[name]?.standalone);
+      look.expect(mayBeOther || around.hasHad("corrupt", "noise"), () => "hears another spanner, and there is none");
+    }
+    const isOff = ({ clock }: SimProcess): boolean =>
+      Math.abs(clock.wallMs(around.nowUs) - look.server.clock.wallMs(around.nowUs)) > 30_000;
+    if (problems.has("time") && !around.hasHad("clock-jump", "clock-freeze", "clock-drift") && !processes.some(isOff))
+      expectNoCheck(look, "time");
+  }
+}

@@ -1,0 +1,11 @@
+/** The checks of `doctor` for a simulated server: the real ones, without those of files and certificates. */
+import { runChecks } from "../../src/adapters/checks/checks.ts";
+import type { Finding } from "../../src/adapters/status/finding.ts";
+import type { SimProcess } from "./process.ts";
+
+/** Empty while the server has no status. Simulated hosts have short names, of which nobody needs a warning. */
+export function checksOf(server: SimProcess): Finding[] {
+  const status = server.status();
+  if (status === null) return [];
+  return runChecks(status, server.checkFacts()).filter(({ check }) => check !== "hostname");
+}
