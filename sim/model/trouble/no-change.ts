@@ -164,15 +164,23 @@ function settingsIn({ digest, policy, pair, bolts, licence }: StatusReport): unk
 export function differenceOf(dry: AdminAnswer, real: AdminAnswer): string | null {
   if (isPassing(dry) || isPassing(real)) return null;
   if (wordOf(dry) !== wordOf(real)) return `${wordOf(real)} after ${wordOf(dry)}`;
-  if (dry.type === "refused") return null;
+  if (
+    dry.type === "refused" ||
+    ("missing" in dry && "missing" in real && !isDeepStrictEqual(dry.missing, real.missing))
+  )
+    return null;
   const field = differingField(dry, real, dry.type);
   return field === null ? null : `in ${field}`;
 }
 
-/** Whether the answer is a refusal that only an attempt can meet: one of a disk, a network, or a busy bolt. */
+/**
+ * Whether the answer is a refusal that only an attempt can meet: one of a disk, a network, or a busy bolt. Roles count
+ * too, since for a dry run it is the REST API that checks them.
+ */
 function isPassing(answer: AdminAnswer): boolean {
   if (answer.type !== "refused") return false;
-  return answer.refusal.code === "STORAGE_READONLY" || errorOf(answer.refusal.code).retry !== "no";
+  const { code } = answer.refusal;
+  return code === "STORAGE_READONLY" || code === "FORBIDDEN" || errorOf(code).retry !== "no";
 }
 
 function wordOf(answer: AdminAnswer): string {
@@ -181,7 +189,7 @@ function wordOf(answer: AdminAnswer): string {
 
 /** The fields that only one of the two answers fills, or that tell of the carrying out. */
 const outcomeFields =
-  /(?:^|\.)(?:dryRun|endpoints|notAsked|missing|preview|invite\.state|report\.(?:stragglers|counts|envoys\.\d+))$/u;
+  /(?:^|\.)(?:dryRun|endpoints|notAsked|preview|invite\.state|report\.(?:stragglers|counts|envoys\.\d+))$/u;
 
 /** The path of the first field that differs. A dry run has null for what does not exist yet, such as a row. */
 function differingField(dry: unknown, real: unknown, path: string): string | null {
