@@ -10,6 +10,7 @@ import type { Operator } from "./steps/operator.ts";
 import { policySteps } from "./steps/policy-steps.ts";
 import { readSteps } from "./steps/read-steps.ts";
 import { repairSteps } from "./steps/repair-steps.ts";
+import { statusSteps } from "./steps/status-steps.ts";
 import { upgradeSteps } from "./steps/upgrade-steps.ts";
 
 const kinds = [
@@ -20,6 +21,7 @@ const kinds = [
   ...configSteps,
   ...authorSteps,
   ...upgradeSteps,
+  ...statusSteps,
   ...readSteps,
   ...repairSteps,
 ];
