@@ -159,7 +159,13 @@ export interface EnvoysContinuations {
         readonly dryRun: boolean;
       }
     | { readonly type: "reconciliation"; readonly bolt: BoltId }
-    | { readonly type: "relayed-drain"; readonly call: CallId; readonly bolt: BoltId; readonly isStart: boolean }
+    | {
+        readonly type: "relayed-drain";
+        readonly call: CallId;
+        readonly bolt: BoltId;
+        readonly isStart: boolean;
+        readonly isOrder: boolean;
+      }
     | { readonly type: "relayed-enrollment"; readonly call: CallId; readonly owner: BoltId }
     | {
         readonly type: "relayed-rename";
@@ -269,6 +275,8 @@ export interface Reconciliation {
 /** The drain and the rebalance of this bolt. */
 export interface Moves {
   drain: Drain | null;
+  /** The drain as it will be once all requests are stored. Further requests build on this one. */
+  orderedDrain: Drain | null;
   /** When the drain goes on; null while there is none, or it is paused. */
   drainAt: Micros | null;
   rebalance: Rebalance | null;
