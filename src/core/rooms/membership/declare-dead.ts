@@ -16,6 +16,7 @@
  */
 import { required } from "../../kernel/assert.ts";
 import type { BoltId, RowId } from "../../kernel/id.ts";
+import { mark } from "../../kernel/mark.ts";
 import { done, refused, type Outcome, type Refusal } from "../../kernel/refusal.ts";
 import { ofMs, toMs } from "../../kernel/time.ts";
 import type { AdminAnswer, AdminRequest } from "../../protocol/admin.ts";
@@ -128,6 +129,7 @@ export function onProbed(
   );
   const lately = heard.findLast(({ ms }) => ms < staleMs);
   if (lately !== undefined) {
+    mark("another bolt still heard the target of a takeover");
     const { by, ms } = lately;
     const name = nameOf(ctx.world, probe.target);
     const what =

@@ -14,6 +14,7 @@
  */
 import { required } from "../../kernel/assert.ts";
 import type { BoltId, RowId } from "../../kernel/id.ts";
+import { mark } from "../../kernel/mark.ts";
 import { done, refused, type Outcome, type Refusal } from "../../kernel/refusal.ts";
 import { ofMs } from "../../kernel/time.ts";
 import type { AdminRequest } from "../../protocol/admin.ts";
@@ -193,6 +194,7 @@ function onRefused(
   // GENESIS in place of the invite (AD-29).
   const isSeated = reply.refusal.code === "ALREADY_MEMBER" && reply.row !== null;
   if (isSeated && whyLost(ctx.world) !== null && !isReturn(bundle)) {
+    mark("a member without its database came back by another invite");
     const again = { bundle: { ...bundle, mint: bundle.genesis }, page: 0, announced: null, rows: [] };
     return requestPage({ ...join, ...again }, room, ctx);
   }

@@ -48,10 +48,10 @@ export function whyNotDrain(room: EnvoysRoom, request: DrainRequest, world: Worl
     case "pause":
     case "resume":
     case "activate":
-      return room.moves.drain === null ? refusals.notDraining(ownName(world)) : null;
+      return room.moves.orderedDrain === null ? refusals.notDraining(ownName(world)) : null;
     case "cancel": {
       const name = ownName(world);
-      if (room.moves.drain === null) return refusals.notDraining(name);
+      if (room.moves.orderedDrain === null) return refusals.notDraining(name);
       return leftToDrain(room, world) + room.ledger.underway() === 0 ? refusals.drainDone(name) : null;
     }
     case "start": {
@@ -87,11 +87,13 @@ export function drainAfter(room: EnvoysRoom, request: DrainRequest): Drain | nul
         to: request.to,
         perS: Math.min(Math.max(request.perS, 1), drainLimits.perS),
         isPaused: false,
-        began: room.moves.drain?.began ?? room.ledger.held() + room.ledger.underway(),
+        began: room.moves.orderedDrain?.began ?? room.ledger.held() + room.ledger.underway(),
       };
     case "pause":
     case "resume":
-      return room.moves.drain === null ? null : { ...room.moves.drain, isPaused: request.type === "pause" };
+      return room.moves.orderedDrain === null
+        ? null
+        : { ...room.moves.orderedDrain, isPaused: request.type === "pause" };
     case "activate":
     case "cancel":
       return null;

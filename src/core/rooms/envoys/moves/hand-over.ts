@@ -11,6 +11,7 @@ import { canRise, comparePlacements, isSamePlacement } from "../../../fleet-mode
 import { placementOf, type EnvoyRecord, type PlacedBy } from "../../../fleet-model/record.ts";
 import type { SignedReceipt } from "../../../fleet-model/statement.ts";
 import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
+import { mark } from "../../../kernel/mark.ts";
 import { done, refused, type Outcome, type Refusal } from "../../../kernel/refusal.ts";
 import { after, ofMs } from "../../../kernel/time.ts";
 import type { AdminRequest } from "../../../protocol/admin.ts";
@@ -87,12 +88,20 @@ export function onRelayedReassign(
   ctx: EnvoysContext,
 ): void {
   const caller: OperatorCaller = { type: "admin", call };
+  if (!outcome.ok && outcome.perhapsDone && !dryRun)
+    return refuse(caller, answerLost(nameOf(ctx.world, from), "vigocli spanner route explain HOST"), ctx);
   if (!outcome.ok) return refuse(caller, refusals.targetUnavailable(nameOf(ctx.world, from)), ctx);
   const { reply } = outcome;
   if (reply.type === "refused") return refuse(caller, reply.refusal, ctx);
   if (reply.type !== "reassigned") return refuse(caller, refusals.targetUnavailable(nameOf(ctx.world, from)), ctx);
   const { envoy, hostname, placement } = reply;
   ctx.respond(call, { type: "reassigned", envoy, hostname, placement, dryRun });
+}
+
+/** The answer to an order that was passed on to this bolt, and of which nothing came back. */
+export function answerLost(name: string, next: string): Refusal {
+  mark("the answer to a move that was passed on got lost");
+  return { code: "ANSWER_LOST", message: `${name} did not answer, and may have carried the order out.`, next };
 }
 
 function beginReassign(
@@ -238,7 +247,10 @@ export function onOffered(
     (record?.state.type === "held" || record?.state.type === "granted") &&
     isSamePlacement(placementOf(record), offered.placement) &&
     !room.writing.has(envoy);
-  if (!isSame) return refuseHandOver(room, caller, envoy, refusals.placementChanged(hostname, ownName(ctx.world)), ctx);
+  if (!isSame) {
+    mark("a record changed while its envoy was being offered");
+    return refuseHandOver(room, caller, envoy, refusals.placementChanged(hostname, ownName(ctx.world)), ctx);
+  }
   if (reply.type === "accepted") {
     return writeRecord(
       room,
@@ -250,6 +262,7 @@ export function onOffered(
   }
   // The target has proved that the agent left this bolt earlier, so the record here is corrected.
   if (reply.type === "superseded" && isBetter(reply, offered)) {
+    mark("an offer met an envoy that had left its source already");
     const { message } = reply.receipt;
     const moved = { ...record, hostname: message.hostname, state: arrivedState(message.placement) };
     return writeRecord(room, moved, true, { type: "superseded", caller }, ctx);

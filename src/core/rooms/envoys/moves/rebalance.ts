@@ -43,7 +43,7 @@ import {
   type MoveTarget,
   type DrainRequest,
 } from "./drain.ts";
-import { offer } from "./hand-over.ts";
+import { answerLost, offer } from "./hand-over.ts";
 import { isMovable } from "./known-moves.ts";
 import * as refusals from "../refusals.ts";
 import {
@@ -61,7 +61,7 @@ import {
 
 export function whyNotRebalance(room: EnvoysRoom, request: RebalanceRequest, world: World): Refusal | null {
   if (request.type === "rebalance-status") return null;
-  const isDraining = request.type === "rebalance" && room.moves.drain !== null;
+  const isDraining = request.type === "rebalance" && room.moves.orderedDrain !== null;
   return whyNoWrites(world) ?? (isDraining ? refusals.rebalanceWhileDraining : null);
 }
 
@@ -228,13 +228,14 @@ export function drain(
   if (target?.ok === false) return refuse(caller, target.refusal, ctx);
   const request: DrainRequest = isStart ? { ...unresolved, to: target?.value.id ?? null } : unresolved;
   if (bolt.value.id === ctx.world.self) return carryOutMove(room, caller, request, ctx);
-  const continuation = { type: "relayed-drain", forCall: call, call, bolt: bolt.value.id, isStart } as const;
+  const isOrder = request.type !== "status" && !request.dryRun;
+  const continuation = { type: "relayed-drain", forCall: call, call, bolt: bolt.value.id, isStart, isOrder } as const;
   ctx.call({ bolt: bolt.value.id }, { type: "move", request }, relayTimeout, continuation);
 }
 
 export function onRelayedDrain(
   outcome: CallOutcome,
-  { call, bolt, isStart }: Extract<EnvoysContinuation, { type: "relayed-drain" }>,
+  { call, bolt, isStart, isOrder }: Extract<EnvoysContinuation, { type: "relayed-drain" }>,
   ctx: EnvoysContext,
 ): void {
   const caller: OperatorCaller = { type: "admin", call };
@@ -243,6 +244,8 @@ export function onRelayedDrain(
   }
   if (outcome.ok && outcome.reply.type === "refused") return refuse(caller, outcome.reply.refusal, ctx);
   const name = nameOf(ctx.world, bolt);
+  if (isOrder && !outcome.ok && outcome.perhapsDone)
+    return refuse(caller, answerLost(name, `vigocli spanner bolt drain-status ${name}`), ctx);
   refuse(caller, isStart ? refusals.drainUnreachable(name) : refusals.boltUnavailable(name), ctx);
 }
 
@@ -271,8 +274,10 @@ export function carryOutMove(room: EnvoysRoom, caller: MoveCaller, request: Move
   }
   const after = drainAfter(room, request);
   const move = { type: "drain", forCall: caller.call, drain: after, caller } as const;
-  if (isDry) reportMoves(room, move, ctx);
-  else ctx.store([moveSetting("drain", after)], [], move);
+  if (isDry) return reportMoves(room, move, ctx);
+
+  room.moves.orderedDrain = after;
+  ctx.store([moveSetting("drain", after)], [], move);
 }
 
 function whyNot(room: EnvoysRoom, request: MoveRequest, world: World): Refusal | null {
@@ -300,6 +305,7 @@ export function onMoveNotStored(
   ctx: EnvoysContext,
 ): void {
   if (continuation.type === "rebalance") room.moves.rebalanceRequests--;
+  else room.moves.orderedDrain = room.moves.drain;
   refuseMove(continuation.caller, failedWrite(why), ctx);
 }
 
@@ -352,7 +358,16 @@ export function savedMoves(settings: ReadonlyMap<string, string>): Moves {
   const drain: Drain | null = saved("drain");
   const rebalance: Rebalance | null = saved("rebalance");
   const waiting = { drainAt: null, rebalanceAt: null, rebalanceRequests: 0 };
-  return { drain, rebalance, ...waiting, toDrain: [], toRebalance: [], refused: new Map(), reports: [] };
+  return {
+    drain,
+    orderedDrain: drain,
+    rebalance,
+    ...waiting,
+    toDrain: [],
+    toRebalance: [],
+    refused: new Map(),
+    reports: [],
+  };
 }
 
 /** The write that stores a drain or a rebalance; null: there is none. */
