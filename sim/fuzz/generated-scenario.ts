@@ -208,7 +208,7 @@ function fileContent(generated: GeneratedScenario): object {
 /** The text of a scenario file that plays the same run. */
 export function scenarioText(generated: GeneratedScenario): string {
   const { about, seed } = generated;
-  const document = new Document(fileContent(generated));
+  const document = new Document(fileContent(generated), { aliasDuplicateObjects: false });
   document.commentBefore = ` Made by: vigosim fuzz --about ${about} --seed ${seed}`;
   if (generated.isAimed === true) document.commentBefore += ", with one more fault by vigosim campaign";
   // Each step has a line of its own, as in files written by hand.

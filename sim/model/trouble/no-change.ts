@@ -173,6 +173,8 @@ function settingsIn({ digest, policy, pair, bolts, licence }: StatusReport): unk
 /** How the answer to an order differs from that to its dry run; null when it does not, or may. */
 export function differenceOf(dry: AdminAnswer, real: AdminAnswer): string | null {
   if (isPassing(dry) || isPassing(real)) return null;
+  // The dry run of a publish shows in its preview what a folder lacks, for which the publish is refused.
+  if (dry.type === "published" && dry.preview?.elsewhere && wordOf(real) === "STACKS_BEHIND") return null;
   if (wordOf(dry) !== wordOf(real)) return `${wordOf(real)} after ${wordOf(dry)}`;
   if (
     dry.type === "refused" ||
