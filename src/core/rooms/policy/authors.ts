@@ -106,8 +106,8 @@ export function resetAuthors(
   { pin, dryRun }: { readonly pin: Pin; readonly dryRun: boolean },
   ctx: PolicyContext,
 ): void {
-  if (dryRun) return answerAuthors(authors, call, ctx);
   const held = pinned(pin);
+  if (dryRun) return answerAuthors({ ...authors, held }, call, ctx);
   ctx.store([standingWrite(held)], [], { type: "authors-reset", forCall: call, call, held });
 }
 
