@@ -166,7 +166,7 @@ const anywhere: EventGenerator = ({ actors, random, nowMs }) => {
   const member = random.pick(actors.members()).name;
   const events: EventInput[] = [
     { do: "identity", on },
-    { do: "show-bolt", on, named: random.pick([bolt, bolt.toUpperCase(), "b", "c", "7", "nobody"]) },
+    { do: "find-bolt", on, named: random.pick([bolt, bolt.toUpperCase(), "b", "c", "7", "nobody"]) },
     { do: "list-invites", on },
     { do: "show-recovery", on },
     { do: "return", on, bolt },

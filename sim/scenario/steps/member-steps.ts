@@ -225,8 +225,8 @@ export const memberSteps = [
       });
     },
   }),
-  stepKind("show-bolt", {
-    about: "Somebody asks for one bolt.",
+  stepKind("find-bolt", {
+    about: "Somebody asks for a bolt by a text that may fit none, or several.",
     fields: { on, named: z.string().max(64).describe("Its name or key, or the beginning of either.") },
     answers: ["bolt"],
     play: (step, operator) =>
