@@ -88,20 +88,12 @@ export function onRelayedReassign(
   ctx: EnvoysContext,
 ): void {
   const caller: OperatorCaller = { type: "admin", call };
-  if (!outcome.ok && outcome.perhapsDone && !dryRun)
-    return refuse(caller, answerLost(nameOf(ctx.world, from), "vigocli spanner route explain HOST"), ctx);
   if (!outcome.ok) return refuse(caller, refusals.targetUnavailable(nameOf(ctx.world, from)), ctx);
   const { reply } = outcome;
   if (reply.type === "refused") return refuse(caller, reply.refusal, ctx);
   if (reply.type !== "reassigned") return refuse(caller, refusals.targetUnavailable(nameOf(ctx.world, from)), ctx);
   const { envoy, hostname, placement } = reply;
   ctx.respond(call, { type: "reassigned", envoy, hostname, placement, dryRun });
-}
-
-/** The answer to an order that was passed on to this bolt, and of which nothing came back. */
-export function answerLost(name: string, next: string): Refusal {
-  mark("the answer to a move that was passed on got lost");
-  return { code: "ANSWER_LOST", message: `${name} did not answer, and may have carried the order out.`, next };
 }
 
 function beginReassign(

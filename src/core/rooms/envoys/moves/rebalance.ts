@@ -43,7 +43,7 @@ import {
   type MoveTarget,
   type DrainRequest,
 } from "./drain.ts";
-import { answerLost, offer } from "./hand-over.ts";
+import { offer } from "./hand-over.ts";
 import { isMovable } from "./known-moves.ts";
 import * as refusals from "../refusals.ts";
 import {
@@ -228,14 +228,13 @@ export function drain(
   if (target?.ok === false) return refuse(caller, target.refusal, ctx);
   const request: DrainRequest = isStart ? { ...unresolved, to: target?.value.id ?? null } : unresolved;
   if (bolt.value.id === ctx.world.self) return carryOutMove(room, caller, request, ctx);
-  const isOrder = request.type !== "status" && !request.dryRun;
-  const continuation = { type: "relayed-drain", forCall: call, call, bolt: bolt.value.id, isStart, isOrder } as const;
+  const continuation = { type: "relayed-drain", forCall: call, call, bolt: bolt.value.id, isStart } as const;
   ctx.call({ bolt: bolt.value.id }, { type: "move", request }, relayTimeout, continuation);
 }
 
 export function onRelayedDrain(
   outcome: CallOutcome,
-  { call, bolt, isStart, isOrder }: Extract<EnvoysContinuation, { type: "relayed-drain" }>,
+  { call, bolt, isStart }: Extract<EnvoysContinuation, { type: "relayed-drain" }>,
   ctx: EnvoysContext,
 ): void {
   const caller: OperatorCaller = { type: "admin", call };
@@ -244,8 +243,6 @@ export function onRelayedDrain(
   }
   if (outcome.ok && outcome.reply.type === "refused") return refuse(caller, outcome.reply.refusal, ctx);
   const name = nameOf(ctx.world, bolt);
-  if (isOrder && !outcome.ok && outcome.perhapsDone)
-    return refuse(caller, answerLost(name, `vigocli spanner bolt drain-status ${name}`), ctx);
   refuse(caller, isStart ? refusals.drainUnreachable(name) : refusals.boltUnavailable(name), ctx);
 }
 
