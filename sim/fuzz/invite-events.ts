@@ -1,5 +1,5 @@
 /** Generates the events of the topic `invites`: several servers use one invite, which may be revoked or expired. */
-import { momentAfter, type EventGenerator, type TimedEvent } from "./event-group.ts";
+import { momentAfter, momentText, type EventGenerator, type EventInput, type TimedEvent } from "./event-group.ts";
 import type { Theme } from "./theme.ts";
 
 const contested: EventGenerator = (context) => {
@@ -30,4 +30,24 @@ const contested: EventGenerator = (context) => {
   return events;
 };
 
-export const invitesTheme: Theme = () => ({ events: [contested] });
+/** Behind a slow write, a revocation and joins by that invite wait for their turns in any order. */
+const queued: EventGenerator = (context) => {
+  const { actors, random, nowMs } = context;
+  const { name: on } = random.pick(actors.idle(nowMs));
+  const strangers = actors.servers.filter(({ phase }) => phase === "out");
+  const invite = `queued-${nowMs}`;
+  const slowMs = nowMs + 1_000;
+  const orders: EventInput[] = [
+    { do: "revoke", on, invite },
+    { do: "join", bolt: random.pick(strangers).name, with: invite },
+    { do: "join", bolt: random.pick(strangers).name, with: invite },
+  ];
+  return [
+    { atMs: nowMs, event: { do: "invite", on, as: invite } },
+    { atMs: slowMs, event: { fault: "disk-slow", bolt: on, by: "200ms", until: momentText(slowMs + 1_000) } },
+    { atMs: slowMs, event: { do: "pin", on, hostname: `${invite}.example.com`, to: on } },
+    ...orders.map((event) => ({ atMs: slowMs + random.between(1, 150), event })),
+  ];
+};
+
+export const invitesTheme: Theme = () => ({ events: [contested, contested, queued] });

@@ -78,6 +78,16 @@ export const claimsTheme: Theme = ({ random }) => {
     ];
   };
 
+  /** server.yaml is changed while the bolt is off. */
+  const claimAtStart: EventGenerator = (context) => {
+    const { actors, nowMs } = context;
+    const { name: bolt } = random.pick(actors.idle(nowMs));
+    return [
+      { atMs: nowMs, event: { fault: "crash", bolt, until: momentText(nowMs + 2) } },
+      { atMs: nowMs + 1, event: claimOf(bolt) },
+    ];
+  };
+
   const boundInvite: EventGenerator = ({ actors, nowMs }) => {
     const on = random.pick(actors.members()).name;
     const patterns = [random.percent(15) ? wrongPattern(random) : patternFor(hostname(), random)];
@@ -113,6 +123,7 @@ export const claimsTheme: Theme = ({ random }) => {
       claim,
       claim,
       slip,
+      claimAtStart,
       conflict,
       conflict,
       newcomer,

@@ -18,8 +18,8 @@ import { reportOf, type Sights } from "./sights.ts";
 const forgottenMachines = declareExcuse({
   name: "a bolt that has lost its records is drained of those that it knows",
   of: "P7",
-  page: "BACKUP.md",
-  says: "After `join --again` its runs and its journal are gone, and each machine is missing from the lists until its next check-in.",
+  page: "OPERATING.md",
+  says: "A bolt that was restored, or has lost its database, cannot drain the machines that it has forgotten until they check in.",
   check: null,
 });
 
@@ -58,7 +58,7 @@ export class DrainsJudge implements Judge {
       this.#scene.fail("P2", server, "says that it is not draining, and its drain was never ended");
     if (answer.type !== "drain") return;
     const { report } = answer;
-    if (report.state === "drained") this.#judgeDrained(server, held);
+    this.#judgeCounts(server, report, held);
     if (verb === "status") return this.#judgeState(server, report, sentUs);
     if (verb !== "start" && this.#orders.drains(server, sentUs).length === 0)
       this.#scene.fail("P2", server, `accepts ${verb} without a drain`);
@@ -79,7 +79,7 @@ export class DrainsJudge implements Judge {
       if (answer?.type !== "drain") continue;
       const { report } = answer;
       this.#judgeState(server, report, fromUs);
-      if (report.state === "drained") this.#judgeDrained(server, held);
+      this.#judgeCounts(server, report, held);
       const { tier2Us, checkinUs, tier1Us } = server.config;
       if (quietUs < Math.max(2 * tier2Us, 4 * (checkinUs + tier1Us), 120_000_000)) continue;
       const isMarked = reportOf({ status: server.status() ?? { bolts: [] } }, server.id)?.marks.includes("draining");
@@ -94,21 +94,30 @@ export class DrainsJudge implements Judge {
     return new Map(here.map((envoy) => [envoy, envoy.placement()]));
   }
 
-  #judgeDrained(server: SimProcess, held: ReadonlyMap<SimEnvoy, Placement | null>): void {
+  /** Every machine that knows no other bolt as its own is left or under way. So a drained bolt has none. */
+  #judgeCounts(
+    server: SimProcess,
+    { state, left, underway }: MoveReport,
+    held: ReadonlyMap<SimEnvoy, Placement | null>,
+  ): void {
     const { history, world } = this.#scene;
     // Of two servers with one key, each knows only its own machines.
-    if (world.processes.some((other) => other !== server && other.id === server.id)) return;
+    if (!this.#sights.isSmallWorld() || world.processes.some((other) => other !== server && other.id === server.id))
+      return;
+    const counted = state === "drained" ? 0 : left + underway;
+    if (held.size <= counted) return;
+    const machines = [...held].flatMap(([envoy, placement]) =>
+      envoy.placement() === placement && this.#placements.dependsOnOwner(envoy) ? envoy : [],
+    );
     const rewoundUs = history.rewinds.findLast((one) => one.server === server)?.atUs ?? -1;
-    for (const [envoy, placement] of held) {
-      if (envoy.placement() !== placement || !this.#placements.dependsOnOwner(envoy)) continue;
-      if (this.#placements.servedUs(envoy) <= rewoundUs && rewoundUs >= 0) this.#scene.excuse(forgottenMachines);
-      else
-        return this.#scene.fail(
-          "P7",
-          server,
-          `is called drained, and ${envoy.hostname} knows no other bolt as its own`,
-        );
-    }
+    const known = machines.filter((envoy) => this.#placements.servedUs(envoy) > rewoundUs);
+    if (known.length > counted)
+      this.#scene.fail(
+        "P7",
+        server,
+        `is ${state} with ${counted} machines to go, and ${known.length} depend on it, such as ${known[0]?.hostname}`,
+      );
+    else if (state === "drained" && machines.length > 0) this.#scene.excuse(forgottenMachines);
   }
 
   #judgeState(server: SimProcess, { state, left, underway }: MoveReport, fromUs: number): void {

@@ -18,10 +18,12 @@ import { mayHaveHappened } from "./effects.ts";
 import type { MoveOrder, MoveOrders } from "./move-orders.ts";
 import { ownerOf } from "./owners.ts";
 import type { Placements } from "./placements.ts";
-import type { Sight, Sights } from "./sights.ts";
+import { reportOf, type Sight, type Sights } from "./sights.ts";
 
 /** A hand-over is over, one way or the other, this long after it began. */
 const handOverUs = 6_000_000;
+/** Streams are open again this long after a fault. */
+const relinkUs = 40_000_000;
 
 export class MovesJudge implements Judge {
   readonly #scene: Scene;
@@ -34,6 +36,8 @@ export class MovesJudge implements Judge {
   readonly #moved = new Map<string, number>();
   /** When a process was last held up, so that a hand-over may have taken longer. */
   #stalledUntilUs = 0;
+  /** When the last fault of a server or a link ends. */
+  #disturbedUntilUs = 0;
 
   constructor(scene: Scene, sights: Sights, orders: MoveOrders, placements: Placements) {
     this.#scene = scene;
@@ -43,6 +47,11 @@ export class MovesJudge implements Judge {
   }
 
   onEvent(event: ScenarioEvent): void {
+    if (disturbs(event))
+      this.#disturbedUntilUs = Math.max(
+        this.#disturbedUntilUs,
+        "until" in event ? (event.until ?? Infinity) : event.at,
+      );
     if (!("fault" in event)) return;
     if (event.fault === "agent-old-image") for (const envoy of this.#scene.world.envoys) this.#placements.keep(envoy);
     if (event.fault === "pause" || event.fault === "disk-slow")
@@ -131,12 +140,13 @@ export class MovesJudge implements Judge {
       const isOver = sent.answer?.type === "reassigned" && (sent.answeredUs ?? 0) < fromUs;
       return this.#orders.partiesOf(sent).to?.id === to && !isOver;
     });
+    const sight = isDirect ? this.#steadySince(by, fromUs) : null;
+    const mayDrainTo = sight === null || this.#mayDrainTo(sight, envoy, to, fromUs);
     const drains = sources
       .flatMap((one) => this.#orders.runningDrains(one, fromUs))
-      .filter((one) => (one.to ?? to) === to);
-    const sight = isDirect ? this.#steadySince(by, fromUs) : null;
-    const isHome = sight === null || ownerOf(sight, envoy.hostname.toLowerCase())?.bolt === to;
-    const rebalances = isHome ? sources.flatMap((one) => this.#orders.rebalances(one, fromUs)) : [];
+      .filter((one) => (one.to === null ? mayDrainTo : one.to === to));
+    const mayRebalanceTo = sight === null || this.#mayRebalanceTo(sight, envoy, held, to);
+    const rebalances = mayRebalanceTo ? sources.flatMap((one) => this.#orders.rebalances(one, fromUs)) : [];
     const [order, other] = [...drains, ...rebalances];
     const what = `${envoy.hostname} to ${this.#name(to)}`;
     const target = world.byId(to);
@@ -145,6 +155,20 @@ export class MovesJudge implements Judge {
     if (isReassigned) return;
     if (order === undefined) this.#scene.fail("P2", by, `has handed ${what}, and no order in force says so`);
     else if (other === undefined && isDirect) this.#judgeRate(order, by);
+  }
+
+  /** A drain spreads only the machines whose next owner it cannot reach, or does not trust. */
+  #mayDrainTo(sight: Sight, { hostname }: SimEnvoy, to: BoltId, fromUs: number): boolean {
+    const owner = ownerOf(sight, hostname.toLowerCase(), sight.server.id)?.bolt ?? to;
+    const isCalm = this.#disturbedUntilUs + relinkUs < fromUs && reportOf(sight, owner)?.linkUp === true;
+    return owner === to || !isCalm || sight.server.config.policyAccept !== null;
+  }
+
+  /** A rebalance brings a machine to its owner, but one that an operator has reassigned only for a pin. */
+  #mayRebalanceTo(sight: Sight, { id, hostname }: SimEnvoy, held: Placement, to: BoltId): boolean {
+    const owner = ownerOf(sight, hostname.toLowerCase());
+    const isPlaced = this.#placements.wasReassignedTo(id, held) && this.#scene.history.rewinds.length === 0;
+    return owner?.bolt === to && (owner.pattern === null || !isPlaced);
   }
 
   /** A bolt begins hand-overs once a second. It has had no more turns than seconds, even if it has restarted. */
@@ -167,4 +191,10 @@ export class MovesJudge implements Judge {
   #name(bolt: BoltId | null): string {
     return (bolt === null ? undefined : this.#scene.world.byId(bolt)?.name) ?? "nobody";
   }
+}
+
+/** Whether a stream between two bolts may break by this event. */
+function disturbs(event: ScenarioEvent): boolean {
+  if ("do" in event) return event.do === "switch-off-drained" || event.do === "set-name" || event.do === "grow";
+  return !("envoys" in event) && event.fault !== "keep-image";
 }

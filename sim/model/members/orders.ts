@@ -5,12 +5,16 @@
  * An order takes time, and nobody knows at which moment it was decided. So its bars are worked out at its beginning and
  * at its end, and only those count that are the same both times.
  */
+import type { RowId } from "../../../src/core/kernel/id.ts";
 import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin.ts";
 import type { Row } from "../../../src/core/roster/row.ts";
+import { declareExcuse } from "../../check/excuse.ts";
+import type { SimProcess } from "../../world/process.ts";
 import { isDryRun, type SentRequest } from "../history.ts";
-import type { Judge, PromiseId, Scene } from "../judge.ts";
+import type { Audit, Judge, PromiseId, Scene } from "../judge.ts";
 import { barsOf, joinBars, type Bars } from "./bars.ts";
 import { asksFor, mayHaveHappened, missingEffects, rowIn } from "./effects.ts";
+import { isValidPattern, sharedHostname } from "./globs.ts";
 import type { Sight, Sights } from "./sights.ts";
 
 /** The requests that are judged here: those that a bolt decides alone, and those in which others have a say. */
@@ -36,6 +40,26 @@ const decidedBy: Partial<Record<AdminRequest["type"], "one" | "several">> = {
   drain: "several",
   reassign: "several",
 };
+
+/** The orders that a bolt refuses once it has left or was removed. */
+const forMembers: readonly AdminRequest["type"][] = [
+  "invite",
+  "invite-revoke",
+  "pin",
+  "leave",
+  "takeover",
+  "drain",
+  "reassign",
+  "recovery-replace",
+];
+
+const unheardRevocation = declareExcuse({
+  name: "a member has not heard that an invite was revoked",
+  of: "P6, I3",
+  page: "OPERATING.md",
+  says: "A member that has not heard of the revocation still redeems a key-bound invite.",
+  check: null,
+});
 
 /** An order that takes longer has waited for a timeout, in which much may have changed and changed back. */
 const quickUs = 1_000_000;
@@ -70,6 +94,7 @@ export class OrdersJudge implements Judge {
     if (this.#scene.world.loop.nowUs - sent.sentUs < quickUs)
       this.#judgeBars(sent, answer, begun.bars, this.#bars(sent, steady));
     if (answer.type === "refused" || isDryRun(sent.request)) return;
+    if (answer.type === "joined") this.#judgeRevocation(sent, answer.sponsor, answer.admit, begun.all);
     const isHere = ({ server }: Sight): boolean => server === sent.to;
     const before = begun.all.find(isHere);
     const now = all.find(isHere);
@@ -83,8 +108,9 @@ export class OrdersJudge implements Judge {
     for (const text of wrong) this.#scene.fail("P2", sent.to, text);
   }
 
-  audit(): void {
-    this.#sights.ofAll();
+  audit({ members, quietUs }: Audit): void {
+    for (const sight of this.#sights.ofAll())
+      if (members.includes(sight.server) && quietUs > quickUs) this.#judgeConfigured(sight);
     const orders = this.#scene.history.requests.filter(mayHaveHappened);
     const seen = new Set<string>();
     for (const list of this.#sights.lists()) {
@@ -96,6 +122,30 @@ export class OrdersJudge implements Judge {
         this.#scene.fail("P2", this.#scene.world.byId(row.origin) ?? null, text);
       }
     }
+  }
+
+  /** A join that begins after a confirmed revocation admits nobody anew. */
+  #judgeRevocation(
+    { request, sentUs, to }: SentRequest,
+    sponsor: string | null,
+    admit: RowId | null,
+    before: readonly Sight[],
+  ): void {
+    const known = before.find(({ server }) => server.id === sponsor)?.list;
+    if (request.type !== "join" || admit === null || known === undefined || known.seats.has(to.id)) return;
+    const { mint } = request.bundle;
+    const revoked = this.#scene.history.requests.find(
+      ({ answer, answeredUs }) =>
+        answer?.type === "revoked" && !answer.dryRun && answer.invite.id === mint && (answeredUs ?? Infinity) < sentUs,
+    )?.answer;
+    // An earlier try of this join may still have been on its way to the disk.
+    const isFirst = !this.#scene.history.requests.some(
+      (one) => one.to === to && one.sentUs < sentUs && one.request.type === "join" && mayHaveHappened(one),
+    );
+    if (revoked?.type !== "revoked" || !isFirst) return;
+    const hasHeard = known.counting("revoke").some(({ body }) => body.mint === mint);
+    if (revoked.invite.mode === "key-bound" && !hasHeard) this.#scene.excuse(unheardRevocation);
+    else this.#scene.fail("P6", to, "has joined by an invite whose revocation was confirmed");
   }
 
   #look({ to, request }: SentRequest): Sight[] {
@@ -110,6 +160,8 @@ export class OrdersJudge implements Judge {
     if (new Set(scene.world.processes.map(({ id }) => id)).size < scene.world.processes.length) return {};
     const here = all.find(({ server }) => server === to);
     if (request.type !== "join") {
+      if (here?.status.phase === "removed" || here?.status.phase === "left")
+        return { NOT_A_MEMBER: forMembers.includes(request.type) || undefined };
       const isMember =
         here?.status.phase === "member" || (here?.status.phase === "standalone" && request.type === "promote");
       return here !== undefined && isMember ? barsOf(request, { scene, here, all }) : {};
@@ -120,7 +172,7 @@ export class OrdersJudge implements Judge {
     const isBound = asked?.list.all("mint").some(({ id, body }) => id === request.bundle.mint && body.bound !== null);
     const decider = isBound === true ? asked : minter;
     if (here !== undefined || request.dryRun || asked === undefined || decider?.list !== asked.list) return {};
-    if (decider.status.phase !== "member" || to.config.mode !== "spanner" || !this.#runsAsConfigured(sent)) return {};
+    if (decider.status.phase !== "member" || to.config.mode !== "spanner" || !this.#runsAsConfigured(to)) return {};
     return joinBars(
       request,
       { id: to.id, name: to.config.name, patterns: to.config.patterns },
@@ -128,10 +180,31 @@ export class OrdersJudge implements Judge {
     );
   }
 
+  /** A bolt claims the patterns of its server.yaml, also those that were changed while it was off, unless it may not. */
+  #judgeConfigured({ server, list }: Sight): void {
+    const own = list.seats.get(server.id);
+    const { patterns } = server.config;
+    if (own === undefined || own.claims.map(({ pattern }) => pattern).join() === patterns.join()) return;
+    const { history, world } = this.#scene;
+    const mayDiffer =
+      list.rows.get(own.admittedBy)?.body.kind === "leave" ||
+      !this.#runsAsConfigured(server) ||
+      history.rewinds.some((one) => one.server === server) ||
+      world.processes.some((other) => other !== server && other.id === server.id);
+    const rivals = this.#sights
+      .lists()
+      .flatMap(({ members }) => members.flatMap(({ id, claims }) => (id === server.id ? [] : claims)));
+    const isFree = (one: string): boolean =>
+      isValidPattern(one) && rivals.every(({ pattern }) => sharedHostname(one, pattern) === null);
+    if (!mayDiffer && patterns.every(isFree))
+      this.#scene.fail("P2", server, "does not claim the patterns of its server.yaml");
+  }
+
   /** A reload that was refused leaves server.yaml other than the settings in use. */
-  #runsAsConfigured({ to, epoch }: SentRequest): boolean {
+  #runsAsConfigured(server: SimProcess): boolean {
     const last = this.#scene.history.requests.findLast(
-      (one) => one.to === to && one.epoch === epoch && one.request.type === "reconfigure" && !one.request.dryRun,
+      (one) =>
+        one.to === server && one.epoch === server.epoch() && one.request.type === "reconfigure" && !one.request.dryRun,
     );
     return last === undefined || last.answer?.type === "reconfigured";
   }

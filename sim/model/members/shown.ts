@@ -25,6 +25,24 @@ const commands: readonly Body["kind"][] = [
   "pin",
 ];
 const probesMax = 24;
+/** The answers to questions about members, and to the orders that change what a status shows of them. */
+const judgedAnswers: ReadonlySet<AdminAnswer["type"]> = new Set([
+  "status",
+  "bolt",
+  "route",
+  "pins",
+  "invites",
+  "revoked",
+  "recovery",
+  "identity",
+  "joined",
+  "left",
+  "removed",
+  "fenced",
+  "promoted",
+  "returned",
+  "reconfigured",
+]);
 
 export function shownJudge(scene: Scene, sights: Sights): Judge {
   const judged = new Set<MemberList>();
@@ -48,7 +66,11 @@ export function shownJudge(scene: Scene, sights: Sights): Judge {
     if (answer.type === "revoked") report("P6", sight, wrongInInvites(scene, sight, mints, [answer.invite]));
   };
   return {
-    onAnswer: ({ to, request }, answer) => judgeAnswer(to, request, answer),
+    onAnswer({ to, request }, answer) {
+      if (judgedAnswers.has(answer.type)) judgeAnswer(to, request, answer);
+      const differing = answer.type === "peer-checked" ? answer.tables.find(({ isEqual }) => !isEqual) : undefined;
+      if (differing !== undefined) scene.fail("P2", to, `says that its copy differs in ${differing.table}`);
+    },
     audit({ running, ask }) {
       const asked = new Set<MemberList>();
       for (const server of running) {
