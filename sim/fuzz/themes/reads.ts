@@ -196,6 +196,31 @@ const drifting: EventGenerator = (context) => {
   return [...edits, ...asking(context, [envoys, counts, envoy], 45_000)];
 };
 
+/** Machines are switched off for long enough to count as offline. */
+const switchedOff: EventGenerator = (context) => {
+  const { nowMs } = context;
+  const endMs = momentAfter(context, 60_000, 150_000);
+  if (endMs <= nowMs || context.actors.envoys.size === 0) return null;
+  const event = { fault: "agent-crash", envoys: someMachines(context), until: momentText(endMs) } as const;
+  return [
+    { atMs: nowMs, event },
+    ...asking({ ...context, nowMs: Math.max(nowMs, endMs - 10_000) }, [envoys, counts], 5_000),
+  ];
+};
+
+/** A clock is ahead by more than runs are kept, while runs come in. */
+const clockAhead: EventGenerator = (context) => {
+  const { actors, random, nowMs } = context;
+  const endMs = momentAfter(context, 15_000, 30_000);
+  if (endMs <= nowMs || actors.envoys.size === 0) return null;
+  const { name: bolt } = random.pick(actors.members());
+  return [
+    { atMs: nowMs, event: { fault: "clock-jump", bolt, by: "40d" } },
+    { atMs: nowMs, event: { do: "edit", envoys: "*" } },
+    { atMs: endMs, event: { fault: "clock-jump", bolt, by: "-40d" } },
+  ];
+};
+
 const orderedAs: EventGenerator = (context) => {
   const { actors, random, nowMs } = context;
   const on = random.pick(actors.members());
@@ -243,7 +268,9 @@ export const readsTheme: Theme = (context) => {
       drifting,
       orderedAs,
       orderedAs,
+      switchedOff,
       ...(random.percent(40) ? [tampered] : []),
+      ...(random.percent(10) ? [clockAhead] : []),
     ],
   };
 };

@@ -13,7 +13,6 @@ import {
   mayLinger,
   standingOf,
   startUsOf,
-  statusBy,
   wasTakenOut,
   type Evidence,
   type Facts,
@@ -44,14 +43,14 @@ const onlyPromised = declareExcuse({
 export interface View extends Span {
   readonly server: SimProcess;
   readonly known: ReadonlyMap<BoltId, number>;
-readonly names: ReadonlyMap<BoltId, string>;
+  readonly names: ReadonlyMap<BoltId, string>;
 }
 
 export function viewOf(evidence: Evidence, readings: Walk<Sourced>): View {
   const known = knownUpTo(evidence, readings);
   const { server, toUs } = lastOf(readings);
   const names = new Map(readings.flatMap(({ answer }) => answer.bolts.map(({ bolt, name }) => [bolt, name] as const)));
-return { server, known, names, fromUs: Math.min(readings[0].fromUs, ...known.values()), toUs };
+  return { server, known, names, fromUs: Math.min(readings[0].fromUs, ...known.values()), toUs };
 }
 
 /** The standing of a machine since the moment up to which its bolt is known; null if the view lacks that bolt. */
@@ -99,11 +98,15 @@ export function judgeEnvoyReadings(evidence: Evidence, readings: readonly Readin
     const origin = [...pages, ...counts].find(({ request, answer }) => request.at === null && answer.vector === at);
     if (origin === undefined) return null;
     const view = viewOf(evidence, [origin, ...walk]);
+    judgeAtVector(evidence, origin, walk);
     return { ...view, toUs: Math.max(view.toUs, origin.toUs) };
   };
   for (const page of pages) {
     const { readPreference, offset } = page.request;
     judgeSources(evidence, "P5", page);
+    const { envoys, lastSeen, agents } = page.answer;
+    for (const row of envoys)
+      judgePresence(evidence, page, row, lastSeen?.[row.envoy] ?? null, agents?.has(row.envoy) === true);
     judgeCopies(evidence, page, offset === null ? readPreference : { ...readPreference, source: "local" });
   }
   for (const walk of walksOf(pages, ({ answer }) => answer.next)) {
@@ -117,6 +120,48 @@ export function judgeEnvoyReadings(evidence: Evidence, readings: readonly Readin
   }
   for (const reading of readingsOf(readings, "envoy-show", "envoy")) judgeShown(evidence, reading);
   for (const reading of readingsOf(readings, "envoy-show", "refused")) judgeUnknown(evidence, reading);
+}
+
+/** The bolt that gave a vector gives the same answer again for ten minutes. */
+function judgeAtVector({ scene, weather }: Evidence, origin: Sourced, walk: Walk<Sourced>): void {
+  for (const { server, request, answer, toUs } of walk) {
+    const fail = (text: string): void => scene.fail("P5", server, `an answer at a vector ${text}`);
+    const isKept = toUs - origin.fromUs < 540_000_000 && weather.isCalm({ fromUs: origin.fromUs, toUs });
+    if (!answer.complete && server === origin.server && isKept && scene.world.envoys.length < 100)
+      fail("is partial within ten minutes");
+    const given = new Map(origin.answer.bolts.map(({ bolt, version }) => [bolt, JSON.stringify(version)]));
+    if (answer.bolts.some(({ bolt, version }) => version !== null && given.get(bolt) !== JSON.stringify(version)))
+      fail("has another version");
+    if (
+      request.type === "envoys" &&
+      answer.envoys?.some(({ lastRunMs }) => startUsOf({ startedMs: lastRunMs }) > origin.toUs)
+    )
+      fail("has a later run");
+  }
+}
+
+/** A bolt that answers itself knows when a machine last checked in, and what agent it has. */
+function judgePresence(
+  evidence: Evidence,
+  reading: Sourced,
+  row: EnvoyReport,
+  seenMs: number | null,
+  hasAgent: boolean,
+): void {
+  const { scene, log, weather } = evidence;
+  const machine = log.machines.get(row.envoy);
+  const isLive = reading.answer.bolts.some(({ bolt, source }) => bolt === row.bolt && source === "live");
+  const standing =
+    machine && isLive && (reading.request.at ?? null) === null ? standingOf(evidence, machine, reading) : null;
+  if (standing?.reachability !== "online" || standing.stay.server.id !== row.bolt || row.moving !== undefined) return;
+  const { server, intervalUs } = standing.stay;
+  if (!hasAgent || seenMs === null)
+    return scene.fail("P4", reading.server, `knows nothing of the agent of ${row.hostname}`);
+  const isInTime =
+    seenMs >= server.clock.wallMs(reading.fromUs - 2.1 * intervalUs) - 10 &&
+    seenMs <= server.clock.wallMs(reading.toUs) + 10;
+  if (!isInTime && !weather.had(/clock/u))
+    scene.fail("P4", reading.server, `is wrong about when ${row.hostname} was last seen`);
 }
 
 interface Place {
@@ -248,7 +293,10 @@ function judgeRow(evidence: Evidence, row: EnvoyReport, view: View, isMerged: bo
   const { stay, run, status, drift, reachability } = standing;
   if (!isSamePlacement(stay.placement, { ...row, owner: row.bolt })) {
     if (isMerged ? machine.hostnames.size === 1 : isSettled(evidence, standing, view))
-      fail("P5", "at a place that it has left");
+      fail(
+        "P5",
+        `at ${row.boltName} under ${row.fence}.${row.generation}, and ${stay.server.name} serves it under ${stay.placement.fence}.${stay.placement.generation}`,
+      );
     else scene.excuse(shownTwice);
     return;
   }
@@ -303,6 +351,7 @@ function judgeShown(evidence: Evidence, reading: ReadingOf<"envoy-show", "envoy"
   const text = request.envoy.toLowerCase();
   judgeSources(evidence, "P5", reading);
   judgeCopies(evidence, reading, request.readPreference);
+  judgePresence(evidence, reading, answer.envoy, answer.seenMs, answer.agent !== undefined);
   judgeRow(evidence, answer.envoy, viewOf(evidence, [reading]), true);
   if (answer.envoy.hostname !== text && !(text.length >= 10 && answer.envoy.envoy.startsWith(text)))
     evidence.scene.fail("P5", server, "shows another envoy than was asked for");
@@ -316,32 +365,5 @@ function judgeUnknown(evidence: Evidence, reading: ReadingOf<"envoy-show", "refu
     if (standing === null || !reading.members.includes(standing.stay.server.id) || isOutranked(standing)) continue;
     if (standing.stay.hostname === text || (text.length >= 10 && machine.agent.id.startsWith(text)))
       evidence.scene.fail("P5", reading.server, `says that no bolt serves ${standing.stay.hostname}, and one does`);
-  }
-}
-
-/** P4 at rest: the newest run that a bolt has taken says the same as the machine's last real one. */
-export function judgeLastRuns(evidence: Evidence): void {
-  const { scene, log, restUs } = evidence;
-  if (restUs === Infinity || !log.hasAllRuns()) return;
-  for (const machine of log.machines.values()) {
-    const stay = standingOf(evidence, machine, { fromUs: restUs, toUs: restUs })?.stay;
-    if (stay === undefined || !machine.agent.isHealthy() || machine.agent.lostAnswerType !== null) continue;
-    // Reports are paced, and so a machine is judged only if its runs have been alike for some intervals.
-    const sinceUs = restUs - 4 * stay.intervalUs - 120_000_000;
-    const real = machine.made.at(-1);
-    const recent = machine.made.slice(
-      machine.made.findLastIndex(({ startedMs }) => startUsOf({ startedMs }) < sinceUs),
-    );
-    const isSteady = recent.length > 1 && recent.every(({ counts }) => counts === real?.counts && counts.changed === 0);
-    if (real === undefined || !isSteady || stay.fromUs > sinceUs) continue;
-    if (
-      evidence.weather.had(/./u, { fromUs: sinceUs, toUs: restUs }) &&
-      !evidence.weather.had(/resource-fails/u, { fromUs: restUs, toUs: restUs })
-    )
-      continue;
-    const taken = machine.acknowledged.findLast(({ server }) => server === stay.server)?.run ?? null;
-    if (taken?.refusedPolicy !== undefined) continue;
-    if (taken?.fingerprint !== real.fingerprint || statusBy(taken) !== statusBy(real) || taken.counts.changed > 0)
-      scene.fail("P4", stay.server, `has another state of ${stay.hostname} than its last run left`);
   }
 }

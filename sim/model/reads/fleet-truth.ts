@@ -87,23 +87,31 @@ function settledRuns({ weather }: Evidence, machine: Machine, stay: Stay, span: 
   return taken.map(({ run }) => run).filter((run, at, all) => run.number !== all[at - 1]?.number);
 }
 
+/** Whether a step may have stopped the agent, as a rename or an upgrade does. */
+export function wasStoppedByOrder({ history }: Scene, { hostnames, enrolledUs, stays }: Machine): boolean {
+  const isEnrolledAgain = enrolledUs > (stays[0]?.fromUs ?? Infinity);
+  return (
+    hostnames.size > 1 ||
+    isEnrolledAgain ||
+    history.events.some((one) => "do" in one && /rename|upgrade|again/u.test(one.do))
+  );
+}
+
 /** A bolt waits for two and a half of the intervals that it has observed, and less after the agent's process ended. */
 function reachabilityOf(evidence: Evidence, machine: Machine, stay: Stay, span: Span): Reachability | undefined {
   const { weather, scene } = evidence;
   const silence = stay.silences.find((one) => overlaps(one, span));
   if (silence === undefined) {
     const lately = { fromUs: span.fromUs - 2 * stay.intervalUs, toUs: span.toUs };
-    const wasStopped =
-      machine.hostnames.size > 1 ||
-      scene.history.events.some((one) => "do" in one && /rename|upgrade|again/u.test(one.do));
+    const wasStopped = wasStoppedByOrder(scene, machine);
     const isHeard = span.toUs < stay.toUs + 2 * stay.intervalUs && weather.wasLeftAlone(stay.server.name, lately);
     return isHeard && !wasStopped && !weather.had(/^agent-(?!deaf)/u, lately) ? "online" : undefined;
   }
   const earlier = stay.silences.filter(({ toUs }) => toUs <= silence.fromUs);
-  const patienceUs = 2.5 * 2 * stay.intervalUs * 1.4 ** earlier.length + 10_000_000;
+  const patienceUs = 2.75 * stay.longestUs * 1.4 ** earlier.length + 10_000_000;
   const isLong = span.fromUs > silence.fromUs + patienceUs && span.toUs < silence.toUs - 1_000_000;
   const wasListening = weather.wasLeftAlone(stay.server.name, { fromUs: silence.fromUs, toUs: span.toUs });
-  return isLong && wasListening && machine.stays.length === 1 ? "offline" : undefined;
+  return isLong && wasListening && machine.stays[0] === stay ? "offline" : undefined;
 }
 
 /** Whether a hostname fits a pattern; undefined for patterns with more than stars, which are not judged here. */

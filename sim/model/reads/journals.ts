@@ -197,6 +197,7 @@ export class JournalJudge {
         ({ result, actor }) => (result !== "done" && result !== "partial") || actor?.role === "viewer",
       );
       const found = written.get(name) ?? [];
+      if (isPaced) this.#judgePace(evidence, server, due, found.length);
       if (found.length < Math.min(due.length, isPaced ? refusalsAtOnce : Infinity)) fail(`lacks ${name}`);
       else if (due.some(({ row }) => row !== null && !found.some((entry) => entry.row === row)))
         fail(`lacks the row of ${name}`);
@@ -208,6 +209,22 @@ export class JournalJudge {
     const done = entries.filter(({ via, result }) => via === null && result === "done");
     for (const [verb, { length }] of groupBy(done, (entry) => entry.verb))
       if (length > given.filter((one) => one === verb).length) fail(`has ${verb} more often than it was ordered`);
+  }
+
+  /** Of a flood, so many entries are written at once and then one in five minutes; another entry counts the rest. */
+  #judgePace({ weather }: Evidence, server: SimProcess, due: readonly Due[], written: number): void {
+    const nowUs = this.#scene.world.loop.nowUs;
+    if (
+      due.length <= refusalsAtOnce ||
+      !weather.wasLeftAlone(server.name, { fromUs: 0, toUs: nowUs }) ||
+      server.epoch() > 1
+    )
+      return;
+    const fail = (text: string): void => this.#scene.fail("P9", server, `its journal ${text}`);
+    const lastUs = due.at(-1)?.atUs ?? 0;
+    if (written > refusalsAtOnce + 1 + (lastUs - (due[0]?.atUs ?? 0)) / 300_000_000) fail("takes a flood of entries");
+    const isCounted = entriesOn(server).some(({ verb }) => verb === "entries-skipped");
+    if (written < due.length && !isCounted && nowUs - lastUs > 70_000_000) fail("skips entries in silence");
   }
 
   #judgeWalk(evidence: Evidence, walk: Walk<ReadingOf<"journal-list", "journal-entries">>): void {

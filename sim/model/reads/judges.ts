@@ -6,9 +6,10 @@ import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin
 import type { SimProcess } from "../../world/process.ts";
 import type { SentRequest } from "../history.ts";
 import type { Audit, Judge, Scene } from "../judge.ts";
-import { judgeEnvoyReadings, judgeLastRuns } from "./envoy-lists.ts";
+import { judgeEnvoyReadings } from "./envoy-lists.ts";
 import { JournalJudge } from "./journals.ts";
 import { askLastQuestions } from "./last-questions.ts";
+import { judgeLastRuns } from "./last-runs.ts";
 import { MachineLog } from "./machine-log.ts";
 import type { Reading } from "./readings.ts";
 import { judgeRefusals } from "./refusals.ts";

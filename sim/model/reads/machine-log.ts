@@ -18,6 +18,8 @@ export interface Stay {
   /** The life of the server's process, and the interval that it set, at the last check-in. */
   epoch: number;
   intervalUs: number;
+  /** The longest gap between check-ins that was no silence. */
+  longestUs: number;
   /** The gaps between check-ins that were longer than two intervals, or in which the server restarted. */
   readonly silences: Span[];
 }
@@ -114,11 +116,23 @@ function noteServed(
   const { restores } = server.disk;
   if (stay?.server !== server || stay.restores !== restores || !isSamePlacement(stay.placement, placement)) {
     hostnames.add(hostname);
-    stays.push({ server, placement, hostname, restores, fromUs: nowUs, toUs: nowUs, epoch, intervalUs, silences: [] });
+    stays.push({
+      server,
+      placement,
+      hostname,
+      restores,
+      fromUs: nowUs,
+      toUs: nowUs,
+      epoch,
+      intervalUs,
+      longestUs: intervalUs,
+      silences: [],
+    });
     return;
   }
   if (stay.epoch !== epoch || nowUs - stay.toUs > 2 * stay.intervalUs)
     stay.silences.push({ fromUs: stay.toUs, toUs: nowUs });
+  else stay.longestUs = Math.max(stay.longestUs, intervalUs, nowUs - stay.toUs);
   stay.toUs = nowUs;
   stay.epoch = epoch;
   stay.intervalUs = intervalUs;

@@ -27,6 +27,7 @@ export function judgeRefusals(scene: Scene, readings: readonly Reading[]): void 
     if ((code === "CURSOR_INVALID" && isOwnCursor) || (code === "OFFSET_INVALID" && !isBadOffset))
       fail(`gets ${code} for right input`);
     if (code === "NOT_A_MEMBER" && members.length > 0) fail("is refused by a member");
+    if (cursor !== null && "next" in answer && answer.next === cursor) fail("gets its own cursor back");
     if ("next" in answer && typeof answer.next === "string") orders.set(answer.next, orderOf(reading));
     if (answer.type === "journal-entries") orders.set(answer.follow, "journal true");
   }

@@ -4,6 +4,7 @@ import { compareText } from "../../../src/core/kernel/collections.ts";
 import type { EnvoyId } from "../../../src/core/kernel/id.ts";
 import type { RunQuery, RunReport } from "../../../src/core/protocol/runs.ts";
 import { declareExcuse } from "../../check/excuse.ts";
+import type { SimProcess } from "../../world/process.ts";
 import { boundsOf, viewOf } from "./envoy-lists.ts";
 import { startUsOf, statusBy, type Evidence } from "./fleet-truth.ts";
 import type { Acknowledged, Machine } from "./machine-log.ts";
@@ -37,7 +38,6 @@ const onlyByKey = declareExcuse({
 
 /** The retention that the manual states. */
 const runsOfEnvoy = 100;
-const dayUs = 86_400_000_000;
 
 type Choice = Pick<RunQuery, "envoy" | "number" | "status" | "sinceMs" | "beforeMs">;
 type Position = Pick<RunReport, "startedMs" | "envoy" | "number">;
@@ -56,13 +56,13 @@ function fits(
 
 export function judgeRunReadings(evidence: Evidence, readings: readonly Reading[]): void {
   const pages = readingsOf(readings, "runs", "runs");
-  for (const page of pages) judgeSources(evidence, "P4", page);
+  for (const page of pages) judgeRunSources(evidence, page);
   for (const walk of walksOf(pages, ({ answer }) => answer.next)) judgeWalk(evidence, walk);
   const anyRun = { status: null, sinceMs: null, beforeMs: null };
   for (const reading of readingsOf(readings, "run-show", "run")) {
     const { run } = reading.answer;
     const choice = { ...anyRun, ...reading.request };
-    judgeSources(evidence, "P4", reading);
+    judgeRunSources(evidence, reading);
     judgeReport(evidence, reading, choice, run, true);
     if (dueRuns(evidence, choice, [reading]).some((due) => compare(due, run) < 0))
       evidence.scene.fail("P4", reading.server, "shows another run than the newest that was asked for");
@@ -123,14 +123,14 @@ function dueRuns(evidence: Evidence, choice: Choice, answers: Walk<Sourced>): Po
   for (const [envoy, machine] of evidence.log.machines) {
     if (machine.isCloned || isNamed(evidence, choice.envoy, machine) !== true) continue;
     if (choice.envoy !== null && choice.envoy !== envoy && mayBeOut(evidence, machine, span)) {
-evidence.scene.excuse(onlyByKey);
-continue;
-}
-const highest = Math.max(0, ...machine.acknowledged.slice(-runsOfEnvoy).map(({ run }) => run.number));
+      evidence.scene.excuse(onlyByKey);
+      continue;
+    }
+    const highest = Math.max(0, ...machine.acknowledged.slice(-runsOfEnvoy).map(({ run }) => run.number));
     for (const taken of machine.acknowledged) {
       const { run } = taken;
       if (taken.atUs >= span.fromUs || !fits(choice, run) || run.number <= highest - runsOfEnvoy + 1) continue;
-      if (isRetained(evidence, run, span) && answers.every((one) => hasSource(evidence, taken, one)))
+      if (isRetained(evidence, taken, span) && answers.every((one) => hasSource(evidence, taken, one)))
         due.push({ envoy, startedMs: run.startedMs, number: run.number });
     }
   }
@@ -144,32 +144,60 @@ function mayBeOut({ scene }: Evidence, { hostnames, agent }: Machine, { toUs }: 
   });
 }
 
-/** Runs expire by the clock of their bolt. */
-function isRetained({ scene }: Evidence, run: Run, { toUs }: Span): boolean {
+/** A run that a bolt took while its clock was behind looks older than it is. A clock that is ahead deletes nothing. */
+function isRetained({ scene }: Evidence, { run, server, atUs }: Acknowledged, { toUs }: Span): boolean {
   const jumpsUs = scene.history.events.map((one) =>
-    "fault" in one && one.fault === "clock-jump" ? Math.abs(one.by) : 0,
+    "fault" in one && one.fault === "clock-jump" && one.bolt === server.name && one.at <= atUs ? one.by : 0,
   );
-  const offUs = Object.values(scene.scenario.bolts.each).map(({ clock = 0 }) => Math.abs(clock));
-  const retentionUs = Math.min(...scene.world.processes.slice(0, 10).map(({ config }) => config.retentionUs));
-  const ageUs = [...jumpsUs, ...offUs].reduce((sum, one) => sum + one, toUs - startUsOf(run));
-  return ageUs < Math.max(retentionUs - dayUs, 0.8 * retentionUs);
+  const aheadUs = jumpsUs.reduce((sum, one) => sum + one, scene.scenario.bolts.each[server.name]?.clock ?? 0);
+  return toUs - startUsOf(run) - Math.min(0, aheadUs) < 0.85 * server.config.retentionUs;
+}
+
+/** Whether the standby's copy of this primary has never been replaced by less. */
+function isCopyKept({ scene: { history }, weather }: Evidence, primary: SimProcess): boolean {
+  const wasReseeded = history.requests.some(({ request }) => request.type === "peer-reseed");
+  return !wasReseeded && !weather.had(/copy-/u) && history.rewinds.every(({ server }) => server === primary);
+}
+
+/** A copy is enough for a bolt that was declared dead, and for no other. A promoted standby reads its own. */
+function judgeRunSources(evidence: Evidence, reading: Sourced): void {
+  const { scene, weather } = evidence;
+  const { server, answer, fromUs, toUs, members, silent } = reading;
+  judgeSources(evidence, "P4", reading);
+  const orders = scene.history.requests.filter(({ sentUs }) => sentUs <= toUs);
+  const mayBeDead = orders.some(({ request }) => /^(?:takeover|promote|remove|leave)$/u.test(request.type));
+  if (answer.complete && !mayBeDead && answer.bolts.some(({ source }) => source === "cache"))
+    scene.fail("P4", server, "calls runs complete that come from the copy of a bolt that may have more");
+  const isPromoted = orders.some(({ to, request, answer: given, answeredUs }) => {
+    const isWithCopy = request.type === "promote" && !request.dryRun && !request.withoutCopy;
+    return (
+      isWithCopy &&
+      to === server &&
+      given?.type === "promoted" &&
+      weather.wasLeftAlone(server.name, { fromUs: answeredUs ?? 0, toUs }) &&
+      (answeredUs ?? 0) < fromUs
+    );
+  });
+  for (const { bolt, source } of isPromoted ? answer.bolts : []) {
+    const primary = scene.world.byId(bolt);
+    if (source !== "missing" || primary?.config.peers?.standby !== server.name || !members.includes(bolt)) continue;
+    if (silent.includes(bolt) && isCopyKept(evidence, primary) && scene.history.rewinds.length <= 1)
+      scene.fail("P4", server, "has taken over, and does not read the runs in its copy");
+  }
 }
 
 /** Whether the answer claims to have read a disk, or a copy, that has this run. */
-function hasSource({ scene, weather }: Evidence, taken: Acknowledged, { answer, request, fromUs }: Sourced): boolean {
+function hasSource(evidence: Evidence, taken: Acknowledged, { answer, request, fromUs }: Sourced): boolean {
+  const { scene, weather } = evidence;
   const { server, atUs, isSynced } = taken;
   const source = answer.bolts.find(({ bolt }) => bolt === server.id);
   if (source?.source === "missing" || weather.hasTwin(server.id)) return false;
-  const isCopyKept =
-    !weather.had(/copy-old-image/u) &&
-    scene.history.rewinds.every((rewind) => rewind.server === server) &&
-    !scene.history.requests.some((sent) => sent.request.type === "peer-reseed");
   const isLost = source === undefined || scene.history.hasForgotten(server, atUs);
   if (isLost && (request.bolt ?? null) === null) scene.excuse(wentWithDisk);
   if (isLost) return false;
   if (source.source === "live") return true;
   const isInCopy = isSynced || (!weather.had(/clock/u) && atUs < fromUs - 1_000 * (source.ageMs ?? 0) - 5_000_000);
-  return isInCopy && isCopyKept;
+  return isInCopy && isCopyKept(evidence, server);
 }
 
 function judgeReport(
@@ -211,7 +239,7 @@ function failedIn({ error, outcomes }: Run): (string | null)[] {
 function judgeFailures(evidence: Evidence, reading: ReadingOf<"run-failures", "run-failures">): void {
   const { failures, failing, more, complete, bolts } = reading.answer;
   const fail = (text: string): void => evidence.scene.fail("P4", reading.server, `runs failures ${text}`);
-  judgeSources(evidence, "P4", reading);
+  judgeRunSources(evidence, reading);
   if (failures.some(({ envoys }, at) => envoys > (failures[at - 1]?.envoys ?? failing)))
     fail("is out of order, or counts more than fail");
   if (!more && failing > 0 && failures.length === 0) fail("names no resource, and says that none is left out");
@@ -220,7 +248,13 @@ function judgeFailures(evidence: Evidence, reading: ReadingOf<"run-failures", "r
   const all = bounds(({ status }) => status && (status === "failed" || status === "degraded"));
   if (failing < all.least || failing > all.most)
     fail(`says that ${failing} envoys fail, and ${all.least} to ${all.most} do`);
-  if (more && all.least === all.most && all.most < 20 && reading.server.config.tiny === undefined && evidence.weather.isCalm(reading))
+  if (
+    more &&
+    all.least === all.most &&
+    all.most < 20 &&
+    reading.server.config.tiny === undefined &&
+    evidence.weather.isCalm(reading)
+  )
     fail("leaves out some of a few");
   const taken = [...evidence.log.machines.values()].flatMap(({ acknowledged }) => acknowledged);
   for (const resource of new Set([

@@ -1,13 +1,13 @@
 /** P5: an answer names every bolt with its true source, and calls itself complete exactly when it is. */
 import type { BoltId } from "../../../src/core/kernel/id.ts";
-import type { EnvoySource, ReadPreference } from "../../../src/core/protocol/envoys.ts";
+import type { EnvoyReport, EnvoySource, ReadPreference } from "../../../src/core/protocol/envoys.ts";
 import type { PromiseId } from "../judge.ts";
 import type { Evidence } from "./fleet-truth.ts";
 import type { Reading } from "./readings.ts";
 
 export type Sourced = Reading<
   { readonly type: string; readonly bolt?: string | null; readonly at?: string | null },
-  { readonly complete: boolean; readonly bolts: readonly EnvoySource[] }
+  { readonly complete: boolean; readonly bolts: readonly EnvoySource[]; readonly envoys?: readonly EnvoyReport[] }
 >;
 
 export function judgeSources({ scene, weather }: Evidence, promise: PromiseId, reading: Sourced): void {

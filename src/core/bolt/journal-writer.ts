@@ -11,6 +11,7 @@ import { clonePlain, extended } from "../kernel/collections.ts";
 import { sha256Hex } from "../kernel/digest.ts";
 import { errorOf } from "../kernel/errors/catalog.ts";
 import { mark } from "../kernel/mark.ts";
+import { mark } from "../kernel/mark.ts";
 import type { Refusal } from "../kernel/refusal.ts";
 import type { Deadline } from "../kernel/time.ts";
 import { roleRefusal } from "../protocol/access.ts";
@@ -225,6 +226,7 @@ export class JournalWriter {
    */
   #logInstead({ text }: JournalRecord, response: Response | null): void {
     if (response === null) return;
+    mark("an order was answered without its entry");
     this.#outbox.effect({ type: "note", note: { what: "not-journaled", detail: text } });
     this.#outbox.effect(response);
   }

@@ -3,6 +3,7 @@
  * keeper of the copy, may be this bolt or another one.
  */
 import { parseEnvoyId, type BoltId, type EnvoyId } from "../../kernel/id.ts";
+import { mark } from "../../kernel/mark.ts";
 import { ofMs } from "../../kernel/time.ts";
 import { isHostname } from "../../pattern/hostname.ts";
 import type { LoadPage } from "../../protocol/durable.ts";
@@ -69,6 +70,7 @@ export function answerFromCopy(
 ): void {
   const copyUpToMs = wholeUpTo(bolt, ctx.world);
   const reply: PeerReply = page === null || copyUpToMs === undefined ? noCopy : { type: "runs", ...page, copyUpToMs };
+  if (reply.type === "runs") mark("runs were read from the copy at a standby");
   if (isForPeer) ctx.respond(call, reply);
   else ctx.addReply(call, reply, bolt);
 }

@@ -5,6 +5,7 @@
 import { isMoved, type FleetRow } from "../../fleet-model/fleet-row.ts";
 import { comparePlacements } from "../../fleet-model/placement.ts";
 import type { BoltId, EnvoyId } from "../../kernel/id.ts";
+import { mark } from "../../kernel/mark.ts";
 import type { EnvoyPage, EnvoyPosition, EnvoySort } from "../../protocol/envoys.ts";
 import { comparePositions, positionOf } from "./envoy-scan.ts";
 
@@ -54,7 +55,10 @@ export function mergePages(pages: ReadonlyMap<BoltId, EnvoyPage>, { sort, descen
     const last = merged.at(-1);
     if (last !== undefined && comparePositions(last.position, head.position, descending) === 0) continue;
     const best = highest.get(head.row.envoy);
-    if (best !== undefined && compareByPlacement(best, head) > 0) continue;
+    if (best !== undefined && compareByPlacement(best, head) > 0) {
+      mark("a list met an envoy at two bolts");
+      continue;
+    }
     if (isTakenOut(head.row, takenOut)) continue;
     const isBeyond = bound !== null && comparePositions(head.position, bound, descending) > 0;
     if (isBeyond) return { rows: merged.map(sourcedRow), next: bound };

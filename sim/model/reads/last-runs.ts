@@ -1,0 +1,54 @@
+/** P4 at rest: bolts have been told of every run that changed something, and of how the last run left its machine. */
+import { standingOf, startUsOf, statusBy, wasStoppedByOrder, type Evidence } from "./fleet-truth.ts";
+import type { Machine, Stay } from "./machine-log.ts";
+
+/** So many unreported runs wait on an agent's disk. */
+const queueLength = 20;
+
+export function judgeLastRuns(evidence: Evidence): void {
+  const { log, weather, restUs } = evidence;
+  if (restUs === Infinity || !log.hasAllRuns()) return;
+  for (const machine of log.machines.values()) {
+    const stay = standingOf(evidence, machine, { fromUs: restUs, toUs: restUs })?.stay;
+    if (stay === undefined) continue;
+    // Reports are paced, and a bolt that could not write has had its agents wait.
+    const lately = { fromUs: restUs - 3 * stay.intervalUs - 60_000_000, toUs: restUs };
+    if (stay.fromUs > lately.fromUs || weather.had(/^(?!resource-fails)/u, lately)) continue;
+    judgeState(evidence, machine, stay, lately.fromUs);
+    judgeChanges(evidence, machine, stay, lately.fromUs);
+  }
+}
+
+function judgeState({ scene }: Evidence, { made, acknowledged }: Machine, stay: Stay, sinceUs: number): void {
+  const real = made.findLast((run) => startUsOf(run) < sinceUs);
+  if (
+    real === undefined ||
+    made.slice(made.indexOf(real)).some(({ counts }) => counts !== real.counts || counts.changed > 0)
+  )
+    return;
+  const taken = acknowledged.findLast(
+    ({ server, atUs }) => server === stay.server && !scene.history.hasForgotten(server, atUs),
+  )?.run;
+  const earlier = acknowledged.at(-1)?.run;
+  // A primary takes what it has lost back from its standby.
+  const shown = stay.server.config.peers === undefined ? taken : (taken ?? earlier);
+  if (shown?.refusedPolicy !== undefined) return;
+  if (shown?.fingerprint !== real.fingerprint || statusBy(shown) !== statusBy(real) || shown.counts.changed > 0)
+    scene.fail("P4", stay.server, `has another state of ${stay.hostname} than its last run left`);
+}
+
+function judgeChanges({ scene, weather }: Evidence, machine: Machine, stay: Stay, untilUs: number): void {
+  const { made, acknowledged } = machine;
+  if (wasStoppedByOrder(scene, machine)) return;
+  const reported = new Set(acknowledged.map(({ run }) => run.startedMs));
+  for (const [at, run] of made.entries()) {
+    const fromUs = startUsOf(run);
+    if (run.counts.changed === 0 || fromUs > untilUs || reported.has(run.startedMs)) continue;
+    const wasCutShort = weather.had(/^agent-/u, { fromUs, toUs: fromUs + 1_000 * run.tookMs + 1_000_000 });
+    const pushedOut = made[at + queueLength];
+    const nextUs = acknowledged.find((one) => one.run.startedMs > run.startedMs)?.atUs ?? Infinity;
+    const isDropped = pushedOut !== undefined && startUsOf(pushedOut) < nextUs;
+    if (!wasCutShort && !isDropped && !weather.had(/agent-old-image/u, { fromUs, toUs: Infinity }))
+      scene.fail("P4", stay.server, `never heard of a run that changed ${stay.hostname}`);
+  }
+}
