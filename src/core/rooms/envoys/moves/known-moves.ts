@@ -168,12 +168,12 @@ function hasReached(room: Room, bolt: BoltId, { row }: MoveNotice, world: World)
   return served !== undefined && compareHeights(served, row) >= 0;
 }
 
-/** Whether the envoy is on its way. A mere promise does not count while a linked source still serves it. */
+/** Whether the envoy is on its way. A mere promise does not count while a linked source, or a third bolt, serves it. */
 function isOpen(room: Room, move: KnownMove, world: World): boolean {
   if (!isPending(move) || move.until <= world.now || hasReached(room, move.to, move, world)) return false;
   const servesOn = (bolt: BoltId): boolean =>
     (bolt === world.self || world.links.has(bolt)) && servedAt(room, bolt, move.row, world) !== undefined;
-  return move.stage === "moving" || !move.sources.some(servesOn);
+  return move.stage === "moving" || !(move.sources.some(servesOn) || isOvertaken(room, move, world));
 }
 
 /** Whether any bolt has the envoy by a placement as high as that of this move. */
