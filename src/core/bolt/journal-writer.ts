@@ -11,7 +11,6 @@ import { clonePlain, extended } from "../kernel/collections.ts";
 import { sha256Hex } from "../kernel/digest.ts";
 import { errorOf } from "../kernel/errors/catalog.ts";
 import { mark } from "../kernel/mark.ts";
-import { mark } from "../kernel/mark.ts";
 import type { Refusal } from "../kernel/refusal.ts";
 import type { Deadline } from "../kernel/time.ts";
 import { roleRefusal } from "../protocol/access.ts";

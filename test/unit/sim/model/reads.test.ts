@@ -1,0 +1,59 @@
+/** The judges of lists, runs and journals notice answers that were falsified on their way to the operator (SM-9). */
+import { expect, test } from "vitest";
+import type { AdminAnswer } from "../../../../src/core/protocol/admin.ts";
+import { playLines } from "../../../support/play-lines.ts";
+
+const lines = [
+  "name: reads",
+  "bolts: {count: 2, tier1: 5s, checkin: 10s}",
+  "steps:",
+  "  - {at: 0s, do: found, on: b1}",
+  "  - {at: 1s, do: admit, bolts: b2, by: b1}",
+  '  - {at: 5s, do: enrol, on: [b1, b2], envoys: 2, hostname: "web{n}.{name}.example.com"}',
+  "  - {at: 10s, do: publish, on: b1, says: one}",
+  '  - {at: 10s, fault: resource-fails, envoys: "web1.*", resource: file /etc/scenario}',
+  "  - {at: 11s, do: order-as, on: b1, bolt: b2, role: viewer, order: activate}",
+  "settle: 2m",
+];
+
+type Of<Type> = Extract<AdminAnswer, { type: Type }>;
+
+function findings<Type extends AdminAnswer["type"]>(type: Type, falsify: (answer: Of<Type>) => AdminAnswer): string {
+  const isMeant = (answer: AdminAnswer): answer is Of<Type> => answer.type === type;
+  const { violations } = playLines(lines, {
+    onEvent: ({ at }, { world }) => {
+      if (at > 0) return;
+      const ask = world.ask.bind(world);
+      world.ask = (server, request, give) =>
+        ask(server, request, (answer) => give(isMeant(answer) ? falsify(answer) : answer));
+    },
+  });
+  return violations.map(({ oracle, text }) => `${oracle} ${text}`).join("\n");
+}
+
+test("true answers pass", () => {
+  expect(findings("envoys", (answer) => answer)).toBe("");
+});
+
+test("SM-9: P5 finds a machine that is left out, a wrong count, and a bolt that is not named", () => {
+  expect(findings("envoys", (one) => ({ ...one, envoys: one.envoys.slice(1) }))).toContain("P5 a list of envoys lacks");
+  expect(findings("envoy-counts", (one) => ({ ...one, total: 5 }))).toContain("P5 counts 5 envoys");
+  expect(findings("envoys", (one) => ({ ...one, bolts: one.bolts.slice(1) }))).toContain("leaves out a bolt");
+});
+
+test("SM-9: P4 finds a wrong status, a lost run, a changed run and hidden failures", () => {
+  expect(findings("envoy", (one) => ({ ...one, envoy: { ...one.envoy, status: "no-data" } }))).toContain("as no-data");
+  expect(findings("runs", (one) => ({ ...one, runs: one.runs.slice(1) }))).toContain("P4 a list of runs lacks");
+  expect(findings("run", (one) => ({ ...one, run: { ...one.run, tookMs: 7 } }))).toContain("otherwise than it was");
+  expect(findings("run-failures", (one) => ({ ...one, failures: [], failing: 0 }))).toContain("0 envoys fail");
+});
+
+test("SM-9: P9 finds a skipped entry, a false alarm, and an answer that the journal does not have", () => {
+  expect(findings("journal-entries", (one) => ({ ...one, entries: one.entries.slice(1) }))).toContain("P9 a list");
+  const alarmed = (one: Of<"journal-verified">): AdminAnswer => {
+    return { ...one, intact: false, journals: one.journals.map((journal) => ({ ...journal, state: "broken" })) };
+  };
+  expect(findings("journal-verified", alarmed)).toContain("which nobody touched");
+  const busy = (one: Of<"refused">): AdminAnswer => ({ ...one, refusal: { code: "BUSY", message: "" } });
+  expect(findings("refused", busy)).toContain("P9 its journal lacks drain by some-viewer");
+});
