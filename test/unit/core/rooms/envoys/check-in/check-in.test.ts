@@ -113,10 +113,12 @@ test("CV-101 T30 a run told again is acknowledged and taken once, and an older n
   expect(bolt.machine.counters()).toMatchObject({ changed: 1, diverged: 0 });
   expect(report(bolt, "web1", runOf(2, failing))).toEqual({ type: "noted", last: 5 });
   expect(runsOf(bolt, "web1").map(({ run }) => run.number)).toEqual([5, 4]);
-  // An agent restored from a backup reaches the newest number with another run, which counts from now on.
-  expect(report(bolt, "web1", runOf(5, { ...failing, startedMs: 9_000_000 }))).toEqual({ type: "noted", last: 5 });
+  // An agent restored from a backup reaches the newest number with another run, and is sent on to a higher one.
+  const other = { ...failing, startedMs: 9_000_000 };
+  expect(report(bolt, "web1", runOf(5, other))).toEqual({ type: "noted", last: 6 });
+  expect(report(bolt, "web1", runOf(7, other))).toEqual({ type: "noted", last: 7 });
   expect(bolt.machine.counters()).toMatchObject({ degraded: 1 });
-  expect(runsOf(bolt, "web1")[0]?.run.startedMs).toBe(9_000_000);
+  expect(runsOf(bolt, "web1").map(({ run }) => run.number)).toEqual([7, 5, 4]);
 });
 
 test("CV-101 T30 while a run is on its way to disk the same agent is told to come back", () => {
