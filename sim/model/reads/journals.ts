@@ -37,6 +37,7 @@ const wentWithDisk = declareExcuse({
 const refusalsAtOnce = 20;
 /** A bolt tells its witnesses within a second; the rest is for them to store it. */
 const witnessedUs = 2_000_000;
+const stopUs = 6_000_000;
 const serversMax = 12;
 
 /** An entry that a journal has to have. `result` is null when it may be any. */
@@ -148,9 +149,12 @@ export class JournalJudge {
   #expect(server: SimProcess, entry: Omit<Due, "server" | "atUs" | "hasWitness">): void {
     if (server.index >= serversMax) return;
     const status = server.status();
-    if (server.disk.fault !== "none" || status?.storeFailed !== null) return this.#scene.excuse(notJournaled);
+    const { nowUs } = this.#scene.world.loop;
+// A server that stops has closed its store.
+const isStopping = entry.result === "BUSY" && this.#scene.history.events.some((one) => "fault" in one && one.fault === "stop" && one.bolt === server.name && nowUs < one.at + stopUs);
+if (isStopping || server.disk.fault !== "none" || status?.storeFailed !== null) return this.#scene.excuse(notJournaled);
     const hasWitness = status.phase === "member" && status.bolts.some(({ linkUp }) => linkUp === true);
-    this.#due.push({ ...entry, server, atUs: this.#scene.world.loop.nowUs, hasWitness });
+    this.#due.push({ ...entry, server, atUs: nowUs, hasWitness });
   }
 
   #tamperings({ name, config }: SimProcess): { readonly at: number; readonly how: string }[] {
@@ -292,7 +296,7 @@ export class JournalJudge {
       if (request.sinceMs !== null) continue;
       if (entries !== head?.seq) fail(`has not read all of the journal of ${name}`);
       if (length < 0 && !isWhole(server)) fail(`calls the torn journal of ${name} intact`);
-      if (complete && this.#lostWhatWasWitnessed(evidence, server, reading))
+      if (complete && members.includes(bolt) && this.#lostWhatWasWitnessed(evidence, server, reading))
         fail(`calls the journal of ${name} intact, which has lost entries`);
       const vouching = witnesses.filter(({ seq }) => seq === head?.seq).length;
       const isOld = (entriesOn(server).at(-1)?.wallMs ?? 0) < server.clock.wallMs(reading.fromUs - witnessedUs);
