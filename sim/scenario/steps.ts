@@ -1,6 +1,8 @@
 /** All kinds of steps that operators take in scenarios. Each is declared in one of the files in steps/. */
 import { z } from "zod";
 import { required } from "../../src/core/kernel/assert.ts";
+import { authorSteps } from "./steps/author-steps.ts";
+import { configSteps } from "./steps/config-steps.ts";
 import { enrollmentSteps } from "./steps/enrollment-steps.ts";
 import { fleetSteps } from "./steps/fleet-steps.ts";
 import { memberSteps } from "./steps/member-steps.ts";
@@ -8,6 +10,7 @@ import type { Operator } from "./steps/operator.ts";
 import { policySteps } from "./steps/policy-steps.ts";
 import { readSteps } from "./steps/read-steps.ts";
 import { repairSteps } from "./steps/repair-steps.ts";
+import { statusSteps } from "./steps/status-steps.ts";
 import { upgradeSteps } from "./steps/upgrade-steps.ts";
 
 const kinds = [
@@ -15,7 +18,10 @@ const kinds = [
   ...enrollmentSteps,
   ...fleetSteps,
   ...policySteps,
+  ...configSteps,
+  ...authorSteps,
   ...upgradeSteps,
+  ...statusSteps,
   ...readSteps,
   ...repairSteps,
 ];
