@@ -33,7 +33,7 @@ const restored: EventGenerator = (context) => {
   ];
 };
 
-/** A copy of a server runs beside it for a while, and is then stopped for good. */
+/** A copy of a server runs beside it for a while, and is then stopped, and once more in case a `heal` started it. */
 const cloned: EventGenerator = (context) => {
   const { random, nowMs } = context;
   const { name: bolt } = random.pick(unpaired(context));
@@ -41,6 +41,7 @@ const cloned: EventGenerator = (context) => {
   return [
     { atMs: nowMs, event: { fault: "clone", bolt, as: clone } },
     { atMs: momentAfter(context, 1_000, 60_000), event: { fault: "power-cut", bolt: clone } },
+    { atMs: context.faultsEndMs + 1, event: { fault: "power-cut", bolt: clone } },
   ];
 };
 

@@ -63,11 +63,9 @@ function repairMember(server: SimProcess, status: StatusReport, activates: boole
       for (const address of other.config.addresses.grpc) ask({ type: "repoint", bolt, address, dryRun: false });
     }
   }
-  const { sending, standby } = status.pair ?? {};
+  const sending = status.pair?.sending;
   if (sending?.problem?.code === "COPY_DIVERGED") ask({ type: "peer-reseed", dryRun: false });
-  const isStandbyAway =
-    simulator.world.processes.find(({ name }) => name === standby?.name)?.status()?.phase !== "member";
-  if (sending?.isSynchronous === true && isStandbyAway) simulator.reload(server.name, undefined, { sync: "none" });
+  if (sending?.isSynchronous === true && !sending.isLinked) simulator.reload(server.name, undefined, { sync: "none" });
 }
 
 /** Repairs a running server that is no member. One that never was, or that is out for good, is left alone. */
