@@ -8,6 +8,7 @@ import { scenarioSchema, type Scenario } from "../scenario/grammar.ts";
 import { loadScenario } from "../scenario/load.ts";
 import { Actors } from "./actors.ts";
 import { carelessOrders } from "./careless-operator.ts";
+import { withDryRuns } from "./dry-run-events.ts";
 import { ScenarioRandom } from "./scenario-random.ts";
 import { admissions, enrollments, growth } from "./first-steps.ts";
 import { fleetTheme } from "./fleet-events.ts";
@@ -109,9 +110,9 @@ export function generateScenario(about: Topic, seed: number): GeneratedScenario 
     shaping,
     settings: [...settings, ...plans.flatMap((plan) => plan.bolts ?? [])],
     runSettings,
-    eventGroups: [...first, ...planned, ...careless],
     faultsMs: [beginMs, faultsEndMs],
     activates: random.percent(60),
+    eventGroups: withDryRuns([...first, ...planned, ...careless], random),
   };
 }
 
