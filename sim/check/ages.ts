@@ -9,6 +9,8 @@ import type { Effect, Input } from "../../src/core/bolt/machine.ts";
 import type { BoltId } from "../../src/core/kernel/id.ts";
 import type { Beacon, SignedBeacon } from "../../src/core/protocol/fleet.ts";
 import type { SimProcess } from "../world/process.ts";
+import { heartbeatDelayed } from "./admitted-limits.ts";
+import type { Excuse } from "./excuse.ts";
 import type { Finding } from "./roster-checks.ts";
 
 /** The number of beacons of each author whose signing times are kept. */
@@ -20,6 +22,8 @@ const driftMax = 0.11;
 
 /** The longest transit of a relay's answer, µs: calls time out sooner. */
 const relayedForUs = 10_000_000;
+/** A transit that an operator would notice, µs. */
+const longTransitUs = 1_000_000;
 
 type Numbered = Pick<Beacon, "author" | "incarnation" | "number">;
 
@@ -49,6 +53,11 @@ export class Ages {
   readonly #signed = new Map<BoltId, Signed[]>();
   /** The newest beacons that each running process has, by the index of its machine and then by author. */
   readonly #held: { readonly epoch: number; readonly byAuthor: Map<BoltId, Held> }[] = [];
+  readonly #onExcuse: ((excuse: Excuse) => void) | undefined;
+
+  constructor(onExcuse?: (excuse: Excuse) => void) {
+    this.#onExcuse = onExcuse;
+  }
 
   /** Sees every step of a bolt, and records the beacons that it signs, relays or receives. */
   watch(process: SimProcess, nowUs: number, input: Input, effects: readonly Effect[]): void {
@@ -85,6 +94,7 @@ export class Ages {
     return (process.status()?.bolts ?? []).flatMap(({ id, name, ageMs }): Finding[] => {
       const held = id === process.id ? undefined : this.#heldBy(process).get(id);
       if (held === undefined || !isSame(process.keyring()?.authors.get(id), held.signed)) return [];
+      if (held.transitUs > longTransitUs) this.#onExcuse?.(heartbeatDelayed);
       if (!isTooYoung(ageMs, held, nowUs)) return [];
       return [["I11", `shows ${name} ${ageMs.toFixed(0)} ms old, but it is ${trueAgeMs(held, nowUs).toFixed(0)} ms`]];
     });

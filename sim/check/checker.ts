@@ -1,5 +1,5 @@
 /**
- * Runs the oracles, the invariants I1 to I18 that every simulated run must keep (docs/SCENARIOS.md lists them). After
+ * Runs the oracles, the invariants I1 to I21 that every simulated run must keep (docs/SCENARIOS.md lists them). After
  * every step it runs those whose inputs changed, periodically those that compare bolts, and at the end those that
  * expect a settled spanner.
  */
@@ -12,7 +12,9 @@ import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { Watch } from "../world/context.ts";
 import type { SimWorld } from "../world/world.ts";
+import { agentStranded, agentUnconfirmed, countedTwice, keyUsedTwice, orderUnheard } from "./admitted-limits.ts";
 import { Ages } from "./ages.ts";
+import { Calm } from "./calm.ts";
 import { Contacts } from "./contacts.ts";
 import { Counts } from "./counts.ts";
 import type { Excuse } from "./excuse.ts";
@@ -20,11 +22,14 @@ import { Fleets } from "./fleets.ts";
 import { loadFindings, stateFindings } from "./bounds.ts";
 import { Logs } from "./logs.ts";
 import { ownersOf, probesOf, scanFindings } from "./owners.ts";
-import { isStranded, Placements, type HandOver } from "./placements.ts";
+import { reportFindings } from "./peer-reports.ts";
+import { isStranded, Placements, waitsByRule, type HandOver } from "./placements.ts";
 import { policyFindings } from "./policies.ts";
+import { replayFindings } from "./replays.ts";
 import { Restarts } from "./restarts.ts";
 import { RollbackPushes } from "./rollback-pushes.ts";
 import { memberFindings, setName, tokenFindings, type Finding } from "./roster-checks.ts";
+import { Spreading } from "./spreading.ts";
 import { Violations, type Violation } from "./violation.ts";
 import { hasDeparted } from "../../src/core/roster/view.ts";
 
@@ -45,12 +50,18 @@ const probes = 10_000;
 const periodicProbes = 200;
 /** Every so many periodic checks, one is thorough: it also compares owners, and the whole status of one bolt. */
 const thoroughEvery = 50;
+/** Every so many periodic checks, the status of one bolt is compared with the world. */
+const reportEvery = 4;
+/** The most servers of a world in which I19 and I20 are judged, whose cost grows with the square. */
+const smallWorld = 24;
 
 export class Checker {
   /** The names of the excuses that this run has needed. */
   readonly excused = new Set<string>();
   readonly #violations = new Violations();
-  readonly #ages = new Ages();
+  readonly #ages = new Ages((excuse) => this.excuse(excuse));
+  readonly #calm = new Calm();
+  readonly #spreading = new Spreading();
   readonly #contacts = new Contacts();
   readonly #logs = new Logs();
   readonly #restarts = new Restarts();
@@ -83,6 +94,7 @@ export class Checker {
     this.#report(process, this.#logs.watch(process, input));
     if (input.type === "start") this.#report(process, this.#restarts.onStart(process));
     this.#ages.watch(process, world.loop.nowUs, input, effects);
+    if (world.processes.length <= smallWorld) this.#report(process, this.#spreading.watch(process, input, effects, world));
     const bolt = process.bolt();
     if (bolt !== null) this.#report(process, this.#rollbackPushes.watch(bolt, world.envoys, now, effects));
   };
@@ -135,6 +147,7 @@ export class Checker {
     const world = required(this.#world, "the checker is not attached to a world");
     const { nowUs } = world.loop;
     this.#contacts.check(world);
+    if (world.processes.length <= smallWorld) this.#checkGossip(world);
     const isThorough = this.#checks++ % thoroughEvery === 0;
     // Building a status is expensive, so the machines take turns. This is the index of the one whose turn it is.
     const inTurn = Math.floor(this.#checks / thoroughEvery) % world.processes.length;
@@ -150,7 +163,9 @@ export class Checker {
         if (bolt.roster.size() > largeRoster) this.#compareSet(process, bolt.roster);
         this.#checkView(process, bolt.roster);
       }
-      if (!this.#isClone(process, world)) this.#report(process, this.#fleets.check(process, nowUs));
+      const ofFleets = this.#fleets.check(process, nowUs);
+      if (ofFleets.length > 0 && this.#isClone(process, world)) this.excuse(keyUsedTwice);
+      else this.#report(process, ofFleets);
     }
     if (!isThorough) return;
     const routings = world.processes.map((process) => process.bolt()?.roster.routing());
@@ -169,8 +184,7 @@ export class Checker {
     for (const process of healthy) this.#checkAcknowledged(process);
     this.#checkSettled(healthy, pending);
     this.#compareOwners(healthy, probes);
-    const lone = healthy.filter((process) => !this.#isClone(process, world));
-    for (const [process, finding] of this.#fleets.atEnd(lone, world.loop.nowUs)) this.#report(process, [finding]);
+    for (const [process, finding] of this.#fleets.atEnd(healthy, world.loop.nowUs)) this.#report(process, [finding]);
     for (const process of world.processes) {
       const bolt = process.bolt();
       if (bolt === null) continue;
@@ -178,19 +192,11 @@ export class Checker {
       this.#compareSet(process, bolt.roster);
       this.#checkView(process, bolt.roster);
     }
-    if (healthy.length > 0) {
-      const { envoys, loop, processes } = world;
-      // An agent that knows no bolt that is still a member cannot be expected to find one.
-      const due = envoys.filter((envoy) => !isStranded(envoy, healthy, this.#everFenced));
-      for (const [oracle, text] of Placements.atEnd(due, healthy, loop.nowUs, quietUs, processes))
-        this.fail(oracle, "", text);
-      for (const [process, finding] of policyFindings(world, healthy, quietUs)) this.#report(process, [finding]);
-      const counting = healthy.filter((process) => !isGone(process) && !isShutOut(process, healthy));
-      for (const [process, finding] of Counts.atEnd(envoys, counting, this.#contacts)) this.#report(process, [finding]);
-      for (const [process, finding] of this.#placements.lostHandOvers(envoys, healthy, processes))
-        if (!this.#exempt.has(process)) this.#report(process, [finding]);
+    if (healthy.length > 0) this.#checkAgents(world, healthy, quietUs);
+    for (const process of world.processes) {
+      this.checkText(process, JSON.stringify(process.status()));
+      if (process.recording !== null) this.#report(process, replayFindings(process.recording, world.signatures));
     }
-    for (const process of world.processes) this.checkText(process, JSON.stringify(process.status()));
     for (const { process, bug, atUs, event } of world.bugs) {
       this.#violations.add({ oracle: "bug", atUs, event, bolt: process.name, text: bug.message });
     }
@@ -211,6 +217,35 @@ export class Checker {
     this.#violations.add({ oracle, atUs: loop?.nowUs ?? 0, event: loop?.event() ?? 0, bolt, text });
   }
 
+  /** I19 for the bolt whose turn it is, and I20. */
+  #checkGossip(world: SimWorld): void {
+    const calmUs = this.#calm.lastedUs(world);
+    for (const [process, finding] of this.#spreading.check(world, calmUs)) this.#report(process, [finding]);
+    if (this.#checks % reportEvery !== 0) return;
+    const process = world.processes[(this.#checks / reportEvery) % world.processes.length];
+    if (process !== undefined) this.#report(process, reportFindings(process, world, calmUs));
+  }
+
+  /** I1, I2, I8 and I17 for the agents, at the end. */
+  #checkAgents(world: SimWorld, healthy: readonly SimProcess[], quietUs: number): void {
+    const { envoys, loop, processes } = world;
+    for (const envoy of envoys) {
+      if (waitsByRule(envoy, envoys, healthy)) this.excuse(agentUnconfirmed);
+    }
+    const stranded = new Set(envoys.filter((envoy) => isStranded(envoy, healthy, this.#everFenced)));
+    const unserved = (some: readonly SimEnvoy[]): Finding[] => Placements.atEnd(some, healthy, loop.nowUs, quietUs, processes);
+    if (unserved([...stranded]).length > 0) this.excuse(agentStranded);
+    for (const [oracle, text] of unserved(envoys.filter((envoy) => !stranded.has(envoy)))) this.fail(oracle, "", text);
+    for (const [process, finding] of policyFindings(world, healthy, quietUs)) this.#report(process, [finding]);
+    const counting = healthy.filter((process) => !isGone(process) && !isShutOut(process, healthy));
+    const miscounts = Counts.atEnd(envoys, counting, this.#contacts, (excuse) => this.excuse(excuse));
+    for (const [process, finding] of miscounts) this.#report(process, [finding]);
+    for (const [process, finding] of this.#placements.lostHandOvers(envoys, healthy, processes)) {
+      if (this.#exempt.has(process)) this.excuse(orderUnheard);
+      else this.#report(process, [finding]);
+    }
+  }
+
   /**
    * Called when the bolt `by` serves a check-in. Checks that this bolt is the owner in the agent's placement (I1), and
    * that the previous owner has stopped counting the envoy (I8).
@@ -218,7 +253,7 @@ export class Checker {
   #onServed(envoy: SimEnvoy, by: SimProcess, { processes }: SimWorld): void {
     if (Placements.isUnchanged(envoy, by)) return;
     this.#report(by, Placements.served(envoy, by));
-    if (this.#placements.hadTwoOwners(envoy, processes)) return;
+    const hadTwoOwners = this.#placements.hadTwoOwners(envoy, processes);
     // A bolt that was fenced, restored or removed learns of moved envoys later, from the other bolts.
     const view = by.bolt()?.roster.view();
     const isOut = (id: BoltId): boolean => view !== undefined && view.byId.get(id)?.standing.status !== "member";
@@ -226,8 +261,11 @@ export class Checker {
     // for an adopted agent, a bolt that was fenced at any time is excused.
     const isAdopted = (envoy.placement()?.fence ?? 0) > (envoy.servedPlacement?.fence ?? 0);
     const isFenced = (id: BoltId): boolean => view?.fenced.has(id) === true || (isAdopted && this.#everFenced.has(id));
-    const mayLag = (other: SimProcess): boolean =>
-      this.#exempt.has(other) || this.#removed.has(other) || isFenced(other.id) || isOut(other.id);
+    const mayLag = (other: SimProcess): boolean => {
+      const isBehind = this.#exempt.has(other) || this.#removed.has(other) || isFenced(other.id) || isOut(other.id);
+      if (hadTwoOwners || isBehind) this.excuse(countedTwice);
+      return hadTwoOwners || isBehind;
+    };
     for (const [other, finding] of Counts.served(envoy, by, processes, mayLag)) this.#report(other, [finding]);
   }
 
@@ -291,8 +329,9 @@ export class Checker {
       const held = roster.get(row);
       const isListed = undone.has(row) || (admits !== null && view.orphans.has(admits));
       if (held === undefined) {
-        if (!this.#isUnreachable(by, row) && !listsAsUndone(by, row))
-          this.#report(process, [["I2", `lacks ${what} (${row.slice(0, 12)})`]]);
+        if (listsAsUndone(by, row)) continue;
+        if (this.#isUnreachable(by, row)) this.excuse(orderUnheard);
+        else this.#report(process, [["I2", `lacks ${what} (${row.slice(0, 12)})`]]);
       } else if (!view.counts(row) && !isListed) {
         this.#report(process, [["I2", `${what} (${row.slice(0, 12)}) does not count and is not listed as undone`]]);
       }

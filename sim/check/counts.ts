@@ -8,7 +8,9 @@ import { placementOf, type EnvoyRecord } from "../../src/core/fleet-model/record
 import type { BoltId, EnvoyId } from "../../src/core/kernel/id.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
+import { enrollmentForgotten } from "./admitted-limits.ts";
 import { Contacts } from "./contacts.ts";
+import type { Excuse } from "./excuse.ts";
 import { waitsByRule } from "./placements.ts";
 import type { Finding } from "./roster-checks.ts";
 
@@ -48,6 +50,7 @@ export class Counts {
     envoys: readonly SimEnvoy[],
     healthy: readonly SimProcess[],
     contacts = new Contacts(),
+    onExcuse?: (excuse: Excuse) => void,
   ): (readonly [SimProcess, Finding])[] {
     const placed = placedOf(envoys);
     const waiting = new Set(envoys.filter((envoy) => waitsByRule(envoy, envoys, healthy)).map(({ id }) => id));
@@ -63,6 +66,7 @@ export class Counts {
       for (const envoy of bolt.ledger.heldEnvoys()) {
         counted++;
         const agent = placed.get(envoy);
+        if (forgetful.has(envoy)) onExcuse?.(enrollmentForgotten);
         if (agent?.placement.owner === process.id || forgetful.has(envoy)) continue;
         const record = bolt.ledger.get(envoy)?.record;
         const couldNotAsk = agent !== undefined && contacts.couldNotAsk(process, agent.placement.owner);

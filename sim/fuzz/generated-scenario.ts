@@ -16,6 +16,7 @@ import { invitesTheme } from "./invite-events.ts";
 import { lastingFaults } from "./lasting-faults.ts";
 import { membershipTheme } from "./membership-events.ts";
 import { policyTheme } from "./policy-events.ts";
+import { processEvents } from "./process-events.ts";
 import { momentText, type EventGenerator, type EventGroup, type GeneratorContext } from "./event-group.ts";
 import { standbyEvents } from "./standby-events.ts";
 import { ifItFits, nextGroup, someOf } from "./swarm.ts";
@@ -131,7 +132,7 @@ function drawEvents(ofThemes: readonly (readonly EventGenerator[])[], context: G
     ...some(networkFaults, 85),
     ...some(serverFaults, 85),
     ...some(agentFaults, 20),
-    ...some(lastingFaults, 25),
+    ...some(lastingFaults, 25), ...some(processEvents, 12),
   ];
   const themes = ofThemes.filter(({ length }) => length > 0);
   const faultPercent = themes.length === 0 ? 100 : random.pick([15, 35, 50]);

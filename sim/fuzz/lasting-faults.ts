@@ -40,7 +40,7 @@ const cloned: EventGenerator = (context) => {
   const clone = `clone-${nowMs}`;
   return [
     { atMs: nowMs, event: { fault: "clone", bolt, as: clone } },
-    { atMs: momentAfter(context, 1_000, 60_000), event: { fault: "power-cut", bolt: clone } },
+    { atMs: momentAfter(context, 1_000, 90_000), event: { fault: "power-cut", bolt: clone } },
     { atMs: context.faultsEndMs + 1, event: { fault: "power-cut", bolt: clone } },
   ];
 };

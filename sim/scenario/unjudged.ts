@@ -1,6 +1,7 @@
 /**
  * Finds the runs that cannot be expected to settle by their end. The oracles of the final state are off for them.
  */
+import { keyUsedTwice } from "../check/admitted-limits.ts";
 import { endOfFault } from "./bounds.ts";
 import type { ScenarioRun } from "./scenario-run.ts";
 
@@ -25,7 +26,7 @@ const blockingFaults: ReadonlySet<string> = new Set([
 const afterHealUs = 300_000_000;
 
 /** The reason why the final state is not judged; null when it is. */
-export function whyUnjudged({ scenario, world }: ScenarioRun): string | null {
+export function whyUnjudged({ scenario, world, checker }: ScenarioRun): string | null {
   const faults = scenario.steps.filter((event) => "fault" in event);
   // These faults have no `until`, so only the fault `heal` ends them.
   const lasting = faults.filter((one) => blockingFaults.has(one.fault) && endOfFault(one) === one.at);
@@ -35,5 +36,7 @@ export function whyUnjudged({ scenario, world }: ScenarioRun): string | null {
   if (lasting.length > 0 && scenario.settle < afterHealUs) return "after a heal, settle has to be at least 5m";
   // Two servers with one key keep overwriting each other's PROFILE.
   const keys = world.processes.filter((process) => process.isUp()).map(({ id }) => id);
-  return new Set(keys).size < keys.length ? "two servers run with one key" : null;
+  if (new Set(keys).size === keys.length) return null;
+  checker.excuse(keyUsedTwice);
+  return "two servers run with one key";
 }

@@ -71,6 +71,7 @@ export interface Delivery {
 
 export class Connection {
   readonly ends: readonly [End, End];
+  readonly openedUs: number;
   isOpen = true;
   /** The start of the current cut in any direction, µs; null without one. */
   cutSinceUs: number | null = null;
@@ -82,6 +83,7 @@ export class Connection {
 
   constructor(network: NetworkContext, dialler: Endpoint, acceptor: Endpoint) {
     this.#network = network;
+    this.openedUs = network.loop.nowUs;
     this.ends = [endOf(dialler), endOf(acceptor)];
   }
 

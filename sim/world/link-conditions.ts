@@ -42,10 +42,11 @@ export interface LinkState {
 export const boltsMax = 1_024;
 
 export class LinkConditions {
+  /** How many rules of faults have been added. */
+  changes = 0;
   readonly #rules = new Map<number, LinkRule>();
   readonly #permanent: LinkRule[] = [];
   readonly #links = new Map<number, LinkState>();
-  #next = 1;
   #baseMinUs: number;
   #baseMaxUs: number;
 
@@ -56,7 +57,7 @@ export class LinkConditions {
 
   /** Adds a rule. Returns its number for `remove`. */
   add(rule: LinkRule): number {
-    const number = this.#next++;
+    const number = ++this.changes;
     this.#rules.set(number, rule);
     this.#links.clear();
     return number;
@@ -76,6 +77,10 @@ export class LinkConditions {
   clear(): void {
     this.#rules.clear();
     this.#links.clear();
+  }
+
+  hasFaults(): boolean {
+    return this.#rules.size > 0;
   }
 
   /** The rules of faults that are in force. */

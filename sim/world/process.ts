@@ -15,6 +15,7 @@ import { Codec } from "../../src/core/driver/codec.ts";
 import { Driver, type DriverParts, type Observer } from "../../src/core/driver/driver.ts";
 import { limitOf } from "../../src/core/protocol/tiny-limits.ts";
 import type { CopiesPort, FilePort, Ports, StorePort } from "../../src/core/driver/ports.ts";
+import { Recorder } from "../../src/core/driver/recorder.ts";
 import type { Signer } from "../../src/core/wire/signatures.ts";
 import { noteTexts, type Belonging, type BoltConfig, type Note } from "../../src/core/rooms/context.ts";
 import { belongingIn } from "../../src/core/rooms/membership/lost-database.ts";
@@ -35,6 +36,8 @@ const syncSpanUs = 1_600;
 const wallEveryUs = 30_000_000;
 /** The most actions that wait for a paused process. Further ones are dropped. */
 const inboxMax = 65_536;
+/** The size of a segment of a recording. It is small, so that a short run has several. */
+const segmentBytes = 60_000;
 
 interface Running {
   readonly bolt: Bolt;
@@ -63,6 +66,10 @@ export class SimProcess implements Endpoint {
   readonly signer: Signer;
   /** True while the process handles the inputs that arrived during a pause. */
   isResuming = false;
+  /** How often it was paused. */
+  pauses = 0;
+  /** The lines that it has recorded; null unless it is to record from its next start on. */
+  recording: string[] | null = null;
   readonly #context: ProcessContext<SimProcess>;
   /** The actions that wait for the end of a pause. */
   readonly #inbox: ((driver: Driver) => void)[] = [];
@@ -218,6 +225,7 @@ export class SimProcess implements Endpoint {
   }
 
   pause(): void {
+    this.pauses++;
     if (this.#state.phase === "up") this.#state = { phase: "paused", running: this.#state.running };
   }
 
@@ -265,7 +273,10 @@ export class SimProcess implements Endpoint {
 
   #observer(): Observer | null {
     const { watch } = this.#context;
-    const recorder = this.#context.recorderOf(this);
+    const { recording } = this;
+    const append = (line: string): void => void recording?.push(line);
+    const recorder =
+      recording === null ? this.#context.recorderOf(this) : new Recorder({ begin: append, append }, segmentBytes);
     if (watch === null) return recorder;
     return {
       beforeStep: (machine, now) => recorder?.beforeStep(machine, now),

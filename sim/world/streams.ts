@@ -129,6 +129,12 @@ export class Streams {
     return connection?.isOpen === true && connection.cutSinceUs === null;
   }
 
+  /** The age of the working stream to that bolt, µs; -1 without one. */
+  linkedForUs(from: Endpoint, to: BoltId): number {
+    const connection = this.isLinked(from, to) ? this.#current(from, to) : undefined;
+    return connection === undefined ? -1 : this.#network.loop.nowUs - connection.openedUs;
+  }
+
   #current(from: Endpoint, to: BoltId): Connection | undefined {
     const connection = this.#links.get(from.index)?.current.get(to);
     return connection?.ends[connection.sideOf(from.index)].isUp === true ? connection : undefined;

@@ -1,0 +1,58 @@
+/** The excuses of the oracles I1 to I21: each is a limit of the product that the manual admits. */
+import { declareExcuse } from "./excuse.ts";
+
+export const orderUnheard = declareExcuse({
+  name: "an order has reached no other bolt",
+  of: "I2",
+  page: "LIMITS.md",
+  says: "An order that no other bolt has heard of is missing while its bolt is off, and is lost if that bolt is restored, loses its database, is a clone, or is out of the spanner.",
+  check: null,
+});
+
+export const countedTwice = declareExcuse({
+  name: "a bolt has not heard that a machine moved",
+  of: "I8",
+  page: "LIMITS.md",
+  says: "After a takeover, a removal, a clone, or the restore of a server or of a machine, the former bolt of a machine counts it too, until it hears of the move.",
+  check: null,
+});
+
+export const enrollmentForgotten = declareExcuse({
+  name: "a machine was restored to before it enrolled",
+  of: "I8",
+  page: "LIMITS.md",
+  says: "A machine that is restored to before it enrolled counts as offline until it enrolls again or you remove it.",
+  check: "fleet",
+});
+
+export const agentStranded = declareExcuse({
+  name: "an agent knows no member",
+  of: "I1",
+  page: "LIMITS.md",
+  says: "Agents are not told of fenced bolts, and one that knows no remaining member needs `vigo enroll --again`.",
+  check: null,
+});
+
+export const agentUnconfirmed = declareExcuse({
+  name: "a machine of a removed bolt waits to be admitted",
+  of: "I1, I8",
+  page: "OPERATING.md",
+  says: "A machine missing from its last known fleet waits for `envoys admit`.",
+  check: "unconfirmed",
+});
+
+export const keyUsedTwice = declareExcuse({
+  name: "two servers run with one key",
+  of: "I13, and the final state",
+  page: "LIMITS.md",
+  says: "While two servers run with one key, the bolts need not agree on members, fleets or policy.",
+  check: "bolt NAME",
+});
+
+export const heartbeatDelayed = declareExcuse({
+  name: "a heartbeat was long under way",
+  of: "I11",
+  page: "LIMITS.md",
+  says: "The age of a heartbeat leaves out the time that it spent in the network, or waiting for a suspended server.",
+  check: null,
+});

@@ -1,0 +1,72 @@
+/**
+ * Oracle I20: in a calm world a new row reaches every linked bolt at once, without waiting for the next heartbeat or
+ * audit, and a pin is never multicast (GS-25). Without it a broken path would hide behind the slower ones.
+ */
+import type { Effect, Input } from "../../src/core/bolt/machine.ts";
+import type { SignedRow } from "../../src/core/roster/row.ts";
+import type { SimProcess } from "../world/process.ts";
+import type { SimWorld } from "../world/world.ts";
+import type { Finding } from "./roster-checks.ts";
+
+/** A pin is announced by an extra heartbeat, of which there is one a second, and is then fetched. */
+const withinUs = 3_000_000;
+const roundTrips = 6;
+/** By then failed exchanges are over, and bolts know who hears their multicast. */
+const calmBeforeUs = 15_000_000;
+/** A flood of rows is slowed down on purpose (BO-12). */
+const rowsMax = 1_000;
+
+interface Written {
+  readonly row: SignedRow;
+  readonly by: SimProcess;
+  readonly atUs: number;
+  /** The members that were linked with the author and had all its other rows. */
+  readonly peers: readonly SimProcess[];
+}
+
+export class Spreading {
+  #written: Written[] = [];
+
+  watch(by: SimProcess, input: Input, effects: readonly Effect[], world: SimWorld): Finding[] {
+    if (input.type !== "stored" || input.signed.length === 0) return [];
+    for (const item of input.signed) {
+      const size = by.bolt()?.roster.size() ?? Infinity;
+      if (item.type !== "row" || size > rowsMax) continue;
+      const peers = world.processes.filter((peer) => {
+        const roster = peer.bolt()?.roster;
+        const isLinked = world.streams.linkedForUs(by, peer.id) >= calmBeforeUs && world.streams.isLinked(peer, by.id);
+        return isLinked && roster?.size() === size - 1;
+      });
+      this.#written.push({ row: item.row, by, atUs: world.loop.nowUs, peers });
+    }
+    const isPin = (effect: Effect): boolean =>
+      effect.type === "multicast" && effect.message.type === "row" && effect.message.row.message.body.kind === "pin";
+    return effects.some(isPin) ? [["I20", "multicasts a pin"]] : [];
+  }
+
+  /** Judges the rows whose time is over, after `calmUs` without faults. */
+  check({ loop, conditions, processes }: SimWorld, calmUs: number): (readonly [SimProcess, Finding])[] {
+    if (this.#written.length === 0) return [];
+    const { nowUs } = loop;
+    const due = this.#written.filter(({ atUs }) => atUs + withinUs <= nowUs);
+    this.#written = this.#written.slice(due.length);
+    if (new Set(processes.map(({ id }) => id)).size < processes.length) return [];
+    return due.flatMap(({ row: { message }, by, atUs, peers }) => {
+      if (calmUs < nowUs - atUs + calmBeforeUs || !isAtWork(by)) return [];
+      return peers.flatMap((peer) => {
+        const { minUs, spanUs } = conditions.link(by.index, peer.index);
+        const isNear = 2 * roundTrips * (minUs + spanUs) < withinUs / 3;
+        if (!isNear || peer.bolt()?.roster.get(message.id) !== undefined || !isAtWork(peer)) return [];
+        return [[peer, ["I20", `lacks a row of the kind ${message.body.kind} seconds after ${by.name} wrote it`]] as const];
+      });
+    });
+  }
+}
+
+/** Whether it is a member whose writes do not wait for its standby. */
+function isAtWork(process: SimProcess): boolean {
+  const status = process.status();
+  const sending = status?.pair?.sending;
+  const isWaiting = sending?.isSynchronous === true && sending.acknowledged !== sending.position;
+  return status?.phase === "member" && status.storeFailed === null && !isWaiting;
+}

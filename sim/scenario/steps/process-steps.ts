@@ -1,0 +1,30 @@
+/** The steps of scenario files that change how a server runs: its intervals, and whether it records its inputs. */
+import { name, span } from "../fields.ts";
+import { simulatedStep } from "./step.ts";
+
+export const processSteps = [
+  simulatedStep("set-intervals", {
+    about: "The intervals in server.yaml are changed, and reloaded.",
+    fields: {
+      bolt: name("The server."),
+      tier1: span("200ms", "1h").optional().describe("Interval of beacons."),
+      tier2: span("200ms", "24h").optional().describe("Interval of audits."),
+    },
+    answers: ["reconfigured"],
+    notReal: "Real servers of a testbed keep the intervals that they began with.",
+    play: ({ bolt, id, tier1, tier2 }, simulator) => {
+      const server = simulator.server(bolt);
+      const { config } = server;
+      server.config = { ...config, tier1Us: tier1 ?? config.tier1Us, tier2Us: tier2 ?? config.tier2Us };
+      simulator.reload(bolt, id, { patterns: config.patterns });
+    },
+  }),
+  simulatedStep("record", {
+    about: "A server records its inputs from its next start on, as with --record. They are replayed at the end.",
+    fields: { bolt: name("The server.") },
+    notReal: "Start vigosrv with --record, and use vigosim replay.",
+    play: ({ bolt }, simulator) => {
+      simulator.server(bolt).recording ??= [];
+    },
+  }),
+] as const;
