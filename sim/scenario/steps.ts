@@ -6,6 +6,7 @@ import { fleetSteps } from "./steps/fleet-steps.ts";
 import { memberSteps } from "./steps/member-steps.ts";
 import type { Operator } from "./steps/operator.ts";
 import { policySteps } from "./steps/policy-steps.ts";
+import { processSteps } from "./steps/process-steps.ts";
 import { readSteps } from "./steps/read-steps.ts";
 import { repairSteps } from "./steps/repair-steps.ts";
 import { upgradeSteps } from "./steps/upgrade-steps.ts";
@@ -17,7 +18,7 @@ const kinds = [
   ...policySteps,
   ...upgradeSteps,
   ...readSteps,
-  ...repairSteps,
+  ...repairSteps, ...processSteps,
 ];
 type Form = (typeof kinds)[number]["form"];
 
