@@ -1,20 +1,24 @@
 /** The operator of a simulated scenario: sends requests to bolts, and records the answers for expectations. */
+import type { EnrollmentSettings } from "../../src/core/agent/machine.ts";
 import type { SignedEnrollmentToken } from "../../src/core/fleet-model/statement.ts";
 import { toMs } from "../../src/core/kernel/time.ts";
 import type { Secret } from "../../src/core/kernel/verified.ts";
 import type { AdminRequest } from "../../src/core/protocol/admin.ts";
 import type { Bundle } from "../../src/core/protocol/membership.ts";
 import { noPeers } from "../../src/core/protocol/pair.ts";
+import type { BoltConfig } from "../../src/core/rooms/context.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
 import { compareAnswers } from "./answers.ts";
+import { applyFault } from "./apply-fault.ts";
 import { agentsOf } from "./hostnames.ts";
 import { codeOf, type OperatorAnswer, type ScenarioRun } from "./scenario-run.ts";
+import { endpointOf, renameSettings } from "./steps/agent-settings.ts";
 import type { HeldInvite, HeldToken, SettingChange, Simulator } from "./steps/operator.ts";
 
 const dayMs = 86_400_000;
-/** How long `vigo rename` tries. */
-const renameUs = 60_000_000;
+/** How long `vigo rename` and `vigo enroll --again` try. */
+const commandUs = 60_000_000;
 
 export function simOperator(run: ScenarioRun): Simulator {
   const { world, stepStates } = run;
@@ -30,6 +34,13 @@ export function simOperator(run: ScenarioRun): Simulator {
       if (!stepStates.has(make)) stepStates.set(make, make());
       // The map holds under each function what that function returned.
       return stepStates.get(make) as State;
+    },
+    enroll: (settings, beside) => enroll(run, settings, beside),
+    enrollAgain: (envoy, settings) => enrollAgain(run, envoy, settings),
+    installLicense: (server, id, license) => reload(run, server, id, { ...run.bolt(server).config, license }),
+    cause(fault) {
+      run.model.onEvent(fault);
+      applyFault(run, fault);
     },
     invites: run.invites,
     marks: run.marks,
@@ -67,13 +78,7 @@ export function simOperator(run: ScenarioRun): Simulator {
         else run.recordAnswer(id, codeOf(answer));
       });
     },
-    reload(server, id, change) {
-      const process = run.bolt(server);
-      const { config } = process;
-      const request = reconfigure(process, change);
-      if (run.dryRuns.isOnly()) process.config = config;
-      ask(run, server, id, request);
-    },
+    reload: (server, id, change) => reload(run, server, id, changed(run.bolt(server).config, change)),
     compareAnswers: (on, id, source) => compareAnswers(run, run.bolt(on), source, (word) => run.recordAnswer(id, word)),
     start: (server) => run.bolt(server).start(),
     grow: (server) => run.bolt(server).enterSpannerMode(),
@@ -113,41 +118,54 @@ function heldInvite(run: ScenarioRun, bundle: Bundle, tokenSeed: Secret): HeldIn
 }
 
 function heldToken(run: ScenarioRun, minter: SimProcess, token: SignedEnrollmentToken): HeldToken<SimEnvoy> {
-  const endpoint = { bolt: minter.id, addresses: minter.config.addresses.grpc, tlsPin: minter.config.tlsPin };
+  const endpoints = [endpointOf(minter)];
   return {
-    enroll(hostname, beside) {
-      run.envoys.set(hostname, run.world.addEnvoy({ hostname, token, endpoints: [endpoint] }, run.bolt(beside)));
+    enroll: (hostname, beside) => enroll(run, { hostname, token, endpoints }, beside),
+    rename(envoy, hostname) {
+      const settings = renameSettings(envoy, hostname, token);
+      if (settings !== null) enrollAgain(run, envoy, settings);
     },
-    rename: (envoy, hostname) => rename(run, envoy, hostname, token),
   };
 }
 
-/** Plays `vigo rename`. Steps and expectations know the machine by its new name as soon as the agent has saved it. */
-function rename(run: ScenarioRun, envoy: SimEnvoy, hostname: string, token: SignedEnrollmentToken): void {
-  if (envoy.saved === null || !envoy.isUp()) return;
-  const { placement, addresses, tlsPin } = envoy.saved.assignment.message;
-  envoy.askedNames = [...envoy.askedNames, hostname];
+function enroll(run: ScenarioRun, settings: EnrollmentSettings, beside: string): void {
+  run.envoys.set(settings.hostname, run.world.addEnvoy(settings, run.bolt(beside)));
+}
+
+/** Steps and expectations know the machine by a new name as soon as the agent has saved it. */
+function enrollAgain(run: ScenarioRun, envoy: SimEnvoy, settings: EnrollmentSettings): void {
+  if (!envoy.isUp()) return;
+  const { hostname } = settings;
+  if (hostname !== envoy.hostname) envoy.askedNames = [...envoy.askedNames, hostname];
   envoy.onRenamed = (name) => {
-    run.envoys.delete(envoy.hostname);
+    if (run.envoys.get(envoy.hostname) === envoy) run.envoys.delete(envoy.hostname);
     run.envoys.set(name, envoy);
     envoy.hostname = name;
   };
+  const { saved } = envoy;
   envoy.crash();
-  envoy.start({ hostname, token, endpoints: [{ bolt: placement.owner, addresses, tlsPin }], renames: placement });
-  // If the agent has not got the name by then, the command gives up, and the agent starts under its old name.
-  run.world.at(run.world.loop.nowUs + renameUs, () => {
-    if (!envoy.isUp() || envoy.hostname === hostname) return;
+  envoy.start(settings);
+  // If the command has not succeeded by then, it gives up, and the agent starts with what it had.
+  run.world.at(run.world.loop.nowUs + commandUs, () => {
+    if (!envoy.isUp() || envoy.saved !== saved) return;
     envoy.crash();
     envoy.start();
   });
 }
 
-/** Changes the settings of the process, and gives the request with which a reload passes them to its bolt. */
-function reconfigure(process: SimProcess, change: SettingChange): AdminRequest {
-  const { config } = process;
-  if ("patterns" in change) process.config = { ...config, ...change };
-  else process.config = { ...config, peers: { ...(config.peers ?? noPeers), ...change } };
-  const { patterns, peers, tier1Us, tier2Us, checkinUs, staleAfterUs, tlsPin, caCertificate, license } = process.config;
+function changed(config: BoltConfig, change: SettingChange): BoltConfig {
+  if ("patterns" in change) return { ...config, ...change };
+  return { ...config, peers: { ...(config.peers ?? noPeers), ...change } };
+}
+
+/** Gives the process other settings, and passes them to its bolt. A dry run leaves the files as they are. */
+function reload(run: ScenarioRun, server: string, id: string | undefined, config: BoltConfig): void {
+  if (!run.dryRuns.isOnly()) run.bolt(server).config = config;
+  ask(run, server, id, reconfigure(config));
+}
+
+function reconfigure(config: BoltConfig): AdminRequest {
+  const { patterns, peers, tier1Us, tier2Us, checkinUs, staleAfterUs, tlsPin, caCertificate, license } = config;
   const settings = {
     patterns,
     tier1Ms: toMs(tier1Us),
