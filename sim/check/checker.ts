@@ -94,7 +94,8 @@ export class Checker {
     this.#report(process, this.#logs.watch(process, input));
     if (input.type === "start") this.#report(process, this.#restarts.onStart(process));
     this.#ages.watch(process, world.loop.nowUs, input, effects);
-    if (world.processes.length <= smallWorld) this.#report(process, this.#spreading.watch(process, input, effects, world));
+    if (world.processes.length <= smallWorld)
+      this.#report(process, this.#spreading.watch(process, input, effects, world));
     const bolt = process.bolt();
     if (bolt !== null) this.#report(process, this.#rollbackPushes.watch(bolt, world.envoys, now, effects));
   };
@@ -233,7 +234,8 @@ export class Checker {
       if (waitsByRule(envoy, envoys, healthy)) this.excuse(agentUnconfirmed);
     }
     const stranded = new Set(envoys.filter((envoy) => isStranded(envoy, healthy, this.#everFenced)));
-    const unserved = (some: readonly SimEnvoy[]): Finding[] => Placements.atEnd(some, healthy, loop.nowUs, quietUs, processes);
+    const unserved = (some: readonly SimEnvoy[]): Finding[] =>
+      Placements.atEnd(some, healthy, loop.nowUs, quietUs, processes);
     if (unserved([...stranded]).length > 0) this.excuse(agentStranded);
     for (const [oracle, text] of unserved(envoys.filter((envoy) => !stranded.has(envoy)))) this.fail(oracle, "", text);
     for (const [process, finding] of policyFindings(world, healthy, quietUs)) this.#report(process, [finding]);

@@ -57,7 +57,9 @@ export class Spreading {
         const { minUs, spanUs } = conditions.link(by.index, peer.index);
         const isNear = 2 * roundTrips * (minUs + spanUs) < withinUs / 3;
         if (!isNear || peer.bolt()?.roster.get(message.id) !== undefined || !isAtWork(peer)) return [];
-        return [[peer, ["I20", `lacks a row of the kind ${message.body.kind} seconds after ${by.name} wrote it`]] as const];
+        return [
+          [peer, ["I20", `lacks a row of the kind ${message.body.kind} seconds after ${by.name} wrote it`]] as const,
+        ];
       });
     });
   }

@@ -132,7 +132,8 @@ function drawEvents(ofThemes: readonly (readonly EventGenerator[])[], context: G
     ...some(networkFaults, 85),
     ...some(serverFaults, 85),
     ...some(agentFaults, 20),
-    ...some(lastingFaults, 25), ...some(processEvents, 12),
+    ...some(lastingFaults, 25),
+    ...some(processEvents, 12),
   ];
   const themes = ofThemes.filter(({ length }) => length > 0);
   const faultPercent = themes.length === 0 ? 100 : random.pick([15, 35, 50]);

@@ -18,7 +18,8 @@ const kinds = [
   ...policySteps,
   ...upgradeSteps,
   ...readSteps,
-  ...repairSteps, ...processSteps,
+  ...repairSteps,
+  ...processSteps,
 ];
 type Form = (typeof kinds)[number]["form"];
 

@@ -7,7 +7,7 @@ import type { BoltId, RowId } from "../../kernel/id.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
 import { ofMs } from "../../kernel/time.ts";
 import type { StoreFailure } from "../../protocol/durable.ts";
-import { answerFetch, answerReconcile, exchangeLimits, rowBytes } from "../../roster/exchange.ts";
+import { answerFetch, answerReconcile, exchangeLimits, rowBytes, type FetchReply } from "../../roster/exchange.ts";
 import { Roster } from "../../roster/roster.ts";
 import type { SignedRow } from "../../roster/row.ts";
 import type { PeerRequest } from "../../protocol/peer.ts";
@@ -27,9 +27,16 @@ const presentingFor = ofMs(30_000);
 /** The least time between two checks of a presentation: each walks the whole roster. */
 const checkGap = ofMs(100);
 
+/** A reply of one page. A tiny page that has room for no row would be asked for again and again, so it is not used. */
+function onePage<Reply extends FetchReply>({ config }: World, replyWithin: (bytes: number) => Reply): Reply {
+  const usual = exchangeLimits.pageBytes;
+  const bytes = limitOf(config, "roster-page", usual);
+  const reply = replyWithin(bytes);
+  return bytes < usual && reply.more && reply.rows.length === 0 ? replyWithin(usual) : reply;
+}
+
 export function peerHandlers(room: GossipRoom, ctx: GossipContext): RequestHandlers {
   const { world } = ctx;
-  const pageBytes = limitOf(world.config, "roster-page", exchangeLimits.pageBytes);
   const ifSeated =
     <Request extends PeerRequest>(answer: (request: Request, call: CallId, from: BoltId) => void) =>
     (request: Request, call: CallId, from: PeerCaller): void => {
@@ -40,10 +47,13 @@ export function peerHandlers(room: GossipRoom, ctx: GossipContext): RequestHandl
   return {
     peer: {
       reconcile: ifSeated((request, call) =>
-        ctx.respond(call, { type: "reconcile", ...answerReconcile(world.roster, request, pageBytes) }),
+        ctx.respond(call, {
+          type: "reconcile",
+          ...onePage(world, (bytes) => answerReconcile(world.roster, request, bytes)),
+        }),
       ),
       fetch: ifSeated((request, call) =>
-        ctx.respond(call, { type: "fetch", ...answerFetch(world.roster, request, pageBytes) }),
+        ctx.respond(call, { type: "fetch", ...onePage(world, (bytes) => answerFetch(world.roster, request, bytes)) }),
       ),
       offer: ifSeated((request, call, from) => onOffer(call, from, request, ctx)),
       "newest-beacon": ifSeated(({ author }, call) => ctx.respond(call, answerBeaconOf(room, author, world))),
