@@ -31,12 +31,14 @@ export function reportFindings(process: SimProcess, world: SimWorld, calmUs: num
 
 function markFlaws(report: BoltReport, { config }: SimProcess, machines: readonly SimProcess[]): string[] {
   const { marks, ageMs, intervalMs, staleAfterMs, linkUp } = report;
+  // A bolt that has not been heard since the start is stale, whatever age the disk remembers.
+  const isHeard = report.heardBy !== "none";
   const isCloned = machines.length > 1;
   const isBelieved = intervalMs !== null && intervalRangeMs[0] <= intervalMs && intervalMs <= intervalRangeMs[1];
   const limitMs = config.staleAfterUs === null ? (isBelieved ? 3 * intervalMs : null) : config.staleAfterUs / 1_000;
   return broken({
     "with another limit of its age than the settings give": limitMs !== null && staleAfterMs !== limitMs,
-    "as stale before its time": ageMs !== null && ageMs < staleAfterMs && marks.includes("stale"),
+    "as stale before its time": isHeard && ageMs !== null && ageMs < staleAfterMs && marks.includes("stale"),
     "as fresh after its time": ageMs !== null && ageMs > staleAfterMs && !marks.includes("stale"),
     "as never heard, with a heartbeat": ageMs !== null && marks.includes("never heard"),
     "as fresh, without a heartbeat": ageMs === null && !marks.includes("never heard") && !marks.includes("stale"),
@@ -60,15 +62,16 @@ function calmFlaws(report: BoltReport, own: SimProcess, peer: SimProcess, world:
   if (transitMs > 1_000 || theirs.bolts.every(({ id }) => id !== own.id)) return [];
   const ageMs = report.ageMs ?? Infinity;
   const skewMs = peer.clock.wallMs(nowUs) - own.clock.wallMs(nowUs);
-  const hearsGroup = sharesGroup(own, peer, world);
+  const reachesGroup = peer.config.multicast && world.multicast.isOneSegment(own.index, peer.index);
   // A tenth is jitter, and each of the two clocks may drift by a tenth.
   return broken({
     "as not linked": report.linkUp !== true,
     "older than one interval": ageMs > (1.35 * tier1Us) / 1_000 + transitMs,
     "with another interval than it has": report.intervalMs !== tier1Us / 1_000,
     "with a wrong skew of its clock": Math.abs((report.skewMs ?? Infinity) - skewMs) > transitMs + 0.25 * ageMs,
-    "as heard on a path that it does not use": report.heardBy === "multicast" && !hearsGroup,
-    "as heard by multicast, which it says does not work": hearsGroup && own.status()?.multicastWorks !== true,
+    "as heard on a path that it does not use": report.heardBy === "multicast" && !reachesGroup,
+    "as heard by multicast, which it says does not work":
+      sharesGroup(own, peer, world) && own.status()?.multicastWorks !== true,
     "with other addresses than it has": report.addresses.grpc.join() !== addresses.grpc.join(),
     "as stopping": report.marks.includes("stopping"),
     "with a disk that has failed": report.marks.includes("disk failed") && theirs.storeFailed === null,
