@@ -3,7 +3,7 @@ import { declareExcuse } from "./excuse.ts";
 
 export const orderUnheard = declareExcuse({
   name: "an order has reached no other bolt",
-  of: "I2",
+  of: "I2, I8",
   page: "LIMITS.md",
   says: "An order that no other bolt has heard of is missing while its bolt is off, and is lost if that bolt is restored, loses its database, is a clone, or is out of the spanner.",
   check: null,

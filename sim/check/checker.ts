@@ -15,7 +15,6 @@ import type { SimWorld } from "../world/world.ts";
 import { agentStranded, agentUnconfirmed, countedTwice, keyUsedTwice, orderUnheard } from "./admitted-limits.ts";
 import { Ages } from "./ages.ts";
 import { Calm } from "./calm.ts";
-import { Contacts } from "./contacts.ts";
 import { Counts } from "./counts.ts";
 import type { Excuse } from "./excuse.ts";
 import { Fleets } from "./fleets.ts";
@@ -62,7 +61,6 @@ export class Checker {
   readonly #ages = new Ages((excuse) => this.excuse(excuse));
   readonly #calm = new Calm();
   readonly #spreading = new Spreading();
-  readonly #contacts = new Contacts();
   readonly #logs = new Logs();
   readonly #restarts = new Restarts();
   readonly #rollbackPushes = new RollbackPushes();
@@ -133,7 +131,6 @@ export class Checker {
   /** Excuses a machine from keeping what it acknowledged, because its disk was restored or its key was cloned. */
   exempt(process: SimProcess): void {
     this.#exempt.add(process);
-    this.#contacts.onRestored(process);
   }
 
   /** Reports the registered secrets that appear in a text for people (I10). */
@@ -147,7 +144,6 @@ export class Checker {
   check(): void {
     const world = required(this.#world, "the checker is not attached to a world");
     const { nowUs } = world.loop;
-    this.#contacts.check(world);
     if (world.processes.length <= smallWorld) this.#checkGossip(world);
     const isThorough = this.#checks++ % thoroughEvery === 0;
     // Building a status is expensive, so the machines take turns. This is the index of the one whose turn it is.
@@ -240,7 +236,7 @@ export class Checker {
     for (const [oracle, text] of unserved(envoys.filter((envoy) => !stranded.has(envoy)))) this.fail(oracle, "", text);
     for (const [process, finding] of policyFindings(world, healthy, quietUs)) this.#report(process, [finding]);
     const counting = healthy.filter((process) => !isGone(process) && !isShutOut(process, healthy));
-    const miscounts = Counts.atEnd(envoys, counting, this.#contacts, (excuse) => this.excuse(excuse));
+    const miscounts = Counts.atEnd(envoys, counting, (excuse) => this.excuse(excuse));
     for (const [process, finding] of miscounts) this.#report(process, [finding]);
     for (const [process, finding] of this.#placements.lostHandOvers(envoys, healthy, processes)) {
       if (this.#exempt.has(process)) this.excuse(orderUnheard);

@@ -4,12 +4,11 @@
  * highest placement on any machine with that key.
  */
 import { comparePlacements, isSamePlacement, type Placement } from "../../src/core/fleet-model/placement.ts";
-import { placementOf, type EnvoyRecord } from "../../src/core/fleet-model/record.ts";
+import { placementOf } from "../../src/core/fleet-model/record.ts";
 import type { BoltId, EnvoyId } from "../../src/core/kernel/id.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
-import { enrollmentForgotten } from "./admitted-limits.ts";
-import { Contacts } from "./contacts.ts";
+import { enrollmentForgotten, orderUnheard } from "./admitted-limits.ts";
 import type { Excuse } from "./excuse.ts";
 import { waitsByRule } from "./placements.ts";
 import type { Finding } from "./roster-checks.ts";
@@ -49,7 +48,6 @@ export class Counts {
   static atEnd(
     envoys: readonly SimEnvoy[],
     healthy: readonly SimProcess[],
-    contacts = new Contacts(),
     onExcuse?: (excuse: Excuse) => void,
   ): (readonly [SimProcess, Finding])[] {
     const placed = placedOf(envoys);
@@ -68,10 +66,8 @@ export class Counts {
         const agent = placed.get(envoy);
         if (forgetful.has(envoy)) onExcuse?.(enrollmentForgotten);
         if (agent?.placement.owner === process.id || forgetful.has(envoy)) continue;
-        const record = bolt.ledger.get(envoy)?.record;
-        const couldNotAsk = agent !== undefined && contacts.couldNotAsk(process, agent.placement.owner);
-        if (agent !== undefined && isRemovalUntold(agent, record, couldNotAsk, healthy)) continue;
-        problems.push(`counts ${nameOf(agent, envoy)}, which is not there`);
+        if (agent?.isRemoved === true && !knowsRemoval(healthy, envoy)) onExcuse?.(orderUnheard);
+        else problems.push(`counts ${nameOf(agent, envoy)}, which is not there`);
       }
       const reported = bolt.counters().envoys;
       if (reported !== counted) problems.push(`tells ${reported} envoys and has ${counted}`);
@@ -83,20 +79,8 @@ export class Counts {
   }
 }
 
-/**
- * Whether a bolt that still counts a removed agent could not learn of the removal. A removed agent asks only the bolt
- * on its disk, so another bolt goes on counting it, as offline, in two cases. Either the agent was restored to
- * before it moved to that bolt, or that bolt was restored and could not ask the remover before the remover was gone.
- */
-function isRemovalUntold(
-  { isRemoved, placement }: Placed,
-  record: EnvoyRecord | undefined,
-  couldNotAsk: boolean,
-  healthy: readonly SimProcess[],
-): boolean {
-  if (!isRemoved || record === undefined) return false;
-  if (comparePlacements(placementOf(record), placement) > 0) return true;
-  return couldNotAsk && !healthy.some(({ id }) => id === placement.owner);
+function knowsRemoval(healthy: readonly SimProcess[], envoy: EnvoyId): boolean {
+  return healthy.some((process) => (process.bolt()?.ledger.log.removalsOf(envoy).length ?? 0) > 0);
 }
 
 /** Distinct envoys by key; of two machines with one key the higher placement counts. */

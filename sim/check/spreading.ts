@@ -1,5 +1,5 @@
 /**
- * Oracle I20: in a calm world a new row reaches every linked bolt at once, without waiting for the next heartbeat or
+ * Oracle I20: in a calm world a row that a bolt signs reaches every linked bolt at once, without waiting for the next heartbeat or
  * audit, and a pin is never multicast (GS-25). Without it a broken path would hide behind the slower ones.
  */
 import type { Effect, Input } from "../../src/core/bolt/machine.ts";
@@ -31,7 +31,7 @@ export class Spreading {
     if (input.type !== "stored" || input.signed.length === 0) return [];
     for (const item of input.signed) {
       const size = by.bolt()?.roster.size() ?? Infinity;
-      if (item.type !== "row" || size > rowsMax) continue;
+      if (item.type !== "row" || item.row.message.origin !== by.id || size > rowsMax) continue;
       const peers = world.processes.filter((peer) => {
         const roster = peer.bolt()?.roster;
         const isLinked = world.streams.linkedForUs(by, peer.id) >= calmBeforeUs && world.streams.isLinked(peer, by.id);

@@ -14,6 +14,7 @@
  * decides.
  */
 import type { BoltId } from "../../kernel/id.ts";
+import { mark } from "../../kernel/mark.ts";
 import { after, micros, millisecondUs, secondUs, type Micros } from "../../kernel/time.ts";
 import type { Beacon, SignedBeacon } from "../../protocol/fleet.ts";
 import type { World } from "../context.ts";
@@ -232,6 +233,7 @@ export function onOwnBeacon({ state }: GossipRoom, beacon: SignedBeacon, ctx: Go
     addEvidence(world.self, sender.evidence, clampInterval(world.config.tier1Us), ctx);
   }
   if (message.incarnation > world.incarnation && mayJump(state.sender, message, world)) {
+    mark("a bolt jumped above an incarnation that it had forgotten");
     sender.jumpedAt = world.now;
     ctx.note({ what: "jump", detail: "restored from a backup; caught up with the other bolts" });
     ctx.offer({ type: "jump", above: message.incarnation });
@@ -289,6 +291,7 @@ function markDuplicate(id: BoltId, evidence: DuplicateEvidence, text: string, ct
   evidence.isMarked = true;
   evidence.lastAt = world.now;
   if (wasMarked) return;
+  mark("two servers with one key were noticed");
   ctx.note({ what: "duplicate", about: id, detail: text });
   if (world.storeFailed !== null) return;
   ctx.store([{ type: "evidence", about: id, wallMs: world.wallMs, text: `duplicate: ${text}` }], [], null);
