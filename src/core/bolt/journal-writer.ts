@@ -225,6 +225,7 @@ export class JournalWriter {
    */
   #logInstead({ text }: JournalRecord, response: Response | null): void {
     if (response === null) return;
+    mark("an order was answered without its entry");
     this.#outbox.effect({ type: "note", note: { what: "not-journaled", detail: text } });
     this.#outbox.effect(response);
   }
