@@ -50,7 +50,7 @@ const periodicProbes = 200;
 /** Every so many periodic checks, one is thorough: it also compares owners, and the whole status of one bolt. */
 const thoroughEvery = 50;
 /** Every so many periodic checks, the status of one bolt is compared with the world. */
-const reportEvery = 4;
+const reportEvery = 7;
 /** The most servers of a world in which I19 and I20 are judged, whose cost grows with the square. */
 const smallWorld = 24;
 

@@ -1,0 +1,64 @@
+/** The oracles of statuses, of the spreading of rows and of recordings report what is wrong. */
+import { expect, test } from "vitest";
+import { reportFindings } from "../../../sim/check/peer-reports.ts";
+import { replayFindings } from "../../../sim/check/replays.ts";
+import { Spreading } from "../../../sim/check/spreading.ts";
+import { required } from "../../../src/core/kernel/assert.ts";
+import type { BoltReport } from "../../../src/core/protocol/status.ts";
+import { playLines } from "../../support/play-lines.ts";
+
+const calmUs = 90_000_000;
+const calmPair = [
+  "name: two",
+  "bolts: {count: 2, tier1: 5s}",
+  "steps:",
+  "  - {at: 0s, do: found, on: b1}",
+  "  - {at: 1s, do: admit, bolts: b2, by: b1}",
+  "  - {at: 5s, do: record, bolt: b2}",
+  "  - {at: 5s, fault: restart, bolt: b2}",
+  "  - {at: 9s, do: set-intervals, bolt: b2, tier1: 4s}",
+  "settle: 90s",
+];
+
+test.for<[Partial<BoltReport>, string]>([
+  [{ marks: ["stale"] }, "as stale before its time"],
+  [{ marks: ["duplicate"] }, "as a duplicate"],
+  [{ ageMs: 13_000 }, "as fresh after its time"],
+  [{ intervalMs: 5_000, staleAfterMs: 15_000 }, "with another interval"],
+  [{ skewMs: 9_000 }, "with a wrong skew"],
+])("SM-9 I19 a report with %o is wrong", ([wrong, text]) => {
+  const { run, violations } = playLines(calmPair);
+  const b1 = run.bolt("b1");
+  expect([violations, reportFindings(b1, run.world, calmUs)]).toEqual([[], []]);
+  const status = required(b1.status(), "b1 is down");
+  b1.status = () => ({ ...status, bolts: status.bolts.map((one) => (one.id === b1.id ? one : { ...one, ...wrong })) });
+  expect(reportFindings(b1, run.world, calmUs)).toContainEqual(["I19", expect.stringContaining(text)]);
+});
+
+test("SM-9 I20 a row that a linked bolt lacks after seconds is reported, unless there was a fault", () => {
+  const { run } = playLines(calmPair);
+  const { world } = run;
+  const b1 = run.bolt("b1");
+  const findingsAfter = (quietUs: number): unknown => {
+    const spreading = new Spreading();
+    world.ask(b1, { type: "invite", ttlMs: 60_000, bound: null, dryRun: false }, () => undefined);
+    const roster = required(b1.bolt(), "b1 is down").roster;
+    const size = roster.size();
+    while (roster.size() === size) world.loop.next(Infinity);
+    const real = required(roster.ofAuthor(b1.id).at(-1), "b1 wrote no row");
+    const neverSent = { ...real, message: { ...real.message, id: "0".repeat(64) } };
+    const stored = { type: "stored", ticket: 0, signed: [{ type: "row", row: neverSent }] };
+    spreading.watch(b1, stored as never, [], world);
+    world.run(world.loop.nowUs + 4_000_000);
+    return spreading.check(world, quietUs).map(([{ name }, finding]) => [name, finding]);
+  };
+  expect(findingsAfter(calmUs)).toEqual([["b2", ["I20", "lacks a row of the kind mint seconds after b1 wrote it"]]]);
+  expect(findingsAfter(1_000_000)).toEqual([]);
+});
+
+test("SM-9 I21 a recording that lacks steps is reported", () => {
+  const { run } = playLines(calmPair);
+  const lines = required(run.bolt("b2").recording, "b2 has not recorded");
+  expect(replayFindings(lines, run.world.signatures)).toEqual([]);
+  expect(replayFindings(lines.toSpliced(2, 10), run.world.signatures)).toEqual([["I21", expect.any(String)]]);
+});
