@@ -26,6 +26,7 @@ export function makeCheckIn(saved: SavedEnrollment, work: Work, push: number, wi
     assignment: withReceipt ? assignment : null,
     adoptionRequest: null,
     fingerprint: work.fingerprint(),
+    mark: work.mark(),
     reported: work.lastReported(),
     fallback: fallback?.message.rank ?? 0,
     push,
@@ -36,7 +37,6 @@ export function makeCheckIn(saved: SavedEnrollment, work: Work, push: number, wi
 
 /** Whether a new check-in would be the same, given that the disk holds the same. */
 export function isUnchanged(request: CheckIn, work: Work, push: number): boolean {
-  return (
-    request.push === push && request.reported === work.lastReported() && request.fingerprint === work.fingerprint()
-  );
+  const hasSamePolicy = request.fingerprint === work.fingerprint() && request.mark === work.mark();
+  return hasSamePolicy && request.push === push && request.reported === work.lastReported();
 }

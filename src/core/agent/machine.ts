@@ -4,7 +4,7 @@
  */
 import type { BoltId, EnvoyId } from "../kernel/id.ts";
 import type { Micros } from "../kernel/time.ts";
-import type { AgentReply, AgentRequest } from "../fleet-model/agent.ts";
+import type { AgentReply, AgentRequest, PolicyMark } from "../fleet-model/agent.ts";
 import type { AppliedRun, Run, RunTrigger } from "../fleet-model/run.ts";
 import type { Catalog } from "../policy/live.ts";
 import type {
@@ -44,6 +44,8 @@ export interface RefusedPolicy {
 /** The policy and runs of an agent, as on its disk. */
 export interface SavedWork {
   readonly policy: HeldPolicy | null;
+  /** Names the version that a bolt last gave it, also if that changed no catalog. Left out if none has said. */
+  readonly mark?: PolicyMark;
   /** Runs that are still to be reported, the oldest first. */
   readonly queue: readonly Run[];
   /** The run reported last. */

@@ -16,7 +16,7 @@ import { withFailure, type AppliedRun, type Run, type RunTrigger } from "../flee
 import { decodeCatalog } from "../policy/codec.ts";
 import type { AgentBoot, AgentEffect, HeldPolicy, RefusedPolicy, SavedWork } from "./machine.ts";
 import { untilAnswered } from "./start.ts";
-import type { Served } from "../fleet-model/agent.ts";
+import type { PolicyMark, Served } from "../fleet-model/agent.ts";
 
 /** Length of the queue of runs to report; the oldest are dropped (EV-8). */
 export const queueMax = 20;
@@ -29,6 +29,7 @@ const noEffects: readonly AgentEffect[] = [];
 
 export class Work {
   #policy: HeldPolicy | null;
+  #mark: PolicyMark;
   /** The policy of its bolt, when this agent cannot read it. */
   #refused: RefusedPolicy | null = null;
   #queue: readonly Run[];
@@ -62,12 +63,14 @@ export class Work {
     this.#unfinished = unfinished;
     this.#heldUntilMs = heldUntilMs;
     this.#policy = saved?.policy ?? null;
+    this.#mark = saved?.mark ?? "";
     this.#queue = saved?.queue ?? noRuns;
     this.#last = saved?.last ?? null;
   }
 
   saved(): SavedWork {
-    return { policy: this.#policy, queue: this.#queue, last: this.#last };
+    const work = { policy: this.#policy, queue: this.#queue, last: this.#last };
+    return this.#mark === "" ? work : extended(work, { mark: this.#mark });
   }
 
   isApplying(): boolean {
@@ -77,6 +80,11 @@ export class Work {
   /** The fingerprint of the catalog; empty without one. */
   fingerprint(): string {
     return this.#policy?.catalog?.fingerprint ?? "";
+  }
+
+  /** The mark of the version that it was last given; empty without one. */
+  mark(): PolicyMark {
+    return this.#mark;
   }
 
   /** The number of the run reported last. */
@@ -92,9 +100,16 @@ export class Work {
     const { checked } = reply;
     this.#hasAuthors = checked !== undefined;
     if (checked !== undefined && checked.refused !== null) return this.#refuse(checked.refused);
-    if (reply.type === "same") return this.onSame();
-    const effects = this.onPolicy({ version: reply.version, catalog: reply.catalog });
+    if (reply.type === "same") return this.#onSameCatalog(reply.mark ?? this.#mark);
+    const effects = this.onPolicy({ version: reply.version, catalog: reply.catalog }, reply.mark);
     return this.#isRunning(reply.withdrawn ?? []) ? [...effects, { type: "end-run" }] : effects;
+  }
+
+  /** A later version may give a machine the same catalog, and only another mark. */
+  #onSameCatalog(mark: PolicyMark): readonly AgentEffect[] {
+    if (mark === this.#mark) return this.onSame();
+    this.#mark = mark;
+    return [...this.onSame(), this.#keep()];
   }
 
   /** Whether the run under way is of one of these versions, and another catalog has taken its place. */
@@ -104,12 +119,13 @@ export class Work {
   }
 
   /** Saves a new policy, and applies it at once. One that cannot be read never replaces one that can. */
-  onPolicy(policy: HeldPolicy): readonly AgentEffect[] {
+  onPolicy(policy: HeldPolicy, mark: PolicyMark = ""): readonly AgentEffect[] {
     const held = this.#policy;
     if (held !== null && held.catalog !== null && policy.catalog !== null) {
       const read = decodeCatalog(policy.catalog.bytes);
       if (read instanceof Malformed) return this.#refuse(refusalOf(policy.version, held.version, read.message));
     }
+    this.#mark = mark;
     return [...this.onSame(), ...this.#take(policy)];
   }
 

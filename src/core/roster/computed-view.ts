@@ -24,6 +24,7 @@ import type {
 import { excludingRemove, isAuthorized, ownRowCounts, recoveryRowCounts, type WalkResult } from "./walk.ts";
 import { walk } from "./recovery-keys.ts";
 import { agreedStandbys } from "./pairs.ts";
+import { orderPolicies, restatedBy } from "./policy-order.ts";
 
 /** The number of rows above which an alarm says that the roster grows too large. */
 export const rowCountWarning = 100_000;
@@ -69,6 +70,7 @@ export class ComputedView implements RosterView {
   #fenced: ReadonlyMap<BoltId, readonly RowId[]> | undefined;
   #policies: readonly PublishedPolicy[] | undefined;
   #pins: ReadonlyMap<Hostname, HostnamePin> | undefined;
+  readonly #policyRows: number;
   readonly #pinRows: number;
   readonly #namingRows: number;
 
@@ -86,6 +88,8 @@ export class ComputedView implements RosterView {
     const previous = before !== undefined && before.#walk === result ? before : undefined;
     this.admitted = previous?.admitted ?? [...result.admitted.values()].map(({ member }) => member);
     this.members = previous?.members ?? this.admitted.filter(({ standing }) => standing.status === "member");
+    this.#policyRows = index.policies().length;
+    if (previous !== undefined && previous.#policyRows === this.#policyRows) this.#policies = previous.#policies;
     this.#pinRows = index.pins().length;
     if (previous !== undefined && previous.#pinRows === this.#pinRows) this.#pins = previous.#pins;
     this.byId = previous?.byId ?? new Map(this.admitted.map((member) => [member.id, member]));
@@ -124,7 +128,7 @@ export class ComputedView implements RosterView {
   }
 
   get policies(): readonly PublishedPolicy[] {
-    return (this.#policies ??= this.#findPolicies());
+    return (this.#policies ??= orderPolicies(this.#index, this.#findPolicies()));
   }
 
   get pins(): ReadonlyMap<Hostname, HostnamePin> {
@@ -261,6 +265,7 @@ export class ComputedView implements RosterView {
   #findPolicies(): readonly PublishedPolicy[] {
     return this.#index.policies().flatMap(({ message: { id, origin, prev, wallMs, body } }): PublishedPolicy[] => {
       if (body.kind !== "policy" || !this.byId.has(origin) || !this.counts(id)) return [];
+      if (restatedBy(this.#index, id) !== undefined) return [];
       const { version, tree, comment } = body;
       const published = { row: id, author: origin, version, tree, comment, wallMs };
       const before = prev === null ? undefined : this.#index.get(prev)?.message.body;

@@ -27,6 +27,8 @@ export function extendWalk(
       case "return":
       case "policy":
       case "rollback":
+      case "preface":
+      case "restatement":
       case "pin":
       case "standby":
       case "inert":

@@ -36,6 +36,8 @@ export const kindCodes: { readonly [K in KnownBody["kind"]]: number } = {
   recovery: 16,
   standby: 17,
   rollback: 18,
+  preface: 19,
+  restatement: 20,
 };
 
 const readers: ReadonlyMap<number, (reader: Reader) => KnownBody> = new Map([
@@ -53,6 +55,8 @@ const readers: ReadonlyMap<number, (reader: Reader) => KnownBody> = new Map([
   [kindCodes.recovery, readRecovery],
   [kindCodes.standby, readStandby],
   [kindCodes.rollback, readRollback],
+  [kindCodes.preface, readPreface],
+  [kindCodes.restatement, readRestatement],
 ]);
 
 /** The bytes of a body. */
@@ -128,6 +132,13 @@ function writeBody(writer: Writer, body: KnownBody): void {
       return;
     case "rollback":
       writer.varint(body.to).hex(body.tree).byte(Number(body.push));
+      return;
+    case "preface":
+      writer.hex(body.tree).list(body.fenced, (to, { bolt, takeover }) => to.hex(bolt).hex(takeover));
+      for (const rows of [body.known, body.shown]) writer.list(rows, (to, id) => to.hex(id));
+      return;
+    case "restatement":
+      writer.hex(body.row).varint(body.version).hex(body.tree);
       return;
     case "pin":
       writer.text(body.hostname).byte(body.bolt === null ? 0 : 1);
@@ -239,6 +250,26 @@ function readPolicy(reader: Reader): KnownBody {
 
 function readRollback(reader: Reader): KnownBody {
   return { kind: "rollback", to: reader.varint(), tree: toHex(reader.fixed(32)), push: reader.flag() };
+}
+
+function readPreface(reader: Reader): KnownBody {
+  const tree = toHex(reader.fixed(32));
+  const fenced = reader.list(rowLimits.prefaceRows, (from) => ({
+    bolt: boltIdOf(from.fixed(32)),
+    takeover: rowIdOf(from.fixed(32)),
+  }));
+  const known = reader.list(rowLimits.prefaceRows, (from) => rowIdOf(from.fixed(32)));
+  const shown = reader.list(rowLimits.prefaceRows, (from) => rowIdOf(from.fixed(32)));
+  return { kind: "preface", tree, fenced, known, shown };
+}
+
+function readRestatement(reader: Reader): KnownBody {
+  return {
+    kind: "restatement",
+    row: rowIdOf(reader.fixed(32)),
+    version: reader.varint(),
+    tree: toHex(reader.fixed(32)),
+  };
 }
 
 function readPin(reader: Reader): KnownBody {

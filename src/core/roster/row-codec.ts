@@ -82,6 +82,8 @@ export function namedRows(body: Body): readonly RowId[] {
     case "takeover":
     case "policy":
     case "rollback":
+    case "preface":
+    case "restatement":
     case "pin":
     case "standby":
     case "inert":
@@ -145,6 +147,8 @@ export function innerProofs(row: Row): readonly InnerProof[] {
     case "return":
     case "policy":
     case "rollback":
+    case "preface":
+    case "restatement":
     case "inert":
       return [];
     default:

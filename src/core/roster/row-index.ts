@@ -75,6 +75,7 @@ export class RowIndex {
   readonly #mints = new OrderedRows();
   readonly #takeovers = new OrderedRows();
   readonly #policies = new OrderedRows();
+  readonly #numbered = new Map<number, OrderedRows>();
   readonly #pins = new OrderedRows();
   readonly #namings = new OrderedRows();
   readonly #returns = new Map<BoltId, OrderedRows>();
@@ -233,6 +234,11 @@ export class RowIndex {
     return this.#policies.list();
   }
 
+  /** POLICY rows with this version number, in row order. */
+  policiesNumbered(version: number): readonly SignedRow[] {
+    return this.#numbered.get(version)?.list() ?? noRows;
+  }
+
   /** PIN rows in row order. */
   pins(): readonly SignedRow[] {
     return this.#pins.list();
@@ -279,8 +285,10 @@ export class RowIndex {
     if (body.kind === "genesis") this.#genesis = row;
     else if (body.kind === "mint") this.#mints.add(row);
     else if (body.kind === "takeover") this.#takeovers.add(row);
-    else if (body.kind === "policy") this.#policies.add(row);
-    else if (body.kind === "pin") this.#pins.add(row);
+    else if (body.kind === "policy") {
+      this.#policies.add(row);
+      rowsUnder(this.#numbered, body.version).add(row);
+    } else if (body.kind === "pin") this.#pins.add(row);
     else if (body.kind === "standby") this.#namings.add(row);
     else if (body.kind === "return") rowsUnder(this.#returns, row.message.origin).add(row);
     else if (body.kind === "recovery") rowsUnder(this.#replacements, body.former).add(row);

@@ -58,6 +58,8 @@ function allowsFirstRow({ body }: Row, key: BoltId): boolean {
     case "return":
     case "policy":
     case "rollback":
+    case "preface":
+    case "restatement":
     case "inert":
       return false;
     default:

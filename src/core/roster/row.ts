@@ -93,7 +93,7 @@ export interface Return {
   /** The TAKEOVERs that this ends. */
   readonly takeovers: readonly RowId[];
 }
-/** Publishes a policy for the fleet: the last counting one in row order is live. */
+/** Publishes a policy for the fleet. `policy-order.ts` says which one is live. */
 export interface PublishPolicy {
   readonly kind: "policy";
   /** One more than the highest version that its author knew. */
@@ -116,6 +116,27 @@ export interface Rollback {
  */
 export interface AnnounceRollback extends Rollback {
   readonly kind: "rollback";
+  readonly tree: string;
+}
+/**
+ * Says what its author knew when it wrote the POLICY row that follows, with this tree. Older bolts take it as inert, so
+ * it never waits for the rows that it names.
+ */
+export interface Preface {
+  readonly kind: "preface";
+  readonly tree: string;
+  /** The bolts that counted as dead, once for each TAKEOVER. */
+  readonly fenced: readonly { readonly bolt: BoltId; readonly takeover: RowId }[];
+  /** POLICY rows that the author had, and that this row does not descend from. */
+  readonly known: readonly RowId[];
+  /** POLICY rows that machines had shown, and that the author could not serve. */
+  readonly shown: readonly RowId[];
+}
+/** Marks its author's next row, if that is a POLICY row with this version and tree, as a mere repetition of `row`. */
+export interface Restatement {
+  readonly kind: "restatement";
+  readonly row: RowId;
+  readonly version: number;
   readonly tree: string;
 }
 /** Assigns a hostname to a bolt, whatever the patterns say. A null `bolt` removes the pin. */
@@ -164,6 +185,8 @@ export type Body =
   | Return
   | PublishPolicy
   | AnnounceRollback
+  | Preface
+  | Restatement
   | Pin
   | ReplaceRecovery
   | NameStandby
@@ -195,6 +218,7 @@ export const rowLimits = {
   cutHeads: 64,
   takeovers: 64,
   primaries: 16,
+  prefaceRows: 64,
   commentBytes: 200,
 } as const;
 

@@ -155,7 +155,10 @@ export interface RosterView {
   readonly alarms: readonly Alarm[];
   /** Bolts that count as dead, each with the TAKEOVERs that no RETURN has ended, in row order. */
   readonly fenced: ReadonlyMap<BoltId, readonly RowId[]>;
-  /** In row order. The live policy is the last one whose author the reading bolt accepts policies from. */
+  /**
+   * In the order of `policy-order.ts`, without restatements. The live policy is the last one whose author the reading
+   * bolt accepts policies from.
+   */
   readonly policies: readonly PublishedPolicy[];
   /** Pinned hostnames, by the last counting PIN of each. */
   readonly pins: ReadonlyMap<Hostname, HostnamePin>;

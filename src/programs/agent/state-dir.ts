@@ -8,6 +8,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { RefusalCode } from "../../core/kernel/refusal.ts";
 import type { KeyPair, SignatureScheme } from "../../core/driver/keys.ts";
+import { markBytesMax } from "../../core/fleet-model/agent.ts";
 import { Malformed } from "../../core/kernel/bytes.ts";
 import { sanitizeForTerminal } from "../../core/kernel/text.ts";
 import type { RefusedPolicy, SavedEnrollment, SavedWork } from "../../core/agent/machine.ts";
@@ -38,6 +39,7 @@ import { UnsavedState } from "./unsaved-state.ts";
 const seedBytes = 32;
 const contactBytesMax = 8_192;
 const askedNamesMax = 16;
+const markLine = new RegExp(`^(\\S+) ((?:[0-9a-f]{2}){1,${markBytesMax}})\\n$`, "u");
 /** The longest interval that a bolt may set. */
 const intervalMaxMs = 7 * 24 * 3_600_000;
 
@@ -45,7 +47,7 @@ const intervalMaxMs = 7 * 24 * 3_600_000;
 const unwritable: ReadonlySet<RefusalCode> = new Set(["STORAGE_READONLY", "STORAGE_FAILED"]);
 
 /** Files that the agent can do without. */
-type OptionalFile = "cadence" | "spread" | "contact" | "unfinished" | "refused" | "renaming";
+type OptionalFile = "cadence" | "spread" | "contact" | "unfinished" | "refused" | "renaming" | "mark";
 
 /** The timing that the owner's last answer set, in ms; null before the first answer. */
 export interface Cadence {
@@ -173,7 +175,7 @@ export class StateDir {
   loadWork(): SavedWork | null {
     try {
       const bytes = this.#load("work", workBytesMax);
-      return bytes === null ? null : this.#read("work", decodeWork(bytes));
+      return bytes === null ? null : this.#withMark(this.#read("work", decodeWork(bytes)));
     } catch (caught) {
       if (!(caught instanceof Refused) || caught.refusal.code !== "STATE_CORRUPT") throw caught;
       const why = "the policy is fetched again, and runs that were not reported yet are lost";
@@ -184,6 +186,19 @@ export class StateDir {
 
   saveWork(work: SavedWork): void {
     saveWithBackup(this.#path("work"), encodeWork(work), secretFileMode);
+    const line = work.mark === undefined ? undefined : `${fingerprintIn(work)} ${work.mark}\n`;
+    if (line === this.#loadOptional("mark", contactBytesMax)) return;
+    if (line === undefined) removeFile(this.#path("mark"));
+    else saveFile(this.#path("mark"), Buffer.from(line), secretFileMode);
+  }
+
+  /**
+   * The mark has a file of its own, because older agents refuse more bytes in "work". It names its catalog, since a
+   * crash or such an agent may have changed one file without the other.
+   */
+  #withMark(work: SavedWork): SavedWork {
+    const [, fingerprint, mark] = markLine.exec(this.#loadOptional("mark", contactBytesMax) ?? "") ?? [];
+    return mark === undefined || fingerprint !== fingerprintIn(work) ? work : { ...work, mark };
   }
 
   loadCadence(): Cadence {
@@ -269,6 +284,7 @@ export class StateDir {
       "unfinished",
       "refused",
       "renaming",
+      "mark",
     ] as const) {
       removeFile(backupPathOf(this.#path(name)));
       removeFile(this.#path(name));
@@ -314,6 +330,10 @@ export class StateDir {
     const next = "install the version of vigo that wrote it, or restore the file from a backup";
     throw new Refused({ code: "STATE_CORRUPT", message, value: this.#path(name), next });
   }
+}
+
+function fingerprintIn({ policy }: SavedWork): string {
+  return policy?.catalog?.fingerprint ?? "none";
 }
 
 /** The seed of an agent's jitter, made of its key: equal at every start, and different for each agent. */

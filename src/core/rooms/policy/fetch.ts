@@ -157,9 +157,9 @@ export function retryTime(failures: number, ctx: PolicyContext): Micros {
 export function publishFirst(room: PolicyRoom, ctx: PolicyContext): void {
   const { world } = ctx;
   const { policy } = world;
-  if (policy === null || policy.row !== null || room.isPublishingFirst || !isFounder(world)) return;
+  if (policy === null || policy.row !== null || room.isWritingUnasked || !isFounder(world)) return;
   if (world.storeFailed !== null || world.roster.view().policies.length > 0) return;
-  room.isPublishingFirst = true;
+  room.isWritingUnasked = true;
   const { digest: tree, version } = policy;
   const comment = room.standaloneHistory.findLast((one) => one.tree === tree)?.comment ?? "";
   ctx.offer({ type: "publish", call: null, tree, bytes: policy.bytes(), comment, above: version - 1 });

@@ -1,6 +1,6 @@
 /**
  * The published policies: which one this bolt serves, and the bytes of which ones it keeps. The last accepted one in
- * row order is live (PO-7, PO-8).
+ * the history is live (PO-7, PO-8).
  */
 import type { BoltId, RowId } from "../../kernel/id.ts";
 import type { Rollback } from "../../roster/row.ts";

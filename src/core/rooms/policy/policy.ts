@@ -57,8 +57,10 @@ import { givePart, giveToAgent, onPartRead } from "./serve-files.ts";
 import type { FileOutcome, FilePartRequest } from "../../protocol/files.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
 import type { VersionReport } from "../../protocol/policy.ts";
+import type { StatusReport } from "../../protocol/status.ts";
+import { restateIfDue } from "./restating.ts";
+import { historyAnswer, withVersionTrouble } from "./versions.ts";
 import { limitOf } from "../../protocol/tiny-limits.ts";
-import { historyAnswer } from "./versions.ts";
 import { followAuthors, initialAuthors, mayServe, resetAuthors, answerAuthors, withOwnLists } from "./authors.ts";
 import { exportVersion, notePull, onExportLoaded } from "./export.ts";
 import { onStandbyDue, onStandbyReply, standbyDeadline } from "./standby-files.ts";
@@ -96,7 +98,8 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
     return {
       held: new Map(policies.map(({ digest, bytes }) => [digest, bytes.length])),
       standaloneHistory: savedHistory(settings),
-      isPublishingFirst: false,
+      isWritingUnasked: false,
+      restateAt: null,
       publishing: new Map(),
       censuses: new Map(),
       readers: new Map(),
@@ -300,13 +303,13 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
   }
 
   /**
-   * The membership room has written a POLICY row, or failed to. `call` is null for the row that the founder of a
-   * spanner writes by itself, for the policy that it served before (`publishFirst`).
+   * The membership room has written a POLICY row, or failed to. `call` is null for the rows that a bolt
+   * writes by itself (`publishFirst`, `restateIfDue`).
    */
   #onPublished({ call, outcome }: Extract<Fact, { type: "published" }>, ctx: PolicyContext): void {
     if (call === null) {
-      this.#room.isPublishingFirst = false;
-      // The first publish is retried at the next event; at once it would only fail again.
+      this.#room.isWritingUnasked = false;
+      // It is retried at the next event; at once it would only fail again.
       if (!outcome.ok) return;
     } else if (outcome.ok) onPublished(this.#room, call, outcome.value, ctx);
     else onPublishFailed(this.#room, call, outcome.refusal, ctx);
@@ -322,10 +325,17 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
   }
 
   deadline(): Deadline | undefined {
-    const { retryAt, files } = this.#room;
+    const { retryAt, restateAt, files } = this.#room;
     const round = files.retryAt === null ? undefined : { at: files.retryAt, why: "fetch files" };
     const retry = retryAt === null ? undefined : { at: retryAt, why: "fetch a policy" };
-    return sooner(sooner(retry, round), sooner(jobs.jobsDeadline(this.#room.dryRuns), standbyDeadline(files)));
+    const restate = restateAt === null ? undefined : { at: restateAt, why: "restate a policy" };
+    const others = sooner(jobs.jobsDeadline(this.#room.dryRuns), standbyDeadline(files));
+    return sooner(sooner(sooner(retry, round), restate), others);
+  }
+
+  /** Adds to a status what this room has to say. */
+  complete(status: StatusReport, world: World): StatusReport {
+    return withVersionTrouble(status, this.#room, world);
   }
 
   versions(world: World): readonly VersionReport[] {
@@ -363,6 +373,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
     if (best === undefined || !isAwaitingFiles(room.files, best.tree)) this.#serveNewest(best, ctx);
     fetchMissing(room, accepted, ctx);
     publishFirst(room, ctx);
+    restateIfDue(room, ctx);
     saveServedPolicy(room, ctx);
     saveIndex(room, ctx);
   }

@@ -19,8 +19,10 @@ import { policyDigest, type PolicyImage } from "../../policy/live.ts";
 import { policyLimits, type Policy } from "../../policy/policy.ts";
 import type { LoadPage, SavedState, Write } from "../../protocol/durable.ts";
 import { authorNeeded, type PolicyRequest, type Published } from "../../protocol/policy.ts";
+import { draftPreface, saysNothing } from "../../roster/preface.ts";
 import { isStandalone } from "../../roster/view.ts";
 import type { CallId, World } from "../context.ts";
+import { isNumberAhead } from "../marks.ts";
 import { whyNoWrites } from "../storage.ts";
 import { leavingReport, startCensus } from "./census.ts";
 import { orderDryRun } from "./dry-run-jobs.ts";
@@ -45,6 +47,7 @@ import { required } from "../../kernel/assert.ts";
 import { advanceHeld, initialAuthors, learnSigning, mayServe, whyNotSigned, withOwnLists } from "./authors.ts";
 import { baseOf, saveBase } from "./stacks-base.ts";
 import { answerPublished } from "./standby-files.ts";
+import { rivalsOf } from "./rivals.ts";
 import { findVersion } from "./versions.ts";
 import { previewOf, whyBehind, whyNotAsMeant } from "./preview.ts";
 import { needsWithdrawnCheck, onCheckStep, startWithdrawnCheck, type CheckInput } from "./withdrawn-check.ts";
@@ -85,7 +88,9 @@ export function publish(
   // Other bolts are being asked for their machines.
   if (census === null) return;
   const newest = acceptedOf(world, history).at(-1);
-  const isLive = live?.digest === tree && newest?.tree === tree;
+  // Publishing the live policy again is how an operator confirms it against rivals, or against what machines hold.
+  const isUndisputed = rivalsOf(room, world).length === 0 && world.ahead().versions.length === 0;
+  const isLive = live?.digest === tree && newest?.tree === tree && isUndisputed;
   // `unseen` is the number of the newest version, if its bytes or files have not reached this bolt yet.
   const isSeen = (one: string): boolean =>
     one === live?.digest || (room.held.has(one) && !isAwaitingFiles(room.files, one));
@@ -126,6 +131,7 @@ function finish(room: PolicyRoom, call: CallId, request: PublishRequest, checked
   const { world } = ctx;
   const live = world.policy;
   const history = historyOf(world, room.standaloneHistory);
+  const number = nextNumber(history, world);
   const base = request.stacks === undefined || dryRun ? null : baseOf(policy, world);
   const displaced = displacedBy(room, acceptedOf(world, history), filesOf(policy));
   const difference = {
@@ -134,7 +140,7 @@ function finish(room: PolicyRoom, call: CallId, request: PublishRequest, checked
   };
   if (isLive || dryRun) {
     if (base !== null) saveBase(room, base, ctx);
-    const { version, row } = isLive && live !== null ? live : { version: nextVersion(history), row: null };
+    const { version, row } = isLive && live !== null ? live : { version: number, row: null };
     const answer: Published = {
       type: "published",
       version,
@@ -154,9 +160,21 @@ function finish(room: PolicyRoom, call: CallId, request: PublishRequest, checked
   }
   room.publishing.set(call, { tree, length: bytes.length, difference, unseen, behind, displaced, base, rollback });
   learnSigning(room, tree, bytes);
-  if (isStandaloneServer(world)) return publishStandalone(room, call, tree, request, ctx);
-  const above = nextVersion(history) - 1;
-  ctx.offer({ type: "publish", call, tree, bytes, comment, above, rollback });
+  if (isStandaloneServer(world)) return publishStandalone(room, call, { tree, number }, request, ctx);
+  const shown = world.ahead().versions.flatMap(({ published }) => published?.row ?? []);
+  const preface = draftPreface(world.roster, required(world.self, "a member has no key"), tree, shown);
+  // Without a preface, a number says that its publisher had the one before.
+  const isPlain = saysNothing(preface) && number === nextVersion(history);
+  const announced = [
+    ...(isPlain ? [] : [preface]),
+    ...(rollback === undefined ? [] : [{ kind: "rollback", tree, ...rollback } as const]),
+  ];
+  ctx.offer({ type: "publish", call, tree, bytes, comment, above: number - 1, announced });
+}
+
+/** The number of the next version: above those of the history, and those that only machines have (PO-103). */
+function nextNumber(history: readonly PolicyVersion[], world: World): number {
+  return nextVersion([...history, ...world.ahead().versions.filter(({ version }) => isNumberAhead(version, world))]);
 }
 
 /** Passes a load or a reply to the check against withdrawn versions, and resumes the publish once that is over. */
@@ -210,11 +228,10 @@ function isStandaloneServer({ phase, roster }: World): boolean {
 function publishStandalone(
   room: PolicyRoom,
   call: CallId,
-  tree: string,
+  { tree, number }: { readonly tree: string; readonly number: number },
   { bytes, comment, rollback }: PublishRequest,
   ctx: PolicyContext,
 ): void {
-  const number = nextVersion(room.standaloneHistory);
   const { wallMs } = ctx.world;
   const version = { row: null, author: null, version: number, tree, comment, wallMs, ...rollbackField(rollback) };
   const history = [...room.standaloneHistory, version].slice(-keptPolicies);

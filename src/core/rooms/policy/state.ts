@@ -235,8 +235,10 @@ export interface PolicyState {
   readonly unservable: ReadonlyMap<string, string>;
   /** The history of the standalone server, or the policy that it served last; oldest first. */
   readonly standaloneHistory: readonly PolicyVersion[];
-  /** The first POLICY row of a spanner founded here is being written. */
-  readonly isPublishingFirst: boolean;
+  /** A POLICY row that no operator ordered is being written: the first of a spanner founded here, or a restatement. */
+  readonly isWritingUnasked: boolean;
+  /** When the live version is restated for older bolts, if that is still needed then. */
+  readonly restateAt: Micros | null;
   readonly publishing: ReadonlyMap<CallId, PendingPublish>;
   /** Publishes that wait for other bolts to list their machines (census.ts). */
   readonly censuses: ReadonlyMap<CallId, PublishRequest>;
@@ -319,7 +321,8 @@ export interface PolicyRoom {
   readonly held: Map<string, number>;
   readonly unservable: Map<string, string>;
   standaloneHistory: readonly PolicyVersion[];
-  isPublishingFirst: boolean;
+  isWritingUnasked: boolean;
+  restateAt: Micros | null;
   readonly publishing: Map<CallId, PendingPublish>;
   readonly censuses: Map<CallId, PublishRequest>;
   readonly readers: Map<CallId, PendingReaders>;

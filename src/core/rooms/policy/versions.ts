@@ -2,6 +2,7 @@
 import { done, refused, type Outcome } from "../../kernel/refusal.ts";
 import type { AdminAnswer } from "../../protocol/admin.ts";
 import type { VersionReport, SignatureReport } from "../../protocol/policy.ts";
+import type { NamedVersion, StatusReport } from "../../protocol/status.ts";
 import { nameOf } from "../../roster/names.ts";
 import type { World } from "../context.ts";
 import { acceptedOf, historyOf, type PolicyVersion } from "./history.ts";
@@ -9,9 +10,12 @@ import * as refusals from "./refusals.ts";
 import type { PolicyRoom } from "./state.ts";
 import { missingFiles } from "./kept-files.ts";
 import { mayServe, signatureReport } from "./authors.ts";
+import { rivalsOf } from "./rivals.ts";
 
 /** Maximum number of versions in an answer. */
 const historyMax = 200;
+/** The number of machines that a status names as being ahead. */
+const aheadNamed = 3;
 
 /** The accepted versions, without those that are known to be invalid or barred by authors. The last one is live. */
 export function countingVersions(room: PolicyRoom, world: World): readonly PolicyVersion[] {
@@ -53,15 +57,39 @@ export function versionReports(room: PolicyRoom, world: World, versions: readonl
   const history = historyOf(world, room.standaloneHistory);
   const live = countingVersions(room, world).at(-1);
   const later = new Set(history.slice(live === undefined ? 0 : history.indexOf(live) + 1));
+  const rivals = new Set(rivalsOf(room, world));
   return versions.map((version) => ({
     ...version,
     authorName: version.author === null ? null : nameOf(world, version.author),
     isLive: version === live,
+    ...(rivals.has(version) ? { isRival: true } : {}),
     isHeld: room.held.has(version.tree) && missingFiles(room.files, version.tree).length === 0,
     ...(version === live ? lackOf(room, version) : {}),
     refusedFor: room.unservable.get(version.tree) ?? null,
     ...signaturesOf(room, version, later.has(version)),
   }));
+}
+
+/** Adds to a status the rivals of the live version and the machines that are ahead of this bolt, if there are any. */
+export function withVersionTrouble(status: StatusReport, room: PolicyRoom, world: World): StatusReport {
+  const named = ({ version, row, author }: PolicyVersion): NamedVersion => {
+    return { version, row, bolt: author === null ? status.name : nameOf(world, author) };
+  };
+  const rivals = rivalsOf(room, world);
+  const newest = rivals.at(-1);
+  const live = newest && countingVersions(room, world).at(-1);
+  const withRivals =
+    newest === undefined || live === undefined
+      ? status
+      : { ...status, rivals: { live: named(live), newest: named(newest), count: rivals.length } };
+  const { machines } = world.ahead();
+  if (machines.length === 0) return withRivals;
+  const hostnames = machines
+    .map(({ hostname }) => hostname)
+    .sort()
+    .slice(0, aheadNamed);
+  const version = machines.reduce((highest, one) => Math.max(highest, one.version), 0);
+  return { ...withRivals, ahead: { machines: machines.length, hostnames, version } };
 }
 
 /** The source files of a version that this bolt lacks: their number, and one of them with the reason, if known. */

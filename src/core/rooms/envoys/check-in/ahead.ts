@@ -1,0 +1,114 @@
+/**
+ * Finds the machines that hold a later version of the policy than this bolt serves, as after a promotion of a standby
+ * that was behind, or a restore. They keep what they have, a check names them, and the next publish stands above their
+ * versions (PO-103). That publish may be at any bolt, so all are told of those versions. Nothing of this is stored:
+ * check-ins show it anew.
+ */
+import type { BoltId } from "../../../kernel/id.ts";
+import { mark } from "../../../kernel/mark.ts";
+import { ofMs } from "../../../kernel/time.ts";
+import { heldLimits, type HeldVersion } from "../../../protocol/policy.ts";
+import { prefaceOf } from "../../../roster/policy-order.ts";
+import { hasDeparted } from "../../../roster/view.ts";
+import type { Ahead, CallId, World } from "../../context.ts";
+import { isAhead, readMark } from "../../marks.ts";
+import type { CheckedInEnvoy } from "../records/presence.ts";
+import type { CheckInDetails, EnvoysContext, EnvoysRoom } from "../state.ts";
+
+const timeout = ofMs(5_000);
+/** The version of an agent without a mark, until it has reported the run that tells the number. */
+const untold: HeldVersion = { version: 0, published: null };
+
+/** Notes what an agent shows, if that is not the mark of the served version. Returns whether it keeps its policy. */
+export function noteShown(room: EnvoysRoom, seen: CheckedInEnvoy, shown: CheckInDetails, ctx: EnvoysContext): boolean {
+  const { world } = ctx;
+  const text = shown.mark ?? "";
+  const held = text === "" ? heldByLastRun(room, seen, shown, world) : readMark(text, world);
+  if (held === null || (held !== untold && !isAhead(held, world))) {
+    room.ahead.delete(seen.envoy);
+    return false;
+  }
+  if (room.ahead.size > 2 * room.ledger.held())
+    for (const envoy of room.ahead.keys()) if (room.served.get(envoy) === undefined) room.ahead.delete(envoy);
+  room.ahead.set(seen.envoy, held);
+  if (held.version > 0) addHeldVersion(room, held, ctx);
+  return true;
+}
+
+function addHeldVersion(room: EnvoysRoom, held: HeldVersion, ctx: EnvoysContext): void {
+  const { world } = ctx;
+  if (world.self === null) return;
+  const before = room.heldVersions.get(world.self) ?? [];
+  if (before.some((one) => keyOf(one) === keyOf(held))) return;
+  const still = before.filter((one) => isAhead(one, world));
+  if (still.length >= heldLimits.told) return;
+  mark("a machine was ahead of its bolt");
+  room.heldVersions.set(world.self, [...still, held]);
+  tellHeldVersions(room, [...world.links].sort(), ctx);
+}
+
+function keyOf({ version, published }: HeldVersion): string | number {
+  return published?.row ?? version;
+}
+
+/** Tells these bolts of the versions that are ahead of this one, if there are any. An older bolt refuses that. */
+export function tellHeldVersions(room: EnvoysRoom, bolts: readonly BoltId[], ctx: EnvoysContext): void {
+  const { world } = ctx;
+  const own = world.self === null ? undefined : room.heldVersions.get(world.self);
+  const versions = own?.filter((one) => isAhead(one, world)) ?? [];
+  if (versions.length === 0) return;
+  for (const bolt of bolts) ctx.call({ bolt }, { type: "held-versions", versions }, timeout, null);
+}
+
+export function takeHeldVersions(
+  room: EnvoysRoom,
+  call: CallId,
+  from: BoltId,
+  versions: readonly HeldVersion[],
+  ctx: EnvoysContext,
+): void {
+  room.heldVersions.set(from, versions);
+  ctx.respond(call, { type: "accepted" });
+}
+
+/**
+ * Older agents show no mark, but their runs have the number of a version. Numbers of two spanners cannot be compared,
+ * and asking for the run costs the machine an interval. So this is done only where versions may be missing here.
+ */
+function heldByLastRun(
+  { ahead }: EnvoysRoom,
+  { envoy, health, fingerprint: served }: CheckedInEnvoy,
+  { fingerprint, reported }: CheckInDetails,
+  world: World,
+): HeldVersion | null {
+  if (fingerprint === "" || fingerprint === served) return null;
+  const lacksRun = reported > health.lastNumber;
+  const hasLostRuns = lacksRun && health.lastNumber > 0;
+  if (!hasLostRuns && !ahead.has(envoy) && !isUnsettledTakeover(world)) return null;
+  if (lacksRun) return untold;
+  return health.fingerprint === fingerprint ? { version: health.policyVersion, published: null } : null;
+}
+
+/** Whether a bolt counts as dead, and the served version was published before that was known. */
+function isUnsettledTakeover({ roster, policy, self }: World): boolean {
+  const view = roster.view();
+  const row = policy?.row ?? null;
+  const named = row === null ? [] : (prefaceOf(roster.index, row)?.fenced ?? []);
+  return [...view.fenced].some(
+    ([bolt, takeovers]) =>
+      bolt !== self && !hasDeparted(view, bolt) && !named.some(({ takeover }) => takeovers.includes(takeover)),
+  );
+}
+
+/** What was ahead when it was shown, and still is. */
+export function aheadOf({ ahead, heldVersions, served }: EnvoysRoom, world: World): Ahead {
+  const told = [...heldVersions.values()].flat();
+  // A whole fleet may be ahead, with one or two versions.
+  const versions = new Map([...told, ...ahead.values()].map((held) => [keyOf(held), held]));
+  for (const [key, held] of versions) if (!isAhead(held, world)) versions.delete(key);
+  const machines = [...ahead].flatMap(([envoy, held]) => {
+    const hostname = versions.has(keyOf(held)) ? served.get(envoy)?.hostname : undefined;
+    return hostname === undefined ? [] : [{ hostname, version: held.version }];
+  });
+  return { machines, versions: [...versions.values()] };
+}

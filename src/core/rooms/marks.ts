@@ -1,0 +1,91 @@
+/**
+ * A machine keeps a "mark" of the version that it was last given, and shows it at each check-in. This file makes marks,
+ * and tells from one whether the machine is ahead of its bolt: then the bolt's version would take it back (PO-103).
+ * Only bolts read marks. One is no proof, but a machine that makes one up only keeps its own policy.
+ */
+import type { PolicyMark } from "../fleet-model/agent.ts";
+import { decoding, Malformed, Reader, Writer } from "../kernel/bytes.ts";
+import { fromHex, toHex } from "../kernel/hex.ts";
+import { rowIdOf, type RowId } from "../kernel/id.ts";
+import type { LivePolicy } from "../policy/live.ts";
+import { heldLimits, type HeldVersion, type Publication } from "../protocol/policy.ts";
+import { prefaceOf, returnsBefore } from "../roster/policy-order.ts";
+import type { RowIndex } from "../roster/row-index.ts";
+import type { Row } from "../roster/row.ts";
+import { isStandalone } from "../roster/view.ts";
+import { accepts } from "./accepted-bolts.ts";
+import type { World } from "./context.ts";
+
+const { prefixBytes } = heldLimits;
+/** A publish is numbered above the versions of machines, so a number further ahead than this is not believed. */
+const leadMax = 10_000;
+
+const made = new WeakMap<LivePolicy, { readonly genesis: RowId | null; readonly mark: PolicyMark }>();
+
+/** The mark of a version that this bolt serves. */
+export function markOf(live: LivePolicy, { roster }: World): PolicyMark {
+  const { genesis } = roster.view();
+  const known = made.get(live);
+  if (known?.genesis === genesis) return known.mark;
+  const row = live.row === null ? undefined : roster.get(live.row)?.message;
+  const writer = new Writer().hex(prefixOf(genesis)).varint(live.version);
+  if (row === undefined) writer.byte(0);
+  else writer.byte(1).hex(row.id).hex(prefixOf(row.origin)).varint(awareBelow(roster.index, row));
+  const mark = toHex(writer.finish());
+  made.set(live, { genesis, mark });
+  return mark;
+}
+
+function prefixOf(id: string | null): string {
+  return (id ?? "").slice(0, 2 * prefixBytes).padEnd(2 * prefixBytes, "0");
+}
+
+function awareBelow(index: RowIndex, row: Row): number {
+  const isFenced = prefaceOf(index, row.id)?.fenced.some(({ bolt }) => bolt === row.origin) === true;
+  return isFenced ? row.rank : (returnsBefore(index, row).at(-1)?.rank ?? 0);
+}
+
+/** Null for a mark that is damaged or of another spanner. Bytes after the known fields are for later releases. */
+export function readMark(mark: PolicyMark, { roster }: World): HeldVersion | null {
+  const read = decoding(() => {
+    const reader = new Reader(fromHex(mark));
+    if (toHex(reader.fixed(prefixBytes)) !== prefixOf(roster.view().genesis)) return null;
+    const version = reader.varint();
+    if (!reader.flag()) return { version, published: null };
+    const row = rowIdOf(reader.fixed(32));
+    return { version, published: { row, author: toHex(reader.fixed(prefixBytes)), awareBelow: reader.varint() } };
+  });
+  if (read === null || read instanceof Malformed) return null;
+  // In a spanner, a version without a row is one that a bolt brought along, and any of the spanner replaces it.
+  return read.published !== null || isStandalone(roster.view()) ? read : null;
+}
+
+/** Whether the version that this bolt serves may be older than the one that a machine holds. */
+export function isAhead({ version, published }: HeldVersion, world: World): boolean {
+  if (published === null) return isNumberAhead(version, world);
+  const { policies } = world.roster.view();
+  const served = policies.findLastIndex(({ row }) => row === world.policy?.row);
+  if (world.roster.get(published.row) === undefined)
+    return !policies.slice(0, served + 1).some(({ row }) => standsAbove(row, published, world));
+  return policies.slice(served + 1).some(({ row, author }) => row === published.row && accepts(world, author));
+}
+
+/** Whether a number is above those of all versions here, and could be true. */
+export function isNumberAhead(version: number, { policy, roster }: World): boolean {
+  const highest = roster.view().policies.reduce((most, one) => Math.max(most, one.version), policy?.version ?? 0);
+  return version > highest && version <= highest + leadMax;
+}
+
+/** Whether a version here would stay above one that this bolt lacks, if that one arrived. */
+function standsAbove(version: RowId, { row, author, awareBelow }: Publication, world: World): boolean {
+  const { roster } = world;
+  const rankOf = (id: RowId): number => roster.get(id)?.message.rank ?? 0;
+  const member = roster.view().admitted.find(({ id }) => id.startsWith(author));
+  if (member?.standing.status === "removed" && rankOf(member.standing.row) < rankOf(version)) return true;
+  const preface = prefaceOf(roster.index, version);
+  if (preface === undefined) return false;
+  return (
+    preface.shown.includes(row) ||
+    preface.fenced.some(({ bolt, takeover }) => bolt === member?.id && awareBelow <= rankOf(takeover))
+  );
+}
