@@ -123,6 +123,18 @@ export const stateForms = [
     licence: z.enum(["within", "warning", "grace", "blocked"]).describe("The stage of its license."),
   }),
   z.strictObject({ on, gives: z.string().describe("The text of the policy that its agents get, or none.") }),
+  z.strictObject({
+    envoy: z.string().describe("A hostname."),
+    applied: z.string().describe("The text of the policy that is on the machine, or none."),
+  }),
+  z.strictObject({
+    on,
+    rivals: z.number().int().min(0).describe("How many versions its check policy conflict warns of."),
+  }),
+  z.strictObject({
+    on,
+    machines_ahead: z.number().int().min(0).describe("How many of its machines keep a later version than it serves."),
+  }),
   z.strictObject({ noted: z.enum(noteTexts).describe("A note that some bolt has logged.") }),
 ] as const;
 

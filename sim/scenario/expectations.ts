@@ -102,6 +102,7 @@ function actualText(run: ObservedRun, state: State): string {
   if ("envoy" in state && "served_by" in state) return `; it was ${servedBy(run, state.envoy)}`;
   if ("envoy" in state && "refused" in state) return `; it was ${run.refusalOf(state.envoy) ?? "taken"}`;
   if ("busiest_second" in state) return `; it was ${run.bolt(state.on).busiestSecond(state.since)}`;
+  if ("applied" in state) return `; it was ${run.appliedText(state.envoy)}`;
   if ("envoy" in state) return `; it was ${envoyText(run, state.envoy)}`;
   if ("counts" in state) return `; it was ${valueText(run.bolt(state.on).counters() ?? {})}`;
   if ("members" in state) return `; ${membersText(run)}`;
@@ -114,6 +115,8 @@ function actualText(run: ObservedRun, state: State): string {
 function actualOn(run: ObservedRun, state: Extract<State, { on: string }>): string | number | undefined {
   const bolt = run.bolt(state.on);
   if ("gives" in state) return bolt.policyText();
+  if ("rivals" in state) return bolt.status()?.rivals?.count ?? 0;
+  if ("machines_ahead" in state) return bolt.status()?.ahead?.machines ?? 0;
   if ("serves" in state) return bolt.serves() ?? undefined;
   if ("counted" in state) return bolt.status()?.licence.counted;
   if ("licence" in state) return bolt.status()?.licence.stage;

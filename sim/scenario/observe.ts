@@ -20,6 +20,10 @@ export function observe(run: ScenarioRun): ObservedRun {
       return envoy === undefined ? [] : servingBolts(envoy, run.world.processes).map((by) => servingOf(by, envoy.id));
     },
     refusalOf: (hostname) => run.envoys.get(hostname)?.refusal ?? null,
+    appliedText: (hostname) => {
+      const state = run.envoys.get(hostname)?.machine.stateOf("file /etc/scenario") ?? "";
+      return /\["content","(.*?)"\]/u.exec(state)?.[1] ?? "none";
+    },
     answer: (step) => run.answers.get(step),
     mintOf: (invite) => run.invites.get(invite)?.mint,
     wasNoted: (text) => (run.noteCounts.get(text) ?? 0) > 0,

@@ -12,6 +12,8 @@ export interface ObservedRun {
   servings(hostname: string): readonly Serving[];
   /** The code of an agent's last refusal; null if it has had another answer since. */
   refusalOf(hostname: string): string | null;
+  /** The text of the policy that is on a machine; `none` without one. */
+  appliedText(hostname: string): string;
   answer(step: string): string | undefined;
   mintOf(invite: string): RowId | undefined;
   wasNoted(text: string): boolean;

@@ -19,6 +19,7 @@ export function holds(run: ObservedRun, state: State): boolean {
   if ("token" in state) return admits(run, state.token, state.admits);
   if ("envoy" in state && "refused" in state) return state.refused.includes(run.refusalOf(state.envoy) ?? "");
   if ("envoy" in state && "served_by" in state) return servedBy(run, state.envoy) === state.served_by;
+  if ("applied" in state) return run.appliedText(state.envoy) === state.applied;
   if ("envoy" in state) return matchesEnvoy(run, state);
   if ("noted" in state) return run.wasNoted(state.noted);
   if ("bolt" in state) return run.bolt(state.bolt).status()?.phase === state.is;
@@ -41,6 +42,8 @@ function holdsOn(run: ObservedRun, bolt: ObservedBolt, state: On): boolean {
   if ("counted" in state) return status.licence.counted === state.counted;
   if ("licence" in state) return status.licence.stage === state.licence;
   if ("gives" in state) return bolt.policyText() === state.gives;
+  if ("rivals" in state) return (status.rivals?.count ?? 0) === state.rivals;
+  if ("machines_ahead" in state) return (status.ahead?.machines ?? 0) === state.machines_ahead;
   if ("isolated" in state) return status.isolated === state.isolated;
   if ("multicast" in state) return (status.multicastWorks === true) === (state.multicast === "works");
   if ("owner_of" in state) return (bolt.ownerOf(state.owner_of) ?? "nobody") === state.is;
@@ -100,7 +103,10 @@ export function envoyText(run: ObservedRun, hostname: string): string {
   return `${health.status}, drift ${health.drift}, ${health.isOffline ? "offline" : "online"}, runs ${by.runsOnDisk()}`;
 }
 
-type EnvoyState = Exclude<Extract<State, { envoy: string }>, { served_by: string } | { refused: string[] }>;
+type EnvoyState = Exclude<
+  Extract<State, { envoy: string }>,
+  { served_by: string } | { refused: string[] } | { applied: string }
+>;
 
 /** Whether the bolt that serves an agent has it in this state. */
 function matchesEnvoy(run: ObservedRun, { envoy, status, drift, offline, runs }: EnvoyState): boolean {

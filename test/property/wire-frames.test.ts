@@ -178,6 +178,15 @@ const request: fc.Arbitrary<PeerRequest> = fc.oneof(
   fc.record({ type: as("expected") }),
   fleetKey.map((key) => ({ type: "duplicate" as const, ...key, addresses: ["192.0.2.1:1", "[::1]:2"], lastsMs: 900 })),
   fc.record({ type: as("old-agents"), from: small }),
+  fc.record({
+    type: as("held-versions"),
+    versions: few(
+      fc.record({
+        version: small,
+        published: fc.option(fc.record({ row: rowId, author: hexOf(6), awareBelow: small })),
+      }),
+    ),
+  }),
   fc.record({ type: as("revoke-enrollment-token"), id: hexOf(32), dryRun: flag }),
   fc.record({ type: as("file-part"), digest: hexOf(32), from: fc.nat({ max: 134_217_728 }) }),
   fc.record({ type: as("policy-page"), tree: hexOf(32), from: fc.nat({ max: 4_194_304 }) }),

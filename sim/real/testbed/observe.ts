@@ -2,6 +2,8 @@
  * Gives expectations their view of a real run: what its servers answered when they were last polled (a "look"), and
  * what its agents' disks hold.
  */
+import { join } from "node:path";
+import { loadText } from "../../../src/adapters/os/files.ts";
 import type { EnvoyJson } from "../../../src/adapters/status/envoy-json.ts";
 import type { InviteJson } from "../../../src/programs/admin-api/verbs/members.ts";
 import type { StatusJson } from "../../../src/adapters/status/status-json.ts";
@@ -118,6 +120,11 @@ export class RealObserver implements ObservedRun {
 
   refusalOf(hostname: string): string | null {
     return this.#run.envoys.get(hostname)?.refusal ?? null;
+  }
+
+  appliedText(hostname: string): string {
+    const root = this.#run.envoys.get(hostname)?.root;
+    return (root === undefined ? undefined : loadText(join(root, "etc", "scenario"), 4_096)) ?? "none";
   }
 
   answer(step: string): string | undefined {

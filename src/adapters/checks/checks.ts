@@ -22,6 +22,7 @@ import {
 } from "../status/trouble-text.ts";
 import { slipFindings, type SlipFacts } from "./slip-checks.ts";
 import { pairFindings } from "./pair-checks.ts";
+import { versionFindings } from "./version-checks.ts";
 import { removalFindings } from "./removal-checks.ts";
 
 /** Facts that a status does not contain. A check whose facts are missing reports less, or nothing. */
@@ -51,6 +52,7 @@ export function runChecks(status: StatusJson, facts: CheckFacts): Finding[] {
     diskFinding(status, facts),
     ...databaseFindings(status, facts),
     ...(facts.versions === undefined ? [] : [policyFinding(facts.versions)]),
+    ...versionFindings(status),
     ...slipFindings(status, facts),
     ...timeFindings(facts),
     ...duplicateFindings(status),

@@ -58,6 +58,12 @@ const boltSchema = z
   .meta({ id: "Bolt" });
 export type BoltJson = Json<typeof boltSchema>;
 
+export const aheadSchema = z
+  .object({ machines: z.number(), hostnames: strings, version: z.number() })
+  .describe("Machines of this bolt that keep a later version than it serves: the first, and the highest version.");
+
+const namedVersionSchema = z.object({ version: z.number(), row: z.string().nullable(), bolt: z.string() });
+
 export const policySchema = z
   .object({
     version: z.number(),
@@ -143,6 +149,11 @@ export const statusSchema = z
       .exactOptional()
       .describe("The first envoys of all bolts whose key two machines use."),
     unconfirmed: strings.exactOptional().describe("The first hostnames of machines that wait here to be admitted."),
+    rivals: z
+      .object({ live: namedVersionSchema, newest: namedVersionSchema, count: z.number() })
+      .exactOptional()
+      .describe("Versions of the policy that were published side by side with the live one."),
+    ahead: aheadSchema.exactOptional(),
     removalsUnchecked: z.boolean().exactOptional().describe("It serves without having compared removals with a peer."),
     sharedHostnames: strings.exactOptional().describe("The first hostnames that are served under two keys."),
     findings: z.array(findingSchema).exactOptional().describe("Older and simulated servers leave them out."),

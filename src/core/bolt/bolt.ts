@@ -124,7 +124,7 @@ export class Bolt implements Machine<BoltImage> {
     this.#world.now = now;
     const { membership, gossip, query, status } = this.#rooms;
     const report = status.status(this.#world, membership.phase(), gossip, query);
-    const whole = this.#rooms.envoys.complete(report, this.#world);
+    const whole = this.#rooms.policy.complete(this.#rooms.envoys.complete(report, this.#world), this.#world);
     this.#world.now = last;
     return whole;
   }

@@ -10,6 +10,7 @@ import {
   type CallId,
   type Fact,
   type CallOutcome,
+  type Ahead,
   type Tagged,
   type World,
 } from "../rooms/context.ts";
@@ -141,6 +142,7 @@ export class Rooms {
       this.envoys.withRemovals(this.query.lastKnownLocations(by, envoy), world);
     world.standingOf = (key): AgentStanding => standingOf(this.envoys, key, world);
     world.oldAgents = (from): OldAgentsPage => this.envoys.served.old.page(from);
+    world.ahead = (): Ahead => this.envoys.ahead(world);
     world.withdrawnVersions = (): readonly number[] => this.policy.withdrawn(world);
     const peers: PeerReports = {
       reports: (now) => this.gossip.reports(now).map((report) => this.query.withLastKnown(report, now)),

@@ -68,6 +68,7 @@ export class SharedWorld implements World {
     throw new Bug("an envoy was looked up before the rooms were there");
   };
   oldAgents: (from: number) => OldAgentsPage = () => ({ agents: [], more: false });
+  ahead: World["ahead"] = () => ({ machines: [], versions: [] });
   withdrawnVersions: () => readonly number[] = () => [];
   fleetOf: (bolt: BoltId) => FleetTree | null = () => null;
   license: LicenseView = {

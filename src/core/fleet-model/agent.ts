@@ -36,6 +36,10 @@ export const envoyTakenOut = "ENVOY_REMOVED";
 /** Only a bolt that is out of the spanner has placed the agent, and an operator has to admit it. */
 export const envoyUnconfirmed = "ENVOY_UNCONFIRMED";
 
+/** Names the version that a bolt last gave a machine, in hex. Only bolts read it (src/core/rooms/marks.ts). */
+export type PolicyMark = string;
+export const markBytesMax = 128;
+
 export type AgentRequest =
   | {
       readonly type: "enroll";
@@ -58,6 +62,8 @@ export type AgentRequest =
       readonly adoptionRequest: SignedAdoptionRequest | null;
       /** Fingerprint of the catalog it holds, 32 hex digits; empty before any. */
       readonly fingerprint: string;
+      /** The mark that came with that catalog; empty without one. Older agents leave it out. */
+      readonly mark?: PolicyMark;
       /** Number of the last reported run; 0 before any. */
       readonly reported: number;
       /** Rank of the fallback list it holds; 0 without one. */
@@ -136,6 +142,8 @@ export interface ServedReply {
   readonly wantsRun: boolean;
   /** Above 0: an operator wants a run now. The next check-in returns the number. */
   readonly push: number;
+  /** The mark to keep and show, for an agent that has the catalog of the served version after this reply. */
+  readonly mark?: PolicyMark;
   /** Lists and the release, for an agent that does not hold them. */
   readonly signing?: Signing;
   /** Never on the wire: the agent adds it once it has checked the signatures, with the version that it refused. */

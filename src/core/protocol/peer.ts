@@ -20,7 +20,7 @@ import type { Beacon, ChunksPart, ChunksRequest, FleetPart, FleetRequest, Signed
 import type { EnvoyPage, EnvoyDetail, EnvoyQuery } from "./envoys.ts";
 import type { JournalPeerReply, JournalPeerRequest } from "./journal.ts";
 import type { MoveRequest, MoveReport, TakeOut } from "./moves.ts";
-import type { DryRunPage, OldAgentsPage } from "./policy.ts";
+import type { DryRunPage, HeldVersion, OldAgentsPage } from "./policy.ts";
 import type { PushSelection, PushReport } from "./push.ts";
 import type { RunQuery, PeerRun } from "./runs.ts";
 import type { PeerView } from "./status.ts";
@@ -167,6 +167,8 @@ type BareRequest =
   | { readonly type: "envoys"; readonly query: EnvoyQuery }
   /** Requests the called bolt's agents that are older than the bolt, skipping the first `from`. */
   | { readonly type: "old-agents"; readonly from: number }
+  /** Tells of versions that machines of the caller hold, and that it cannot serve. The reply is `accepted`. */
+  | { readonly type: "held-versions"; readonly versions: readonly HeldVersion[] }
   /** Requests the details of an envoy, by hostname, key or the beginning of a key. */
   | { readonly type: "envoy"; readonly envoy: string }
   /** Requests the changes of these fleets, as known to the called bolt. */

@@ -11,7 +11,7 @@ import type { BoltId, EnvoyId, RowId } from "../kernel/id.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import type { PolicyDifference } from "../policy/difference.ts";
 import type { Leaving } from "../policy/leaving.ts";
-import type { ServedPolicy } from "./status.ts";
+import type { MachinesAhead, ServedPolicy } from "./status.ts";
 import type { Signing } from "../policy/signing.ts";
 import type { Pin } from "../authors/release.ts";
 import type { Refusal } from "../kernel/refusal.ts";
@@ -31,6 +31,8 @@ export interface VersionReport {
   readonly rollback?: Rollback;
   /** Whether it is the last accepted version that may be served. */
   readonly isLive: boolean;
+  /** Set if it and the live version were published without knowledge of each other. */
+  readonly isRival?: boolean;
   /** Whether its bytes and files are stored here, so that a rollback to it is possible. */
   readonly isHeld: boolean;
   /** The reason why no bolt may serve it; null for a valid one, or when its bytes were not read here. */
@@ -121,6 +123,27 @@ export interface OldAgentsPage {
  * most of each kind that are examined, across all bolts, before a publish.
  */
 export const oldAgentsLimits = { page: 200, asked: 5_000, named: 200 } as const;
+
+/** The version that a machine holds, by its mark (rooms/marks.ts). */
+export interface HeldVersion {
+  readonly version: number;
+  /** Null on a standalone server, and for a machine without a mark. */
+  readonly published: Publication | null;
+}
+
+export interface Publication {
+  readonly row: RowId;
+  /** The beginning of the key of the bolt that wrote the row. */
+  readonly author: string;
+  /** Its author had heard of no TAKEOVER of itself with this rank or a higher one. */
+  readonly awareBelow: number;
+}
+
+/**
+ * `prefixBytes`: keys and ids are cut to this length in a mark, which travels with every check-in. `told`: the most
+ * versions that a bolt tells others of.
+ */
+export const heldLimits = { prefixBytes: 6, told: 64 } as const;
 
 /** The machine of a dry run, and the bolt that serves it. */
 export interface DryRunTarget {
@@ -229,6 +252,7 @@ export type PolicyAnswer =
       readonly type: "policy-status";
       /** The live policy as known here; null before the first one. */
       readonly live: ServedPolicy | null;
+      readonly ahead?: MachinesAhead;
       readonly bolts: readonly {
         readonly bolt: BoltId;
         readonly name: string;

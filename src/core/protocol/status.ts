@@ -91,6 +91,20 @@ export interface ServedPolicy {
   readonly tree: string;
 }
 
+/** A version of the policy, with the name of the bolt that published it. */
+export interface NamedVersion {
+  readonly version: number;
+  readonly row: RowId | null;
+  readonly bolt: string;
+}
+
+/** The machines of a bolt that keep a later version than it serves: the first hostnames, and the highest version. */
+export interface MachinesAhead {
+  readonly machines: number;
+  readonly hostnames: readonly string[];
+  readonly version: number;
+}
+
 export interface StatusReport {
   readonly mode: "standalone" | "spanner";
   readonly phase: Phase;
@@ -132,6 +146,10 @@ export interface StatusReport {
   readonly duplicates?: readonly DuplicateEnvoy[];
   /** The first hostnames of the machines that wait at this bolt to be admitted; left out without any. */
   readonly unconfirmed?: readonly string[];
+  /** The versions that were published side by side with the live one; left out without any. */
+  readonly rivals?: { readonly live: NamedVersion; readonly newest: NamedVersion; readonly count: number };
+  /** Left out without any. */
+  readonly ahead?: MachinesAhead;
   /** Set while this bolt serves without having compared its removals with its peers since its start. */
   readonly removalsUnchecked?: boolean;
   /** The first hostnames that an envoy of this bolt shares with another key; left out without any. */

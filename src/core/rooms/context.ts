@@ -18,13 +18,13 @@ import type { Hostname } from "../pattern/hostname.ts";
 import type { LivePolicy } from "../policy/live.ts";
 import type { ServiceState, SignedProfile } from "../roster/profile.ts";
 import type { Roster } from "../roster/roster.ts";
-import type { Rollback, SignedRow } from "../roster/row.ts";
+import type { AnnounceRollback, Preface, Restatement, SignedRow } from "../roster/row.ts";
 import type { AdminAnswer } from "../protocol/admin.ts";
 import type { LiveSettings } from "../protocol/membership.ts";
 import type { ReadSource } from "../protocol/envoys.ts";
 import type { LicenseView } from "../protocol/license.ts";
 import type { EnvoyLocation, JoinClaim, PeerReply, PeerRequest, PeerNotification } from "../protocol/peer.ts";
-import type { OldAgentsPage } from "../protocol/policy.ts";
+import type { HeldVersion, OldAgentsPage } from "../protocol/policy.ts";
 import type { MovingView } from "../protocol/moving.ts";
 import type { Phase } from "../protocol/status.ts";
 import type { FileOperation } from "../protocol/files.ts";
@@ -87,6 +87,14 @@ export type AgentStanding =
   | { readonly type: "here"; readonly hostname: Hostname; readonly software: Software | undefined }
   | Extract<AgentReply, { type: "wait" | "refused" }>;
 
+/** What is ahead of the version that a bolt serves. */
+export interface Ahead {
+  /** Its own machines that hold a later one. */
+  readonly machines: readonly { readonly hostname: Hostname; readonly version: number }[];
+  /** The later versions that machines of any bolt have shown. */
+  readonly versions: readonly HeldVersion[];
+}
+
 /** The shared state that every room may read. */
 export interface World {
   readonly now: Micros;
@@ -120,6 +128,7 @@ export interface World {
   standingOf(envoy: FleetKey): AgentStanding;
   /** One page of this bolt's envoys whose agents are older than this build, skipping the first `from`. */
   oldAgents(from: number): OldAgentsPage;
+  ahead(): Ahead;
   /** The numbers of the recent versions that rollbacks have withdrawn. */
   withdrawnVersions(): readonly number[];
   /** The envoys of all bolts whose key two machines use. */
@@ -190,7 +199,8 @@ export type Fact =
       readonly comment: string;
       /** The new version must also be higher than this one. */
       readonly above: number;
-      readonly rollback?: Rollback | undefined;
+      /** The rows to write just before it. */
+      readonly announced?: readonly (Preface | AnnounceRollback | Restatement)[];
     }
   /** The new live policy is a rollback that pushes, or follows one. `before` is the policy that it replaces. */
   | { readonly type: "rolled-back"; readonly before: LivePolicy }
@@ -256,6 +266,7 @@ export const noteTexts = {
   "policy-live": "policy-live",
   "policy-refused": "policy-refused",
   "policy-replaced": "policy-replaced",
+  "policy-restated": "policy-restated",
   "authors-changed": "authors-changed",
   "file-fetched": "file-fetched",
   "file-unavailable": "file-unavailable",

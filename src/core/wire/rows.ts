@@ -37,6 +37,8 @@ export const judgedTexts: Readonly<Record<Row["body"]["kind"], string>> = {
   return: "return",
   policy: "policy",
   rollback: "rollback",
+  preface: "preface",
+  restatement: "restatement",
   standby: "standby",
   pin: "pin",
   recovery: "recovery",

@@ -13,7 +13,8 @@ import { NextDeadline, type Deadline, type Micros } from "../../kernel/time.ts";
 import type { BoltId, EnvoyId } from "../../kernel/id.ts";
 import type { Counters } from "../../protocol/fleet.ts";
 import type { SavedState } from "../../protocol/durable.ts";
-import type { CallId, World } from "../context.ts";
+import type { CallId, Ahead, World } from "../context.ts";
+import { aheadOf, tellHeldVersions } from "./check-in/ahead.ts";
 import type { Room, Handlers, OutcomeHandlers } from "../room.ts";
 import { failedWrite } from "../storage.ts";
 import { checkIn, storeAllPresence, storePresence } from "./check-in/check-in.ts";
@@ -101,6 +102,8 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       reporting: new Set(state.reporting),
       runPace: new Map(state.runPace),
       unconfirmed: new Map(state.unconfirmed),
+      ahead: new Map(state.ahead),
+      heldVersions: new Map(state.heldVersions),
       unchangedReply: {
         type: "same",
         nextMs: 0,
@@ -142,6 +145,8 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       reporting: new Set(),
       runPace: new Map(),
       unconfirmed: new Map(),
+      ahead: new Map(),
+      heldVersions: new Map(),
       pushes: noPushes(),
       rollbackPush: null,
       moving: nothingMoving(),
@@ -274,6 +279,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
         linked: ({ bolt }) => {
           room.pair.asking.delete(bolt);
           notices.retellMoves(room, bolt);
+          tellHeldVersions(room, [bolt], ctx);
           onLinked(room, bolt, ctx);
         },
         merged: ({ profiles }) => {
@@ -378,6 +384,10 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       .take();
   }
 
+  ahead(world: World): Ahead {
+    return aheadOf(this.#room, world);
+  }
+
   image(): EnvoysState {
     const room = this.#room;
     return {
@@ -390,6 +400,8 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       reporting: new Set(room.reporting),
       runPace: new Map(room.runPace),
       unconfirmed: new Map(room.unconfirmed),
+      ahead: new Map(room.ahead),
+      heldVersions: new Map(room.heldVersions),
       pushes: clonePlain(room.pushes),
       rollbackPush: this.#rollbackPush.image(),
       moves: clonePlain(room.moves),

@@ -1,5 +1,6 @@
 /** The requests that the envoys room answers, and where the replies of other bolts go. */
 import type { OutcomeHandlers, RequestHandlers } from "../room.ts";
+import { takeHeldVersions } from "./check-in/ahead.ts";
 import { keepDuplicate } from "./check-in/duplicates.ts";
 import * as tokens from "./enrollment/enrollment-tokens.ts";
 import * as enrollment from "./enrollment/enrollment.ts";
@@ -77,6 +78,7 @@ export function requestHandlers(room: EnvoysRoom, ctx: EnvoysContext): RequestHa
       locate: ({ envoy }, call) => ctx.respond(call, locatedReply(room.ledger, envoy)),
       "enrollment-tokens": ({ id }, call) => ctx.respond(call, tokens.issuedTokens(room, id, world)),
       "enrollment-token-uses": ({ ids }, call) => ctx.respond(call, tokens.tokenUses(room, ids, world)),
+      "held-versions": ({ versions }, call, from) => takeHeldVersions(room, call, from, versions, ctx),
       "old-agents": ({ from }, call) => ctx.respond(call, { type: "old-agents", ...room.served.old.page(from) }),
       expected: (_, call) => ctx.respond(call, enrollment.expectedReply(room, world)),
       "revoke-enrollment-token": (request, call) =>

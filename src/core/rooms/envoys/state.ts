@@ -3,7 +3,7 @@
  * is the same as plain data, for an image of the bolt. `EnvoysContinuations` lists what the room remembers while it
  * waits for a write, a load or other bolts.
  */
-import type { AgentReply, Software } from "../../fleet-model/agent.ts";
+import type { AgentReply, Software, PolicyMark } from "../../fleet-model/agent.ts";
 import type { EnvoyRecord } from "../../fleet-model/record.ts";
 import type { Health } from "../../fleet-model/run.ts";
 import type { SignedFallback } from "../../fleet-model/statement.ts";
@@ -23,6 +23,7 @@ import type {
   EnrollmentTokenTerms,
 } from "../../protocol/enrollment-tokens.ts";
 import type { CallId, RoomContext } from "../context.ts";
+import type { HeldVersion } from "../../protocol/policy.ts";
 import type { MovingState } from "./moves/known-moves.ts";
 import type { LedgerEntry, Ledger, PendingRecords } from "./records/ledger.ts";
 import type { OwnFleet, OwnFleetState } from "./records/own-fleet.ts";
@@ -48,6 +49,7 @@ export interface KeptEnrollmentToken extends IssuedEnrollmentToken {
 export interface CheckInDetails {
   /** Fingerprint of its catalog. */
   readonly fingerprint: string;
+  readonly mark?: PolicyMark | undefined;
   /** Number of its last reported run. */
   readonly reported: number;
   /** Rank of the fallback list that the agent holds; a higher rank is newer. */
@@ -210,6 +212,8 @@ export interface EnvoysState {
   /** Limits how often each agent may report a run. */
   readonly runPace: RateLimits;
   readonly unconfirmed: EnvoysRoom["unconfirmed"];
+  readonly ahead: EnvoysRoom["ahead"];
+  readonly heldVersions: EnvoysRoom["heldVersions"];
   /** When targets are asked next; null while no envoy is under way. */
   readonly arrivalCheckAt: Micros | null;
   readonly moves: Moves;
@@ -324,6 +328,10 @@ export interface EnvoysRoom {
   readonly pushes: PushState;
   readonly reporting: Set<EnvoyId>;
   readonly runPace: RateLimits;
+  /** The versions of machines that were ahead of this bolt at their last check-in; see ahead.ts. */
+  readonly ahead: Map<EnvoyId, HeldVersion>;
+  /** The different versions of such machines, as each bolt last told them; this one too. */
+  readonly heldVersions: Map<BoltId, readonly HeldVersion[]>;
   /** Agents that wait for an operator, the one that asked last at the end; see unconfirmed.ts. */
   readonly unconfirmed: Map<EnvoyId, FleetKey & { readonly placement: Placement; readonly until: Micros }>;
   /** The reply to an agent that has nothing to do, made once for all of them. */

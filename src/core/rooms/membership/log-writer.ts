@@ -95,7 +95,7 @@ function draftOf(order: LogOrder, room: MembershipRoom, world: World): Outcome<R
       return withHeader(draftClaim(order, room, world), world);
     case "policy":
       return withHeader(draftPolicy(order, world), world);
-    case "rollback":
+    case "announce":
       return withHeader(isMember(world) && whyNoWrites(world) === null ? done(order.body) : refused(withdrawn), world);
     case "takeover":
       return withHeader(draftTakeover(order, room, world), world);
@@ -147,7 +147,7 @@ function settle(order: LogOrder, outcome: Outcome<SignedRow>, room: MembershipRo
     case "genesis":
       return outcome.ok ? onFounded(order, outcome.value, room, ctx) : ctx.refuse(order.call, outcome.refusal);
     case "standalone":
-    case "rollback":
+    case "announce":
       return;
     case "mint":
       return outcome.ok ? onMinted(order, outcome.value, room, ctx) : ctx.refuse(order.call, outcome.refusal);
@@ -182,21 +182,28 @@ function settle(order: LogOrder, outcome: Outcome<SignedRow>, room: MembershipRo
 
 type PolicyOrder = Extract<LogOrder, { type: "policy" }>;
 
-/** Queues the rows for a policy that the policy room wants published; a rollback is announced in a row before it. */
+/** Queues the rows for a policy that the policy room wants published: those that announce it, and its own. */
 export function onPublish(
-  { call, tree, bytes, comment, above, rollback }: Extract<Fact, { type: "publish" }>,
+  { call, tree, bytes, comment, above, announced = [] }: Extract<Fact, { type: "publish" }>,
   room: MembershipRoom,
   ctx: MembershipContext,
 ): void {
-  if (rollback !== undefined) queueRow(room.state, { type: "rollback", body: { kind: "rollback", tree, ...rollback } });
-  if (queueRow(room.state, { type: "policy", call, tree, bytes, comment, above })) return;
+  for (const body of announced) queueRow(room.state, { type: "announce", body });
+  const restates = announced.find((body) => body.kind === "restatement")?.version;
+  if (queueRow(room.state, { type: "policy", call, tree, bytes, comment, above, restates })) return;
   ctx.offer({ type: "published", call, outcome: refused(refusals.busy) });
 }
 
-export function draftPolicy({ tree, comment, above }: PolicyOrder, world: World): Outcome<PublishPolicy> {
+export function draftPolicy({ tree, comment, above, restates }: PolicyOrder, world: World): Outcome<PublishPolicy> {
   if (!isMember(world)) return refused(refusals.notAMember(world.phase));
   const noWrites = whyNoWrites(world);
   if (noWrites !== null) return refused(noWrites);
+  if (restates !== undefined) {
+    // Without its announcement the row would count as a new version.
+    const { prev } = world.roster.nextHeader(required(world.self, "a member has no key"), 0, 0);
+    const last = prev === null ? undefined : world.roster.get(prev)?.message.body.kind;
+    return last === "restatement" ? done({ kind: "policy", version: restates, tree, comment }) : refused(withdrawn);
+  }
   const highest = world.roster.view().policies.reduce((most, { version }) => Math.max(most, version), above);
   // The number saturates, so that a policy with the largest one cannot block publishing. Rows decide what is live;
   // numbers are only for people (T13).

@@ -17,7 +17,7 @@ import type { Hostname } from "../../pattern/hostname.ts";
 import type { Bundle, LiveSettings } from "../../protocol/membership.ts";
 import type { JoinProof, PeerReply } from "../../protocol/peer.ts";
 import type { Phase, Silence } from "../../protocol/status.ts";
-import type { AnnounceRollback, SignedRow } from "../../roster/row.ts";
+import type { AnnounceRollback, Preface, Restatement, SignedRow } from "../../roster/row.ts";
 import type { SignedProfile } from "../../roster/profile.ts";
 import type { CallId, RoomContext, World } from "../context.ts";
 import type { RecoveryReplacement } from "../../protocol/recovery.ts";
@@ -101,8 +101,11 @@ export type LogOrder =
       readonly comment: string;
       /** The new policy gets a version number above this one. */
       readonly above: number;
+      /** The number of the version that the row restates. */
+      readonly restates?: number | undefined;
     }
-  | { readonly type: "rollback"; readonly body: AnnounceRollback }
+  /** A row that says more about the POLICY row after it. */
+  | { readonly type: "announce"; readonly body: AnnounceRollback | Preface | Restatement }
   | { readonly type: "takeover"; readonly call: CallId; readonly target: BoltId }
   | { readonly type: "promote"; readonly call: CallId; readonly target: BoltId }
   | { readonly type: "standby" }

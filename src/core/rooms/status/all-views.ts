@@ -21,6 +21,7 @@ interface ViewsQuestion {
   readonly asked: "all-views" | "verify" | "config-status";
   /** The policy that this bolt serves. */
   readonly live: ServedPolicy | null;
+  readonly ahead: StatusReport["ahead"];
 }
 
 export interface ViewsContinuations {
@@ -39,7 +40,7 @@ export function askForViews(
   ctx.gather(
     call,
     { kind: "views", request: { type: "peer-view" }, own },
-    { type: "views", asked, live: status.policy },
+    { type: "views", asked, live: status.policy, ahead: status.ahead },
   );
 }
 
@@ -49,7 +50,7 @@ export function askForViews(
  */
 export function onViews(
   call: CallId,
-  { asked, live }: ViewsQuestion,
+  { asked, live, ahead }: ViewsQuestion,
   replies: readonly MemberReply[],
   ctx: ViewsContext,
 ): void {
@@ -62,7 +63,13 @@ export function onViews(
   }
   if (asked === "config-status") {
     const bolts = views.map(({ bolt, name, view, missing }) => ({ bolt, name, serves: view?.policy ?? null, missing }));
-    return ctx.respond(call, { type: "policy-status", live, bolts, complete });
+    return ctx.respond(call, {
+      type: "policy-status",
+      live,
+      ...(ahead === undefined ? {} : { ahead }),
+      bolts,
+      complete,
+    });
   }
   const digest = roster.digest();
   const differing = views.filter(

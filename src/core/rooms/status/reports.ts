@@ -163,6 +163,10 @@ function rowText({ message: { origin, body } }: SignedRow, name: (bolt: BoltId) 
       return `policy ${body.version} of ${name(origin)}`;
     case "rollback":
       return `rollback to policy ${body.to} by ${name(origin)}`;
+    case "preface":
+      return `preface to a policy of ${name(origin)}`;
+    case "restatement":
+      return `restatement of policy ${body.version} by ${name(origin)}`;
     case "pin":
       return body.bolt === null
         ? `unpinning of ${body.hostname} by ${name(origin)}`

@@ -1,5 +1,6 @@
 /** The requests of agents and the replies of their bolts, as tables by type. */
 import {
+  markBytesMax,
   parseSoftware,
   versionBytesMax,
   type AgentReply,
@@ -10,6 +11,7 @@ import { dryRunLimits, type DryRunQuestion } from "../../fleet-model/dry-run.ts"
 import { statementLimits, type Endpoint, type SignedReceipt } from "../../fleet-model/statement.ts";
 import { upgradeLimits } from "../../fleet-model/upgrade.ts";
 import { equalBytes } from "../../kernel/bytes.ts";
+import { fromHex, toHex } from "../../kernel/hex.ts";
 import { softwareLevel } from "../../kernel/software-version.ts";
 import { decodeUtf8, encodeUtf8 } from "../../kernel/utf8.ts";
 import { hostnameLimit } from "../../pattern/hostname.ts";
@@ -53,6 +55,9 @@ const fingerprintOrNone: Codec<string, Uint8Array> = {
   unpack: (packed, context) => (packed.length === 0 ? "" : fingerprint.unpack(packed, context)),
 };
 
+const anyHex: Codec<string, Uint8Array> = { pack: fromHex, unpack: toHex };
+const mark = field.optional(field.checked(anyHex, (hex) => hex.length <= 2 * markBytesMax, "a mark that is too long"));
+
 /** A version that cannot be read is dropped, and the check-in is accepted without it. */
 const software: Codec<Software | undefined, Pick<wire.CheckIn, "level" | "version" | "authors">> = {
   pack: (value) => ({
@@ -71,6 +76,7 @@ const checkIn: Codec<Request<"check-in">, wire.CheckIn> = codec(wire.CheckInSche
   assignment: field.nullable(part.assignment),
   adoptionRequest: named("plea", field.nullable(part.statement(checkAdoptionRequest))),
   fingerprint: fingerprintOrNone,
+  mark,
   reported: field.count,
   fallback: field.count,
   hasForeignList: named("foreignList", field.trueOrAbsent),
@@ -150,6 +156,7 @@ const served = {
   fallback,
   wantsRun: field.flag,
   push: field.count,
+  mark,
   signing: part.signing,
   hasStandby: field.trueOrAbsent,
 };

@@ -68,6 +68,7 @@ const requests: Codec<PeerRequest, wire.Request["request"]> = union("a request",
   envoys: only("query", queries.envoyQuery),
   envoy: only("envoy", envoyName),
   "old-agents": named("oldAgents", only("from", uint32)),
+  "held-versions": named("heldVersions", queries.heldVersions),
   runs: only("query", queries.runQuery),
 
   "peer-view": named("sight", part.empty),

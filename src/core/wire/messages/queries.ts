@@ -12,12 +12,12 @@ import {
   type EnvoyQuery,
   type PageAgents,
 } from "../../protocol/envoys.ts";
-import { oldAgentsLimits } from "../../protocol/policy.ts";
+import { heldLimits, oldAgentsLimits, type HeldVersion, type Publication } from "../../protocol/policy.ts";
 import type { PeerRun, RunQuery } from "../../protocol/runs.ts";
 import { codec, group, inline, named, type Codec } from "../codec.ts";
-import { absentIfEmpty, between, count, flag, list, nullable, oneOf, optional } from "../fields.ts";
+import { absentIfEmpty, between, count, flag, hex, list, nullable, oneOf, optional } from "../fields.ts";
 import * as wire from "../gen/spanner_pb.ts";
-import { boltId, envoyId, hostname, run } from "./parts.ts";
+import { boltId, envoyId, hostname, rowId, run } from "./parts.ts";
 import { fleetVersion } from "./fleets.ts";
 import { envoyName, fleetRow, fleetRows, idPrefix, type Reply } from "./peer-parts.ts";
 
@@ -171,3 +171,19 @@ export const runsReply: Codec<Reply<"runs">, wire.RunsReply> = codec(wire.RunsRe
   more: flag,
   copyUpToMs: optional(count),
 });
+
+const publication: Codec<Publication, wire.HeldVersions_Publication> = codec(wire.HeldVersions_PublicationSchema, {
+  row: rowId,
+  author: hex(heldLimits.prefixBytes),
+  awareBelow: count,
+});
+
+const heldVersion: Codec<HeldVersion, wire.HeldVersions_Version> = codec(wire.HeldVersions_VersionSchema, {
+  version: count,
+  published: nullable(publication),
+});
+
+export const heldVersions: Codec<{ readonly versions: readonly HeldVersion[] }, wire.HeldVersions> = codec(
+  wire.HeldVersionsSchema,
+  { versions: list(heldVersion, heldLimits.told) },
+);

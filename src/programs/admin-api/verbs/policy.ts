@@ -1,7 +1,7 @@
 /** The verbs that publish the fleet's policy from stacks/, show its versions, and fetch them back. */
 import { z } from "zod";
 import { strings, type Json } from "../../../adapters/status/json.ts";
-import { policySchema } from "../../../adapters/status/status-json.ts";
+import { aheadSchema, policySchema } from "../../../adapters/status/status-json.ts";
 import { Bug } from "../../../core/kernel/assert.ts";
 import { Malformed } from "../../../core/kernel/bytes.ts";
 import { done, refused, type Outcome } from "../../../core/kernel/refusal.ts";
@@ -50,6 +50,10 @@ const versionSchema = z
     wallMs: z.number(),
     rollback: rollbackSchema.exactOptional(),
     isLive: z.boolean().describe("It is the last of the versions that this bolt accepts and may serve."),
+    isRival: z
+      .boolean()
+      .exactOptional()
+      .describe("It and the live version were published without knowledge of each other."),
     isHeld: z.boolean().describe("Its bytes and files are here, so one can go back to it."),
     refusedFor: z.string().nullable().describe("Why no bolt may serve it; null if one may, or it was not read here."),
     lacks: z
@@ -271,6 +275,7 @@ export const policyVerbs = {
     input: noInput,
     output: answer("policy-status", {
       live: policySchema.nullable().describe("The live version by this bolt; null before anything was published."),
+      ahead: aheadSchema.exactOptional(),
       bolts: z.array(z.object({ ...askedBolt, serves: policySchema.nullable() })),
       complete: z.boolean(),
     }),

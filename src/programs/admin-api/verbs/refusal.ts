@@ -35,6 +35,14 @@ const bodySchema = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("return"), takeovers: strings }),
   z.object({ kind: z.literal("policy"), version: z.number(), tree: z.string(), comment: z.string() }),
   z.object({ kind: z.literal("rollback"), tree: z.string(), to: z.number(), push: z.boolean() }),
+  z.object({
+    kind: z.literal("preface"),
+    tree: z.string(),
+    fenced: z.array(z.object({ bolt: z.string(), takeover: z.string() })),
+    known: strings,
+    shown: strings,
+  }),
+  z.object({ kind: z.literal("restatement"), row: z.string(), version: z.number(), tree: z.string() }),
   z.object({ kind: z.literal("pin"), hostname: z.string(), bolt: z.string().nullable() }),
   z.object({
     kind: z.literal("standby"),

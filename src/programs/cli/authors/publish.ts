@@ -42,7 +42,9 @@ export async function publishFolder(session: Session, options: PublishOptions, i
   const row = versions.find(({ isLive }) => isLive);
   // An unchanged policy is still released again if the newest version was refused, or if the bolt has lost files of the
   // live one: a new release mends both.
-  const isSound = row?.tree === live.tree && row.lacks === undefined && versions.at(-1)?.refusedFor === null;
+  const isWhole = row?.tree === live.tree && row.lacks === undefined && versions.at(-1)?.refusedFor === null;
+  // It also settles a conflict with versions that were published beside the live one.
+  const isSound = isWhole && !versions.some(({ isRival }) => isRival === true);
   if (bodyDigest(policy) !== bodyDigest(live.policy) || options.on !== undefined || !isSound)
     return release(session, { live, draft: nextDraft(session, policy, live), options, folder, warned, isProposal });
   const { version, tree } = live;

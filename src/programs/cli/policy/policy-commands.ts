@@ -12,6 +12,13 @@ import { addPublishCommands } from "./publish-commands.ts";
 import { addPull } from "./pull-command.ts";
 import { changesOf } from "./publish-output.ts";
 import { lackText, refusedAbove } from "../../../adapters/status/trouble-text.ts";
+import {
+  aheadAdvice,
+  aheadText,
+  rivalsAdvice,
+  rivalsText,
+  type NamedVersion,
+} from "../../../adapters/wording/version-text.ts";
 
 export interface Outputs {
   readonly "config status": Answer<"config-status"> & {
@@ -42,7 +49,7 @@ export function addPolicyCommands(group: Command, host: CliHost): void {
 }
 
 async function showStatus(session: Session): Promise<void> {
-  const { live, complete, bolts: unsorted } = await session.ask("config-status", {});
+  const { live, ahead, complete, bolts: unsorted } = await session.ask("config-status", {});
   const { versions } = await session.ask("config-history", {});
   const refused = refusedAbove(versions, live?.version ?? 0);
   const bolts = unsorted.toSorted((a, b) => compareText(a.name, b.name) || compareText(a.bolt, b.bolt));
@@ -65,10 +72,12 @@ async function showStatus(session: Session): Promise<void> {
     { name: "ROW", of: ({ serves }) => shortId(serves?.row ?? null), wide: true },
     { name: "SERVES", of: says, tone: (one) => (says(one) === "live" ? "good" : "warning") },
   ];
-  const json = (rows: readonly Serving[]): unknown => ({ live, refused, bolts: rows, complete });
+  const json = (rows: readonly Serving[]): unknown => ({ live, refused, ahead, bolts: rows, complete });
   const heading: readonly HeadingLine[] = [
     ["live", live === null ? "nothing was published" : `version ${live.version}, tree ${shortId(live.tree)}`],
     ...versions.flatMap(({ lacks }): HeadingLine[] => (lacks === undefined ? [] : [["files", lackText(lacks)]])),
+    ...rivalLines(versions),
+    ...aheadLines(ahead, live?.version ?? null),
     ...refused.map(({ version, authorName, refusedFor }): HeadingLine => {
       return [
         "refused",
@@ -80,12 +89,37 @@ async function showStatus(session: Session): Promise<void> {
   if (!complete) throw unanswered(bolts.filter((one) => one.missing !== null).map(({ name }) => name));
 }
 
+/** What the check `policy conflict` says, from the history. */
+function rivalLines(versions: readonly Version[]): readonly HeadingLine[] {
+  const named = ({ version, row, authorName }: Version): NamedVersion => {
+    return { version, row, bolt: authorName ?? "this server" };
+  };
+  const all = versions.filter(({ isRival }) => isRival === true).map(named);
+  const live = versions.findLast(({ isLive }) => isLive);
+  const newest = all.at(-1);
+  if (live === undefined || newest === undefined) return [];
+  const rivals = { live: named(live), newest, count: all.length };
+  return [
+    ["conflict", rivalsText(rivals)],
+    ["next", rivalsAdvice(rivals)],
+  ];
+}
+
+function aheadLines(ahead: Answer<"config-status">["ahead"], served: number | null): readonly HeadingLine[] {
+  if (ahead === undefined) return [];
+  return [
+    ["machines", aheadText(ahead, served)],
+    ["next", aheadAdvice],
+  ];
+}
+
 const signedBy: Column<Version> = { name: "SIGNED BY", of: ({ signatures }) => signatures?.by.join(", ") || "-" };
 
-function stateOf({ isLive, isHeld, refusedFor, signatures }: Version): string {
+function stateOf({ isLive, isRival, isHeld, refusedFor, signatures }: Version): string {
   if (isLive) return "live";
   if (refusedFor !== null) return "refused";
   if (signatures !== undefined && signatures.missing > 0) return signatures.state;
+  if (isRival === true) return "rival";
   return isHeld ? "kept" : "gone";
 }
 
@@ -100,12 +134,14 @@ async function showHistory(session: Session): Promise<void> {
     {
       name: "STATE",
       of: stateOf,
-      tone: ({ isLive, refusedFor }) => (isLive ? "good" : refusedFor !== null ? "warning" : undefined),
+      tone: ({ isLive, isRival, refusedFor }) =>
+        isLive ? "good" : refusedFor !== null || isRival === true ? "warning" : undefined,
     },
     ...(versions.some(({ signatures }) => signatures !== undefined) ? [signedBy] : []),
     { name: "MESSAGE", of: ({ comment }) => comment },
   ];
-  const heading: readonly HeadingLine[] = older === 0 ? [] : [["older", `${countText(older, "version")} not shown`]];
+  const cut: readonly HeadingLine[] = older === 0 ? [] : [["older", `${countText(older, "version")} not shown`]];
+  const heading = [...cut, ...rivalLines(versions)];
   session.show({
     rows: versions,
     columns,

@@ -74,7 +74,7 @@ async function promote(session: Session, options: PromoteOptions, [bolt]: readon
   const { target } = checked;
   const name = nameOf(status, target);
   const primary = status.pair.primaries.find((one) => one.bolt === target) ?? null;
-  const facts = primary === null ? [] : primaryLines(status, primary);
+  const facts = primary === null ? [] : [...primaryLines(status, primary), ...policyLines(status, primary, name)];
   // The dry run answers with a row only if the takeover has happened already. Then there is nothing to confirm.
   const isAsked = !dryRun && session.options.yes !== true && checked.row === null;
   if (isAsked && session.host.canConfirm) {
@@ -91,6 +91,14 @@ async function promote(session: Session, options: PromoteOptions, [bolt]: readon
     json: { target, row, primary },
     name,
   });
+}
+
+/** What becomes of versions of the policy that the copy may lack. */
+function policyLines({ policy }: PairStatus, { copy }: PrimaryJson, name: string): (readonly [string, string])[] {
+  if (copy?.whole?.sync === "one") return [];
+  const own = policy === null ? "none is served here" : `version ${policy.version} is served here`;
+  const later = `machines that have a later one of ${name} keep it, and vigocli doctor names them`;
+  return [["policy", `${own}; ${later}. What you publish here replaces it, also when ${name} is back`]];
 }
 
 /** Repeats a request for some seconds while it is refused for now, as it is right after a power cut or a start. */

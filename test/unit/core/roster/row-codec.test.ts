@@ -63,6 +63,14 @@ const bodies: readonly Exclude<Body, Inert>[] = [
   { kind: "remove", target: keyOf("b"), cut: [id("one"), id("two")] },
   { kind: "policy", version: 7, tree: id("tree"), comment: "motd" },
   { kind: "rollback", to: 6, tree: id("tree"), push: true },
+  {
+    kind: "preface",
+    tree: id("tree"),
+    fenced: [{ bolt: keyOf("b"), takeover: id("one") }],
+    known: [id("two")],
+    shown: [id("three")],
+  },
+  { kind: "restatement", row: id("one"), version: 7, tree: id("tree") },
 ];
 
 const headFor = (body: Body): RowHeader => (body.kind === "genesis" ? first : head);
@@ -146,7 +154,7 @@ test("RO-5 a body over a limit is read as inert with the reason (T24)", () => {
 });
 
 test("RO-9 a row names its mint, its cut or the takeovers it lifts", () => {
-  expect(bodies.map((body) => namedRows(body).length)).toEqual([0, 0, 0, 1, 1, 0, 0, 0, 0, 1, 0, 0, 2, 0, 0]);
+  expect(bodies.map((body) => namedRows(body).length)).toEqual([0, 0, 0, 1, 1, 0, 0, 0, 0, 1, 0, 0, 2, 0, 0, 0, 0]);
 });
 
 test("WI-4 an ADMIT carries the joiner's and the token's signature over the same claim", () => {

@@ -8,11 +8,13 @@ import { assertNever, required } from "../../../kernel/assert.ts";
 import type { EnvoyId } from "../../../kernel/id.ts";
 import { toMs } from "../../../kernel/time.ts";
 import type { CallId } from "../../context.ts";
+import { markOf } from "../../marks.ts";
 import { hasPush } from "../push/push.ts";
 import { writeRecord, writeRedirect } from "../records/record-writer.ts";
 import { askCopies } from "../standby/copy-lookup.ts";
 import { noteAsking } from "../standby/pair-duties.ts";
 import type { CheckInDetails, EnvoysContext, EnvoysRoom } from "../state.ts";
+import { noteShown } from "./ahead.ts";
 import { decideCheckIn, type CheckInDecision } from "./decision.ts";
 import { fallbackFor } from "./fallback-list.ts";
 import { spreadOf } from "./replies.ts";
@@ -67,14 +69,14 @@ function carryOut(
   }
 }
 
-function detailsOf({ fingerprint, reported, fallback, hasForeignList, push, software }: CheckIn): CheckInDetails {
-  return { fingerprint, reported, fallback, hasForeignList, push, software };
+function detailsOf({ fingerprint, mark, reported, fallback, hasForeignList, push, software }: CheckIn): CheckInDetails {
+  return { fingerprint, mark, reported, fallback, hasForeignList, push, software };
 }
 
 /**
  * Answers an agent that this bolt serves. Nearly always nothing is new, and the reply is one that was made before: such
  * a check-in costs a few look-ups and one comparison of fingerprints. An agent that could not read its catalog keeps
- * the one it has (SK-4).
+ * the one it has (SK-4), and so does one that is ahead of this bolt (PO-103).
  */
 export function serve(
   room: EnvoysRoom,
@@ -91,21 +93,31 @@ export function serve(
   );
   const wantsRun = reported > seen.health.lastNumber;
   const push = seen.isPushed ? room.served.nextPush(envoy, received, now, wallMs) : 0;
-  const isSame =
-    policy === null || seen.fingerprint === fingerprint || policy.levelFor(seen.hostname) > levelOfAgent(software);
+  const isReadable = policy !== null && policy.levelFor(seen.hostname) <= levelOfAgent(software);
+  const isSame = !isReadable || seen.fingerprint === fingerprint;
   const fallback = fallbackFor(room, envoy, details, ctx);
   const nextMs = Math.round(toMs(config.checkinUs));
   const spreadMs = spreadOf(room.ledger.held(), nextMs);
   const unchanged = unchangedReply(room, nextMs, spreadMs);
   const release = servedRelease(policy);
-  const isCurrent = isSame && (release === null || !lacksRelease(release, software));
+  const mark = policy === null ? undefined : markOf(policy, ctx.world);
+  const hasMark = mark !== undefined && details.mark === mark;
+  // With authors the numbers of releases say which is later, and the agent itself refuses an earlier one.
+  const mayBeAhead = !hasMark && (release?.isOn !== true || release.isBehind(software?.authors));
+  if (!mayBeAhead && room.ahead.size > 0) room.ahead.delete(envoy);
+  const isAhead = mayBeAhead && noteShown(room, seen, details, ctx);
+  const lacksMark = isReadable && !hasMark && details.mark !== undefined;
+  const isCurrent = isAhead || (isSame && !lacksMark && (release === null || !lacksRelease(release, software)));
   if (isCurrent && !wantsRun && push === 0 && fallback === null) return ctx.respond(call, unchanged);
   const served: ServedReply = { nextMs, spreadMs, fallback, wantsRun, push, ...standbyMark(room) };
+  if (isCurrent || policy === null) return ctx.respond(call, { type: "same", ...served });
   const { hostname } = seen;
-  if (policy !== null && release !== null)
-    return ctx.respond(call, signedReply(policy, release, { hostname, software, isSame }, served, ctx));
-  if (isSame) return ctx.respond(call, { type: "same", ...served });
-  ctx.respond(call, policyReply(policy, hostname, served, ctx));
+  // An older agent shows no mark, and is sent none.
+  const given = isReadable && mark !== undefined && details.mark !== undefined ? { mark } : {};
+  if (release !== null)
+    return ctx.respond(call, signedReply(policy, release, { hostname, software, isSame, given }, served, ctx));
+  if (isSame) return ctx.respond(call, { type: "same", ...served, ...given });
+  ctx.respond(call, policyReply(policy, hostname, { ...served, ...given }, ctx));
 }
 
 /** The shared reply for agents with nothing new. It is made anew only when the interval, span or standby changes. */

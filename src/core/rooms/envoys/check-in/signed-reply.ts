@@ -23,6 +23,8 @@ interface Asking {
   readonly software: Software | undefined;
   /** The agent keeps its catalog: it has the current one, or could not read that. */
   readonly isSame: boolean;
+  /** The mark for an agent that has the catalog of this version after the reply. */
+  readonly given: Pick<ServedReply, "mark">;
 }
 
 /**
@@ -33,14 +35,15 @@ interface Asking {
 export function signedReply(
   policy: LivePolicy,
   release: ServedRelease,
-  { hostname, software, isSame }: Asking,
+  { hostname, software, isSame, given }: Asking,
   served: ServedReply,
   ctx: EnvoysContext,
 ): AgentReply {
   const level = levelOfAgent(software);
   const told = software?.authors;
   const isCurrent = isSame && !lacksRelease(release, software);
-  if (isCurrent || release.isBehind(told)) return { type: "same", ...served };
+  if (release.isBehind(told)) return { type: "same", ...served };
+  if (isCurrent) return { type: "same", ...served, ...given };
   const fits = release.fits(hostname);
   if (!fits) {
     const line = policy.lineFor(hostname)?.match ?? "";
@@ -50,8 +53,9 @@ export function signedReply(
   const isGiven = fits && policy.levelFor(hostname) <= level;
   const needsSigning = level >= signedLevel && (release.isOn || told !== undefined);
   const signed = needsSigning ? { signing: release.offer(isGiven ? hostname : null, told) } : {};
-  if (isSame || !isGiven) return { type: "same", ...served, ...signed };
-  return policyReply(policy, hostname, { ...served, ...signed }, ctx);
+  if (!isGiven) return { type: "same", ...served, ...signed };
+  if (isSame) return { type: "same", ...served, ...signed, ...given };
+  return policyReply(policy, hostname, { ...served, ...signed, ...given }, ctx);
 }
 
 /** The reply with another catalog, signed or not. */

@@ -17,6 +17,7 @@ import { after, ofMs } from "../../../kernel/time.ts";
 import type { AdminRequest } from "../../../protocol/admin.ts";
 import type { OfferedEnvoy, PeerReply, PeerRequest, PolicyReference } from "../../../protocol/peer.ts";
 import { findBolt, nameOf, ownName } from "../../../roster/names.ts";
+import { restatedBy } from "../../../roster/policy-order.ts";
 import type { CallId, CallOutcome, World } from "../../context.ts";
 import { whyNoWrites } from "../../storage.ts";
 import { confirmPromise, isMovable, openMove } from "./known-moves.ts";
@@ -189,7 +190,9 @@ function policyBehind(offered: PolicyReference | null, world: World): Refusal | 
   const { policies } = world.roster.view();
   const own = world.policy?.row ?? null;
   // These are the positions of the two versions in the history, where later is newer; -1 for an unknown version.
-  const [ours, theirs] = [own, offered.row].map((row) => policies.findIndex((one) => one.row === row));
+  const [ours, theirs] = [own, restatedBy(world.roster.index, offered.row) ?? offered.row].map((row) =>
+    policies.findIndex((one) => one.row === row),
+  );
   if (own === offered.row || (ours !== undefined && theirs !== undefined && theirs >= 0 && ours >= theirs)) return null;
   const isChoosy = world.config.policyAccept !== null;
   return refusals.policyBehind(ownName(world), offered.version, world.policy?.version ?? null, isChoosy);
