@@ -15,6 +15,8 @@ export function benchConfig(name: string): BoltConfig {
     policyAccept: null,
     tier2Us: ofMs(300_000),
     staleAfterUs: null,
+    // Most benches never start the other members.
+    catchUpUs: ofMs(0),
     fallbackAdmin: "local",
     multicast: true,
     tlsPin: "0".repeat(64),

@@ -66,7 +66,7 @@ export class ByzantinePeer {
     for (const [key, inner] of Object.entries(value)) {
       const name = Array.isArray(value) ? "[]" : key;
       const known = this.#values.get(name) ?? [];
-      if (known.length < 200) this.#values.set(name, [...known, inner]);
+      if (known.length < 200 && inner !== undefined) this.#values.set(name, [...known, inner]);
       this.#collect(inner);
     }
   }

@@ -18,6 +18,7 @@ import type { PushAnswer, PushRequest } from "./push.ts";
 import type { RunsAnswer, RunsRequest } from "./runs.ts";
 import type { StatusAnswer, StatusRequest } from "./status.ts";
 import type { RecoveryAnswer, RecoveryRequest } from "./recovery.ts";
+import type { RemovalsUndone, UndoRemovals } from "./removals.ts";
 
 export type AdminRequest =
   | MembershipRequest
@@ -31,6 +32,7 @@ export type AdminRequest =
   | PushRequest
   | UpgradeRequest
   | PlacementRequest
+  | UndoRemovals
   | EnvoysRequest
   | RunsRequest;
 
@@ -46,6 +48,7 @@ export type AdminAnswer =
   | PushAnswer
   | UpgradeAnswer
   | PlacementAnswer
+  | RemovalsUndone
   | EnvoysAnswer
   | RunsAnswer
   | { readonly type: "refused"; readonly refusal: Refusal; readonly row: SignedRow | null };

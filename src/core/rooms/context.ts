@@ -48,6 +48,8 @@ export interface BoltConfig {
   readonly tier2Us: Micros;
   /** The age at which a peer counts as stale. Null means three of that peer's beacon intervals. */
   readonly staleAfterUs: Micros | null;
+  /** How long agents wait at most after a start, until removals are compared with a peer. Defaults to the stale age. */
+  readonly catchUpUs?: Micros;
   /** The interval at which agents check in. */
   readonly checkinUs: Micros;
   /** Runs are kept for at least this long. */

@@ -33,6 +33,7 @@ export const routes = {
   "envoy-admit": {"method":"POST","path":"/envoys/{envoy}/admit","role":"enroller","answers":["envoy-admitted"],"onlyReads":false},
   "envoy-remove": {"method":"POST","path":"/envoys/{envoy}/remove","role":"owner","answers":["taken-out"],"onlyReads":false},
   "envoy-replace": {"method":"POST","path":"/envoys/{envoy}/replace","role":"owner","answers":["taken-out"],"onlyReads":false},
+  "removals-undo": {"method":"POST","path":"/spanner/bolts/{bolt}/undo-removals","role":"owner","answers":["removals-undone"],"onlyReads":false},
   "envoys": {"method":"GET","path":"/envoys","role":"viewer","answers":["envoys"],"onlyReads":true},
   "envoy-counts": {"method":"GET","path":"/envoys/counts","role":"viewer","answers":["envoy-counts"],"onlyReads":true},
   "envoy-show": {"method":"GET","path":"/envoys/{envoy}","role":"viewer","answers":["envoy"],"onlyReads":true},

@@ -7,7 +7,7 @@ import { toMs } from "../../../core/kernel/time.ts";
 import { enrollmentTokenLimits } from "../../../core/protocol/enrollment-tokens.ts";
 import { encodeToken } from "../../../core/wire/token-text.ts";
 import { answer, verb } from "../verb.ts";
-import { createdBy, dryRun, envoy, hex, key, maybe, noInput } from "./fields.ts";
+import { bolt, createdBy, dryRun, envoy, hex, key, maybe, noInput, rowId } from "./fields.ts";
 
 const voucherSchema = z
   .object({
@@ -159,5 +159,24 @@ export const enrollmentVerbs = {
     input: z.strictObject({ envoy, dryRun }),
     output: takenOutSchema,
     request: (input) => ({ type: "take-out", kind: "replace", ...input }),
+  }),
+  "removals-undo": verb({
+    route: "POST /spanner/bolts/{bolt}/undo-removals",
+    role: "owner",
+    about: "Undoes the removals of envoys that were ordered at a removed bolt after a cut.",
+    input: z.strictObject({
+      bolt,
+      cut: z.array(rowId).min(1).max(64).describe("The bolt's last rows that still count."),
+      sinceMs: maybe(z.number().int().min(0)).describe("Undoes those from this time on instead."),
+      dryRun,
+    }),
+    output: answer("removals-undone", {
+      count: z.number(),
+      envoys: z
+        .array(z.object({ envoy: z.string(), hostname: z.string(), isNameTaken: z.boolean() }))
+        .describe("The first 1,000. One whose hostname another key has stays removed."),
+      dryRun: z.boolean(),
+    }),
+    request: (input) => ({ type: "removals-undo", ...input }),
   }),
 };

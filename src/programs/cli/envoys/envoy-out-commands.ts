@@ -87,7 +87,7 @@ async function takeOut(session: Session, kind: TakeOutKind, name: string, dryRun
   });
   if (missing.length > 0) {
     session.note(
-      `${missing.join(", ")} did not answer and may have this envoy on record too; repeat the command later.`,
+      `${missing.join(", ")} did not answer, and may serve this envoy until it hears of the removal from another bolt.`,
     );
   }
   if (!dryRun) session.note(next);

@@ -34,13 +34,15 @@ import { repeated } from "../option-values.ts";
 import { addBoltPush } from "../runs/push-commands.ts";
 import { askForSecret, noteShortName } from "../access/secret-output.ts";
 import type { HeadingLine } from "../../../adapters/terminal/listing.ts";
+import { noteUndone, undoRemovals, type UndoneRemovals } from "./undo-removals.ts";
+import { momentOf } from "../option-values.ts";
 
 export interface Outputs {
   readonly "spanner bolt list": readonly BoltJson[];
   readonly "spanner bolt show": BoltJson;
   readonly "spanner bolt invite": Mutation<"invite", "invite" | "bundle" | "code">;
   readonly "spanner bolt join": Mutation<"join", "bolt" | "sponsor" | "admit">;
-  readonly "spanner bolt remove": Answer<"remove"> & DryRunFields;
+  readonly "spanner bolt remove": Answer<"remove"> & DryRunFields & { readonly undoneRemovals?: UndoneRemovals };
   readonly "spanner bolt repoint": Mutation<"repoint", "bolt" | "address">;
 }
 
@@ -269,6 +271,7 @@ async function codeOf({ host }: Session, { code, codeFile }: JoinOptions, words:
 
 interface RemoveOptions extends MutationOptions {
   readonly cut: readonly string[];
+  readonly removalsSince?: string;
   readonly recoveryKeyFile?: string;
   readonly signHere: boolean;
   readonly sendKey?: boolean;
@@ -286,6 +289,7 @@ function addRemove(group: Command, host: CliHost): void {
       collect,
       [],
     )
+    .option("--removals-since <time>", "with --cut: undo its removals of machines from this time on, not from that row")
     .option("--recovery-key-file <file>", "a file with the recovery key, which only servers of older releases are sent")
     .option("--sign-here", "never send the recovery key, whatever the server says of its release", false)
     .option("--send-key", "with --server and without a question: send it to a server of an older release", false);
@@ -295,8 +299,13 @@ function addRemove(group: Command, host: CliHost): void {
     "vigocli spanner bolt remove west-1 --recovery-key-file /media/usb/recovery.key --yes",
   );
   attachMutation<RemoveOptions>(command, host, async (session, options, [bolt = ""]) => {
-    const { recoveryKeyFile } = options;
+    const { recoveryKeyFile, cut, removalsSince, dryRun } = options;
+    if (removalsSince !== undefined && cut.length === 0)
+      throw badUsage("--removals-since needs --cut.", removalsSince, `vigocli spanner bolt show ${bolt}`);
+    const sinceMs = momentOf(removalsSince, host.nowMs());
     const removed = await removeBolt(session, bolt, options);
+    const undoing = { bolt: removed.target, cut: [...cut], sinceMs, dryRun };
+    const undoneRemovals = cut.length === 0 ? null : await undoRemovals(session, undoing);
     showOutcome(session, {
       would: `remove ${bolt} from the spanner for good`,
       done: `${bolt} is removed from the spanner; the others take its envoys over as they check in.`,
@@ -307,9 +316,10 @@ function addRemove(group: Command, host: CliHost): void {
         ["rows kept", removed.cut.map(shortId).join(", ")],
         ["not asked", removed.notAsked.join(", ")],
       ],
-      json: removed,
+      json: undoneRemovals === null ? removed : { ...removed, undoneRemovals },
       name: removed.target,
     });
+    if (undoneRemovals !== null) noteUndone(session, undoneRemovals, dryRun);
   });
 }
 

@@ -47,7 +47,7 @@ export async function joinAgain(session: Session, input: Omit<VerbInput<"join">,
     try {
       const code = inviteTo(member, mark, mode === "spanner" ? spannerId : pairId);
       const joined = await session.ask("join", { ...input, code });
-      session.note("Warning: machines that were removed from this server may come back; see vigocli envoys list.");
+      session.note("Warning: removed machines may come back if no other upgraded member has heard of their removal.");
       return joined;
     } catch (caught) {
       if (!ofOneMember.has(refusalIn(caught).code)) throw caught;
