@@ -2,10 +2,10 @@
  * The messages by which bolts make their removal logs equal, and how a page of that log is stored. A page's id is the
  * hash of its bytes. Pages are sorted into buckets by their ids, and each bucket has a digest.
  */
+import { base64Decode, base64Encode } from "@bufbuild/protobuf/wire";
 import type { RemovalPage } from "../fleet-model/removal-page.ts";
-import { fromBase64, toBase64 } from "../kernel/base64.ts";
 import { concat } from "../kernel/bytes.ts";
-import type { EnvoyId } from "../kernel/id.ts";
+import type { EnvoyId, RowId } from "../kernel/id.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 
 export const removalLimits = {
@@ -15,6 +15,8 @@ export const removalLimits = {
   /** Pages in one reply, and their bytes. */
   pages: 64,
   replyBytes: 61_440,
+  /** Undone removals that an answer names. */
+  listed: 1_000,
 } as const;
 
 export interface BucketDigest {
@@ -41,11 +43,31 @@ export type RemovalPeerReply =
   /** `next` is the `after` of the following request; empty at the end of the bucket. */
   | { readonly type: "removal-pages"; readonly pages: readonly RemovalPage[]; readonly next: string };
 
-/** A removal that a cut undoes. `isNameTaken`: another key has the hostname, so the machine stays out. */
+/** A removal after a cut. `isNameTaken`: another key has the hostname, so the machine stays out. */
 export interface UndoneRemoval {
   readonly envoy: EnvoyId;
   readonly hostname: Hostname;
   readonly isNameTaken: boolean;
+}
+
+/**
+ * Undoes the removals that were ordered at a removed bolt after the newest row of `cut`. With `sinceMs` that time
+ * decides instead. A dry run does not need the bolt to be removed.
+ */
+export interface UndoRemovals {
+  readonly type: "removals-undo";
+  readonly bolt: string;
+  readonly cut: readonly RowId[];
+  readonly sinceMs: number | null;
+  readonly dryRun: boolean;
+}
+
+/** `envoys` has the first of `count`, beginning with those that stay out. */
+export interface RemovalsUndone {
+  readonly type: "removals-undone";
+  readonly count: number;
+  readonly envoys: readonly UndoneRemoval[];
+  readonly dryRun: boolean;
 }
 
 /** Pages are stored as settings, which earlier releases keep, back up and copy to a standby without reading them. */
@@ -57,7 +79,7 @@ export function pageSetting(
   slot: number,
   { payload, signature }: RemovalPage,
 ): { readonly type: "setting"; readonly name: string; readonly value: string } {
-  return { type: "setting", name: `${settingPrefix}${slot}`, value: toBase64(concat(signature, payload)) };
+  return { type: "setting", name: `${settingPrefix}${slot}`, value: base64Encode(concat(signature, payload)) };
 }
 
 /** The stored pages by their slots, in the order of those. */
@@ -65,7 +87,7 @@ export function savedPages(settings: ReadonlyMap<string, string>): Map<number, R
   const pages: [number, RemovalPage][] = [];
   for (const [name, value] of settings) {
     if (!name.startsWith(settingPrefix)) continue;
-    const bytes = fromBase64(value);
+    const bytes = base64Decode(value);
     const page = { payload: bytes.subarray(signatureBytes), signature: bytes.subarray(0, signatureBytes) };
     pages.push([Number(name.slice(settingPrefix.length)), page]);
   }

@@ -76,6 +76,7 @@ import {
   removalsDueAt,
   startRemovals,
 } from "./removals/removals.ts";
+import { SharedHostnames } from "./records/shared-hostnames.ts";
 
 /** The status names at most this many of the agents that wait for an operator to admit them. */
 const unconfirmedNamed = 3;
@@ -86,6 +87,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
   readonly duplicates: Duplicates;
   readonly #room: EnvoysRoom;
   readonly #rollbackPush: RollbackPush;
+  readonly #sharedHostnames: SharedHostnames;
   readonly #nextDeadline = new NextDeadline();
 
   constructor(state: EnvoysState) {
@@ -121,6 +123,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       removals: clonePlain(state.removals),
     };
     this.#rollbackPush = new RollbackPush(state.rollbackPush);
+    this.#sharedHostnames = new SharedHostnames(ledger);
     this.rows = new OwnRows(this.#room);
     this.duplicates = new Duplicates(this.#room);
   }
@@ -174,13 +177,15 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     return this.#room.served.counters();
   }
 
-  /** The status with this bolt's pair, and the first agents that wait here for an operator. */
+  /** The status with this bolt's pair, and what an operator has to look at among its envoys. */
   complete(status: StatusReport, world: World): StatusReport {
     const unconfirmed = unconfirmedHere(this.#room, unconfirmedNamed, world).map(({ hostname }) => hostname);
     const pair = pairReport(this.#room.pair, world);
     const paired = pair === null ? status : { ...status, pair };
     const checked = isUnchecked(this.#room) && servesAgents(world) ? { ...paired, removalsUnchecked: true } : paired;
-    return unconfirmed.length === 0 ? checked : { ...checked, unconfirmed };
+    const sharedHostnames = this.#sharedHostnames.find(world);
+    const named = sharedHostnames.length === 0 ? checked : { ...checked, sharedHostnames };
+    return unconfirmed.length === 0 ? named : { ...named, unconfirmed };
   }
 
   /** Rows of another bolt's fleet, corrected by the removal log. */
@@ -423,6 +428,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     if (state.type === "held") this.#room.served.add(state.receipt.message, ctx.world.config.checkinUs);
     else this.#room.served.remove(envoy);
     this.#room.ownFleet.markDirty(entry.record.envoy);
+    this.#sharedHostnames.follow(envoy, ctx.world.self);
     followRecord(this.#room, entry.record, remover, ctx.world);
   }
 }

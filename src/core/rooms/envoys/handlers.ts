@@ -24,6 +24,7 @@ import { askCopies, catchUp, foundIn, needsCopiesForName, whyNotByCopies } from 
 import { onCopyPage } from "./standby/copy-walk.ts";
 import type { CopiedEnrollment } from "./standby/pair-state.ts";
 import { removalOutcomes, removalRequests } from "./removals/removals.ts";
+import { undoRemovals } from "./removals/undoing.ts";
 
 type Outcomes = OutcomeHandlers<EnvoysContinuations>;
 
@@ -37,6 +38,7 @@ export function requestHandlers(room: EnvoysRoom, ctx: EnvoysContext): RequestHa
       rebalance: (request, call) => moving.rebalance(room, call, request, ctx),
       where: (request, call) => where(room, call, request, ctx),
       "take-out": (request, call) => takeOut(room, call, request, ctx),
+      "removals-undo": (request, call) => undoRemovals(room, call, request, ctx),
       push: (request, call) => pushes.requestPush(room, call, request, ctx),
       "token-create": (request, call) => tokens.makeEnrollmentToken(room, call, request, ctx),
       "envoy-admit": (request, call) => unconfirmed.admitEnvoy(room, call, request, ctx),

@@ -4,6 +4,7 @@ import type { Hostname } from "../../pattern/hostname.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
 import { wallText } from "../../kernel/time.ts";
 import type { Routing } from "../../roster/routing.ts";
+import { isKeyBeginning } from "../../fleet-model/record.ts";
 
 export const busy: Refusal = {
   code: "BUSY",
@@ -201,7 +202,11 @@ export function alreadyRemoved(hostname: Hostname): Refusal {
 }
 
 export function envoyAmbiguous(text: string, count: number): Refusal {
-  return { code: "ENVOY_AMBIGUOUS", message: `${count} envoys fit; give more of the key.`, value: text };
+  const code = "ENVOY_AMBIGUOUS";
+  if (isKeyBeginning(text.toLowerCase()))
+    return { code, message: `${count} envoys fit; give more of the key.`, value: text };
+  const next = `vigocli envoys list --pattern ${text} -o wide`;
+  return { code, message: `${count} envoys have this hostname; give the key of one.`, value: text, next };
 }
 
 export function placementChanged(text: string, from: string): Refusal {

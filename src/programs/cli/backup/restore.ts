@@ -33,6 +33,8 @@ import {
 } from "./backup-file.ts";
 import { destinationOf, textForTls, type Destination, type RestoreOptions } from "./destination.ts";
 import type { HeadingLine } from "../../../adapters/terminal/listing.ts";
+import type { BroughtBack } from "../../../adapters/backup/brought-back.ts";
+import { findWhatIsBack, noteWhatIsBack } from "./what-is-back.ts";
 
 export type VerifiedJson = BackupJson & Checked;
 
@@ -44,6 +46,8 @@ export interface RestoredJson extends VerifiedJson {
   readonly keptIn: string | null;
   /** No license of the backup is good on this machine. */
   readonly needsLicense: boolean;
+  /** What a server without peers accepts again; null if it has peers, or its present data cannot be read. */
+  readonly broughtBack: BroughtBack | null;
 }
 
 interface Backup extends Archive {
@@ -89,8 +93,10 @@ export async function restoreBackup(session: Session, file: string, options: Res
       const unpacked = await unpackChecked(session, backup, folder);
       if (!options.force && !options.dryRun) await requireOriginalGone(backup.manifest, unpacked.pin);
       const question = `Replace the server in ${dataDir} with this backup of ${backup.manifest.name}?`;
+      const found = await findWhatIsBack(folder, dataDir);
+      noteWhatIsBack(session, found, backup.manifest.createdMs);
       if (isReplacing) await session.confirm(question, options.dryRun, "This replaces the server of this machine");
-      finish(session, unpacked, destination, options.dryRun);
+      finish(session, unpacked, destination, found.isAlone ? found.back : null, options.dryRun);
     });
     if (!options.dryRun) session.note(nextStep(backup.manifest, destination));
   } catch (caught) {
@@ -176,7 +182,13 @@ async function requireOriginalGone({ url }: Manifest, pin: string): Promise<void
 }
 
 /** Moves the unpacked backup into place, unless this is a dry run, and prints the outcome with its warnings. */
-function finish(session: Session, unpacked: Unpacked, destination: Destination, isDryRun: boolean): void {
+function finish(
+  session: Session,
+  unpacked: Unpacked,
+  destination: Destination,
+  back: BroughtBack | null,
+  isDryRun: boolean,
+): void {
   const { configFile, config, owner, oldText } = destination;
   const { dataDir, mode } = config;
   const text = textForTls(destination, unpacked.folder);
@@ -184,7 +196,15 @@ function finish(session: Session, unpacked: Unpacked, destination: Destination, 
   const keptIn = namesInUse(dataDir).length > 0 || (oldText ?? text) !== text ? aside : null;
   const needsLicense = lacksLicense(unpacked.folder, mode, session.host.nowMs());
   if (!isDryRun) putInPlace(unpacked.folder, { ...destination, text }, aside);
-  const json: RestoredJson = { ...unpacked.json, dataDir, configFile, owner: owner.name, keptIn, needsLicense };
+  const json: RestoredJson = {
+    ...unpacked.json,
+    dataDir,
+    configFile,
+    owner: owner.name,
+    keptIn,
+    needsLicense,
+    broughtBack: back,
+  };
   const places = { data: dataDir, config: configFile, owner: owner.name, "old data": keptIn ?? "-" };
   showOutcome(session, {
     would: `restore ${json.name} into ${dataDir}`,

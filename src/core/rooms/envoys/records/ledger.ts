@@ -38,6 +38,8 @@ export class Ledger {
   readonly #entries = new Map<EnvoyId, LedgerEntry>();
   /** The key that occupies a hostname: of an envoy that is granted or held, else of one that moved away. */
   readonly #byName = new Map<Hostname, EnvoyId>();
+  /** For each hostname that several keys are granted or held under, all of them. */
+  readonly #shared = new Map<Hostname, Set<EnvoyId>>();
   /** By target, the envoys that were handed over and have not checked in there. */
   readonly #underway = new Map<BoltId, Map<EnvoyId, Placement>>();
   readonly #uses = new Map<string, number>();
@@ -76,6 +78,18 @@ export class Ledger {
   /** The key that occupies this hostname, here or at the bolt it moved to (EN-4). */
   holderOf(hostname: Hostname): EnvoyId | undefined {
     return this.#byName.get(hostname);
+  }
+
+  /** All keys that occupy this hostname. There are several only after a split or a restore. */
+  holdersOf(hostname: Hostname): readonly EnvoyId[] {
+    const holder = this.#byName.get(hostname);
+    return sorted(this.#shared.get(hostname) ?? (holder === undefined ? [] : [holder]), compareText);
+  }
+
+  /** The hostnames under which several keys are served. */
+  sharedHostnames(): Hostname[] {
+    const isServedTwice = (keys: Set<EnvoyId>): boolean => [...keys].filter((key) => this.#held.has(key)).length > 1;
+    return [...this.#shared].flatMap(([hostname, keys]) => (isServedTwice(keys) ? [hostname] : []));
   }
 
   put(entry: LedgerEntry): void {
@@ -190,8 +204,10 @@ export class Ledger {
     if (isEnrolling(state)) this.#enrolling.add(envoy);
     if (state.type === "granted" && state.how === "offered") this.#promised.add(envoy);
     if (isGone(state)) this.#gone++;
-    const isHere = state.type === "held" || state.type === "granted";
-    if (isHere || (state.type === "moved" && !this.#byName.has(hostname))) this.#byName.set(hostname, envoy);
+    const holder = this.#byName.get(hostname);
+    if (holder !== undefined && isHere(state) && isHere(this.#entries.get(holder)?.record.state))
+      this.#shared.set(hostname, (this.#shared.get(hostname) ?? new Set([holder])).add(envoy));
+    if (isHere(state) || (state.type === "moved" && holder === undefined)) this.#byName.set(hostname, envoy);
     if (state.type !== "moved" || state.agent === "arrived") return;
     const held = this.#underway.get(state.to.owner) ?? new Map<EnvoyId, Placement>();
     this.#underway.set(state.to.owner, held.set(envoy, state.to));
@@ -204,12 +220,21 @@ export class Ledger {
     this.#enrolling.delete(envoy);
     this.#promised.delete(envoy);
     if (isGone(state)) this.#gone--;
-    if (this.#byName.get(hostname) === envoy) this.#byName.delete(hostname);
+    const others = this.#shared.get(hostname);
+    others?.delete(envoy);
+    const [other] = others ?? [];
+    if (others?.size === 1) this.#shared.delete(hostname);
+    if (other !== undefined) this.#byName.set(hostname, other);
+    else if (this.#byName.get(hostname) === envoy) this.#byName.delete(hostname);
     if (state.type !== "moved" || state.agent === "arrived") return;
     const held = required(this.#underway.get(state.to.owner), "no envoy is under way to this target");
     held.delete(envoy);
     if (held.size === 0) this.#underway.delete(state.to.owner);
   }
+}
+
+function isHere(state: EnvoyState | undefined): boolean {
+  return state?.type === "held" || state?.type === "granted";
 }
 
 function isGone(state: EnvoyState): boolean {
@@ -230,13 +255,13 @@ export function findEnvoy(ledger: Ledger, text: string): Outcome<EnvoyRecord> {
 }
 
 /**
- * All matching records, at most `most`. For a hostname that is the one that occupies it, else those of envoys that
+ * All matching records, at most `most`. For a hostname those are the ones that occupy it, else those of envoys that
  * moved away or were taken out under it.
  */
 export function recordsOf(ledger: Ledger, text: string, most: number): readonly EnvoyRecord[] {
   const wanted = text.toLowerCase();
   const named = namedIn(ledger, wanted);
-  if (named.length > 0 || parseEnvoyId(wanted) !== undefined) return named;
+  if (named.length > 0 || parseEnvoyId(wanted) !== undefined) return named.slice(0, most);
   const isKey = isKeyBeginning(wanted);
   const found: EnvoyRecord[] = [];
   for (const { record } of ledger.entries()) {
@@ -246,11 +271,11 @@ export function recordsOf(ledger: Ledger, text: string, most: number): readonly 
   return found;
 }
 
-/** The record with this key or hostname; none or one. */
+/** The record with this key, or those that occupy this hostname. */
 function namedIn(ledger: Ledger, wanted: string): readonly EnvoyRecord[] {
-  const id = parseEnvoyId(wanted) ?? (isHostname(wanted) ? ledger.holderOf(wanted) : undefined);
-  const entry = id === undefined ? undefined : ledger.get(id);
-  return entry === undefined ? [] : [entry.record];
+  const key = parseEnvoyId(wanted);
+  const keys = key !== undefined ? [key] : isHostname(wanted) ? ledger.holdersOf(wanted) : [];
+  return keys.flatMap((envoy) => ledger.get(envoy)?.record ?? []);
 }
 
 /** A record being stored, and what it uses in addition to the one on disk. */

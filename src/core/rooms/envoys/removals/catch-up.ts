@@ -30,7 +30,8 @@ export function staleAfter({ config: { staleAfterUs, tier1Us } }: World): Micros
 }
 
 export function beginCatchUp({ removals: { catchUp } }: EnvoysRoom, world: World): void {
-  catchUp.holdUntil = after(world.now, staleAfter(world));
+  const span = world.config.catchUpUs ?? staleAfter(world);
+  catchUp.holdUntil = span === 0 ? null : after(world.now, span);
   catchUp.enoughAt = null;
   catchUp.compared = new Set();
   catchUp.hasCheckedPeer = false;

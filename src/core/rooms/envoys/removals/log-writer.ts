@@ -29,7 +29,7 @@ import type { Draft, Signed } from "../../../protocol/durable.ts";
 import type { TakeOut } from "../../../protocol/moves.ts";
 import { nameOf } from "../../../roster/names.ts";
 import type { CallOutcome, World } from "../../context.ts";
-import { whyNoWrites } from "../../storage.ts";
+import { failedWrite, whyNoWrites } from "../../storage.ts";
 import type { EnvoysContext, EnvoysRoom } from "../state.ts";
 import { keepsNoLog, noteNews, takeEntries } from "./exchange.ts";
 import { RemovalLog } from "./removal-log.ts";
@@ -220,7 +220,11 @@ export function onOfferReply(
 }
 
 function answerUntold(waiting: readonly Announcement[], ctx: EnvoysContext): void {
-  if (waiting.length > 0) answer(waiting, new Set(otherMembers(ctx.world)), ctx);
+  for (const one of waiting) {
+    // An undoing is nothing but its entries.
+    if (one.answer.type === "removals-undone") ctx.refuse(one.call, failedWrite(ctx.world.storeFailed ?? "full"));
+    else answer([one], new Set(otherMembers(ctx.world)), ctx);
+  }
 }
 
 function answer(waiting: readonly Announcement[], missed: ReadonlySet<BoltId>, ctx: EnvoysContext): void {

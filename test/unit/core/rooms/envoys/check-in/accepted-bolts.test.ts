@@ -52,7 +52,7 @@ test("KE-8 a member that takes an envoy out and lists it as its own does not get
   bench.link();
   checkIn(north, "web");
   west.execute({ type: "take-out", envoy: hostOf("web"), kind: "remove", dryRun: false });
-  checkIn(west, "web", { held: { ...firstPlacement(west.id), fence: 5 } });
+  checkIn(west, "web", { held: { ...firstPlacement(west.id), fence: 2 ** 32 } });
   bench.run(120_000);
   expect(checkIn(north, "web")).toMatchObject({ refusal: { code: "BOLT_NOT_ACCEPTED" } });
 });

@@ -105,7 +105,10 @@ test("PL-19 one that was taken out does not come back by the last fleet, at any 
   expect(north.execute(order).type).toBe("taken-out");
   bench.run(120_000);
   expect(ask(east, "web")).toBe("ENVOY_REMOVED");
-  for (const bolt of [north, east]) expect(ask(bolt, "web", "web", { ...atWest, fence: 9 })).toBe("ENVOY_UNCONFIRMED");
+  for (const bolt of [north, east]) {
+    expect(ask(bolt, "web", "web", { ...atWest, fence: 9 })).toBe("ENVOY_REMOVED");
+    expect(ask(bolt, "web", "web", { ...atWest, fence: 2 ** 32 })).toBe("ENVOY_UNCONFIRMED");
+  }
 });
 
 test("a machine that came in its bolt's last moments is served once it is admitted", () => {

@@ -42,15 +42,15 @@ test("EN-4 T32 a hostname is kept for an envoy that moved; once it is out anothe
   expect(ownersOf(verdict)).toEqual(["", "b1"]);
 });
 
-test("without the serving bolt nothing is changed; another one that is away is asked later", () => {
+test("without the serving bolt nothing is changed; another one that is away learns of it by itself", () => {
   const crash = (bolt: string): string => `  - {at: 65s, fault: crash, bolt: ${bolt}, until: 90s}`;
   const without = playLines([...three, moved, crash("b3"), out("80s", "b2", "out"), "settle: 60s"]);
   expect(without.violations).toEqual([]);
   expect([codes(without, "out"), ownersOf(without)]).toEqual([["UNREACHABLE"], ["b3"]]);
-  const late = [out("80s", "b2", "out"), another("95s"), out("110s", "b2", "rest"), "settle: 120s"];
+  const late = [out("80s", "b2", "out"), another("95s"), "settle: 120s"];
   const rest = playLines([...three, moved, crash("b1"), ...late]);
   expect(rest.violations).toEqual([]);
-  expect(codes(rest, "out", "rest")).toEqual(["taken-out", "taken-out"]);
+  expect(codes(rest, "out")).toEqual(["taken-out"]);
   expect(ownersOf(rest)).toEqual(["", "b1"]);
 });
 

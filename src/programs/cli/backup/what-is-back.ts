@@ -1,0 +1,51 @@
+/**
+ * Tells what a restore brings back of what was taken away. A server with peers learns it from them. One that is alone
+ * cannot, so the backup is compared with the data that it replaces, if those can be read.
+ */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { broughtBack, type BroughtBack } from "../../../adapters/backup/brought-back.ts";
+import { loadCopyOf } from "../../../adapters/backup/database-health.ts";
+import { loadMemberMark } from "../../../adapters/config/member-mark.ts";
+import { wallText } from "../../../core/kernel/time.ts";
+import type { Session } from "../session.ts";
+
+/** `back` is null if it is not known. */
+export type WhatIsBack = { readonly isAlone: false } | { readonly isAlone: true; readonly back: BroughtBack | null };
+
+/** `unpacked` is the folder with the backup's data. */
+export async function findWhatIsBack(unpacked: string, dataDir: string): Promise<WhatIsBack> {
+  const mark = loadMemberMark(unpacked);
+  if (mark?.was === "member") return { isAlone: false };
+  try {
+    const isSameServer = loadMemberMark(dataDir)?.key === mark?.key && existsSync(join(dataDir, "db", "vigo.db"));
+    const scratch = join(unpacked, "check");
+    const present = isSameServer ? await loadCopyOf(join(dataDir, "db"), scratch) : null;
+    if (present === null || present.rows.length === 0) return { isAlone: true, back: null };
+    return { isAlone: true, back: broughtBack(present, await loadCopyOf(join(unpacked, "db"), scratch)) };
+  } catch {
+    // A damaged database is the usual reason for a restore.
+    return { isAlone: true, back: null };
+  }
+}
+
+export function noteWhatIsBack(session: Session, found: WhatIsBack, createdMs: number): void {
+  if (!found.isAlone) {
+    session.note("Removed machines and revoked enrollment tokens stay so: it asks its peers before it serves.");
+  } else if (found.back === null) {
+    const what = "removed machines are served again, and revoked or spent enrollment tokens are valid again";
+    session.complain(`Warning: whatever was taken away after ${wallText(createdMs)} is back: ${what}.`);
+    session.note("Look through vigocli envoys list and envoys token list, and remove or revoke those again.");
+  } else noteList(session, found.back);
+}
+
+function noteList(session: Session, { envoys, revokedTokens, usedTokens }: BroughtBack): void {
+  const lines = [
+    ...envoys.map(({ envoy, hostname }) => `the removed machine ${hostname}: vigocli envoys remove ${envoy}`),
+    ...revokedTokens.map((id) => `the revoked enrollment token ${id}: vigocli envoys token revoke ${id.slice(0, 12)}`),
+    ...usedTokens.map((id) => `spent uses of the enrollment token ${id}`),
+  ];
+  if (lines.length === 0)
+    return session.note("No machine was removed, and no enrollment token revoked or used, since.");
+  session.complain(["Warning: the restore brings these back.", ...lines].join("\n  "));
+}

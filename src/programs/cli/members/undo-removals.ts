@@ -1,0 +1,32 @@
+/** The part of `spanner bolt remove --cut` that undoes the removals of machines ordered at that bolt after the cut. */
+import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
+import { refusalIn, type Answer, type Session } from "../session.ts";
+import type { VerbInput } from "../../admin-api/verbs.ts";
+
+export type UndoneRemovals = Pick<Answer<"removals-undo">, "count" | "envoys">;
+
+/** The bolt is removed already, so a refusal is only a warning; the result is then null. */
+export async function undoRemovals(
+  session: Session,
+  input: VerbInput<"removals-undo">,
+): Promise<UndoneRemovals | null> {
+  try {
+    const { count, envoys } = await session.ask("removals-undo", input);
+    return { count, envoys };
+  } catch (caught) {
+    const { message } = refusalIn(caught);
+    session.note(`Warning: removals of machines may not be undone; repeat this at an upgraded member. ${message}`);
+    return null;
+  }
+}
+
+export function noteUndone(session: Session, { count, envoys }: UndoneRemovals, dryRun: boolean): void {
+  if (count === 0) return;
+  session.note(`After the cut, ${countText(count, "machine")} had been removed at that bolt:`);
+  for (const { envoy, hostname, isNameTaken } of envoys) {
+    const back = `${dryRun ? "would be" : "is"} let in again at its next check-in`;
+    session.note(`  ${hostname} (${shortId(envoy)}) ${isNameTaken ? "stays out: another key has its hostname" : back}`);
+  }
+  if (count > envoys.length) session.note(`  and ${count - envoys.length} more`);
+  if (dryRun) session.note("If some of these removals are yours, add --removals-since with the time of the theft.");
+}
