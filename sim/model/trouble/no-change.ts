@@ -26,6 +26,14 @@ const leftOffer = declareExcuse({
   check: null,
 });
 
+const notSignedYet = declareExcuse({
+  name: "a dry run of an author's publish does not judge its signatures",
+  of: "P1",
+  page: "AUTHORS.md",
+  says: "A plain dry run comes before the signing, so the publish may still be refused for its signatures.",
+  check: null,
+});
+
 const targetNotAsked = declareExcuse({
   name: "a dry run does not ask the receiving side",
   of: "P1",
@@ -109,6 +117,8 @@ export class NoChange implements Judge {
     const difference = order.preview === null || order.isDisturbed ? null : differenceOf(order.preview, answer);
     if (difference === null) return;
     if (answer.type === "refused" && order.hasAskedReceiver) this.#scene.excuse(targetNotAsked);
+    else if (answer.type === "refused" && "sent" in sent.request && sent.request.sent !== undefined)
+      this.#scene.excuse(notSignedYet);
     else this.#fail(order, `answers otherwise than its dry run: ${difference}`);
   }
 
@@ -163,16 +173,26 @@ function settingsIn({ digest, policy, pair, bolts, licence }: StatusReport): unk
 /** How the answer to an order differs from that to its dry run; null when it does not, or may. */
 export function differenceOf(dry: AdminAnswer, real: AdminAnswer): string | null {
   if (isPassing(dry) || isPassing(real)) return null;
+  // The dry run of a publish shows in its preview what a folder lacks, for which the publish is refused.
+  if (dry.type === "published" && dry.preview?.elsewhere && wordOf(real) === "STACKS_BEHIND") return null;
   if (wordOf(dry) !== wordOf(real)) return `${wordOf(real)} after ${wordOf(dry)}`;
-  if (dry.type === "refused") return null;
+  if (
+    dry.type === "refused" ||
+    ("missing" in dry && "missing" in real && !isDeepStrictEqual(dry.missing, real.missing))
+  )
+    return null;
   const field = differingField(dry, real, dry.type);
   return field === null ? null : `in ${field}`;
 }
 
-/** Whether the answer is a refusal that only an attempt can meet: one of a disk, a network, or a busy bolt. */
+/**
+ * Whether the answer is a refusal that only an attempt can meet: one of a disk, a network, or a busy bolt. Roles count
+ * too, since for a dry run it is the REST API that checks them.
+ */
 function isPassing(answer: AdminAnswer): boolean {
   if (answer.type !== "refused") return false;
-  return answer.refusal.code === "STORAGE_READONLY" || errorOf(answer.refusal.code).retry !== "no";
+  const { code } = answer.refusal;
+  return code === "STORAGE_READONLY" || code === "FORBIDDEN" || errorOf(code).retry !== "no";
 }
 
 function wordOf(answer: AdminAnswer): string {
@@ -181,7 +201,7 @@ function wordOf(answer: AdminAnswer): string {
 
 /** The fields that only one of the two answers fills, or that tell of the carrying out. */
 const outcomeFields =
-  /(?:^|\.)(?:dryRun|endpoints|notAsked|missing|preview|invite\.state|report\.(?:stragglers|counts|envoys\.\d+))$/u;
+  /(?:^|\.)(?:dryRun|endpoints|notAsked|preview|invite\.state|report\.(?:stragglers|counts|envoys\.\d+))$/u;
 
 /** The path of the first field that differs. A dry run has null for what does not exist yet, such as a row. */
 function differingField(dry: unknown, real: unknown, path: string): string | null {
