@@ -16,6 +16,6 @@ const unchecked: Finding = {
 
 function shared(hostnames: readonly string[]): Finding {
   const says = `two keys are served under each of these hostnames: ${hostnames.join(", ")}`;
-  const next = `vigocli envoys list --pattern ${hostnames[0] ?? "HOST"} -o wide; vigocli envoys remove KEY for the wrong one`;
+  const next = `vigocli envoys list --hostname ${hostnames[0] ?? "HOST"} -o wide; vigocli envoys remove KEY for the wrong one`;
   return { check: "hostnames", result: "warning", title: "Two machines have one hostname", says, next };
 }

@@ -205,7 +205,7 @@ export function envoyAmbiguous(text: string, count: number): Refusal {
   const code = "ENVOY_AMBIGUOUS";
   if (isKeyBeginning(text.toLowerCase()))
     return { code, message: `${count} envoys fit; give more of the key.`, value: text };
-  const next = `vigocli envoys list --pattern ${text} -o wide`;
+  const next = `vigocli envoys list --hostname ${text} -o wide`;
   return { code, message: `${count} envoys have this hostname; give the key of one.`, value: text, next };
 }
 

@@ -17,7 +17,7 @@ const lookUpsMax = 20_000;
 /** This is only a cache, and no part of the bolt's image. */
 export class SharedHostnames {
   readonly #ledger: Ledger;
-  readonly #strays = new Map<EnvoyId, { readonly hostname: Hostname; readonly owner: BoltId | undefined }>();
+  readonly #strays = new Map<EnvoyId, { readonly hostname: Hostname; readonly owner: BoltId | null }>();
   /** The routing by which the strays were found; null before the first question. */
   #routing: Routing | null = null;
 
@@ -29,7 +29,7 @@ export class SharedHostnames {
   follow(envoy: EnvoyId, self: BoltId | null): void {
     if (this.#routing === null) return;
     const record = this.#ledger.get(envoy)?.record;
-    const owner = record?.state.type === "held" ? this.#routing.route(record.hostname)?.owner.bolt : self;
+    const owner = record?.state.type === "held" ? (this.#routing.route(record.hostname)?.owner.bolt ?? null) : self;
     if (record === undefined || owner === self) this.#strays.delete(envoy);
     else this.#strays.set(envoy, { hostname: record.hostname, owner });
   }
@@ -40,7 +40,7 @@ export class SharedHostnames {
     if (world.links.size > 0 && this.#ledger.held() > 0) this.#followRouting(world);
     const asksAll = this.#strays.size * world.links.size <= lookUpsMax;
     for (const [envoy, { hostname, owner }] of this.#strays) {
-      const bolts = asksAll ? [...world.links] : owner !== undefined && world.links.has(owner) ? [owner] : [];
+      const bolts = asksAll ? [...world.links] : owner !== null && world.links.has(owner) ? [owner] : [];
       if (bolts.some((bolt) => this.#hasOtherKey(bolt, envoy, hostname, world))) found.add(hostname);
     }
     return sorted(found, compareText).slice(0, named);
