@@ -24,7 +24,7 @@ import type { PeerReply } from "../../protocol/peer.ts";
 import { Roster } from "../../roster/roster.ts";
 import type { Row, SignedRow } from "../../roster/row.ts";
 import { noAnswerText, type CallId, type CallOutcome, type World } from "../context.ts";
-import { failedWrite, whyNoWrites } from "../storage.ts";
+import { whyNoWrites } from "../storage.ts";
 import { claimRefusal, isReturn } from "./claim-check.ts";
 import { whyBoundElsewhere, whyLost } from "./lost-database.ts";
 import { settlesInvite, rememberUncertain } from "./redeem.ts";
@@ -315,8 +315,9 @@ export function onJoinNotStored(
   const change = room.state.change;
   if (change.phase !== "taking" || change.attempt !== attempt) return;
   room.state.change = { phase: "idle" };
-  const refusal = {
-    ...failedWrite(why),
+  // The invite is spent even if nothing reached this disk, so the code must not say that nothing was changed.
+  const refusal: Refusal = {
+    code: "STORAGE_UNCERTAIN",
     message: `The spanner admitted this server, but its own disk failed (${why}).`,
     next: "mend the disk, then run the same join again",
   };
