@@ -114,6 +114,38 @@ const rebalance: EventGenerator = (context) => {
   ];
 };
 
+/** A drain or a rebalance of one machine a second is interrupted halfway, by an order, a restart or both. */
+const slowMoves: EventGenerator = (context) => {
+  const { actors, random, nowMs, faultsEndMs, world } = context;
+  const source = random.pick(actors.idle(nowMs));
+  const { name: bolt } = source;
+  const { name: to } = random.pick(actors.others(source));
+  if (world.isLarge || nowMs + 8_000 > faultsEndMs) return null;
+  const on = random.pick([bolt, to]);
+  const hostname = `slow${nowMs}-{n}.${bolt}.example.com`;
+  const hostnames = [1, 2, 3, 4].map((number) => hostname.replace("{n}", String(number)));
+  for (const name of hostnames) actors.envoys.set(name, bolt);
+  const at = (laterMs: number, event: EventInput): TimedEvent => ({ atMs: nowMs + laterMs, event });
+  const halfwayMs = random.between(3_100, 5_000);
+  const restart = at(halfwayMs + 200, { fault: "restart", bolt });
+  const drained = [
+    at(3_000, { do: "drain", on, bolt, rate: 1 }),
+    at(halfwayMs, { do: "drain-order", on, bolt, order: random.pick(["pause", "pause", "cancel"] as const) }),
+    at(7_000, { do: "drain-status", on, bolt }),
+    { atMs: momentAfter(context, 8_000, 40_000), event: { do: "drain-order", on, bolt, order: "resume" } as const },
+  ];
+  const rebalanced = [
+    ...hostnames.map((name) => at(2_000, { do: "pin", on: bolt, hostname: name, to })),
+    at(3_000, { do: "rebalance", on, rate: 1 }),
+    ...(random.percent(40) ? [at(halfwayMs, { do: "rebalance-order", on, order: "stop" })] : []),
+  ];
+  return [
+    at(0, { do: "enrol", on: bolt, envoys: 4, hostname }),
+    ...random.pick([drained, rebalanced]),
+    ...(random.percent(50) ? [restart] : []),
+  ];
+};
+
 const question: EventGenerator = ({ actors, random, nowMs, world }) => {
   const on = random.pick(actors.members()).name;
   const hostname = random.pick([...actors.envoys.keys()]);
@@ -206,6 +238,7 @@ export const fleetTheme: Theme = () => ({
     rebalance,
     pinned,
     question,
+    slowMoves,
     hastyTakeover,
     envoyRemoval,
     agentsFail,

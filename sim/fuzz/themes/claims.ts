@@ -91,8 +91,11 @@ export const claimsTheme: Theme = ({ random }) => {
   const boundInvite: EventGenerator = ({ actors, nowMs }) => {
     const on = random.pick(actors.members()).name;
     const patterns = [random.percent(15) ? wrongPattern(random) : patternFor(hostname(), random)];
-    const ttl = random.pick(["59s", "1m", "1h", "1h", "1h", "30d", "31d"]);
-    return [{ atMs: nowMs, event: { do: "bind-invite", on, for: random.pick(actors.servers).name, patterns, ttl } }];
+    const ttl = random.pick(["59s", "1m", "30d", "30d1s"]);
+    return [
+      { atMs: nowMs, event: { do: "try-invite", on, patterns, ttl } },
+      { atMs: nowMs, event: { do: "try-invite", on, for: random.pick(actors.servers.slice(-3)).name, patterns } },
+    ];
   };
 
   const enrollment: EventGenerator = ({ actors, nowMs }) => {

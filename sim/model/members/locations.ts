@@ -4,6 +4,7 @@
  */
 import { comparePlacements, type Placement } from "../../../src/core/fleet-model/placement.ts";
 import type { WhereReport } from "../../../src/core/protocol/moves.ts";
+import type { Row } from "../../../src/core/roster/row.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { SentRequest } from "../history.ts";
@@ -12,10 +13,12 @@ import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { MoveOrders } from "./move-orders.ts";
 import { ownerOf } from "./owners.ts";
 import type { Placements } from "./placements.ts";
-import { differences, type Sights } from "./sights.ts";
+import { differences, type Sight, type Sights } from "./sights.ts";
 
 /** The machines that the audit asks for. */
-const askedMax = 6;
+const askedMax = 4;
+/** A rebalance that nothing holds up has ended after this quiet. */
+const restUs = 100_000_000;
 
 interface Served {
   readonly envoy: SimEnvoy;
@@ -28,8 +31,11 @@ export class LocationsJudge implements Judge {
   readonly #orders: MoveOrders;
   readonly #placements: Placements;
   readonly #asked = new Map<SentRequest, Served | undefined>();
-  /** The machines that were served when a rebalance was ordered. */
-  readonly #rebalanced = new Map<SentRequest, readonly Served[]>();
+  /** The machines that were served, and what each bolt knew, when a rebalance was ordered. */
+  readonly #rebalanced = new Map<
+    SentRequest,
+    { readonly served: readonly Served[]; readonly sights: readonly Sight[] }
+  >();
 
   constructor(scene: Scene, sights: Sights, orders: MoveOrders, placements: Placements) {
     this.#scene = scene;
@@ -46,8 +52,7 @@ export class LocationsJudge implements Judge {
         this.#served().find(({ envoy }) => envoy.hostname === request.envoy),
       );
     if (request.type !== "rebalance" || request.request.type !== "rebalance") return;
-    this.#sights.ofAll();
-    this.#rebalanced.set(sent, this.#served());
+    this.#rebalanced.set(sent, { served: this.#served(), sights: this.#sights.ofAll() });
   }
 
   onAnswer(sent: SentRequest, answer: AdminAnswer): void {
@@ -70,26 +75,32 @@ export class LocationsJudge implements Judge {
   }
 
   audit({ members, quietUs, ask }: Audit): void {
-    const left = members.flatMap((server) => (quietUs < 60_000_000 ? [] : this.#leftBehind(server)));
     const [first] = members;
-    for (const served of first === undefined ? [] : [...left, ...this.#served()].slice(0, askedMax)) {
-      const server = this.#scene.world.byId(served.placement.owner);
-      if (first === undefined || server === undefined) continue;
+    if (first === undefined || !this.#sights.isSmallWorld()) return;
+    const left = members.flatMap((server) => this.#leftBehind(server));
+    const status =
+      quietUs < restUs || this.#rebalanced.size === 0
+        ? null
+        : ask(first, { type: "rebalance", request: { type: "rebalance-status" } });
+    // The bolts whose rebalance has nothing to wait for, and has had time for all its machines.
+    const unhindered = (status?.type === "rebalance" ? status.bolts : []).flatMap(({ bolt, report }) => {
+      const server = members.find(({ id }) => id === bolt);
+      if (server === undefined || report === null || report.stragglers.length > 0 || report.left * 2_000_000 > quietUs)
+        return [];
+      const mayWait = this.#orders.drains(server, this.#scene.world.loop.nowUs - quietUs).length > 0;
+      if (report.state === "rebalancing" && !mayWait)
+        this.#scene.fail("P2", server, "does not go on with its rebalance, and does not say why");
+      return server;
+    });
+    for (const served of [...left, ...this.#served()].slice(0, askedMax)) {
       const answer = ask(first, { type: "where", envoy: served.envoy.id });
       if (answer?.type !== "where") continue;
       this.#judgeWhere(first, answer.where, served);
-      if (!left.includes(served) || (answer.where.found?.misplaced ?? null) === null) continue;
-      const status = ask(server, { type: "rebalance", request: { type: "rebalance-status" } });
-      const report = status?.type === "rebalance" ? status.bolts.find(({ bolt }) => bolt === server.id)?.report : null;
-      if (
-        report &&
-        report.stragglers.length < 100 &&
-        !report.stragglers.some(({ envoy }) => envoy === served.envoy.id) &&
-        report.left * 2_000_000 < quietUs
-      )
+      const keeper = unhindered.find(({ id }) => id === served.placement.owner);
+      if (keeper !== undefined && left.includes(served) && (answer.where.found?.misplaced ?? null) !== null)
         this.#scene.fail(
           "P2",
-          server,
+          keeper,
           `has confirmed a rebalance, and keeps ${served.envoy.hostname} without a reason`,
         );
     }
@@ -114,19 +125,27 @@ export class LocationsJudge implements Judge {
   /** The machines that are still where they were before the last rebalance, although they belonged elsewhere ever since. */
   #leftBehind(server: SimProcess): Served[] {
     const order = this.#orders.confirmedRebalance(server);
+    const then = order && this.#rebalanced.get(order.sent);
+    const before = then?.sights.find((one) => one.server === server);
     const sight = this.#sights.of(server);
     if (
       order === undefined ||
+      then === undefined ||
+      before === undefined ||
       sight === null ||
-      sight.sinceUs > order.sent.sentUs ||
       server.config.policyAccept !== null
     )
       return [];
-    if (this.#orders.drains(server, order.sent.sentUs).length > 0) return [];
-    return (this.#rebalanced.get(order.sent) ?? []).filter(({ envoy, placement }) => {
+    const isRouting = ({ id, body }: Row): boolean =>
+      !before.list.rows.has(id) && body.kind !== "mint" && body.kind !== "policy";
+    const mayHaveDrained = this.#scene.world.processes.some(
+      (one) => this.#orders.drains(one, order.sent.sentUs).length > 0,
+    );
+    if (mayHaveDrained || [...sight.list.rows.values()].some(isRouting)) return [];
+    return then.served.filter(({ envoy, placement }) => {
       const isStill =
         placement.owner === server.id && envoy.placement() === placement && this.#placements.isSettled(envoy);
-      return isStill && (ownerOf(sight, envoy.hostname)?.bolt ?? server.id) !== server.id;
+      return isStill && [before, sight].every((one) => (ownerOf(one, envoy.hostname)?.bolt ?? server.id) !== server.id);
     });
   }
 

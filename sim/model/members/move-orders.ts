@@ -94,6 +94,14 @@ export class MoveOrders {
     return this.#standing(server, ["rebalance"], ["rebalance", "rebalance-stop"], fromUs);
   }
 
+  /** The last moment at which this drain or rebalance may have been running. */
+  runningUntilUs(order: MoveOrder, server: SimProcess): number {
+    const mayRun = (fromUs: number): boolean =>
+      (order.verb === "start" ? this.runningDrains(server, fromUs) : this.rebalances(server, fromUs)).includes(order);
+    const endsUs = this.#orders.flatMap(({ sent }) => sent.answeredUs ?? []).filter((atUs) => !mayRun(atUs));
+    return Math.min(this.#scene.world.loop.nowUs, ...endsUs);
+  }
+
   /** The last order about rebalances, if it is a start that this bolt has confirmed. */
   confirmedRebalance(server: SimProcess): MoveOrder | undefined {
     const { nowUs } = this.#scene.world.loop;

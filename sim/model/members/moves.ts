@@ -191,13 +191,14 @@ export class MovesJudge implements Judge {
     return owner?.bolt === to && (owner.pattern === null || !isPlaced);
   }
 
-  /** A bolt begins hand-overs once a second. It has had no more turns than seconds, even if it has restarted. */
-  #judgeRate({ sent, perS, verb }: MoveOrder, source: SimProcess): void {
+  /** A bolt begins hand-overs once a second. It has had no more turns than seconds before the order was paused or ended. */
+  #judgeRate(order: MoveOrder, source: SimProcess): void {
+    const { sent, perS, verb } = order;
     const key = `${source.index} ${sent.sentUs} ${verb}`;
     const moved = (this.#moved.get(key) ?? 0) + 1;
     this.#moved.set(key, moved);
     // A clock may run a tenth too fast.
-    const turns = Math.ceil((1.1 * (this.#scene.world.loop.nowUs - sent.sentUs)) / 1_000_000);
+    const turns = Math.ceil((1.1 * (this.#orders.runningUntilUs(order, source) - sent.sentUs)) / 1_000_000);
     if (moved > perS * turns)
       this.#scene.fail("P2", source, `has moved ${moved} machines in ${turns} s, at a rate of ${perS}`);
   }

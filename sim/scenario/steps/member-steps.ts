@@ -193,17 +193,18 @@ export const memberSteps = [
       if (server.isUp() && !server.isPaused()) server.restart();
     },
   }),
-  stepKind("bind-invite", {
-    about: "An invite is ordered for a key, with patterns and a lifetime that may be wrong. Nobody uses it.",
+  stepKind("try-invite", {
+    about: "An invite is ordered with patterns and a lifetime that may be wrong. Nobody uses it.",
     fields: {
       on,
-      for: name("The server whose key and name it is bound to."),
+      for: name("The server whose key and name it is bound to, with these patterns.").optional(),
       patterns,
       ttl: span().prefault("24h").describe("How long it may be used."),
     },
     answers: ["invited"],
     play: (step, operator) => {
-      const bound = { key: operator.keyOf(step.for), name: step.for, patterns: step.patterns };
+      const bound =
+        step.for === undefined ? null : { key: operator.keyOf(step.for), name: step.for, patterns: step.patterns };
       const ttlMs = toMs(step.ttl);
       operator.give(step.on, step.id, { request: { type: "invite", ttlMs, bound, dryRun: false }, command: [] });
     },
