@@ -2,6 +2,7 @@
 import { Malformed } from "../../../src/core/kernel/bytes.ts";
 import { decodePolicy } from "../../../src/core/policy/codec.ts";
 import type { PolicyDifference } from "../../../src/core/policy/difference.ts";
+import { filesOf } from "../../../src/core/policy/file-source.ts";
 import { policyDigest } from "../../../src/core/policy/live.ts";
 import type { Policy } from "../../../src/core/policy/policy.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
@@ -52,6 +53,11 @@ export class Answers implements Judge {
       const kept = new Set(versions.slice(-keptVersions).map(({ tree }) => tree));
       const odd = versions.find(({ tree, isHeld }) => isHeld !== kept.has(tree));
       if (odd !== undefined) fail(`${odd.isHeld ? "still holds" : "has lost"} version ${odd.version}`);
+      const contents = [...kept].map((tree) => publications.contentOf(tree));
+      const named = new Set(contents.flatMap((one) => (one === null ? [] : filesOf(one))).map(({ digest }) => digest));
+      const stored = [...server.disk.files.held.keys()];
+      if (!contents.includes(null) && (stored.length !== named.size || !stored.every((digest) => named.has(digest))))
+        fail("names other files than the bolt has stored");
     }
   }
 

@@ -35,7 +35,7 @@ const fileLost = declareExcuse({
   of: "P3",
   page: "PUBLISHING.md",
   says: "it serves the version anyway and keeps trying; its machines ask other bolts, and `doctor` names the file",
-  check: null,
+  check: "policy",
 });
 
 /** A catalog that a bolt has sent. */

@@ -5,6 +5,7 @@
 import type { AppliedRun } from "../../../src/core/fleet-model/run.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import { pushLimits, type PushAnswer, type PushRequest, type PushSelection } from "../../../src/core/protocol/push.ts";
+import { declareExcuse } from "../../check/excuse.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import { outcomeOf, type SentRequest } from "../history.ts";
 import type { Audit, Judge, Scene } from "../judge.ts";
@@ -25,6 +26,14 @@ interface Owed extends Before {
   readonly sent: SentRequest;
   readonly isDelivered: boolean;
 }
+
+const pushLost = declareExcuse({
+  name: "a push that waits at a bolt is lost in a failover, or with that bolt's database",
+  of: "P2",
+  page: "AGENT.md",
+  says: "may miss a push that still waited at that bolt; push again",
+  check: null,
+});
 
 const machinesMax = 300;
 
@@ -93,18 +102,21 @@ export class Pushes implements Judge {
     if (spareUs(audit) < 3 * this.#scene.scenario.bolts.checkin) return;
     for (const owed of this.#owed) {
       if (!this.#isOpen(owed) || serverOf(this.#scene, owed.envoy) === undefined) continue;
-      this.#scene.fail("P2", owed.sent.to, `${owed.hostname} never runs for the push at ${owed.sent.sentUs / 1e6}s`);
+      if (this.#mayBeLost(owed)) this.#scene.excuse(pushLost);
+      else
+        this.#scene.fail("P2", owed.sent.to, `${owed.hostname} never runs for the push at ${owed.sent.sentUs / 1e6}s`);
     }
   }
 
-  /**
-   * An agent that starts runs in any case. A push is stored at the machine's bolt alone, so it is lost with that disk,
-   * and does not follow a machine that fails over.
-   */
-  #isOpen({ envoy, sent, life, placement }: Owed): boolean {
+  /** An agent that starts runs in any case. */
+  #isOpen({ envoy, sent, life }: Owed): boolean {
     if ((this.#pushedUs.get(envoy) ?? -1) >= sent.sentUs || envoy.life() !== life) return false;
-    if (!envoy.work?.policy?.catalog || envoy.placement()?.fence !== placement?.fence) return false;
-    return !this.#scene.history.rewinds.some(({ atUs }) => atUs >= sent.sentUs);
+    return Boolean(envoy.work?.policy?.catalog);
+  }
+
+  #mayBeLost({ envoy, sent, placement }: Owed): boolean {
+    const { rewinds } = this.#scene.history;
+    return envoy.placement()?.fence !== placement?.fence || rewinds.some(({ atUs }) => atUs >= sent.sentUs);
   }
 
   #judgeList(

@@ -1,0 +1,120 @@
+/** The judges of policies and pushes are shown wrong answers and wrong machines (SM-9). */
+import { expect, test } from "vitest";
+import { changesBetween } from "../../../../sim/model/policy/changes-twin.ts";
+import { policyContaining } from "../../../../sim/scenario/publish.ts";
+import { filesOfEdition, policyOf } from "../../../../sim/scenario/sample-crates.ts";
+import type { ScenarioRun } from "../../../../sim/scenario/scenario-run.ts";
+import type { SimEnvoy } from "../../../../sim/world/envoy.ts";
+import { appliedRun } from "../../../../sim/world/machine.ts";
+import type { AgentReply, AgentRequest } from "../../../../src/core/fleet-model/agent.ts";
+import { required } from "../../../../src/core/kernel/assert.ts";
+import type { RowId } from "../../../../src/core/kernel/id.ts";
+import type { Hostname } from "../../../../src/core/pattern/hostname.ts";
+import { catalogOf, policyDigest } from "../../../../src/core/policy/live.ts";
+import type { AdminAnswer, AdminRequest } from "../../../../src/core/protocol/admin.ts";
+import { playLines } from "../../../support/play-lines.ts";
+
+const hostname = "web1.b1.example.com" as Hostname;
+const signing = "{at: 9s, do: set-authors, on: b1, keys: [anna, bob, carol], need: 2}";
+
+/** The violations of P2 and P3 in a run with two versions, in which `tamper` is called at the second `atS`. */
+function violationsAfter(tamper: (run: ScenarioRun) => void, atS = 200, ...steps: string[]): string {
+  const lines = [
+    "name: policies",
+    "bolts: {count: 2, tier1: 5s, checkin: 10s}",
+    "settle: 200s",
+    "steps:",
+    ...[
+      "{at: 0s, do: found, on: b1}",
+      "{at: 1s, do: admit, bolts: b2, by: b1}",
+      `{at: 3s, do: enrol, on: b1, hostname: ${hostname}}`,
+      "{at: 5s, do: publish, on: b1, says: one}",
+      "{at: 7s, do: publish, on: b2, says: two}",
+      ...steps,
+    ].map((step) => `  - ${step}`),
+  ];
+  const { violations } = playLines(lines, { onCheck: (atUs, run) => (atUs === atS * 1e6 ? tamper(run) : undefined) });
+  return violations.flatMap(({ oracle, text }) => (["P2", "P3"].includes(oracle) ? text : [])).join("\n");
+}
+
+const machineOf = (run: ScenarioRun): SimEnvoy => required(run.envoys.get(hostname), "it has not enrolled");
+
+function answering(request: AdminRequest, answer: AdminAnswer): (run: ScenarioRun) => void {
+  return (run) => run.model.onRequest(run.bolt("b1"), request)(answer);
+}
+
+function replying(request: AgentRequest, reply: AgentReply): (run: ScenarioRun) => void {
+  return (run) => run.world.onBoltReply?.(machineOf(run), run.bolt("b1"), request, reply);
+}
+
+function confirming(options: { readonly stacks?: "checked" } = {}): (run: ScenarioRun) => void {
+  const policy = policyContaining("three");
+  const version = { version: 3, row: "3".repeat(64) as RowId, tree: policyDigest(policy) };
+  return answering(
+    { type: "config-publish", policy, comment: "", dryRun: false, ...options },
+    { type: "published", ...version, isNew: true, unseen: null, dryRun: false, changes: [], more: 0 },
+  );
+}
+
+test("a run in which nothing is wrong passes, with authors too", () => {
+  expect(violationsAfter(() => undefined)).toBe("");
+  expect(violationsAfter(() => undefined, 200, signing)).toBe("");
+});
+
+test("SM-9 a confirmed version has to end as the live one, and its answer has to list its changes", () => {
+  const found = violationsAfter(confirming());
+  expect(found).toMatch(/ends with version 2 .* which version 3 .* had replaced/u);
+  expect(found).toContain("lists other changes than it makes");
+});
+
+test("SM-9 a publish from a folder must not undo a version from another bolt", () => {
+  expect(violationsAfter(confirming({ stacks: "checked" }))).toContain("undoes version 2, which its folder lacks");
+});
+
+test("SM-9 a machine has to end with the content of the live version", () => {
+  const edit = (run: ScenarioRun): void => machineOf(run).machine.edit(null);
+  expect(violationsAfter(edit, 207)).toContain("ends without the file /etc/scenario");
+});
+
+test("SM-9 a machine that a push was delivered to has to run", () => {
+  const push = (run: ScenarioRun): void => {
+    const envoys = [{ envoy: machineOf(run).id, hostname, result: "delivered" }] as const;
+    const report = { counts: { delivered: 1, queued: 0, unreachable: 0 }, envoys, unknown: [] };
+    const order = { type: "push", bolt: null, choice: { type: "all" }, dryRun: false } as const;
+    answering(order, { type: "pushed", report, missing: [], dryRun: false })(run);
+  };
+  expect(violationsAfter(push, 100)).toContain("does not run, although the push was delivered");
+});
+
+test("SM-9 an export has to be the served version", () => {
+  const exported = { type: "policy-export", version: 2, bytes: policyContaining("one"), unseen: null } as const;
+  expect(violationsAfter(answering({ type: "config-export", version: null }, exported))).toContain("not the served");
+});
+
+test("SM-9 a machine gets no file that its policy does not name", () => {
+  const { digest, bytes } = required(filesOfEdition(0)[0], "there is no file");
+  const given = replying({ type: "file-part", hostname, digest, from: 0 }, { type: "file-part", bytes });
+  expect(violationsAfter(given)).toContain("a file that version 2 does not give it");
+});
+
+test("SM-9 with authors on, a machine applies nothing else than they have signed", () => {
+  const applyOther = (run: ScenarioRun): void => {
+    const machine = machineOf(run);
+    const catalog = catalogOf([]);
+    const { work } = machine;
+    const result = { counts: { ok: 0, changed: 0, failed: 0, skipped: 0 }, outcomes: [], error: null };
+    machine.work = { queue: [], last: null, policy: { version: 9, catalog } };
+    run.world.onRun?.(machine, appliedRun(result, catalog, 9, "policy", { startedMs: 0, tookMs: 0 }));
+    machine.work = work;
+  };
+  expect(violationsAfter(applyOther, 200, signing)).toContain("applies what its authors have not signed for it");
+});
+
+test("the changes between two policies name lines, crates and resources", () => {
+  const recipe = { says: "one", lines: [{ match: "*", crates: ["web"] }], without: [], edition: 0 } as const;
+  const next = policyOf({ ...recipe, without: ["line /etc/hosts: 127.0.0.1 web"] });
+  expect(changesBetween(policyOf(recipe), next)).toEqual([
+    "changed crate web",
+    "removed resource web: line /etc/hosts: 127.0.0.1 web",
+  ]);
+});
