@@ -114,9 +114,11 @@ export class Pushes implements Judge {
     return Boolean(envoy.work?.policy?.catalog);
   }
 
-  #mayBeLost({ envoy, sent, placement }: Owed): boolean {
+  /** A bolt may also take a push for a machine that has failed over from it a moment before. */
+  #mayBeLost({ envoy, sent, placement, isDelivered }: Owed): boolean {
     const { rewinds } = this.#scene.history;
-    return envoy.placement()?.fence !== placement?.fence || rewinds.some(({ atUs }) => atUs >= sent.sentUs);
+    const hasFailedOver = envoy.placement()?.fence !== (isDelivered ? placement?.fence : 0);
+    return hasFailedOver || rewinds.some(({ atUs }) => atUs >= sent.sentUs);
   }
 
   #judgeList(
