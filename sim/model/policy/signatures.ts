@@ -115,7 +115,9 @@ export class Signatures implements Judge {
       const live = this.#authors.stateOf(content?.signing);
       if (server === undefined || live === null || mayRefuse(this.#authors, envoy, content)) continue;
       const trust = envoy.authors?.trust ?? null;
-      if (live.release === null ? trust !== null && this.#isOn(trust) : trust?.id !== live.release.id)
+      // A machine tells its bolt only the number, so of two releases with one number and one catalog it may keep either.
+      const hasRelease = trust?.list === live.list.hash && trust.number === live.release?.number;
+      if (live.release === null ? trust !== null && this.#isOn(trust) : !hasRelease)
         this.#scene.fail("P3", server, `${envoy.hostname} ends without the live list and release`);
     }
   }
