@@ -1,8 +1,10 @@
-/** The judges of P1 and P10. */
+/** The judges of P1 and P10, and of upgrades of agents. */
 import type { Judge, Scene } from "../judge.ts";
 import { NoChange } from "./no-change.ts";
 import { TroubleSeen } from "./trouble-seen.ts";
+import { Upgrades } from "./upgrades.ts";
 
 export function troubleJudges(scene: Scene): Judge[] {
-  return [new NoChange(scene), new TroubleSeen(scene)];
+  const hasUpgrades = scene.scenario.steps.some((step) => "do" in step && step.do === "upgrade");
+  return [new NoChange(scene), new TroubleSeen(scene), ...(hasUpgrades ? [new Upgrades(scene)] : [])];
 }

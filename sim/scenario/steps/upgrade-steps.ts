@@ -1,3 +1,109 @@
-/** The steps of scenario files that upgrade agents. */
+/** The steps of scenario files that install versions of servers and agents, and upgrade agents. */
+import { z } from "zod";
+import { programsBytes } from "../../../src/core/authors/programs.ts";
+import { sha256Hex } from "../../../src/core/kernel/digest.ts";
+import { parseHostname } from "../../../src/core/pattern/hostname.ts";
+import type { Signing } from "../../../src/core/policy/signing.ts";
+import { AgentInstallation, archiveOf, upgradeFates } from "../../world/agent-upgrade.ts";
+import { authorsOf } from "../../world/authors.ts";
+import type { SimEnvoy } from "../../world/envoy.ts";
+import { name, names, span } from "../fields.ts";
+import type { Simulator } from "./operator.ts";
+import { hosts, on, simulatedStep } from "./step.ts";
 
-export const upgradeSteps = [] as const;
+const notReal = "Real processes all run one version.";
+const version = z
+  .string()
+  .regex(/^\d{1,4}\.\d{1,4}\.\d{1,4}(?:\+\d{1,14})?$/u, "A version is like 0.2.0 or 0.2.0+20260101120000.")
+  .describe("Such as 0.2.0.");
+
+export const signatures = [
+  "rightly",
+  "by too few",
+  "for other machines",
+  "for another program",
+  "under another list",
+] as const;
+
+export const upgradeSteps = [
+  simulatedStep("install-servers", {
+    about: "Servers get another version, with its archive of the agent. Those that run are restarted.",
+    fields: { bolts: names("The servers."), version },
+    notReal,
+    play: (step, simulator) => {
+      for (const server of step.bolts.map((one) => simulator.server(one))) {
+        server.config = { ...server.config, softwareVersion: step.version };
+        if (server.isUp() && !server.isPaused()) server.restart();
+      }
+    },
+  }),
+  simulatedStep("install-agents", {
+    about: "Agents get another version by hand, in place of 0.1.0. Those that run are restarted.",
+    fields: {
+      envoys: hosts,
+      version,
+      upgrade: z.enum(upgradeFates).default("works").describe("How their upgrades go."),
+      trial: span("0s", "10m").prefault("2s").describe("How long the first run of a new agent takes."),
+    },
+    notReal,
+    play: (step, simulator) => {
+      for (const machine of simulator.machines(step.envoys)) {
+        machine.installation = new AgentInstallation(step.version, step.upgrade, step.trial);
+        if (!machine.isUp()) continue;
+        machine.crash();
+        machine.start();
+      }
+    },
+  }),
+  simulatedStep("upgrade", {
+    about: "An operator orders the upgrade of each of these agents, all at once.",
+    fields: {
+      on,
+      envoys: hosts,
+      bolt: name("The bolt that is to upgrade them; the owner of each unless given.").optional(),
+      named: z.string().max(253).optional().describe("The hostname in the order; that of each unless given."),
+      signed: z.enum(signatures).optional().describe("How the authors of each machine sign it; not unless given."),
+    },
+    answers: ["upgrades"],
+    notReal,
+    play: (step, simulator) => {
+      for (const machine of simulator.machines(step.envoys)) {
+        const receipt = machine.saved?.receipt.message;
+        const hostname = parseHostname(step.named ?? receipt?.hostname ?? "");
+        if (receipt === undefined || !hostname.ok) continue;
+        const bolt = step.bolt === undefined ? receipt.placement.owner : simulator.keyOf(step.bolt);
+        const offered = simulator.world.byId(bolt)?.config.softwareVersion ?? "";
+        const signing = step.signed && signingFor(machine, receipt.hostname, offered, step.signed, simulator);
+        const order = { envoy: machine.id, hostname: hostname.value, signing, dryRun: false };
+        simulator.ask(step.on, step.id, { type: "upgrades", bolt, order });
+      }
+    },
+  }),
+  simulatedStep("list-upgrades", {
+    about: "Somebody asks how the upgrades of a bolt's agents have gone.",
+    fields: { on, bolt: name("The bolt that upgrades them.") },
+    answers: ["upgrades"],
+    notReal,
+    play: (step, simulator) => simulator.ask(step.on, step.id, { type: "upgrades", bolt: step.bolt, order: null }),
+  }),
+] as const;
+
+/** Undefined for a machine without authors. */
+function signingFor(
+  machine: SimEnvoy,
+  hostname: string,
+  offered: string,
+  how: (typeof signatures)[number],
+  { world }: Simulator,
+): Signing | undefined {
+  const authors = authorsOf(world);
+  const list = authors.lists.get(machine.authors?.trust.list ?? "");
+  if (list === undefined) return undefined;
+  const bytes = programsBytes(
+    how === "under another list" ? sha256Hex(new Uint8Array(1)) : list.hash,
+    how === "for other machines" ? `not-${hostname}` : hostname,
+    [archiveOf(how === "for another program" ? "another" : offered).digest],
+  );
+  const keys = how === "by too few" ? list.keys.slice(0, list.need - 1) : list.keys;
+  return { lists: [], release: authors.sign({ bytes, signatures: [] }, "vigo-upgrade", keys), salt: new Uint8Array(0) };
+}
