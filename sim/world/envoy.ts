@@ -24,6 +24,7 @@ import { randomStreams } from "./sim-random.ts";
 import { epochMs } from "./clock.ts";
 import { events, nobody } from "./kinds.ts";
 import { fetchFiles, makeDryRun, type Ask } from "./agent-errands.ts";
+import type { AgentInstallation } from "./agent-upgrade.ts";
 import { appliedRun, refusedRun, SimMachine, type ApplyResult } from "./machine.ts";
 import type { SimProcess } from "./process.ts";
 import { agentDelayUs, type EnvoyContext } from "./context.ts";
@@ -102,6 +103,8 @@ export class SimEnvoy implements AgentPorts {
   #gate: Gate | null = null;
   /** Replaces the next reply that serves it, as a bolt in other hands would. */
   forge: ((reply: Served) => Served) | null = null;
+  /** Null for an agent of version 0.1.0, which cannot upgrade itself. */
+  installation: AgentInstallation | null = null;
   /** Whether its run is waiting for source files. */
   isFetching = false;
   /** Its placement when an operator removed it from the fleet. */
@@ -247,7 +250,8 @@ export class SimEnvoy implements AgentPorts {
     loop.schedule(loop.nowUs + way, events.envoy, this.site, from.index, () => {
       if (life !== this.#life) return;
       if (back !== null) loop.schedule(loop.nowUs + back, events.envoy, from.index, this.site, () => end(true));
-      if (job === undefined || job === upgradeJob) this.#driver?.onPush();
+      if (job === undefined) this.#driver?.onPush();
+      else if (job === upgradeJob) this.#upgrade(from);
       else this.#takeJob(from, job);
     });
   }
@@ -412,6 +416,22 @@ export class SimEnvoy implements AgentPorts {
     return servers.map((server) => (request, done) => this.askAside(server, request, done));
   }
 
+  #upgrade(from: SimProcess): void {
+    const hostname = this.saved?.receipt.message.hostname;
+    if (hostname === undefined) return;
+    this.installation?.onOrder({
+      hostname,
+      life: this.#life,
+      trust: () => (this.#gate?.isOn() === true ? (this.authors?.trust ?? null) : null),
+      ask: (request, done) => this.askAside(from, request, done),
+      after: (delayUs, action) => this.#later(delayUs, action),
+      restart: () => {
+        this.crash();
+        this.start();
+      },
+    });
+  }
+
   #takeJob(from: SimProcess, job: number): void {
     makeDryRun(
       (request, done) => this.askAside(from, request, done),
@@ -455,7 +475,8 @@ export class SimEnvoy implements AgentPorts {
    * bolt's reply or with a failure.
    */
   send(endpoint: BoltEndpoint, asked: AgentRequest): void {
-    const request = this.#gate !== null && asked.type === "check-in" ? this.#gate.tell(asked) : asked;
+    const told = this.#gate !== null && asked.type === "check-in" ? this.#gate.tell(asked) : asked;
+    const request = this.installation?.stamp(told) ?? told;
     const { loop, inBytes } = this.#context;
     const open: OpenRequest = { id: ++this.#requestId, lateUs: loop.nowUs + timeout, request };
     let target: SimProcess | undefined;

@@ -20,6 +20,7 @@ import type { CopiesPort, FilePort, Ports, StorePort } from "../../src/core/driv
 import type { Signer } from "../../src/core/wire/signatures.ts";
 import { noteTexts, type Belonging, type BoltConfig, type Note } from "../../src/core/rooms/context.ts";
 import { belongingIn } from "../../src/core/rooms/membership/lost-database.ts";
+import { readArchive } from "./agent-upgrade.ts";
 import { SimClock } from "./clock.ts";
 import { randomStreams } from "./sim-random.ts";
 import { DiskStore, type DiskHost } from "./disk-store.ts";
@@ -409,6 +410,7 @@ export class SimProcess implements Endpoint {
   }
 
   #store({ schedule, drawSyncUs, onMoment }: DiskHost): StorePort & FilePort {
+    const { softwareVersion } = this.config;
     const store = new DiskStore(this.disk, schedule, drawSyncUs, onMoment);
     return {
       commit: (writes, done) => {
@@ -421,7 +423,8 @@ export class SimProcess implements Endpoint {
       },
       perform: (operation, done) => {
         this.#effect(marks.file, nobody, 0);
-        if (this.#state.phase !== "down") store.perform(operation, done);
+        if (this.#state.phase === "down") return;
+        store.perform(operation, (outcome) => done(readArchive(softwareVersion, operation) ?? outcome));
       },
       load: (query, done) => {
         this.#effect(marks.load, nobody, 0);
