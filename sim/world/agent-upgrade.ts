@@ -48,6 +48,8 @@ const missing: FileOutcome = { type: "missing" };
 /** The agent that is being upgraded. Once it has crashed, it calls nothing back. */
 export interface UpgradingAgent {
   readonly hostname: Hostname;
+  /** Rises with each start of the agent. */
+  readonly life: number;
   /** Null while it has no authors. */
   trust(): Trust | null;
   /** Asks the bolt that gave the order. */
@@ -77,10 +79,10 @@ export class AgentInstallation {
     return { ...request, software: { ...request.software, version: this.version } };
   }
 
-  onOrder(agent: UpgradingAgent, life: number): void {
-    if (this.#busyIn === life) return;
+  onOrder(agent: UpgradingAgent): void {
+    if (this.#busyIn === agent.life) return;
     if (this.#fate === "is a package") return this.#end(agent, "skipped", "it was installed by apt");
-    this.#busyIn = life;
+    this.#busyIn = agent.life;
     let isOver = false;
     const end = (state: UpgradeState, why: string): void => {
       isOver = true;
@@ -138,7 +140,8 @@ function fetchArchive(
   const held = concat(...parts);
   if (held.length >= offer.size) return done(sha256Hex(held) === offer.digest);
   agent.ask({ type: "file-part", hostname: agent.hostname, digest: offer.digest, from: held.length }, (reply) => {
-    if (reply?.type === "file-part" && reply.bytes.length > 0) fetchArchive(agent, offer, [...parts, reply.bytes], done);
+    if (reply?.type === "file-part" && reply.bytes.length > 0)
+      fetchArchive(agent, offer, [...parts, reply.bytes], done);
     else done(false);
   });
 }

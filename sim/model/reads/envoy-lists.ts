@@ -44,14 +44,14 @@ const onlyPromised = declareExcuse({
 export interface View extends Span {
   readonly server: SimProcess;
   readonly known: ReadonlyMap<BoltId, number>;
-readonly names: ReadonlyMap<BoltId, string>;
+  readonly names: ReadonlyMap<BoltId, string>;
 }
 
 export function viewOf(evidence: Evidence, readings: Walk<Sourced>): View {
   const known = knownUpTo(evidence, readings);
   const { server, toUs } = lastOf(readings);
   const names = new Map(readings.flatMap(({ answer }) => answer.bolts.map(({ bolt, name }) => [bolt, name] as const)));
-return { server, known, names, fromUs: Math.min(readings[0].fromUs, ...known.values()), toUs };
+  return { server, known, names, fromUs: Math.min(readings[0].fromUs, ...known.values()), toUs };
 }
 
 /** The standing of a machine since the moment up to which its bolt is known; null if the view lacks that bolt. */

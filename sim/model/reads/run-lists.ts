@@ -123,10 +123,10 @@ function dueRuns(evidence: Evidence, choice: Choice, answers: Walk<Sourced>): Po
   for (const [envoy, machine] of evidence.log.machines) {
     if (machine.isCloned || isNamed(evidence, choice.envoy, machine) !== true) continue;
     if (choice.envoy !== null && choice.envoy !== envoy && mayBeOut(evidence, machine, span)) {
-evidence.scene.excuse(onlyByKey);
-continue;
-}
-const highest = Math.max(0, ...machine.acknowledged.slice(-runsOfEnvoy).map(({ run }) => run.number));
+      evidence.scene.excuse(onlyByKey);
+      continue;
+    }
+    const highest = Math.max(0, ...machine.acknowledged.slice(-runsOfEnvoy).map(({ run }) => run.number));
     for (const taken of machine.acknowledged) {
       const { run } = taken;
       if (taken.atUs >= span.fromUs || !fits(choice, run) || run.number <= highest - runsOfEnvoy + 1) continue;
@@ -220,7 +220,13 @@ function judgeFailures(evidence: Evidence, reading: ReadingOf<"run-failures", "r
   const all = bounds(({ status }) => status && (status === "failed" || status === "degraded"));
   if (failing < all.least || failing > all.most)
     fail(`says that ${failing} envoys fail, and ${all.least} to ${all.most} do`);
-  if (more && all.least === all.most && all.most < 20 && reading.server.config.tiny === undefined && evidence.weather.isCalm(reading))
+  if (
+    more &&
+    all.least === all.most &&
+    all.most < 20 &&
+    reading.server.config.tiny === undefined &&
+    evidence.weather.isCalm(reading)
+  )
     fail("leaves out some of a few");
   const taken = [...evidence.log.machines.values()].flatMap(({ acknowledged }) => acknowledged);
   for (const resource of new Set([

@@ -73,7 +73,8 @@ export class Upgrades implements Judge {
       const version = server.config.softwareVersion;
       this.#processes.set(server, { epoch: server.epoch(), version, machines: new Map() });
     }
-    for (const effect of effects) if (effect.type === "push" && effect.dryRun === upgradeJob) this.#begin(server, effect.to);
+    for (const effect of effects)
+      if (effect.type === "push" && effect.dryRun === upgradeJob) this.#begin(server, effect.to);
   }
 
   onBoltReply(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void {
@@ -111,7 +112,8 @@ export class Upgrades implements Judge {
     const target = this.#processes.get(server)?.version ?? "";
     const { version = null, hostname = envoy } = dealings.shown ?? {};
     const isChosen = this.#scene.history.requests.some((sent) => {
-      if (sent.request.type !== "upgrades" || sent.request.bolt !== server.id || outcomeOf(sent) === "refused") return false;
+      if (sent.request.type !== "upgrades" || sent.request.bolt !== server.id || outcomeOf(sent) === "refused")
+        return false;
       const { order } = sent.request;
       return order?.envoy === envoy && !order.dryRun && (sent.answer?.type ?? "refused") === "refused";
     });
@@ -124,11 +126,21 @@ export class Upgrades implements Judge {
     dealings.changedUs = nowUs;
   }
 
-  #onProgress(envoy: SimEnvoy, by: SimProcess, request: Extract<AgentRequest, { type: "upgrade" }>, reply: AgentReply): void {
+  #onProgress(
+    envoy: SimEnvoy,
+    by: SimProcess,
+    request: Extract<AgentRequest, { type: "upgrade" }>,
+    reply: AgentReply,
+  ): void {
     const dealings = this.#dealings(by, envoy.id);
     const target = this.#processes.get(by)?.version ?? "";
     const { attempt } = dealings;
-    if (reply.type === "refused" && request.kind === "linux-x64" && attempt?.isOffered && this.#isUnderWay(dealings, target))
+    if (
+      reply.type === "refused" &&
+      request.kind === "linux-x64" &&
+      attempt?.isOffered &&
+      this.#isUnderWay(dealings, target)
+    )
       this.#fail(by, `refuses ${envoy.hostname} in the midst of its upgrade: ${reply.refusal.message}`);
     if (reply.type !== "upgrade" && reply.type !== "noted") {
       // A bolt without an archive for this machine has heard it all the same.
@@ -175,7 +187,8 @@ export class Upgrades implements Judge {
     if (answer.type === "refused" && order !== null) return this.#judgeRefusal(server, order, answer.refusal);
     if (answer.type !== "upgrades") return;
     const { version, upgrades } = answer;
-    if (version !== process.version) return this.#fail(server, `has the version ${process.version}, and says ${version}`);
+    if (version !== process.version)
+      return this.#fail(server, `has the version ${process.version}, and says ${version}`);
     if (order !== null) {
       const [report, ...more] = upgrades;
       if (report?.envoy !== order.envoy || more.length > 0) this.#fail(server, "answers an order for another machine");
@@ -209,14 +222,21 @@ export class Upgrades implements Judge {
     const target = this.#processes.get(server)?.version ?? "";
     const { shown, attempt, changedUs } = dealings;
     const isBegun = attempt !== null && attempt.begunUs >= sentUs;
-    const wrongly = (text: string): void => this.#fail(server, `answers ${state} (${why}) for ${order.hostname}, ${text}`);
+    const wrongly = (text: string): void =>
+      this.#fail(server, `answers ${state} (${why}) for ${order.hostname}, ${text}`);
     if (state === "started" && !order.dryRun && attempt === null) return wrongly("and has not told it");
     if (this.#mayHaveMoved() || (changedUs >= sentUs && !isBegun)) return;
     const isNamed = shown?.hostname === order.hostname;
     if (isBegun && !isNamed && changedUs === attempt.begunUs) return wrongly("and upgrades a machine of another name");
     // An upgrade that is under way is only reported.
     if (isBegun || (state === "started" && attempt !== null) || shown === null) return;
-    const due = !isNamed ? "skipped" : shown.version === target ? "upgraded" : canRise(shown.version, target) ? "started" : "skipped";
+    const due = !isNamed
+      ? "skipped"
+      : shown.version === target
+        ? "upgraded"
+        : canRise(shown.version, target)
+          ? "started"
+          : "skipped";
     if (state !== due) wrongly(`which has ${shown.version}; the bolt has ${target}`);
   }
 
@@ -231,7 +251,9 @@ export class Upgrades implements Judge {
         return hasShownTarget ? null : "which has not checked in with the new version";
       case "started":
         if (shown?.version === target && !this.#mayHaveMoved()) return "which has checked in with the new version";
-        return sentUs - heardUs > silenceUs.most || sentUs - begunUs > wholeUs.most ? "long after it should have ended" : null;
+        return sentUs - heardUs > silenceUs.most || sentUs - begunUs > wholeUs.most
+          ? "long after it should have ended"
+          : null;
       case "failed":
         return this.#mayBeOverdue(attempt) ? null : "which has neither given up nor fallen silent";
       case "skipped":
