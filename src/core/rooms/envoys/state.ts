@@ -269,6 +269,8 @@ export interface Reconciliation {
 /** The drain and the rebalance of this bolt. */
 export interface Moves {
   drain: Drain | null;
+  /** The drain as it will be once all requests are stored. Further requests build on this one. */
+  orderedDrain: Drain | null;
   /** When the drain goes on; null while there is none, or it is paused. */
   drainAt: Micros | null;
   rebalance: Rebalance | null;

@@ -11,6 +11,7 @@ import { canRise, comparePlacements, isSamePlacement } from "../../../fleet-mode
 import { placementOf, type EnvoyRecord, type PlacedBy } from "../../../fleet-model/record.ts";
 import type { SignedReceipt } from "../../../fleet-model/statement.ts";
 import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
+import { mark } from "../../../kernel/mark.ts";
 import { done, refused, type Outcome, type Refusal } from "../../../kernel/refusal.ts";
 import { after, ofMs } from "../../../kernel/time.ts";
 import type { AdminRequest } from "../../../protocol/admin.ts";
@@ -238,7 +239,10 @@ export function onOffered(
     (record?.state.type === "held" || record?.state.type === "granted") &&
     isSamePlacement(placementOf(record), offered.placement) &&
     !room.writing.has(envoy);
-  if (!isSame) return refuseHandOver(room, caller, envoy, refusals.placementChanged(hostname, ownName(ctx.world)), ctx);
+  if (!isSame) {
+    mark("a record changed while its envoy was being offered");
+    return refuseHandOver(room, caller, envoy, refusals.placementChanged(hostname, ownName(ctx.world)), ctx);
+  }
   if (reply.type === "accepted") {
     return writeRecord(
       room,
@@ -250,6 +254,7 @@ export function onOffered(
   }
   // The target has proved that the agent left this bolt earlier, so the record here is corrected.
   if (reply.type === "superseded" && isBetter(reply, offered)) {
+    mark("an offer met an envoy that had left its source already");
     const { message } = reply.receipt;
     const moved = { ...record, hostname: message.hostname, state: arrivedState(message.placement) };
     return writeRecord(room, moved, true, { type: "superseded", caller }, ctx);

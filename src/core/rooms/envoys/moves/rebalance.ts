@@ -61,7 +61,7 @@ import {
 
 export function whyNotRebalance(room: EnvoysRoom, request: RebalanceRequest, world: World): Refusal | null {
   if (request.type === "rebalance-status") return null;
-  const isDraining = request.type === "rebalance" && room.moves.drain !== null;
+  const isDraining = request.type === "rebalance" && room.moves.orderedDrain !== null;
   return whyNoWrites(world) ?? (isDraining ? refusals.rebalanceWhileDraining : null);
 }
 
@@ -271,8 +271,10 @@ export function carryOutMove(room: EnvoysRoom, caller: MoveCaller, request: Move
   }
   const after = drainAfter(room, request);
   const move = { type: "drain", forCall: caller.call, drain: after, caller } as const;
-  if (isDry) reportMoves(room, move, ctx);
-  else ctx.store([moveSetting("drain", after)], [], move);
+  if (isDry) return reportMoves(room, move, ctx);
+
+  room.moves.orderedDrain = after;
+  ctx.store([moveSetting("drain", after)], [], move);
 }
 
 function whyNot(room: EnvoysRoom, request: MoveRequest, world: World): Refusal | null {
@@ -300,6 +302,7 @@ export function onMoveNotStored(
   ctx: EnvoysContext,
 ): void {
   if (continuation.type === "rebalance") room.moves.rebalanceRequests--;
+  else room.moves.orderedDrain = room.moves.drain;
   refuseMove(continuation.caller, failedWrite(why), ctx);
 }
 
@@ -352,7 +355,16 @@ export function savedMoves(settings: ReadonlyMap<string, string>): Moves {
   const drain: Drain | null = saved("drain");
   const rebalance: Rebalance | null = saved("rebalance");
   const waiting = { drainAt: null, rebalanceAt: null, rebalanceRequests: 0 };
-  return { drain, rebalance, ...waiting, toDrain: [], toRebalance: [], refused: new Map(), reports: [] };
+  return {
+    drain,
+    orderedDrain: drain,
+    rebalance,
+    ...waiting,
+    toDrain: [],
+    toRebalance: [],
+    refused: new Map(),
+    reports: [],
+  };
 }
 
 /** The write that stores a drain or a rebalance; null: there is none. */
