@@ -8,6 +8,7 @@ import { fleetSteps } from "./steps/fleet-steps.ts";
 import { memberSteps } from "./steps/member-steps.ts";
 import type { Operator } from "./steps/operator.ts";
 import { policySteps } from "./steps/policy-steps.ts";
+import { processSteps } from "./steps/process-steps.ts";
 import { readSteps } from "./steps/read-steps.ts";
 import { repairSteps } from "./steps/repair-steps.ts";
 import { statusSteps } from "./steps/status-steps.ts";
@@ -24,6 +25,7 @@ const kinds = [
   ...statusSteps,
   ...readSteps,
   ...repairSteps,
+  ...processSteps,
 ];
 type Form = (typeof kinds)[number]["form"];
 

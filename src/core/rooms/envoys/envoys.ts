@@ -13,7 +13,8 @@ import { NextDeadline, type Deadline, type Micros } from "../../kernel/time.ts";
 import type { BoltId, EnvoyId } from "../../kernel/id.ts";
 import type { Counters } from "../../protocol/fleet.ts";
 import type { SavedState } from "../../protocol/durable.ts";
-import type { CallId, World } from "../context.ts";
+import type { CallId, Ahead, World } from "../context.ts";
+import { aheadOf, tellHeldVersions } from "./check-in/ahead.ts";
 import type { Room, Handlers, OutcomeHandlers } from "../room.ts";
 import { failedWrite } from "../storage.ts";
 import { checkIn, storeAllPresence, storePresence } from "./check-in/check-in.ts";
@@ -76,6 +77,7 @@ import {
   removalsDueAt,
   startRemovals,
 } from "./removals/removals.ts";
+import { SharedHostnames } from "./records/shared-hostnames.ts";
 
 /** The status names at most this many of the agents that wait for an operator to admit them. */
 const unconfirmedNamed = 3;
@@ -86,6 +88,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
   readonly duplicates: Duplicates;
   readonly #room: EnvoysRoom;
   readonly #rollbackPush: RollbackPush;
+  readonly #sharedHostnames: SharedHostnames;
   readonly #nextDeadline = new NextDeadline();
 
   constructor(state: EnvoysState) {
@@ -101,6 +104,8 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       reporting: new Set(state.reporting),
       runPace: new Map(state.runPace),
       unconfirmed: new Map(state.unconfirmed),
+      ahead: new Map(state.ahead),
+      heldVersions: new Map(state.heldVersions),
       unchangedReply: {
         type: "same",
         nextMs: 0,
@@ -121,6 +126,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       removals: clonePlain(state.removals),
     };
     this.#rollbackPush = new RollbackPush(state.rollbackPush);
+    this.#sharedHostnames = new SharedHostnames(ledger);
     this.rows = new OwnRows(this.#room);
     this.duplicates = new Duplicates(this.#room);
   }
@@ -142,6 +148,8 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       reporting: new Set(),
       runPace: new Map(),
       unconfirmed: new Map(),
+      ahead: new Map(),
+      heldVersions: new Map(),
       pushes: noPushes(),
       rollbackPush: null,
       moving: nothingMoving(),
@@ -174,13 +182,15 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     return this.#room.served.counters();
   }
 
-  /** The status with this bolt's pair, and the first agents that wait here for an operator. */
+  /** The status with this bolt's pair, and what an operator has to look at among its envoys. */
   complete(status: StatusReport, world: World): StatusReport {
     const unconfirmed = unconfirmedHere(this.#room, unconfirmedNamed, world).map(({ hostname }) => hostname);
     const pair = pairReport(this.#room.pair, world);
     const paired = pair === null ? status : { ...status, pair };
     const checked = isUnchecked(this.#room) && servesAgents(world) ? { ...paired, removalsUnchecked: true } : paired;
-    return unconfirmed.length === 0 ? checked : { ...checked, unconfirmed };
+    const sharedHostnames = this.#sharedHostnames.find(world);
+    const named = sharedHostnames.length === 0 ? checked : { ...checked, sharedHostnames };
+    return unconfirmed.length === 0 ? named : { ...named, unconfirmed };
   }
 
   /** Rows of another bolt's fleet, corrected by the removal log. */
@@ -274,6 +284,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
         linked: ({ bolt }) => {
           room.pair.asking.delete(bolt);
           notices.retellMoves(room, bolt);
+          tellHeldVersions(room, [bolt], ctx);
           onLinked(room, bolt, ctx);
         },
         merged: ({ profiles }) => {
@@ -378,6 +389,10 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       .take();
   }
 
+  ahead(world: World): Ahead {
+    return aheadOf(this.#room, world);
+  }
+
   image(): EnvoysState {
     const room = this.#room;
     return {
@@ -390,6 +405,8 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       reporting: new Set(room.reporting),
       runPace: new Map(room.runPace),
       unconfirmed: new Map(room.unconfirmed),
+      ahead: new Map(room.ahead),
+      heldVersions: new Map(room.heldVersions),
       pushes: clonePlain(room.pushes),
       rollbackPush: this.#rollbackPush.image(),
       moves: clonePlain(room.moves),
@@ -423,6 +440,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     if (state.type === "held") this.#room.served.add(state.receipt.message, ctx.world.config.checkinUs);
     else this.#room.served.remove(envoy);
     this.#room.ownFleet.markDirty(entry.record.envoy);
+    this.#sharedHostnames.follow(envoy, ctx.world.self);
     followRecord(this.#room, entry.record, remover, ctx.world);
   }
 }

@@ -1,5 +1,6 @@
 /** The requests that the envoys room answers, and where the replies of other bolts go. */
 import type { OutcomeHandlers, RequestHandlers } from "../room.ts";
+import { takeHeldVersions } from "./check-in/ahead.ts";
 import { keepDuplicate } from "./check-in/duplicates.ts";
 import * as tokens from "./enrollment/enrollment-tokens.ts";
 import * as enrollment from "./enrollment/enrollment.ts";
@@ -24,6 +25,7 @@ import { askCopies, catchUp, foundIn, needsCopiesForName, whyNotByCopies } from 
 import { onCopyPage } from "./standby/copy-walk.ts";
 import type { CopiedEnrollment } from "./standby/pair-state.ts";
 import { removalOutcomes, removalRequests } from "./removals/removals.ts";
+import { undoRemovals } from "./removals/undoing.ts";
 
 type Outcomes = OutcomeHandlers<EnvoysContinuations>;
 
@@ -37,6 +39,7 @@ export function requestHandlers(room: EnvoysRoom, ctx: EnvoysContext): RequestHa
       rebalance: (request, call) => moving.rebalance(room, call, request, ctx),
       where: (request, call) => where(room, call, request, ctx),
       "take-out": (request, call) => takeOut(room, call, request, ctx),
+      "removals-undo": (request, call) => undoRemovals(room, call, request, ctx),
       push: (request, call) => pushes.requestPush(room, call, request, ctx),
       "token-create": (request, call) => tokens.makeEnrollmentToken(room, call, request, ctx),
       "envoy-admit": (request, call) => unconfirmed.admitEnvoy(room, call, request, ctx),
@@ -77,6 +80,7 @@ export function requestHandlers(room: EnvoysRoom, ctx: EnvoysContext): RequestHa
       locate: ({ envoy }, call) => ctx.respond(call, locatedReply(room.ledger, envoy)),
       "enrollment-tokens": ({ id }, call) => ctx.respond(call, tokens.issuedTokens(room, id, world)),
       "enrollment-token-uses": ({ ids }, call) => ctx.respond(call, tokens.tokenUses(room, ids, world)),
+      "held-versions": ({ versions }, call, from) => takeHeldVersions(room, call, from, versions, ctx),
       "old-agents": ({ from }, call) => ctx.respond(call, { type: "old-agents", ...room.served.old.page(from) }),
       expected: (_, call) => ctx.respond(call, enrollment.expectedReply(room, world)),
       "revoke-enrollment-token": (request, call) =>

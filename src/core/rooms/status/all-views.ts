@@ -22,6 +22,7 @@ interface ViewsQuestion {
   readonly asked: "all-views" | "verify" | "config-status";
   /** The policy that this bolt serves. */
   readonly live: ServedPolicy | null;
+  readonly ahead: StatusReport["ahead"];
 }
 
 export interface ViewsContinuations {
@@ -40,7 +41,7 @@ export function askForViews(
   ctx.gather(
     call,
     { kind: "views", request: { type: "peer-view" }, own },
-    { type: "views", asked, live: status.policy },
+    { type: "views", asked, live: status.policy, ahead: status.ahead },
   );
 }
 
@@ -50,7 +51,7 @@ export function askForViews(
  */
 export function onViews(
   call: CallId,
-  { asked, live }: ViewsQuestion,
+  { asked, live, ahead }: ViewsQuestion,
   replies: readonly MemberReply[],
   ctx: ViewsContext,
 ): void {
@@ -63,7 +64,13 @@ export function onViews(
   }
   if (asked === "config-status") {
     const bolts = views.map(({ bolt, name, view, missing }) => ({ bolt, name, serves: view?.policy ?? null, missing }));
-    return ctx.respond(call, { type: "policy-status", live, bolts, complete });
+    return ctx.respond(call, {
+      type: "policy-status",
+      live,
+      ...(ahead === undefined ? {} : { ahead }),
+      bolts,
+      complete,
+    });
   }
   const digest = roster.digest();
   const differing = views.filter(
