@@ -12,6 +12,7 @@ import type { Policy } from "../../../src/core/policy/policy.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { DryRunTarget, Published } from "../../../src/core/protocol/policy.ts";
 import { authorsOf } from "../../world/authors.ts";
+import { archiveOf } from "../../world/agent-upgrade.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { SentRequest } from "../history.ts";
@@ -144,6 +145,7 @@ export class Errands implements Judge {
     reply: AgentReply,
   ): void {
     if (reply.type !== "file-part" || request.from > 0) return;
+    if (request.digest === archiveOf(by.config.softwareVersion).digest) return;
     // The bolt decides before it reads, so another version may be live by the time of its reply.
     const publications = this.#publications;
     const names = (content: Policy | null): boolean =>
