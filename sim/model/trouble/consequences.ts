@@ -17,7 +17,7 @@ export interface Trail {
   onLasting(server: SimProcess, what: string, isDone: boolean): void;
 }
 
-/** An operation or a call whose outcome is still to come. `lasting` is what a commit writes. */
+/** An operation whose outcome is still to come. `lasting` is what a commit writes beside bookkeeping. */
 interface Awaited {
   readonly trail: Trail;
   readonly lasting: string | null;
@@ -67,6 +67,7 @@ export class Consequences {
   onInput(server: SimProcess, input: Input, effects: readonly Effect[]): void {
     const steps = (this.#servers[server.index] ??= { count: 0, tickets: new Map(), calls: new Map() });
     steps.count++;
+    if (input.type === "stored" || input.type === "store-failed") return onCommitted(server, input, steps);
     const trail = this.#trailOf(server, input, steps);
     if (trail === undefined) return;
     trail.onStep(server, steps.count);
@@ -84,17 +85,11 @@ export class Consequences {
         return this.#byRequest.get(input.request.peer) ?? this.#senderOf(server, input.request.peer.type);
       case "reply":
         return taken(calls, input.call);
-      case "stored":
-      case "store-failed":
       case "loaded":
       case "file-done":
       case "verified":
-      case "drawn": {
-        const awaited = taken(tickets, input.ticket);
-        if (awaited === undefined || awaited.lasting === null) return awaited?.trail;
-        if (input.type === "stored") awaited.trail.onLasting(server, awaited.lasting, true);
-        return undefined;
-      }
+      case "drawn":
+        return taken(tickets, input.ticket)?.trail;
       default:
         return undefined;
     }
@@ -119,15 +114,26 @@ export class Consequences {
       if (effect.dryRun === undefined || effect.dryRun === upgradeJob) trail.onLasting(server, "a push", true);
     } else if (effect.type === "store") {
       const lasting = lastingIn(effect);
-      if (lasting === null) return;
       tickets.set(effect.ticket, { trail, lasting });
-      trail.onLasting(server, lasting, false);
+      if (lasting !== null) trail.onLasting(server, lasting, false);
     } else if ("ticket" in effect) {
       tickets.set(effect.ticket, { trail, lasting: null });
       if (effect.type === "file" && effect.operation.type === "import" && effect.operation.files.length > 0)
         trail.onLasting(server, "an import of files", false);
     }
   }
+}
+
+/** The trail ends at a commit: what a bolt does with its new state is no part of the order. */
+function onCommitted(
+  server: SimProcess,
+  { type, ticket }: Extract<Input, { type: "stored" | "store-failed" }>,
+  { tickets, count }: ServerSteps,
+): void {
+  const awaited = taken(tickets, ticket);
+  if (awaited === undefined) return;
+  awaited.trail.onStep(server, count);
+  if (type === "stored" && awaited.lasting !== null) awaited.trail.onLasting(server, awaited.lasting, true);
 }
 
 function lastingIn({ writes, drafts: [draft] }: Extract<Effect, { type: "store" }>): string | null {

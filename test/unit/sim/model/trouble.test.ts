@@ -1,0 +1,114 @@
+/** The judges of P1, P10 and upgrades report a server that does not tell the truth. */
+import { expect, test } from "vitest";
+import type { ScenarioRun } from "../../../../sim/scenario/scenario-run.ts";
+import type { AdminAnswer } from "../../../../src/core/protocol/admin.ts";
+import type { BoltReport, StatusReport } from "../../../../src/core/protocol/status.ts";
+import { playLines } from "../../../support/play-lines.ts";
+
+/** Plays two bolts with two machines and these steps. `falsify` is called before the first of them. */
+function violationsOf(steps: readonly string[], falsify: (run: ScenarioRun) => void): string {
+  const lines = [
+    "name: trouble",
+    "bolts: {count: 2, tier1: 5s, checkin: 10s}",
+    "settle: 3m",
+    "steps:",
+    "  - {at: 0s, do: found, on: b1}",
+    "  - {at: 1s, do: admit, bolts: b2, by: b1}",
+    '  - {at: 5s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}',
+    "  - {at: 10s, do: verify, on: b1}",
+    ...steps.map((step) => `  - {${step}}`),
+  ];
+  const { violations } = playLines(lines, { onEvent: ({ at }, run) => (at === 10_000_000 ? falsify(run) : undefined) });
+  return violations.map(({ oracle, text }) => `${oracle} ${text}`).join("\n");
+}
+
+const answering =
+  (change: (answer: AdminAnswer) => AdminAnswer) =>
+  ({ world }: ScenarioRun): void => {
+    const ask = world.ask.bind(world);
+    world.ask = (server, request, onAnswer) => ask(server, request, (answer) => onAnswer(change(answer)));
+  };
+
+const showing =
+  (change: (status: StatusReport) => StatusReport) =>
+  (run: ScenarioRun): void => {
+    const server = run.bolt("b1");
+    const status = server.status.bind(server);
+    server.status = () => {
+      const real = status();
+      return real && change(real);
+    };
+  };
+
+const showingBolts = (change: (bolt: BoltReport) => Partial<BoltReport>): ((run: ScenarioRun) => void) =>
+  showing((status) => ({ ...status, bolts: status.bolts.map((bolt) => ({ ...bolt, ...change(bolt) })) }));
+
+const move = "at: 20s, do: reassign, on: b2, envoy: web1.b1.example.com, from: b1, to: b2";
+
+test("SM-9 P1 a dry run that is carried out is reported", () => {
+  const pin = "at: 20s, do: pin, on: b1, hostname: a.example.com, to: b2, dry_run: true";
+  const found = violationsOf([pin], ({ world }) => {
+    const ask = world.ask.bind(world);
+    world.ask = (server, request, onAnswer) => {
+      if (request.type !== "pin") return ask(server, request, onAnswer);
+      ask(server, Object.assign(request, { dryRun: false }), onAnswer);
+      Object.assign(request, { dryRun: true });
+    };
+  });
+  expect(found).toContain("P1 the order pin of 20s was a dry run, and led to a signed pin row at b1");
+});
+
+test("SM-9 P1 a refusal of an order that another bolt has carried out is reported, and so is its dry run", () => {
+  const refusal = { type: "refused", refusal: { code: "PLACEMENT_CHANGED", message: "No." }, row: null } as const;
+  const refuse = answering((answer) => (answer.type === "reassigned" && !answer.dryRun ? refusal : answer));
+  expect(violationsOf([move], refuse)).toContain(
+    "was refused with PLACEMENT_CHANGED, and led to a signed assignment at b1",
+  );
+  const flatter = answering((answer) => (answer.type === "reassigned" && answer.dryRun ? refusal : answer));
+  expect(violationsOf([`${move}, dry_run: first`], flatter)).toContain("otherwise than its dry run: reassigned after");
+});
+
+test.each<[string, string[], (run: ScenarioRun) => void]>([
+  ["takes b2 for stale after", [], showingBolts(() => ({ staleAfterMs: 180_000 }))],
+  [
+    "marks b2 [link down] with a heartbeat",
+    ["at: 20s, fault: crash, bolt: b2, until: 90s"],
+    showingBolts(({ marks }) => ({ marks: marks.filter((mark) => mark !== "stale") })),
+  ],
+  [
+    "shows the clock of b2 0 ms ahead",
+    ["at: 20s, fault: clock-jump, bolt: b2, by: 1m"],
+    showingBolts(() => ({ skewMs: 0 })),
+  ],
+  [
+    "counts 2 machines as online; at most 1 are",
+    ["at: 20s, fault: agent-crash, envoys: web1.b1.example.com"],
+    showingBolts(({ counters }) => ({ counters: { ...counters, offline: 0 } })),
+  ],
+  [
+    "a write has failed, and the check disk is ok",
+    ["at: 20s, fault: disk-full, bolt: b1, until: 60s", "at: 21s, do: publish, on: b1, says: one"],
+    showing((status) => ({ ...status, storeFailed: null })),
+  ],
+  [
+    "says complete: true",
+    ["at: 20s, fault: crash, bolt: b2, until: 60s", "at: 30s, do: all-views, on: b1"],
+    answering((answer) => (answer.type === "all-views" ? { ...answer, complete: true } : answer)),
+  ],
+])("SM-9 P10 is reported of a server that %s", (text, steps, falsify) => {
+  expect(violationsOf(steps, falsify)).toContain(`P10 ${text}`);
+});
+
+test("SM-9 an upgrade that failed and is reported as done is reported", () => {
+  const steps = [
+    "at: 11s, do: install-servers, bolts: b1, version: 0.3.0",
+    'at: 12s, do: install-agents, envoys: "*", version: 0.2.0, upgrade: fails',
+    'at: 40s, do: upgrade, on: b2, envoys: "*"',
+  ];
+  expect(violationsOf(steps, () => undefined)).toBe("");
+  const boast = answering((answer) => {
+    if (answer.type !== "upgrades") return answer;
+    return { ...answer, upgrades: answer.upgrades.map((one) => ({ ...one, state: "upgraded" })) };
+  });
+  expect(violationsOf(steps, boast)).toContain("reports web1.b1.example.com as upgraded, and it said: its trial");
+});
