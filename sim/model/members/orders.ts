@@ -75,7 +75,9 @@ export class OrdersJudge implements Judge {
   }
 
   onRequest(sent: SentRequest): void {
-    if (decidedBy[sent.request.type] === undefined) return;
+    const { request } = sent;
+    // The other orders about a drain are barred only by the drain itself, which has its own judge.
+    if (decidedBy[request.type] === undefined || (request.type === "drain" && request.request.type !== "start")) return;
     const all = this.#look(sent);
     this.#begun.set(sent, { all, bars: this.#bars(sent, all) });
   }
