@@ -136,8 +136,10 @@ const movedAtOnce: EventGenerator = (context) => {
   ];
 };
 
-export const triedOnMachine: EventGenerator = (context) =>
-  inTurn(context, { do: "try-policy", on: someBolt(context), envoys: someMachines(context), ...drawRecipe(context) });
+const triedOnMachine: EventGenerator = (context) => {
+  const recipe = { ...drawRecipe(context), ...(context.random.percent(25) && { lines: [] }) };
+  return inTurn(context, { do: "try-policy", on: someBolt(context), envoys: someMachines(context), ...recipe });
+};
 
 export const triedVersion: EventGenerator = (context) => {
   const version = context.random.percent(70) && { version: context.random.between(1, 6) };
@@ -159,8 +161,13 @@ export const asked: EventGenerator = (context) => {
   return inTurn(context, question(), question());
 };
 
-const askedFile: EventGenerator = (context) =>
-  inTurn(context, { do: "ask-file", on: someBolt(context), envoys: "*", edition: context.random.between(0, 5) });
+/** Some machines get a file, and all ask for it. */
+const askedFile: EventGenerator = (context) => {
+  const edition = context.random.between(0, 50);
+  const lines: RecipeInput["lines"] = [{ match: "web2.*", crates: ["assets"] }];
+ const given = { ...publishing(context), lines, edition };
+  return inTurn(context, given, { do: "ask-file", on: given.on, envoys: "*", edition });
+};
 
 const lostFiles: EventGenerator = (context) =>
   context.random.percent(40) ? inTurn(context, { do: "lose-files", bolt: someBolt(context) }) : null;

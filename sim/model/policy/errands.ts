@@ -88,7 +88,7 @@ export class Errands implements Judge {
   }
 
   onBoltReply(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void {
-    if (request.type === "file-part") this.#judgeFile(envoy, by, request, reply);
+    if (request.type === "file-part") this.#judgeFile(by, request, reply);
     if (request.type !== "dry-run") return;
     const { question } = request;
     if (question.type === "result") return this.#judgeReport(envoy, question);
@@ -138,7 +138,6 @@ export class Errands implements Judge {
   }
 
   #judgeFile(
-    envoy: SimEnvoy,
     by: SimProcess,
     request: Extract<AgentRequest, { type: "file-part" }>,
     reply: AgentReply,
@@ -151,12 +150,13 @@ export class Errands implements Judge {
       (resourcesFor(content, request.hostname) ?? []).some(
         (one) => one.kind === "file" && one.source?.digest === request.digest,
       );
+    const { nowUs } = this.#scene.world.loop;
     const served = by.status()?.policy ?? null;
-    const version = served?.version ?? 0;
-    const isFresh = publications.all.some(({ sent }) => sent.sentUs > this.#scene.world.loop.nowUs - 5_000_000);
-    if (isFresh || !isCalmSince(this.#scene, this.#scene.world.loop.nowUs) || envoy.askedNames.length > 0) return;
-    if (served === null || !names(publications.contentOf(served.tree)))
-      this.#scene.fail("P3", by, `gives ${request.hostname} a file that version ${version} does not give it`);
+    const isSure = isCalmSince(this.#scene, nowUs) && publications.all.every(({ sent }) => sent.sentUs < nowUs - 5e6);
+    const trees = isSure ? [served?.tree ?? null] : publications.all.flatMap(({ tree }) => tree ?? []);
+    const mayBeRenamed = this.#scene.history.events.some((event) => "do" in event && event.do === "rename");
+    if (!mayBeRenamed && !trees.some((tree) => names(publications.contentOf(tree))))
+      this.#scene.fail("P3", by, `gives ${request.hostname} a file that version ${served?.version} does not give it`);
   }
 
   /** With `sync: one`, a publish is confirmed only when the standby has its files. */
