@@ -165,7 +165,7 @@ export const asked: EventGenerator = (context) => {
 const askedFile: EventGenerator = (context) => {
   const edition = context.random.between(0, 50);
   const lines: RecipeInput["lines"] = [{ match: "web2.*", crates: ["assets"] }];
- const given = { ...publishing(context), lines, edition };
+  const given = { ...publishing(context), lines, edition };
   return inTurn(context, given, { do: "ask-file", on: given.on, envoys: "*", edition });
 };
 

@@ -96,7 +96,10 @@ export class Answers implements Judge {
     const old = publications.contentOf(before?.tree ?? null);
     // What a publish is compared with is certain only if no other version can have come while it was under way.
     if (content === null || (before !== null && old === null) || !this.#isAlone(sent)) return null;
-    if (answer.isNew === (answer.tree === before?.tree) && !publications.hasAuthors())
+    // The live bytes make a new version where that settles a conflict, or gives machines that are ahead a later one.
+    const isLive = answer.tree === before?.tree;
+    const mayRepeat = !publications.areAllKnown() || !publications.areInOneLine();
+    if (answer.isNew === isLive && !(isLive && mayRepeat) && !publications.hasAuthors())
       return "is wrong about what is live";
     if (request.dryRun && answer.preview?.after !== (before?.tree ?? "")) return "names another version as live";
     if (!hasChanges(answer, old, content)) return "lists other changes than it makes";
@@ -161,9 +164,7 @@ export class Answers implements Judge {
       before === null ? [null] : [...publications.treesNumbered(before)].map((one) => publications.contentOf(one));
     if (before !== null && olds.includes(null)) return null;
     if (!olds.some((old) => hasChanges(answer, old, content))) return "lists other changes than the version has made";
-    const numbers = publications.all.map((one) => one.answer?.version);
-    const isOneLine =
-      new Set(numbers).size === numbers.length && publications.all.every((one) => one.answer?.row !== null);
+    const isOneLine = publications.areInOneLine() && publications.all.every((one) => one.answer?.row !== null);
     const isPlain = isOneLine && to.config.policyAccept === null && !publications.hasAuthors();
     return isPlain && (before ?? 0) !== version.version - 1
       ? "compares with another version than the one before"

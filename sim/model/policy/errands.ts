@@ -138,11 +138,7 @@ export class Errands implements Judge {
     if (!trees.some((tree) => fits(publications.contentOf(tree)))) fail(`has another catalog for ${given.hostname}`);
   }
 
-  #judgeFile(
-    by: SimProcess,
-    request: Extract<AgentRequest, { type: "file-part" }>,
-    reply: AgentReply,
-  ): void {
+  #judgeFile(by: SimProcess, request: Extract<AgentRequest, { type: "file-part" }>, reply: AgentReply): void {
     if (reply.type !== "file-part" || request.from > 0) return;
     if (request.digest === archiveOf(by.config.softwareVersion).digest) return;
     // The bolt decides before it reads, so another version may be live by the time of its reply.

@@ -64,6 +64,7 @@ export class LastWord implements Judge {
       if (status === null || (status.phase !== "member" && status.phase !== "standalone")) continue;
       const peers = status.phase === "member" ? audit.members.filter((one) => one.genesis() === server.genesis()) : [];
       this.#judgeLive(server, status.policy, peers);
+      if (status.policy !== null) this.#judgeConflict(server, status.policy, status.rivals !== undefined, peers);
       if (status.phase !== "member" || server.config.policyAccept !== null || !this.#areAuthorsAgreed()) continue;
       const first = firsts.get(status.genesis) ?? server;
       firsts.set(status.genesis, first);
@@ -105,6 +106,25 @@ export class LastWord implements Judge {
       if (served === null || publications.replace(owed, live))
         return this.#scene.fail("P2", server, `ends with ${described(live)}, which ${described(owed)} had replaced`);
     }
+  }
+
+  /** Two versions with one number were published without knowledge of each other, and a bolt has to warn of that. */
+  #judgeConflict(server: SimProcess, served: ServedPolicy, warns: boolean, peers: readonly SimProcess[]): void {
+    const publications = this.#publications;
+    const [live, other] = publications.behind(served);
+    if (live === undefined || other !== undefined || publications.hasAuthors()) return;
+    if (warns && publications.all.every((one) => one === live || live.follows.has(one)))
+      return this.#scene.fail("P2", server, `warns of a conflict, although ${described([live])} knew all others`);
+    const isRival = (one: Publication): boolean =>
+      one.answer?.version === served.version &&
+      one.answer.row !== null &&
+      one.tree !== served.tree &&
+      peers.includes(one.sent.to) &&
+      this.#isOwed(one, server) &&
+      this.#scene.history.rewinds.length === 0;
+    const rivals = served.row === null ? [] : publications.all.filter(isRival);
+    if (!warns && rivals.length > 0)
+      this.#scene.fail("P2", server, `does not warn that ${described(rivals)} was displaced`);
   }
 
   #isOwed(publication: Publication, server: SimProcess): boolean {

@@ -22,12 +22,12 @@ import { Followed, runUs, serverOf, signedPauseUs, spareUs } from "./patience.ts
 import { mayRefuse } from "./signatures.ts";
 import { described, type Publications } from "./publications.ts";
 
-const restoredAlone = declareExcuse({
-  name: "a restored standalone server goes back to the policy of its backup",
+const keptAhead = declareExcuse({
+  name: "a machine keeps a later version than its bolt has",
   of: "P3",
-  page: "BACKUP.md",
-  says: "A standalone server also goes back to the backup's policy.",
-  check: null,
+  page: "PUBLISHING.md",
+  says: "A machine keeps a version that its bolt does not have, or cannot serve yet.",
+  check: "policy of machines",
 });
 
 const fileLost = declareExcuse({
@@ -151,8 +151,6 @@ export class Machines implements Judge {
     const gets = publications.behind(to.served);
     if (!publications.replace(had, gets)) return;
     if (had.some((one) => publications.mayBeVoid(one) || !acceptsFrom(to.by, one.sent.to))) return;
-    const isRestored = this.#scene.history.rewinds.some(({ server }) => server === to.by);
-    if (isRestored && from.served.row === null) return this.#scene.excuse(restoredAlone);
     this.#scene.fail("P3", to.by, `${envoy.hostname} goes back from ${described(had)} to ${described(gets)}`);
   }
 
@@ -194,10 +192,23 @@ export class Machines implements Judge {
       const id = resourceId(resource);
       if (machine.isBroken(id) || resource.dependsOn.some((other) => failed.has(other))) failed.add(id);
       else if (machine.stateOf(id) === stateOf(resource)) continue;
+      else if (this.#mayBeAhead(envoy, server, served)) return this.#scene.excuse(keptAhead);
       else if (resource.kind === "file" && resource.source && this.#isLost(resource.source.digest, server, audit))
         return this.#scene.excuse(fileLost);
       else return this.#scene.fail("P3", server, `${hostname} ends without the ${id} of version ${served.version}`);
     }
+  }
+
+  /** Whether its bolt warns of machines that are ahead, and the live version is not known to replace the machine's. */
+  #mayBeAhead(envoy: SimEnvoy, server: SimProcess, served: ServedPolicy): boolean {
+    const publications = this.#publications;
+    const held = this.#followed.states.get(envoy)?.applied?.offer.served;
+    if (server.status()?.ahead === undefined) return false;
+    const had = held === undefined ? [] : publications.behind(held);
+    return (
+      !publications.behind(served).every((live) => had.length > 0 && had.every((one) => live.follows.has(one))) ||
+      envoy.work?.policy?.version !== held?.version
+    );
   }
 
   /** Whether a file has gone with a disk or a bolt, and the machine's bolt says that it lacks files. */

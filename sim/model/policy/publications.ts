@@ -84,6 +84,11 @@ export class Publications implements Judge {
     return rewinds.length === 0 && this.all.every(({ answer }) => answer !== null) && !requests.some(isTakeover);
   }
 
+  /** Whether each publication follows the one before it, and has the next number. */
+  areInOneLine(): boolean {
+    return this.all.every(({ follows, answer }, at) => follows.size >= at && (answer?.version ?? at + 1) === at + 1);
+  }
+
   /** Whether an author has ever sent a policy. */
   hasAuthors(): boolean {
     return this.all.some(({ isSigned }) => isSigned);
