@@ -161,7 +161,7 @@ const questions = [envoys, envoys, envoys, counts, envoy, runs, run, failures, e
 /** A few questions at moments of their own, so that they meet whatever else goes on. */
 function asking(context: GeneratorContext, among: readonly Question[], withinMs: number): EventGroup {
   return Array.from({ length: context.random.between(1, 3) }, () => ({
-    atMs: context.nowMs + context.random.between(0, withinMs),
+    atMs: momentAfter(context, 0, withinMs),
     event: context.random.pick(among)(context),
   }));
 }
@@ -189,11 +189,16 @@ const failing: EventGenerator = (context) => {
 const drifting: EventGenerator = (context) => {
   if (context.actors.envoys.size === 0) return null;
   const event = { do: "edit", envoys: someMachines(context) } as const;
-  const edits = Array.from({ length: context.random.between(2, 8) }, (_, at) => ({
-    atMs: context.nowMs + 5_000 * at,
-    event,
-  }));
-  return [...edits, ...asking(context, [envoys, counts, envoy], 45_000)];
+  const { nowMs, faultsEndMs, world } = context;
+  const moments = Array.from(
+    { length: context.random.between(3, 8) },
+    (_, at) => nowMs + Math.floor(0.6 * world.checkinMs) * at,
+  );
+  const edits = moments.filter((atMs) => atMs <= faultsEndMs).map((atMs) => ({ atMs, event }));
+  return [
+    ...edits,
+    ...asking({ ...context, nowMs: edits.at(-1)?.atMs ?? nowMs }, [envoys, envoys, counts, envoy], world.checkinMs),
+  ];
 };
 
 /** Machines are switched off for long enough to count as offline. */

@@ -9,6 +9,7 @@ import type { SimProcess } from "../../world/process.ts";
 import {
   factsOf,
   fitsFilter,
+  healthAt,
   mayBePromised,
   mayLinger,
   standingOf,
@@ -287,6 +288,9 @@ function judgeRow(evidence: Evidence, row: EnvoyReport, view: View, isMerged: bo
     )
   )
     fail("P4", "with a run that it never made");
+  const health = row.moving === undefined ? healthAt(evidence, machine, row) : null;
+  if (health !== null && (row.status !== health.status || row.drift !== (health.drift ?? row.drift)))
+    fail("P4", `as ${row.status} with drift ${row.drift}, which its runs were not`);
   const standing = standingIn(evidence, machine, view);
   if (row.moving !== undefined && mayBePromised(evidence, machine, view)) scene.excuse(onlyPromised);
   if (standing === null || isOutranked(standing)) return;

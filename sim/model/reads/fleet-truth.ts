@@ -6,7 +6,7 @@
 import type { Reachability } from "../../../src/core/fleet-model/fleet-row.ts";
 import { isSamePlacement } from "../../../src/core/fleet-model/placement.ts";
 import type { AppliedRun, Drift, EnvoyStatus, Run } from "../../../src/core/fleet-model/run.ts";
-import type { EnvoyFilter } from "../../../src/core/protocol/envoys.ts";
+import type { EnvoyFilter, EnvoyReport } from "../../../src/core/protocol/envoys.ts";
 import { epochMs } from "../../world/clock.ts";
 import type { Scene } from "../judge.ts";
 import type { Acknowledged, Machine, MachineLog, Stay } from "./machine-log.ts";
@@ -85,6 +85,25 @@ function settledRuns({ weather }: Evidence, machine: Machine, stay: Stay, span: 
   const later = { fromUs: last.atUs, toUs: Infinity };
   if (weather.had(/agent-old-image/u, later) && !weather.wasLeftAlone(stay.server.name, later)) return undefined;
   return taken.map(({ run }) => run).filter((run, at, all) => run.number !== all[at - 1]?.number);
+}
+
+/** What the runs up to the one that a row names say, however old the row is; null if nobody acknowledged that run. */
+export function healthAt(
+  { scene }: Evidence,
+  { acknowledged, stays }: Machine,
+  row: EnvoyReport,
+): Pick<Standing, "status" | "drift"> | null {
+  const taken = acknowledged.filter(({ server }) => server.id === row.bolt);
+  const at = taken.findIndex(({ run }) => run.number === row.lastRun && run.startedMs === row.lastRunMs);
+  const runs = taken
+    .slice(0, at + 1)
+    .map(({ run }) => run)
+    .filter((run, place, all) => run.number !== all[place - 1]?.number);
+  const last = runs.at(-1);
+  if (last === undefined) return null;
+  const hasAll = runs.every(({ number }, place) => number === place + 1) && scene.history.rewinds.length === 0;
+  const isFirst = stays[0]?.server.id === row.bolt && isSamePlacement(stays[0].placement, { ...row, owner: row.bolt });
+  return { status: statusBy(last), drift: hasAll && isFirst ? driftBy(runs) : undefined };
 }
 
 /** Whether a step may have stopped the agent, as a rename or an upgrade does. */

@@ -49,6 +49,7 @@ interface Due {
   readonly result: string | null;
   readonly row: string | null;
   readonly atUs: number;
+  readonly epoch: number;
   /** Whether its bolt had a peer to tell. */
   readonly hasWitness: boolean;
 }
@@ -146,15 +147,20 @@ export class JournalJudge {
     }
   }
 
-  #expect(server: SimProcess, entry: Omit<Due, "server" | "atUs" | "hasWitness">): void {
+  #expect(server: SimProcess, entry: Omit<Due, "server" | "atUs" | "epoch" | "hasWitness">): void {
     if (server.index >= serversMax) return;
     const status = server.status();
     const { nowUs } = this.#scene.world.loop;
-// A server that stops has closed its store.
-const isStopping = entry.result === "BUSY" && this.#scene.history.events.some((one) => "fault" in one && one.fault === "stop" && one.bolt === server.name && nowUs < one.at + stopUs);
-if (isStopping || server.disk.fault !== "none" || status?.storeFailed !== null) return this.#scene.excuse(notJournaled);
+    // A server that stops has closed its store.
+    const isStopping =
+      entry.result === "BUSY" &&
+      this.#scene.history.events.some(
+        (one) => "fault" in one && one.fault === "stop" && one.bolt === server.name && nowUs < one.at + stopUs,
+      );
+    if (isStopping || server.disk.fault !== "none" || status?.storeFailed !== null)
+      return this.#scene.excuse(notJournaled);
     const hasWitness = status.phase === "member" && status.bolts.some(({ linkUp }) => linkUp === true);
-    this.#due.push({ ...entry, server, atUs: nowUs, hasWitness });
+    this.#due.push({ ...entry, server, atUs: nowUs, epoch: server.epoch(), hasWitness });
   }
 
   #tamperings({ name, config }: SimProcess): { readonly at: number; readonly how: string }[] {
@@ -217,18 +223,19 @@ if (isStopping || server.disk.fault !== "none" || status?.storeFailed !== null) 
 
   /** Of a flood, so many entries are written at once and then one in five minutes; another entry counts the rest. */
   #judgePace({ weather }: Evidence, server: SimProcess, due: readonly Due[], written: number): void {
-    const nowUs = this.#scene.world.loop.nowUs;
-    if (
-      due.length <= refusalsAtOnce ||
-      !weather.wasLeftAlone(server.name, { fromUs: 0, toUs: nowUs }) ||
-      server.epoch() > 1
-    )
-      return;
+    const { history, world } = this.#scene;
+    const [first] = due;
+    const last = due.at(-1);
+    if (first === undefined || last === undefined || due.length <= refusalsAtOnce || weather.had(/^disk-/u)) return;
+    if (history.requests.some(({ to, answer }) => to === server && answer === null) || first.via !== null) return;
+    if (history.rewinds.some((rewind) => rewind.server === server)) return;
     const fail = (text: string): void => this.#scene.fail("P9", server, `its journal ${text}`);
-    const lastUs = due.at(-1)?.atUs ?? 0;
-    if (written > refusalsAtOnce + 1 + (lastUs - (due[0]?.atUs ?? 0)) / 300_000_000) fail("takes a flood of entries");
+    const lives = new Set(due.map(({ epoch }) => epoch)).size;
+    if (written > lives * (refusalsAtOnce + 1) + (last.atUs - first.atUs) / 270_000_000)
+      fail("takes a flood of entries");
     const isCounted = entriesOn(server).some(({ verb }) => verb === "entries-skipped");
-    if (written < due.length && !isCounted && nowUs - lastUs > 70_000_000) fail("skips entries in silence");
+    const hadTime = first.epoch === server.epoch() && !server.isPaused() && world.loop.nowUs - last.atUs > 70_000_000;
+    if (written < due.length && !isCounted && hadTime) fail("skips entries in silence");
   }
 
   #judgeWalk(evidence: Evidence, walk: Walk<ReadingOf<"journal-list", "journal-entries">>): void {

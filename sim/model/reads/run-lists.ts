@@ -270,7 +270,10 @@ function judgeFailures(evidence: Evidence, reading: ReadingOf<"run-failures", "r
   }
   for (const { resource, example, detail, sinceMs } of failures) {
     const run = runOf(evidence, example.envoy, example.number);
-    const said = resource === null ? run?.error : run?.outcomes.find(({ id }) => id === resource)?.detail;
+    const said =
+      resource === null
+        ? run?.error
+        : run?.outcomes.find(({ id, result }) => id === resource && result === "failed")?.detail;
     if (run !== undefined && (said !== detail || sinceMs > run.startedMs)) fail("gives an example that was otherwise");
   }
 }
