@@ -89,7 +89,9 @@ export function serve(
     room.served.checkIn(envoy, now, config.checkinUs, policy, software),
     "a served envoy has no entry",
   );
-  const wantsRun = reported > seen.health.lastNumber;
+  const { lastNumber } = seen.health;
+  // A restored agent compares its runs with an older one than this bolt has. Of two clones one is always behind.
+  const wantsRun = reported > lastNumber || (reported < lastNumber && reported > 0 && !room.duplicates.has(envoy));
   const push = seen.isPushed ? room.served.nextPush(envoy, received, now, wallMs) : 0;
   const isSame =
     policy === null || seen.fingerprint === fingerprint || policy.levelFor(seen.hostname) > levelOfAgent(software);

@@ -155,8 +155,8 @@ test("who does not know the run told last asks for it", () => {
   report(bolt, "web1", runOf(3));
   expect(checkIn(bolt, "web1", { reported: 3 })).toMatchObject({ type: "same", wantsRun: false });
   expect(checkIn(bolt, "web1", { reported: 4 })).toMatchObject({ type: "same", wantsRun: true });
-  // An agent with an older disk has nothing to report yet; its next run gets a higher number.
-  expect(checkIn(bolt, "web1", { reported: 1 })).toMatchObject({ type: "same", wantsRun: false });
+  // An agent with an older disk would report no run that is like its last one, so that one has to count.
+  expect(checkIn(bolt, "web1", { reported: 1 })).toMatchObject({ type: "same", wantsRun: true });
   bolt.restart();
   expect(bolt.machine.counters()).toMatchObject({ envoys: 1, converged: 1 });
   expect(checkIn(bolt, "web1", { reported: 3 })).toMatchObject({ wantsRun: false });
