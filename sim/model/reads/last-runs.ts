@@ -19,8 +19,10 @@ export function judgeLastRuns(evidence: Evidence): void {
   }
 }
 
-function judgeState({ scene }: Evidence, { made, acknowledged }: Machine, stay: Stay, sinceUs: number): void {
+function judgeState({ scene, weather }: Evidence, { made, acknowledged }: Machine, stay: Stay, sinceUs: number): void {
   const real = made.findLast((run) => startUsOf(run) < sinceUs);
+  // A machine that no line of the policy matches runs no more, and a restored agent may not know its last run.
+  if (real === made.at(-1) && weather.had(/^agent-/u)) return;
   if (
     real === undefined ||
     made.slice(made.indexOf(real)).some(({ counts }) => counts !== real.counts || counts.changed > 0)
