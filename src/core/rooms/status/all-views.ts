@@ -6,6 +6,7 @@
  *   calling --last reply--> comparing: rows from each differing bolt --last reply--> answered           (verify)
  */
 import type { BoltId } from "../../kernel/id.ts";
+import { mark } from "../../kernel/mark.ts";
 import { softwareLevel } from "../../kernel/software-version.ts";
 import type { AdminAnswer } from "../../protocol/admin.ts";
 import type { PeerView, PeerViewResult, ServedPolicy, StatusReport } from "../../protocol/status.ts";
@@ -21,6 +22,7 @@ interface ViewsQuestion {
   readonly asked: "all-views" | "verify" | "config-status";
   /** The policy that this bolt serves. */
   readonly live: ServedPolicy | null;
+  readonly ahead: StatusReport["ahead"];
 }
 
 export interface ViewsContinuations {
@@ -39,7 +41,7 @@ export function askForViews(
   ctx.gather(
     call,
     { kind: "views", request: { type: "peer-view" }, own },
-    { type: "views", asked, live: status.policy },
+    { type: "views", asked, live: status.policy, ahead: status.ahead },
   );
 }
 
@@ -49,7 +51,7 @@ export function askForViews(
  */
 export function onViews(
   call: CallId,
-  { asked, live }: ViewsQuestion,
+  { asked, live, ahead }: ViewsQuestion,
   replies: readonly MemberReply[],
   ctx: ViewsContext,
 ): void {
@@ -62,7 +64,13 @@ export function onViews(
   }
   if (asked === "config-status") {
     const bolts = views.map(({ bolt, name, view, missing }) => ({ bolt, name, serves: view?.policy ?? null, missing }));
-    return ctx.respond(call, { type: "policy-status", live, bolts, complete });
+    return ctx.respond(call, {
+      type: "policy-status",
+      live,
+      ...(ahead === undefined ? {} : { ahead }),
+      bolts,
+      complete,
+    });
   }
   const digest = roster.digest();
   const differing = views.filter(
@@ -124,6 +132,7 @@ export function firstDifference(
   found.sort((a, b) => compareRows(a.row.message, b.row.message));
   const first = found[0];
   if (first === undefined) return null;
+  mark("a comparison of member lists found a row that a bolt lacks");
   const same = found.filter((one) => one.row.message.id === first.row.message.id);
   const others = same.map((one) => nameOf(one.bolt));
   const own = [ownName(world)];
