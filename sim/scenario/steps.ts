@@ -9,6 +9,7 @@ import { memberSteps } from "./steps/member-steps.ts";
 import type { Operator } from "./steps/operator.ts";
 import { policySteps } from "./steps/policy-steps.ts";
 import { readSteps } from "./steps/read-steps.ts";
+import { removalSteps } from "./steps/removal-steps.ts";
 import { repairSteps } from "./steps/repair-steps.ts";
 import { statusSteps } from "./steps/status-steps.ts";
 import { upgradeSteps } from "./steps/upgrade-steps.ts";
@@ -24,6 +25,7 @@ const kinds = [
   ...statusSteps,
   ...readSteps,
   ...repairSteps,
+  ...removalSteps,
 ];
 type Form = (typeof kinds)[number]["form"];
 
