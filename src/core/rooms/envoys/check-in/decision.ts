@@ -77,6 +77,12 @@ function isChanging({ writing, removals: { overruled } }: EnvoysRoom, envoy: Env
   return writing.has(envoy) || (overruled.size > 0 && overruled.has(envoy));
 }
 
+/** Whether a tombstone for this placement is being stored because the log has the removal, which is final already. */
+function isBeingStruck({ writing, removals }: EnvoysRoom, envoy: EnvoyId, held: Placement): boolean {
+  const state = removals.overruled.has(envoy) ? writing.get(envoy)?.state : undefined;
+  return state?.type === "removed" && comparePlacements(held, state.last) <= 0;
+}
+
 /** Steps 1 to 3. They are kept out of `decideCheckIn`, so that it is small enough for V8 to inline. */
 function decideUnserved(
   room: EnvoysRoom,
@@ -85,6 +91,7 @@ function decideUnserved(
   world: World,
   hasAskedCopies: boolean,
 ): CheckInDecision {
+  if (isBeingStruck(room, envoy, request.held)) return refuse(refusals.envoyRemoved(request.hostname));
   if (mustWait(room, envoy)) return wait(refusals.busy, 1_000);
   const wrong = whyInvalid(envoy, request, world);
   if (wrong !== null) return refuse(refusals.statementInvalid(wrong));

@@ -1,0 +1,74 @@
+/** What was taken away after a backup, and what a restore of that backup makes of it. Real servers and agents. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import type { TrialServer } from "../../src/programs/trial/trial.ts";
+import { cli, programs, runProgram, vigocli, type Ended } from "../support/run-program.ts";
+import { tempFolder } from "../support/temp-folder.ts";
+import { tokenOf } from "../support/trial-agent.ts";
+import { TrialFleet } from "../support/trial-fleet.ts";
+
+/** Enrolls a new machine; `root` is its folder. */
+async function enroll(hostname: string, token: string): Promise<Ended & { readonly root: string }> {
+  const root = tempFolder();
+  return { root, ...(await runProgram("vigo", ["enroll", "--token", token, "--hostname", hostname, "--root", root])) };
+}
+
+async function checkIn({ root }: { readonly root: string }): Promise<string> {
+  const { code, out, err } = await runProgram("vigo", ["run", "--once", "--root", root]);
+  return code === 0 ? "served" : out + err;
+}
+
+/** Backs the server up, and returns what restores it and starts it again. */
+async function backUp(server: TrialServer): Promise<() => Promise<string>> {
+  const folder = tempFolder();
+  const file = [join(folder, "night.backup"), "--passphrase-file", join(folder, "pass")];
+  writeFileSync(join(folder, "pass"), "a passphrase of some length", { mode: 0o600 });
+  expect((await vigocli(server, ["backup", "create", ...file])).code).toBe(0);
+  return async () => {
+    await server.end();
+    const { code, err } = await vigocli(server, ["backup", "restore", ...file, "--replace", "--yes"]);
+    expect(code, err).toBe(0);
+    server.start([], programs.vigosrv);
+    await server.ready();
+    return err;
+  };
+}
+
+test("EN-2 EN-7 PL-104 a restored bolt reopens no token and serves no removed machine", async () => {
+  const fleet = await TrialFleet.founded({ names: ["east", "west"], interval: "5s" });
+  onTestFinished(() => fleet.end());
+  const east = fleet.server("east");
+  const west = fleet.server("west");
+  const leaked = await tokenOf(west, "*", 5);
+  const single = await tokenOf(west, "*");
+  const old = await enroll("web.west.example.com", await tokenOf(west, "*"));
+  expect(await checkIn(old)).toBe("served");
+  const restore = await backUp(west);
+  expect((await cli(east, ["envoys", "token", "revoke", leaked, "--yes"])).code).toBe(0);
+  expect((await cli(east, ["envoys", "replace", "web.west.example.com", "--yes"])).code).toBe(0);
+  const successor = await enroll("web.west.example.com", single);
+  expect(await checkIn(successor)).toBe("served");
+  await expect.poll(() => east.ask("envoys", { source: "local" })).toMatchObject({ envoys: [{}] });
+  expect(await restore()).toContain("stay so");
+  await expect.poll(() => checkIn(successor)).toBe("served");
+  expect(await checkIn(old)).toContain("ENVOY_REMOVED");
+  expect((await enroll("thief.east.example.com", leaked)).err).toContain("revoked");
+  expect((await enroll("second.west.example.com", single)).err).toContain("spent");
+  expect(await west.ask("envoys", { source: "fanout" })).toMatchObject({ envoys: [{}] });
+});
+
+test("the restore of a server without peers names what is back", async () => {
+  const fleet = await TrialFleet.founded({ names: ["east"] });
+  onTestFinished(() => fleet.end());
+  const east = fleet.server("east");
+  const token = await tokenOf(east, "*", 5);
+  for (const name of ["early", "late"]) await enroll(`${name}.east.example.com`, token);
+  await cli(east, ["envoys", "remove", "early.east.example.com", "--yes"]);
+  const restore = await backUp(east);
+  await cli(east, ["envoys", "remove", "late.east.example.com", "--yes"]);
+  await cli(east, ["envoys", "token", "revoke", token, "--yes"]);
+  const said = await restore();
+  expect(said).toMatch(/removed machine late\.east[^]*revoked enrollment token/u);
+  expect(said).not.toContain("early.east");
+});
