@@ -8,6 +8,7 @@ import { fleetSteps } from "./steps/fleet-steps.ts";
 import { memberSteps } from "./steps/member-steps.ts";
 import type { Operator } from "./steps/operator.ts";
 import { policySteps } from "./steps/policy-steps.ts";
+import { processSteps } from "./steps/process-steps.ts";
 import { readSteps } from "./steps/read-steps.ts";
 import { removalSteps } from "./steps/removal-steps.ts";
 import { repairSteps } from "./steps/repair-steps.ts";
@@ -26,6 +27,7 @@ const kinds = [
   ...readSteps,
   ...repairSteps,
   ...removalSteps,
+  ...processSteps,
 ];
 type Form = (typeof kinds)[number]["form"];
 
