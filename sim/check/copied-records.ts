@@ -74,11 +74,8 @@ export class CopiedRecords {
     if (copied?.type !== "removed") return null;
     const text = `takes ${hostname}, which is out of the fleet`;
     if (state.type === "held") {
-      const { fence, generation } = state.receipt.message.placement;
-      // Sending an agent on to the standby raises the fence by one and begins at generation 0. A placement with a still
-      // higher fence is later than the removal, and is allowed.
-      const isSentOn = generation === 0 && fence <= copied.last.fence + 1;
-      return isStandby && isSentOn && before === undefined ? text : null;
+      const isEnded = comparePlacements(state.receipt.message.placement, copied.last) <= 0;
+      return isStandby && isEnded && before === undefined ? text : null;
     }
     if (state.type !== "granted" || state.how !== "adopted" || state.base?.owner !== this.#primary.id) return null;
     // When primary and standby are both dead, no bolt can know of the removal.

@@ -6,10 +6,8 @@
  * includes those that are off.
  */
 import {
-  adoptedBy,
   compareHeights,
   comparePlacements,
-  handedTo,
   isSamePlacement,
   type Placement,
 } from "../../src/core/fleet-model/placement.ts";
@@ -201,7 +199,7 @@ export function waitsByRule(
 
 /**
  * Whether an operator has removed the envoy from the fleet, and the agent has got no higher placement since. Any of
- * these shows the removal: the answer to the operator, the record of a healthy bolt, or the disk of an owner that is
+ * these shows the removal: the answer to the operator, the record or the log of a healthy bolt, or the disk of an owner that is
  * off. The last matters because the answer may have been lost, and is used only if the agent knows of its removal.
  */
 function isTakenOut(envoy: SimEnvoy, healthy: readonly SimProcess[], all: readonly SimProcess[]): boolean {
@@ -209,16 +207,17 @@ function isTakenOut(envoy: SimEnvoy, healthy: readonly SimProcess[], all: readon
   if (held === null) return false;
   if (envoy.removedPlacement !== null && comparePlacements(envoy.removedPlacement, held) >= 0) return true;
   const off = envoy.saved?.isRemoved === true ? all.filter((one) => one.id === held.owner && !one.isUp()) : [];
-  // A removal names the envoy's last placement. If the agent's owner is a standby, the removal also covers the next
-  // placement, by which the agent was sent to that standby (SB-16).
-  const isAtStandby = all.some(({ id, config }) => id === held.owner && (config.peers?.standbyOf.length ?? 0) > 0);
-  const ends = (last: Placement): boolean =>
-    comparePlacements(last, held) >= 0 ||
-    (isAtStandby && [adoptedBy, handedTo].some((next) => isSamePlacement(next(last, held.owner), held)));
+  const ends = (last: Placement): boolean => comparePlacements(last, held) >= 0;
   const isOut = (record: EnvoyRecord | undefined): boolean =>
     record?.envoy === envoy.id && record.state.type === "removed" && ends(record.state.last);
   return (
     healthy.some((process) => isOut(process.bolt()?.ledger.get(envoy.id)?.record)) ||
+    healthy.some((process) =>
+      process
+        .bolt()
+        ?.ledger.log.removalsOf(envoy.id)
+        .some(({ last }) => ends(last)),
+    ) ||
     off.some(({ disk }) => disk.saved().envoys.some(({ record }) => isOut(record)))
   );
 }

@@ -170,9 +170,9 @@ test("SM-9 I11 what comes late from its author is not called young because a rel
   for (let seed = 1; seed <= 6; seed++) expect(playLines(story, { seed }).violations, `seed ${seed}`).toEqual([]);
 });
 
-test("SM-9 I8 a bolt may count an envoy whose disk was put back to when it was removed elsewhere", () => {
+test("PL-19 no bolt counts an envoy whose disk was put back to before its removal at a bolt that has left", () => {
   const { violations, run } = playLines([
-    "name: removed, adopted, and removed again by its own disk",
+    "name: removed, and put back to before that",
     "bolts: {count: 3, tier1: 5s, checkin: 10s}\nsettle: 2m\nsteps:",
     "- {at: 0s, do: found, on: b1}\n- {at: 2s, do: admit, bolts: b2, by: b1}",
     "- {at: 10s, do: enrol, on: b1, hostname: web.b2.example.com}",
@@ -183,5 +183,5 @@ test("SM-9 I8 a bolt may count an envoy whose disk was put back to when it was r
     '- {at: 70s, fault: agent-old-image, envoys: "*", copy: served}',
     '- {at: 120s, fault: agent-old-image, envoys: "*", copy: removed}',
   ]);
-  expect([violations, run.bolt("b1").bolt()?.counters().envoys]).toEqual([[], 1]);
+  expect([violations, run.bolt("b1").bolt()?.counters().envoys]).toEqual([[], 0]);
 });
