@@ -136,6 +136,7 @@ export const parts: readonly Part[] = [
     onlyNamed: "it takes minutes",
     load: async () => (await import("./policy-size.ts")).benchPolicySize,
   }),
+  checkoutPart("removals", "a start and a join with five years of removals", { removals: 1_825_000 }),
   checkoutPart("checkin", "a bolt's own step for a check-in with nothing to do", { envoys: 5_000, rounds: 100 }),
   checkoutPart("pattern-steps", "the single steps behind the figures of pattern", {}),
   checkoutPart("store", "commits and starts of the SQLite store", { commits: 4_000 }),
