@@ -13,7 +13,7 @@ steps:
   - {at: 35s, do: take-out, on: b2, envoy: web1.b2.example.com}
   - {at: 36s, do: revoke-token, on: b2, enrollment_token: leaked}
   - {at: 50s, do: leave, bolt: b2, successor: b4}
-  - {at: 110s, do: enrol-with, enrollment_token: leaked, hostname: thief.b3.example.com}
+  - {at: 110s, do: enrol-with, enrollment_token: leaked, hostname: thief.b3.example.com, via: b1}
 settle: 90s
 expect:
   - finally: {envoy: web1.b2.example.com, refused: [ENVOY_REMOVED, BOLT_GONE]}
