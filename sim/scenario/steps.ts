@@ -10,6 +10,7 @@ import type { Operator } from "./steps/operator.ts";
 import { policySteps } from "./steps/policy-steps.ts";
 import { processSteps } from "./steps/process-steps.ts";
 import { readSteps } from "./steps/read-steps.ts";
+import { removalSteps } from "./steps/removal-steps.ts";
 import { repairSteps } from "./steps/repair-steps.ts";
 import { statusSteps } from "./steps/status-steps.ts";
 import { upgradeSteps } from "./steps/upgrade-steps.ts";
@@ -25,6 +26,7 @@ const kinds = [
   ...statusSteps,
   ...readSteps,
   ...repairSteps,
+  ...removalSteps,
   ...processSteps,
 ];
 type Form = (typeof kinds)[number]["form"];
