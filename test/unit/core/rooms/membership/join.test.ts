@@ -194,7 +194,7 @@ test("the joiner's own disk fails after it was admitted: the same key joins once
   const { bench, east, ticket } = founderWithInvite();
   const one = bench.bolt("one");
   one.breakDisk("full");
-  expect(codeOf(one.execute(joinRequest(ticket, east)))).toBe("STORAGE_READONLY");
+  expect(codeOf(one.execute(joinRequest(ticket, east)))).toBe("STORAGE_UNCERTAIN");
   expect(one.phase).toBe("unadmitted");
   one.disk.fault = "none";
   one.restart();
