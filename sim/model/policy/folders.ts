@@ -37,29 +37,29 @@ export class Folders implements Judge {
     const isBehind = answer.type === "refused" ? answer.refusal.code === "STACKS_BEHIND" : isHeldBack;
     if (isBehind && this.#hasAll(sent, served, others))
       this.#scene.fail("P2", to, "calls a folder behind that has all versions");
-    if (isHeldBack || tree === served.tree || others.some((one) => one.answer === null)) return;
+    if (isHeldBack || tree === served.tree) return;
     const [live, other] = publications.behind(served);
     if (live === undefined || other !== undefined) return;
     if (this.#withdraws(live, tree, others))
       this.#scene.fail("P2", to, "publishes again what a rollback has withdrawn");
-    const hasRollbacks = others.some(({ answer: one }) => one?.rollback !== undefined);
+    const hasRollbacks = others.some(({ answer: one }) => one === null || one.rollback !== undefined);
     const isUnseen = live.sent.to.id !== to.id && this.#lastFilledUs(to, sent) < live.sent.sentUs;
     if (isUnseen && !hasRollbacks && !this.#isRestored(to))
       this.#scene.fail("P2", to, `undoes version ${served.version}, which its folder lacks`);
   }
 
-  /** Whether this is a rollback, the last of all publications, and has taken back the one before it with this tree. */
+  /** Whether this is a rollback, the last of all publications, and has taken back just the one with this tree. */
   #withdraws(live: Publication, tree: string, others: readonly Publication[]): boolean {
-    const before = this.#publications.servedBefore.get(live.sent);
-    const to = live.answer?.rollback?.to;
-    if (to === undefined || before?.tree !== tree || others.at(-1) !== live || !this.#publications.areAllKnown())
-      return false;
-    const withdrawn = others.at(-2);
-    const isPlain =
-      withdrawn?.tree === tree &&
-      withdrawn.answer?.rollback === undefined &&
-      withdrawn.follows.size === others.length - 2;
-    return isPlain && to === before.version - 1 && (before.row === null) === (live.answer?.row === null);
+    const { servedBefore } = this.#publications;
+    const withdrawn = others.find(({ answer }) => answer?.tree === tree && answer.rollback === undefined);
+    if (withdrawn === undefined || others.at(-1) !== live || live.answer?.rollback === undefined) return false;
+    const good = servedBefore.get(withdrawn.sent);
+    const bad = servedBefore.get(live.sent);
+    const isBad =
+      bad?.tree === tree && bad.row === withdrawn.answer?.row && (bad.row === null) === (live.answer.row === null);
+    return (
+      isBad && good?.tree === live.tree && good.version === live.answer.rollback.to && bad.version === good.version + 1
+    );
   }
 
   /** Whether all versions were published here, or before a pull of the live one, and none is a rollback. */
