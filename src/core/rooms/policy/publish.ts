@@ -88,9 +88,7 @@ export function publish(
   // Other bolts are being asked for their machines.
   if (census === null) return;
   const newest = acceptedOf(world, history).at(-1);
-  // Publishing the live policy again is how an operator confirms it against rivals, or against what machines hold.
-  const isUndisputed = rivalsOf(room, world).length === 0 && world.ahead().versions.length === 0;
-  const isLive = live?.digest === tree && newest?.tree === tree && isUndisputed;
+  const isLive = live?.digest === tree && newest?.tree === tree && !isDisputed(room, world);
   // `unseen` is the number of the newest version, if its bytes or files have not reached this bolt yet.
   const isSeen = (one: string): boolean =>
     one === live?.digest || (room.held.has(one) && !isAwaitingFiles(room.files, one));
@@ -112,6 +110,11 @@ export function publish(
     return ctx.file({ type: "import", files }, { type: "file", step: "imported", call });
   }
   finish(room, call, request, { tree, policy: validated.value, census, isLive, unseen, behind }, ctx);
+}
+
+/** Whether the live version has rivals, or machines hold a later one. Publishing it again then settles that. */
+function isDisputed(room: PolicyRoom, world: World): boolean {
+  return rivalsOf(room, world).length > 0 || world.ahead().versions.length > 0;
 }
 
 /** What was found out about a policy that may be published. */
@@ -293,7 +296,7 @@ export function rollBack(
   const found = findVersion(history, request.version);
   if (!found.ok) return refuse(call, found.refusal, ctx);
   const version = found.value;
-  if (acceptedOf(ctx.world, history).at(-1)?.tree === version.tree) {
+  if (acceptedOf(ctx.world, history).at(-1)?.tree === version.tree && !isDisputed(room, ctx.world)) {
     return refuse(call, refusals.versionIsLive(version.version), ctx);
   }
   if (!room.held.has(version.tree)) return refuse(call, refusals.versionGone(version.version), ctx);

@@ -68,6 +68,15 @@ test("PO-103 a machine keeps a version that its bolt lacks, until a publish ther
   expect(west.roster.view().policies.at(-1)).toMatchObject({ version: 4, author: west.id });
 });
 
+test("a rollback to the live version is taken while machines are ahead of it", () => {
+  const { east, west } = apart();
+  const rollback = { type: "config-rollback", version: "1", comment: "", dryRun: false } as const;
+  expect(west.execute(rollback)).toMatchObject({ type: "refused" });
+  checkIn(west, "web", givenBy(east));
+  expect(west.execute(rollback)).toMatchObject({ version: 4, rollback: { to: 1 } });
+  expect(checkIn(west, "web", givenBy(east))).toMatchObject({ type: "policy", version: 4 });
+});
+
 test("a machine whose catalog stays gets the mark of the new version, and an older agent gets none", () => {
   const { west } = apart();
   const shown = givenBy(west);
