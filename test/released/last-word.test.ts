@@ -15,7 +15,7 @@ import { programsOf } from "./releases.ts";
 
 async function publish(server: TrialServer, says: string): Promise<void> {
   const crate = join(writeTrialStacks(server.dataDir), "configcrates", "welcome.vgo");
-  writeFileSync(crate, `resources:\n  - {file: /says, content: ${says}}\n`);
+  writeFileSync(crate, `variables: {port: "80"}\nresources:\n  - {file: /says, content: ${says}}\n`);
   expect(await server.ask("config-publish", { force: true })).toMatchObject({ answer: "published" });
 }
 
