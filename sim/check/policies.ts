@@ -1,6 +1,7 @@
 /**
  * Oracle I17: in the end every member serves the newest policy that some member has on disk, and its agents have that
- * policy's catalog.
+ * policy's catalog. Newest is last in the history, not in row order. A machine may instead keep a later version that no
+ * member has any more, while its bolt warns of that.
  */
 import type { Bolt } from "../../src/core/bolt/bolt.ts";
 import { authorsOf } from "../world/authors.ts";
@@ -38,6 +39,9 @@ export function policyFindings(
     if (newest === undefined) return [];
     if (bolt.policy?.row !== newest.row) return [[process, ["I17", `does not serve policy ${newest.version}`]]];
     const behind = spareUs < checkIns * checkinUs ? [] : envoys.filter((envoy) => isBehind(envoy, bolt));
+    const passed = policies.slice(0, policies.indexOf(newest) + 1);
+    const mayKeep = ({ work }: SimEnvoy): boolean => !passed.some(({ row }) => work?.mark?.includes(row));
+    if (behind.length <= (process.status()?.ahead?.machines ?? 0) && behind.every(mayKeep)) return [];
     return behind.map(({ hostname }) => [process, ["I17", `has not given ${hostname} its newest catalog`]]);
   });
 }
