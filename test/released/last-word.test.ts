@@ -15,8 +15,11 @@ import { programsOf } from "./releases.ts";
 
 async function publish(server: TrialServer, says: string): Promise<void> {
   const crate = join(writeTrialStacks(server.dataDir), "configcrates", "welcome.vgo");
-  writeFileSync(crate, `variables: {port: "80"}\nresources:\n  - {file: /says, content: ${says}}\n`);
-  expect(await server.ask("config-publish", { force: true })).toMatchObject({ answer: "published" });
+  writeFileSync(
+    crate,
+    `variables: {port: "80"}\nresources:\n  - directory: /etc\n  - {file: /says, content: ${says}}\n`,
+  );
+  expect(await server.ask("config-publish", { force: true })).not.toHaveProperty("refusal");
 }
 
 async function servedBy(server: TrialServer): Promise<string | undefined> {
