@@ -10,8 +10,8 @@
  * once.
  *
  * A bolt can also receive beacons with its own key that it never sent: from an incarnation that its disk forgot, or
- * from a clone. It then jumps to a higher incarnation. Once marked as a duplicate it stops jumping, and an operator
- * decides.
+ * from a clone. It then jumps to a higher incarnation. Once marked as a duplicate it stops jumping until the other
+ * process has been silent for three intervals: an operator decides which one to stop.
  */
 import type { BoltId } from "../../kernel/id.ts";
 import { mark } from "../../kernel/mark.ts";
@@ -261,7 +261,9 @@ function reportPastBeacon(sender: GossipRoom["state"]["sender"], beacon: SignedB
 }
 
 function mayJump(sender: GossipRoom["state"]["sender"], message: Beacon, world: World): boolean {
-  if (isDuplicate(sender.evidence, clampInterval(world.config.tier1Us), world.now)) return false;
+  const { evidence } = sender;
+  if (evidence?.isMarked === true && world.now - evidence.lastAt <= 3 * clampInterval(world.config.tier1Us))
+    return false;
   if (world.ownIncarnations.size >= gossipLimits.livedIncarnations || message.incarnation > followableMax) return false;
   return sender.jumpedAt === null || world.now >= after(sender.jumpedAt, gossipSpans.soonGap);
 }

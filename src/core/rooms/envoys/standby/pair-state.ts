@@ -99,13 +99,13 @@ export function pairReport({ informed, asking, conflicts }: PairState, world: Wo
   const primaries = standbyOf.map((text): PrimaryReport => {
     const one = partner(text, (bolt) => (agreed.primaries.includes(bolt) ? "paired" : "one-sided"));
     const kept = world.copy?.kept.find(({ primary }) => primary === one.bolt) ?? null;
-    const copy = kept && { ...kept, ageMs: kept.whole && Math.max(0, world.wallMs - kept.whole.upToMs) };
+    const copy = kept && { ...kept, ageMs: kept.whole && Math.max(0, world.clockMs - kept.whole.upToMs) };
     return { ...one, asking: one.bolt === null ? 0 : (asking.get(one.bolt)?.size ?? 0), copy };
   });
   const sending = world.copy?.sending ?? null;
   return {
     standby: standby === null ? null : partner(standby, ofStandby),
-    sending: sending && { ...sending, lagMs: lagMs(sending, world.wallMs) },
+    sending: sending && { ...sending, lagMs: lagMs(sending, world.clockMs) },
     primaries,
     sync,
     informed: informed.size,
