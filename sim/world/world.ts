@@ -20,6 +20,7 @@ import { Loop } from "../loop/loop.ts";
 import { SimRandom, randomStreams } from "./sim-random.ts";
 import type { Delivery } from "./connection.ts";
 import type { EnrollmentSettings } from "../../src/core/agent/machine.ts";
+import { AgentTwins } from "./agent-twins.ts";
 import { SimEnvoy } from "./envoy.ts";
 import { Catalogs } from "./machine.ts";
 import { answerJoin } from "./join-port.ts";
@@ -91,6 +92,7 @@ export class SimWorld {
   /** The number of machines made so far, including removed clones, so that no two machines share random draws. */
   #envoysMade = 0;
   readonly #envoysById = new Map<EnvoyId, SimEnvoy>();
+  readonly #twins = new AgentTwins();
   readonly #processContext: ProcessContext<SimProcess>;
   /** Shared by all agents, so that it stays in the processor's cache. */
   readonly #envoyContext: EnvoyContext<SimEnvoy, SimProcess>;
@@ -112,7 +114,10 @@ export class SimWorld {
       inBytes: options.inBytes,
       catalogs: new Catalogs(),
       byAddress: (address) => this.#byAddress(address),
-      onServed: (served, by) => this.onServed?.(served, by),
+      onServed: (served, by) => {
+        this.#twins.onServed(served, by, loop);
+        this.onServed?.(served, by);
+      },
       onBoltReply: (envoy, by, request, reply) => this.onBoltReply?.(envoy, by, request, reply),
       onRun: (envoy, run) => this.onRun?.(envoy, run),
       onPlaceSaved: (kept) => this.onPlaceSaved?.(kept),
@@ -163,6 +168,7 @@ export class SimWorld {
   /** Adds a second machine with the key and disk of another, beside the same bolt, and starts it. */
   addClone(original: SimEnvoy): SimEnvoy {
     const clone = this.#makeEnvoy(original.signer, original.site, original.enrollment);
+    this.#twins.add(original.id);
     clone.hostname = original.hostname;
     clone.restore(original.image());
     clone.start();
