@@ -45,6 +45,7 @@ function lastingTrouble(context: GeneratorContext): EventGroup {
     { fault: random.pick(["disk-full", "disk-read-only", "disk-fsync"] as const), bolt, until },
     { fault: "disk-slow", bolt, by: "20s", until },
     { fault: "isolate", bolts: bolt, until },
+    { fault: "agent-clone", envoys: random.pick([...actors.envoys.keys()]), until },
     { fault: "clock-jump", bolt, by: random.pick(["8s", "-8s", "-10m", "10m"]) },
     world.shape === "pair"
       ? { fault: random.pick(["copy-full", "crash"] as const), bolt: "b2", until }

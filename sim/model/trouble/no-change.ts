@@ -192,7 +192,7 @@ export function differenceOf(dry: AdminAnswer, real: AdminAnswer): string | null
 function isPassing(answer: AdminAnswer): boolean {
   if (answer.type !== "refused") return false;
   const { code } = answer.refusal;
-  return code === "STORAGE_READONLY" || code === "FORBIDDEN" || errorOf(code).retry !== "no";
+  return ["STORAGE_READONLY", "SOURCE_CHANGED", "FORBIDDEN"].includes(code) || errorOf(code).retry !== "no";
 }
 
 function wordOf(answer: AdminAnswer): string {

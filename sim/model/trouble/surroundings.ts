@@ -21,7 +21,9 @@ export class Surroundings {
   /** The moments at which begun faults begin or end; some lie ahead. */
   #changesUs: number[] = [];
   #changedUs = 0;
+  /** The end of the last fault, and of the last one of servers or links; either may lie ahead. */
   #troubledUs = 0;
+  #linksTroubledUs = 0;
   #orderedUs = 0;
   #clocksChangedUs = 0;
   #delayUs: number;
@@ -48,6 +50,7 @@ export class Surroundings {
     this.#changesUs.push(endUs);
     this.#changedUs = Math.max(this.#changedUs, restless.has(event.fault) ? endUs : event.at);
     this.#troubledUs = Math.max(this.#troubledUs, endUs);
+    if (!("envoys" in event)) this.#linksTroubledUs = Math.max(this.#linksTroubledUs, endUs);
     if (event.fault.startsWith("clock")) this.#clocksChangedUs = Math.max(this.#clocksChangedUs, endUs);
     if (event.fault === "delay") this.#delayUs += event.by.max;
     if (event.fault === "reorder") this.#delayUs += event.by;
@@ -74,10 +77,11 @@ export class Surroundings {
       if (life?.epoch !== server.epoch() || life.isPaused !== isPaused) {
         this.#lives[server.index] = { epoch: server.epoch(), isPaused, sinceUs: nowUs };
         this.#changedUs = Math.max(this.#changedUs, nowUs);
+        isTroubled = true;
       }
       isTroubled ||= isPaused || server.disk.fault !== "none" || server.disk.slowUs > 0 || server.copies.isFull;
     }
-    if (isTroubled) this.#troubledUs = Math.max(this.#troubledUs, nowUs);
+    if (isTroubled) this.#linksTroubledUs = Math.max(this.#linksTroubledUs, nowUs);
   }
 
   /** Whether one of these faults has begun so far. */
@@ -102,7 +106,12 @@ export class Surroundings {
 
   /** How long there has been no fault but servers and machines that stay off. */
   calmUs(): number {
-    return Math.min(this.steadyUs(), this.nowUs - this.#troubledUs);
+    return Math.min(this.steadyUs(), this.nowUs - this.#troubledUs, this.linksCalmUs());
+  }
+
+  /** As `calmUs`, whatever happens to machines. */
+  linksCalmUs(): number {
+    return this.nowUs - this.#linksTroubledUs;
   }
 
   clocksSteadyUs(): number {

@@ -19,6 +19,7 @@ import { DisksShown } from "./disks-shown.ts";
 import { expectCheck, expectNoCheck, type Look } from "./look.ts";
 import { MachinesShown } from "./machines-shown.ts";
 import { Surroundings } from "./surroundings.ts";
+import { TwinsShown } from "./twins-shown.ts";
 import { judgeAnswer } from "./views-shown.ts";
 
 /** A look costs as much as some dozen events, so only every so many checks has one. */
@@ -34,6 +35,7 @@ export class TroubleSeen implements Judge {
   readonly #scene: Scene;
   readonly #around: Surroundings;
   readonly #disks = new DisksShown();
+  readonly #twins = new TwinsShown();
   readonly #machines: MachinesShown | null;
   #checks = 0;
 
@@ -59,6 +61,7 @@ export class TroubleSeen implements Judge {
 
   onInput(server: SimProcess, input: Input, effects: readonly Effect[]): void {
     const { nowUs } = this.#scene.world.loop;
+    if (input.type === "duplicate") this.#twins.onSeen(server, input.envoy, nowUs);
     this.#disks.onInput(server, input, effects, nowUs);
     this.#machines?.onInput(server, input, nowUs);
   }
@@ -111,6 +114,7 @@ export class TroubleSeen implements Judge {
     judgeBolts(look, this.#scene);
     this.#disks.judge(look, world);
     this.#machines?.judge(look);
+    this.#twins.judge(look);
     this.#judgeLicense(look);
     this.#judgeClones(look);
     this.#judgeAlarms(look);

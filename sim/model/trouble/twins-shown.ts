@@ -1,0 +1,48 @@
+/**
+ * P10 for machines that share a key. Once its port has seen two, their bolt marks the envoy, and so does every bolt
+ * that it reaches. The mark goes three check-in intervals after the two were last seen.
+ */
+import type { EnvoyId } from "../../../src/core/kernel/id.ts";
+import type { SimProcess } from "../../world/process.ts";
+import { expectCheck, type Look } from "./look.ts";
+
+/** A status names no more than so many. */
+const namedMax = 20;
+
+interface Sighting {
+  readonly by: SimProcess;
+  readonly epoch: number;
+  readonly atUs: number;
+  readonly intervalUs: number;
+}
+
+export class TwinsShown {
+  readonly #seen = new Map<EnvoyId, Sighting>();
+
+  onSeen(by: SimProcess, envoy: EnvoyId, atUs: number): void {
+    this.#seen.set(envoy, { by, epoch: by.epoch(), atUs, intervalUs: by.config.checkinUs });
+  }
+
+  judge(look: Look): void {
+    const { server, around } = look;
+    const { duplicates = [] } = look.status;
+    for (const { envoy, hostname } of duplicates) {
+      const seen = this.#seen.get(envoy);
+      // The news may have waited for a link or for a paused bolt.
+      const lateUs = Math.min(around.nowUs - (seen?.atUs ?? 0), around.calmUs()) - around.delayUs;
+      const isRecent = seen !== undefined && lateUs < 3.5 * seen.intervalUs + 5_000_000;
+      look.expect(isRecent, () => `marks ${hostname} as a duplicate, and no two such machines were seen of late`);
+      expectCheck(look, `envoy ${hostname}`, "two machines use one key");
+    }
+    if (duplicates.length >= namedMax) return;
+    for (const [envoy, { by, epoch, atUs, intervalUs }] of this.#seen) {
+      const agoUs = around.nowUs - atUs;
+      if (agoUs > 2 * intervalUs || agoUs < 1_000_000 + around.delayUs || epoch !== by.epoch()) continue;
+      const isLinked =
+        around.linksCalmUs() > agoUs + intervalUs + 30_000_000 && around.fellowOf(server, by.id) !== null;
+      const isShown = duplicates.some((one) => one.envoy === envoy);
+      if (by === server || isLinked)
+        look.expect(isShown, () => `does not mark an envoy whose twin ${by.name} has seen`);
+    }
+  }
+}
