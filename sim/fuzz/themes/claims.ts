@@ -78,11 +78,24 @@ export const claimsTheme: Theme = ({ random }) => {
     ];
   };
 
+  /** server.yaml is changed while the bolt is off. */
+  const claimAtStart: EventGenerator = (context) => {
+    const { actors, nowMs } = context;
+    const { name: bolt } = random.pick(actors.idle(nowMs));
+    return [
+      { atMs: nowMs, event: { fault: "crash", bolt, until: momentText(nowMs + 2) } },
+      { atMs: nowMs + 1, event: claimOf(bolt) },
+    ];
+  };
+
   const boundInvite: EventGenerator = ({ actors, nowMs }) => {
     const on = random.pick(actors.members()).name;
     const patterns = [random.percent(15) ? wrongPattern(random) : patternFor(hostname(), random)];
-    const ttl = random.pick(["59s", "1m", "1h", "1h", "1h", "30d", "31d"]);
-    return [{ atMs: nowMs, event: { do: "bind-invite", on, for: random.pick(actors.servers).name, patterns, ttl } }];
+    const ttl = random.pick(["59s", "1m", "30d", "30d1s"]);
+    return [
+      { atMs: nowMs, event: { do: "try-invite", on, patterns, ttl } },
+      { atMs: nowMs, event: { do: "try-invite", on, for: random.pick(actors.servers.slice(-3)).name, patterns } },
+    ];
   };
 
   const enrollment: EventGenerator = ({ actors, nowMs }) => {
@@ -113,6 +126,7 @@ export const claimsTheme: Theme = ({ random }) => {
       claim,
       claim,
       slip,
+      claimAtStart,
       conflict,
       conflict,
       newcomer,
