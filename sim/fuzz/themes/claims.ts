@@ -11,6 +11,7 @@ import {
   type GeneratorContext,
   type TimedEvent,
 } from "../event-group.ts";
+import type { ScenarioRandom } from "../scenario-random.ts";
 import type { Theme } from "../theme.ts";
 
 export const claimsTheme: Theme = ({ random }) => {
@@ -28,16 +29,16 @@ export const claimsTheme: Theme = ({ random }) => {
     claimed.set(bolt, drawn);
     return { do: "claim", bolt, patterns: [...drawn, `*.${bolt}.example.com`] };
   };
-  const explained = ({ actors }: GeneratorContext, atMs: number, asked = hostname()): TimedEvent => {
-    const on = random.pick(random.percent(90) ? actors.members() : actors.servers).name;
-    return { atMs, event: { do: "explain-route", on, hostname: typedHostname(asked, random) } };
-  };
 
   const claim: EventGenerator = (context) => {
     const { actors, nowMs } = context;
     const { name } = random.pick(actors.members());
     const again = random.percent(15) ? [{ atMs: nowMs + random.between(0, 2), event: claimOf(name) }] : [];
-    return [{ atMs: nowMs, event: claimOf(name) }, ...again, explained(context, momentAfter(context, 5, 3_000))];
+    return [
+      { atMs: nowMs, event: claimOf(name) },
+      ...again,
+      explained(context, momentAfter(context, 5, 3_000), hostname()),
+    ];
   };
 
   /** A real server would not start with a wrong pattern, so the operator corrects it at once. */
@@ -88,6 +89,24 @@ export const claimsTheme: Theme = ({ random }) => {
     ];
   };
 
+  return {
+    events: [
+      claim,
+      claim,
+      claim,
+      slip,
+      claimAtStart,
+      conflict,
+      conflict,
+      newcomer,
+      newcomer,
+      ...hostnameEvents(hostname, random),
+    ],
+  };
+};
+
+/** The events that use the hostnames for which bolts have patterns. */
+function hostnameEvents(hostname: () => string, random: ScenarioRandom): EventGenerator[] {
   const boundInvite: EventGenerator = ({ actors, nowMs }) => {
     const on = random.pick(actors.members()).name;
     const patterns = [random.percent(15) ? wrongPattern(random) : patternFor(hostname(), random)];
@@ -118,24 +137,13 @@ export const claimsTheme: Theme = ({ random }) => {
     ];
   };
 
-  const question: EventGenerator = (context) => [1, 2, 3].map((ms) => explained(context, context.nowMs + ms));
+  const question: EventGenerator = (context) =>
+    [1, 2, 3].map((ms) => explained(context, context.nowMs + ms, hostname()));
 
-  return {
-    events: [
-      claim,
-      claim,
-      claim,
-      slip,
-      claimAtStart,
-      conflict,
-      conflict,
-      newcomer,
-      newcomer,
-      boundInvite,
-      enrollment,
-      enrollment,
-      pin,
-      question,
-    ],
-  };
-};
+  return [boundInvite, enrollment, enrollment, pin, question];
+}
+
+function explained({ actors, random }: GeneratorContext, atMs: number, hostname: string): TimedEvent {
+  const on = random.pick(random.percent(90) ? actors.members() : actors.servers).name;
+  return { atMs, event: { do: "explain-route", on, hostname: typedHostname(hostname, random) } };
+}

@@ -70,12 +70,13 @@ export class DrainsJudge implements Judge {
       this.#scene.fail("P2", server, "plans to drain machines to another bolt than it should");
   }
 
-  audit({ members, quietUs, ask }: Audit): void {
+  audit(audit: Audit): void {
+    const { members, quietUs } = audit;
     if (!this.#sights.isSmallWorld()) return;
     for (const server of members) {
       const fromUs = this.#scene.world.loop.nowUs;
       const held = this.#machinesAt(server.id);
-      const answer = ask(server, { type: "drain", bolt: server.id, to: null, request: { type: "status" } });
+      const answer = audit.ask(server, { type: "drain", bolt: server.id, to: null, request: { type: "status" } });
       if (answer?.type !== "drain") continue;
       const { report } = answer;
       this.#judgeState(server, report, fromUs);

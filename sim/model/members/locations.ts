@@ -74,14 +74,15 @@ export class LocationsJudge implements Judge {
     }
   }
 
-  audit({ members, quietUs, ask }: Audit): void {
+  audit(audit: Audit): void {
+    const { members, quietUs } = audit;
     const [first] = members;
     if (first === undefined || !this.#sights.isSmallWorld()) return;
     const left = members.flatMap((server) => this.#leftBehind(server));
     const status =
       quietUs < restUs || this.#rebalanced.size === 0
         ? null
-        : ask(first, { type: "rebalance", request: { type: "rebalance-status" } });
+        : audit.ask(first, { type: "rebalance", request: { type: "rebalance-status" } });
     // The bolts whose rebalance has nothing to wait for, and has had time for all its machines.
     const unhindered = (status?.type === "rebalance" ? status.bolts : []).flatMap(({ bolt, report }) => {
       const server = members.find(({ id }) => id === bolt);
@@ -93,7 +94,7 @@ export class LocationsJudge implements Judge {
       return server;
     });
     for (const served of [...left, ...this.#served()].slice(0, askedMax)) {
-      const answer = ask(first, { type: "where", envoy: served.envoy.id });
+      const answer = audit.ask(first, { type: "where", envoy: served.envoy.id });
       if (answer?.type !== "where") continue;
       this.#judgeWhere(first, answer.where, served);
       const keeper = unhindered.find(({ id }) => id === served.placement.owner);

@@ -71,7 +71,8 @@ export function shownJudge(scene: Scene, sights: Sights): Judge {
       const differing = answer.type === "peer-checked" ? answer.tables.find(({ isEqual }) => !isEqual) : undefined;
       if (differing !== undefined) scene.fail("P2", to, `says that its copy differs in ${differing.table}`);
     },
-    audit({ running, ask }) {
+    audit(audit) {
+      const { running } = audit;
       const asked = new Set<MemberList>();
       for (const server of running) {
         const sight = sights.of(server);
@@ -86,7 +87,7 @@ export function shownJudge(scene: Scene, sights: Sights): Judge {
           { type: "recovery-show" },
           ...routes,
         ] as const)
-          judgeAnswer(server, request, ask(server, request));
+          judgeAnswer(server, request, audit.ask(server, request));
       }
     },
   };
