@@ -41,6 +41,14 @@ export const agentUnconfirmed = declareExcuse({
   check: "unconfirmed",
 });
 
+export const hostnameTaken = declareExcuse({
+  name: "a machine of a former bolt finds its hostname taken",
+  of: "I1",
+  page: "LIMITS.md",
+  says: "If two keys have one hostname and the bolt of one is out of the spanner, that machine is refused until you remove the other.",
+  check: null,
+});
+
 export const keyUsedTwice = declareExcuse({
   name: "two servers run with one key",
   of: "I13, and the final state",

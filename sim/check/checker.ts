@@ -12,7 +12,7 @@ import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { Watch } from "../world/context.ts";
 import type { SimWorld } from "../world/world.ts";
-import { agentStranded, agentUnconfirmed, countedTwice, keyUsedTwice, orderUnheard } from "./admitted-limits.ts";
+import { agentStranded, agentUnconfirmed, countedTwice, hostnameTaken, keyUsedTwice, orderUnheard } from "./admitted-limits.ts";
 import { Ages } from "./ages.ts";
 import { Calm } from "./calm.ts";
 import { Counts } from "./counts.ts";
@@ -22,7 +22,7 @@ import { loadFindings, stateFindings } from "./bounds.ts";
 import { Logs } from "./logs.ts";
 import { ownersOf, probesOf, scanFindings } from "./owners.ts";
 import { reportFindings } from "./peer-reports.ts";
-import { isStranded, Placements, waitsByRule, type HandOver } from "./placements.ts";
+import { hasLostItsName, isStranded, Placements, waitsByRule, type HandOver } from "./placements.ts";
 import { policyFindings } from "./policies.ts";
 import { replayFindings } from "./replays.ts";
 import { Restarts } from "./restarts.ts";
@@ -233,7 +233,9 @@ export class Checker {
     const unserved = (some: readonly SimEnvoy[]): Finding[] =>
       Placements.atEnd(some, healthy, loop.nowUs, quietUs, processes);
     if (unserved([...stranded]).length > 0) this.excuse(agentStranded);
-    for (const [oracle, text] of unserved(envoys.filter((envoy) => !stranded.has(envoy)))) this.fail(oracle, "", text);
+    const due = envoys.filter((envoy) => !stranded.has(envoy) && !hasLostItsName(envoy, healthy));
+    if (due.length + stranded.size < envoys.length) this.excuse(hostnameTaken);
+    for (const [oracle, text] of unserved(due)) this.fail(oracle, "", text);
     for (const [process, finding] of policyFindings(world, healthy, quietUs)) this.#report(process, [finding]);
     const counting = healthy.filter((process) => !isGone(process) && !isShutOut(process, healthy));
     const miscounts = Counts.atEnd(envoys, counting, (excuse) => this.excuse(excuse));

@@ -50,7 +50,10 @@ function markFlaws(report: BoltReport, { config }: SimProcess, machines: readonl
 }
 
 function calmFlaws(report: BoltReport, own: SimProcess, peer: SimProcess, world: SimWorld, calmUs: number): string[] {
-  const { tier1Us, addresses } = peer.config;
+  // A reload may have been refused, so the interval in use is not always that of the configuration.
+  const ownWord = peer.status()?.bolts.find(({ id }) => id === peer.id);
+  const tier1Us = Math.round(1_000 * (ownWord?.intervalMs ?? peer.config.tier1Us / 1_000));
+  const { addresses } = peer.config;
   if (calmUs < recoveryUs + 4 * Math.max(tier1Us, own.config.tier1Us)) return [];
   if (!peer.isUp()) return broken({ "as linked, although it is off": report.linkUp === true });
   const theirs = peer.status();
@@ -67,7 +70,7 @@ function calmFlaws(report: BoltReport, own: SimProcess, peer: SimProcess, world:
   return broken({
     "as not linked": report.linkUp !== true,
     "older than one interval": ageMs > (1.35 * tier1Us) / 1_000 + transitMs,
-    "with another interval than it has": report.intervalMs !== tier1Us / 1_000,
+    "with another interval than it has": report.intervalMs !== Math.round(tier1Us / 1_000),
     "with a wrong skew of its clock": Math.abs((report.skewMs ?? Infinity) - skewMs) > transitMs + 0.25 * ageMs,
     "as heard on a path that it does not use": report.heardBy === "multicast" && !reachesGroup,
     "as heard by multicast, which it says does not work":

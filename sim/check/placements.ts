@@ -171,6 +171,17 @@ export function isStranded(
   return members.some(({ id }) => wereFenced.has(id)) && !members.some(({ id }) => known.includes(id));
 }
 
+/** Whether the agent's bolt is out of the spanner, and the others refuse it because another key has its hostname. */
+export function hasLostItsName(envoy: SimEnvoy, healthy: readonly SimProcess[]): boolean {
+  if (envoy.refusal !== "IDENTITY_CONFLICT") return false;
+  const members = healthy.filter((process) => process.status()?.phase === "member");
+  const holdsName = (process: SimProcess): boolean =>
+    Array.from(process.bolt()?.ledger.entries() ?? []).some(({ record }) => {
+      return record.envoy !== envoy.id && record.hostname === envoy.saved?.receipt.message.hostname && record.state.type !== "removed";
+    });
+  return members.every(({ id }) => id !== envoy.placement()?.owner) && members.some(holdsName);
+}
+
 /**
  * Whether the agent was rightly told to wait for an operator (KE-4, EN-4). That is so when the bolt that placed it was
  * removed, and either no member that it asks knows it or another key has its hostname. While its owner is a member, it
@@ -218,7 +229,7 @@ function isTakenOut(envoy: SimEnvoy, healthy: readonly SimProcess[], all: readon
   const isOut = (record: EnvoyRecord | undefined): boolean =>
     record?.envoy === envoy.id && record.state.type === "removed" && ends(record.state.last);
   return (
-    healthy.some((process) => isOut(process.bolt()?.ledger.get(envoy.id)?.record)) ||
+    healthy.some((process) => isOut(process.bolt()?.ledger.recordOrRemoval(envoy.id))) ||
     off.some(({ disk }) => disk.saved().envoys.some(({ record }) => isOut(record)))
   );
 }
