@@ -87,9 +87,11 @@ function dueWrite(
   stored: StoredReplica | undefined,
   { now, wallMs, config }: World,
 ): FleetCopyWrite | null {
-  if (stored?.proof === proof) return null;
+  // Proofs are compared by their numbers, because a bolt that is restored from its image has each one twice (BO-6).
+  const held = stored?.proof.message;
+  if (held?.incarnation === proof.message.incarnation && held.number === proof.message.number) return null;
   const isRecent = stored !== undefined && stored.at !== null && now - stored.at < config.tier2Us;
-  const isSame = stored?.proof.message.fleet.root === proof.message.fleet.root;
+  const isSame = held?.fleet.root === proof.message.fleet.root;
   if (isSame && isRecent) return null;
   const chunks = byDigest(tree.chunks);
   const before = stored?.chunks ?? byDigest([]);
