@@ -1,4 +1,4 @@
-/** The excuses of the oracles I1 to I21: each is a limit of the product that the manual admits. */
+/** The excuses of the oracles I1 to I20: each is a limit of the product that the manual admits. */
 import { declareExcuse } from "./excuse.ts";
 
 export const orderUnheard = declareExcuse({

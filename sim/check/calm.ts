@@ -4,11 +4,11 @@ import type { SimWorld } from "../world/world.ts";
 
 export class Calm {
   #sinceUs = 0;
-  /** What each machine was like at the last look. A machine that stays down disturbs nobody. */
-  readonly #seen: { readonly epoch: number; readonly config: unknown; readonly clock: number }[] = [];
+  /** How often each machine had started, ended or paused at the last look. A machine that stays down disturbs nobody. */
+  readonly #seen: number[] = [];
   #ruleChanges = 0;
 
-  /** The time since the last fault, start, stop or reload, µs. Call it at least once a second. */
+  /** The time since the last fault, start or stop, µs. Call it at least once a second. */
   lastedUs({ conditions, processes, loop }: SimWorld): number {
     let isCalm = conditions.changes === this.#ruleChanges && !conditions.hasFaults();
     this.#ruleChanges = conditions.changes;
@@ -18,12 +18,9 @@ export class Calm {
   }
 
   #isUndisturbed(process: SimProcess): boolean {
-    const { index, config, clock, disk } = process;
-    const epoch = process.epoch() + process.pauses;
-    const seen = this.#seen[index];
-    if (seen?.epoch === epoch && seen.config === config && seen.clock === clock.changes)
-      return !process.isPaused() && !clock.isFrozen() && disk.fault === "none" && disk.slowUs === 0;
-    this.#seen[index] = { epoch, config, clock: clock.changes };
-    return false;
+    const { index, disk } = process;
+    const before = this.#seen[index];
+    this.#seen[index] = process.epoch() + process.pauses;
+    return before === this.#seen[index] && !process.isPaused() && disk.fault === "none" && disk.slowUs === 0;
   }
 }

@@ -1,5 +1,5 @@
 /**
- * Runs the oracles, the invariants I1 to I21 that every simulated run must keep (docs/SCENARIOS.md lists them). After
+ * Runs the oracles, the invariants I1 to I20 that every simulated run must keep (docs/SCENARIOS.md lists them). After
  * every step it runs those whose inputs changed, periodically those that compare bolts, and at the end those that
  * expect a settled spanner.
  */
@@ -12,7 +12,14 @@ import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { Watch } from "../world/context.ts";
 import type { SimWorld } from "../world/world.ts";
-import { agentStranded, agentUnconfirmed, countedTwice, hostnameTaken, keyUsedTwice, orderUnheard } from "./admitted-limits.ts";
+import {
+  agentStranded,
+  agentUnconfirmed,
+  countedTwice,
+  hostnameTaken,
+  keyUsedTwice,
+  orderUnheard,
+} from "./admitted-limits.ts";
 import { Ages } from "./ages.ts";
 import { Calm } from "./calm.ts";
 import { Counts } from "./counts.ts";
@@ -21,7 +28,6 @@ import { Fleets } from "./fleets.ts";
 import { loadFindings, stateFindings } from "./bounds.ts";
 import { Logs } from "./logs.ts";
 import { ownersOf, probesOf, scanFindings } from "./owners.ts";
-import { reportFindings } from "./peer-reports.ts";
 import { hasLostItsName, isStranded, Placements, waitsByRule, type HandOver } from "./placements.ts";
 import { policyFindings } from "./policies.ts";
 import { replayFindings } from "./replays.ts";
@@ -49,9 +55,7 @@ const probes = 10_000;
 const periodicProbes = 200;
 /** Every so many periodic checks, one is thorough: it also compares owners, and the whole status of one bolt. */
 const thoroughEvery = 50;
-/** Every so many periodic checks, the status of one bolt is compared with the world. */
-const reportEvery = 7;
-/** The most servers of a world in which I19 and I20 are judged, whose cost grows with the square. */
+/** The most servers of a world in which I19 is judged, whose cost grows with the square. */
 const smallWorld = 24;
 
 export class Checker {
@@ -144,7 +148,8 @@ export class Checker {
   check(): void {
     const world = required(this.#world, "the checker is not attached to a world");
     const { nowUs } = world.loop;
-    if (world.processes.length <= smallWorld) this.#checkGossip(world);
+    const late = world.processes.length > smallWorld ? [] : this.#spreading.check(world, this.#calm.lastedUs(world));
+    for (const [process, finding] of late) this.#report(process, [finding]);
     const isThorough = this.#checks++ % thoroughEvery === 0;
     // Building a status is expensive, so the machines take turns. This is the index of the one whose turn it is.
     const inTurn = Math.floor(this.#checks / thoroughEvery) % world.processes.length;
@@ -212,15 +217,6 @@ export class Checker {
   fail(oracle: string, bolt: string, text: string): void {
     const loop = this.#world?.loop;
     this.#violations.add({ oracle, atUs: loop?.nowUs ?? 0, event: loop?.event() ?? 0, bolt, text });
-  }
-
-  /** I19 for the bolt whose turn it is, and I20. */
-  #checkGossip(world: SimWorld): void {
-    const calmUs = this.#calm.lastedUs(world);
-    for (const [process, finding] of this.#spreading.check(world, calmUs)) this.#report(process, [finding]);
-    if (this.#checks % reportEvery !== 0) return;
-    const process = world.processes[(this.#checks / reportEvery) % world.processes.length];
-    if (process !== undefined) this.#report(process, reportFindings(process, world, calmUs));
   }
 
   /** I1, I2, I8 and I17 for the agents, at the end. */

@@ -177,7 +177,11 @@ export function hasLostItsName(envoy: SimEnvoy, healthy: readonly SimProcess[]):
   const members = healthy.filter((process) => process.status()?.phase === "member");
   const holdsName = (process: SimProcess): boolean =>
     Array.from(process.bolt()?.ledger.entries() ?? []).some(({ record }) => {
-      return record.envoy !== envoy.id && record.hostname === envoy.saved?.receipt.message.hostname && record.state.type !== "removed";
+      return (
+        record.envoy !== envoy.id &&
+        record.hostname === envoy.saved?.receipt.message.hostname &&
+        record.state.type !== "removed"
+      );
     });
   return members.every(({ id }) => id !== envoy.placement()?.owner) && members.some(holdsName);
 }

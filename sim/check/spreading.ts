@@ -1,5 +1,5 @@
 /**
- * Oracle I20: in a calm world a row that a bolt signs reaches every linked bolt at once, without waiting for the next heartbeat or
+ * Oracle I19: in a calm world a row that a bolt signs reaches every linked bolt at once, without waiting for the next heartbeat or
  * audit, and a pin is never multicast (GS-25). Without it a broken path would hide behind the slower ones.
  */
 import type { Effect, Input } from "../../src/core/bolt/machine.ts";
@@ -41,7 +41,7 @@ export class Spreading {
     }
     const isPin = (effect: Effect): boolean =>
       effect.type === "multicast" && effect.message.type === "row" && effect.message.row.message.body.kind === "pin";
-    return effects.some(isPin) ? [["I20", "multicasts a pin"]] : [];
+    return effects.some(isPin) ? [["I19", "multicasts a pin"]] : [];
   }
 
   /** Judges the rows whose time is over, after `calmUs` without faults. */
@@ -58,7 +58,7 @@ export class Spreading {
         const isNear = 2 * roundTrips * (minUs + spanUs) < withinUs / 3;
         if (!isNear || peer.bolt()?.roster.get(message.id) !== undefined || !isAtWork(peer)) return [];
         return [
-          [peer, ["I20", `lacks a row of the kind ${message.body.kind} seconds after ${by.name} wrote it`]] as const,
+          [peer, ["I19", `lacks a row of the kind ${message.body.kind} seconds after ${by.name} wrote it`]] as const,
         ];
       });
     });

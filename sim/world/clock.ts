@@ -8,8 +8,6 @@ import { micros, type Micros } from "../../src/core/kernel/time.ts";
 export const epochMs = 1_767_225_600_000;
 
 export class SimClock {
-  /** How often it has jumped, or changed its pace. */
-  changes = 0;
   #offsetMs = 0;
   #driftPpm = 0;
   #frozenAtMs: number | null = null;
@@ -34,25 +32,18 @@ export class SimClock {
 
   /** Moves the wall clock forward, or back for a negative amount. */
   jump(byMs: number): void {
-    this.changes++;
     this.#offsetMs += byMs;
   }
 
   /** Makes the monotonic clock run fast (positive) or slow from now on. */
   drift(ppm: number, simulatedUs: number): void {
-    this.changes++;
     this.#baseMonotonicUs = this.monotonic(simulatedUs);
     this.#baseUs = simulatedUs;
     this.#driftPpm = ppm;
   }
 
-  isFrozen(): boolean {
-    return this.#frozenAtMs !== null;
-  }
-
   /** Stops the wall clock, or lets it go on. */
   freeze(isFrozen: boolean, simulatedUs: number): void {
-    this.changes++;
     this.#frozenAtMs = isFrozen ? this.wallMs(simulatedUs) : null;
   }
 }

@@ -41,10 +41,6 @@ export class Multicast {
     this.#segments[bolt] = segment;
   }
 
-  isOneSegment(one: number, other: number): boolean {
-    return this.#segments[one] === this.#segments[other];
-  }
-
   /** Sends to everyone in the segment but the sender. */
   send(from: number, packet: Packet<DatagramMessage>): void {
     const segment = this.#segments[from];

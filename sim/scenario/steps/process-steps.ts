@@ -4,7 +4,7 @@ import { simulatedStep } from "./step.ts";
 
 export const processSteps = [
   simulatedStep("set-intervals", {
-    about: "The intervals in server.yaml are changed, and reloaded.",
+    about: "The intervals in server.yaml are changed and reloaded, or put back if the reload is refused.",
     fields: {
       bolt: name("The server."),
       tier1: span("200ms", "1h").optional().describe("Interval of beacons."),
@@ -13,10 +13,8 @@ export const processSteps = [
     answers: ["reconfigured"],
     notReal: "Real servers of a testbed keep the intervals that they began with.",
     play: ({ bolt, id, tier1, tier2 }, simulator) => {
-      const server = simulator.server(bolt);
-      const { config } = server;
-      server.config = { ...config, tier1Us: tier1 ?? config.tier1Us, tier2Us: tier2 ?? config.tier2Us };
-      simulator.reload(bolt, id, { patterns: config.patterns });
+      const { tier1Us, tier2Us } = simulator.server(bolt).config;
+      simulator.setIntervals(bolt, id, { tier1Us: tier1 ?? tier1Us, tier2Us: tier2 ?? tier2Us });
     },
   }),
   simulatedStep("record", {

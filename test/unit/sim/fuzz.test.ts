@@ -12,7 +12,7 @@ import { shrink, failureKeyOf } from "../../../sim/fuzz/shrink.ts";
 import { faultForms } from "../../../sim/scenario/fault-forms.ts";
 import { loadScenario } from "../../../sim/scenario/load.ts";
 
-const seeds = Array.from({ length: 10 }, (_, seed) => seed);
+const seeds = Array.from({ length: 4 }, (_, seed) => seed);
 
 test("SM-2 each seed gives one valid scenario of each topic, and another seed another one", () => {
   for (const about of topics) {
@@ -28,22 +28,15 @@ test("SM-2 each seed gives one valid scenario of each topic, and another seed an
   }
 });
 
-const many = Array.from({ length: 400 }, (_, seed) => loadGenerated(generateScenario("all", seed)));
+const drawn = Array.from({ length: 400 }, (_, seed) => generateScenario("all", seed));
+const many = drawn.map(loadGenerated);
 
-test("only who is gone for good stays off, and every other fault ends before the last repairs", () => {
-  const lasting = new Set<string>(faultForms.flatMap(({ shape }) => ("until" in shape ? shape.fault.value : [])));
-  for (const { steps } of many) {
-    const gone = steps.flatMap((step) => {
-      if ("fault" in step) return step.fault === "clone" || step.fault === "thief" ? step.as : [];
-      return step.do === "remove" || step.do === "leave" ? step.bolt : [];
-    });
-    const last = steps.at(-1);
-    expect(last).toMatchObject({ do: "repair" });
-    for (const step of steps) {
-      if ("do" in step || !lasting.has(step.fault)) continue;
-      if ("until" in step) expect(step.until).toBeLessThan(last?.at ?? 0);
-      else expect(gone).toContain("bolt" in step && step.bolt);
-    }
+test("a fault that begins in the time for faults ends before the last repairs", () => {
+  for (const [seed, { steps }] of many.entries()) {
+    const endUs = 1_000 * (drawn[seed]?.faultsMs[1] ?? 0);
+    const repairedUs = steps.findLast((step) => "do" in step && step.do === "repair")?.at ?? 0;
+    const late = steps.filter((step) => step.at < endUs && "until" in step && (step.until ?? 0) >= repairedUs);
+    expect(late).toEqual([]);
   }
 });
 

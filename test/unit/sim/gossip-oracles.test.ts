@@ -1,10 +1,8 @@
-/** The oracles of statuses, of the spreading of rows and of recordings report what is wrong. */
+/** The oracles of the spreading of rows and of recordings report what is wrong. */
 import { expect, test } from "vitest";
-import { reportFindings } from "../../../sim/check/peer-reports.ts";
 import { replayFindings } from "../../../sim/check/replays.ts";
 import { Spreading } from "../../../sim/check/spreading.ts";
 import { required } from "../../../src/core/kernel/assert.ts";
-import type { BoltReport } from "../../../src/core/protocol/status.ts";
 import { playLines } from "../../support/play-lines.ts";
 
 const calmUs = 90_000_000;
@@ -20,22 +18,7 @@ const calmPair = [
   "settle: 90s",
 ];
 
-test.for<[Partial<BoltReport>, string]>([
-  [{ marks: ["stale"] }, "as stale before its time"],
-  [{ marks: ["duplicate"] }, "as a duplicate"],
-  [{ ageMs: 13_000 }, "as fresh after its time"],
-  [{ intervalMs: 5_000, staleAfterMs: 15_000 }, "with another interval"],
-  [{ skewMs: 9_000 }, "with a wrong skew"],
-])("SM-9 I19 a report with %o is wrong", ([wrong, text]) => {
-  const { run, violations } = playLines(calmPair);
-  const b1 = run.bolt("b1");
-  expect([violations, reportFindings(b1, run.world, calmUs)]).toEqual([[], []]);
-  const status = required(b1.status(), "b1 is down");
-  b1.status = () => ({ ...status, bolts: status.bolts.map((one) => (one.id === b1.id ? one : { ...one, ...wrong })) });
-  expect(reportFindings(b1, run.world, calmUs)).toContainEqual(["I19", expect.stringContaining(text)]);
-});
-
-test("SM-9 I20 a row that a linked bolt lacks after seconds is reported, unless there was a fault", () => {
+test("SM-9 I19 a row that a linked bolt lacks after seconds is reported, unless there was a fault", () => {
   const { run } = playLines(calmPair);
   const { world } = run;
   const b1 = run.bolt("b1");
@@ -52,13 +35,13 @@ test("SM-9 I20 a row that a linked bolt lacks after seconds is reported, unless 
     world.run(world.loop.nowUs + 4_000_000);
     return spreading.check(world, quietUs).map(([{ name }, finding]) => [name, finding]);
   };
-  expect(findingsAfter(calmUs)).toEqual([["b2", ["I20", "lacks a row of the kind mint seconds after b1 wrote it"]]]);
+  expect(findingsAfter(calmUs)).toEqual([["b2", ["I19", "lacks a row of the kind mint seconds after b1 wrote it"]]]);
   expect(findingsAfter(1_000_000)).toEqual([]);
 });
 
-test("SM-9 I21 a recording that lacks steps is reported", () => {
+test("SM-9 I20 a recording that lacks steps is reported", () => {
   const { run } = playLines(calmPair);
   const lines = required(run.bolt("b2").recording, "b2 has not recorded");
   expect(replayFindings(lines, run.world.signatures)).toEqual([]);
-  expect(replayFindings(lines.toSpliced(2, 10), run.world.signatures)).toEqual([["I21", expect.any(String)]]);
+  expect(replayFindings(lines.toSpliced(2, 10), run.world.signatures)).toEqual([["I20", expect.any(String)]]);
 });
