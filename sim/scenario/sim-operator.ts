@@ -37,6 +37,15 @@ export function simOperator(run: ScenarioRun): Simulator {
     },
     enroll: (settings, beside) => enroll(run, settings, beside),
     enrollAgain: (envoy, settings) => enrollAgain(run, envoy, settings),
+    setIntervals(server, id, intervals) {
+      const process = run.bolt(server);
+      const { tier1Us, tier2Us } = process.config;
+      const config = { ...process.config, ...intervals };
+      if (!run.dryRuns.isOnly()) process.config = config;
+      ask(run, server, id, reconfigure(config), (answer) => {
+        if (answer.type === "refused") process.config = { ...process.config, tier1Us, tier2Us };
+      });
+    },
     installLicense: (server, id, license) => reload(run, server, id, { ...run.bolt(server).config, license }),
     cause(fault) {
       run.model.onEvent(fault);

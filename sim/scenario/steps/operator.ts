@@ -102,6 +102,12 @@ export interface Simulator extends Operator<SimEnvoy> {
   enroll(settings: EnrollmentSettings, beside: string): void;
   /** Plays `vigo enroll --again` on a machine, or `vigo rename` if the settings say which placement it renames. */
   enrollAgain(machine: SimEnvoy, settings: EnrollmentSettings): void;
+  /** Changes the intervals in server.yaml and reloads. If that is refused, it puts them back. */
+  setIntervals(
+    server: string,
+    id: string | undefined,
+    intervals: Pick<SimProcess["config"], "tier1Us" | "tier2Us">,
+  ): void;
   /** Replaces the license file of a server, and has it reload. */
   installLicense(server: string, id: string | undefined, license: Uint8Array): void;
   /** Causes a fault, as if the scenario had it at this moment. */
