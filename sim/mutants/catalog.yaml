@@ -374,7 +374,7 @@ outside:
     with: ;
   one-signature-is-enough:
     bug: "Breaks: A machine applies only a release that has as many signatures as its list of authors asks for."
-    about: policy
+    about: authors
     in: src/core/authors/judge.ts
     replace: if (signers.length < trust.terms.need) return
     with: if (signers.length < 1) return
