@@ -95,7 +95,7 @@ const deeds = fc.array(fc.record({ does: fc.constantFrom(...kinds), at: place, o
 });
 type Deeds = typeof deeds extends fc.Arbitrary<infer Value> ? Value : never;
 
-/** Plays the deeds, and then lets rows spread until no bolt restates any more. Only the first `fenceable` get fenced. */
+/** Plays the deeds, then lets rows spread until no bolt restates. Only the first `fenceable` get fenced. */
 function play(some: Deeds, old: readonly number[], fenceable: number): { bolts: ModelBolt[]; publishes: Publish[] } {
   const script = new RosterScript();
   script.found("a");

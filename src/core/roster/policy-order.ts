@@ -98,7 +98,7 @@ export class Knowledge {
 export function orderPolicies(index: RowIndex, versions: readonly PublishedPolicy[]): readonly PublishedPolicy[] {
   const unplaced = new Map(versions.map((one) => [one.row, one]));
   const ordered: PublishedPolicy[] = [];
-  /** `above`: the versions that wait for this one to be placed below them. No unplaced one has a rank below `rankMin`. */
+  /** `above`: the versions that wait for this one to be placed below them. No unplaced rank is below `rankMin`. */
   const place = (row: Row, above: readonly RowId[], rankMin: number): void => {
     const version = unplaced.get(row.id);
     if (version === undefined) return;

@@ -1493,7 +1493,7 @@ export const RemovalPagesReplySchema: GenMessage<RemovalPagesReply> = /*@__PURE_
   messageDesc(file_spanner, 38);
 
 /**
- * Versions of the policy that machines of the caller hold, and that it cannot serve. The next publish stands above them.
+ * Versions of the policy that machines of the caller hold, and that it cannot serve. A publish stands above them.
  *
  * @generated from message vigo.spanner.v1.HeldVersions
  */
