@@ -23,7 +23,7 @@ import { TwinsShown } from "./twins-shown.ts";
 import { judgeAnswer } from "./views-shown.ts";
 
 /** A look costs as much as some dozen events, so only every so many checks has one. */
-const lookEvery = 5;
+const lookEvery = 7;
 /** With more agents than this, their check-ins are not followed. */
 const agentsMax = 2_000;
 /** The servers that the audit asks. */
