@@ -1,4 +1,4 @@
-/** The excuses of the oracles I1 to I21: each is a limit of the product that the manual admits. */
+/** The excuses of the oracles I1 to I20: each is a limit of the product that the manual admits. */
 import { declareExcuse } from "./excuse.ts";
 
 export const orderUnheard = declareExcuse({
@@ -39,6 +39,14 @@ export const agentUnconfirmed = declareExcuse({
   page: "OPERATING.md",
   says: "A machine missing from its last known fleet waits for `envoys admit`.",
   check: "unconfirmed",
+});
+
+export const hostnameTaken = declareExcuse({
+  name: "a machine of a former bolt finds its hostname taken",
+  of: "I1",
+  page: "LIMITS.md",
+  says: "If two keys have one hostname and the bolt of one is out of the spanner, that machine is refused until you remove the other.",
+  check: null,
 });
 
 export const keyUsedTwice = declareExcuse({
