@@ -21,7 +21,7 @@ const largest = { servers: 40, envoys: 5_000, rows: 600 };
 
 export class Sights {
   readonly #world: SimWorld;
-  /** By the digest that a status shows. */
+  /** By what a status shows of the rows. */
   readonly #lists = new Map<string, MemberList | null>();
   readonly #last = new Map<SimProcess, Sight & { readonly epoch: number }>();
 
@@ -37,12 +37,14 @@ export class Sights {
   of(server: SimProcess | undefined): Sight | null {
     const status = server !== undefined && this.isSmallWorld() ? server.status() : null;
     if (server === undefined || status === null || status.digest === null || status.rows > largest.rows) return null;
-    if (!this.#lists.has(status.digest)) {
+    // A digest leaves out the rows that do not count, and servers may hold different ones.
+    const key = `${status.digest} ${status.rows} ${status.undone.map(({ row }) => row).join()}`;
+    if (!this.#lists.has(key)) {
       const { rows } = server.disk.saved();
       if (rows.length !== status.rows) return null;
-      this.#lists.set(status.digest, MemberList.of(rows.map(({ message }) => message)));
+      this.#lists.set(key, MemberList.of(rows.map(({ message }) => message)));
     }
-    const list = this.#lists.get(status.digest) ?? null;
+    const list = this.#lists.get(key) ?? null;
     if (list === null) return null;
     const last = this.#last.get(server);
     const epoch = server.epoch();
