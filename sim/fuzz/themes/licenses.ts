@@ -1,4 +1,6 @@
 /** The part of the theme `enrollment` that concerns licenses: few seats, early ends, and replacements. */
+import { tiers } from "../../../src/core/rooms/license/terms.ts";
+import { licenseFiles } from "../../world/licenses.ts";
 import { momentText, type EventGenerator, type GeneratorContext } from "../event-group.ts";
 import type { ThemePlan } from "../theme.ts";
 
@@ -13,8 +15,10 @@ const replaced: EventGenerator = ({ actors, random, nowMs }) => {
   const bolt = random.pick(actors.members()).name;
   const nodes = random.pick([...seats, 1_000]);
   const ends = random.pick(["3650d", "3650d", "20d", momentText(nowMs + random.between(1, 60) * 1_000)]);
-  const file = random.percent(70) ? "genuine" : random.pick(["absent", "damaged", "forged", "foreign"] as const);
-  return [{ atMs: nowMs, event: { do: "install-license", bolt, nodes, ends, file } }];
+  const file = random.percent(50) ? "genuine" : random.pick(licenseFiles);
+  const tier = random.percent(80) ? "commercial" : random.pick(tiers);
+  const how = { alone: random.percent(50), unchecked: random.percent(10) };
+  return [{ atMs: nowMs, event: { do: "install-license", bolt, nodes, ends, tier, file, ...how } }];
 };
 
 /** More machines ask at once than most of these licenses have seats. */
@@ -36,8 +40,8 @@ const weeksLater: EventGenerator = ({ actors, random, nowMs }) => {
   ];
 };
 
-export function licensePlan({ actors, random, nowMs, faultsEndMs }: GeneratorContext): ThemePlan {
-  if (random.percent(60)) return { events: [explained] };
+export function licensePlan({ actors, random, world, nowMs, faultsEndMs }: GeneratorContext): ThemePlan {
+  if (world.isLarge || random.percent(55)) return { events: [explained] };
   const each = Object.fromEntries(
     actors.servers.map(({ name }) => {
       const ends = random.percent(20) ? { license_ends: momentText(random.between(nowMs, faultsEndMs)) } : {};

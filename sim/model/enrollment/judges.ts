@@ -4,15 +4,21 @@ import type { SimProcess } from "../../world/process.ts";
 import type { Judge, Scene } from "../judge.ts";
 import { Clocks } from "./clocks.ts";
 import { Hostnames } from "./hostnames.ts";
+import { licenseChoice } from "./license-choice.ts";
+import { Licenses } from "./licenses.ts";
 import { Machines, type Enroll, type Machine } from "./machines.ts";
+import { auditNewcomers } from "./newcomers.ts";
 import { Grapevine } from "./news.ts";
 import { Removals } from "./removals.ts";
+import { TokenAnswers } from "./token-answers.ts";
 import { Tokens } from "./tokens.ts";
 
 export function enrollmentJudges(scene: Scene): Judge[] {
   const facts = { scene, machines: new Machines(scene), grapevine: new Grapevine(scene), clocks: new Clocks(scene) };
   const { machines, grapevine, clocks } = facts;
   const tokens = new Tokens(facts);
+  const tokenAnswers = new TokenAnswers(facts, tokens);
+  const licenses = new Licenses(facts);
   const removals = new Removals(facts);
   const hostnames = new Hostnames(facts);
 
@@ -21,12 +27,13 @@ export function enrollmentJudges(scene: Scene): Judge[] {
     if (refusal !== null) for (const judge of [tokens, hostnames]) judge.onRefusal(machine, by, request, refusal);
     tokens.onAsked(machine, request, refusal !== null && !request.again);
     const admission = machines.onReply(machine, request, reply);
-    if (admission !== null) for (const judge of [tokens, hostnames, removals]) judge.onAdmission(admission, by);
+    if (admission !== null) for (const judge of [tokens, hostnames, removals, licenses]) judge.onAdmission(admission, by);
   }
 
   const judge: Judge = {
     onEvent(event) {
       clocks.read();
+      licenses.read();
       machines.onEvent(event);
       grapevine.onEvent(event);
     },
@@ -35,14 +42,18 @@ export function enrollmentJudges(scene: Scene): Judge[] {
       tokens.onRequest(sent);
     },
     onAnswer(sent, answer) {
-      tokens.onAnswer(sent, answer);
-      removals.onAnswer(sent, answer);
+      for (const one of [tokenAnswers, tokens, removals, licenses]) one.onAnswer(sent, answer);
     },
     onBoltReply(envoy, by, request, reply) {
       if (request.type === "enroll") machines.enter();
       const machine = machines.get(envoy.id);
       if (machine === undefined) return;
-      if (reply.type === "same" || reply.type === "policy") return removals.onServed(machine, by);
+      if (request.type === "check-in" && (reply.type === "same" || reply.type === "policy")) {
+        licenses.onServed(machine, by, request.held);
+        return removals.onServed(machine, by);
+      }
+      const isNewcomer = request.type === "enroll" && request.renames === undefined;
+      if ("refusal" in reply) licenses.onRefusal(by, reply.refusal, isNewcomer);
       if (reply.type === "refused" && reply.refusal.code === envoyTakenOut) removals.onTurnedAway(machine, by);
       if (request.type === "enroll") onEnrollmentReply(machine, by, request, reply);
     },
@@ -54,7 +65,10 @@ export function enrollmentJudges(scene: Scene): Judge[] {
     audit(audit) {
       removals.audit(audit);
       hostnames.audit(audit);
+      auditNewcomers(facts, audit);
+      tokenAnswers.audit(audit);
+      licenses.audit(audit);
     },
   };
-  return [judge];
+  return [judge, licenseChoice(scene)];
 }

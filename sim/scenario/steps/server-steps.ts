@@ -1,8 +1,11 @@
 /** The steps of scenario files about what belongs to one server: its license and its backups. */
 import { z } from "zod";
+import type { SignatureScheme } from "../../../src/core/driver/keys.ts";
 import { toMs } from "../../../src/core/kernel/time.ts";
 import type { BoltConfig } from "../../../src/core/rooms/context.ts";
-import { simLicense } from "../../world/licenses.ts";
+import { parseLicense, tiers } from "../../../src/core/rooms/license/terms.ts";
+import { epochMs } from "../../world/clock.ts";
+import { chooseLicense, licenseFiles, simLicense, simLicenseText } from "../../world/licenses.ts";
 import { name, span } from "../fields.ts";
 import { on, simulatedStep, stepKind } from "./step.ts";
 
@@ -12,24 +15,45 @@ const keptConfigs = (): Map<string, BoltConfig> => new Map();
 /** Backups share no name with the images of the fault `keep-image`, or with those of another server. */
 const imageOf = (bolt: string, backup: string): string => `backup ${backup} of ${bolt}`;
 
+/** The texts of all license files of a server, by the one that is in force. */
+const keptFolders = (): WeakMap<Uint8Array, readonly string[]> => new WeakMap();
+
+/** The license that a server began with, as one that is bound to it. */
+function boundAgain(bolt: string, file: Uint8Array, signatures: SignatureScheme): string[] {
+  const parsed = parseLicense(file);
+  if (!parsed.ok) return [];
+  const { nodes, expiresMs } = parsed.value;
+  return [simLicenseText(bolt, { nodes, endsMs: expiresMs - epochMs, file: "genuine" }, signatures)];
+}
+
 export const serverSteps = [
   simulatedStep("install-license", {
-    about: "A server gets another license in place of its own, and reloads.",
+    about: "A server gets another license, chooses among those that it has, and reloads.",
     fields: {
       bolt: name("The server."),
       nodes: z.number().int().min(1).max(10_000_000).default(1_000_000).describe("How many envoys it allows."),
       ends: span("1s", "36500d").prefault("3650d").describe("When it ends, counted from the beginning."),
-      file: z
-        .enum(["genuine", "absent", "damaged", "forged", "foreign"])
-        .default("genuine")
-        .describe("Without one the free tier counts. Only a hostile server uses a forged or foreign one."),
+      tier: z.enum(tiers).default("commercial").describe("Its tier."),
+      file: z.enum(licenseFiles).default("genuine").describe("How the file arrives, or what is wrong with it."),
+      alone: z.boolean().default(false).describe("The other licenses of the server are deleted."),
+      unchecked: z.boolean().default(false).describe("The server is hostile, and runs on a forged license."),
     },
     answers: ["reconfigured"],
     notReal: "real servers of a testbed keep the license that they began with",
-    play: ({ bolt, id, nodes, ends, file }, simulator) => {
-      const flaw = file === "forged" || file === "foreign" ? { flaw: file } : {};
-      const whole = simLicense(bolt, { nodes, endsMs: toMs(ends), ...flaw }, simulator.world.signatures);
-      const license = whole.slice(0, file === "absent" ? 0 : file === "damaged" ? -2 : whole.length);
+    play: (step, simulator) => {
+      const { bolt, id, nodes, tier, file } = step;
+      const { signatures, loop } = simulator.world;
+      const { config, clock } = simulator.server(bolt);
+      const terms = { nodes, endsMs: toMs(step.ends), tier };
+      const folders = simulator.state(keptFolders);
+      const former = folders.get(config.license) ?? boundAgain(bolt, config.license, signatures);
+      const folder = [...(step.alone ? [] : former), simLicenseText(bolt, { ...terms, file }, signatures)];
+      const chosen = chooseLicense(folder, { name: bolt, mode: config.mode, nowMs: clock.wallMs(loop.nowUs) }, signatures);
+      const forged = step.unchecked ? simLicense(bolt, { ...terms, file: "forged" }, signatures) : null;
+      const license = forged ?? (chosen.ok ? (chosen.value.license?.file ?? new Uint8Array(0)) : null);
+      // The operator puts the files back as they were when the reload is refused.
+      if (license === null) return simulator.recordAnswer(id, "LICENSE_REFUSED");
+      folders.set(license, step.unchecked ? [] : folder);
       simulator.installLicense(bolt, id, license);
     },
   }),

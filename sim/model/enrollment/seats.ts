@@ -1,0 +1,60 @@
+/**
+ * Counts the machines that surely had a seat at a bolt at some past moment. Placements only rise, so a machine that a
+ * bolt serves by one placement before and after that moment was there at it.
+ */
+import { isSamePlacement, type Placement } from "../../../src/core/fleet-model/placement.ts";
+import type { SimProcess } from "../../world/process.ts";
+import type { Scene } from "../judge.ts";
+import type { Machine } from "./machines.ts";
+
+interface Stay {
+  readonly machine: Machine;
+  readonly at: SimProcess;
+  readonly placement: Placement;
+  /** Infinity for a machine that did not enroll there, or has not checked in. */
+  readonly enrolledUs: number;
+  firstServedUs: number;
+  lastServedUs: number;
+}
+
+export class Seats {
+  readonly #scene: Scene;
+  readonly #stays: Stay[] = [];
+  readonly #current = new Map<Machine, Stay>();
+
+  constructor(scene: Scene) {
+    this.#scene = scene;
+  }
+
+  onEnrolled(machine: Machine, at: SimProcess, placement: Placement): void {
+    this.#begin(machine, at, placement, this.#scene.world.loop.nowUs);
+  }
+
+  onServed(machine: Machine, at: SimProcess, placement: Placement): void {
+    const { nowUs } = this.#scene.world.loop;
+    const last = this.#current.get(machine);
+    const isSame = last?.at === at && isSamePlacement(last.placement, placement);
+    const stay = isSame ? last : this.#begin(machine, at, placement, Infinity);
+    stay.firstServedUs = Math.min(stay.firstServedUs, nowUs);
+    stay.lastServedUs = nowUs;
+  }
+
+  /** The machines that were served there from `servedUs` on, or had enrolled there by `enrolledUs`, until `untilUs`. */
+  count(at: SimProcess, servedUs: number, enrolledUs: number, untilUs: number): number {
+    const { rewinds } = this.#scene.history;
+    const stays = this.#stays.filter((stay) => {
+      if (stay.at !== at || stay.lastServedUs < untilUs) return false;
+      const fromUs = Math.min(stay.enrolledUs, stay.firstServedUs);
+      const isForgotten = rewinds.some(({ server, atUs }) => server === at && fromUs <= atUs && atUs <= untilUs);
+      return !isForgotten && (stay.firstServedUs <= servedUs || stay.enrolledUs <= enrolledUs);
+    });
+    return new Set(stays.map(({ machine }) => machine)).size;
+  }
+
+  #begin(machine: Machine, at: SimProcess, placement: Placement, enrolledUs: number): Stay {
+    const stay = { machine, at, placement, enrolledUs, firstServedUs: Infinity, lastServedUs: -1 };
+    this.#stays.push(stay);
+    this.#current.set(machine, stay);
+    return stay;
+  }
+}

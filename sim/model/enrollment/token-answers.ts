@@ -1,0 +1,152 @@
+/** What `envoys token create`, `list`, `revoke` and `uses` answer is true. */
+import { statementLimits } from "../../../src/core/fleet-model/statement.ts";
+import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin.ts";
+import type { UsedEnrollmentToken } from "../../../src/core/protocol/enrollment-tokens.ts";
+import type { SimProcess } from "../../world/process.ts";
+import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
+import type { Audit } from "../judge.ts";
+import { mayBeCut, mayHaveForgotten, type Facts } from "./facts.ts";
+import type { Token, Tokens, Use } from "./tokens.ts";
+
+type AnswerOf<Type> = Extract<AdminAnswer, { type: Type }>;
+type Question = Pick<SentRequest, "to" | "sentUs">;
+
+/** The audit asks for the machines of so many tokens. */
+const auditedTokens = 3;
+
+export class TokenAnswers {
+  readonly #facts: Facts;
+  readonly #tokens: Tokens;
+
+  constructor(facts: Facts, tokens: Tokens) {
+    this.#facts = facts;
+    this.#tokens = tokens;
+  }
+
+  onAnswer(sent: SentRequest, answer: AdminAnswer): void {
+    const { request } = sent;
+    if (request.type === "token-create") this.#judgeCreation(sent, request, answer);
+    else if (request.type === "token-revoke") this.#judgeRevocation(sent, request, answer);
+    else if (answer.type === "token-list") this.#judgeList(sent, answer);
+    else if (request.type === "token-envoys" && answer.type === "token-envoys" && request.after === "")
+      this.#judgeEnvoys(sent, request.token, answer);
+  }
+
+  audit({ members, ask }: Audit): void {
+    const { scene, machines } = this.#facts;
+    const to = members.at(-1);
+    if (to === undefined || members.length > 20 || machines.isSample() || this.#tokens.byId.size === 0) return;
+    const question = { to, sentUs: scene.world.loop.nowUs };
+    const list = ask(to, { type: "token-list" });
+    if (list?.type === "token-list") this.#judgeList(question, list);
+    for (const token of [...this.#tokens.byId.keys()].slice(-auditedTokens)) {
+      const answer = ask(to, { type: "token-envoys", token, after: "" });
+      if (answer?.type === "token-envoys") this.#judgeEnvoys(question, token, answer);
+    }
+  }
+
+  #judgeCreation({ to, sentUs }: Question, asked: Extract<AdminRequest, { type: "token-create" }>, answer: AdminAnswer): void {
+    const { scene, clocks } = this.#facts;
+    const isCountValid = asked.count >= 1 && asked.count <= statementLimits.count;
+    if (answer.type === "refused" && answer.refusal.code === "COUNT_INVALID" && isCountValid)
+      scene.fail("P6", to, `refuses a token for ${asked.count} machines`);
+    if (answer.type !== "token-created" || answer.token === null) return;
+    const { pattern, count, expiresMs } = answer.token.message;
+    const madeMs = expiresMs - asked.ttlMs;
+    const isInTime = clocks.earliestMs(to, sentUs) <= madeMs && madeMs <= clocks.latestOfAllMs();
+    if (!isCountValid || count !== asked.count || pattern !== asked.pattern.toLowerCase() || !isInTime)
+      scene.fail("P6", to, "makes a token with other terms than it was asked for");
+  }
+
+  #judgeRevocation(sent: SentRequest, asked: Extract<AdminRequest, { type: "token-revoke" }>, answer: AdminAnswer): void {
+    const { scene, clocks } = this.#facts;
+    const meant = [...this.#tokens.byId.values()].filter(({ id }) => id.startsWith(asked.token));
+    if (answer.type === "token-revoked") {
+      const { id } = answer.token;
+      const isAmbiguous = meant.some((token) => token.id !== id && this.#isKept(token, sent, []) && token.order.to === sent.to);
+      if (!id.startsWith(asked.token) || isAmbiguous) scene.fail("P2", sent.to, "revokes a token that may not be meant");
+    }
+    if (answer.type !== "refused" || answer.refusal.code !== "VOUCHER_UNKNOWN") return;
+    const isOpen = asked.terms !== null && asked.terms.expiresMs > clocks.latestOfAllMs();
+    const isAllAsked = !answer.refusal.message.includes("did not answer");
+    if (isOpen || (isAllAsked && meant.some((token) => this.#isKept(token, sent, []))))
+      scene.fail("P2", sent.to, "refuses to revoke a token that is open");
+  }
+
+  #judgeList(question: Question, { tokens: listed, more, missing }: AnswerOf<"token-list">): void {
+    const { scene } = this.#facts;
+    const fail = (what: string): void => scene.fail("P6", question.to, `lists ${what}`);
+    const shown = new Map(listed.map((one) => [one.id, one]));
+    for (const token of this.#tokens.byId.values()) {
+      const one = shown.get(token.id);
+      shown.delete(token.id);
+      const wrong = one === undefined ? null : this.#whatIsWrong(question, token, one, missing);
+      if (wrong !== null) fail(`a token ${wrong}`);
+      if (one === undefined && !more && this.#isKept(token, question, missing)) fail("not all open tokens");
+    }
+    const unanswered = scene.history.requests.filter(
+      (sent) => sent.request.type === "token-create" && !isDryRun(sent.request) && outcomeOf(sent) === "uncertain",
+    );
+    if (shown.size > unanswered.length) fail("a token that nobody has made");
+  }
+
+  #whatIsWrong(question: Question, token: Token, shown: UsedEnrollmentToken, missing: readonly string[]): string | null {
+    const { scene, clocks, machines } = this.#facts;
+    const { to, sentUs } = question;
+    const { pattern, count, expiresMs, issuer } = token.signed.message;
+    if (shown.pattern !== pattern || shown.count !== count || shown.expiresMs !== expiresMs || shown.issuer !== issuer)
+      return "with other terms";
+    if (clocks.earliestMs(token.order.to, sentUs) >= expiresMs && !mayHaveForgotten(scene, token.order.to, Infinity))
+      return "that has expired";
+    if (shown.isRevoked && !this.#tokens.mayBeRevoked(token)) return "as revoked that nobody has revoked";
+    if (!shown.isRevoked && token.revocations.some((news) => news.isKnownTo(to, sentUs)) && !mayBeCut(scene))
+      return "as open that was revoked";
+    if (shown.used === null || machines.isSample()) return null;
+    if (shown.used < this.#visible(this.#tokens.lastingUses(token), question, missing).length) return "with too few uses";
+    // After a restore or a doubtful answer, one machine may have used it at two bolts.
+    const mayCountTwice = scene.history.rewinds.length > 0 || [...token.askers.keys()].some(({ last }) => last?.request.again === true);
+    return shown.used > this.#tokens.mostUses(token) && !mayCountTwice ? "with too many uses" : null;
+  }
+
+  #judgeEnvoys(question: Question, id: string, { envoys, next, missing }: AnswerOf<"token-envoys">): void {
+    const { scene, machines, grapevine } = this.#facts;
+    const token = this.#tokens.byId.get(id);
+    if (token === undefined || machines.isSample()) return;
+    const fail = (what: string): void => scene.fail("P6", question.to, `lists the envoys of a token ${what}`);
+    for (const { envoy, hostname } of envoys) {
+      const machine = machines.get(envoy);
+      if (machine === undefined || (!token.askers.has(machine) && machine.askingSinceUs === null)) fail(`with ${hostname}, which never used it`);
+      else if (machine.removal !== null && grapevine.isKnownToAll(machine.removal.news, question.sentUs) && !mayBeCut(scene) && machine.askingSinceUs === null)
+        fail(`with ${hostname}, which is out`);
+    }
+    if (next !== null) return;
+    for (const { machine } of this.#visible(token.uses, question, missing)) {
+      if (machines.takeOutsOf(machine).length === 0 && !envoys.some(({ envoy }) => envoy === machine.envoy.id))
+        fail(`without ${machine.envoy.hostname}`);
+    }
+  }
+
+  /** The uses at bolts that have answered the question, and that have forgotten nothing since. */
+  #visible(uses: readonly Use[], question: Question, missing: readonly string[]): Use[] {
+    return uses.filter(
+      ({ owner, atUs, sinceUs }) => owner !== null && atUs < question.sentUs && this.#hasAnswered(owner, sinceUs, question, missing),
+    );
+  }
+
+  /** Whether the maker has the token as open, and has answered the question. */
+  #isKept(token: Token, question: Question, missing: readonly string[]): boolean {
+    const { order, signed } = token;
+    const isOpen = signed.message.expiresMs > this.#facts.clocks.latestOfAllMs() && !this.#tokens.mayBeVoid(token);
+    const isOlder = (order.answeredUs ?? Infinity) < question.sentUs;
+    return isOpen && isOlder && this.#hasAnswered(order.to, order.sentUs, question, missing);
+  }
+
+  #hasAnswered(server: SimProcess, sinceUs: number, { to, sentUs }: Question, missing: readonly string[]): boolean {
+    const { scene } = this.#facts;
+    const shown = to.status()?.bolts.find(({ id }) => id === server.id);
+    if (shown === undefined || missing.includes(shown.name) || mayHaveForgotten(scene, server, sinceUs)) return false;
+    // A bolt that has joined meanwhile was not asked.
+    const isNew = scene.history.requests.some((sent) => sent.to === server && sent.request.type === "join" && (sent.answeredUs ?? Infinity) > sentUs);
+    return !isNew && !shown.marks.includes("orphaned") && server.status()?.phase === "member";
+  }
+}
