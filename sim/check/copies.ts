@@ -20,6 +20,15 @@ import type { SimWorld } from "../world/world.ts";
 import type { Checker } from "./checker.ts";
 import { differingTables, includes, positionIn, type Commit } from "./commits.ts";
 import { CopiedRecords } from "./copied-records.ts";
+import { declareExcuse } from "./excuse.ts";
+
+const copyPutBack = declareExcuse({
+  name: "a standby's copy was put back",
+  of: "I15",
+  page: "STANDBY.md",
+  says: "A copy that is put back from a snapshot lacks acknowledged writes until it has caught up.",
+  check: "copy",
+});
 
 export const copyStates = ["none", "behind", "current", "diverged"] as const;
 
@@ -225,7 +234,8 @@ export class PairCheck {
     this.#promised = null;
     if (!this.#isSynchronous()) return;
     if (includes(this.#copy?.at ?? null, commit)) this.#promised = commit;
-    else if (!this.#lost.some((at) => includes(at, commit)))
+    else if (this.#lost.some((at) => includes(at, commit))) this.#checker.excuse(copyPutBack);
+    else
       this.#checker.fail("I15", this.primary.name, `${did} a write that the copy on ${this.standby.name} lacks`);
   }
 

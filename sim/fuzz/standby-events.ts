@@ -52,6 +52,19 @@ function reserve(bolt: string, context: GeneratorContext, leastMs: number, mostM
   return endMs;
 }
 
+/** The one use of a token is spent at the primary well before a failover, and asked for at the standby after it. */
+function spentBefore(failsMs: number, askedMs: number): TimedEvent[] {
+  const token = `spent-${failsMs}`;
+  const use = (name: string, via: string): EventInput => {
+    return { do: "enrol-with", enrollment_token: token, hostname: `${token}-${name}.b1.example.com`, via };
+  };
+  return [
+    { atMs: failsMs - 40_000, event: { do: "make-token", on: primary, as: token, hostnames: `${token}-*` } },
+    { atMs: failsMs - 39_000, event: use("first", primary) },
+    { atMs: askedMs, event: use("second", standby) },
+  ];
+}
+
 /** The primary dies or is cut off, the standby takes over, and machines with old and new hostnames enroll. */
 const failover: EventGenerator = (context) => {
   const { actors, random, nowMs, faultsEndMs } = context;
@@ -75,6 +88,7 @@ const failover: EventGenerator = (context) => {
     ...sometimes(40, promotedMs + random.between(0, 6_000), { do: "publish", on: standby, says: `fix at ${nowMs}` }),
     ...sometimes(25, promotedMs + random.between(0, 6_000), { do: "take-out", on: standby, envoy: known() }),
     ...sometimes(40, momentAfter(context, 200, 12_000), write(context)),
+        ...(random.percent(50) ? spentBefore(nowMs, promotedMs + random.between(100, 6_000)) : []),
     ...sometimes(30, momentAfter(context, 16_000, 25_000), { do: "takeover", on: last, bolt: primary }),
     ...sometimes(90, backMs, { do: "return", on: primary, bolt: primary }),
     ...sometimes(50, backMs + 2_000, { do: "rebalance", on: standby }),

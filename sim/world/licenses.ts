@@ -3,10 +3,25 @@ import type { SignatureScheme } from "../../src/core/driver/keys.ts";
 import { required } from "../../src/core/kernel/assert.ts";
 import type { Outcome } from "../../src/core/kernel/refusal.ts";
 import { decodeUtf8 } from "../../src/core/kernel/utf8.ts";
-import { authoritySecretText, authorityText, parseAuthority, parseAuthoritySecret } from "../../src/core/rooms/license/authority.ts";
+import {
+  authoritySecretText,
+  authorityText,
+  parseAuthority,
+  parseAuthoritySecret,
+} from "../../src/core/rooms/license/authority.ts";
 import { checkLicense, licenseInForce, type LicenseInForce } from "../../src/core/rooms/license/license-checks.ts";
-import { findMachineFingerprint, machineFingerprint, type MachineFingerprint } from "../../src/core/rooms/license/machine.ts";
-import { licenseBytes, licenseFile, parsePastedLicense, type LicenseTerms, type Tier } from "../../src/core/rooms/license/terms.ts";
+import {
+  findMachineFingerprint,
+  machineFingerprint,
+  type MachineFingerprint,
+} from "../../src/core/rooms/license/machine.ts";
+import {
+  licenseBytes,
+  licenseFile,
+  parsePastedLicense,
+  type LicenseTerms,
+  type Tier,
+} from "../../src/core/rooms/license/terms.ts";
 import { epochMs } from "./clock.ts";
 
 /**
@@ -14,7 +29,17 @@ import { epochMs } from "./clock.ts";
  * is bound to another server, or to another network card. `forged`: its limit was changed after it was signed.
  * `foreign`: another authority has signed it.
  */
-export const licenseFiles = ["genuine", "mailed", "unbound", "other-machine", "other-card", "forged", "foreign", "damaged", "absent"] as const;
+export const licenseFiles = [
+  "genuine",
+  "mailed",
+  "unbound",
+  "other-machine",
+  "other-card",
+  "forged",
+  "foreign",
+  "damaged",
+  "absent",
+] as const;
 
 /** The terms of a bolt's license in a scenario. */
 export interface SimLicense {
@@ -58,7 +83,9 @@ export function chooseLicense(
   server: { readonly name: string; readonly mode: "standalone" | "spanner"; readonly nowMs: number },
   signatures: SignatureScheme,
 ): Outcome<LicenseInForce> {
-  const authority = parseAuthority(authorityText(signatures.generate(authoritySeed).publicKey), (key) => signatures.acceptsKey(key));
+  const authority = parseAuthority(authorityText(signatures.generate(authoritySeed).publicKey), (key) =>
+    signatures.acceptsKey(key),
+  );
   const context = {
     authority: authority.ok ? authority.value : null,
     verify: (key: Uint8Array, bytes: Uint8Array, signature: Uint8Array) => signatures.verify(key, bytes, signature),
@@ -66,7 +93,9 @@ export function chooseLicense(
     nowMs: server.nowMs,
     mode: server.mode,
   };
-  const verdicts = texts.map(parsePastedLicense).flatMap((parsed) => (parsed.ok ? checkLicense(parsed.value, context) : []));
+  const verdicts = texts
+    .map(parsePastedLicense)
+    .flatMap((parsed) => (parsed.ok ? checkLicense(parsed.value, context) : []));
   return licenseInForce(verdicts, server.mode);
 }
 

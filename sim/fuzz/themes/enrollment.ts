@@ -103,7 +103,8 @@ class EnrollmentEvents {
     const wrong = random.pick([{ uses: 0 }, { uses: 100_001 }, { hostnames: "a b" }]);
     const event = random.pick<EventInput>([
       { do: "list-tokens", on },
-      { do: "list-tokens", on },
+{ do: "list-tokens", on },
+{ do: "list-expected", on },
       { do: "token-uses", on, enrollment_token: name },
       { do: "make-token", on, as: "wrong", hostnames: "*", ...wrong },
     ]);
@@ -158,13 +159,13 @@ class EnrollmentEvents {
     const { actors, random, nowMs } = context;
     const [token, made] = this.#newToken(context);
     const bolt = random.pick([token.maker, token.owner]);
-    const restoredMs = momentAfter(context, 2_000, 45_000);
+    const restoredMs = momentAfter(context, 2_000, random.pick([10_000, 90_000, 90_000]));
     const server = actors.idle(nowMs).find(({ name, sinceMs }) => name === bolt && sinceMs === 0);
     if (server === undefined || restoredMs < nowMs + 2_000) return [made];
     server.busyUntilMs = restoredMs;
     actors.diskLostMs.set(bolt, restoredMs);
     const backup = `at-${nowMs}`;
-    const meanwhile = (): number => random.between(nowMs + 1, restoredMs - 1);
+    const meanwhile = (): number => random.between(nowMs + 1, random.pick([nowMs + 1_500, restoredMs - 1]));
     const envoy = random.pickAny([...actors.envoys].filter(([, by]) => by === bolt))?.[0];
     const events = [
       made,
@@ -205,6 +206,26 @@ class EnrollmentEvents {
     ];
   };
 
+    /** A machine enrolls at a bolt that is cut off. That bolt is removed, and an operator may admit the machine. */
+  readonly stranger: EventGenerator = (context) => {
+    const { actors, random, world, nowMs } = context;
+    const server = random.pick(actors.removable(nowMs));
+    if (world.shape !== "spanner") return null;
+    server.phase = "gone";
+    const { name: bolt } = server;
+    const on = actors.anchor.name;
+    const envoy = `stranger${nowMs}.${bolt}.example.com`;
+    const admitted = [6, 10].map((intervals) => at(nowMs + 5_000 + intervals * Math.min(world.checkinMs, 20_000), { do: "admit-envoy", on: anyBolt(context), envoy }));
+    return [
+      at(nowMs, { fault: "isolate", bolts: bolt, until: momentText(nowMs + 4_000) }),
+      at(nowMs + 100, { do: "enrol", on: bolt, hostname: envoy }),
+      at(nowMs + 3_000, { fault: "power-cut", bolt }),
+      at(nowMs + 5_000, { do: "remove", on, bolt, recovery: true }),
+      at(context.faultsEndMs + 30_000, { do: "remove", on, bolt, recovery: true }),
+      ...(random.percent(70) ? admitted : []),
+    ];
+  };
+
   /** A hostname is pinned to another bolt than the one that serves it, and a second key asks for it there. */
   readonly contested: EventGenerator = (context): EventGroup | null => {
     const hostname = anyEnvoy(context);
@@ -216,13 +237,12 @@ class EnrollmentEvents {
 }
 
 export const enrollmentTheme: Theme = (context) => {
-  const { madeAndUsed, usedLater, revoked, asked, takenOut, reinstalled, renamed, restored, twoHistories, contested } =
-    new EnrollmentEvents();
+  const own = new EnrollmentEvents();
   const licenses = licensePlan(context);
-  const often = [madeAndUsed, revoked, asked, takenOut, reinstalled, renamed, restored];
-  const events = [...often, ...often, usedLater, twoHistories, contested, ...licenses.events];
+  const often = [own.madeAndUsed, own.revoked, own.asked, own.takenOut, own.reinstalled, own.renamed, own.restored];
+  const events = [...often, ...often, own.usedLater, own.twoHistories, own.stranger, own.contested, ...licenses.events];
   // A few groups are certain.
-  const first = [madeAndUsed, context.random.pick(often), context.random.pick(often)].map((generate, number) => {
+  const first = [own.madeAndUsed, context.random.pick(often), context.random.pick(often)].map((generate, number) => {
     return generate({ ...context, nowMs: context.nowMs + number }) ?? [];
   });
   return { ...licenses, groups: first, events };

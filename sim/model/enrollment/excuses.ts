@@ -1,42 +1,32 @@
-/** The limits of enrollments, removals and revocations that the manual admits. */
-import { declareExcuse } from "../../check/excuse.ts";
+/** The limits of removals, revocations and uses of tokens that the manual admits. */
+import { declareExcuse, type Excuse } from "../../check/excuse.ts";
+import type { News } from "./news.ts";
 
-export const removalUnheard = declareExcuse({
-  name: "a bolt has not heard of a removal",
-  of: "P2",
-  page: "OPERATING.md",
-  says: "If the answer lists a bolt as *not asked*, repeat the command when that bolt is back.",
-  check: null,
-});
-
-export const removalLost = declareExcuse({
-  name: "all bolts that knew of a removal are gone",
-  of: "P2",
-  page: "OPERATING.md",
-  says: "Once all bolts that remember a removal are gone, a surviving agent can be adopted again; remove it once more.",
-  check: null,
-});
-
-export const revocationUnheard = declareExcuse({
-  name: "a bolt has not heard of a revocation",
+const unheard = declareExcuse({
+  name: "a bolt has not yet heard of a removal, a revocation or its own use of a token",
   of: "P2, P6",
-  page: "OPERATING.md",
-  says: "`envoys token revoke ID` cancels one at each bolt that hears of it; enrolled machines stay.",
+  page: "REMOVALS.md",
+  says: "Until then, a bolt that is cut off from all that know may serve or adopt the machine, and accept the token.",
+  check: "removals",
+});
+
+const lost = declareExcuse({
+  name: "a removal, a revocation or a use of a token is lost with every disk that held it",
+  of: "P2, P6",
+  page: "REMOVALS.md",
+  says: "A removal is lost if every disk that holds it is lost or restored before another bolt has heard of it.",
   check: null,
 });
 
 export const undoneByCut = declareExcuse({
-  name: "a cut has undone a removal or a revocation",
+  name: "a cut has undone the removal of a machine",
   of: "P2",
   page: "OPERATING.md",
   says: "What the removed bolt signed stays valid, unless `--cut ROW` undoes everything after that row, including admissions.",
   check: null,
 });
 
-export const usesLost = declareExcuse({
-  name: "a bolt has lost the uses of a token with its database",
-  of: "P6",
-  page: "BACKUP.md",
-  says: "Revoked enrollment tokens stay revoked; the others that it made are in no list, and count their uses there from nothing.",
-  check: "database",
-});
+/** The excuse of a bolt that need not know these news. */
+export function ignoranceOf(news: readonly News[]): Excuse {
+  return news.every((one) => one.isLost()) ? lost : unheard;
+}

@@ -1,10 +1,12 @@
 /** What the judges of enrollments share. */
-import { outcomeOf } from "../history.ts";
+import { outcomeOf, type SentRequest } from "../history.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
 import type { Clocks } from "./clocks.ts";
 import type { Machines } from "./machines.ts";
 import type { Grapevine } from "./news.ts";
+
+export type Question = Pick<SentRequest, "to" | "sentUs">;
 
 export interface Facts {
   readonly scene: Scene;
@@ -28,4 +30,16 @@ export function mayBeCut({ history }: Scene): boolean {
 export function mayHaveForgotten({ history, world }: Scene, server: SimProcess, sinceUs: number): boolean {
   if (world.processes.some((other) => other !== server && other.id === server.id)) return true;
   return history.rewinds.some((rewind) => rewind.server === server && rewind.atUs >= sinceUs);
+}
+
+/** The bolts that have answered a question to all bolts, if its answer names these as missing. */
+export function askedBy(scene: Scene, { to, sentUs }: Question, missing: readonly string[]): SimProcess[] {
+  const joins = scene.history.requests.filter(({ request }) => request.type === "join");
+  return (to.status()?.bolts ?? []).flatMap(({ id, name, marks, linkUp }) => {
+    const server = scene.world.byId(id);
+    if (server === undefined || missing.includes(name) || marks.includes("orphaned") || linkUp === false) return [];
+    // A bolt that has joined meanwhile was not asked.
+    const isNew = joins.some((sent) => sent.to === server && (sent.answeredUs ?? Infinity) > sentUs);
+    return isNew || mayHaveForgotten(scene, server, sentUs) || server.status()?.phase !== "member" ? [] : [server];
+  });
 }

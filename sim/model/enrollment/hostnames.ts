@@ -56,7 +56,7 @@ export class Hostnames {
       const spanners = served.flatMap(({ saved }) =>
         saved?.receipt.message.hostname === name ? saved.receipt.message.genesis : [],
       );
-      const isShown = members.some((one) => one.status()?.pair?.conflicts.some(({ hostname }) => hostname === name));
+      const isShown = members.some((one) => one.status()?.sharedHostnames?.includes(name));
       if (!isShown && new Set(spanners).size < spanners.length)
         scene.fail("P6", null, `${name} is served under two keys, and no bolt says so`);
     }

@@ -10,6 +10,7 @@ import { Machines, type Enroll, type Machine } from "./machines.ts";
 import { auditNewcomers } from "./newcomers.ts";
 import { Grapevine } from "./news.ts";
 import { Removals } from "./removals.ts";
+import { Strangers } from "./strangers.ts";
 import { TokenAnswers } from "./token-answers.ts";
 import { Tokens } from "./tokens.ts";
 
@@ -20,14 +21,16 @@ export function enrollmentJudges(scene: Scene): Judge[] {
   const tokenAnswers = new TokenAnswers(facts, tokens);
   const licenses = new Licenses(facts);
   const removals = new Removals(facts);
-  const hostnames = new Hostnames(facts);
+  const strangers = new Strangers(facts);
+ const hostnames = new Hostnames(facts);
 
   function onEnrollmentReply(machine: Machine, by: SimProcess, request: Enroll, reply: AgentReply): void {
     const refusal = "refusal" in reply && reply.refusal.code !== enrollmentUncertain ? reply.refusal : null;
     if (refusal !== null) for (const judge of [tokens, hostnames]) judge.onRefusal(machine, by, request, refusal);
     tokens.onAsked(machine, request, refusal !== null && !request.again);
     const admission = machines.onReply(machine, request, reply);
-    if (admission !== null) for (const judge of [tokens, hostnames, removals, licenses]) judge.onAdmission(admission, by);
+    if (admission !== null)
+      for (const judge of [tokens, hostnames, removals, licenses, strangers]) judge.onAdmission(admission, by);
   }
 
   const judge: Judge = {
@@ -36,13 +39,14 @@ export function enrollmentJudges(scene: Scene): Judge[] {
       licenses.read();
       machines.onEvent(event);
       grapevine.onEvent(event);
+ strangers.check();
     },
     onRequest(sent) {
       machines.onRequest(sent);
       tokens.onRequest(sent);
     },
     onAnswer(sent, answer) {
-      for (const one of [tokenAnswers, tokens, removals, licenses]) one.onAnswer(sent, answer);
+      for (const one of [tokenAnswers, tokens, removals, licenses, strangers]) one.onAnswer(sent, answer);
     },
     onBoltReply(envoy, by, request, reply) {
       if (request.type === "enroll") machines.enter();
@@ -50,7 +54,8 @@ export function enrollmentJudges(scene: Scene): Judge[] {
       if (machine === undefined) return;
       if (request.type === "check-in" && (reply.type === "same" || reply.type === "policy")) {
         licenses.onServed(machine, by, request.held);
-        return removals.onServed(machine, by);
+        strangers.onServed(machine, by);
+ return removals.onServed(machine, by);
       }
       const isNewcomer = request.type === "enroll" && request.renames === undefined;
       if ("refusal" in reply) licenses.onRefusal(by, reply.refusal, isNewcomer);
@@ -61,10 +66,12 @@ export function enrollmentJudges(scene: Scene): Judge[] {
       clocks.read();
       machines.enter();
       grapevine.check();
+ strangers.check();
     },
     audit(audit) {
       removals.audit(audit);
       hostnames.audit(audit);
+ strangers.audit(audit);
       auditNewcomers(facts, audit);
       tokenAnswers.audit(audit);
       licenses.audit(audit);

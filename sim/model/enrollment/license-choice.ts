@@ -56,7 +56,9 @@ function bestOf(folder: readonly Installed[], isStandalone: boolean, nowMs: numb
     return isStandalone ? isGood || file === "unbound" : isGood && tier === "commercial";
   });
   const current = usable.filter(({ expiresMs }) => expiresMs > nowMs);
-  const [best] = (current.length > 0 ? current : usable).toSorted((a, b) => b.nodes - a.nodes || b.expiresMs - a.expiresMs);
+  const [best] = (current.length > 0 ? current : usable).toSorted(
+    (a, b) => b.nodes - a.nodes || b.expiresMs - a.expiresMs,
+  );
   // A standalone server is never worse off than with the free tier, until its license ends.
   return isStandalone && current.length > 0 && (best?.nodes ?? 0) <= freeTier.nodes ? undefined : best;
 }

@@ -61,7 +61,9 @@ export class Licenses {
     if (answer.type === "licence") this.#judgeReport(to, answer.licence, sentUs);
     if (request.type !== "reconfigure" || answer.type !== "reconfigured" || request.dryRun) return;
     const held = this.#heldBy(to);
-    const at = held.findIndex(({ terms, untilUs }) => terms === termsOf(request.settings.license) && untilUs === Infinity);
+    const at = held.findIndex(
+      ({ terms, untilUs }) => terms === termsOf(request.settings.license) && untilUs === Infinity,
+    );
     this.#end(held.slice(0, Math.max(0, at)));
   }
 
@@ -165,13 +167,15 @@ export class Licenses {
       const limit = Math.min(freeTier.nodes, ...this.#termsSince(other, 0).map(({ nodes }) => nodes));
       taken += Math.min(limit, this.#seats?.count(other, sinceUs - grapevine.spreadUs(server, other), -1, atUs) ?? 0);
     }
-    if (taken > seats) scene.fail("P6", server, `${text} at ${atUs / 1e6}s as with ${seats} seats taken, and ${taken} were`);
+    if (taken > seats)
+      scene.fail("P6", server, `${text} at ${atUs / 1e6}s as with ${seats} seats taken, and ${taken} were`);
   }
 
   #heardBy(server: SimProcess, sinceUs: number): SimProcess[] {
     const { scene, grapevine } = this.#facts;
     return scene.world.processes.filter(
-      (other) => other !== server && grapevine.contactSinceUs(server, other) + grapevine.spreadUs(server, other) <= sinceUs,
+      (other) =>
+        other !== server && grapevine.contactSinceUs(server, other) + grapevine.spreadUs(server, other) <= sinceUs,
     );
   }
 
@@ -210,7 +214,8 @@ export class Licenses {
   #heldBy(server: SimProcess): Held[] {
     const held = this.#held.get(server) ?? [];
     const terms = termsOf(server.config.license);
-    if (held.at(-1)?.terms !== terms) this.#held.set(server, [...held, { terms, untilUs: Infinity, epoch: server.epoch() }]);
+    if (held.at(-1)?.terms !== terms)
+      this.#held.set(server, [...held, { terms, untilUs: Infinity, epoch: server.epoch() }]);
     const all = this.#held.get(server) ?? held;
     // A server starts with the license that it has.
     if (all.length > 1 && all.at(-1)?.epoch !== server.epoch()) this.#end(all.slice(0, -1));

@@ -148,7 +148,7 @@ export class Machines {
     if (reply.type !== "enrolled") return null;
     const { message: assignment } = reply.assignment;
     const issuer = world.byId(assignment.issuer);
-    const sinceUs = askingSinceUs ?? 0;
+    const sinceUs = askingSinceUs ?? removal?.order.answeredUs ?? 0;
     const wasOut = issuer !== undefined && removal?.news.isKnownTo(issuer, sinceUs) === true;
     const isNew = wasOut || !machine.given.has(assignment.hostname);
     machine.given.add(assignment.hostname);

@@ -8,7 +8,9 @@ const lasting = /^(?:VOUCHER_(?:REFUSED|EXPIRED)|LICENSE_(?:LIMIT|EXPIRED)|IDENT
 const triesUs = 200_000_000;
 
 export function auditNewcomers({ scene, machines }: Facts, { members, quietUs }: Audit): void {
-  const isWhole = members.every((one) => one.status()?.bolts.every(({ id }) => members.some((other) => other.id === id)));
+  const isWhole = members.every((one) =>
+    one.status()?.bolts.every(({ id }) => members.some((other) => other.id === id)),
+  );
   if (!isWhole) return;
   for (const { envoy, last } of machines.all()) {
     const { endpoints, token } = envoy.enrollment;
@@ -16,7 +18,12 @@ export function auditNewcomers({ scene, machines }: Facts, { members, quietUs }:
     // The reply is for a hostname that it no longer asks for, if its disk was restored to before its enrollment.
     if (last?.reply.type === "enrolled" && last.reply.assignment.message.hostname !== last.request.hostname) continue;
     const isOpen = endpoints.every(({ bolt, addresses }) =>
-      members.some((one) => one.id === bolt && one.status()?.genesis === token.message.genesis && addresses[0] === one.config.addresses.grpc[0]),
+      members.some(
+        (one) =>
+          one.id === bolt &&
+          one.status()?.genesis === token.message.genesis &&
+          addresses[0] === one.config.addresses.grpc[0],
+      ),
     );
     if (isOpen && quietUs >= (triesUs * endpoints.length) / 3 + 60_000_000 && !lasting.test(envoy.refusal ?? ""))
       scene.fail("P6", null, `${envoy.hostname} still asks to enroll; the last answer was ${envoy.refusal ?? "none"}`);

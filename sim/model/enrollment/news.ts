@@ -66,6 +66,11 @@ export class Grapevine {
     return contact?.epochs === a.epoch() + b.epoch() ? contact.sinceUs : Infinity;
   }
 
+    /** The bolts that have been in contact with this one since a moment, and so were told of an order given then. */
+  contactsOf(server: SimProcess, sinceUs: number): SimProcess[] {
+    return this.#scene.world.processes.filter((other) => this.contactSinceUs(server, other) <= sinceUs);
+  }
+
   /** Whether every server that belongs to a spanner had the news by this moment. */
   isKnownToAll(news: News, sinceUs: number): boolean {
     return this.#scene.world.processes.every((one) => news.isKnownTo(one, sinceUs) || isOutside(one));
@@ -90,7 +95,8 @@ export class Grapevine {
     for (const one of processes.filter((process) => !ready.includes(process)))
       for (const other of processes) this.#contacts.delete(pairKey(one, other));
     for (const news of this.#news) {
-      for (const one of ready) {
+ if (news.heardUs.size === processes.length) continue;
+ for (const one of ready) {
         if (!news.heardUs.has(one) && this.#hasHeard(one, news)) news.heardUs.set(one, loop.nowUs);
       }
     }

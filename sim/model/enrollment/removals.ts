@@ -4,11 +4,12 @@
  */
 import { envoyTakenOut } from "../../../src/core/fleet-model/agent.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
+import type { Refusal } from "../../../src/core/kernel/refusal.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { outcomeOf, type SentRequest } from "../history.ts";
 import type { Audit } from "../judge.ts";
-import { removalLost, removalUnheard, undoneByCut } from "./excuses.ts";
-import { mayBeCut, mayHaveForgotten, type Facts } from "./facts.ts";
+import { ignoranceOf, undoneByCut } from "./excuses.ts";
+import { askedBy, mayBeCut, mayHaveForgotten, type Facts } from "./facts.ts";
 import { isNamed, type Admission, type Machine } from "./machines.ts";
 
 export class Removals {
@@ -22,7 +23,7 @@ export class Removals {
 
   onAnswer(sent: SentRequest, answer: AdminAnswer): void {
     const { scene, machines, grapevine } = this.#facts;
-    const { request, to } = sent;
+ const { request, to } = sent;
     if (request.type !== "take-out") return;
     if (answer.type === "refused") return this.#judgeRefusal(sent, request.envoy, answer.refusal);
     machines.enter();
@@ -30,21 +31,21 @@ export class Removals {
     if (answer.type !== "taken-out" || machine === undefined) return;
     if (!isNamed(machine, request.envoy) || answer.kind !== request.kind || answer.dryRun !== request.dryRun)
       scene.fail("P2", to, `was to ${request.kind} ${request.envoy}, and says ${answer.kind} of ${answer.hostname}`);
+    const asked = askedBy(scene, sent, answer.missing);
+    const twin = this.#servedUnder(request.envoy, sent, asked).find(({ envoy }) => envoy.id !== answer.envoy);
+    if (twin !== undefined) scene.fail("P6", to, `takes one of two keys out by the name ${request.envoy}`);
     // An enrollment at the same time may have come after the removal.
-    if (request.dryRun || (machine.enrolledUs >= sent.sentUs && machine.last?.request.again === true)) return;
-    const owner = answer.missing.includes(answer.name) ? undefined : scene.world.byId(answer.bolt);
-    const isOwnerAsked =
-      owner !== undefined &&
-      to.status()?.bolts.some(({ id, marks }) => id === owner.id && !marks.includes("fenced")) === true;
-    const by = isOwnerAsked && !mayHaveForgotten(scene, owner, sent.sentUs) ? [to, owner] : [to];
-    machine.removal = { order: sent, news: grapevine.tell(by) };
+    const mayBeBack = machine.enrolledUs >= sent.sentUs && machine.last?.request.again === true;
+    if (!request.dryRun && !mayBeBack) machine.removal = { order: sent, news: grapevine.tell([to, ...asked]) };
   }
 
   onServed({ envoy, removal }: Machine, by: SimProcess): void {
     if (removal === null) return;
     const { scene } = this.#facts;
-    if (!removal.news.isKnownTo(by, Infinity))
-      return scene.excuse(removal.news.isLost() ? removalLost : removalUnheard);
+    if (!removal.news.isKnownTo(by, Infinity)) {
+      if (servesBlindly(by)) scene.fail("P2", by, `serves ${envoy.hostname} without any news, and does not say so`);
+      return scene.excuse(ignoranceOf([removal.news]));
+    }
     if (mayBeCut(scene)) return scene.excuse(undoneByCut);
     scene.fail("P2", by, `serves ${envoy.hostname}, which an operator has taken out`);
   }
@@ -86,22 +87,33 @@ export class Removals {
   }
 
   /** A machine that is being served is neither unknown nor out already. */
-  #judgeRefusal(sent: SentRequest, text: string, { code, message }: { code: string; message: string }): void {
-    const { scene, machines } = this.#facts;
+  #judgeRefusal(sent: SentRequest, text: string, { code, message }: Refusal): void {
+    const { scene, grapevine } = this.#facts;
     if (code !== envoyTakenOut && (code !== "ENVOY_UNKNOWN" || message.includes("did not answer"))) return;
-    const members = sent.to.status()?.bolts ?? [];
-    for (const machine of machines.all()) {
-      const { id, saved, servedMs } = machine.envoy;
-      const held = saved?.receipt.message;
-      const owner = held === undefined ? undefined : scene.world.byId(held.placement.owner);
-      if (owner === undefined || (text !== id && text !== held?.hostname) || servedMs === null) continue;
-      const isAsked = members.some(
-        (one) => one.id === owner.id && one.linkUp !== false && !one.marks.includes("stale"),
-      );
-      const isThere =
-        machine.enrolledUs < sent.sentUs && !machines.mayBeRenamed(machine) && !mayHaveForgotten(scene, owner, 0);
-      if (isAsked && isThere && machine.envoy.refusal === null && machines.takeOutsOf(machine).length === 0)
-        scene.fail("P2", sent.to, `answers ${code} for ${machine.envoy.hostname}, which ${owner.name} serves`);
-    }
+    const asked = code === envoyTakenOut ? [sent.to, ...grapevine.contactsOf(sent.to, sent.sentUs)] : askedBy(scene, sent, []);
+    for (const { envoy } of this.#servedUnder(text, sent, asked))
+      scene.fail("P2", sent.to, `answers ${code} for ${envoy.hostname}, which is being served`);
   }
+
+  /** The machines with this hostname or key that one of these bolts surely had on record when the order was sent. */
+  #servedUnder(text: string, { sentUs }: SentRequest, bolts: readonly SimProcess[]): Machine[] {
+    const { scene, machines } = this.#facts;
+    return machines.all().filter((machine) => {
+      const { id, saved, servedMs, refusal } = machine.envoy;
+      const held = saved?.receipt.message;
+      if (held === undefined || (text !== id && text !== held.hostname) || servedMs === null) return false;
+      const owner = bolts.find((one) => one.id === held.placement.owner);
+      if (owner === undefined || refusal !== null || mayHaveForgotten(scene, owner, 0)) return false;
+      const isAsBefore = machine.enrolledUs < sentUs && machine.askingSinceUs === null && !machines.mayBeRenamed(machine);
+      return isAsBefore && machines.takeOutsOf(machine).length === 0;
+    });
+  }
+}
+
+/** Whether a restored bolt has heard none of its living peers since its start, and no check warns of that. */
+function servesBlindly(server: SimProcess): boolean {
+  const status = server.status();
+  const peers = status?.bolts.filter(({ id, marks }) => id !== server.id && !marks.includes("fenced") && !marks.includes("orphaned")) ?? [];
+  const isAlone = peers.length > 0 && peers.every(({ ageMs, linkUp }) => ageMs === null && linkUp !== true);
+  return isAlone && status?.removalsUnchecked !== true && server.disk.restores > 0;
 }

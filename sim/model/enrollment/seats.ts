@@ -14,7 +14,9 @@ interface Stay {
   /** Infinity for a machine that did not enroll there, or has not checked in. */
   readonly enrolledUs: number;
   firstServedUs: number;
-  lastServedUs: number;
+    lastServedUs: number;
+  /** How often the disk of the bolt had been replaced. A bolt may lose a machine with its disk, or get it back. */
+  readonly restores: number;
 }
 
 export class Seats {
@@ -33,7 +35,7 @@ export class Seats {
   onServed(machine: Machine, at: SimProcess, placement: Placement): void {
     const { nowUs } = this.#scene.world.loop;
     const last = this.#current.get(machine);
-    const isSame = last?.at === at && isSamePlacement(last.placement, placement);
+    const isSame = last?.at === at && last.restores === at.disk.restores && isSamePlacement(last.placement, placement);
     const stay = isSame ? last : this.#begin(machine, at, placement, Infinity);
     stay.firstServedUs = Math.min(stay.firstServedUs, nowUs);
     stay.lastServedUs = nowUs;
@@ -41,18 +43,15 @@ export class Seats {
 
   /** The machines that were served there from `servedUs` on, or had enrolled there by `enrolledUs`, until `untilUs`. */
   count(at: SimProcess, servedUs: number, enrolledUs: number, untilUs: number): number {
-    const { rewinds } = this.#scene.history;
     const stays = this.#stays.filter((stay) => {
-      if (stay.at !== at || stay.lastServedUs < untilUs) return false;
-      const fromUs = Math.min(stay.enrolledUs, stay.firstServedUs);
-      const isForgotten = rewinds.some(({ server, atUs }) => server === at && fromUs <= atUs && atUs <= untilUs);
-      return !isForgotten && (stay.firstServedUs <= servedUs || stay.enrolledUs <= enrolledUs);
+      const hadBegun = stay.firstServedUs <= servedUs || stay.enrolledUs <= enrolledUs;
+      return stay.at === at && hadBegun && stay.lastServedUs >= untilUs;
     });
     return new Set(stays.map(({ machine }) => machine)).size;
   }
 
   #begin(machine: Machine, at: SimProcess, placement: Placement, enrolledUs: number): Stay {
-    const stay = { machine, at, placement, enrolledUs, firstServedUs: Infinity, lastServedUs: -1 };
+    const stay = { machine, at, placement, enrolledUs, firstServedUs: Infinity, lastServedUs: -1, restores: at.disk.restores };
     this.#stays.push(stay);
     this.#current.set(machine, stay);
     return stay;

@@ -5,11 +5,10 @@ import type { UsedEnrollmentToken } from "../../../src/core/protocol/enrollment-
 import type { SimProcess } from "../../world/process.ts";
 import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
 import type { Audit } from "../judge.ts";
-import { mayBeCut, mayHaveForgotten, type Facts } from "./facts.ts";
+import { askedBy, mayBeCut, mayHaveForgotten, type Facts, type Question } from "./facts.ts";
 import type { Token, Tokens, Use } from "./tokens.ts";
 
 type AnswerOf<Type> = Extract<AdminAnswer, { type: Type }>;
-type Question = Pick<SentRequest, "to" | "sentUs">;
 
 /** The audit asks for the machines of so many tokens. */
 const auditedTokens = 3;
@@ -45,7 +44,11 @@ export class TokenAnswers {
     }
   }
 
-  #judgeCreation({ to, sentUs }: Question, asked: Extract<AdminRequest, { type: "token-create" }>, answer: AdminAnswer): void {
+  #judgeCreation(
+    { to, sentUs }: Question,
+    asked: Extract<AdminRequest, { type: "token-create" }>,
+    answer: AdminAnswer,
+  ): void {
     const { scene, clocks } = this.#facts;
     const isCountValid = asked.count >= 1 && asked.count <= statementLimits.count;
     if (answer.type === "refused" && answer.refusal.code === "COUNT_INVALID" && isCountValid)
@@ -58,13 +61,20 @@ export class TokenAnswers {
       scene.fail("P6", to, "makes a token with other terms than it was asked for");
   }
 
-  #judgeRevocation(sent: SentRequest, asked: Extract<AdminRequest, { type: "token-revoke" }>, answer: AdminAnswer): void {
+  #judgeRevocation(
+    sent: SentRequest,
+    asked: Extract<AdminRequest, { type: "token-revoke" }>,
+    answer: AdminAnswer,
+  ): void {
     const { scene, clocks } = this.#facts;
     const meant = [...this.#tokens.byId.values()].filter(({ id }) => id.startsWith(asked.token));
     if (answer.type === "token-revoked") {
       const { id } = answer.token;
-      const isAmbiguous = meant.some((token) => token.id !== id && this.#isKept(token, sent, []) && token.order.to === sent.to);
-      if (!id.startsWith(asked.token) || isAmbiguous) scene.fail("P2", sent.to, "revokes a token that may not be meant");
+      const isAmbiguous = meant.some(
+        (token) => token.id !== id && this.#isKept(token, sent, []) && token.order.to === sent.to,
+      );
+      if (!id.startsWith(asked.token) || isAmbiguous)
+        scene.fail("P2", sent.to, "revokes a token that may not be meant");
     }
     if (answer.type !== "refused" || answer.refusal.code !== "VOUCHER_UNKNOWN") return;
     const isOpen = asked.terms !== null && asked.terms.expiresMs > clocks.latestOfAllMs();
@@ -90,7 +100,12 @@ export class TokenAnswers {
     if (shown.size > unanswered.length) fail("a token that nobody has made");
   }
 
-  #whatIsWrong(question: Question, token: Token, shown: UsedEnrollmentToken, missing: readonly string[]): string | null {
+  #whatIsWrong(
+    question: Question,
+    token: Token,
+    shown: UsedEnrollmentToken,
+    missing: readonly string[],
+  ): string | null {
     const { scene, clocks, machines } = this.#facts;
     const { to, sentUs } = question;
     const { pattern, count, expiresMs, issuer } = token.signed.message;
@@ -99,12 +114,14 @@ export class TokenAnswers {
     if (clocks.earliestMs(token.order.to, sentUs) >= expiresMs && !mayHaveForgotten(scene, token.order.to, Infinity))
       return "that has expired";
     if (shown.isRevoked && !this.#tokens.mayBeRevoked(token)) return "as revoked that nobody has revoked";
-    if (!shown.isRevoked && token.revocations.some((news) => news.isKnownTo(to, sentUs)) && !mayBeCut(scene))
+    if (!shown.isRevoked && token.revocations.some((news) => news.isKnownTo(to, sentUs)))
       return "as open that was revoked";
     if (shown.used === null || machines.isSample()) return null;
-    if (shown.used < this.#visible(this.#tokens.lastingUses(token), question, missing).length) return "with too few uses";
+    if (shown.used < this.#visible(this.#tokens.lastingUses(token), question, missing).length)
+      return "with too few uses";
     // After a restore or a doubtful answer, one machine may have used it at two bolts.
-    const mayCountTwice = scene.history.rewinds.length > 0 || [...token.askers.keys()].some(({ last }) => last?.request.again === true);
+    const mayCountTwice =
+      scene.history.rewinds.length > 0 || [...token.askers.keys()].some(({ last }) => last?.request.again === true);
     return shown.used > this.#tokens.mostUses(token) && !mayCountTwice ? "with too many uses" : null;
   }
 
@@ -115,8 +132,14 @@ export class TokenAnswers {
     const fail = (what: string): void => scene.fail("P6", question.to, `lists the envoys of a token ${what}`);
     for (const { envoy, hostname } of envoys) {
       const machine = machines.get(envoy);
-      if (machine === undefined || (!token.askers.has(machine) && machine.askingSinceUs === null)) fail(`with ${hostname}, which never used it`);
-      else if (machine.removal !== null && grapevine.isKnownToAll(machine.removal.news, question.sentUs) && !mayBeCut(scene) && machine.askingSinceUs === null)
+      if (machine === undefined || (!token.askers.has(machine) && machine.askingSinceUs === null))
+        fail(`with ${hostname}, which never used it`);
+      else if (
+        machine.removal !== null &&
+        grapevine.isKnownToAll(machine.removal.news, question.sentUs) &&
+        !mayBeCut(scene) &&
+        machine.askingSinceUs === null
+      )
         fail(`with ${hostname}, which is out`);
     }
     if (next !== null) return;
@@ -129,7 +152,8 @@ export class TokenAnswers {
   /** The uses at bolts that have answered the question, and that have forgotten nothing since. */
   #visible(uses: readonly Use[], question: Question, missing: readonly string[]): Use[] {
     return uses.filter(
-      ({ owner, atUs, sinceUs }) => owner !== null && atUs < question.sentUs && this.#hasAnswered(owner, sinceUs, question, missing),
+      ({ owner, atUs, sinceUs }) =>
+        owner !== null && atUs < question.sentUs && this.#hasAnswered(owner, sinceUs, question, missing),
     );
   }
 
@@ -141,12 +165,8 @@ export class TokenAnswers {
     return isOpen && isOlder && this.#hasAnswered(order.to, order.sentUs, question, missing);
   }
 
-  #hasAnswered(server: SimProcess, sinceUs: number, { to, sentUs }: Question, missing: readonly string[]): boolean {
+  #hasAnswered(server: SimProcess, sinceUs: number, question: Question, missing: readonly string[]): boolean {
     const { scene } = this.#facts;
-    const shown = to.status()?.bolts.find(({ id }) => id === server.id);
-    if (shown === undefined || missing.includes(shown.name) || mayHaveForgotten(scene, server, sinceUs)) return false;
-    // A bolt that has joined meanwhile was not asked.
-    const isNew = scene.history.requests.some((sent) => sent.to === server && sent.request.type === "join" && (sent.answeredUs ?? Infinity) > sentUs);
-    return !isNew && !shown.marks.includes("orphaned") && server.status()?.phase === "member";
+    return askedBy(scene, question, missing).includes(server) && !mayHaveForgotten(scene, server, sinceUs);
   }
 }

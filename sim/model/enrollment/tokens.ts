@@ -7,13 +7,18 @@ import type { Refusal } from "../../../src/core/kernel/refusal.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
-import { revocationUnheard, undoneByCut, usesLost } from "./excuses.ts";
+import { ignoranceOf } from "./excuses.ts";
 import { mayBeCut, mayHaveForgotten, type Facts } from "./facts.ts";
 import { fits, idOf, type Admission, type Enroll, type Machine } from "./machines.ts";
 import type { News } from "./news.ts";
 
+/** A restored bolt gets back each use of a token for at most this many machines. */
+const exactUsesMax = 100;
+
 export interface Use extends Admission {
-  readonly atUs: number;
+    readonly atUs: number;
+  /** Null where the use is not followed to other bolts. */
+  readonly news: News | null;
 }
 
 export interface Token {
@@ -34,8 +39,16 @@ export class Tokens {
   /** When each bolt was seen to be out of the spanner, which cancels its tokens. */
   readonly #departures = new Map<string, News>();
 
+    /** Whether other bolts may have to know of a use: to give it back after a restore, or as a standby. */
+  readonly #followsUses: boolean;
+
   constructor(facts: Facts) {
     this.#facts = facts;
+    const { steps, bolts } = facts.scene.scenario;
+    const kinds = new Set<string>(steps.map((step) => ("do" in step ? step.do : step.fault)));
+    const hasPair = Object.values(bolts.each).some(({ peers }) => peers !== undefined);
+    this.#followsUses = hasPair || ["restore", "old-image", "wipe", "lose-disk"].some((kind) => kinds.has(kind));
+    if (kinds.has("revoke-token") || kinds.has("take-out")) facts.grapevine.watch();
   }
 
   onRequest(sent: SentRequest): void {
@@ -48,7 +61,7 @@ export class Tokens {
       const id = idOf(answer.token);
       this.byId.set(id, { id, signed: answer.token, order: sent, uses: [], askers: new Map(), revocations: [] });
     } else if (answer.type === "token-revoked" && !isDryRun(sent.request))
-      this.byId.get(answer.token.id)?.revocations.push(grapevine.tell([sent.to]));
+      this.byId.get(answer.token.id)?.revocations.push(grapevine.tell([sent.to, ...grapevine.contactsOf(sent.to, sent.sentUs)]));
     else if (answer.type === "removed" && !answer.dryRun && answer.by === sent.to.id && this.byId.size > 0)
       this.#departures.set(answer.target, grapevine.tell([sent.to]));
   }
@@ -60,26 +73,28 @@ export class Tokens {
   }
 
   onAdmission(admission: Admission): void {
-    const { scene, clocks } = this.#facts;
-    const { request, assignment, owner, sinceUs } = admission;
+    const { scene, clocks, grapevine } = this.#facts;
+ const { request, assignment, owner, sinceUs } = admission;
     const token = this.byId.get(idOf(request.token));
     if (token === undefined) return;
     const { pattern, expiresMs, issuer } = token.signed.message;
     const deciders = owner === null ? scene.world.processes : [owner];
     const fail = (what: string): void => scene.fail("P6", owner, `lets ${assignment.hostname} in with a token ${what}`);
     const isKnown = (news: News): boolean => deciders.every((one) => news.isKnownTo(one, sinceUs));
-    token.uses.push({ ...admission, atUs: scene.world.loop.nowUs });
+    const isFollowed = this.#followsUses && owner !== null && token.signed.message.count <= exactUsesMax;
+    
+    const news = isFollowed ? grapevine.tell([owner]) : null;
+    token.uses.push({ ...admission, atUs: scene.world.loop.nowUs, news });
     if (!fits(pattern, assignment.hostname)) fail("for other hostnames");
     if (deciders.every((one) => clocks.earliestMs(one, sinceUs) >= expiresMs)) fail("that has expired");
     const departure = this.#departures.get(issuer);
     if (departure !== undefined && isKnown(departure) && !mayBeCut(scene) && !this.#isMember(issuer, owner))
       fail("of a bolt that was removed");
     if (token.revocations.length > 0) {
-      if (!token.revocations.some(isKnown)) scene.excuse(revocationUnheard);
-      else if (mayBeCut(scene)) scene.excuse(undoneByCut);
-      else fail("that was revoked");
+      if (token.revocations.some(isKnown)) fail("that was revoked");
+      else scene.excuse(ignoranceOf(token.revocations));
     }
-    if (owner !== null) this.#judgeCount(token, owner, fail);
+    if (owner !== null) this.#judgeCount(token, owner, sinceUs, fail);
   }
 
   /** A refusal of the token needs a reason. */
@@ -152,16 +167,37 @@ export class Tokens {
     return [...new Map(lasting.map((use) => [use.machine, use])).values()];
   }
 
-  #judgeCount(token: Token, owner: SimProcess, fail: (what: string) => void): void {
+  #judgeCount(token: Token, owner: SimProcess, sinceUs: number, fail: (what: string) => void): void {
     const { scene } = this.#facts;
     const { count } = token.signed.message;
     if (token.uses.length <= count) return;
-    const here = this.lastingUses(token).filter((use) => use.owner === owner);
-    if (here.length <= count) return;
-    const kept = here.filter(({ sinceUs }) => !mayHaveForgotten(scene, owner, sinceUs));
-    const isEmptied = scene.history.rewinds.some(({ server, toUs }) => server === owner && toUs === 0);
-    if (kept.length <= count && isEmptied) return scene.excuse(usesLost);
-    fail(kept.length > count ? "whose uses are spent" : "whose uses were spent before a restore");
+    const lasting = this.lastingUses(token);
+    if (!lasting.some((use) => use === token.uses.at(-1))) return;
+    const here = lasting.filter((use) => use.owner === owner);
+    const forgotten = here.filter((use) => {
+      return use !== token.uses.at(-1) && mayHaveForgotten(scene, owner, use.sinceUs) && !this.#isRecalled(use, owner, sinceUs);
+    });
+    if (here.length - forgotten.length > count) fail("whose uses are spent");
+    else if (here.length > count) scene.excuse(ignoranceOf(forgotten.flatMap(({ news }) => news ?? [])));
+    else if (here.length + lasting.filter((use) => this.#isInherited(use, owner, sinceUs)).length > count)
+      fail("whose uses were spent at its primary");
+  }
+
+  #isRecalled({ news }: Use, owner: SimProcess, sinceUs: number): boolean {
+    return news?.isKnownTo(owner, sinceUs) === true && !mayHaveForgotten(this.#facts.scene, owner, Infinity);
+  }
+
+  /** Whether a standby that has taken over must count this use at its primary (SB-35). */
+  #isInherited({ owner: primary, news }: Use, standby: SimProcess, sinceUs: number): boolean {
+    const { history } = this.#facts.scene;
+    const status = standby.status();
+    if (primary === null || status?.standbys?.[primary.id] !== standby.id || history.rewinds.length > 0) return false;
+    if (history.events.some((event) => "fault" in event && /^(?:copy-|clone|thief)/u.test(event.fault))) return false;
+    const orders = history.requests.filter(({ request }) => !isDryRun(request) && /^(?:promote|takeover|return|drain)$/u.test(request.type));
+    const [first] = orders;
+    const isInCharge = first?.answer?.type === "promoted" && first.to === standby && (first.answeredUs ?? Infinity) < sinceUs;
+    const isFenced = status.bolts.some(({ id, marks }) => id === primary.id && marks.includes("fenced"));
+    return isInCharge && isFenced && orders.length === 1 && news?.isKnownTo(standby, first.sentUs) === true;
   }
 
   /** Whether `envoys replace` has surely given back the one use of this machine, at every bolt. */

@@ -87,6 +87,13 @@ export const enrollmentSteps = [
         command: typed("envoys admit", {}, step.envoy),
       }),
   }),
+    stepKind("list-expected", {
+    about: "An operator lists the machines that have enrolled or moved, and not checked in.",
+    fields: { on },
+    answers: ["expected"],
+    play: (step, operator) =>
+      operator.give(step.on, step.id, { request: { type: "expected" }, command: ["envoys", "expected"] }),
+  }),
   ...tokenSteps,
   ...serverSteps,
 ] as const;

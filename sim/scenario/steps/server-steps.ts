@@ -48,7 +48,11 @@ export const serverSteps = [
       const folders = simulator.state(keptFolders);
       const former = folders.get(config.license) ?? boundAgain(bolt, config.license, signatures);
       const folder = [...(step.alone ? [] : former), simLicenseText(bolt, { ...terms, file }, signatures)];
-      const chosen = chooseLicense(folder, { name: bolt, mode: config.mode, nowMs: clock.wallMs(loop.nowUs) }, signatures);
+      const chosen = chooseLicense(
+        folder,
+        { name: bolt, mode: config.mode, nowMs: clock.wallMs(loop.nowUs) },
+        signatures,
+      );
       const forged = step.unchecked ? simLicense(bolt, { ...terms, file: "forged" }, signatures) : null;
       const license = forged ?? (chosen.ok ? (chosen.value.license?.file ?? new Uint8Array(0)) : null);
       // The operator puts the files back as they were when the reload is refused.

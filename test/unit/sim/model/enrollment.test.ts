@@ -25,7 +25,8 @@ ${steps.map((step) => `  - {at: 20s, ${step}}\n`).join("")}
   return run;
 }
 
-const found = ({ checker }: ScenarioRun): string[] => checker.violations().map(({ oracle, text }) => `${oracle} ${text}`);
+const found = ({ checker }: ScenarioRun): string[] =>
+  checker.violations().map(({ oracle, text }) => `${oracle} ${text}`);
 
 /** Lets b1 seem to give this reply to the first or the last machine. */
 function reply(run: ScenarioRun, at: 0 | -1, type: "enroll" | "check-in", answer: "yes" | ErrorCode): string[] {
@@ -56,7 +57,9 @@ describe("SM-9: the judges of enrollments", () => {
     ["that has expired", [], "hostnames: '*', uses: 2, ttl: 1m"],
     ["that was revoked", ["do: revoke-token, on: b1, enrollment_token: t"], undefined],
   ])("find an admission with a token %s", (what, steps, token) => {
-    expect(reply(played(steps, token), -1, "enroll", "yes")).toEqual([`P6 lets late.b1.example.com in with a token ${what}`]);
+    expect(reply(played(steps, token), -1, "enroll", "yes")).toEqual([
+      `P6 lets late.b1.example.com in with a token ${what}`,
+    ]);
   });
 
   it.each([
@@ -71,8 +74,12 @@ describe("SM-9: the judges of enrollments", () => {
 
   it("find a removed machine that is served, and an enrolled one that is turned away", () => {
     const run = played(["do: take-out, on: b1, envoy: web1.b1.example.com"]);
-    expect(reply(run, 0, "check-in", "yes")).toEqual(["P2 serves web1.b1.example.com, which an operator has taken out"]);
-    expect(reply(played([]), 0, "check-in", "ENVOY_REMOVED")).toEqual([expect.stringContaining("nobody has taken out")]);
+    expect(reply(run, 0, "check-in", "yes")).toEqual([
+      "P2 serves web1.b1.example.com, which an operator has taken out",
+    ]);
+    expect(reply(played([]), 0, "check-in", "ENVOY_REMOVED")).toEqual([
+      expect.stringContaining("nobody has taken out"),
+    ]);
   });
 
   it("find a hostname that is given twice", () => {
@@ -95,6 +102,8 @@ describe("SM-9: the judges of enrollments", () => {
     expect(answer(played([]), { type: "token-list" }, emptied)).toEqual(["P6 lists not all open tokens"]);
     const blocked = (real: AdminAnswer): AdminAnswer =>
       real.type === "licence" ? { ...real, licence: { ...real.licence, stage: "blocked" } } : real;
-    expect(answer(played([]), { type: "licence" }, blocked)).toEqual([expect.stringContaining("blocked in place of within")]);
+    expect(answer(played([]), { type: "licence" }, blocked)).toEqual([
+      expect.stringContaining("blocked in place of within"),
+    ]);
   });
 });

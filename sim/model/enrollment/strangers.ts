@@ -1,0 +1,81 @@
+/**
+ * The machines of a removed bolt that no other bolt has heard of wait for `envoys admit` (docs/STOLEN.md). They are not
+ * served before that order, and they are after it.
+ */
+import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
+import type { SimProcess } from "../../world/process.ts";
+import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
+import type { Audit } from "../judge.ts";
+import type { Facts } from "./facts.ts";
+import { isNamed, type Admission, type Machine } from "./machines.ts";
+
+export class Strangers {
+  readonly #facts: Facts;
+  /** The machines that have enrolled at a bolt which has been cut off ever since, with that bolt. */
+  readonly #unheardOf = new Map<Machine, SimProcess>();
+  readonly #admitted = new Map<Machine, SentRequest>();
+
+  constructor(facts: Facts) {
+    this.#facts = facts;
+  }
+
+  onAdmission({ machine, request, owner }: Admission): void {
+    if (owner !== null && !request.again && this.#isCutOff(owner)) this.#unheardOf.set(machine, owner);
+    else this.#unheardOf.delete(machine);
+  }
+
+  check(): void {
+    for (const [machine, owner] of this.#unheardOf) {
+      if (machine.askingSinceUs !== null || (owner.isUp() && !this.#isCutOff(owner))) this.#unheardOf.delete(machine);
+    }
+  }
+
+  onAnswer(sent: SentRequest, answer: AdminAnswer): void {
+    const { request } = sent;
+    if (request.type !== "envoy-admit" || answer.type !== "envoy-admitted") return;
+    const machine = this.#facts.machines.get(answer.envoy);
+    if (machine === undefined) return;
+    if (!isNamed(machine, request.envoy)) this.#facts.scene.fail("P2", sent.to, `admits ${answer.hostname} unasked`);
+    if (!request.dryRun) this.#admitted.set(machine, sent);
+  }
+
+  onServed(machine: Machine, by: SimProcess): void {
+    const owner = this.#unheardOf.get(machine);
+    if (owner === undefined || owner.id === by.id) return;
+    this.#unheardOf.delete(machine);
+    const { scene } = this.#facts;
+    // A bolt that is fenced or has left is believed.
+    const mayBeLetIn = this.#orders().some(({ request }) => {
+      if (request.type === "envoy-admit") return isNamed(machine, request.envoy);
+      return request.type === "takeover" || request.type === "promote" || request.type === "leave";
+    });
+    const hasTwin = scene.world.processes.some((other) => other !== owner && other.id === owner.id);
+    if (!mayBeLetIn && !hasTwin && owner.config.peers === undefined)
+      scene.fail("P6", by, `serves ${machine.envoy.hostname}, which only the removed ${owner.name} vouches for`);
+  }
+
+  audit({ members, quietUs }: Audit): void {
+    const { scene, machines } = this.#facts;
+    // The agent asks one bolt of its list in each interval.
+    if (members.length === 0 || quietUs < 2 * (scene.world.processes.length + 1) * scene.scenario.bolts.checkin) return;
+    for (const [machine, { to, sentUs }] of this.#admitted) {
+      const { envoy } = machine;
+      if (!envoy.isUnconfirmed || !envoy.isHealthy() || machines.takeOutsOf(machine).length > 0) continue;
+      const isUndisturbed =
+        scene.history.rewinds.every(({ atUs }) => atUs < sentUs) &&
+        this.#orders().every(({ request, sentUs: laterUs }) => laterUs < sentUs || !["remove", "leave", "takeover"].includes(request.type));
+      const isNameShared = machines.all().some((other) => other !== machine && other.asked.has(envoy.hostname));
+      if (isUndisturbed && !isNameShared) scene.fail("P2", to, `has admitted ${envoy.hostname}, which still waits`);
+    }
+  }
+
+  #orders(): SentRequest[] {
+    return this.#facts.scene.history.requests.filter((sent) => !isDryRun(sent.request) && outcomeOf(sent) !== "refused");
+  }
+
+  #isCutOff(server: SimProcess): boolean {
+    const { processes, conditions } = this.#facts.scene.world;
+    const others = processes.filter((other) => other !== server);
+    return others.length > 0 && others.every(({ index }) => conditions.link(server.index, index).cutsStreams);
+  }
+}
