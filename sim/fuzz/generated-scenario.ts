@@ -25,6 +25,7 @@ import { authorsTheme } from "./themes/authors.ts";
 import { claimsTheme } from "./themes/claims.ts";
 import { enrollmentTheme } from "./themes/enrollment.ts";
 import { readsTheme } from "./themes/reads.ts";
+import { troubleTheme } from "./themes/trouble.ts";
 import { upgradesTheme } from "./themes/upgrades.ts";
 import { drawWorld, usualIntervals, type BoltSettings, type RunSettings, type Shape } from "./world-plan.ts";
 
@@ -45,6 +46,7 @@ const themesByTopic = {
   reads: [readsTheme, fleetTheme, policyTheme],
   upgrades: [upgradesTheme],
   standby: [standbyTheme],
+  trouble: [troubleTheme],
 } as const satisfies Readonly<Record<string, readonly Theme[]>>;
 
 export type Topic = keyof typeof themesByTopic;
@@ -206,7 +208,7 @@ function fileContent(generated: GeneratedScenario): object {
 /** The text of a scenario file that plays the same run. */
 export function scenarioText(generated: GeneratedScenario): string {
   const { about, seed } = generated;
-  const document = new Document(fileContent(generated));
+  const document = new Document(fileContent(generated), { aliasDuplicateObjects: false });
   document.commentBefore = ` Made by: vigosim fuzz --about ${about} --seed ${seed}`;
   if (generated.isAimed === true) document.commentBefore += ", with one more fault by vigosim campaign";
   // Each step has a line of its own, as in files written by hand.
