@@ -38,6 +38,7 @@ export function simOperator(run: ScenarioRun): Simulator {
     enroll: (settings, beside) => enroll(run, settings, beside),
     enrollAgain: (envoy, settings) => enrollAgain(run, envoy, settings),
     installLicense: (server, id, license) => reload(run, server, id, { ...run.bolt(server).config, license }),
+    repeatRenames: () => repeatRenames(run),
     cause(fault) {
       run.model.onEvent(fault);
       applyFault(run, fault);
@@ -132,15 +133,28 @@ function enroll(run: ScenarioRun, settings: EnrollmentSettings, beside: string):
   run.envoys.set(settings.hostname, run.world.addEnvoy(settings, run.bolt(beside)));
 }
 
+/** The settings by which each renamed machine has got its hostname. */
+const renames = new WeakMap<SimEnvoy, EnrollmentSettings>();
+
+function repeatRenames(run: ScenarioRun): void {
+  for (const envoy of run.world.envoys) {
+    const last = renames.get(envoy);
+    if (last === undefined || last.hostname === envoy.saved?.receipt.message.hostname) continue;
+    const endpoints = run.world.processes.filter((one) => one.status()?.phase === "member").map(endpointOf);
+    enrollAgain(run, envoy, { hostname: last.hostname, token: last.token, endpoints });
+  }
+}
+
 /** Steps and expectations know the machine by a new name as soon as the agent has saved it. */
 function enrollAgain(run: ScenarioRun, envoy: SimEnvoy, settings: EnrollmentSettings): void {
   if (!envoy.isUp()) return;
   const { hostname } = settings;
-  if (hostname !== envoy.hostname) envoy.askedNames = [...envoy.askedNames, hostname];
+  if (hostname !== envoy.saved?.receipt.message.hostname) envoy.askedNames = [...envoy.askedNames, hostname];
   envoy.onRenamed = (name) => {
     if (run.envoys.get(envoy.hostname) === envoy) run.envoys.delete(envoy.hostname);
     run.envoys.set(name, envoy);
     envoy.hostname = name;
+    renames.set(envoy, settings);
   };
   const { saved } = envoy;
   envoy.crash();

@@ -21,8 +21,8 @@ const lost = declareExcuse({
 export const undoneByCut = declareExcuse({
   name: "a cut has undone the removal of a machine",
   of: "P2",
-  page: "OPERATING.md",
-  says: "What the removed bolt signed stays valid, unless `--cut ROW` undoes everything after that row, including admissions.",
+  page: "REMOVALS.md",
+  says: "`--cut` undoes the removals of machines that were ordered at that bolt after that row.",
   check: null,
 });
 

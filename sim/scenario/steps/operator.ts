@@ -104,6 +104,8 @@ export interface Simulator extends Operator<SimEnvoy> {
   enrollAgain(machine: SimEnvoy, settings: EnrollmentSettings): void;
   /** Replaces the license file of a server, and has it reload. */
   installLicense(server: string, id: string | undefined, license: Uint8Array): void;
+  /** Enrolls each machine again under its new hostname, if its disk was put back to before its rename. */
+  repeatRenames(): void;
   /** Causes a fault, as if the scenario had it at this moment. */
   cause(fault: Fault): void;
 }

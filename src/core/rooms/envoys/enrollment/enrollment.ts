@@ -21,6 +21,7 @@ import {
 } from "../../../fleet-model/statement.ts";
 import { required } from "../../../kernel/assert.ts";
 import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
+import { mark } from "../../../kernel/mark.ts";
 import type { Refusal } from "../../../kernel/refusal.ts";
 import { ofMs, type Micros } from "../../../kernel/time.ts";
 import { matches, parsePattern } from "../../../pattern/glob.ts";
@@ -69,6 +70,7 @@ export function enrollForPeer(room: EnvoysRoom, call: CallId, newcomer: Enrollme
   if (isKnown(room, envoy)) return answerKnown(room, call, envoy, "peer-enrolled", ctx);
   const owner = ctx.world.roster.routing().route(hostname)?.owner.bolt;
   if (owner !== ctx.world.self) {
+    mark("a relayed enrollment reached a bolt that does not own the hostname");
     const refusal = refusals.ownerUnavailable(owner === undefined ? "nobody" : nameOf(ctx.world, owner));
     return ctx.respond(call, refusedReply("peer-enrolled", refusal));
   }
@@ -88,6 +90,7 @@ export function onRelayedEnrollment(
   const refused = outcome.ok && outcome.reply.type === "refused" ? outcome.reply.refusal : null;
   const name = nameOf(ctx.world, owner);
   const isUncertain = !outcome.ok && outcome.perhapsDone;
+  if (isUncertain) mark("a relayed enrollment got no answer");
   const refusal = refused ?? (isUncertain ? refusals.ownerSilent(name) : refusals.ownerUnavailable(name));
   ctx.respond(call, refusedReply("enrolled", refusal));
 }
@@ -117,7 +120,10 @@ export function answerKnown(
   type: EnrollmentReply,
   ctx: EnvoysContext,
 ): void {
-  if (room.writing.has(envoy)) return ctx.respond(call, refusedReply(type, refusals.busy));
+  if (room.writing.has(envoy)) {
+    mark("a key enrolled again while its record was being stored");
+    return ctx.respond(call, refusedReply(type, refusals.busy));
+  }
   const entry = required(room.ledger.get(envoy), "a known envoy has no record");
   const { record, assignment } = entry;
   if (assignment !== null && hasCurrentAssignment(entry, ctx.world))
@@ -192,6 +198,7 @@ function judgeEnrollmentToken(
   // A standby that replaces its primary adds the uses at the primary. They are null while still being counted.
   const before = usesInCopies(room, id, world);
   if (before === null) return refusals.busy;
+  if (before > 0) mark("a standby counted the uses of a token at its primary");
   const spent = before + usesHere(room, token, world);
   return spent < count ? null : refusals.enrollmentTokenRefused(`all ${count} of its uses are spent`);
 }
@@ -237,8 +244,10 @@ export function onEnvoyLookedUp(
   const known = latestRecords(withLastKnown(replies, hostname, ctx.world)).find((one) => one.envoy === envoy);
   const missing = new Set(replies.flatMap(({ bolt, reply }) => (reply === null ? [bolt] : [])));
   const isDead = (bolt: BoltId): boolean => missing.has(bolt) && ctx.world.roster.view().fenced.has(bolt);
-  if (known !== undefined && known.state !== "removed" && !isDead(known.holder))
-    return enrollAt(known.holder, call, newcomer, ctx);
+  if (known !== undefined && known.state !== "removed") {
+    if (!isDead(known.holder)) return enrollAt(known.holder, call, newcomer, ctx);
+    mark("a key enrolled again while its bolt was dead");
+  }
   const last = known?.placement ?? null;
   enrollByRoute(
     room,
