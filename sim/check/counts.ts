@@ -120,7 +120,7 @@ function missingFindings(
   const ledger = process.bolt()?.ledger;
   return [...placed].flatMap(([envoy, { hostname, placement, isHealthy }]) => {
     if (placement.owner !== process.id || waiting.has(envoy)) return [];
-    const state = ledger?.get(envoy)?.record.state.type;
+    const state = ledger?.recordOrRemoval(envoy)?.state.type;
     // The bolt accounts for an envoy that it holds or has removed. For an agent that is off or ignores redirects, any
     // record will do, because the agent may not have learned yet that it was moved.
     const isNamed = state === "held" || state === "removed" || (state !== undefined && !isHealthy);

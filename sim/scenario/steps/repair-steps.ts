@@ -25,6 +25,7 @@ export const repairSteps = [
         else if (status.phase === "member") repairMember(server, status, step.activate, simulator);
         else bringBack(server, status, members, simulator);
       }
+      simulator.repeatRenames();
     },
   }),
   simulatedStep("follow-advice", {
