@@ -218,7 +218,7 @@ function isTakenOut(envoy: SimEnvoy, healthy: readonly SimProcess[], all: readon
   const isOut = (record: EnvoyRecord | undefined): boolean =>
     record?.envoy === envoy.id && record.state.type === "removed" && ends(record.state.last);
   return (
-    healthy.some((process) => isOut(process.bolt()?.ledger.get(envoy.id)?.record)) ||
+    healthy.some((process) => isOut(process.bolt()?.ledger.recordOrRemoval(envoy.id))) ||
     off.some(({ disk }) => disk.saved().envoys.some(({ record }) => isOut(record)))
   );
 }
