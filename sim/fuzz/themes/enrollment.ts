@@ -103,8 +103,8 @@ class EnrollmentEvents {
     const wrong = random.pick([{ uses: 0 }, { uses: 100_001 }, { hostnames: "a b" }]);
     const event = random.pick<EventInput>([
       { do: "list-tokens", on },
-{ do: "list-tokens", on },
-{ do: "list-expected", on },
+      { do: "list-tokens", on },
+      { do: "list-expected", on },
       { do: "token-uses", on, enrollment_token: name },
       { do: "make-token", on, as: "wrong", hostnames: "*", ...wrong },
     ]);
@@ -206,7 +206,7 @@ class EnrollmentEvents {
     ];
   };
 
-    /** A machine enrolls at a bolt that is cut off. That bolt is removed, and an operator may admit the machine. */
+  /** A machine enrolls at a bolt that is cut off. That bolt is removed, and an operator may admit the machine. */
   readonly stranger: EventGenerator = (context) => {
     const { actors, random, world, nowMs } = context;
     const server = random.pick(actors.removable(nowMs));
@@ -215,7 +215,13 @@ class EnrollmentEvents {
     const { name: bolt } = server;
     const on = actors.anchor.name;
     const envoy = `stranger${nowMs}.${bolt}.example.com`;
-    const admitted = [6, 10].map((intervals) => at(nowMs + 5_000 + intervals * Math.min(world.checkinMs, 20_000), { do: "admit-envoy", on: anyBolt(context), envoy }));
+    const admitted = [6, 10].map((intervals) =>
+      at(nowMs + 5_000 + intervals * Math.min(world.checkinMs, 20_000), {
+        do: "admit-envoy",
+        on: anyBolt(context),
+        envoy,
+      }),
+    );
     return [
       at(nowMs, { fault: "isolate", bolts: bolt, until: momentText(nowMs + 4_000) }),
       at(nowMs + 100, { do: "enrol", on: bolt, hostname: envoy }),
@@ -223,6 +229,28 @@ class EnrollmentEvents {
       at(nowMs + 5_000, { do: "remove", on, bolt, recovery: true }),
       at(context.faultsEndMs + 30_000, { do: "remove", on, bolt, recovery: true }),
       ...(random.percent(70) ? admitted : []),
+    ];
+  };
+
+  /** Machines are taken out at a bolt which is then removed as stolen, and their removals are undone. */
+  readonly undone: EventGenerator = (context) => {
+    const { actors, random, world, nowMs, faultsEndMs } = context;
+    const server = random.pick(actors.removable(nowMs));
+    const { name: bolt } = server;
+    const [envoy] = random.pick([...actors.envoys].filter(([, by]) => by !== bolt));
+    if (world.shape !== "spanner") return null;
+    server.phase = "gone";
+    const on = actors.anchor.name;
+    const cut = `theft-${nowMs}`;
+    const removedMs = laterMs(context, nowMs + 1_000);
+    return [
+      at(nowMs, { do: "mark", bolt, as: cut }),
+      at(nowMs + 100, { do: "take-out", on: bolt, envoy }),
+      ...(random.percent(25) ? [at(nowMs + 600, { do: "enrol", on, hostname: envoy })] : []),
+      at(removedMs, { do: "remove", on, bolt, recovery: true }),
+      at(removedMs + 500, { fault: "power-cut", bolt }),
+      at(removedMs + 1_000, { do: "undo-removals", on, bolt, cut, all: random.percent(50) }),
+      at(Math.max(removedMs, faultsEndMs) + 30_000, { do: "remove", on, bolt, recovery: true }),
     ];
   };
 
@@ -240,7 +268,16 @@ export const enrollmentTheme: Theme = (context) => {
   const own = new EnrollmentEvents();
   const licenses = licensePlan(context);
   const often = [own.madeAndUsed, own.revoked, own.asked, own.takenOut, own.reinstalled, own.renamed, own.restored];
-  const events = [...often, ...often, own.usedLater, own.twoHistories, own.stranger, own.contested, ...licenses.events];
+  const events = [
+    ...often,
+    ...often,
+    own.usedLater,
+    own.twoHistories,
+    own.stranger,
+    own.undone,
+    own.contested,
+    ...licenses.events,
+  ];
   // A few groups are certain.
   const first = [own.madeAndUsed, context.random.pick(often), context.random.pick(often)].map((generate, number) => {
     return generate({ ...context, nowMs: context.nowMs + number }) ?? [];

@@ -22,7 +22,12 @@ export interface Facts {
 export function mayBeCut({ history }: Scene): boolean {
   return history.requests.some((sent) => {
     const { request } = sent;
-    return request.type === "remove" && request.cut !== null && !request.dryRun && outcomeOf(sent) !== "refused";
+    return (
+      (request.type === "remove" || request.type === "removals-undo") &&
+      request.cut !== null &&
+      !request.dryRun &&
+      outcomeOf(sent) !== "refused"
+    );
   });
 }
 

@@ -22,7 +22,7 @@ export function enrollmentJudges(scene: Scene): Judge[] {
   const licenses = new Licenses(facts);
   const removals = new Removals(facts);
   const strangers = new Strangers(facts);
- const hostnames = new Hostnames(facts);
+  const hostnames = new Hostnames(facts);
 
   function onEnrollmentReply(machine: Machine, by: SimProcess, request: Enroll, reply: AgentReply): void {
     const refusal = "refusal" in reply && reply.refusal.code !== enrollmentUncertain ? reply.refusal : null;
@@ -39,11 +39,12 @@ export function enrollmentJudges(scene: Scene): Judge[] {
       licenses.read();
       machines.onEvent(event);
       grapevine.onEvent(event);
- strangers.check();
+      strangers.check();
     },
     onRequest(sent) {
       machines.onRequest(sent);
       tokens.onRequest(sent);
+      removals.onRequest(sent);
     },
     onAnswer(sent, answer) {
       for (const one of [tokenAnswers, tokens, removals, licenses, strangers]) one.onAnswer(sent, answer);
@@ -55,7 +56,7 @@ export function enrollmentJudges(scene: Scene): Judge[] {
       if (request.type === "check-in" && (reply.type === "same" || reply.type === "policy")) {
         licenses.onServed(machine, by, request.held);
         strangers.onServed(machine, by);
- return removals.onServed(machine, by);
+        return removals.onServed(machine, by);
       }
       const isNewcomer = request.type === "enroll" && request.renames === undefined;
       if ("refusal" in reply) licenses.onRefusal(by, reply.refusal, isNewcomer);
@@ -66,12 +67,12 @@ export function enrollmentJudges(scene: Scene): Judge[] {
       clocks.read();
       machines.enter();
       grapevine.check();
- strangers.check();
+      strangers.check();
     },
     audit(audit) {
       removals.audit(audit);
       hostnames.audit(audit);
- strangers.audit(audit);
+      strangers.audit(audit);
       auditNewcomers(facts, audit);
       tokenAnswers.audit(audit);
       licenses.audit(audit);

@@ -4,7 +4,9 @@
  */
 import { envoyTakenOut } from "../../../src/core/fleet-model/agent.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
+import type { EnvoyId } from "../../../src/core/kernel/id.ts";
 import type { Refusal } from "../../../src/core/kernel/refusal.ts";
+import type { RemovalsUndone } from "../../../src/core/protocol/removals.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { outcomeOf, type SentRequest } from "../history.ts";
 import type { Audit } from "../judge.ts";
@@ -17,13 +19,22 @@ export class Removals {
   /** The last admission of each machine that has enrolled anew. */
   readonly #comebacks = new Map<Machine, Admission>();
 
+  readonly #undoings: SentRequest[] = [];
+  /** The machines whose only removal an operator has undone, with that order. */
+  readonly #undone = new Map<Machine, SentRequest>();
+
   constructor(facts: Facts) {
     this.#facts = facts;
   }
 
+  onRequest(sent: SentRequest): void {
+    if (sent.request.type === "removals-undo" && !sent.request.dryRun) this.#undoings.push(sent);
+  }
+
   onAnswer(sent: SentRequest, answer: AdminAnswer): void {
     const { scene, machines, grapevine } = this.#facts;
- const { request, to } = sent;
+    const { request, to } = sent;
+    if (answer.type === "removals-undone") return this.#judgeUndoing(sent, answer);
     if (request.type !== "take-out") return;
     if (answer.type === "refused") return this.#judgeRefusal(sent, request.envoy, answer.refusal);
     machines.enter();
@@ -46,7 +57,7 @@ export class Removals {
       if (servesBlindly(by)) scene.fail("P2", by, `serves ${envoy.hostname} without any news, and does not say so`);
       return scene.excuse(ignoranceOf([removal.news]));
     }
-    if (mayBeCut(scene)) return scene.excuse(undoneByCut);
+    if (this.#undoings.some((sent) => mayUndo(sent, envoy.id, removal.order))) return scene.excuse(undoneByCut);
     scene.fail("P2", by, `serves ${envoy.hostname}, which an operator has taken out`);
   }
 
@@ -69,10 +80,18 @@ export class Removals {
     if (admission.request.renames === undefined) this.#comebacks.set(admission.machine, admission);
   }
 
-  /** A machine that has enrolled anew stays in. */
-  audit({ running }: Audit): void {
+  /** A machine whose removal was undone, or that has enrolled anew, stays in. */
+  audit({ running, members }: Audit): void {
     const { scene, machines } = this.#facts;
     if (running.length === 0) return;
+    for (const [machine, { to }] of this.#undone) {
+      const { envoy } = machine;
+      const isThere = members.some(({ id }) => id === envoy.placement()?.owner) && members.includes(to);
+      const isNameShared = machines.all().some((other) => other !== machine && other.asked.has(envoy.hostname));
+      const isUndisturbed = scene.history.rewinds.length === 0 && machines.takeOutsOf(machine).length === 1;
+      if (envoy.refusal === envoyTakenOut && envoy.isHealthy() && isThere && isUndisturbed && !isNameShared)
+        scene.fail("P2", to, `has undone the removal of ${envoy.hostname}, which is still out`);
+    }
     for (const [machine, { sinceUs, owner }] of this.#comebacks) {
       const { envoy } = machine;
       if (envoy.refusal !== envoyTakenOut || !envoy.isHealthy() || owner === null || !running.includes(owner)) continue;
@@ -86,11 +105,37 @@ export class Removals {
     }
   }
 
+  /** The answer lists the machines that were taken out at that bolt, and no others. */
+  #judgeUndoing(sent: SentRequest, { envoys, count, dryRun }: RemovalsUndone): void {
+    const { scene, machines } = this.#facts;
+    const { request, to, sentUs } = sent;
+    if (request.type !== "removals-undo" || count > envoys.length) return;
+    for (const machine of machines.all()) {
+      const { envoy, removal } = machine;
+      const listed = envoys.find((one) => one.envoy === envoy.id);
+      const orders = machines.takeOutsOf(machine);
+      const isChosen = orders.some((order) => order.to.id === request.bolt);
+      if (listed !== undefined && !isChosen)
+        scene.fail("P2", to, `undoes a removal of ${envoy.hostname} that is not meant`);
+      const isDue =
+        isChosen && orders.length === 1 && request.sinceMs === 0 && this.#undoings.every((one) => one === sent);
+      if (
+        listed === undefined &&
+        isDue &&
+        machine.askingSinceUs === null &&
+        removal?.news.isKnownTo(to, sentUs) === true
+      )
+        scene.fail("P2", to, `does not undo the removal of ${envoy.hostname}`);
+      if (listed?.isNameTaken === false && !dryRun) this.#undone.set(machine, sent);
+    }
+  }
+
   /** A machine that is being served is neither unknown nor out already. */
   #judgeRefusal(sent: SentRequest, text: string, { code, message }: Refusal): void {
     const { scene, grapevine } = this.#facts;
     if (code !== envoyTakenOut && (code !== "ENVOY_UNKNOWN" || message.includes("did not answer"))) return;
-    const asked = code === envoyTakenOut ? [sent.to, ...grapevine.contactsOf(sent.to, sent.sentUs)] : askedBy(scene, sent, []);
+    const asked =
+      code === envoyTakenOut ? [sent.to, ...grapevine.contactsOf(sent.to, sent.sentUs)] : askedBy(scene, sent, []);
     for (const { envoy } of this.#servedUnder(text, sent, asked))
       scene.fail("P2", sent.to, `answers ${code} for ${envoy.hostname}, which is being served`);
   }
@@ -104,7 +149,8 @@ export class Removals {
       if (held === undefined || (text !== id && text !== held.hostname) || servedMs === null) return false;
       const owner = bolts.find((one) => one.id === held.placement.owner);
       if (owner === undefined || refusal !== null || mayHaveForgotten(scene, owner, 0)) return false;
-      const isAsBefore = machine.enrolledUs < sentUs && machine.askingSinceUs === null && !machines.mayBeRenamed(machine);
+      const isAsBefore =
+        machine.enrolledUs < sentUs && machine.askingSinceUs === null && !machines.mayBeRenamed(machine);
       return isAsBefore && machines.takeOutsOf(machine).length === 0;
     });
   }
@@ -113,7 +159,20 @@ export class Removals {
 /** Whether a restored bolt has heard none of its living peers since its start, and no check warns of that. */
 function servesBlindly(server: SimProcess): boolean {
   const status = server.status();
-  const peers = status?.bolts.filter(({ id, marks }) => id !== server.id && !marks.includes("fenced") && !marks.includes("orphaned")) ?? [];
+  const peers =
+    status?.bolts.filter(
+      ({ id, marks }) => id !== server.id && !marks.includes("fenced") && !marks.includes("orphaned"),
+    ) ?? [];
   const isAlone = peers.length > 0 && peers.every(({ ageMs, linkUp }) => ageMs === null && linkUp !== true);
   return isAlone && status?.removalsUnchecked !== true && server.disk.restores > 0;
+}
+
+/** Whether the first order may have undone the removal of this key by the second. */
+function mayUndo(undoing: SentRequest, key: EnvoyId, removal: SentRequest): boolean {
+  const { request, answer } = undoing;
+  if (request.type !== "removals-undo" || request.bolt !== removal.to.id) return false;
+  if (answer?.type !== "removals-undone") return outcomeOf(undoing) === "uncertain";
+  return (
+    answer.count > answer.envoys.length || answer.envoys.some(({ envoy, isNameTaken }) => envoy === key && !isNameTaken)
+  );
 }
