@@ -175,11 +175,11 @@ export function isStranded(
  * asks no other bolt.
  */
 export function waitsByRule(
-  { isUnconfirmed, saved }: SimEnvoy,
+  { isUnconfirmed, refusal, saved }: SimEnvoy,
   envoys: readonly SimEnvoy[],
   healthy: readonly SimProcess[],
 ): boolean {
-  if (!isUnconfirmed || saved === null) return false;
+  if ((!isUnconfirmed && refusal !== "IDENTITY_CONFLICT") || saved === null) return false;
   const { issuer, envoy, hostname, placement } = saved.assignment.message;
   const members = healthy.filter((process) => process.status()?.phase === "member");
   const owners = members.filter(({ id }) => id === placement.owner);
@@ -193,7 +193,9 @@ export function waitsByRule(
     const rows = view.admitted.flatMap(({ id }) => bolt.replicaOf(id)?.tree.get({ envoy, hostname }) ?? []);
     const isInFleet = rows.length > 0 && rows.every(({ placedBy }) => placedBy !== "nobody");
     const isKnown = record === undefined ? isInFleet : record.hostname === hostname && record.state.type !== "removed";
-    return view.byId.get(issuer)?.standing.status === "removed" && (isNameShared || !isKnown);
+    const status = view.byId.get(issuer)?.standing.status;
+    if (refusal === "IDENTITY_CONFLICT") return isNameShared && (status === "removed" || status === "left");
+    return status === "removed" && (isNameShared || !isKnown);
   });
 }
 
