@@ -249,7 +249,7 @@ class EnrollmentEvents {
       ...(random.percent(25) ? [at(nowMs + 600, { do: "enrol", on, hostname: envoy })] : []),
       at(removedMs, { do: "remove", on, bolt, recovery: true }),
       at(removedMs + 500, { fault: "power-cut", bolt }),
-      at(removedMs + 1_000, { do: "undo-removals", on, bolt, cut, all: random.percent(50) }),
+      at(removedMs + 1_000, { do: "undo-removals", on, bolt, cut, ...(random.percent(50) && { within: "36500d" }) }),
       at(Math.max(removedMs, faultsEndMs) + 30_000, { do: "remove", on, bolt, recovery: true }),
     ];
   };

@@ -3,7 +3,7 @@ import { z } from "zod";
 import { name, names, span } from "../fields.ts";
 import { typed } from "./operator.ts";
 import { serverSteps } from "./server-steps.ts";
-import { hosts, numbered, on, simulatedStep, stepKind } from "./step.ts";
+import { hosts, numbered, on, stepKind } from "./step.ts";
 import { tokenSteps } from "./token-steps.ts";
 
 export const enrollmentSteps = [
@@ -86,28 +86,6 @@ export const enrollmentSteps = [
         request: { type: "envoy-admit", envoy: step.envoy, dryRun: false },
         command: typed("envoys admit", {}, step.envoy),
       }),
-  }),
-  simulatedStep("undo-removals", {
-    about: "An operator undoes the removals of machines that were ordered at a bolt which is removed.",
-    fields: {
-      on,
-      bolt: name("The removed bolt."),
-      cut: name("A mark; the removals after it are undone."),
-      all: z.boolean().default(false).describe("Also undoes those before it."),
-    },
-    answers: ["removals-undone"],
-    notReal: "vigocli does it as a part of the removal with a cut",
-    play: (step, simulator) => {
-      const cut = [simulator.marks.get(step.cut) ?? []].flat();
-      const bolt = simulator.keyOf(step.bolt);
-      simulator.ask(step.on, step.id, {
-        type: "removals-undo",
-        bolt,
-        cut,
-        sinceMs: step.all ? 0 : null,
-        dryRun: false,
-      });
-    },
   }),
   stepKind("list-expected", {
     about: "An operator lists the machines that have enrolled or moved, and not checked in.",

@@ -13,7 +13,7 @@
 import type { AgentReply, AgentRequest } from "../../../fleet-model/agent.ts";
 import { compareKeys } from "../../../fleet-model/fleet-row.ts";
 import { comparePlacements, firstPlacement, type Placement } from "../../../fleet-model/placement.ts";
-import { isEnrolling, type EnvoyRecord } from "../../../fleet-model/record.ts";
+import { isEnrolling, placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
 import {
   enrollmentTokenId,
   type SignedAssignment,
@@ -45,6 +45,9 @@ import { usesInCopies } from "../standby/copy-walk.ts";
 import { logUse, usesHere } from "../removals/token-uses.ts";
 
 export const relayTimeout: Micros = ofMs(8_000);
+
+/** In a larger spanner, an enrollment searches the fleets of all members only for a hostname that is pinned. */
+const searchedMembersMax = 64;
 
 /** The form of the reply: to an agent, or to a peer on behalf of one. */
 export type EnrollmentReply = "enrolled" | "peer-enrolled";
@@ -165,7 +168,24 @@ export function whyNotNamed(
   if (isFull(room)) return refusals.tooManyEnvoys;
   const holder = ledger.holderOf(hostname) ?? writing.holderOf(hostname);
   if (holder !== undefined && holder !== envoy) return refusals.identityConflict(hostname);
-  return judgeEnrollmentToken(room, hostname, token, world);
+  return whyNotFree(room, envoy, hostname, world) ?? judgeEnrollmentToken(room, hostname, token, world);
+}
+
+/**
+ * Refuses a hostname that another key has at a bolt which owned it before a pin or a change of patterns (EN-4). The
+ * copy of that bolt's fleet may lag, so a row does not count if this bolt knows of a removal or of a later placement.
+ */
+function whyNotFree({ ledger }: EnvoysRoom, envoy: EnvoyId, hostname: Hostname, world: World): Refusal | null {
+  const { members, fenced } = world.roster.view();
+  if (members.length > searchedMembersMax && world.roster.routing().pin(hostname) === undefined) return null;
+  const others = members.filter(({ id }) => id !== world.self && !fenced.has(id));
+  const rows = others.flatMap(({ id }) => world.locationsFrom(id, hostname));
+  const isTaken = rows.some((row) => {
+    if (row.hostname !== hostname || row.envoy === envoy || row.state === "removed") return false;
+    const known = ledger.recordOrRemoval(row.envoy);
+    return known === undefined || comparePlacements(placementOf(known), row.placement) < 0;
+  });
+  return isTaken ? refusals.identityConflict(hostname) : null;
 }
 
 /** Why no bolt of this spanner can have signed the token; a very new bolt may not be known here yet. */
