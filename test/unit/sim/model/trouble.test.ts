@@ -64,8 +64,9 @@ test("SM-9 P1 a refusal of an order that another bolt has carried out is reporte
   expect(violationsOf([move], refuse)).toContain(
     "was refused with PLACEMENT_CHANGED, and led to a signed assignment at b1",
   );
-  const flatter = answering((answer) => (answer.type === "reassigned" && answer.dryRun ? refusal : answer));
-  expect(violationsOf([`${move}, dry_run: first`], flatter)).toContain("otherwise than its dry run: reassigned after");
+  const flatter = answering((answer) => (answer.type === "pinned" && answer.dryRun ? refusal : answer));
+  const pin = "at: 22s, do: pin, on: b1, hostname: a.example.com, to: b2, dry_run: first";
+  expect(violationsOf([pin], flatter)).toContain("otherwise than its dry run: pinned after");
 });
 
 test.each<[string, string[], (run: ScenarioRun) => void]>([
