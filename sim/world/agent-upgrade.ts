@@ -2,7 +2,7 @@
  * The installed program of a simulated agent, and its upgrade, with the requests of `vigo`. Also the archives of the
  * agent that are installed with a simulated server.
  *
- *   ordered --"started"--> offer --allowed--> fetched in parts --trial, "started" now and then--> restarted, or "failed"
+ *   ordered --"started"--> offer --allowed--> fetched in parts --trial--> restarted, or "failed"
  */
 import type { Trust } from "../../src/core/authors/judge.ts";
 import { judgeProgram } from "../../src/core/authors/programs.ts";

@@ -3,8 +3,13 @@
  * one trouble that lasts long enough for the checks to have to show it, and may leave machines off or failing for good.
  */
 import { resourceIds } from "../../scenario/publish.ts";
-import { momentText, type EventGenerator, type EventGroup, type EventInput } from "../event-group.ts";
-import type { GeneratorContext } from "../event-group.ts";
+import {
+  momentText,
+  type EventGenerator,
+  type EventGroup,
+  type EventInput,
+  type GeneratorContext,
+} from "../event-group.ts";
 import type { Theme } from "../theme.ts";
 
 /** The other themes have given their last orders so long after the end of the faults. */

@@ -1,4 +1,4 @@
-/** P10 for what a server shows of the bolts: their marks and ages, their clocks, and the checks that follow from these. */
+/** P10 for what a server shows of the bolts: their marks, ages and clocks, and the checks that follow from these. */
 import type { BoltReport, Mark } from "../../../src/core/protocol/status.ts";
 import type { AdminRequest } from "../../../src/core/protocol/admin.ts";
 import { segmentsOf } from "../../scenario/link-faults.ts";

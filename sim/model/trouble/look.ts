@@ -13,7 +13,7 @@ export interface Look {
   readonly around: Surroundings;
   readonly history: History;
   /** Reports a broken promise unless `holds`. The text is made only then. */
-  expect(holds: boolean, text: () => string): void;
+  readonly expect: (holds: boolean, text: () => string) => void;
 }
 
 /** `why` is the trouble that the check has to show. */

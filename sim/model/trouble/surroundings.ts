@@ -11,7 +11,7 @@ import type { Scene } from "../judge.ts";
 
 /** Faults that change something again and again while they last. */
 const restless: ReadonlySet<Fault["fault"]> = new Set(["flapping", "swizzle", "crash-loop", "agent-crash-loop"]);
-/** A bolt whose disk has failed twice waits a minute before it restarts, and a stream is dialled every 15 s at least. */
+/** A bolt whose disk has failed twice waits a minute before it restarts, and streams are dialled every 15 s. */
 const recoveryUs = 90_000_000;
 
 export class Surroundings {

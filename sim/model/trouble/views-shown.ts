@@ -1,4 +1,4 @@
-/** P10 for the answers that one bolt gathers from all: their views, their member lists, their policies; and evidence. */
+/** P10 for the answers that one bolt gathers from all: their views and member lists; and for evidence. */
 import type { BoltId } from "../../../src/core/kernel/id.ts";
 import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin.ts";
 import type { StatusReport } from "../../../src/core/protocol/status.ts";

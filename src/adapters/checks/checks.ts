@@ -87,7 +87,7 @@ const hungDisk: Finding = {
   check: "disk",
   result: "failed",
   title: "The disk hangs",
-  says: `a write has waited for more than ${commitWaitMaxMs / 1_000} seconds; orders, enrollments and runs wait with it`,
+  says: `a write has waited for more than ${commitWaitMaxMs / 1_000} seconds; orders and runs wait with it`,
   next: "dmesg | tail; iostat -x 1; if it does not recover, stop vigosrv and let another server take over",
 };
 
