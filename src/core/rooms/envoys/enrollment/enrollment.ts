@@ -13,7 +13,7 @@
 import type { AgentReply, AgentRequest } from "../../../fleet-model/agent.ts";
 import { compareKeys } from "../../../fleet-model/fleet-row.ts";
 import { comparePlacements, firstPlacement, type Placement } from "../../../fleet-model/placement.ts";
-import { isEnrolling, type EnvoyRecord } from "../../../fleet-model/record.ts";
+import { isEnrolling, placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
 import {
   enrollmentTokenId,
   type SignedAssignment,
@@ -21,6 +21,7 @@ import {
 } from "../../../fleet-model/statement.ts";
 import { required } from "../../../kernel/assert.ts";
 import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
+import { mark } from "../../../kernel/mark.ts";
 import type { Refusal } from "../../../kernel/refusal.ts";
 import { ofMs, type Micros } from "../../../kernel/time.ts";
 import { matches, parsePattern } from "../../../pattern/glob.ts";
@@ -44,6 +45,9 @@ import { usesInCopies } from "../standby/copy-walk.ts";
 import { logUse, usesHere } from "../removals/token-uses.ts";
 
 export const relayTimeout: Micros = ofMs(8_000);
+
+/** In a larger spanner, an enrollment searches the fleets of all members only for a hostname that is pinned. */
+const searchedMembersMax = 64;
 
 /** The form of the reply: to an agent, or to a peer on behalf of one. */
 export type EnrollmentReply = "enrolled" | "peer-enrolled";
@@ -69,6 +73,7 @@ export function enrollForPeer(room: EnvoysRoom, call: CallId, newcomer: Enrollme
   if (isKnown(room, envoy)) return answerKnown(room, call, envoy, "peer-enrolled", ctx);
   const owner = ctx.world.roster.routing().route(hostname)?.owner.bolt;
   if (owner !== ctx.world.self) {
+    mark("a relayed enrollment reached a bolt that does not own the hostname");
     const refusal = refusals.ownerUnavailable(owner === undefined ? "nobody" : nameOf(ctx.world, owner));
     return ctx.respond(call, refusedReply("peer-enrolled", refusal));
   }
@@ -88,6 +93,7 @@ export function onRelayedEnrollment(
   const refused = outcome.ok && outcome.reply.type === "refused" ? outcome.reply.refusal : null;
   const name = nameOf(ctx.world, owner);
   const isUncertain = !outcome.ok && outcome.perhapsDone;
+  if (isUncertain) mark("a relayed enrollment got no answer");
   const refusal = refused ?? (isUncertain ? refusals.ownerSilent(name) : refusals.ownerUnavailable(name));
   ctx.respond(call, refusedReply("enrolled", refusal));
 }
@@ -117,7 +123,10 @@ export function answerKnown(
   type: EnrollmentReply,
   ctx: EnvoysContext,
 ): void {
-  if (room.writing.has(envoy)) return ctx.respond(call, refusedReply(type, refusals.busy));
+  if (room.writing.has(envoy)) {
+    mark("a key enrolled again while its record was being stored");
+    return ctx.respond(call, refusedReply(type, refusals.busy));
+  }
   const entry = required(room.ledger.get(envoy), "a known envoy has no record");
   const { record, assignment } = entry;
   if (assignment !== null && hasCurrentAssignment(entry, ctx.world))
@@ -159,7 +168,24 @@ export function whyNotNamed(
   if (isFull(room)) return refusals.tooManyEnvoys;
   const holder = ledger.holderOf(hostname) ?? writing.holderOf(hostname);
   if (holder !== undefined && holder !== envoy) return refusals.identityConflict(hostname);
-  return judgeEnrollmentToken(room, hostname, token, world);
+  return whyNotFree(room, envoy, hostname, world) ?? judgeEnrollmentToken(room, hostname, token, world);
+}
+
+/**
+ * Refuses a hostname that another key has at a bolt which owned it before a pin or a change of patterns (EN-4). The
+ * copy of that bolt's fleet may lag, so a row does not count if this bolt knows of a removal or of a later placement.
+ */
+function whyNotFree({ ledger }: EnvoysRoom, envoy: EnvoyId, hostname: Hostname, world: World): Refusal | null {
+  const { members, fenced } = world.roster.view();
+  if (members.length > searchedMembersMax && world.roster.routing().pin(hostname) === undefined) return null;
+  const others = members.filter(({ id }) => id !== world.self && !fenced.has(id));
+  const rows = others.flatMap(({ id }) => world.locationsFrom(id, hostname));
+  const isTaken = rows.some((row) => {
+    if (row.hostname !== hostname || row.envoy === envoy || row.state === "removed") return false;
+    const known = ledger.recordOrRemoval(row.envoy);
+    return known === undefined || comparePlacements(placementOf(known), row.placement) < 0;
+  });
+  return isTaken ? refusals.identityConflict(hostname) : null;
 }
 
 /** Why no bolt of this spanner can have signed the token; a very new bolt may not be known here yet. */
@@ -192,6 +218,7 @@ function judgeEnrollmentToken(
   // A standby that replaces its primary adds the uses at the primary. They are null while still being counted.
   const before = usesInCopies(room, id, world);
   if (before === null) return refusals.busy;
+  if (before > 0) mark("a standby counted the uses of a token at its primary");
   const spent = before + usesHere(room, token, world);
   return spent < count ? null : refusals.enrollmentTokenRefused(`all ${count} of its uses are spent`);
 }
@@ -237,8 +264,10 @@ export function onEnvoyLookedUp(
   const known = latestRecords(withLastKnown(replies, hostname, ctx.world)).find((one) => one.envoy === envoy);
   const missing = new Set(replies.flatMap(({ bolt, reply }) => (reply === null ? [bolt] : [])));
   const isDead = (bolt: BoltId): boolean => missing.has(bolt) && ctx.world.roster.view().fenced.has(bolt);
-  if (known !== undefined && known.state !== "removed" && !isDead(known.holder))
-    return enrollAt(known.holder, call, newcomer, ctx);
+  if (known !== undefined && known.state !== "removed") {
+    if (!isDead(known.holder)) return enrollAt(known.holder, call, newcomer, ctx);
+    mark("a key enrolled again while its bolt was dead");
+  }
   const last = known?.placement ?? null;
   enrollByRoute(
     room,
