@@ -31,15 +31,16 @@ export class TokenAnswers {
       this.#judgeEnvoys(sent, request.token, answer);
   }
 
-  audit({ members, ask }: Audit): void {
+  audit(audit: Audit): void {
+    const { members } = audit;
     const { scene, machines } = this.#facts;
     const to = members.at(-1);
     if (to === undefined || members.length > 20 || machines.isSample() || this.#tokens.byId.size === 0) return;
     const question = { to, sentUs: scene.world.loop.nowUs };
-    const list = ask(to, { type: "token-list" });
+    const list = audit.ask(to, { type: "token-list" });
     if (list?.type === "token-list") this.#judgeList(question, list);
     for (const token of [...this.#tokens.byId.keys()].slice(-auditedTokens)) {
-      const answer = ask(to, { type: "token-envoys", token, after: "" });
+      const answer = audit.ask(to, { type: "token-envoys", token, after: "" });
       if (answer?.type === "token-envoys") this.#judgeEnvoys(question, token, answer);
     }
   }
