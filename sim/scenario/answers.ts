@@ -4,11 +4,27 @@
  */
 import type { AdminAnswer } from "../../src/core/protocol/admin.ts";
 import type { ReadSource } from "../../src/core/protocol/envoys.ts";
+import { declareExcuse } from "../check/excuse.ts";
 import type { SimProcess } from "../world/process.ts";
 import { codeOf, type ScenarioRun, type OperatorAnswer } from "./scenario-run.ts";
 import { listRequest } from "./steps/operator.ts";
 
 type Envoys = Extract<AdminAnswer, { type: "envoys" }>;
+
+interface Given {
+  readonly process: SimProcess;
+  readonly answer: Envoys;
+  /** The digest of the roster when it answered. */
+  readonly digest: string | null | undefined;
+}
+
+const ownRouting = declareExcuse({
+  name: "bolts with different rosters differ on who is misplaced",
+  of: "I13",
+  page: "SCRIPTING.md",
+  says: "Each bolt judges that by the pins and patterns that it knows, also at a vector.",
+  check: null,
+});
 
 /**
  * The result is `equal` when two or more complete answers agree, `alone` when there are fewer, and `differ` when they
@@ -28,25 +44,29 @@ export function compareAnswers(
       { process, order: listRequest(vector, "local") },
       { process, order: listRequest(vector, "fanout") },
     ]);
-    const answers: { readonly process: SimProcess; readonly answer: Envoys }[] = [];
+    const answers: Given[] = [];
     let open = orders.length;
     for (const { process, order } of orders) {
       run.ask(process, order, (other: OperatorAnswer) => {
-        if (other.type === "envoys" && other.complete) answers.push({ process, answer: other });
+        if (other.type === "envoys" && other.complete)
+          answers.push({ process, answer: other, digest: process.status()?.digest });
         if (--open === 0) onResult(reportDifferences(run, answers));
       });
     }
   });
 }
 
-function reportDifferences(
-  run: ScenarioRun,
-  answers: readonly { readonly process: SimProcess; readonly answer: Envoys }[],
-): string {
+function reportDifferences(run: ScenarioRun, answers: readonly Given[]): string {
   const [first, ...others] = answers;
   if (first === undefined || others.length === 0) return "alone";
   const wanted = comparedText(first.answer);
-  const odd = others.filter(({ answer }) => comparedText(answer) !== wanted);
+  const misplacedIn = ({ envoys }: Envoys): string => envoys.map(({ misplaced }) => misplaced).join();
+  const odd = others.filter(({ answer, digest }) => {
+    if (comparedText(answer) !== wanted) return true;
+    if (misplacedIn(answer) === misplacedIn(first.answer)) return false;
+    if (digest !== first.digest) run.checker.excuse(ownRouting);
+    return digest === first.digest;
+  });
   for (const { process } of odd) {
     run.checker.fail("I13", process.name, `answers otherwise than ${first.process.name} at one vector`);
   }

@@ -1,4 +1,5 @@
 /** P4 for runs: lists and single runs have each acknowledged run once and as it was, and `runs failures` is true. */
+import { isSamePlacement } from "../../../src/core/fleet-model/placement.ts";
 import type { AppliedRun, Run } from "../../../src/core/fleet-model/run.ts";
 import { compareText } from "../../../src/core/kernel/collections.ts";
 import type { EnvoyId } from "../../../src/core/kernel/id.ts";
@@ -24,7 +25,7 @@ const reportedAgain = declareExcuse({
   name: "a restored agent reports a run again",
   of: "P4",
   page: "SCRIPTING.md",
-  says: "An agent that was restored from a backup, or cloned, may report a run of that time again under a new number.",
+  says: "An agent that was restored from a backup, or cloned, may report a run again under a new number, or replace the run of the same number at a bolt that it returns to.",
   check: null,
 });
 
@@ -130,11 +131,25 @@ function dueRuns(evidence: Evidence, choice: Choice, answers: Walk<Sourced>): Po
     for (const taken of machine.acknowledged) {
       const { run } = taken;
       if (taken.atUs >= span.fromUs || !fits(choice, run) || run.number <= highest - runsOfEnvoy + 1) continue;
-      if (isRetained(evidence, taken, span) && answers.every((one) => hasSource(evidence, taken, one)))
+      if (wasReplaced(evidence, machine, taken)) evidence.scene.excuse(reportedAgain);
+      else if (isRetained(evidence, taken, span) && answers.every((one) => hasSource(evidence, taken, one)))
         due.push({ envoy, startedMs: run.startedMs, number: run.number });
     }
   }
   return due;
+}
+
+function wasReplaced(
+  { weather }: Evidence,
+  { acknowledged }: Machine,
+  { run, server, placement }: Acknowledged,
+): boolean {
+  const isRival = (other: Acknowledged): boolean =>
+    other.server === server && other.run.number === run.number && other.run.startedMs !== run.startedMs;
+  return (
+    weather.had(/agent-old-image/u) &&
+    acknowledged.some((one) => isRival(one) && !isSamePlacement(one.placement, placement))
+  );
 }
 
 function mayBeOut({ scene }: Evidence, { hostnames, agent }: Machine, { toUs }: Span): boolean {
