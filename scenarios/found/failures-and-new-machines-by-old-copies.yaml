@@ -5,9 +5,9 @@ steps:
   - {at: 0s, do: found, on: b1}
   - {at: 2s, do: admit, bolts: b2, by: b1}
   - {at: 20s, do: publish, on: b1, says: one}
-  - {at: 60s, do: enrol, on: b2, hostname: web1.b2.example.com}
-  - {at: 65s, id: shown, do: show-envoy, on: b1, machine: web1.b2.example.com}
-  - {at: 70s, fault: resource-fails, envoys: "*", resource: file /etc/scenario}
-  - {at: 100s, do: read-failures, on: b1}
+  - {at: 660s, do: enrol, on: b2, hostname: web1.b2.example.com}
+  - {at: 665s, id: shown, do: show-envoy, on: b1, machine: web1.b2.example.com}
+  - {at: 670s, fault: resource-fails, envoys: "*", resource: file /etc/scenario}
+  - {at: 700s, do: read-failures, on: b1}
 expect:
-  - {at: 70s, expect: {answer: shown, is: [envoy]}}
+  - {at: 670s, expect: {answer: shown, is: [envoy]}}

@@ -9,7 +9,7 @@ import type { AppliedRun, Drift, EnvoyStatus, Run } from "../../../src/core/flee
 import type { EnvoyFilter, EnvoyReport } from "../../../src/core/protocol/envoys.ts";
 import { epochMs } from "../../world/clock.ts";
 import type { Scene } from "../judge.ts";
-import type { Acknowledged, Machine, MachineLog, Stay } from "./machine-log.ts";
+import { mayHaveStopped, type Acknowledged, type Machine, type MachineLog, type Stay } from "./machine-log.ts";
 import { overlaps, type Span, type Weather } from "./weather.ts";
 
 /** What the judges of readings are given. */
@@ -106,25 +106,14 @@ export function healthAt(
   return { status: statusBy(last), drift: hasAll && isFirst ? driftBy(runs) : undefined };
 }
 
-/** Whether a step may have stopped the agent, as a rename or an upgrade does. */
-export function wasStoppedByOrder({ history }: Scene, { hostnames, enrolledUs, stays }: Machine): boolean {
-  const isEnrolledAgain = enrolledUs > (stays[0]?.fromUs ?? Infinity);
-  return (
-    hostnames.size > 1 ||
-    isEnrolledAgain ||
-    history.events.some((one) => "do" in one && /rename|upgrade|again/u.test(one.do))
-  );
-}
-
 /** A bolt waits for two and a half of the intervals that it has observed, and less after the agent's process ended. */
-function reachabilityOf(evidence: Evidence, machine: Machine, stay: Stay, span: Span): Reachability | undefined {
-  const { weather, scene } = evidence;
+function reachabilityOf({ weather }: Evidence, machine: Machine, stay: Stay, span: Span): Reachability | undefined {
   const silence = stay.silences.find((one) => overlaps(one, span));
   if (silence === undefined) {
     const lately = { fromUs: span.fromUs - 2 * stay.intervalUs, toUs: span.toUs };
-    const wasStopped = wasStoppedByOrder(scene, machine);
+
     const isHeard = span.toUs < stay.toUs + 2 * stay.intervalUs && weather.wasLeftAlone(stay.server.name, lately);
-    return isHeard && !wasStopped && !weather.had(/^agent-(?!deaf)/u, lately) ? "online" : undefined;
+    return isHeard && !mayHaveStopped(machine, lately) ? "online" : undefined;
   }
   const earlier = stay.silences.filter(({ toUs }) => toUs <= silence.fromUs);
   const patienceUs = 2.75 * stay.longestUs * 1.4 ** earlier.length + 10_000_000;

@@ -57,7 +57,7 @@ export function readJudges(scene: Scene): Judge[] {
 
   return [
     {
-      onRun: (envoy, run) => log.onRun(envoy, run),
+      onRun: (envoy, run) => log.onRun(envoy, run, world.loop.nowUs),
       onBoltReply: (envoy, by, request, reply) => log.onBoltReply(envoy, by, request, reply, world.loop.nowUs),
       onRequest(sent) {
         if (questions.test(sent.request.type)) open.set(sent, begin(sent.to, sent.request));

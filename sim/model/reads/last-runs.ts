@@ -1,6 +1,6 @@
 /** P4 at rest: bolts have been told of every run that changed something, and of how the last run left its machine. */
-import { standingOf, startUsOf, statusBy, wasStoppedByOrder, type Evidence } from "./fleet-truth.ts";
-import type { Machine, Stay } from "./machine-log.ts";
+import { standingOf, startUsOf, statusBy, type Evidence } from "./fleet-truth.ts";
+import { mayHaveStopped, type Machine, type Stay } from "./machine-log.ts";
 
 /** So many unreported runs wait on an agent's disk. */
 const queueLength = 20;
@@ -19,10 +19,10 @@ export function judgeLastRuns(evidence: Evidence): void {
   }
 }
 
-function judgeState({ scene, weather }: Evidence, { made, acknowledged }: Machine, stay: Stay, sinceUs: number): void {
+function judgeState({ scene }: Evidence, { made, acknowledged, restarts }: Machine, stay: Stay, sinceUs: number): void {
   const real = made.findLast((run) => startUsOf(run) < sinceUs);
   // A machine that no line of the policy matches runs no more, and a restored agent may not know its last run.
-  if (real === made.at(-1) && weather.had(/^agent-/u)) return;
+  if (real === made.at(-1) && restarts.length > 0) return;
   if (
     real === undefined ||
     made.slice(made.indexOf(real)).some(({ counts }) => counts !== real.counts || counts.changed > 0)
@@ -41,12 +41,12 @@ function judgeState({ scene, weather }: Evidence, { made, acknowledged }: Machin
 
 function judgeChanges({ scene, weather }: Evidence, machine: Machine, stay: Stay, untilUs: number): void {
   const { made, acknowledged } = machine;
-  if (wasStoppedByOrder(scene, machine)) return;
+  if (machine.enrolledUs > (machine.stays[0]?.fromUs ?? 0)) return;
   const reported = new Set(acknowledged.map(({ run }) => run.startedMs));
   for (const [at, run] of made.entries()) {
     const fromUs = startUsOf(run);
     if (run.counts.changed === 0 || fromUs > untilUs || reported.has(run.startedMs)) continue;
-    const wasCutShort = weather.had(/^agent-/u, { fromUs, toUs: fromUs + 1_000 * run.tookMs + 1_000_000 });
+    const wasCutShort = mayHaveStopped(machine, { fromUs, toUs: fromUs + 1_000 * (run.tookMs + 1) });
     const pushedOut = made[at + queueLength];
     const nextUs = acknowledged.find((one) => one.run.startedMs > run.startedMs)?.atUs ?? Infinity;
     const isDropped = pushedOut !== undefined && startUsOf(pushedOut) < nextUs;

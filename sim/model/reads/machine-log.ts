@@ -5,7 +5,7 @@ import type { AppliedRun, Run } from "../../../src/core/fleet-model/run.ts";
 import type { EnvoyId } from "../../../src/core/kernel/id.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
-import type { Span } from "./weather.ts";
+import { overlaps, type Span } from "./weather.ts";
 
 /** The time from the first to the last check-in that one server served under one placement, with one disk. */
 export interface Stay {
@@ -46,6 +46,11 @@ export interface Machine {
   /** When a bolt last enrolled it. */
   enrolledUs: number;
   isCloned: boolean;
+  /** The spans within which the process of its agent ended or began. */
+  readonly restarts: Span[];
+  /** The life of that process when the machine last showed itself, and that moment. */
+  life: number;
+  seenUs: number;
 }
 
 /** Larger worlds and longer runs are judged by a part. */
@@ -66,14 +71,17 @@ export class MachineLog {
     return this.#runs < runsMax;
   }
 
-  onRun({ id }: SimEnvoy, run: AppliedRun): void {
+  onRun({ id }: SimEnvoy, run: AppliedRun, nowUs: number): void {
     const machine = this.machines.get(id);
-    if (machine !== undefined && this.#runs++ < runsMax) machine.made.push(run);
+    if (machine === undefined) return;
+    noteLife(machine, nowUs);
+    if (this.#runs++ < runsMax) machine.made.push(run);
   }
 
   onBoltReply(agent: SimEnvoy, server: SimProcess, request: AgentRequest, reply: AgentReply, nowUs: number): void {
     const machine = this.machines.get(agent.id) ?? this.#follow(agent, nowUs);
     if (machine === undefined) return;
+    noteLife(machine, nowUs);
     if (machine.agent !== agent) machine.isCloned = true;
     if (request.type === "check-in" && (reply.type === "same" || reply.type === "policy")) {
       noteServed(machine, server, request, 1_000 * reply.nextMs, nowUs);
@@ -98,10 +106,25 @@ export class MachineLog {
       acknowledged: [],
       enrolledUs: 0,
       isCloned: false,
+      restarts: [],
+      life: agent.life(),
+      seenUs: knownUs,
     };
     this.machines.set(agent.id, machine);
     return machine;
   }
+}
+
+function noteLife(machine: Machine, nowUs: number): void {
+  const life = machine.agent.life();
+  if (life !== machine.life) machine.restarts.push({ fromUs: machine.seenUs, toUs: nowUs });
+  machine.life = life;
+  machine.seenUs = nowUs;
+}
+
+/** Whether the agent's process may have ended within the span. */
+export function mayHaveStopped({ agent, restarts, life, seenUs }: Machine, span: Span): boolean {
+  return restarts.some((one) => overlaps(one, span)) || (agent.life() !== life && seenUs <= span.toUs);
 }
 
 function noteServed(
