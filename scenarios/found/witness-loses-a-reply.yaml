@@ -1,6 +1,6 @@
 name: a witness loses a reply
 about: A witness whose question for new entries gets lost has to ask again, or nobody vouches for the newest order.
-seed: 13
+seed: 22
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}
