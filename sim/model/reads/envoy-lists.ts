@@ -297,10 +297,7 @@ function judgeRow(evidence: Evidence, row: EnvoyReport, view: View, isMerged: bo
   const { stay, run, status, drift, reachability } = standing;
   if (!isSamePlacement(stay.placement, { ...row, owner: row.bolt })) {
     if (isMerged ? machine.hostnames.size === 1 : isSettled(evidence, standing, view))
-      fail(
-        "P5",
-        `at ${row.boltName} under ${row.fence}.${row.generation}, and ${stay.server.name} serves it under ${stay.placement.fence}.${stay.placement.generation}`,
-      );
+      fail("P5", `at ${row.boltName}, under another placement than ${stay.server.name} serves`);
     else scene.excuse(shownTwice);
     return;
   }

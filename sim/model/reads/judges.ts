@@ -33,7 +33,8 @@ export function readJudges(scene: Scene): Judge[] {
     return (answer) => void readings.push(end(answer));
   };
 
-  const audit = ({ members, running, quietUs, ask }: Audit): void => {
+  const audit = (end: Audit): void => {
+    const { members, running, quietUs } = end;
     const weather = new Weather(scene);
     const isAtRest = running.length > 0 && quietUs > 2 * scene.scenario.bolts.checkin;
     const evidence = { scene, log, weather, restUs: isAtRest ? world.loop.nowUs : Infinity };
@@ -41,10 +42,10 @@ export function readJudges(scene: Scene): Judge[] {
     const server = members[turn % members.length];
     if (server !== undefined) {
       askLastQuestions(scene, server, Math.floor(turn / members.length), (request) => {
-        const end = questions.test(request.type) ? begin(server, request) : null;
-        const answer = ask(server, request);
+        const note = questions.test(request.type) ? begin(server, request) : null;
+        const answer = end.ask(server, request);
         if (answer === null) scene.fail("P5", server, `never answers ${request.type}`);
-        else end?.(answer);
+        else note?.(answer);
         return answer;
       });
     }
@@ -76,7 +77,7 @@ function membersOf(server: SimProcess): Reading["members"] {
   return status?.phase === "member" ? status.bolts.map(({ id }) => id) : [];
 }
 
-/** Notes how things stand before a question. The function that it returns makes the reading, once the answer is there. */
+/** Notes how things stand before a question. Returns the function that makes a reading of the answer. */
 function beginReading({ world }: Scene, server: SimProcess, request: AdminRequest): (answer: AdminAnswer) => Reading {
   const fromUs = world.loop.nowUs;
   const before = membersOf(server);

@@ -1,4 +1,4 @@
-/** A reading is a question with its answer. A walk is the readings of one list, each by the cursor of the one before. */
+/** A reading is a question with its answer. A walk is the pages of a list, each after the one before. */
 import { append } from "../../../src/core/kernel/collections.ts";
 import type { BoltId } from "../../../src/core/kernel/id.ts";
 import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin.ts";

@@ -97,7 +97,7 @@ function readPages(
     simulator.ask(server, step.id, requestFor(cursor, page), (answer) => {
       const next = step.follow === true && "follow" in answer ? answer.follow : "next" in answer ? answer.next : null;
       if (typeof next !== "string") return;
-kept.cursor = next;
+      kept.cursor = next;
       if (page + 1 < step.pages) simulator.after(step.gap, () => read(next, page + 1));
     });
   };

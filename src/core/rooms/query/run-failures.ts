@@ -1,7 +1,7 @@
 /**
  * Finds which resources currently fail, and on how many envoys. Each bolt stores its own runs, so each is asked
- * which of its envoys fail, and for its newest failed runs, a page at a time. A run counts only if its envoy's row shows
- * it as the latest. For this bolt, and for one whose runs come from a copy, the rows are those held here.
+ * which of its envoys fail, and for its newest failed runs, a page at a time. A run counts only if its envoy's row
+ * shows it as the latest. For this bolt, and for one whose runs come from a copy, the rows are those held here.
  *
  *   from each bolt: the rows of failed envoys --> pages of failed runs --> the same for degraded ones
  *   a page came --> the next one, while envoys are missing --> all bolts are done: answered
