@@ -38,7 +38,8 @@ export async function bench(report: Report, { removals }: { removals: number }):
     await east.end();
     const bytes = await fill(east, removals);
     report("log", bytes / megabyte, "MB");
-    report("database", statSync(join(east.dataDir, "db", "vigo.db")).size / megabyte, "MB");
+    const database = databaseBytes(east);
+    report("database", database / megabyte, "MB");
     let since = performance.now();
     east.start([], programs.vigosrv);
     await east.ready();
@@ -49,9 +50,8 @@ export async function bench(report: Report, { removals }: { removals: number }):
     since = performance.now();
     await west.ask("join", { code: expectAnswer(await east.ask("invite", {}), "invited").code ?? "" });
     report("join", (performance.now() - since) / 1_000, "s");
-    const size = (): number => statSync(join(west.dataDir, "db", "vigo.db")).size;
     await eventually(
-      () => Promise.resolve(size() > (4 * bytes) / 3),
+      () => Promise.resolve(databaseBytes(west) > 0.99 * database),
       600_000,
       () => west.log(),
     );
@@ -94,4 +94,11 @@ function removalOf(number: number, self: BoltId): Removal {
   const last = { fence: 1_800_000_000, generation: 1, owner: number % 2 === 0 ? self : ("1".repeat(64) as BoltId) };
   const order = { by: self, rank: 1_000, wallS: 1_800_000_000, isFinal: true, isFormer: false };
   return { type: "removal", envoy, hostname, kind: "remove", last, ...order };
+}
+
+function databaseBytes({ dataDir }: TrialServer): number {
+  const sizes = ["vigo.db", "vigo.db-wal"].map((name) =>
+    statSync(join(dataDir, "db", name), { throwIfNoEntry: false }),
+  );
+  return sizes.reduce((sum, file) => sum + (file?.size ?? 0), 0);
 }
