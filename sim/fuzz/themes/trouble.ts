@@ -3,8 +3,13 @@
  * one trouble that lasts long enough for the checks to have to show it, and may leave machines off or failing for good.
  */
 import { resourceIds } from "../../scenario/publish.ts";
-import { momentText, type EventGenerator, type EventGroup, type EventInput } from "../event-group.ts";
-import type { GeneratorContext } from "../event-group.ts";
+import {
+  momentText,
+  type EventGenerator,
+  type EventGroup,
+  type EventInput,
+  type GeneratorContext,
+} from "../event-group.ts";
 import type { Theme } from "../theme.ts";
 
 /** The other themes have given their last orders so long after the end of the faults. */
@@ -45,6 +50,7 @@ function lastingTrouble(context: GeneratorContext): EventGroup {
     { fault: random.pick(["disk-full", "disk-read-only", "disk-fsync"] as const), bolt, until },
     { fault: "disk-slow", bolt, by: "20s", until },
     { fault: "isolate", bolts: bolt, until },
+    { fault: "agent-clone", envoys: random.pick([...actors.envoys.keys()]), until },
     { fault: "clock-jump", bolt, by: random.pick(["8s", "-8s", "-10m", "10m"]) },
     world.shape === "pair"
       ? { fault: random.pick(["copy-full", "crash"] as const), bolt: "b2", until }
