@@ -21,6 +21,7 @@ import { Recorder } from "../../src/core/driver/recorder.ts";
 import type { Signer } from "../../src/core/wire/signatures.ts";
 import { noteTexts, type Belonging, type BoltConfig, type Note } from "../../src/core/rooms/context.ts";
 import { belongingIn } from "../../src/core/rooms/membership/lost-database.ts";
+import type { StatusOutline } from "../../src/core/rooms/status/status.ts";
 import { readArchive } from "./agent-upgrade.ts";
 import { SimClock } from "./clock.ts";
 import { randomStreams } from "./sim-random.ts";
@@ -135,6 +136,11 @@ export class SimProcess implements Endpoint {
       this.#lastStatus = { atUs, actions: this.#actions, status: this.bolt()?.view(this.#now()) ?? null };
     }
     return this.#lastStatus.status;
+  }
+
+  /** The part of `status` that is cheap enough to be read at every check. */
+  outline(): StatusOutline | null {
+    return this.bolt()?.outline() ?? null;
   }
 
   /** What vigosrv would gather from its bolt for the checks of `doctor`. */

@@ -66,7 +66,7 @@ export class Grapevine {
     return contact?.epochs === a.epoch() + b.epoch() ? contact.sinceUs : Infinity;
   }
 
-    /** The bolts that have been in contact with this one since a moment, and so were told of an order given then. */
+  /** The bolts that have been in contact with this one since a moment, and so were told of an order given then. */
   contactsOf(server: SimProcess, sinceUs: number): SimProcess[] {
     return this.#scene.world.processes.filter((other) => this.contactSinceUs(server, other) <= sinceUs);
   }
@@ -95,8 +95,8 @@ export class Grapevine {
     for (const one of processes.filter((process) => !ready.includes(process)))
       for (const other of processes) this.#contacts.delete(pairKey(one, other));
     for (const news of this.#news) {
- if (news.heardUs.size === processes.length) continue;
- for (const one of ready) {
+      if (news.heardUs.size === processes.length) continue;
+      for (const one of ready) {
         if (!news.heardUs.has(one) && this.#hasHeard(one, news)) news.heardUs.set(one, loop.nowUs);
       }
     }
@@ -126,9 +126,8 @@ export class Grapevine {
   #isReady(server: SimProcess): boolean {
     const { id, disk } = server;
     if (!server.isUp() || server.isPaused() || disk.fault !== "none" || disk.slowUs > slowUs) return false;
-    const status = server.status();
-    if (status?.phase !== "member" || status.storeFailed !== null) return false;
-    if ((status.pair?.sending?.stalledSinceMs ?? null) !== null) return false;
+    const outline = server.outline();
+    if (outline?.phase !== "member" || outline.storeFailed !== null || outline.isStalled) return false;
     return this.#scene.world.processes.every((other) => other === server || other.id !== id || !other.isUp());
   }
 
@@ -145,12 +144,12 @@ export class Grapevine {
       to.index,
     );
     if (cutsStreams || streamLossPerMillion > 0 || minUs + spanUs > slowUs) return false;
-    return from.status()?.bolts.some(({ id, linkUp }) => id === to.id && linkUp === true) === true;
+    return from.outline()?.links.has(to.id) === true;
   }
 }
 
 export function isOutside(server: SimProcess): boolean {
-  const phase = server.status()?.phase;
+  const phase = server.outline()?.phase;
   return phase === "removed" || phase === "left";
 }
 

@@ -46,7 +46,7 @@ export class LastWord implements Judge {
     const { world, history } = this.#scene;
     if (!history.requests.some(({ request }) => request.type === "config-publish")) return;
     for (const server of world.processes.slice(0, watchedMax)) {
-      const served = server.status()?.policy ?? null;
+      const served = server.outline()?.policy ?? null;
       const key = `${server.epoch()} ${served?.row} ${served?.version}`;
       if (served === null || this.#lastSeen.get(server) === key) continue;
       this.#lastSeen.set(server, key);

@@ -138,7 +138,7 @@ export class Signatures implements Judge {
 
   #judgeServed(server: SimProcess): void {
     const { history, world } = this.#scene;
-    const served = server.status()?.policy ?? null;
+    const served = server.outline()?.policy ?? null;
     if (served === null || this.#publications.contentOf(served.tree) === null) return;
     const state = this.#stateOf(served);
     const before = this.#served.get(server);

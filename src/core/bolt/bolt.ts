@@ -37,6 +37,7 @@ import {
   type PendingTicket,
 } from "./pending.ts";
 import { Intake } from "./intake.ts";
+import { outlineOf, type StatusOutline } from "../rooms/status/status.ts";
 import { changesKeyring, copyPlanOf, KeyringCache } from "./keyring.ts";
 import type { Boot, CopyPlan, Effect, Input, Keyring, Machine, Ticket } from "./machine.ts";
 import { initialContexts, initialStates, Rooms, type ContextImages, type RoomStates } from "./rooms.ts";
@@ -127,6 +128,11 @@ export class Bolt implements Machine<BoltImage> {
     const whole = this.#rooms.policy.complete(this.#rooms.envoys.complete(report, this.#world), this.#world);
     this.#world.now = last;
     return whole;
+  }
+
+  /** For checkers that look too often to build the whole `view`. */
+  outline(): StatusOutline {
+    return outlineOf(this.#world, this.#rooms.membership.phase());
   }
 
   /** The bolt's wall time (see `wall-clock.ts`) at a moment that is not before its last step. */

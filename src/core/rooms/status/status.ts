@@ -40,6 +40,14 @@ export interface ReplicaAges {
   withLastKnown(report: Omit<BoltReport, "rowsAgeMs">, world: World): Omit<BoltReport, "rowsAgeMs">;
 }
 
+/** A few facts of a status report. They cost almost nothing, and only a step of the bolt changes them. */
+export interface StatusOutline extends Pick<StatusReport, "phase" | "policy" | "storeFailed"> {
+  /** The bolts to which a stream is open. */
+  readonly links: ReadonlySet<BoltId>;
+  /** Whether writes wait for the standby. */
+  readonly isStalled: boolean;
+}
+
 /** Phases in which a server takes part in gossip. */
 const gossipPhases: ReadonlySet<Phase> = new Set(["member", "leaving", "orphaned"]);
 
@@ -60,7 +68,7 @@ export class Status implements Pick<Room<StatusContinuations, never>, "handlers"
     const view = world.roster.view();
     const isSpanner = world.config.mode === "spanner";
     const lostDatabase = whyLost(world);
-    const shown = isSpanner || lostDatabase !== null ? phase : standalonePhase(phase, view.members.length);
+    const shown = shownPhase(world, phase);
     const genesis = isStandalone(view) ? null : view.genesis;
     const moving = world.moving.count();
     const duplicates = world.duplicates().slice(0, duplicateLimits.named);
@@ -140,12 +148,23 @@ export class Status implements Pick<Room<StatusContinuations, never>, "handlers"
   }
 }
 
-/** The phase shown in standalone mode. Internally such a server is a member of a spanner of one or two. */
-function standalonePhase(standing: Standing, members: number): Standing {
+export function outlineOf(world: World, standing: Standing): StatusOutline {
+  return {
+    phase: shownPhase(world, standing).phase,
+    policy: servedPolicy(world.policy),
+    storeFailed: world.storeFailed,
+    links: world.links,
+    isStalled: (world.copy?.sending?.stalledSinceMs ?? null) !== null,
+  };
+}
+
+/** Standalone mode shows a phase of its own. Internally such a server is a member of a spanner of one or two. */
+function shownPhase(world: World, standing: Standing): Standing {
+  if (world.config.mode === "spanner" || whyLost(world) !== null) return standing;
   if (standing.phase === "removed" || standing.phase === "left") return standing;
   return {
     phase: "standalone",
-    why: `This server ${members > 1 ? "is one of a pair" : "shares its fleet with nobody"}.`,
+    why: `This server ${world.roster.view().members.length > 1 ? "is one of a pair" : "shares its fleet with nobody"}.`,
   };
 }
 
