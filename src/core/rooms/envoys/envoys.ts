@@ -173,7 +173,8 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     tokens.recallRevoked(this.#room, ctx.world);
     tokens.offerRevoked(this.#room, ctx);
     startRemovals(this.#room, ctx);
-    if (drain !== null) applyDrain(this.#room, drain, ctx);
+    // A crash between the end of a drain and the next PROFILE leaves a profile that still says "draining".
+    if (drain !== null || ctx.world.service === "draining") applyDrain(this.#room, drain, ctx);
     if (rebalance !== null) moving.applyRebalance(this.#room, rebalance, ctx);
   }
 
