@@ -77,13 +77,13 @@ export function decidePlacement(
   if (record === undefined)
     return presented.held.owner === context.self
       ? acceptReceipt(undefined, presented)
-      : adoptOrRedirect(null, presented, context);
+      : adoptOrRedirect(record, null, presented, context);
   const order = comparePlacements(presented.held, placementOf(record));
   switch (record.state.type) {
     case "removed": {
       // A removed envoy may have enrolled at another bolt since, and now ask to be adopted from there. A receipt of a
       // placement at this bolt never undoes the removal (PL-6).
-      if (order > 0 && presented.held.owner !== context.self) return adoptOrRedirect(null, presented, context);
+      if (order > 0 && presented.held.owner !== context.self) return adoptOrRedirect(record, null, presented, context);
       const by = context.higherPlacement(presented, record.state.last);
       if (by === null || by === "removed") return { type: "removed" };
       // The envoy enrolled elsewhere after its removal, and then the machine's disk was restored to an older state.
@@ -96,7 +96,7 @@ export function decidePlacement(
         : grantInThisSpanner(record, context);
     case "moved":
       return order === 0
-        ? adoptOrRedirect(null, presented, context)
+        ? adoptOrRedirect(record, null, presented, context)
         : order > 0
           ? followAgent(record, presented, context)
           : placedOnRecord;
@@ -104,7 +104,7 @@ export function decidePlacement(
       if (order === 0) return acceptReceipt(record, presented);
       return order > 0 || hasLeftGrant(presented.held, record.state)
         ? followAgent(record, presented, context)
-        : remindOfGrant(record.state, presented, context);
+        : remindOfGrant(record, record.state, presented, context);
   }
 }
 
@@ -139,6 +139,7 @@ function followAgent(record: EnvoyRecord, presented: PresentedPlacement, context
   if (presented.receipt === null) return { type: "show" };
   if (presented.held.owner === context.self) return acceptReceipt(record, presented);
   return adoptOrRedirect(
+    record,
     { ...record, hostname: presented.hostname, state: arrivedState(presented.held) },
     presented,
     context,
@@ -155,9 +156,14 @@ function hasLeftGrant(held: Placement, grant: Granted): boolean {
  * came from an enrollment, or if its own placement is of this bolt too. A grant from a hand-over is not given here: the
  * agent learns of it from the source, or by `redirectToTarget`. A request for adoption is decided anew.
  */
-function remindOfGrant(grant: Granted, presented: PresentedPlacement, context: PlacementContext): PlacementDecision {
+function remindOfGrant(
+  record: EnvoyRecord,
+  grant: Granted,
+  presented: PresentedPlacement,
+  context: PlacementContext,
+): PlacementDecision {
   if (grant.how === "enrolled" || presented.held.owner === context.self) return placedOnRecord;
-  const decision = adoptOrRedirect(null, presented, context);
+  const decision = adoptOrRedirect(record, null, presented, context);
   const isRepeat =
     decision.type === "placed" && isSamePlacement(adoptedBy(presented.held, context.self), grant.placement);
   return isRepeat && grant.how === "adopted" ? placedOnRecord : decision;
@@ -178,6 +184,7 @@ function acceptReceipt(
 
 /** Adopts an envoy of another bolt when the agent asks for it and the owner is fenced or out; else names the owner. */
 function adoptOrRedirect(
+  record: EnvoyRecord | undefined,
   write: EnvoyRecord | null,
   presented: PresentedPlacement,
   context: PlacementContext,
@@ -187,7 +194,8 @@ function adoptOrRedirect(
   if (!isRequested || !context.mayAdopt(held.owner)) return { type: "elsewhere", write };
   if (context.higherPlacement(presented, held) === "removed") return { type: "removed" };
   const state: Granted = { type: "granted", how: "adopted", placement: adoptedBy(held, context.self), base: held };
-  return { type: "placed", write: { envoy, hostname, ...unknown, state } };
+  const { token } = record ?? unknown;
+  return { type: "placed", write: { envoy, hostname, placedBy: "route", token, ...earlierTokensOf(record), state } };
 }
 
 /**
