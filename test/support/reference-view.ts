@@ -193,7 +193,8 @@ export class ReferenceView {
         if (rows.length > 1 && rows[0] === row) alarms.push({ kind: "twin-rows", origin, rows: rows.map(idOf) });
       }
       const heads = own.filter((row) => !own.some((later) => later.prev === row.id));
-      if (heads.length > 1) alarms.push({ kind: "fork", origin, heads: heads.map(idOf) });
+      if (heads.length > 1 && origin !== this.recoveryKey)
+        alarms.push({ kind: "fork", origin, heads: heads.map(idOf) });
     }
     return alarms;
   }

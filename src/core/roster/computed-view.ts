@@ -310,7 +310,9 @@ export class ComputedView implements RosterView {
         alarms.push({ kind: "twin-rows", origin, rows: twins.map(({ message }) => message.id) });
       }
       const heads = this.#index.headIds(origin);
-      if (heads.length > 1) alarms.push({ kind: "fork", origin, heads });
+      // The recovery key signs at any bolt, so two that have not heard of each other fork its log in good faith.
+      const isShared = this.recoveryKeys.has(origin) && !this.byId.has(origin);
+      if (heads.length > 1 && !isShared) alarms.push({ kind: "fork", origin, heads });
     }
     if (this.#size > rowCountWarning) alarms.push({ kind: "many-rows", rows: this.#size });
     return alarms;
