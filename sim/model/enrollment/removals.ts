@@ -47,7 +47,9 @@ export class Removals {
     if (twin !== undefined) scene.fail("P6", to, `takes one of two keys out by the name ${request.envoy}`);
     // An enrollment at the same time may have come after the removal.
     const mayBeBack = machine.enrolledUs >= sent.sentUs && machine.last?.request.again === true;
-    if (!request.dryRun && !mayBeBack) machine.removal = { order: sent, news: grapevine.tell([to, ...asked]) };
+    // A bolt whose disk has failed passes the order on, and forgets it at its next start.
+    const knowers = [to, ...asked].filter((one) => one !== to || to.status()?.storeFailed === null);
+    if (!request.dryRun && !mayBeBack) machine.removal = { order: sent, news: grapevine.tell(knowers) };
   }
 
   onServed({ envoy, removal }: Machine, by: SimProcess): void {

@@ -42,6 +42,14 @@ const targetNotAsked = declareExcuse({
   check: null,
 });
 
+const cutNotGathered = declareExcuse({
+  name: "a dry run of a removal does not collect the bolt's last rows",
+  of: "P1",
+  page: "SCRIPTING.md",
+  says: "The dry run of `spanner bolt remove` asks no other bolt, so the removal may get a later cut, or another signer.",
+  check: null,
+});
+
 interface Order {
   readonly sent: SentRequest;
   /** The first lasting thing that followed from it; null without one. */
@@ -53,6 +61,8 @@ interface Order {
   isDisturbed: boolean;
   /** Whether a server has asked a spanner to admit it, or a bolt has offered an envoy to another. */
   hasAskedReceiver: boolean;
+  /** Whether a removal has asked other bolts for the rows of its target, or was passed on to an elder. */
+  hasAskedMembers: boolean;
   hasLeftOffer: boolean;
 }
 
@@ -77,6 +87,7 @@ export class NoChange implements Judge {
       lastSteps: dry?.lastSteps ?? new Map<SimProcess, number>(),
       isDisturbed: dry !== null && (dry.isDisturbed || this.#isBesideAnother(sent)),
       hasAskedReceiver: false,
+      hasAskedMembers: false,
       hasLeftOffer: false,
     };
     this.#orders.set(sent, order);
@@ -91,7 +102,10 @@ export class NoChange implements Judge {
         if (server === sent.to && number === nextStep && isChanged(before, server))
           this.#onChange(order, `a change of the status of ${server.name}`);
       },
-      onCall: (type) => (order.hasAskedReceiver ||= ["join-order", "offer-envoy", "offer-expected"].includes(type)),
+      onCall: (type) => {
+        order.hasAskedReceiver ||= ["join-order", "offer-envoy", "offer-expected"].includes(type);
+        order.hasAskedMembers ||= type === "heads" || type === "remove";
+      },
       onLasting: (server, what, isDone) => {
         if (what === keptOffer && sent.request.type === "reassign" && !sent.request.dryRun) order.hasLeftOffer = true;
         else if (isDone || isDryRun(sent.request)) this.#onChange(order, `${what} at ${server.name}`);
@@ -119,6 +133,7 @@ export class NoChange implements Judge {
     if (answer.type === "refused" && order.hasAskedReceiver) this.#scene.excuse(targetNotAsked);
     else if (answer.type === "refused" && "sent" in sent.request && sent.request.sent !== undefined)
       this.#scene.excuse(notSignedYet);
+    else if (order.hasAskedMembers && /^in removed\.(?:cut|by)/u.test(difference)) this.#scene.excuse(cutNotGathered);
     else this.#fail(order, `answers otherwise than its dry run: ${difference}`);
   }
 

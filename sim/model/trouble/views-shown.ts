@@ -28,7 +28,10 @@ export function judgeAnswer(look: Look, request: AdminRequest, answer: AdminAnsw
     judgeVerdict(look, answer);
   } else if (answer.type === "bolt" && request.type === "bolt-show") {
     const shown = answer.status.bolts.find(({ id }) => id === answer.bolt);
-    const isAsked = answer.bolt.startsWith(request.bolt) || shown === undefined || shown.name === request.bolt;
+    const prefix = request.bolt.toLowerCase();
+    const isExact = answer.status.bolts.some(({ name, marks }) => name === prefix && !marks.includes("orphaned"));
+    const isNamed = isExact ? shown?.name === prefix : shown?.name.startsWith(prefix) === true;
+    const isAsked = answer.bolt.startsWith(prefix) || shown === undefined || isNamed;
     look.expect(isAsked, () => `shows ${shown?.name} when asked for ${request.bolt}`);
   } else if (answer.type === "evidence" && request.type === "evidence") {
     const { evidence } = answer;
