@@ -59,7 +59,7 @@ function repairMember(server: SimProcess, status: StatusReport, activates: boole
       if (marks.includes("fenced")) ask({ type: "return", bolt, dryRun: false });
       if (marks.includes("draining") && activates) ask(activation(bolt));
     } else if (other?.isUp() !== true) {
-      if (!marks.includes("fenced")) ask({ type: "takeover", bolt, dryRun: false });
+      if (!marks.includes("fenced")) declareDead(server, bolt, simulator);
     } else if (marks.includes("link down")) {
       for (const address of other.config.addresses.grpc) ask({ type: "repoint", bolt, address, dryRun: false });
     }
@@ -67,6 +67,17 @@ function repairMember(server: SimProcess, status: StatusReport, activates: boole
   const sending = status.pair?.sending;
   if (sending?.problem?.code === "COPY_DIVERGED") ask({ type: "peer-reseed", dryRun: false });
   if (sending?.isSynchronous === true && !sending.isLinked) simulator.reload(server.name, undefined, { sync: "none" });
+}
+
+/** A server that has not listened for long enough says when to come back, and the operator does so once. */
+function declareDead(server: SimProcess, bolt: string, simulator: Simulator): void {
+  const request = { type: "takeover", bolt, dryRun: false } as const;
+  simulator.ask(server.name, undefined, request, (answer) => {
+    const againS =
+      answer.type === "refused" && answer.refusal.code === "NOT_DEAD" ? answer.refusal.retryAfterS : undefined;
+    if (againS !== undefined)
+      simulator.after(ofMs(1_000 * (againS + 1)), () => simulator.ask(server.name, undefined, request));
+  });
 }
 
 /** Repairs a running server that is no member. One that never was, or that is out for good, is left alone. */
