@@ -72,14 +72,18 @@ function pinsOf(roster: Roster): ReadonlyMap<Hostname, BoltId> {
   const takers = takersOf(roster);
   const byId = new Map(roster.view().admitted.map((member) => [member.id, member]));
   const pins = new Map<Hostname, BoltId>();
+  const successors = new Map<BoltId, BoltId>();
+  for (const { id, admittedBy } of byId.values()) {
+    const row = roster.get(admittedBy)?.message;
+    if (row?.body.kind === "leave") successors.set(row.origin, id);
+  }
   for (const { message } of roster.index.pins()) {
     const { body, id } = message;
     if (body.kind !== "pin" || !roster.view().counts(id)) continue;
     let bolt = body.bolt;
-    // A pin of a bolt that left passes to its successor.
+    // A pin of a bolt that left passes to its successor, even if that bolt is removed later.
     for (let heir = bolt; heir !== null;) {
-      const standing = byId.get(heir)?.standing;
-      heir = standing?.status === "left" ? standing.successor : null;
+      heir = successors.get(heir) ?? null;
       bolt = heir ?? bolt;
     }
     const taker = bolt === null ? undefined : takers.get(bolt);

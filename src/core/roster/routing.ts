@@ -166,10 +166,19 @@ function successorOf(bolt: BoltId, byId: RoutingInput["byId"]): BoltId {
   let current = bolt;
   // No key is the successor of two others, so this ends.
   for (;;) {
-    const standing = byId.get(current)?.standing;
-    if (standing?.status !== "left" || standing.successor === null) return current;
-    current = standing.successor;
+    const member = byId.get(current);
+    const next = member === undefined ? null : directSuccessorOf(member, byId);
+    if (next === null) return current;
+    current = next;
   }
+}
+
+/** A bolt that was removed after it had left keeps its successor, which is the only key it admitted with its own age. */
+function directSuccessorOf({ id, age, standing }: Member, byId: RoutingInput["byId"]): BoltId | null {
+  if (standing.status === "left") return standing.successor;
+  if (standing.status !== "removed") return null;
+  for (const one of byId.values()) if (one.sponsor === id && one.id !== id && one.age.id === age.id) return one.id;
+  return null;
 }
 
 function isActive(owner: PatternOwner): boolean {
