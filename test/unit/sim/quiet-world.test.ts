@@ -9,9 +9,9 @@ const world = [
   "steps:",
   "  - {at: 0s, do: found, on: b1}",
   "  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}",
-  '  - {at: 20s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}',
 ];
-const removal = "  - {at: 30s, do: take-out, on: b1, envoy: web1.b1.example.com}";
+/** The log records the use of the token. */
+const enrollment = "  - {at: 20s, do: enrol, on: b1, hostname: web.b1.example.com}";
 const restartBesideDead = ["  - {at: 40s, fault: stop, bolt: b3}", "  - {at: 45s, fault: crash, bolt: b1, until: 50s}"];
 
 /** How often removal logs are compared in two idle minutes. */
@@ -27,7 +27,7 @@ function comparisons(steps: readonly string[]): number {
 }
 
 test("idle bolts compare their removal logs once in each tier 2 interval, and empty ones never", () => {
-  expect([[], [removal], restartBesideDead].map(comparisons)).toEqual([0, 6, 0]);
+  expect([[], [enrollment], restartBesideDead].map(comparisons)).toEqual([0, 6, 0]);
 });
 
 test("the outline of a server says what its status says", () => {
