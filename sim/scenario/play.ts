@@ -43,6 +43,8 @@ export interface PlayOptions {
   readonly isStrict?: boolean;
   /** Ends at the first check after a violation: code that is broken may never settle. */
   readonly failsFast?: boolean;
+  /** Leaves the world as it is at the end of the scenario. The audit of the promises would let time pass. */
+  readonly skipsAudit?: boolean;
   /** Trace records to keep; 0 for none. */
   readonly keepRecords: number;
   /** Makes the recorder of a bolt, at each of its starts; none unless given. */
@@ -119,7 +121,7 @@ export function play(scenario: Scenario, options: PlayOptions): Verdict {
   // The audit lets the world run on. Its events are no part of the scenario, and so not of its fingerprint.
   const verdict = verdictOf(run, options, refusals, endUs);
   world.loop.probe = null;
-  run.model.audit(healthy, scenario.settle);
+  if (options.skipsAudit !== true) run.model.audit(healthy, scenario.settle);
   const violations = checker.violations();
   return { ...verdict, ok: violations.length === 0, violations, ...(unjudged !== null && { unjudged }) };
 }

@@ -17,6 +17,7 @@ import { after, micros, ofMs, type Micros } from "../../../kernel/time.ts";
 import type { Write } from "../../../protocol/durable.ts";
 import type { PeerReply } from "../../../protocol/peer.ts";
 import { pageSetting, removalLimits, type RemovalPeerRequest } from "../../../protocol/removals.ts";
+import { hasDeparted } from "../../../roster/view.ts";
 import type { CallId, CallOutcome, World } from "../../context.ts";
 import { whyNoWrites, whyStandbyAwaited } from "../../storage.ts";
 import type { EnvoysContext, EnvoysRoom } from "../state.ts";
@@ -77,7 +78,7 @@ export function continueRounds(room: EnvoysRoom, ctx: EnvoysContext): void {
   exchange.dueAt = null;
   exchange.hasNews = false;
   if (hasNews) checkDeadFleets(room, ctx);
-  if (links.size === 0 || !hasReasonToCompare(room)) return;
+  if (links.size === 0 || !hasReasonToCompare(room) || hasDeparted(roster.view(), ctx.world.self)) return;
   const { members } = roster.view();
   const first = exchange.turn ?? ctx.random.below(members.length);
   let wanted = hasNews || catchUp.compared !== null ? newsPeers : 1;

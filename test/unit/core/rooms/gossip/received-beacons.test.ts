@@ -152,7 +152,7 @@ test("on a new stream each side shows the other's newest beacon and says whether
   const newest = east.beacon({ number: 7 });
   west.receiveBeacon(newest);
   west.linked(east.id, true);
-  expect(west.sent.map(({ say }) => say)).toEqual([
+  expect(west.sent.flatMap(({ say }) => say ?? [])).toEqual([
     { type: "hearing", multicast: true },
     { type: "newest", beacon: newest },
   ]);

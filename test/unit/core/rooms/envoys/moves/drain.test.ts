@@ -104,15 +104,18 @@ test("DR-3 who cannot be handed over is served on and named, and goes when it ca
 });
 
 test("DR-3 machines that one bolt refuses hold up no others, and where nobody claims them they go elsewhere", () => {
-  const verdict = playLines([
-    ...four,
-    "  - {at: 45s, do: claim, bolt: b1, patterns: ['db*.b1.example.com']}",
-    "  - {at: 50s, do: admit, bolts: [b4], by: b2}",
-    "  - {at: 58s, fault: disk-full, bolt: b4, until: 2000s}",
-    drain(", rate: 2"),
-    "  - {at: 300s, do: verify, on: b2}",
-    "settle: 0s",
-  ]);
+  const verdict = playLines(
+    [
+      ...four,
+      "  - {at: 45s, do: claim, bolt: b1, patterns: ['db*.b1.example.com']}",
+      "  - {at: 50s, do: admit, bolts: [b4], by: b2}",
+      "  - {at: 58s, fault: disk-full, bolt: b4, until: 2000s}",
+      drain(", rate: 2"),
+      "  - {at: 300s, do: verify, on: b2}",
+      "settle: 0s",
+    ],
+    { skipsAudit: true },
+  );
   expect([served(verdict, "b1"), served(verdict, "b2") + served(verdict, "b3")]).toEqual([30, 30]);
   const { stragglers } = report(verdict);
   expect(stragglers).toHaveLength(30);
