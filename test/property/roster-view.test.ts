@@ -212,8 +212,9 @@ function slowPin(roster: Roster, host: string, states: ReadonlyMap<BoltId, strin
   const rows = messagesOf(roster.index.all());
   const pin = new ReferenceView(rows).pins().find(([name]) => name === host)?.[1];
   let bolt = pin;
-  for (const { id, standing } of roster.view().admitted) {
-    if (id === bolt && standing.status === "left" && standing.successor !== null) bolt = standing.successor;
+  for (const { id, admittedBy } of roster.view().admitted) {
+    const row = roster.get(admittedBy)?.message;
+    if (row?.body.kind === "leave" && row.origin === bolt) bolt = id;
   }
   return bolt !== undefined && states.get(bolt) === "active" ? bolt : undefined;
 }
