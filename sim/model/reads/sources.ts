@@ -63,7 +63,8 @@ export function knownUpTo({ weather }: Evidence, readings: readonly Sourced[]): 
         fromUs: 0,
         toUs,
       });
-      return isAgeTrue ? fromUs - 1_100 * (ageMs ?? 0) - 2 * weather.heartbeatUs : calmCopyUs(weather, fromUs, toUs);
+      const claimedUs = fromUs - 1_100 * (ageMs ?? 0) - 2 * weather.heartbeatUs;
+      return isAgeTrue ? claimedUs : Math.min(claimedUs, calmCopyUs(weather, fromUs, toUs));
     });
     const upToUs = Math.min(...moments);
     if (!Number.isNaN(upToUs)) known.set(bolt, upToUs);
