@@ -325,7 +325,8 @@ export class Checker {
       const held = roster.get(row);
       const isListed = undone.has(row) || (admits !== null && view.orphans.has(admits));
       if (held === undefined) {
-        if (listsAsUndone(by, row)) continue;
+        const witnesses = by.isUp() ? [by] : (this.#world?.processes ?? []);
+        if (witnesses.some((one) => listsAsUndone(one, row))) continue;
         if (this.#isUnreachable(by, row)) this.excuse(orderUnheard);
         else this.#report(process, [["I2", `lacks ${what} (${row.slice(0, 12)})`]]);
       } else if (!view.counts(row) && !isListed) {
@@ -431,8 +432,8 @@ function isShutOut(process: SimProcess, healthy: readonly SimProcess[]): boolean
 }
 
 /**
- * Whether the writer of a row lists it as undone. The rows that a bolt writes after its removal reach no other bolt, so
- * no other bolt can list them.
+ * Whether a server lists the row as undone. Rows beyond a cut are not passed on, so only their writer and the bolts
+ * that got them before the removal can list them.
  */
 function listsAsUndone(by: SimProcess, row: RowId): boolean {
   return (
