@@ -25,11 +25,27 @@ export const enrollmentForgotten = declareExcuse({
   check: "fleet",
 });
 
+export const silentMachineForgotten = declareExcuse({
+  name: "a restored bolt has forgotten a machine that is off",
+  of: "I8",
+  page: "LIMITS.md",
+  says: "A restored bolt may lack a machine that came after its backup, until that machine checks in.",
+  check: null,
+});
+
 export const agentStranded = declareExcuse({
   name: "an agent knows no member",
   of: "I1",
   page: "LIMITS.md",
   says: "Agents are not told of fenced bolts, and one that knows no remaining member needs `vigo enroll --again`.",
+  check: null,
+});
+
+export const addressesOutdated = declareExcuse({
+  name: "an agent knows only old addresses",
+  of: "I1, I8",
+  page: "NETWORK.md",
+  says: "Agents that know only old addresses of all bolts need `vigo enroll --again`, so prefer DNS names.",
   check: null,
 });
 

@@ -13,6 +13,7 @@ import type { SimProcess } from "../world/process.ts";
 import type { Watch } from "../world/context.ts";
 import type { SimWorld } from "../world/world.ts";
 import {
+  addressesOutdated,
   agentStranded,
   agentUnconfirmed,
   countedTwice,
@@ -28,7 +29,14 @@ import { Fleets } from "./fleets.ts";
 import { loadFindings, stateFindings } from "./bounds.ts";
 import { Logs } from "./logs.ts";
 import { ownersOf, probesOf, scanFindings } from "./owners.ts";
-import { hasLostItsName, isStranded, Placements, waitsByRule, type HandOver } from "./placements.ts";
+import {
+  hasLostItsName,
+  isStranded,
+  knowsOnlyOldAddresses,
+  Placements,
+  waitsByRule,
+  type HandOver,
+} from "./placements.ts";
 import { policyFindings } from "./policies.ts";
 import { replayFindings } from "./replays.ts";
 import { Restarts } from "./restarts.ts";
@@ -231,10 +239,12 @@ export class Checker {
     if (unserved([...stranded]).length > 0) this.excuse(agentStranded);
     const due = envoys.filter((envoy) => !stranded.has(envoy) && !hasLostItsName(envoy, healthy));
     if (due.length + stranded.size < envoys.length) this.excuse(hostnameTaken);
-    for (const [oracle, text] of unserved(due)) this.fail(oracle, "", text);
+    const lost = new Set(due.filter((envoy) => knowsOnlyOldAddresses(envoy, processes)));
+    if (unserved([...lost]).length > 0) this.excuse(addressesOutdated);
+    for (const [oracle, text] of unserved(due.filter((envoy) => !lost.has(envoy)))) this.fail(oracle, "", text);
     for (const [process, finding] of policyFindings(world, healthy, quietUs)) this.#report(process, [finding]);
     const counting = healthy.filter((process) => !isGone(process) && !isShutOut(process, healthy));
-    const miscounts = Counts.atEnd(envoys, counting, (excuse) => this.excuse(excuse));
+    const miscounts = Counts.atEnd(envoys, counting, (excuse) => this.excuse(excuse), lost);
     for (const [process, finding] of miscounts) this.#report(process, [finding]);
     for (const [process, finding] of this.#placements.lostHandOvers(envoys, healthy, processes)) {
       if (this.#exempt.has(process)) this.excuse(orderUnheard);

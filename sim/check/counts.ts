@@ -8,7 +8,7 @@ import { placementOf } from "../../src/core/fleet-model/record.ts";
 import type { BoltId, EnvoyId } from "../../src/core/kernel/id.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
-import { enrollmentForgotten, orderUnheard } from "./admitted-limits.ts";
+import { enrollmentForgotten, orderUnheard, silentMachineForgotten } from "./admitted-limits.ts";
 import type { Excuse } from "./excuse.ts";
 import { waitsByRule } from "./placements.ts";
 import type { Finding } from "./roster-checks.ts";
@@ -44,14 +44,17 @@ export class Counts {
     });
   }
 
-  /** Compares the counts of settled bolts with the agents' disks. */
+  /** Compares the counts of settled bolts with the agents' disks. `lost` are the agents that can reach no bolt. */
   static atEnd(
     envoys: readonly SimEnvoy[],
     healthy: readonly SimProcess[],
     onExcuse?: (excuse: Excuse) => void,
+    lost: ReadonlySet<SimEnvoy> = new Set(),
   ): (readonly [SimProcess, Finding])[] {
     const placed = placedOf(envoys);
-    const waiting = new Set(envoys.filter((envoy) => waitsByRule(envoy, envoys, healthy)).map(({ id }) => id));
+    const waiting = new Set(
+      envoys.filter((envoy) => lost.has(envoy) || waitsByRule(envoy, envoys, healthy)).map(({ id }) => id),
+    );
     // These agents were restored to before they enrolled and cannot enroll again. To their bolt they are just silent.
     const forgetful = new Set(envoys.filter(({ id, saved }) => saved === null && !placed.has(id)).map(({ id }) => id));
     const owned = new Map<BoltId, number>();
@@ -73,7 +76,7 @@ export class Counts {
       if (reported !== counted) problems.push(`tells ${reported} envoys and has ${counted}`);
       // Equal numbers without a wrong entry mean that no envoy is missing.
       if (problems.length > 0 || counted !== (owned.get(process.id) ?? 0))
-        problems.push(...missingFindings(process, placed, waiting));
+        problems.push(...missingFindings(process, placed, waiting, onExcuse));
       return problems.map((text) => [process, ["I8", text]] as const);
     });
   }
@@ -104,6 +107,7 @@ function missingFindings(
   process: SimProcess,
   placed: ReadonlyMap<EnvoyId, Placed>,
   waiting: ReadonlySet<EnvoyId>,
+  onExcuse?: (excuse: Excuse) => void,
 ): string[] {
   const ledger = process.bolt()?.ledger;
   return [...placed].flatMap(([envoy, { hostname, placement, isHealthy }]) => {
@@ -113,7 +117,9 @@ function missingFindings(
     // The bolt accounts for an envoy that it holds or has removed. For an agent that is off or ignores redirects, any
     // record will do, because the agent may not have learned yet that it was moved.
     const isNamed = state === "held" || state === "removed" || (state !== undefined && !isHealthy);
-    return isNamed ? [] : [`does not count ${hostname}, which is there`];
+    const isForgotten = state === undefined && !isHealthy && process.disk.restores > 0;
+    if (isForgotten) onExcuse?.(silentMachineForgotten);
+    return isNamed || isForgotten ? [] : [`does not count ${hostname}, which is there`];
   });
 }
 

@@ -169,6 +169,18 @@ export function isStranded(
   return members.some(({ id }) => wereFenced.has(id)) && !members.some(({ id }) => known.includes(id));
 }
 
+/** Whether the agent was told the address of a clone that is off, and has the right address of no running member. */
+export function knowsOnlyOldAddresses({ saved }: SimEnvoy, all: readonly SimProcess[]): boolean {
+  if (saved === null) return false;
+  const { placement, addresses } = saved.assignment.message;
+  const endpoints = [{ bolt: placement.owner, addresses }, ...(saved.fallback?.message.endpoints ?? [])];
+  const known = all.filter(({ id, config }) =>
+    endpoints.some((one) => one.bolt === id && one.addresses.some((at) => config.addresses.grpc.includes(at))),
+  );
+  const hasTwin = (process: SimProcess): boolean => all.some((one) => one !== process && one.id === process.id);
+  return known.some(hasTwin) && !known.some((process) => process.status()?.phase === "member");
+}
+
 /** Whether the agent's bolt is out of the spanner, and the others refuse it because another key has its hostname. */
 export function hasLostItsName(envoy: SimEnvoy, healthy: readonly SimProcess[]): boolean {
   if (envoy.refusal !== "IDENTITY_CONFLICT") return false;
