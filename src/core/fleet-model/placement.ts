@@ -48,6 +48,13 @@ export function handedTo(held: Placement, owner: BoltId): Placement {
 /** More adoptions than an envoy can have had without the bolt that removes it hearing of any. */
 const unseenAdoptionsMax = 1_000;
 
+const removedGenerationMax = placementMax / 4;
+
+/** Whether an enrollment can begin above a removal at this placement, and leave room for hand-overs (PL-22). */
+export function canEnrollAbove(last: Placement): boolean {
+  return canRise(last) && last.generation <= removedGenerationMax;
+}
+
 /**
  * The highest placement that a removal ends, if `known` is the highest on record. No adoption or hand-over gets above
  * it, and an enrollment that knows of it begins there (PL-102). An enrollment that cannot ask all bolts takes its fence
@@ -55,7 +62,9 @@ const unseenAdoptionsMax = 1_000;
  */
 export function endedByRemoval(known: Placement, wallMs: number): Placement {
   const wanted = Math.max(known.fence + unseenAdoptionsMax, Math.floor(wallMs / 1_000));
-  return { ...known, fence: Math.max(known.fence, Math.min(wanted, placementMax / 2 - 1)) };
+  const fence = Math.min(wanted, placementMax / 2 - 1);
+  if (fence <= known.fence) return known;
+  return { fence, generation: Math.min(known.generation, removedGenerationMax), owner: known.owner };
 }
 
 /** The placement after an adoption by `owner`. */

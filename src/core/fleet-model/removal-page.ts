@@ -14,7 +14,7 @@ import { decodeWhole, Malformed, Writer, type Reader } from "../kernel/bytes.ts"
 import { toHex } from "../kernel/hex.ts";
 import { boltIdOf, envoyIdOf, rowIdOf, type BoltId, type EnvoyId, type RowId } from "../kernel/id.ts";
 import type { Hostname } from "../pattern/hostname.ts";
-import type { Placement } from "./placement.ts";
+import { canEnrollAbove, type Placement } from "./placement.ts";
 import type { TakeOutKind } from "./record.ts";
 import { readHeight, readHostname } from "./statement.ts";
 
@@ -191,12 +191,14 @@ function readRemoval(envoy: EnvoyId, from: Reader, payload: Uint8Array): Removal
   const { fence, generation } = readHeight(from);
   const owner = readBolt(from, payload);
   if (owner === null) throw new Malformed("a placement without an owner");
+  const last = { fence, generation, owner };
+  if (!canEnrollAbove(last)) throw new Malformed("a placement without room above it");
   return {
     type: "removal",
     envoy,
     hostname,
     kind: (set & flags.isReplaced) === 0 ? "remove" : "replace",
-    last: { fence, generation, owner },
+    last,
     isFinal: (set & flags.isFinal) !== 0,
     isFormer: (set & flags.isFormer) !== 0,
     by: readBolt(from, payload),

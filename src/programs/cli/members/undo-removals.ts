@@ -5,14 +5,14 @@ import type { VerbInput } from "../../admin-api/verbs.ts";
 
 export type UndoneRemovals = Pick<Answer<"removals-undo">, "count" | "envoys">;
 
-/** The bolt is removed already, so a refusal is only a warning; the result is then null. */
+/** The bolt is removed already, so a refusal is only a warning. Null then, and if there is nothing to undo. */
 export async function undoRemovals(
   session: Session,
   input: VerbInput<"removals-undo">,
 ): Promise<UndoneRemovals | null> {
   try {
     const { count, envoys } = await session.ask("removals-undo", input);
-    return { count, envoys };
+    return count === 0 ? null : { count, envoys };
   } catch (caught) {
     const { message } = refusalIn(caught);
     session.note(`Warning: removals of machines may not be undone; repeat this at an upgraded member. ${message}`);
@@ -21,7 +21,6 @@ export async function undoRemovals(
 }
 
 export function noteUndone(session: Session, { count, envoys }: UndoneRemovals, dryRun: boolean): void {
-  if (count === 0) return;
   session.note(`After the cut, ${countText(count, "machine")} had been removed at that bolt:`);
   for (const { envoy, hostname, isNameTaken } of envoys) {
     const back = `${dryRun ? "would be" : "is"} let in again at its next check-in`;

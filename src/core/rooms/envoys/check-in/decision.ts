@@ -187,7 +187,8 @@ function whyInvalid(envoy: EnvoyId, request: CheckIn, { self, roster }: World): 
   }
   if (receipt === null && adoptionRequest === null) return null;
   if (assignment === null) return "without the assignment it answers it proves nothing";
-  const { issuer } = assignment.message;
+  const { issuer, genesis } = assignment.message;
+  if (receipt !== null && receipt.message.genesis !== genesis) return "it is of another spanner than its assignment";
   return issuer === self || view.byId.has(issuer) ? null : "no bolt that is known here placed it there";
 }
 

@@ -24,6 +24,7 @@ import { heldRecords, takenElsewhere } from "../records/lookup.ts";
 import { arrivedState } from "../records/placement-transitions.ts";
 import { isFull, mustWait, writeRecord } from "../records/record-writer.ts";
 import * as refusals from "../refusals.ts";
+import { isUndone } from "../removals/enforcement.ts";
 import type { EnvoysContext, EnvoysRoom, OperatorCaller } from "../state.ts";
 
 /** When more agents wait, the one that asked longest ago is forgotten. */
@@ -183,8 +184,9 @@ export function admitHere(
   const waiting = room.unconfirmed.get(envoy);
   const record = room.ledger.get(envoy)?.record;
   // The tombstone of a removal that a cut has undone does not keep the machine out.
-  const isUndone = record?.state.type === "removed" && room.ledger.log.removalsOf(envoy)[0]?.isUndone === true;
-  const known = record === undefined || isUndone ? null : placementOf(record);
+  const [highest] = room.ledger.log.removalsOf(envoy);
+  const isLifted = record?.state.type === "removed" && highest !== undefined && isUndone(highest, world);
+  const known = record === undefined || isLifted ? null : placementOf(record);
   if (waiting?.hostname !== hostname || (known !== null && comparePlacements(known, waiting.placement) > 0))
     return replyAdmitted(caller, nobodyWaits(hostname, []), ctx);
   const noRoom = isFull(room) ? refusals.tooManyEnvoys : mustWait(room, envoy) ? refusals.busy : null;

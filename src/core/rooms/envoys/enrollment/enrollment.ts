@@ -12,7 +12,7 @@
  */
 import type { AgentReply, AgentRequest } from "../../../fleet-model/agent.ts";
 import { compareKeys } from "../../../fleet-model/fleet-row.ts";
-import { comparePlacements, firstPlacement, type Placement } from "../../../fleet-model/placement.ts";
+import { canRise, comparePlacements, firstPlacement, type Placement } from "../../../fleet-model/placement.ts";
 import { isEnrolling, placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
 import {
   enrollmentTokenId,
@@ -240,8 +240,11 @@ export function enrollAgent(
 ): void {
   const hostname = parseHostname(text);
   if (!hostname.ok) return ctx.respond(call, { type: "refused", refusal: hostname.refusal });
-  if (isKnown(room, envoy)) return answerKnown(room, call, envoy, "enrolled", ctx);
   const wrong = judgeIssuer(token, ctx.world);
+  // A record that is no fresh enrollment may be out of date, so an agent that asks again is looked up all the same.
+  const record = room.ledger.get(envoy)?.record;
+  const mayBeStale = again && wrong === null && record !== undefined && !isEnrolling(record.state);
+  if (isKnown(room, envoy) && !mayBeStale) return answerKnown(room, call, envoy, "enrolled", ctx);
   if (wrong !== null) return ctx.respond(call, refusedReply("enrolled", wrong));
   // The fallback list is renewed now to be ready for the reply: the agent may lose its owner before its first check-in.
   fallbackAbove(room, 0, ctx);
@@ -258,27 +261,33 @@ export function onEnvoyLookedUp(
   replies: readonly MemberReply[],
   ctx: EnvoysContext,
 ): void {
-  // The agent may have asked twice, and be enrolled by now.
-  if (isKnown(room, newcomer.envoy)) return answerKnown(room, call, newcomer.envoy, "enrolled", ctx);
   const { envoy, hostname } = newcomer;
   const known = latestRecords(withLastKnown(replies, hostname, ctx.world)).find((one) => one.envoy === envoy);
   const missing = new Set(replies.flatMap(({ bolt, reply }) => (reply === null ? [bolt] : [])));
+  // The agent may have asked twice, and be enrolled by now. A higher record of a bolt that replied goes first.
+  if (isKnown(room, envoy)) {
+    const own = room.ledger.get(envoy)?.record;
+    const isLive = own !== undefined && known !== undefined && known.state !== "removed" && !missing.has(known.holder);
+    if (isLive && known.holder !== ctx.world.self && comparePlacements(known.placement, placementOf(own)) > 0)
+      return enrollAt(known.holder, call, newcomer, ctx);
+    return answerKnown(room, call, envoy, "enrolled", ctx);
+  }
   const isDead = (bolt: BoltId): boolean => missing.has(bolt) && ctx.world.roster.view().fenced.has(bolt);
   if (known !== undefined && known.state !== "removed") {
     if (!isDead(known.holder)) return enrollAt(known.holder, call, newcomer, ctx);
     mark("a key enrolled again while its bolt was dead");
   }
-  const last = known?.placement ?? null;
-  enrollByRoute(
-    room,
-    call,
-    { ...newcomer, last: missing.size === 0 ? last : aboveAnyKnown(last, newcomer, ctx.world) },
-    ctx,
-  );
+  // A removed bolt is not asked. It may have given the key any placement, also one that its last known fleet lacks.
+  const removed = ctx.world.roster.view().admitted.filter(({ standing }) => standing.status === "removed");
+  const rows = removed.flatMap(({ id }) => ctx.world.locationsFrom(id, { envoy, hostname }));
+  const placements = [known ?? [], rows].flat().map(({ placement }) => placement);
+  const last = placements.filter(canRise).sort(comparePlacements).at(-1) ?? null;
+  const isSure = missing.size === 0 && removed.length === 0;
+  enrollByRoute(room, call, { ...newcomer, last: isSure ? last : aboveAnyKnown(last, newcomer, ctx.world) }, ctx);
 }
 
 /**
- * A placement above any that this key can have had, for an enrollment while some bolt does not reply. That bolt may
+ * A placement above any that this key can have had, for an enrollment while some bolt cannot reply. That bolt may
  * remember a removal of the envoy at a placement that no other bolt knows, and would later remove the newly enrolled
  * envoy too. The fence is set to the clock in seconds, which is high enough: otherwise a fence only rises by one for
  * each adoption.

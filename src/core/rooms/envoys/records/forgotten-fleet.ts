@@ -54,8 +54,11 @@ function recoveredRecord(room: EnvoysRoom, row: FleetRow, owner: NonNullable<Wor
   const { envoy, hostname, fence, generation, placedBy } = row;
   if (room.ledger.get(envoy) !== undefined || room.writing.has(envoy)) return [];
   const placement = { fence, generation, owner };
-  // A row that is placed by "nobody" announces that the envoy was removed.
-  if (placedBy === "nobody") return [removedRecord(undefined, { envoy, hostname, last: placement, kind: "remove" })];
+  if (placedBy === "nobody") {
+    // Such a row announces that the envoy was removed, and is one generation above its tombstone.
+    const last = { fence, generation: Math.max(0, generation - 1), owner };
+    return [removedRecord(undefined, { envoy, hostname, last, kind: "remove" })];
+  }
   const holder = room.ledger.holderOf(hostname);
   if (holder !== undefined && !room.removals.overruled.has(holder)) return [];
   const state = { type: "granted", how: "enrolled", placement, base: null } as const;

@@ -21,6 +21,7 @@ import { removedRecord } from "./placement-transitions.ts";
 import { writeRecord } from "./record-writer.ts";
 import * as refusals from "../refusals.ts";
 import { refuse, type EnvoysRoom, type EnvoysContext, type TakeOutCaller, type TakeOutJob } from "../state.ts";
+import { isUndone } from "../removals/enforcement.ts";
 import { announce, removalEntry } from "../removals/log-writer.ts";
 
 const timeout = ofMs(5_000);
@@ -45,8 +46,8 @@ export function onTakeOutLookedUp(
   if (first === undefined) return refuse(caller, refusals.noEnvoyFound(text, missing), ctx);
   if (others.length > 0) return refuse(caller, refusals.envoyAmbiguous(text, others.length + 1), ctx);
   // A machine whose removal a cut has undone may be removed again before it is back.
-  const isUndone = first.state === "removed" && room.ledger.log.removalsOf(first.envoy)[0]?.isUndone === true;
-  const isNew = first.state !== "removed" || isUndone;
+  const [highest] = room.ledger.log.removalsOf(first.envoy);
+  const isNew = first.state !== "removed" || (highest !== undefined && isUndone(highest, ctx.world));
   const left = boltsToCall(first, isNew, heldRecords(replies), ctx.world);
   if (left.length === 0) return refuse(caller, refusals.alreadyRemoved(first.hostname), ctx);
   const { envoy, hostname, placement } = first;
@@ -83,8 +84,9 @@ function continueTakeOut(room: EnvoysRoom, { left: [bolt, ...left], ...rest }: T
     const name = nameOf(ctx.world, last.owner);
     const answer = { type: "taken-out", envoy, hostname, bolt: last.owner, name, kind, missing, dryRun } as const;
     if (dryRun) return ctx.respond(call, answer);
-    const entry = removalEntry(request, { by: job.isNew ? ctx.world.self : null, isFinal: job.isNew }, ctx.world);
-    return announce(room, [entry], { call, answer }, ctx);
+    const origin = { by: job.isNew ? ctx.world.self : null, isFinal: job.isNew, isFormer: false };
+    const entry = removalEntry(request, origin, ctx.world);
+    return announce(room, [entry], { call, answer, order: request }, ctx);
   }
   if (bolt === ctx.world.self) return takeOutHere(room, { type: "job", job }, request, ctx);
   ctx.call({ bolt }, { type: "take-out", request }, timeout, { type: "taken-out", forCall: job.call, bolt, job });

@@ -4,7 +4,7 @@
  * kept for a moment, so that most of them notice nothing.
  *
  *   holding --three peers or all compared, or one and a second has passed--> serving
- *           --no peer within stale_after--> serving, unchecked
+ *           --no peer within stale_after, at most five minutes--> serving, unchecked
  *   unchecked --compared with a peer that is checked, or with all--> checked
  *
  * Members that count as dead are not waited for.
@@ -18,6 +18,8 @@ import type { CatchUp, ParkedRequest, RunningExchange } from "./removals-state.t
 
 /** Intervals after which a silent bolt is stale, unless server.yaml sets a time. */
 const staleIntervals = 3;
+/** However long `stale_after` is, a bolt that restarts alone is out of service no longer than this. */
+const holdMax = ofMs(300_000);
 const enoughPeers = 3;
 /** After the first peer has answered, the others get this long to open their streams. */
 const othersWithin = ofMs(1_000);
@@ -30,7 +32,7 @@ export function staleAfter({ config: { staleAfterUs, tier1Us } }: World): Micros
 }
 
 export function beginCatchUp({ removals: { catchUp } }: EnvoysRoom, world: World): void {
-  const span = world.config.catchUpUs ?? staleAfter(world);
+  const span = world.config.catchUpUs ?? micros(Math.min(staleAfter(world), holdMax));
   catchUp.holdUntil = span === 0 ? null : after(world.now, span);
   catchUp.enoughAt = null;
   catchUp.compared = new Set();

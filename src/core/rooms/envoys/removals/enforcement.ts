@@ -5,11 +5,11 @@
  * A removal is "lifted" if a cut has undone it, or if it is of an earlier spanner and the machine has been let into this
  * one. Tombstones of it may be at any bolt, so the machine gets a placement above it, as after an enrollment.
  */
+import type { CheckIn } from "../../../fleet-model/agent.ts";
 import { isServedRow } from "../../../fleet-model/fleet-row.ts";
-import { comparePlacements, type Placement } from "../../../fleet-model/placement.ts";
+import { compareHeights, comparePlacements, type Placement } from "../../../fleet-model/placement.ts";
 import { placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
-import type { SignedReceipt } from "../../../fleet-model/statement.ts";
-import type { EnvoyId } from "../../../kernel/id.ts";
+import type { EnvoyId, RowId } from "../../../kernel/id.ts";
 import { mark } from "../../../kernel/mark.ts";
 import type { EnvoyLocation } from "../../../protocol/peer.ts";
 import { isLost } from "../../../roster/view.ts";
@@ -31,28 +31,36 @@ interface Verdict {
   readonly isLifted: boolean;
 }
 
-/** Null when no removal ends the placement. Without its receipt, a removal of an earlier spanner cannot be judged. */
+/** Whether a cut has undone a removal. An undoing ends with the removal of its writer, who may have been a thief. */
+export function isUndone({ undoneBy }: KnownRemoval, { roster }: World): boolean {
+  return undoneBy.some((bolt) => roster.view().byId.get(bolt)?.standing.status !== "removed");
+}
+
+/**
+ * Null when no removal ends the placement. `givenIn` is the spanner in which the placement was given; without it, a
+ * removal of an earlier spanner cannot be judged.
+ */
 function verdictOn(
   removals: readonly KnownRemoval[],
   placement: Placement,
-  receipt: SignedReceipt | null,
+  givenIn: RowId | null,
   world: World,
 ): Verdict | null {
   const ending = removals.filter(
-    ({ last, isFormer }) => comparePlacements(placement, last) <= 0 && (!isFormer || receipt !== null),
+    ({ last, isFormer }) => comparePlacements(placement, last) <= 0 && (!isFormer || givenIn !== null),
   );
   const [removal] = ending;
   if (removal === undefined) return null;
-  const isOfThisSpanner = receipt?.message.genesis === world.roster.view().genesis;
-  return { removal, isLifted: ending.every(({ isUndone, isFormer }) => isUndone || (isFormer && isOfThisSpanner)) };
+  const isOfThisSpanner = givenIn === world.roster.view().genesis;
+  return { removal, isLifted: ending.every((one) => isUndone(one, world) || (one.isFormer && isOfThisSpanner)) };
 }
 
 /** The record that the log demands in place of this one; null when it stands. */
 function overrulingRecord({ log }: Ledger, record: EnvoyRecord, world: World): EnvoyRecord | null {
   const { state, envoy, hostname } = record;
   if (state.type === "removed" || world.self === null) return null;
-  const receipt = state.type === "held" ? state.receipt : null;
-  const verdict = verdictOn(log.removalsOf(envoy), placementOf(record), receipt, world);
+  const givenIn = state.type === "held" ? state.receipt.message.genesis : null;
+  const verdict = verdictOn(log.removalsOf(envoy), placementOf(record), givenIn, world);
   if (verdict === null) return null;
   const { last, kind } = verdict.removal;
   if (!verdict.isLifted) return removedRecord(record, { envoy, hostname, last, kind });
@@ -120,15 +128,17 @@ export function withRemovals({ log }: Ledger, found: readonly EnvoyLocation[], w
  */
 export function recordForCheckIn(
   ledger: Ledger,
-  { envoy, hostname, held, receipt }: PresentedPlacement,
+  { envoy, hostname, held, assignment }: PresentedPlacement & CheckIn,
   world: World,
 ): { readonly record: EnvoyRecord | undefined; readonly isLifted: boolean } {
   const record = ledger.get(envoy)?.record;
   const removals = ledger.log.removalsOf(envoy);
   const [highest] = removals;
-  if (highest === undefined || (record !== undefined && comparePlacements(placementOf(record), highest.last) > 0))
+  // A tombstone that was taken back from a row of the fleet does not know the last owner.
+  const compare = record?.state.type === "removed" ? compareHeights : comparePlacements;
+  if (highest === undefined || (record !== undefined && compare(placementOf(record), highest.last) > 0))
     return { record, isLifted: false };
-  const verdict = verdictOn(removals, held, receipt, world);
+  const verdict = verdictOn(removals, held, assignment?.message.genesis ?? null, world);
   if (verdict !== null) {
     const { last, kind } = verdict.removal;
     return { record: removedRecord(record, { envoy, hostname, last, kind }), isLifted: verdict.isLifted };

@@ -23,7 +23,7 @@ import type { EnvoysContext, EnvoysRoom } from "../state.ts";
 import * as refusals from "../refusals.ts";
 import { onCompared } from "./catch-up.ts";
 import { checkDeadFleets, checkRecord, enforce } from "./enforcement.ts";
-import { RemovalLog } from "./removal-log.ts";
+import { pageIdOf } from "./removal-log.ts";
 import type { RunningExchange } from "./removals-state.ts";
 
 type RequestOf<Type> = Extract<RemovalPeerRequest, { type: Type }>;
@@ -33,6 +33,8 @@ const timeout = ofMs(5_000);
 const newsDelay = ofMs(200);
 /** A bolt that has not caught up tries again after this delay. */
 const retryDelay = ofMs(1_000);
+/** An exchange that has taken this long ends if another peer is queued. What it has fetched is kept. */
+const turn = ofMs(20_000);
 const newsPeers = 3;
 const quickRounds = 8;
 const queueMax = 8;
@@ -111,7 +113,14 @@ function beginNext({ removals: { exchange }, ledger }: EnvoysRoom, ctx: EnvoysCo
     if (exchange.running !== null) return;
     exchange.queue.delete(bolt);
     if (!ctx.world.links.has(bolt)) continue;
-    exchange.running = { bolt, buckets: [], open: 1, isChecked: false, isWhole: true };
+    exchange.running = {
+      bolt,
+      yieldsAt: after(ctx.world.now, turn),
+      buckets: [],
+      open: 1,
+      isChecked: false,
+      isWhole: true,
+    };
     const request = { type: "removal-digests", digest: ledger.log.digest(), isReturned } as const;
     ctx.call({ bolt }, request, timeout, { type: "removal-digests" });
   }
@@ -142,8 +151,8 @@ export function onDigests(room: EnvoysRoom, outcome: CallOutcome, ctx: EnvoysCon
     running.buckets = differing.map(({ bucket }) => bucket);
     running.isChecked = outcome.reply.isChecked;
   } else if (outcome.ok && keepsNoLog(outcome.reply)) {
+    // Such a peer ends the wait, but cannot say what the others know.
     room.removals.exchange.withoutLog.add(running.bolt);
-    running.isChecked = true;
   } else running.isWhole = false;
   endRequest(room, ctx);
 }
@@ -203,7 +212,10 @@ export function onPages(
   }
   const acceptable = outcome.reply.pages.filter((page) => isAcceptable(page, ctx.world));
   running.isWhole &&= acceptable.length === outcome.reply.pages.length;
-  const next = outcome.reply.next > from ? outcome.reply.next : "";
+  const last = outcome.reply.pages.at(-1);
+  const isSound = last !== undefined && outcome.reply.next > from && outcome.reply.next === pageIdOf(last);
+  const next = isSound ? outcome.reply.next : "";
+  running.isWhole &&= next === outcome.reply.next;
   const writes = takePages(room, acceptable, ctx);
   // Waiting for the disk keeps a long fetch from filling the memory with writes. A standby may be awaited for good.
   const waits = writes.length > 0 && next !== "" && whyStandbyAwaited(ctx.world) === null;
@@ -216,7 +228,13 @@ export function continueBucket(
   { bucket, next }: { readonly bucket: number; readonly next: string },
   ctx: EnvoysContext,
 ): void {
-  if (next !== "") requestPages(room, bucket, next, ctx);
+  const running = runningOf(room);
+  const yields =
+    running.yieldsAt <= ctx.world.now && [...room.removals.exchange.queue.keys()].some((bolt) => bolt !== running.bolt);
+  if (yields && (next !== "" || running.buckets.length > 0)) {
+    running.isWhole = false;
+    running.buckets = [];
+  } else if (next !== "") requestPages(room, bucket, next, ctx);
   endRequest(room, ctx);
 }
 
@@ -244,9 +262,11 @@ function takePages(room: EnvoysRoom, pages: readonly RemovalPage[], ctx: EnvoysC
     const place = room.ledger.log.placeOf(page);
     if (place === "held") return [];
     // The open page may be growing on the disk, so its slot is not given to a version that a copy of this bolt signed.
-    const slot = place === "new" || place === removals.writer.openSlot ? removals.nextSlot++ : place;
-    if (!RemovalLog.hasSlot(slot)) return [];
-    if (headerOf(page.payload).writer === self) mark("a bolt got its own removals back from a peer");
+    const slot = place === "new" || place === removals.writer.openSlot ? removals.nextSlot : place;
+    const { writer } = headerOf(page.payload);
+    if (!room.ledger.log.hasRoom(slot, writer)) return [];
+    if (slot === removals.nextSlot) removals.nextSlot++;
+    if (writer === self) mark("a bolt got its own removals back from a peer");
     takeEntries(room, slot, page, ctx);
     noteNews(room, ctx.world);
     return storeFailed === null ? [pageSetting(slot, page)] : [];
@@ -258,8 +278,10 @@ export function takeEntries(room: EnvoysRoom, slot: number, page: RemovalPage, c
   const { payload } = page;
   const from = room.ledger.log.put(slot, page);
   if (room.ledger.size() === 0) return;
-  for (let at = from; at < payload.length; at = entryEnd(payload, at)) {
-    const envoy = parseEnvoyId(subjectAt(payload, at));
+  const subjects = new Set<string>();
+  for (let at = from; at < payload.length; at = entryEnd(payload, at)) subjects.add(subjectAt(payload, at));
+  for (const subject of subjects) {
+    const envoy = parseEnvoyId(subject);
     if (envoy !== undefined) checkRecord(room, envoy, ctx.world);
   }
   enforce(room, ctx);

@@ -7,7 +7,7 @@
  *
  * A bolt that has moved to another spanner signs all pages anew, because that spanner may not know their writers.
  */
-import { comparePlacements } from "../../../fleet-model/placement.ts";
+import { canEnrollAbove, compareHeights, comparePlacements, type Placement } from "../../../fleet-model/placement.ts";
 import {
   encodeEntry,
   encodePageHeader,
@@ -32,7 +32,7 @@ import type { CallOutcome, World } from "../../context.ts";
 import { failedWrite, whyNoWrites } from "../../storage.ts";
 import type { EnvoysContext, EnvoysRoom } from "../state.ts";
 import { keepsNoLog, noteNews, takeEntries } from "./exchange.ts";
-import { RemovalLog } from "./removal-log.ts";
+import type { RemovalLog } from "./removal-log.ts";
 import type { Announcement, RemovalContinuations } from "./removals-state.ts";
 
 type OwnPages = Extract<RemovalContinuations["store"], { type: "own-pages" }>;
@@ -47,11 +47,11 @@ const expectedPerStep = 4_096;
 /** The entry for a removal that was ordered at the bolt `by`. */
 export function removalEntry(
   { envoy, hostname, kind, last }: Omit<TakeOut, "dryRun">,
-  { by, isFinal }: Pick<Removal, "by" | "isFinal">,
+  { by, isFinal, isFormer }: Pick<Removal, "by" | "isFinal" | "isFormer">,
   { roster, wallMs }: World,
 ): Removal {
   const when = { rank: roster.headRank(), wallS: Math.max(0, Math.floor(wallMs / 1_000)) };
-  return { type: "removal", envoy, hostname, kind, last, isFinal, isFormer: false, by, ...when };
+  return { type: "removal", envoy, hostname, kind, last, isFinal, isFormer, by, ...when };
 }
 
 /** Logs an entry that nobody waits for. */
@@ -67,7 +67,25 @@ export function expectEntry(room: EnvoysRoom, entry: RemovalEntry, { now }: Worl
 function isLogged(log: RemovalLog, entry: RemovalEntry): boolean {
   if (entry.type === "revocation") return log.isRevoked(entry.token);
   if (entry.type !== "removal") return false;
-  return log.removalsOf(entry.envoy).some(({ last }) => comparePlacements(last, entry.last) >= 0);
+  // No bolt would read such an entry.
+  if (!canEnrollAbove(entry.last)) return true;
+  return log.removalsOf(entry.envoy).some((one) => (entry.isFormer || !one.isFormer) && reaches(one, entry.last));
+}
+
+/** Whether a removal ends this placement. No envoy has the height of a final removal, so there the owner is no matter. */
+export function reaches({ last, isFinal }: Removal, placement: Placement): boolean {
+  return (isFinal ? compareHeights : comparePlacements)(last, placement) >= 0;
+}
+
+/** Called when this bolt leaves a spanner: the removals that it has yet to log were ordered there. */
+export function leaveSpanner({ removals: { writer } }: EnvoysRoom): void {
+  writer.queued = writer.queued.map(asFormer);
+  for (const [place, { at, entry }] of writer.expected.entries())
+    writer.expected[place] = { at, entry: asFormer(entry) };
+}
+
+function asFormer(entry: RemovalEntry): RemovalEntry {
+  return entry.type === "removal" ? { ...entry, isFormer: true, by: null } : entry;
 }
 
 /**
@@ -105,7 +123,7 @@ export function flush(room: EnvoysRoom, ctx: EnvoysContext): void {
     if (!isLogged(room.ledger.log, entry)) writer.queued.push(entry);
   const drafts = areFormer ? formerDrafts(room, self, header) : appendedDrafts(room, self, header);
   const waiting = areFormer ? [] : writer.waiting.splice(0);
-  if (drafts.length === 0 || storeFailed !== null || !drafts.every(({ slot }) => RemovalLog.hasSlot(slot)))
+  if (drafts.length === 0 || storeFailed !== null || !drafts.every(({ slot }) => room.ledger.log.hasRoom(slot, self)))
     return answerUntold(waiting, ctx);
   writer.isStoring = true;
   ctx.store([], drafts, { type: "own-pages", waiting, areFormer });
@@ -150,7 +168,7 @@ function formerDrafts(
     const parts = [encodePageHeader(header())];
     let length = pageHeaderBytes;
     for (const old of entriesOf(ledger.log.page(slot).payload)) {
-      const entry = old.type === "removal" ? { ...old, isFormer: true, by: null } : old;
+      const entry = asFormer(old);
       const bytes = encodeEntry(entry, self);
       length += bytes.length;
       if (length <= pageBytesMax) parts.push(bytes);
@@ -188,31 +206,43 @@ export function onOwnPagesFailed(room: EnvoysRoom, { waiting }: OwnPages, ctx: E
 }
 
 function offerPages(
-  { removals: { writer, exchange } }: EnvoysRoom,
+  { removals: { writer } }: EnvoysRoom,
   pages: readonly RemovalPage[],
   waiting: readonly Announcement[],
   ctx: EnvoysContext,
 ): void {
-  const others = otherMembers(ctx.world).filter((bolt) => !exchange.withoutLog.has(bolt));
+  const others = otherMembers(ctx.world);
   const linked = others.filter((bolt) => ctx.world.links.has(bolt));
   const missed = new Set(others.filter((bolt) => !ctx.world.links.has(bolt)));
   if (linked.length === 0) return answer(waiting, missed, ctx);
   const offer = writer.nextOffer++;
   writer.offers.set(offer, { waiting, open: linked.length * pages.length, missed });
   for (const bolt of linked) {
-    for (const page of pages)
-      ctx.call({ bolt }, { type: "removal-offer", page }, offerTimeout, { type: "removal-offer", offer, bolt });
+    for (const [place, page] of pages.entries()) {
+      const continuation = { type: "removal-offer", offer, bolt, isFirst: place === 0 } as const;
+      ctx.call({ bolt }, { type: "removal-offer", page }, offerTimeout, continuation);
+    }
   }
 }
 
-/** A release without the log is not counted as missing: it has been asked in the way that it knows. */
+/**
+ * A release without the log is given the removals as orders, also if it had no record when the envoy was looked up: a
+ * hand-over or an adoption may have brought the envoy there since.
+ */
 export function onOfferReply(
   { removals: { writer } }: EnvoysRoom,
-  { offer: number, bolt }: { readonly offer: number; readonly bolt: BoltId },
+  sent: Extract<RemovalContinuations["call"], { type: "removal-offer" }>,
   outcome: CallOutcome,
   ctx: EnvoysContext,
 ): void {
+  const { offer: number, bolt, isFirst } = sent;
   const offer = required(writer.offers.get(number), "a reply came for no offer");
+  if (isFirst && outcome.ok && keepsNoLog(outcome.reply)) {
+    for (const request of offer.waiting.flatMap(({ order }) => order ?? [])) {
+      offer.open++;
+      ctx.call({ bolt }, { type: "take-out", request }, offerTimeout, { ...sent, isFirst: false });
+    }
+  }
   if (!outcome.ok || (outcome.reply.type !== "accepted" && !keepsNoLog(outcome.reply))) offer.missed.add(bolt);
   if (--offer.open > 0) return;
   writer.offers.delete(number);

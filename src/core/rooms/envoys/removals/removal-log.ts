@@ -4,7 +4,7 @@
  * a writer that was restored from a backup cannot fork anything (PL-103).
  *
  * The log may have millions of entries. They stay in the bytes of their pages, and are decoded when they are looked up.
- * The index is a hash table of their positions in one typed array.
+ * The index has their positions; see entry-index.ts.
  */
 import {
   entryAt,
@@ -13,27 +13,36 @@ import {
   pageHeaderBytes,
   subjectAt,
   subjectOffset,
-  writerOf,
   type Removal,
   type RemovalEntry,
   type RemovalPage,
   type TokenUse,
 } from "../../../fleet-model/removal-page.ts";
-import { compareHeights, comparePlacements } from "../../../fleet-model/placement.ts";
+import { comparePlacements, type Placement } from "../../../fleet-model/placement.ts";
 import { required } from "../../../kernel/assert.ts";
 import { compareText, sorted } from "../../../kernel/collections.ts";
 import { sha256Hex } from "../../../kernel/digest.ts";
 import type { BoltId, EnvoyId, RowId } from "../../../kernel/id.ts";
 import { removalLimits, type BucketDigest } from "../../../protocol/removals.ts";
+import { EntryIndex } from "./entry-index.ts";
 
 export interface KnownRemoval extends Removal {
-  readonly isUndone: boolean;
+  /** The bolt that has signed it. */
+  readonly writer: BoltId;
+  /** The bolts that have signed an undoing of it. */
+  readonly undoneBy: readonly BoltId[];
 }
 
 interface HeldPage {
   readonly page: RemovalPage;
   readonly id: string;
   readonly genesis: RowId;
+  readonly writer: BoltId;
+}
+
+interface SignedEntry {
+  readonly entry: RemovalEntry;
+  readonly writer: BoltId;
 }
 
 /** The pages of one bucket, as slots by id. `digest` is null until it is needed. */
@@ -42,24 +51,21 @@ interface Bucket {
   digest: string | null;
 }
 
-/** A position in the index is `slot * slotSpan + offset`, and has 32 bits. No entry is at offset 0, so 0 means free. */
+/** A position in the index is `slot * slotSpan + offset`, and has 32 bits. */
 const slotSpan = 2 ** 14;
 const slotsMax = 2 ** 18;
-/** The size of a usual entry, from which the size of the index is guessed at a start. */
-const usualEntryBytes = 70;
+/** One writer gets a quarter of the slots, so that it cannot keep the others from logging. */
+export const writerPagesMax: number = slotsMax / 4;
 const none: readonly never[] = [];
 
 export class RemovalLog {
   readonly #pages = new Map<number, HeldPage>();
   readonly #buckets = new Map<number, Bucket>();
   #digest: string | null = null;
-  #index: Uint32Array = new Uint32Array(0);
-  #entries = 0;
+  readonly #pageCounts = new Map<BoltId, number>();
+  #index = new EntryIndex();
 
   constructor(pages: ReadonlyMap<number, RemovalPage> = new Map()) {
-    let bytes = 0;
-    for (const { payload } of pages.values()) bytes += payload.length;
-    if (bytes > 0) this.#index = new Uint32Array(2 ** Math.ceil(Math.log2((2 * bytes) / usualEntryBytes)));
     for (const [slot, page] of pages) this.put(slot, page);
   }
 
@@ -67,9 +73,9 @@ export class RemovalLog {
     return this.#pages.size === 0;
   }
 
-  /** Whether a page can have this slot. */
-  static hasSlot(slot: number): boolean {
-    return slot < slotsMax;
+  /** Whether a page of this writer can have this slot. */
+  hasRoom(slot: number, writer: BoltId): boolean {
+    return this.#pages.has(slot) || (slot < slotsMax && (this.#pageCounts.get(writer) ?? 0) < writerPagesMax);
   }
 
   /** All pages by slot, in the order of the slots. */
@@ -88,7 +94,8 @@ export class RemovalLog {
 
   /** How a page relates to the set: it adds nothing, is new, or is a longer version of the page in this slot. */
   placeOf({ payload }: RemovalPage): "held" | "new" | number {
-    const relatives = this.#positions(wordAt(payload, pageHeaderBytes))
+    const relatives = this.#index
+      .find(wordAt(payload, pageHeaderBytes))
       .flatMap((position) => (position % slotSpan === pageHeaderBytes ? [slotOf(position)] : []))
       .filter((slot) => beginAlike(this.page(slot).payload, payload));
     if (relatives.some((slot) => this.page(slot).payload.length >= payload.length)) return "held";
@@ -100,14 +107,14 @@ export class RemovalLog {
     const { payload } = page;
     const before = this.#pages.get(slot);
     if (before !== undefined) this.#changedBucket(before.id).slots.delete(before.id);
-    const id = sha256Hex(payload, 32);
-    this.#pages.set(slot, { page, id, genesis: headerOf(payload).genesis });
+    const id = pageIdOf(page);
+    const { genesis, writer } = headerOf(payload);
+    if (before === undefined) this.#pageCounts.set(writer, (this.#pageCounts.get(writer) ?? 0) + 1);
+    this.#pages.set(slot, { page, id, genesis, writer });
     this.#changedBucket(id).slots.set(id, slot);
     const from = before?.page.payload.length ?? pageHeaderBytes;
-    for (let at = from; at < payload.length; at = entryEnd(payload, at)) {
-      if (4 * ++this.#entries > 3 * this.#index.length) this.#grow();
-      this.#insert(wordAt(payload, at), slot * slotSpan + at);
-    }
+    for (let at = from; at < payload.length; at = entryEnd(payload, at))
+      this.#index.add(wordAt(payload, at), slot * slotSpan + at);
     return from;
   }
 
@@ -116,8 +123,8 @@ export class RemovalLog {
     const all = new Map([...this.pages(), ...pages]);
     this.#pages.clear();
     this.#buckets.clear();
-    this.#index.fill(0);
-    this.#entries = 0;
+    this.#pageCounts.clear();
+    this.#index = new EntryIndex();
     for (const [slot, page] of all) this.put(slot, page);
   }
 
@@ -125,20 +132,26 @@ export class RemovalLog {
   removalsOf(envoy: EnvoyId): readonly KnownRemoval[] {
     const entries = this.#about(envoy, null);
     if (entries.length === 0) return none;
-    const isUndone = ({ last }: Removal): boolean =>
-      entries.some((entry) => entry.type === "undoing" && compareHeights(entry, last) === 0);
+    const undoers = new Map<string, BoltId[]>();
+    for (const { entry, writer } of entries) {
+      if (entry.type !== "undoing") continue;
+      const others = undoers.get(heightKey(entry)) ?? none;
+      if (!others.some((bolt) => bolt === writer)) undoers.set(heightKey(entry), [...others, writer]);
+    }
     return entries
-      .flatMap((entry) => (entry.type === "removal" ? [{ ...entry, isUndone: isUndone(entry) }] : []))
+      .flatMap(({ entry, writer }) =>
+        entry.type === "removal" ? [{ ...entry, writer, undoneBy: undoers.get(heightKey(entry.last)) ?? none }] : [],
+      )
       .sort((a, b) => comparePlacements(b.last, a.last) || Number(b.isFinal) - Number(a.isFinal));
   }
 
   isRevoked(token: string): boolean {
-    return this.#about(token, null).some(({ type }) => type === "revocation");
+    return this.#about(token, null).some(({ entry }) => entry.type === "revocation");
   }
 
   /** The uses of a token that this bolt has logged. */
   usesOf(token: string, bolt: BoltId): readonly TokenUse[] {
-    return this.#about(token, bolt).filter((entry) => entry.type === "use");
+    return this.#about(token, bolt).flatMap(({ entry }) => (entry.type === "use" ? [entry] : []));
   }
 
   /** The digest of all pages. */
@@ -169,42 +182,15 @@ export class RemovalLog {
   }
 
   /** The entries about a subject, of one writer or of all. Their order is that of their positions. */
-  #about(subject: string, writer: BoltId | null): readonly RemovalEntry[] {
-    if (this.#entries === 0) return none;
-    return this.#positions(Number.parseInt(subject.slice(0, 8), 16)).flatMap((position) => {
-      const { payload } = this.page(slotOf(position));
+  #about(subject: string, only: BoltId | null): readonly SignedEntry[] {
+    if (this.isEmpty()) return none;
+    return this.#index.find(Number.parseInt(subject.slice(0, 8), 16)).flatMap((position) => {
+      const { page, writer } = required(this.#pages.get(slotOf(position)), "an entry is in no page");
       const at = position % slotSpan;
-      if (subjectAt(payload, at) !== subject || (writer !== null && writerOf(payload) !== writer)) return [];
-      return entryAt(payload, at) ?? [];
+      if (subjectAt(page.payload, at) !== subject || (only !== null && writer !== only)) return [];
+      const entry = entryAt(page.payload, at);
+      return entry === null ? [] : [{ entry, writer }];
     });
-  }
-
-  /** The positions of the entries whose subjects begin with these 32 bits, in rising order. */
-  #positions(word: number): number[] {
-    const found: number[] = [];
-    const mask = this.#index.length - 1;
-    for (let cell = word & mask; ; cell = (cell + 1) & mask) {
-      const position = this.#index[cell] ?? 0;
-      if (position === 0) return found.sort((a, b) => a - b);
-      if (this.#wordOf(position) === word) found.push(position);
-    }
-  }
-
-  #insert(word: number, position: number): void {
-    const mask = this.#index.length - 1;
-    let cell = word & mask;
-    while (this.#index[cell] !== 0) cell = (cell + 1) & mask;
-    this.#index[cell] = position;
-  }
-
-  #grow(): void {
-    const before = this.#index;
-    this.#index = new Uint32Array(Math.max(16, 2 * before.length));
-    for (const position of before) if (position !== 0) this.#insert(this.#wordOf(position), position);
-  }
-
-  #wordOf(position: number): number {
-    return wordAt(this.page(slotOf(position)).payload, position % slotSpan);
   }
 
   /** The bucket of this id, whose digest is about to change. */
@@ -215,6 +201,15 @@ export class RemovalLog {
     this.#digest = null;
     return bucket;
   }
+}
+
+export function pageIdOf({ payload }: RemovalPage): string {
+  return sha256Hex(payload, 32);
+}
+
+/** The fence and generation of a placement, as a key for maps. */
+export function heightKey({ fence, generation }: Omit<Placement, "owner">): string {
+  return `${fence} ${generation}`;
 }
 
 function bucketOf(id: string): number {

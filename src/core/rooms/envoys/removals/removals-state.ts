@@ -4,6 +4,7 @@ import type { RemovalEntry } from "../../../fleet-model/removal-page.ts";
 import type { BoltId, EnvoyId, RowId } from "../../../kernel/id.ts";
 import type { Micros } from "../../../kernel/time.ts";
 import type { AdminAnswer } from "../../../protocol/admin.ts";
+import type { TakeOut } from "../../../protocol/moves.ts";
 import type { CallId } from "../../context.ts";
 
 export interface RemovalsState {
@@ -22,6 +23,8 @@ export interface RemovalsState {
 export interface Announcement {
   readonly call: CallId;
   readonly answer: AdminAnswer;
+  /** The removal of an envoy, as bolts without a log understand it. */
+  readonly order?: TakeOut;
 }
 
 /** This bolt's own entries on their way into the log; see log-writer.ts. */
@@ -68,6 +71,8 @@ export interface Exchange {
 
 export interface RunningExchange {
   readonly bolt: BoltId;
+  /** From this time on it gives way to a peer that is queued. */
+  readonly yieldsAt: Micros;
   /** The buckets that differ and are still to be requested. */
   buckets: number[];
   /** Number of requests under way. */
@@ -106,7 +111,8 @@ export interface RemovalContinuations {
     /** The pages of one reply are on disk, and `next` is where its bucket goes on. */
     | { readonly type: "fetched-pages"; readonly bucket: number; readonly next: string };
   readonly call:
-    | { readonly type: "removal-offer"; readonly offer: number; readonly bolt: BoltId }
+    /** `isFirst`: the call brings the first page of the offer, and not a later one or an order. */
+    | { readonly type: "removal-offer"; readonly offer: number; readonly bolt: BoltId; readonly isFirst: boolean }
     | { readonly type: "removal-digests" }
     | { readonly type: "removal-pages"; readonly bucket: number; readonly after: string };
 }

@@ -8,7 +8,7 @@ import type { World } from "../../context.ts";
 import type { OutcomeHandlers, RequestHandlers } from "../../room.ts";
 import { failedWrite } from "../../storage.ts";
 import type { EnvoysContext, EnvoysRoom } from "../state.ts";
-import type { EnvoyRecord } from "../../../fleet-model/record.ts";
+import { placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
 import type { BoltId } from "../../../kernel/id.ts";
 import { beginCatchUp, catchUpDueAt, followMembers } from "./catch-up.ts";
 import { checkRecord, enforce } from "./enforcement.ts";
@@ -34,8 +34,16 @@ export function followRecord(room: EnvoysRoom, record: EnvoyRecord, by: BoltId |
   const { envoy, hostname, state } = record;
   checkRecord(room, envoy, world);
   if (state.type !== "removed") return;
-  const entry = writer.removalEntry({ envoy, hostname, ...state }, { by, isFinal: false }, world);
+  const isFormer = by === null && isOfEarlierSpanner(room, record, world);
+  const entry = writer.removalEntry({ envoy, hostname, ...state }, { by, isFinal: false, isFormer }, world);
   writer.expectEntry(room, entry, world);
+}
+
+/** Whether a tombstone was written before this bolt came into its spanner. Its last assignment tells, or else the log. */
+function isOfEarlierSpanner({ ledger }: EnvoysRoom, record: EnvoyRecord, { roster }: World): boolean {
+  const assignment = ledger.get(record.envoy)?.assignment ?? null;
+  if (assignment !== null) return assignment.message.genesis !== roster.view().genesis;
+  return ledger.log.removalsOf(record.envoy).some((one) => one.isFormer && writer.reaches(one, placementOf(record)));
 }
 
 /** Has the log take in the revocations of members, which a bolt of an older release names only in its PROFILE. */
@@ -51,6 +59,7 @@ export function followSpanner(room: EnvoysRoom, ctx: EnvoysContext): void {
   const { removals } = room;
   const { genesis } = ctx.world.roster.view();
   if (genesis === removals.genesis) return followMembers(removals.catchUp, ctx.world);
+  if (removals.genesis !== null) writer.leaveSpanner(room);
   removals.genesis = genesis;
   if (genesis === null) return;
   removals.writer.openSlot = null;

@@ -2,12 +2,14 @@
  * Undoes the removals of envoys that were ordered at a removed bolt after a cut, because a thief may have ordered them
  * (PL-105). The log only grows, so each is undone by an entry that names it, and enforcement.ts lets the machine in again
  * at its next check-in. Revocations of tokens are never undone.
+ *
+ * An entry says itself where it was ordered, so a thief can name another bolt or none. But an honest bolt writes such
+ * entries too, for the orders of others. They are undone only if the operator gives the time of the theft.
  */
 import { compareKeys } from "../../../fleet-model/fleet-row.ts";
-import { comparePlacements, isSamePlacement } from "../../../fleet-model/placement.ts";
-import { placementOf } from "../../../fleet-model/record.ts";
-import { entriesOf, type Removal, type Undoing } from "../../../fleet-model/removal-page.ts";
-import type { BoltId, RowId } from "../../../kernel/id.ts";
+import { comparePlacements } from "../../../fleet-model/placement.ts";
+import { entriesOf, writerOf, type Removal, type Undoing } from "../../../fleet-model/removal-page.ts";
+import type { BoltId, EnvoyId, RowId } from "../../../kernel/id.ts";
 import { mark } from "../../../kernel/mark.ts";
 import { done, refused, type Outcome } from "../../../kernel/refusal.ts";
 import { removalLimits, type UndoRemovals, type UndoneRemoval } from "../../../protocol/removals.ts";
@@ -18,7 +20,16 @@ import { whyNoWrites } from "../../storage.ts";
 import { conflictOf } from "../check-in/unconfirmed.ts";
 import { lastKnown } from "../records/lookup.ts";
 import type { EnvoysContext, EnvoysRoom } from "../state.ts";
+import { isUndone } from "./enforcement.ts";
 import { announce } from "./log-writer.ts";
+import { heightKey } from "./removal-log.ts";
+
+/** The removals that are meant. `hasAllSigned`: also those that the bolt has signed as orders of others, or of nobody. */
+interface Choice {
+  readonly bolt: BoltId;
+  readonly isAfterCut: (removal: Removal) => boolean;
+  readonly hasAllSigned: boolean;
+}
 
 export function undoRemovals(room: EnvoysRoom, call: CallId, request: UndoRemovals, ctx: EnvoysContext): void {
   const { world } = ctx;
@@ -32,17 +43,22 @@ export function undoRemovals(room: EnvoysRoom, call: CallId, request: UndoRemova
   if (noWrites !== null) return ctx.refuse(call, noWrites);
   const isAfterCut = (one: Removal): boolean =>
     sinceMs === null ? one.rank >= rank.value : one.wallS >= Math.floor(sinceMs / 1_000);
-  const removals = standingRemovals(room, target.id, isAfterCut, world);
-  const undone = removals.map(({ envoy, hostname }): UndoneRemoval => {
-    return { envoy, hostname, isNameTaken: conflictOf(room, { envoy, hostname }, world) !== null };
-  });
+  const choice = { bolt: target.id, isAfterCut, hasAllSigned: sinceMs !== null };
+  const byEnvoy = [...envoysOf(room, choice)].map((envoy) => standingRemovals(room, envoy, choice, world));
+  const undone = byEnvoy
+    .flatMap((removals) => removals.slice(0, 1))
+    .map(({ envoy, hostname }): UndoneRemoval => {
+      return { envoy, hostname, isNameTaken: conflictOf(room, { envoy, hostname }, world) !== null };
+    });
   undone.sort((a, b) => Number(b.isNameTaken) - Number(a.isNameTaken) || compareKeys(a, b));
   const envoys = undone.slice(0, removalLimits.listed);
   const answer = { type: "removals-undone", count: undone.length, envoys, dryRun } as const;
   const taken = new Set(undone.flatMap(({ envoy, isNameTaken }) => (isNameTaken ? [envoy] : [])));
-  const entries = removals.flatMap(({ envoy, last: { fence, generation } }): Undoing[] =>
-    taken.has(envoy) ? [] : [{ type: "undoing", envoy, fence, generation }],
-  );
+  const entries = byEnvoy
+    .flat()
+    .flatMap(({ envoy, last: { fence, generation } }): Undoing[] =>
+      taken.has(envoy) ? [] : [{ type: "undoing", envoy, fence, generation }],
+    );
   if (dryRun || entries.length === 0) return ctx.respond(call, answer);
   mark("a cut undid removals of machines");
   announce(room, entries, { call, answer }, ctx);
@@ -61,27 +77,35 @@ function rankOfCut(target: Member, { cut, dryRun }: UndoRemovals, { roster }: Wo
   return refused({ code: "CUT_INVALID", message, next: `vigocli spanner bolt show ${target.id.slice(0, 12)}` });
 }
 
-/**
- * The chosen removals that were ordered at this bolt and still keep a machine out, one for each machine. A machine that
- * was also removed at another bolt, as high or higher, stays out.
- */
-function standingRemovals(
-  { ledger }: EnvoysRoom,
-  by: BoltId,
-  isChosen: (removal: Removal) => boolean,
-  world: World,
-): Removal[] {
-  const found = new Map<string, Removal>();
+/** The envoys that may have a chosen removal. */
+function envoysOf({ ledger }: EnvoysRoom, { bolt, isAfterCut }: Choice): Set<EnvoyId> {
+  const envoys = new Set<EnvoyId>();
   for (const { payload } of ledger.log.pages().values()) {
-    for (const entry of entriesOf(payload)) {
-      if (entry.type !== "removal" || entry.by !== by || !isChosen(entry)) continue;
-      const [highest] = ledger.log.removalsOf(entry.envoy);
-      if (highest === undefined || highest.isUndone || !isSamePlacement(highest.last, entry.last)) continue;
-      const record = ledger.get(entry.envoy)?.record;
-      const placements = lastKnown(ledger, entry, world).map(({ placement }) => placement);
-      if (record !== undefined) placements.push(placementOf(record));
-      if (placements.every((placement) => comparePlacements(placement, entry.last) <= 0)) found.set(entry.envoy, entry);
-    }
+    const isOwn = writerOf(payload) === bolt;
+    for (const entry of entriesOf(payload))
+      if (entry.type === "removal" && (isOwn || entry.by === bolt) && isAfterCut(entry)) envoys.add(entry.envoy);
   }
-  return [...found.values()];
+  return envoys;
+}
+
+/**
+ * The chosen removals that keep an envoy out, one for each height and the highest first. There are none if another
+ * removal is higher, or if the machine has enrolled again.
+ */
+function standingRemovals({ ledger }: EnvoysRoom, envoy: EnvoyId, choice: Choice, world: World): Removal[] {
+  const { bolt, isAfterCut, hasAllSigned } = choice;
+  const standing = ledger.log.removalsOf(envoy).filter((one) => !one.isFormer && !isUndone(one, world));
+  const signedByOthers = new Set(standing.flatMap(({ writer, last }) => (writer === bolt ? [] : [heightKey(last)])));
+  const chosen = new Map<string, Removal>();
+  for (const one of standing) {
+    const height = heightKey(one.last);
+    if (isAfterCut(one) && (one.by === bolt || (hasAllSigned && !signedByOthers.has(height)))) chosen.set(height, one);
+  }
+  const [highest] = standing;
+  if (highest === undefined || !chosen.has(heightKey(highest.last))) return [];
+  // The row that announces a removal, and a tombstone made from it, are a little above the removal itself.
+  const isBack = lastKnown(ledger, highest, world).some(({ state, placement }) =>
+    state === "removed" ? placement.fence > highest.last.fence : comparePlacements(placement, highest.last) > 0,
+  );
+  return isBack ? [] : [...chosen.values()];
 }

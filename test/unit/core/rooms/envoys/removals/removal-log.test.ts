@@ -13,7 +13,7 @@ import { concat, Malformed } from "../../../../../../src/core/kernel/bytes.ts";
 import type { RowId } from "../../../../../../src/core/kernel/id.ts";
 import { signDraft } from "../../../../../../src/core/driver/drafts.ts";
 import { pageSetting, savedPages } from "../../../../../../src/core/protocol/removals.ts";
-import { RemovalLog } from "../../../../../../src/core/rooms/envoys/removals/removal-log.ts";
+import { RemovalLog, writerPagesMax } from "../../../../../../src/core/rooms/envoys/removals/removal-log.ts";
 import { decodeFrame, encodeFrame } from "../../../../../../src/core/wire/frames.ts";
 import { hostOf } from "../../../../../support/bench-agents.ts";
 import { envoyOf, keyOf, signerOf, toySignatures } from "../../../../../support/toy-signatures.ts";
@@ -79,6 +79,26 @@ test("every entry is found while the index grows, and after a start", () => {
   const grown = logOf(...names.map((page) => pageOf(...page)));
   for (const log of [grown, new RemovalLog(grown.pages())])
     expect(names.flat().filter((name) => log.removalsOf(envoyOf(name)).length !== 1)).toEqual([]);
+});
+
+test("very many entries about one envoy are put and looked up without comparing each with each", () => {
+  const entry = encodeEntry(removal("web"), writer);
+  const undoing = encodeEntry({ type: "undoing", envoy: envoyOf("web"), fence: 0, generation: 2 }, writer);
+  const payload = concat(header, ...Array.from({ length: 80 }, () => [entry, undoing]).flat());
+  const page = { payload, signature: new Uint8Array(64) };
+  const log = new RemovalLog(new Map(Array.from({ length: 200 }, (_, slot) => [slot, page])));
+  expect(log.removalsOf(envoyOf("web")).filter(({ undoneBy }) => undoneBy.length === 0)).toHaveLength(16_000);
+});
+
+test("a writer that has used up its slots may still lengthen its pages, and leaves room for others", () => {
+  const page = pageOf("a");
+  const log = new RemovalLog(new Map(Array.from({ length: writerPagesMax }, (_, slot) => [slot, page])));
+  const asked = [
+    log.hasRoom(0, writer),
+    log.hasRoom(writerPagesMax, writer),
+    log.hasRoom(writerPagesMax, keyOf("west")),
+  ];
+  expect(asked).toEqual([true, false, true]);
 });
 
 test("a page is taken from the network only whole, and with the signature of its writer", () => {
