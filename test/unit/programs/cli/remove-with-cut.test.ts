@@ -34,7 +34,11 @@ test("a dry run is one in both orders, and says who stays out", async () => {
 
 test.each([
   ["has nothing to undo", undone(), false],
-  ["lacks the verb", server(() => ({ answer: "refused", refusal: { code: "NOT_FOUND", message: "Nothing." } })), true],
+  [
+    "lacks the verb",
+    server(() => ({ answer: "refused", refusal: { code: "NOT_FOUND", message: "Nothing." }, row: null })),
+    true,
+  ],
   [
     "is gone after the first order",
     server(() => {
@@ -52,7 +56,11 @@ test.each([
 
 test("no second order follows without a cut, or after a refusal; a time without a cut is refused", async () => {
   const plain = await runAt("spanner bolt remove west-1 --yes", undone(web));
-  const refused = await runAt(line, () => ({ answer: "refused", refusal: { code: "CUT_INVALID", message: "No." } }));
+  const refused = await runAt(line, () => ({
+    answer: "refused",
+    refusal: { code: "CUT_INVALID", message: "No." },
+    row: null,
+  }));
   const timeAlone = await runAt("spanner bolt remove west-1 --removals-since 1970-01-01 --yes", undone(web));
   expect([plain, refused, timeAlone].map(({ code, asked }) => [code === 0, asked.length])).toEqual([
     [true, 1],
