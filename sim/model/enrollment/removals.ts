@@ -59,7 +59,7 @@ export class Removals {
       if (servesBlindly(by)) scene.fail("P2", by, `serves ${envoy.hostname} without any news, and does not say so`);
       return scene.excuse(ignoranceOf([removal.news]));
     }
-    if (this.#undoings.some((sent) => mayUndo(sent, envoy.id, removal.order))) return scene.excuse(undoneByCut);
+    if (this.#undoings.some((sent) => mayUndo(scene, sent, envoy.id, removal.order))) return scene.excuse(undoneByCut);
     scene.fail("P2", by, `serves ${envoy.hostname}, which an operator has taken out`);
   }
 
@@ -117,7 +117,7 @@ export class Removals {
       const listed = envoys.find((one) => one.envoy === envoy.id);
       const orders = machines.takeOutsOf(machine);
       const isChosen = orders.some((order) => order.to.id === request.bolt);
-      if (listed !== undefined && !isChosen)
+      if (listed !== undefined && !isChosen && !orders.some((order) => mayBeSignedAlone(scene, sent, order)))
         scene.fail("P2", to, `undoes a removal of ${envoy.hostname} that is not meant`);
       const isDue =
         isChosen && orders.length === 1 && request.sinceMs === 0 && this.#undoings.every((one) => one === sent);
@@ -169,10 +169,21 @@ function servesBlindly(server: SimProcess): boolean {
   return isAlone && status?.removalsUnchecked !== true && server.disk.restores > 0;
 }
 
+/**
+ * A cut with a time also undoes what only the removed bolt has signed. That bolt signs the order of another one if a
+ * fault kept that one's entry from it.
+ */
+function mayBeSignedAlone(scene: Facts["scene"], { request }: SentRequest, { answer }: SentRequest): boolean {
+  if (request.type !== "removals-undo" || request.sinceMs === null) return false;
+  const hasReachedAll = answer?.type === "taken-out" && answer.missing.length === 0;
+  return !hasReachedAll || scene.history.rewinds.length > 0;
+}
+
 /** Whether the first order may have undone the removal of this key by the second. */
-function mayUndo(undoing: SentRequest, key: EnvoyId, removal: SentRequest): boolean {
+function mayUndo(scene: Facts["scene"], undoing: SentRequest, key: EnvoyId, removal: SentRequest): boolean {
   const { request, answer } = undoing;
-  if (request.type !== "removals-undo" || request.bolt !== removal.to.id) return false;
+  if (request.type !== "removals-undo") return false;
+  if (request.bolt !== removal.to.id && !mayBeSignedAlone(scene, undoing, removal)) return false;
   if (answer?.type !== "removals-undone") return outcomeOf(undoing) === "uncertain";
   return (
     answer.count > answer.envoys.length || answer.envoys.some(({ envoy, isNameTaken }) => envoy === key && !isNameTaken)
