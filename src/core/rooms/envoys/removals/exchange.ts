@@ -74,13 +74,13 @@ export function planRound({ removals: { exchange } }: EnvoysRoom, delay: Micros,
 /** Queues the next linked peers in turn, if that is due. */
 export function continueRounds(room: EnvoysRoom, ctx: EnvoysContext): void {
   const { exchange, catchUp } = room.removals;
-  const { now, links, roster, config } = ctx.world;
+  const { now, links, roster, config, self } = ctx.world;
   if (exchange.dueAt === null || exchange.dueAt > now) return;
   const { hasNews } = exchange;
   exchange.dueAt = null;
   exchange.hasNews = false;
   if (hasNews) checkDeadFleets(room, ctx);
-  if (links.size === 0 || !hasReasonToCompare(room) || hasDeparted(roster.view(), ctx.world.self)) return;
+  if (links.size === 0 || !hasReasonToCompare(room) || (self !== null && hasDeparted(roster.view(), self))) return;
   const { members } = roster.view();
   const first = exchange.turn ?? ctx.random.below(members.length);
   let wanted = hasNews || catchUp.compared !== null ? newsPeers : 1;
