@@ -138,7 +138,8 @@ export function runPartOf(one: MemberReply, world: World): RunPart {
     const { runs, more, copyUpToMs: upToMs } = reply;
     if (upToMs === undefined) return { source, runs, more };
     const why = `from the copy at its standby, whole up to ${wallText(upToMs)}`;
-    return { source: { ...source, source: "cache", ageMs: Math.max(0, world.wallMs - upToMs), why }, runs, more };
+    // The stamp is a reading of a clock, which `wallMs` is ahead of after this one was set back.
+    return { source: { ...source, source: "cache", ageMs: Math.max(0, world.clockMs - upToMs), why }, runs, more };
   }
   return {
     source: {
