@@ -101,8 +101,13 @@ type BareRequest =
   | { readonly type: "join"; readonly proof: JoinProof; readonly page: number; readonly level?: number }
   | { readonly type: "newest-beacon"; readonly author: BoltId }
   | { readonly type: "heads"; readonly author: BoltId }
-  /** Asks an elder to remove a younger bolt, for an operator. */
-  | { readonly type: "remove"; readonly target: BoltId; readonly cut: readonly RowId[] | null }
+  /** Asks an elder to remove a younger bolt, for an operator. Older bolts cannot read `removed-unasked`. */
+  | {
+      readonly type: "remove";
+      readonly target: BoltId;
+      readonly cut: readonly RowId[] | null;
+      readonly readsUnasked?: true;
+    }
   /** The ancestry of the ADMIT of the caller, oldest first, for a bolt whose roster does not have it. */
   | { readonly type: "present-ancestry"; readonly rows: readonly SignedRow[]; readonly more: boolean }
   | { readonly type: "peer-view" }
@@ -209,6 +214,8 @@ export type PeerReply =
     }
   | { readonly type: "heads"; readonly rows: readonly SignedRow[]; readonly more: boolean }
   | { readonly type: "removed"; readonly row: RowId }
+  /** The same, if the cut was made without the members that have these names. */
+  | { readonly type: "removed-unasked"; readonly row: RowId; readonly notAsked: readonly string[] }
   | { readonly type: "peer-view"; readonly view: PeerView }
   /** The envoy has already accepted this placement, which is higher than the offered one. */
   | { readonly type: "superseded"; readonly by: Placement; readonly receipt: SignedReceipt | null }

@@ -275,7 +275,8 @@ function uncertainRefusal(order: RemoteOrder["order"], name: string): Refusal {
 function answerBy({ message }: SignedRow, { order, by }: RemoteOrder, world: World): AdminAnswer {
   const { id, origin, body } = message;
   if (origin === by && order.type === "remove" && body.kind === "remove" && body.target === order.target) {
-    return { type: "removed", target: body.target, row: id, by, cut: body.cut, notAsked: [], dryRun: false };
+    const { target, notAsked } = order;
+    return { type: "removed", target, row: id, by, cut: body.cut, notAsked, dryRun: false };
   }
   if (origin === by && order.type === "return" && body.kind === "return") {
     return { type: "returned", bolt: by, row: id, takeovers: body.takeovers, dryRun: false };

@@ -147,7 +147,7 @@ export function onPeerRemove(
 ): void {
   const { world } = ctx;
   const view = world.roster.view();
-  const requester: Requester = { type: "peer", call };
+  const requester: Requester = { type: "peer", call, readsUnasked: request.readsUnasked === true };
   if (!isMember(world)) return refuse(requester, refusals.notAMember(standingOf(world).phase), ctx);
   const target = view.byId.get(request.target);
   if (target === undefined) {
@@ -196,14 +196,21 @@ export function onRemoveSettled(order: RemoveOrder, outcome: Outcome<SignedRow>,
   if (!outcome.ok) return refuse(order.requester, outcome.refusal, ctx);
   const { id, origin, body } = outcome.value.message;
   ctx.note({ what: "removed", about: order.target, detail: id });
-  if (order.requester.type === "peer") return ctx.respond(order.requester.call, { type: "removed", row: id });
-  ctx.respond(order.requester.call, {
+  const { requester, notAsked } = order;
+  if (requester.type === "peer") {
+    const isTold = requester.readsUnasked === true && notAsked.length > 0;
+    return ctx.respond(
+      requester.call,
+      isTold ? { type: "removed-unasked", row: id, notAsked } : { type: "removed", row: id },
+    );
+  }
+  ctx.respond(requester.call, {
     type: "removed",
     target: order.target,
     row: id,
     by: origin,
     cut: body.kind === "remove" ? body.cut : [],
-    notAsked: order.notAsked,
+    notAsked,
     dryRun: false,
   });
 }
@@ -228,7 +235,8 @@ function askElder(
 
 function callElder(continuation: ElderContinuation, ctx: MembershipContext): void {
   const { call, elder, target, cut } = continuation;
-  ctx.call({ bolt: elder }, { type: "remove", target, cut }, elderTimeout, { ...continuation, forCall: call });
+  const request = { type: "remove", target, cut, readsUnasked: true } as const;
+  ctx.call({ bolt: elder }, request, elderTimeout, { ...continuation, forCall: call });
 }
 
 /**
@@ -237,8 +245,9 @@ function callElder(continuation: ElderContinuation, ctx: MembershipContext): voi
  */
 export function onElderReply(outcome: CallOutcome, continuation: ElderContinuation, ctx: MembershipContext): void {
   const { call, target, elder } = continuation;
-  if (outcome.ok && outcome.reply.type === "removed") {
-    const order = { type: "remove", target } as const;
+  if (outcome.ok && (outcome.reply.type === "removed" || outcome.reply.type === "removed-unasked")) {
+    const notAsked = outcome.reply.type === "removed" ? [] : outcome.reply.notAsked;
+    const order = { type: "remove", target, notAsked } as const;
     return answerRemoteOrder({ call, order, by: elder, row: outcome.reply.row, rounds: 0 }, ctx);
   }
   const isTurnedAway =

@@ -40,6 +40,8 @@ export const membershipLimits = {
 export interface Requester {
   readonly type: "admin" | "peer";
   readonly call: CallId;
+  /** The peer can read the reply `removed-unasked`. */
+  readonly readsUnasked?: boolean;
 }
 
 /** A join proof that waits for its answer. */
@@ -190,7 +192,9 @@ export interface Removal {
 /** An order that another bolt carried out for an operator here; see declare-dead.ts. */
 export interface RemoteOrder {
   readonly call: CallId;
-  readonly order: { readonly type: "remove"; readonly target: BoltId } | { readonly type: "return" };
+  readonly order:
+    | { readonly type: "remove"; readonly target: BoltId; readonly notAsked: readonly string[] }
+    | { readonly type: "return" };
   readonly by: BoltId;
   /** The row that the other bolt wrote. */
   readonly row: RowId;

@@ -4,7 +4,7 @@ import type { RowId } from "../../kernel/id.ts";
 import type { JoinClaim, JoinProof } from "../../protocol/peer.ts";
 import { rowLimits, type Addresses } from "../../roster/row.ts";
 import { codec, inline, type Codec, type MessageCodec } from "../codec.ts";
-import { anyBytes, checked, list, nullable, text, uint32 } from "../fields.ts";
+import { anyBytes, checked, list, listMax, nullable, text, trueOrAbsent, uint32 } from "../fields.ts";
 import * as wire from "../gen/spanner_pb.ts";
 import { checkJoin } from "../join.ts";
 import { boltId, row, rowId } from "./parts.ts";
@@ -80,6 +80,12 @@ const cut: Codec<readonly RowId[], wire.Cut> = {
 export const remove: Codec<Request<"remove">, wire.Remove> = codec(wire.RemoveSchema, {
   target: boltId,
   cut: nullable(cut),
+  readsUnasked: trueOrAbsent,
+});
+
+export const removedUnasked: Codec<Reply<"removed-unasked">, wire.RemovedUnasked> = codec(wire.RemovedUnaskedSchema, {
+  row: rowId,
+  notAsked: list(text(256), listMax),
 });
 
 export const returned: Codec<Reply<"returned">, wire.ReturnReply> = codec(wire.ReturnReplySchema, {

@@ -103,6 +103,7 @@ export const replies: Codec<PeerReply, wire.Reply["reply"]> = union("a reply", {
 
   admitted: membership.admitted,
   removed: only("row", part.rowId),
+  "removed-unasked": named("removedUnasked", membership.removedUnasked),
   returned: membership.returned,
 
   enrolled: only("assignment", part.assignment),

@@ -39,6 +39,13 @@ test("AD-16 bolts that could not be asked are named, linked or not", () => {
   expect(east.execute(remove("south"))).toMatchObject({ type: "removed", notAsked: ["north", "west"] });
 });
 
+test("AD-16 a relayed removal names the bolts that the elder could not ask", () => {
+  const bench = new Bench();
+  const [east, , north, south] = spanner(bench, "east", "west", "north", "south");
+  bench.setLink(east, north, false);
+  expect(south.execute(remove("west"))).toMatchObject({ type: "removed", by: east.id, notAsked: ["north"] });
+});
+
 test("AD-16 the target itself is not asked", () => {
   const [east, west] = spanner(new Bench(), "east", "west", "north");
   expect(codeOf(east.execute(remove("north")))).toBe("removed");
