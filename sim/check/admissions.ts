@@ -5,6 +5,8 @@
 import type { BoltId, RowId } from "../../src/core/kernel/id.ts";
 import type { Row } from "../../src/core/roster/row.ts";
 import type { SimProcess } from "../world/process.ts";
+import { revocationUnheard } from "./admitted-limits.ts";
+import type { Excuse } from "./excuse.ts";
 import type { Finding } from "./roster-checks.ts";
 
 interface Invite {
@@ -19,6 +21,11 @@ interface Invite {
 
 export class Admissions {
   readonly #invites = new Map<RowId, Invite>();
+  readonly #onExcuse: ((excuse: Excuse) => void) | undefined;
+
+  constructor(onExcuse?: (excuse: Excuse) => void) {
+    this.#onExcuse = onExcuse;
+  }
 
   /** Checks a row that the bolt signed and stored. */
   onWritten(process: SimProcess, { id, body, wallMs }: Row): Finding[] {
@@ -34,6 +41,7 @@ export class Admissions {
     if (body.kind !== "admit") return [];
     invite.key ??= body.key;
     const why = whyClosed(invite, body.key, life, wallMs);
+    if (why === null && invite.revokedIn !== null) this.#onExcuse?.(revocationUnheard);
     return why === null ? [] : [["I3", `admitted ${body.name} by an invite that ${why}`]];
   }
 }

@@ -51,7 +51,7 @@ export const hostnameTaken = declareExcuse({
 
 export const keyUsedTwice = declareExcuse({
   name: "two servers run with one key",
-  of: "I13, and the final state",
+  of: "I13, I19, and the final state",
   page: "LIMITS.md",
   says: "While two servers run with one key, the bolts need not agree on members, fleets or policy.",
   check: "bolt NAME",
@@ -63,4 +63,44 @@ export const heartbeatDelayed = declareExcuse({
   page: "LIMITS.md",
   says: "The age of a heartbeat leaves out the time that it spent in the network, or waiting for a suspended server.",
   check: null,
+});
+
+export const clockSlow = declareExcuse({
+  name: "a server's clock runs slow",
+  of: "I11",
+  page: "LIMITS.md",
+  says: "A server whose clock runs slow shows ages that are too small by as much.",
+  check: null,
+});
+
+export const revocationUnheard = declareExcuse({
+  name: "a bolt has not heard that an invite was revoked",
+  of: "I3",
+  page: "LIMITS.md",
+  says: "A bolt that has not heard that an invite for a key was revoked can still answer that key's join with success.",
+  check: null,
+});
+
+export const pairDead = declareExcuse({
+  name: "a primary and its standby are both dead",
+  of: "I16",
+  page: "LIMITS.md",
+  says: "While a primary and its standby are both declared dead, a third bolt can adopt a machine whose removal only those two have heard of.",
+  check: null,
+});
+
+export const keptAhead = declareExcuse({
+  name: "a machine keeps a later version than its bolt has",
+  of: "I17, P3",
+  page: "PUBLISHING.md",
+  says: "A machine keeps a version that its bolt does not have, or cannot serve yet.",
+  check: "policy of machines",
+});
+
+export const policyOutOfReach = declareExcuse({
+  name: "no running bolt has the content of the newest version",
+  of: "I17",
+  page: "LIMITS.md",
+  says: "A version of the policy whose content no running member has is not served, and an earlier one stays live.",
+  check: "policy",
 });

@@ -9,7 +9,7 @@ import type { Effect, Input } from "../../src/core/bolt/machine.ts";
 import type { BoltId } from "../../src/core/kernel/id.ts";
 import type { Beacon, SignedBeacon } from "../../src/core/protocol/fleet.ts";
 import type { SimProcess } from "../world/process.ts";
-import { heartbeatDelayed } from "./admitted-limits.ts";
+import { clockSlow, heartbeatDelayed } from "./admitted-limits.ts";
 import type { Excuse } from "./excuse.ts";
 import type { Finding } from "./roster-checks.ts";
 
@@ -95,7 +95,10 @@ export class Ages {
       const held = id === process.id ? undefined : this.#heldBy(process).get(id);
       if (held === undefined || !isSame(process.keyring()?.authors.get(id), held.signed)) return [];
       if (held.transitUs > longTransitUs) this.#onExcuse?.(heartbeatDelayed);
-      if (!isTooYoung(ageMs, held, nowUs)) return [];
+      if (!isTooYoung(ageMs, held, nowUs)) {
+        if (ageMs !== null && ageMs + roundingMs < trueAgeMs(held, nowUs)) this.#onExcuse?.(clockSlow);
+        return [];
+      }
       return [["I11", `shows ${name} ${ageMs.toFixed(0)} ms old, but it is ${trueAgeMs(held, nowUs).toFixed(0)} ms`]];
     });
   }

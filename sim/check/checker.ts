@@ -64,8 +64,8 @@ export class Checker {
   readonly #violations = new Violations();
   readonly #ages = new Ages((excuse) => this.excuse(excuse));
   readonly #calm = new Calm();
-  readonly #spreading = new Spreading();
-  readonly #logs = new Logs();
+  readonly #spreading = new Spreading((excuse) => this.excuse(excuse));
+  readonly #logs = new Logs((excuse) => this.excuse(excuse));
   readonly #restarts = new Restarts();
   readonly #rollbackPushes = new RollbackPushes();
   readonly #placements = new Placements();
@@ -232,8 +232,11 @@ export class Checker {
     const due = envoys.filter((envoy) => !stranded.has(envoy) && !hasLostItsName(envoy, healthy));
     if (due.length + stranded.size < envoys.length) this.excuse(hostnameTaken);
     for (const [oracle, text] of unserved(due)) this.fail(oracle, "", text);
-    for (const [process, finding] of policyFindings(world, healthy, quietUs)) this.#report(process, [finding]);
+    const unapplied = policyFindings(world, healthy, quietUs, (excuse) => this.excuse(excuse));
+    for (const [process, finding] of unapplied) this.#report(process, [finding]);
     const counting = healthy.filter((process) => !isGone(process) && !isShutOut(process, healthy));
+    const departed = healthy.filter((process) => !counting.includes(process));
+    if (departed.length > 0 && Counts.atEnd(envoys, departed).length > 0) this.excuse(countedTwice);
     const miscounts = Counts.atEnd(envoys, counting, (excuse) => this.excuse(excuse));
     for (const [process, finding] of miscounts) this.#report(process, [finding]);
     for (const [process, finding] of this.#placements.lostHandOvers(envoys, healthy, processes)) {

@@ -9,6 +9,7 @@ import type { EnvoyRecord } from "../../src/core/fleet-model/record.ts";
 import type { EnvoyId } from "../../src/core/kernel/id.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
+import { pairDead } from "./admitted-limits.ts";
 import type { Checker } from "./checker.ts";
 
 type Records = readonly { readonly record: EnvoyRecord }[];
@@ -78,8 +79,10 @@ export class CopiedRecords {
       return isStandby && isEnded && before === undefined ? text : null;
     }
     if (state.type !== "granted" || state.how !== "adopted" || state.base?.owner !== this.#primary.id) return null;
-    // When primary and standby are both dead, no bolt can know of the removal.
-    return !view.fenced.has(this.#standby.id) && comparePlacements(state.base, copied.last) <= 0 ? text : null;
+    if (comparePlacements(state.base, copied.last) > 0) return null;
+    if (!view.fenced.has(this.#standby.id)) return text;
+    this.#checker.excuse(pairDead);
+    return null;
   }
 
   #isNameTaken({ envoy, hostname }: EnvoyRecord): boolean {

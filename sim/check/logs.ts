@@ -8,12 +8,17 @@ import type { RowId } from "../../src/core/kernel/id.ts";
 import type { Row } from "../../src/core/roster/row.ts";
 import type { SimProcess } from "../world/process.ts";
 import { Admissions } from "./admissions.ts";
+import type { Excuse } from "./excuse.ts";
 import type { Finding } from "./roster-checks.ts";
 
 export class Logs {
-  readonly #admissions = new Admissions();
+  readonly #admissions: Admissions;
   readonly #written = new Map<string, RowId>();
   readonly #last = new Map<SimProcess, { readonly epoch: number; readonly genesis: RowId; readonly seq: number }>();
+
+  constructor(onExcuse?: (excuse: Excuse) => void) {
+    this.#admissions = new Admissions(onExcuse);
+  }
 
   /** Checks the rows that the bolt signed and stored. */
   watch(process: SimProcess, input: Input): Finding[] {

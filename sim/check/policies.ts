@@ -8,6 +8,8 @@ import { authorsOf } from "../world/authors.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { SimWorld } from "../world/world.ts";
+import { keptAhead, policyOutOfReach } from "./admitted-limits.ts";
+import type { Excuse } from "./excuse.ts";
 import type { Finding } from "./roster-checks.ts";
 
 /**
@@ -23,6 +25,7 @@ export function policyFindings(
   world: Pick<SimWorld, "envoys">,
   healthy: readonly SimProcess[],
   quietUs: number,
+  onExcuse: (excuse: Excuse) => void,
 ): (readonly [SimProcess, Finding])[] {
   // Signed versions count in the order of their releases. The judges of P2 and P3 know that order.
   if (authorsOf(world).lists.size > 0) return [];
@@ -36,13 +39,16 @@ export function policyFindings(
     const { policies, byId } = bolt.roster.view();
     // `tree` is the digest of a policy's contents. A policy whose contents no member has cannot be served.
     const newest = policies.findLast(({ tree }) => members.some((one) => byId.has(one.id) && holds(one, tree)));
+    if (newest !== policies.at(-1)) onExcuse(policyOutOfReach);
     if (newest === undefined) return [];
     if (bolt.policy?.row !== newest.row) return [[process, ["I17", `does not serve policy ${newest.version}`]]];
     const behind = spareUs < checkIns * checkinUs ? [] : envoys.filter((envoy) => isBehind(envoy, bolt));
     const passed = policies.slice(0, policies.indexOf(newest) + 1);
     const mayKeep = ({ work }: SimEnvoy): boolean => !passed.some(({ row }) => work?.mark?.includes(row));
-    if (behind.length <= (process.status()?.ahead?.machines ?? 0) && behind.every(mayKeep)) return [];
-    return behind.map(({ hostname }) => [process, ["I17", `has not given ${hostname} its newest catalog`]]);
+    if (behind.length > (process.status()?.ahead?.machines ?? 0) || !behind.every(mayKeep))
+      return behind.map(({ hostname }) => [process, ["I17", `has not given ${hostname} its newest catalog`]]);
+    if (behind.length > 0) onExcuse(keptAhead);
+    return [];
   });
 }
 

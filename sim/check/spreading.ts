@@ -6,6 +6,8 @@ import type { Effect, Input } from "../../src/core/bolt/machine.ts";
 import type { SignedRow } from "../../src/core/roster/row.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { SimWorld } from "../world/world.ts";
+import { keyUsedTwice } from "./admitted-limits.ts";
+import type { Excuse } from "./excuse.ts";
 import type { Finding } from "./roster-checks.ts";
 
 /** A pin is announced by an extra heartbeat, of which there is one a second, and is then fetched. */
@@ -26,6 +28,11 @@ interface Written {
 
 export class Spreading {
   #written: Written[] = [];
+  readonly #onExcuse: ((excuse: Excuse) => void) | undefined;
+
+  constructor(onExcuse?: (excuse: Excuse) => void) {
+    this.#onExcuse = onExcuse;
+  }
 
   watch(by: SimProcess, input: Input, effects: readonly Effect[], world: SimWorld): Finding[] {
     if (input.type !== "stored" || input.signed.length === 0) return [];
@@ -50,8 +57,7 @@ export class Spreading {
     const { nowUs } = loop;
     const due = this.#written.filter(({ atUs }) => atUs + withinUs <= nowUs);
     this.#written = this.#written.slice(due.length);
-    if (new Set(processes.map(({ id }) => id)).size < processes.length) return [];
-    return due.flatMap(({ row: { message }, by, atUs, peers }) => {
+    const late = due.flatMap(({ row: { message }, by, atUs, peers }) => {
       if (calmUs < nowUs - atUs + calmBeforeUs || !isAtWork(by)) return [];
       return peers.flatMap((peer) => {
         const { minUs, spanUs } = conditions.link(by.index, peer.index);
@@ -62,6 +68,9 @@ export class Spreading {
         ];
       });
     });
+    if (late.length === 0 || new Set(processes.map(({ id }) => id)).size === processes.length) return late;
+    this.#onExcuse?.(keyUsedTwice);
+    return [];
   }
 }
 

@@ -8,6 +8,7 @@ import type { Placement } from "../../../src/core/fleet-model/placement.ts";
 import type { AppliedRun } from "../../../src/core/fleet-model/run.ts";
 import { resourceId } from "../../../src/core/policy/resource.ts";
 import type { ServedPolicy } from "../../../src/core/protocol/status.ts";
+import { keptAhead } from "../../check/admitted-limits.ts";
 import { declareExcuse } from "../../check/excuse.ts";
 import type { ScenarioEvent } from "../../scenario/grammar.ts";
 import { authorsOf } from "../../world/authors.ts";
@@ -21,14 +22,6 @@ import { acceptsFrom } from "./last-word.ts";
 import { Followed, runUs, serverOf, signedPauseUs, spareUs } from "./patience.ts";
 import { mayRefuse } from "./signatures.ts";
 import { described, type Publications } from "./publications.ts";
-
-const keptAhead = declareExcuse({
-  name: "a machine keeps a later version than its bolt has",
-  of: "P3",
-  page: "PUBLISHING.md",
-  says: "A machine keeps a version that its bolt does not have, or cannot serve yet.",
-  check: "policy of machines",
-});
 
 const fileLost = declareExcuse({
   name: "a machine lacks a source file that no bolt has any more",
