@@ -143,6 +143,8 @@ export class Rooms {
     world.standingOf = (key): AgentStanding => standingOf(this.envoys, key, world);
     world.oldAgents = (from): OldAgentsPage => this.envoys.served.old.page(from);
     world.ahead = (): Ahead => this.envoys.ahead(world);
+    world.unheardEnvoys = (): number => this.envoys.unheard();
+    world.hasPublishedAlone = (): boolean => this.policy.hasPublishedAlone();
     world.withdrawnVersions = (): readonly number[] => this.policy.withdrawn(world);
     const peers: PeerReports = {
       reports: (now) => this.gossip.reports(now).map((report) => this.query.withLastKnown(report, now)),

@@ -69,6 +69,8 @@ export class SharedWorld implements World {
   };
   oldAgents: (from: number) => OldAgentsPage = () => ({ agents: [], more: false });
   ahead: World["ahead"] = () => ({ machines: [], versions: [] });
+  unheardEnvoys: () => number = () => 0;
+  hasPublishedAlone: () => boolean = () => false;
   withdrawnVersions: () => readonly number[] = () => [];
   fleetOf: (bolt: BoltId) => FleetTree | null = () => null;
   license: LicenseView = {

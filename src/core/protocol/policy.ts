@@ -229,6 +229,8 @@ export type PolicyAnswer =
       readonly on?: DryRunTarget & DryRunReport & { readonly isMatched: boolean; readonly more: number };
       /** The live version when it is not held here yet, and so not compared; null otherwise. */
       readonly unseen: number | null;
+      /** The machines of this bolt that have yet to show their version, and would keep a later one; absent if none. */
+      readonly unheard?: number;
       /** Set only if the policy uses a newer feature. */
       readonly behind?: LeftBehind;
       /** The versions whose files are deleted to make room for this one's, so that no rollback to them is possible. */

@@ -131,6 +131,10 @@ export interface World {
   /** One page of this bolt's envoys whose agents are older than this build, skipping the first `from`. */
   oldAgents(from: number): OldAgentsPage;
   ahead(): Ahead;
+  /** The number of served envoys that are not offline, and have not checked in at this process. */
+  unheardEnvoys(): number;
+  /** Whether this process has published a version as a standalone server. */
+  hasPublishedAlone(): boolean;
   /** The numbers of the recent versions that rollbacks have withdrawn. */
   withdrawnVersions(): readonly number[];
   /** The envoys of all bolts whose key two machines use. */

@@ -1,7 +1,8 @@
 /**
  * A machine keeps a "mark" of the version that it was last given, and shows it at each check-in. This file makes marks,
  * and tells from one whether the machine is ahead of its bolt: then the bolt's version would take it back (PO-103).
- * Only bolts read marks. One is no proof, but a machine that makes one up only keeps its own policy.
+ * Only bolts read marks. One is no proof: a machine that makes one up keeps its own policy, and has the next publish
+ * make a version with a higher number, but holds no other machine back.
  */
 import type { PolicyMark } from "../fleet-model/agent.ts";
 import { decoding, Malformed, Reader, Writer } from "../kernel/bytes.ts";
@@ -11,7 +12,7 @@ import type { LivePolicy } from "../policy/live.ts";
 import { heldLimits, type HeldVersion, type Publication } from "../protocol/policy.ts";
 import { prefaceOf, returnsBefore } from "../roster/policy-order.ts";
 import type { RowIndex } from "../roster/row-index.ts";
-import type { Row } from "../roster/row.ts";
+import { rowLimits, type Row } from "../roster/row.ts";
 import { isStandalone } from "../roster/view.ts";
 import { accepts } from "./accepted-bolts.ts";
 import type { World } from "./context.ts";
@@ -62,18 +63,44 @@ export function readMark(mark: PolicyMark, { roster }: World): HeldVersion | nul
 
 /** Whether the version that this bolt serves may be older than the one that a machine holds. */
 export function isAhead({ version, published }: HeldVersion, world: World): boolean {
-  if (published === null) return isNumberAhead(version, world);
+  if (published === null) return !isLastWordHere(world) && isNumberAhead(version, world);
   const { policies } = world.roster.view();
   const served = policies.findLastIndex(({ row }) => row === world.policy?.row);
-  if (world.roster.get(published.row) === undefined)
-    return !policies.slice(0, served + 1).some(({ row }) => standsAbove(row, published, world));
-  return policies.slice(served + 1).some(({ row, author }) => row === published.row && accepts(world, author));
+  if (world.roster.get(published.row) !== undefined)
+    return policies.slice(served + 1).some(({ row, author }) => row === published.row && accepts(world, author));
+  const isAbsurd = version > highestNumber(world) + leadMax;
+  return !policies
+    .slice(0, served + 1)
+    .some(
+      (one) =>
+        standsAbove(one.row, published, world) || ((isAbsurd || version <= one.version) && isSweeping(one.row, world)),
+    );
+}
+
+/**
+ * Whether a standalone server has published since its start. Nobody else publishes for its machines, so all that they
+ * hold is older, whatever its number.
+ */
+export function isLastWordHere(world: World): boolean {
+  return isStandalone(world.roster.view()) && world.hasPublishedAlone();
+}
+
+/**
+ * Whether machines had shown as many versions as a preface can name. There may have been any number more, as when a
+ * stolen bolt made one up for each machine. So it replaces all unknown ones but those that may have come after it.
+ */
+function isSweeping(version: RowId, { roster }: World): boolean {
+  return prefaceOf(roster.index, version)?.shown.length === rowLimits.prefaceRows;
 }
 
 /** Whether a number is above those of all versions here, and could be true. */
-export function isNumberAhead(version: number, { policy, roster }: World): boolean {
-  const highest = roster.view().policies.reduce((most, one) => Math.max(most, one.version), policy?.version ?? 0);
+export function isNumberAhead(version: number, world: World): boolean {
+  const highest = highestNumber(world);
   return version > highest && version <= highest + leadMax;
+}
+
+function highestNumber({ policy, roster }: World): number {
+  return roster.view().policies.reduce((most, one) => Math.max(most, one.version), policy?.version ?? 0);
 }
 
 /** Whether a version here would stay above one that this bolt lacks, if that one arrived. */

@@ -129,7 +129,7 @@ export interface Preface {
   readonly fenced: readonly { readonly bolt: BoltId; readonly takeover: RowId }[];
   /** POLICY rows that the author had, and that this row does not descend from. */
   readonly known: readonly RowId[];
-  /** POLICY rows that machines had shown, and that the author could not serve. */
+  /** POLICY rows that machines had shown, and that the author could not serve. A full list stands for more. */
   readonly shown: readonly RowId[];
 }
 /** Marks its author's next row, if that is a POLICY row with this version and tree, as a mere repetition of `row`. */

@@ -390,6 +390,10 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       .take();
   }
 
+  unheard(): number {
+    return this.#room.served.unheard();
+  }
+
   ahead(world: World): Ahead {
     return aheadOf(this.#room, world);
   }

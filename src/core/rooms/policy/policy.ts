@@ -98,6 +98,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
     return {
       held: new Map(policies.map(({ digest, bytes }) => [digest, bytes.length])),
       standaloneHistory: savedHistory(settings),
+      hasPublishedAlone: false,
       isWritingUnasked: false,
       restateAt: null,
       publishing: new Map(),
@@ -204,6 +205,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
         },
         standalone: ({ call, version }) => {
           room.standaloneHistory = [...room.standaloneHistory, version];
+          room.hasPublishedAlone = true;
           onPublished(room, call, version, ctx);
           this.#update(ctx);
         },
@@ -344,6 +346,10 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
 
   withdrawn(world: World): readonly number[] {
     return withdrawnNumbers(this.#room, world);
+  }
+
+  hasPublishedAlone(): boolean {
+    return this.#room.hasPublishedAlone;
   }
 
   image(): PolicyState {

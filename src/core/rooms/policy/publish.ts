@@ -22,7 +22,7 @@ import { authorNeeded, type PolicyRequest, type Published } from "../../protocol
 import { draftPreface, saysNothing } from "../../roster/preface.ts";
 import { isStandalone } from "../../roster/view.ts";
 import type { CallId, World } from "../context.ts";
-import { isNumberAhead } from "../marks.ts";
+import { isLastWordHere, isNumberAhead } from "../marks.ts";
 import { whyNoWrites } from "../storage.ts";
 import { leavingReport, startCensus } from "./census.ts";
 import { orderDryRun } from "./dry-run-jobs.ts";
@@ -154,6 +154,7 @@ function finish(room: PolicyRoom, call: CallId, request: PublishRequest, checked
       ...(behind === null ? {} : { behind }),
       ...displacedField(displaced),
       ...rollbackField(rollback),
+      ...(!isLive && isStandaloneServer(world) ? {} : unheardField(room, world)),
       ...(dryRun ? { preview: previewOf(room, policy, request, isLive, world) } : {}),
       isNew: !isLive,
       dryRun,
@@ -204,6 +205,12 @@ export function onImported(room: PolicyRoom, call: CallId, outcome: FileOutcome,
 /** `displaced`: the versions that cannot be rolled back to afterwards, because their files make way for new ones. */
 function displacedField(displaced: readonly number[]): { readonly displaced?: readonly number[] } {
   return displaced.length === 0 ? {} : { displaced };
+}
+
+/** `unheard`: machines that may hold a later version than this bolt knows of, and would keep it (PO-103). */
+function unheardField({ authors }: PolicyRoom, world: World): { readonly unheard?: number } {
+  const unheard = authors.held?.isOn === true || isLastWordHere(world) ? 0 : world.unheardEnvoys();
+  return unheard === 0 ? {} : { unheard };
 }
 
 function rollbackField(rollback: Rollback | undefined): { readonly rollback?: Rollback } {
@@ -275,7 +282,8 @@ export function onPublished(
   if (pending.base !== null) saveBase(room, pending.base, ctx);
   const told = { ...version, tree, ...difference, unseen, ...(behind === null ? {} : { behind }) };
   const answer = { ...told, ...displacedField(pending.displaced), ...rollbackField(pending.rollback) };
-  answerPublished(room.files, call, { type: "published", ...answer, isNew: true, dryRun: false }, ctx);
+  const unheard = unheardField(room, ctx.world);
+  answerPublished(room.files, call, { type: "published", ...answer, ...unheard, isNew: true, dryRun: false }, ctx);
 }
 
 /** Refuses after the policy of this call was not stored. */

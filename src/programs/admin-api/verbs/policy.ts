@@ -147,6 +147,10 @@ export const publishedSchema = answer("published", {
   wallMs: z.number().exactOptional().describe("Only from a standalone server, for a new version."),
   isNew: z.boolean(),
   unseen: z.number().nullable().describe("A version that is live and not here yet, so it was not compared with."),
+  unheard: z
+    .number()
+    .exactOptional()
+    .describe("Machines that have not checked in at this server since its start, and would keep a later version."),
   dryRun: z.boolean(),
   warnings: strings.exactOptional().describe("What may be a mistake in the files, each with its place."),
   on: machineDryRunSchema.exactOptional().describe("Only in a dry run that names a machine."),

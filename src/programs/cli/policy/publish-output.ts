@@ -154,6 +154,12 @@ function rollbackOf({ rollback }: Published): readonly HeadingLine[] {
 }
 
 /** The line that names the old versions whose files are deleted to make room for those of the new version. */
+function unheardOf({ unheard }: Published): readonly HeadingLine[] {
+  if (unheard === undefined) return [];
+  const risk = "one that has a later version, as after a restore, keeps it; vigocli config status then names it";
+  return [["not heard yet", `${countText(unheard, "machine")} since this server's start; ${risk}`]];
+}
+
 function displacedOf({ displaced }: Published): readonly HeadingLine[] {
   if (displaced === undefined) return [];
   return [["no rollback any more", `to version ${displaced.join(", ")}, whose files give way to the new ones`]];
@@ -221,6 +227,7 @@ export function showPublished(
       ...changesOf(published),
       ...leavingOf(published),
       ...behindOf(published),
+      ...unheardOf(published),
       ...displacedOf(published),
       ...rollbackOf(published),
       ...warningsOf(published),
@@ -233,6 +240,7 @@ export function showPublished(
       tree,
       isNew,
       unseen,
+      ...(published.unheard === undefined ? {} : { unheard: published.unheard }),
       ...(behind === undefined ? {} : { behind }),
       ...(displaced === undefined ? {} : { displaced }),
       changes,

@@ -71,6 +71,24 @@ test("all that is wrong with stacks/ of the server is told line by line", async 
   expect(JSON.parse(told.err)).toMatchObject({ error: { code: "CONFIG_INVALID", details } });
 });
 
+test("a publish says how many machines have yet to show their version", async () => {
+  const { out } = await runAt("config publish --yes", published({ unheard: 2 }));
+  expect(out).toMatch(/not heard yet: +2 machines since this server's start; one that has a later version/u);
+});
+
+test("status names the machines that are ahead, and what to do", async () => {
+  const live = { version: 3, row, tree };
+  const ahead = { machines: 2, hostnames: ["web-1.example.com" as Hostname], version: 7 };
+  const bolts = [{ bolt: east, name: "east-1", serves: live, missing: null }];
+  const status = json({ type: "policy-status", live, ahead, bolts, complete: true });
+  const answers: Answers = (verb) =>
+    verb === "config-status" ? status : json({ type: "policy-history", versions: [], older: 0 });
+  const { out } = await runAt("config status", answers);
+  expect(out).toMatch(/machines: +2 machines \(web-1.example.com, \.\.\.\) keep version 7, .* serves version 3\n/u);
+  expect(out).toMatch(/next: +start the server that published it/u);
+  expect(JSON.parse((await runAt("config status -o json", answers)).out)).toMatchObject({ ahead });
+});
+
 test("status names the version at each bolt, and who did not answer", async () => {
   const live = { version: 4, row, tree };
   const bolts = [

@@ -11,7 +11,7 @@ import { heldLimits, type HeldVersion } from "../../../protocol/policy.ts";
 import { prefaceOf } from "../../../roster/policy-order.ts";
 import { hasDeparted } from "../../../roster/view.ts";
 import type { Ahead, CallId, World } from "../../context.ts";
-import { isAhead, readMark } from "../../marks.ts";
+import { isAhead, isLastWordHere, readMark } from "../../marks.ts";
 import type { CheckedInEnvoy } from "../records/presence.ts";
 import type { CheckInDetails, EnvoysContext, EnvoysRoom } from "../state.ts";
 
@@ -40,11 +40,27 @@ function addHeldVersion(room: EnvoysRoom, held: HeldVersion, ctx: EnvoysContext)
   if (world.self === null) return;
   const before = room.heldVersions.get(world.self) ?? [];
   if (before.some((one) => keyOf(one) === keyOf(held))) return;
-  const still = before.filter((one) => isAhead(one, world));
-  if (still.length >= heldLimits.told) return;
+  // A full list has a publish replace the versions that it leaves out, too.
+  if (before.length === heldLimits.told && before.every((one) => isAhead(one, world))) return;
   mark("a machine was ahead of its bolt");
-  room.heldVersions.set(world.self, [...still, held]);
+  room.heldVersions.set(world.self, ownVersions(room, world).slice(0, heldLimits.told));
   tellHeldVersions(room, [...world.links].sort(), ctx);
+}
+
+/** The versions that served machines are ahead with. Each machine has one vote, and the most common comes first. */
+function ownVersions({ ahead, served }: EnvoysRoom, world: World): readonly HeldVersion[] {
+  // A whole fleet may be ahead, with one or two versions.
+  const tally = new Map<string | number, { readonly held: HeldVersion; machines: number }>();
+  for (const [envoy, held] of ahead) {
+    if (served.get(envoy) === undefined) continue;
+    const known = tally.get(keyOf(held));
+    if (known === undefined) tally.set(keyOf(held), { held, machines: 1 });
+    else known.machines++;
+  }
+  return [...tally.values()]
+    .filter(({ held }) => isAhead(held, world))
+    .sort((a, b) => b.machines - a.machines)
+    .map(({ held }) => held);
 }
 
 function keyOf({ version, published }: HeldVersion): string | number {
@@ -81,7 +97,7 @@ function heldByLastRun(
   { fingerprint, reported }: CheckInDetails,
   world: World,
 ): HeldVersion | null {
-  if (fingerprint === "" || fingerprint === served) return null;
+  if (fingerprint === "" || fingerprint === served || isLastWordHere(world)) return null;
   const lacksRun = reported > health.lastNumber;
   const hasLostRuns = lacksRun && health.lastNumber > 0;
   if (!hasLostRuns && !ahead.has(envoy) && !isUnsettledTakeover(world)) return null;
@@ -101,11 +117,13 @@ function isUnsettledTakeover({ roster, policy, self }: World): boolean {
 }
 
 /** What was ahead when it was shown, and still is. */
-export function aheadOf({ ahead, heldVersions, served }: EnvoysRoom, world: World): Ahead {
-  const told = [...heldVersions.values()].flat();
-  // A whole fleet may be ahead, with one or two versions.
-  const versions = new Map([...told, ...ahead.values()].map((held) => [keyOf(held), held]));
-  for (const [key, held] of versions) if (!isAhead(held, world)) versions.delete(key);
+export function aheadOf(room: EnvoysRoom, world: World): Ahead {
+  const { ahead, heldVersions, served } = room;
+  const view = world.roster.view();
+  const told = [...heldVersions].flatMap(([bolt, list]) =>
+    bolt === world.self || hasDeparted(view, bolt) ? [] : list.filter((one) => isAhead(one, world)),
+  );
+  const versions = new Map([...ownVersions(room, world), ...told].map((held) => [keyOf(held), held]));
   const machines = [...ahead].flatMap(([envoy, held]) => {
     const hostname = versions.has(keyOf(held)) ? served.get(envoy)?.hostname : undefined;
     return hostname === undefined ? [] : [{ hostname, version: held.version }];

@@ -203,6 +203,13 @@ export class ServedEnvoys {
     this.#watch(entry);
   }
 
+  /** The number of envoys whose first check-in at this process is still expected. */
+  unheard(): number {
+    let count = 0;
+    for (const { seenAt, isOffline } of this.#served.values()) if (seenAt === never && !isOffline) count++;
+    return count;
+  }
+
   /** The hostnames that went offline last, the latest first. For display only: an image does not keep this order. */
   lastOffline(most: number): readonly Hostname[] {
     return [...this.#offline]

@@ -2,6 +2,8 @@
 import { expect, test } from "vitest";
 import { runChecks } from "../../../../../src/adapters/checks/checks.ts";
 import type { AgentReply, CheckIn } from "../../../../../src/core/fleet-model/agent.ts";
+import { Writer } from "../../../../../src/core/kernel/bytes.ts";
+import { toHex } from "../../../../../src/core/kernel/hex.ts";
 import { ofMs } from "../../../../../src/core/kernel/time.ts";
 import { policyDigest } from "../../../../../src/core/policy/live.ts";
 import type { BoltConfig } from "../../../../../src/core/rooms/context.ts";
@@ -66,6 +68,45 @@ test("PO-103 a machine keeps a version that its bolt lacks, until a publish ther
   expect(publish(west, "own")).toMatchObject({ isNew: false });
   west.receiveRows(east.rows());
   expect(west.roster.view().policies.at(-1)).toMatchObject({ version: 4, author: west.id });
+});
+
+/** A mark with the spanner and author of a real one, and a row that nobody wrote. */
+function madeUp({ mark }: Required<Shown>, row: number, version: number): Required<Shown> {
+  const writer = new Writer().hex(mark.slice(0, 12)).varint(version).byte(1);
+  writer.hex(row.toString(16).padStart(64, "0")).hex(mark.slice(-14, -2)).varint(0);
+  return { fingerprint: "ee".repeat(32), mark: toHex(writer.finish()) };
+}
+
+test("PO-103 one publish replaces more made-up versions than it can name, but none that may have followed it", () => {
+  const { east, west } = apart();
+  const real = givenBy(east);
+  const marks = Array.from({ length: 100 }, (_, at) => madeUp(real, at, at % 2 === 0 ? 50 + at : 1e9));
+  const replies = (): Set<string> => new Set(marks.map((shown, at) => checkIn(west, `web${at}`, shown).type));
+  expect(replies()).toEqual(new Set(["same"]));
+  expect(publish(west, "fix")).toMatchObject({ version: 149 });
+  expect(replies()).toEqual(new Set(["policy"]));
+  expect(checkIn(west, "later", madeUp(real, 500, 150)).type).toBe("same");
+});
+
+test("PO-103 a machine that shows one made-up version after another counts with the last one only", () => {
+  const { east, west } = apart();
+  const real = givenBy(east);
+  for (let at = 0; at < 70; at++) checkIn(west, "liar", madeUp(real, at, at < 69 ? 5_000 : 2));
+  checkIn(west, "web", real);
+  expect(publish(west, "fix")).toMatchObject({ version: 4 });
+  expect(checkIn(west, "web", real).type).toBe("policy");
+});
+
+test("a publish counts the machines that have not shown their version since the start", () => {
+  const bench = new Bench("west");
+  const west = bench.bolt("west");
+  publish(west, "own");
+  const shown = givenBy(west);
+  west.restart();
+  expect(publish(west, "own")).toMatchObject({ isNew: false, unheard: 1 });
+  expect(publish(west, "next")).toMatchObject({ isNew: true, unheard: 1 });
+  checkIn(west, "new", shown);
+  expect(publish(west, "last")).not.toHaveProperty("unheard");
 });
 
 test("a rollback to the live version is taken while machines are ahead of it", () => {
