@@ -95,8 +95,9 @@ export class Ages {
       const held = id === process.id ? undefined : this.#heldBy(process).get(id);
       if (held === undefined || !isSame(process.keyring()?.authors.get(id), held.signed)) return [];
       if (held.transitUs > longTransitUs) this.#onExcuse?.(heartbeatDelayed);
+      const isUnderstated = ageMs !== null && ageMs + roundingMs < trueAgeMs(held, nowUs);
       if (!isTooYoung(ageMs, held, nowUs)) {
-        if (ageMs !== null && ageMs + roundingMs < trueAgeMs(held, nowUs)) this.#onExcuse?.(clockSlow);
+        if (isUnderstated) this.#onExcuse?.(clockSlow);
         return [];
       }
       return [["I11", `shows ${name} ${ageMs.toFixed(0)} ms old, but it is ${trueAgeMs(held, nowUs).toFixed(0)} ms`]];
