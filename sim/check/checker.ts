@@ -13,6 +13,7 @@ import type { SimProcess } from "../world/process.ts";
 import type { Watch } from "../world/context.ts";
 import type { SimWorld } from "../world/world.ts";
 import {
+  addressesOutdated,
   agentStranded,
   agentUnconfirmed,
   countedTwice,
@@ -28,7 +29,14 @@ import { Fleets } from "./fleets.ts";
 import { loadFindings, stateFindings } from "./bounds.ts";
 import { Logs } from "./logs.ts";
 import { ownersOf, probesOf, scanFindings } from "./owners.ts";
-import { hasLostItsName, isStranded, Placements, waitsByRule, type HandOver } from "./placements.ts";
+import {
+  hasLostItsName,
+  isStranded,
+  knowsOnlyOldAddresses,
+  Placements,
+  waitsByRule,
+  type HandOver,
+} from "./placements.ts";
 import { policyFindings } from "./policies.ts";
 import { replayFindings } from "./replays.ts";
 import { Restarts } from "./restarts.ts";
@@ -231,13 +239,15 @@ export class Checker {
     if (unserved([...stranded]).length > 0) this.excuse(agentStranded);
     const due = envoys.filter((envoy) => !stranded.has(envoy) && !hasLostItsName(envoy, healthy));
     if (due.length + stranded.size < envoys.length) this.excuse(hostnameTaken);
-    for (const [oracle, text] of unserved(due)) this.fail(oracle, "", text);
+    const lost = new Set(due.filter((envoy) => knowsOnlyOldAddresses(envoy, processes)));
+    if (unserved([...lost]).length > 0) this.excuse(addressesOutdated);
+    for (const [oracle, text] of unserved(due.filter((envoy) => !lost.has(envoy)))) this.fail(oracle, "", text);
     const unapplied = policyFindings(world, healthy, quietUs, (excuse) => this.excuse(excuse));
     for (const [process, finding] of unapplied) this.#report(process, [finding]);
     const counting = healthy.filter((process) => !isGone(process) && !isShutOut(process, healthy));
     const departed = healthy.filter((process) => !counting.includes(process));
     if (departed.length > 0 && Counts.atEnd(envoys, departed).length > 0) this.excuse(countedTwice);
-    const miscounts = Counts.atEnd(envoys, counting, (excuse) => this.excuse(excuse));
+    const miscounts = Counts.atEnd(envoys, counting, (excuse) => this.excuse(excuse), lost);
     for (const [process, finding] of miscounts) this.#report(process, [finding]);
     for (const [process, finding] of this.#placements.lostHandOvers(envoys, healthy, processes)) {
       if (this.#exempt.has(process)) this.excuse(orderUnheard);
@@ -328,7 +338,8 @@ export class Checker {
       const held = roster.get(row);
       const isListed = undone.has(row) || (admits !== null && view.orphans.has(admits));
       if (held === undefined) {
-        if (listsAsUndone(by, row)) continue;
+        const witnesses = by.isUp() ? [by] : (this.#world?.processes ?? []);
+        if (witnesses.some((one) => listsAsUndone(one, row))) continue;
         if (this.#isUnreachable(by, row)) this.excuse(orderUnheard);
         else this.#report(process, [["I2", `lacks ${what} (${row.slice(0, 12)})`]]);
       } else if (!view.counts(row) && !isListed) {
@@ -434,8 +445,8 @@ function isShutOut(process: SimProcess, healthy: readonly SimProcess[]): boolean
 }
 
 /**
- * Whether the writer of a row lists it as undone. The rows that a bolt writes after its removal reach no other bolt, so
- * no other bolt can list them.
+ * Whether a server lists the row as undone. Rows beyond a cut are not passed on, so only their writer and the bolts
+ * that got them before the removal can list them.
  */
 function listsAsUndone(by: SimProcess, row: RowId): boolean {
   return (

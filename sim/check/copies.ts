@@ -235,8 +235,7 @@ export class PairCheck {
     if (!this.#isSynchronous()) return;
     if (includes(this.#copy?.at ?? null, commit)) this.#promised = commit;
     else if (this.#lost.some((at) => includes(at, commit))) this.#checker.excuse(copyPutBack);
-    else
-      this.#checker.fail("I15", this.primary.name, `${did} a write that the copy on ${this.standby.name} lacks`);
+    else this.#checker.fail("I15", this.primary.name, `${did} a write that the copy on ${this.standby.name} lacks`);
   }
 
   /** Whether `sync: one` applies: there has been a whole copy, and server.yaml and the running bolt both say so. */

@@ -88,7 +88,7 @@ const failover: EventGenerator = (context) => {
     ...sometimes(40, promotedMs + random.between(0, 6_000), { do: "publish", on: standby, says: `fix at ${nowMs}` }),
     ...sometimes(25, promotedMs + random.between(0, 6_000), { do: "take-out", on: standby, envoy: known() }),
     ...sometimes(40, momentAfter(context, 200, 12_000), write(context)),
-        ...(random.percent(50) ? spentBefore(nowMs, promotedMs + random.between(100, 6_000)) : []),
+    ...(random.percent(50) ? spentBefore(nowMs, promotedMs + random.between(100, 6_000)) : []),
     ...sometimes(30, momentAfter(context, 16_000, 25_000), { do: "takeover", on: last, bolt: primary }),
     ...sometimes(90, backMs, { do: "return", on: primary, bolt: primary }),
     ...sometimes(50, backMs + 2_000, { do: "rebalance", on: standby }),

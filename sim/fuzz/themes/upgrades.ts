@@ -42,7 +42,8 @@ const upgrade: EventGenerator = (context) => {
     ...(random.percent(80) && { signed: random.percent(50) ? "rightly" : random.pick(signatures) }),
   };
   const questions = [500, 25_000, 75_000, 125_000].map((ms) => {
-    const [on, bolt] = [random.pick(actors.members()).name, random.pick(actors.members()).name];
+    const on = random.pick(actors.members()).name;
+    const bolt = random.pick(actors.members()).name;
     return { atMs: nowMs + random.between(0.9 * ms, ms), event: { do: "list-upgrades", on, bolt } } as const;
   });
   return [{ atMs: nowMs, event: order }, ...questions.filter(() => random.percent(60))];

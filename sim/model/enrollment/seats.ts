@@ -14,7 +14,7 @@ interface Stay {
   /** Infinity for a machine that did not enroll there, or has not checked in. */
   readonly enrolledUs: number;
   firstServedUs: number;
-    lastServedUs: number;
+  lastServedUs: number;
   /** How often the disk of the bolt had been replaced. A bolt may lose a machine with its disk, or get it back. */
   readonly restores: number;
 }
@@ -51,7 +51,15 @@ export class Seats {
   }
 
   #begin(machine: Machine, at: SimProcess, placement: Placement, enrolledUs: number): Stay {
-    const stay = { machine, at, placement, enrolledUs, firstServedUs: Infinity, lastServedUs: -1, restores: at.disk.restores };
+    const stay = {
+      machine,
+      at,
+      placement,
+      enrolledUs,
+      firstServedUs: Infinity,
+      lastServedUs: -1,
+      restores: at.disk.restores,
+    };
     this.#stays.push(stay);
     this.#current.set(machine, stay);
     return stay;

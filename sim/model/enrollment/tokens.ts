@@ -16,7 +16,7 @@ import type { News } from "./news.ts";
 const exactUsesMax = 100;
 
 export interface Use extends Admission {
-    readonly atUs: number;
+  readonly atUs: number;
   /** Null where the use is not followed to other bolts. */
   readonly news: News | null;
 }
@@ -39,7 +39,7 @@ export class Tokens {
   /** When each bolt was seen to be out of the spanner, which cancels its tokens. */
   readonly #departures = new Map<string, News>();
 
-    /** Whether other bolts may have to know of a use: to give it back after a restore, or as a standby. */
+  /** Whether other bolts may have to know of a use: to give it back after a restore, or as a standby. */
   readonly #followsUses: boolean;
 
   constructor(facts: Facts) {
@@ -61,7 +61,9 @@ export class Tokens {
       const id = idOf(answer.token);
       this.byId.set(id, { id, signed: answer.token, order: sent, uses: [], askers: new Map(), revocations: [] });
     } else if (answer.type === "token-revoked" && !isDryRun(sent.request))
-      this.byId.get(answer.token.id)?.revocations.push(grapevine.tell([sent.to, ...grapevine.contactsOf(sent.to, sent.sentUs)]));
+      this.byId
+        .get(answer.token.id)
+        ?.revocations.push(grapevine.tell([sent.to, ...grapevine.contactsOf(sent.to, sent.sentUs)]));
     else if (answer.type === "removed" && !answer.dryRun && answer.by === sent.to.id && this.byId.size > 0)
       this.#departures.set(answer.target, grapevine.tell([sent.to]));
   }
@@ -74,7 +76,7 @@ export class Tokens {
 
   onAdmission(admission: Admission): void {
     const { scene, clocks, grapevine } = this.#facts;
- const { request, assignment, owner, sinceUs } = admission;
+    const { request, assignment, owner, sinceUs } = admission;
     const token = this.byId.get(idOf(request.token));
     if (token === undefined) return;
     const { pattern, expiresMs, issuer } = token.signed.message;
@@ -82,7 +84,7 @@ export class Tokens {
     const fail = (what: string): void => scene.fail("P6", owner, `lets ${assignment.hostname} in with a token ${what}`);
     const isKnown = (news: News): boolean => deciders.every((one) => news.isKnownTo(one, sinceUs));
     const isFollowed = this.#followsUses && owner !== null && token.signed.message.count <= exactUsesMax;
-    
+
     const news = isFollowed ? grapevine.tell([owner]) : null;
     token.uses.push({ ...admission, atUs: scene.world.loop.nowUs, news });
     if (!fits(pattern, assignment.hostname)) fail("for other hostnames");
@@ -175,7 +177,11 @@ export class Tokens {
     if (!lasting.some((use) => use === token.uses.at(-1))) return;
     const here = lasting.filter((use) => use.owner === owner);
     const forgotten = here.filter((use) => {
-      return use !== token.uses.at(-1) && mayHaveForgotten(scene, owner, use.sinceUs) && !this.#isRecalled(use, owner, sinceUs);
+      return (
+        use !== token.uses.at(-1) &&
+        mayHaveForgotten(scene, owner, use.sinceUs) &&
+        !this.#isRecalled(use, owner, sinceUs)
+      );
     });
     if (here.length - forgotten.length > count) fail("whose uses are spent");
     else if (here.length > count) scene.excuse(ignoranceOf(forgotten.flatMap(({ news }) => news ?? [])));
@@ -193,9 +199,12 @@ export class Tokens {
     const status = standby.status();
     if (primary === null || status?.standbys?.[primary.id] !== standby.id || history.rewinds.length > 0) return false;
     if (history.events.some((event) => "fault" in event && /^(?:copy-|clone|thief)/u.test(event.fault))) return false;
-    const orders = history.requests.filter(({ request }) => !isDryRun(request) && /^(?:promote|takeover|return|drain)$/u.test(request.type));
+    const orders = history.requests.filter(
+      ({ request }) => !isDryRun(request) && /^(?:promote|takeover|return|drain)$/u.test(request.type),
+    );
     const [first] = orders;
-    const isInCharge = first?.answer?.type === "promoted" && first.to === standby && (first.answeredUs ?? Infinity) < sinceUs;
+    const isInCharge =
+      first?.answer?.type === "promoted" && first.to === standby && (first.answeredUs ?? Infinity) < sinceUs;
     const isFenced = status.bolts.some(({ id, marks }) => id === primary.id && marks.includes("fenced"));
     return isInCharge && isFenced && orders.length === 1 && news?.isKnownTo(standby, first.sentUs) === true;
   }

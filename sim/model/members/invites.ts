@@ -29,9 +29,14 @@ export function closedBy(
     return made.to === server || (reportOf(sight, mint.origin)?.incarnation ?? 0) > mint.incarnation ? true : undefined;
   };
   // A bolt notices a jump of its clock late, and keeps its own time when the clock goes back or stands still.
-const hasWrongClock = history.events.some((event) => "fault" in event && (event.fault === "clock-jump" || event.fault === "clock-freeze") && event.bolt === server.name);
-const leftMs = mint.body.expiresMs - server.clock.wallMs(world.loop.nowUs);
-return {
+  const hasWrongClock = history.events.some(
+    (event) =>
+      "fault" in event &&
+      (event.fault === "clock-jump" || event.fault === "clock-freeze") &&
+      event.bolt === server.name,
+  );
+  const leftMs = mint.body.expiresMs - server.clock.wallMs(world.loop.nowUs);
+  return {
     spent: usesOf(list, mint.id).length > 0,
     revoked: list.counting("revoke").some(({ origin, body }) => body.mint === mint.id && origin === mint.origin),
     expired: hasWrongClock || Math.abs(leftMs) < 10 ? undefined : leftMs < 0,

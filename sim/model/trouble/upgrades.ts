@@ -169,7 +169,8 @@ export class Upgrades implements Judge {
     if (!canRise(from, version)) this.#fail(null, `${envoy.hostname} goes from ${from} to ${version}`);
     if (trust === null) return;
     const authors = authorsOf(this.#scene.world);
-    const [list, text] = [authors.lists.get(trust.list), signing?.release ?? null];
+    const list = authors.lists.get(trust.list);
+    const text = signing?.release ?? null;
     const lines = (text === null ? "" : (decodeUtf8(text.bytes) ?? "")).split("\n");
     const needed = [`list ${trust.list}`, `machines ${envoy.saved?.receipt.message.hostname}`, `program ${digest}`];
     const isSigned = list !== undefined && text !== null && authors.carriesEnough(text, "vigo-upgrade", list);
@@ -301,7 +302,8 @@ export class Upgrades implements Judge {
 function canRise(from: string | null, to: string): boolean {
   const numbersOf = (version: string): number[] => version.split(/[.+]/u).map(Number);
   if (from === null || from === "0.1.0") return false;
-  const [old, next] = [numbersOf(from), numbersOf(to)];
+  const old = numbersOf(from);
+  const next = numbersOf(to);
   const at = [0, 1, 2, 3].find((one) => old[one] !== next[one]);
   return at !== undefined && (old[at] ?? -1) < (next[at] ?? -1);
 }

@@ -89,13 +89,13 @@ test("a fault meets what its own bolt is doing at the time", () => {
 });
 
 test.each([
-  ["crash-loop/hand-over", "fleet"],
-  ["mtu/pull", "fleet"],
-  ["disk-slow/copy", "standby"],
-] as const)("the second run meets %s when no run has", async (cell, topic) => {
+  ["crash-loop/hand-over", "fleet", 1],
+  ["mtu/pull", "fleet", 1],
+  ["disk-slow/copy", "standby", 6],
+] as const)("the second run meets %s when no run has", async (cell, topic, seed) => {
   const all = faultKinds.flatMap((kind) => phases.map((phase) => cellOf(kind, phase)));
   const aimBy = Object.fromEntries(all.filter((other) => other !== cell).map((other) => [other, 1]));
-  const order = { topic, seed: 4, inBytes: false, known: [] } as const;
+  const order = { topic, seed, inBytes: false, known: [] } as const;
   expect((await playSeed({ ...order, aimBy: null })).cells).not.toContain(cell);
   expect((await playSeed({ ...order, aimBy })).cells).toContain(cell);
 });

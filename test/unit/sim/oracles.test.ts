@@ -38,7 +38,7 @@ test("SM-9 I7 every claim is probed, and an owner that a scan does not find is r
   expect(scanFindings(roster, probes)).toEqual([]);
   const { index } = roster;
   const routing = (): unknown => ({ route: () => undefined });
-  const wrong = { routing, view: () => roster.view(), profile: () => undefined, index };
+  const wrong = { routing, view: () => roster.view(), profile: () => undefined, get: roster.get.bind(roster), index };
   expect(scanFindings(wrong as unknown as Roster, probes)[0]).toEqual(["I7", expect.stringContaining("a scan says")]);
   expect(ownersOf(wrong as unknown as Roster, probes)).not.toEqual(ownersOf(roster, probes));
 });
