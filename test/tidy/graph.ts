@@ -7,7 +7,10 @@ import { importsOf, loadText, resolve, walk, type Source } from "./source.ts";
 export const mains: readonly string[] = [
   ...programs.map((path) => path.replace(/js$/u, "ts")),
   ...scriptFolders.flatMap((folder) => [`${folder}/main.ts`, `${folder}/launcher.ts`]),
-  ...Array.from(loadText("package.json").matchAll(/(src\/packaging\/\S+)\.[jt]s\b/gu), ([, path]) => `${path}.ts`),
+  ...Array.from(
+    loadText("package.json").matchAll(/((?:src\/packaging|sim\/cli)\/\S+)\.[jt]s\b/gu),
+    ([, path]) => `${path}.ts`,
+  ),
   "src/packaging/bundle/main.ts",
   "src/packaging/single-launcher.ts",
   "src/programs/web/main.tsx",

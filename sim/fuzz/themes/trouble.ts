@@ -30,7 +30,8 @@ const question: EventGenerator = ({ actors, random, nowMs }) => {
 
 /** A row is written, and the member lists are compared before all bolts can have it. */
 const comparison: EventGenerator = ({ actors, random, nowMs }) => {
-  const [writer, asked] = [random.pick(actors.members()).name, random.pick(actors.members()).name];
+  const writer = random.pick(actors.members()).name;
+  const asked = random.pick(actors.members()).name;
   const until = momentText(nowMs + 300);
   return [
     { atMs: nowMs, event: { fault: "multicast-cut", until } },

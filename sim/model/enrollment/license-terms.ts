@@ -1,4 +1,5 @@
 /** What a license file says, and what the manual concludes from it (docs/OPERATING.md, docs/LICENSES.md). */
+import { parseWallText } from "../../../src/core/kernel/time.ts";
 import { memoized } from "../../../src/core/kernel/collections.ts";
 import { decodeUtf8 } from "../../../src/core/kernel/utf8.ts";
 import type { LicenseStage } from "../../../src/core/protocol/license.ts";
@@ -15,7 +16,7 @@ export const freeTier: Terms = { nodes: 100, expiresMs: null };
 
 export const termsOf: (file: Uint8Array) => Terms = memoized((file) => {
   const [, nodes, expires] = /^nodes: (\d+)\n.*\nexpires: (.*)\n/mu.exec(decodeUtf8(file) ?? "") ?? [];
-  return expires === undefined ? freeTier : { nodes: Number(nodes), expiresMs: Date.parse(expires) };
+  return expires === undefined ? freeTier : { nodes: Number(nodes), expiresMs: parseWallText(expires) ?? null };
 });
 
 /** The limit with its grace of a tenth. */

@@ -63,14 +63,18 @@ export class Strangers {
       if (!envoy.isUnconfirmed || !envoy.isHealthy() || machines.takeOutsOf(machine).length > 0) continue;
       const isUndisturbed =
         scene.history.rewinds.every(({ atUs }) => atUs < sentUs) &&
-        this.#orders().every(({ request, sentUs: laterUs }) => laterUs < sentUs || !["remove", "leave", "takeover"].includes(request.type));
+        this.#orders().every(
+          ({ request, sentUs: laterUs }) => laterUs < sentUs || !["remove", "leave", "takeover"].includes(request.type),
+        );
       const isNameShared = machines.all().some((other) => other !== machine && other.asked.has(envoy.hostname));
       if (isUndisturbed && !isNameShared) scene.fail("P2", to, `has admitted ${envoy.hostname}, which still waits`);
     }
   }
 
   #orders(): SentRequest[] {
-    return this.#facts.scene.history.requests.filter((sent) => !isDryRun(sent.request) && outcomeOf(sent) !== "refused");
+    return this.#facts.scene.history.requests.filter(
+      (sent) => !isDryRun(sent.request) && outcomeOf(sent) !== "refused",
+    );
   }
 
   #isCutOff(server: SimProcess): boolean {

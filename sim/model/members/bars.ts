@@ -26,7 +26,6 @@ export interface Situation {
 export function barsOf(request: AdminRequest, situation: Situation): Bars {
   const { here } = situation;
   const { list, server } = here;
-  // oxlint-disable-next-line typescript/switch-exhaustiveness-check -- other orders have other judges
   switch (request.type) {
     case "init":
     case "consent":
@@ -173,10 +172,10 @@ function takeoverBars(target: BoltId, situation: Situation): Bars {
   const seen = reportOf(here, target);
   if (seen === undefined) return found;
   // An age from before the start of a process says nothing about the time since.
-const ageAt = (sight: Sight): number => {
-const report = reportOf(sight, target);
-return report?.heardBy === "none" ? NaN : (report?.ageMs ?? NaN);
-};
+  const ageAt = (sight: Sight): number => {
+    const report = reportOf(sight, target);
+    return report?.heardBy === "none" ? NaN : (report?.ageMs ?? NaN);
+  };
   if (seen.linkUp === true || ageAt(here) < seen.staleAfterMs) return { ...found, NOT_DEAD: true };
   const linked = here.status.bolts.filter(({ linkUp }) => linkUp === true);
   const ages = linked

@@ -9,7 +9,6 @@ import { differences, type Sight } from "./sights.ts";
 
 /** The row that an answer names as the one that carries the order out. */
 export function rowIn(answer: AdminAnswer): RowId | null {
-  // oxlint-disable-next-line typescript/switch-exhaustiveness-check -- other orders have other judges
   switch (answer.type) {
     case "founded":
       return answer.genesis;
@@ -38,7 +37,6 @@ export function asksFor({ request, to }: SentRequest, { id, origin, body }: Row,
       ? text === bolt
       : [bolt, list.seats.get(bolt)?.name].some((one) => one?.startsWith(text.toLowerCase()) ?? true);
   const isOwn = origin === to.id;
-  // oxlint-disable-next-line typescript/switch-exhaustiveness-check -- see above
   switch (body.kind) {
     case "admit":
       return request.type === "join" && to.id === body.key && request.bundle.mint === body.mint;
@@ -85,7 +83,6 @@ export function missingEffects(
     isThere ? [] : [`has confirmed ${what}, which has no effect`];
   const meant = (text: string | null): BoltId | undefined =>
     text === null ? undefined : before.list.named(text)[0]?.id;
-  // oxlint-disable-next-line typescript/switch-exhaustiveness-check -- other orders have other judges
   switch (request.type) {
     case "invite": {
       const [mint] = invitesNamed(list, rowIn(answer) ?? "");

@@ -140,7 +140,8 @@ export class Surroundings {
   /** The one running server with this key, if it and `server` have each other as members and know where. */
   fellowOf(server: SimProcess, bolt: BoltId): { readonly peer: SimProcess; readonly status: StatusReport } | null {
     const [peer, ...twins] = this.withKey(bolt).filter((one) => one.isUp());
-    const [own, status] = [server.status(), peer?.status() ?? null];
+    const own = server.status();
+    const status = peer?.status() ?? null;
     if (peer === undefined || own === null || status === null || twins.length > 0 || own.genesis !== status.genesis)
       return null;
     if (this.withKey(server.id).some((one) => one !== server && one.isUp())) return null;

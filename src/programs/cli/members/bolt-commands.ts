@@ -30,12 +30,11 @@ import type { CliHost } from "../host.ts";
 import { nameOf } from "../../../adapters/status/trouble-text.ts";
 import type { InviteJson } from "../../admin-api/verbs/members.ts";
 import { joinAgain } from "./join-again.ts";
-import { repeated } from "../option-values.ts";
+import { momentOf, repeated } from "../option-values.ts";
 import { addBoltPush } from "../runs/push-commands.ts";
 import { askForSecret, noteShortName } from "../access/secret-output.ts";
 import type { HeadingLine } from "../../../adapters/terminal/listing.ts";
 import { noteUndone, undoRemovals, type UndoneRemovals } from "./undo-removals.ts";
-import { momentOf } from "../option-values.ts";
 
 export interface Outputs {
   readonly "spanner bolt list": readonly BoltJson[];
