@@ -48,7 +48,10 @@ export class HeldStart {
       if (held !== undefined && held.length < heldMax && input.message.type !== "beacon") held.push(input);
     } else if (input.type === "wall" && input.isTrusted === true) this.#own.push(input);
     else if (input.type === "request" && "admin" in input.request) {
-      if (input.request.admin.type === "reconfigure" || this.#own.length < heldMax) this.#own.push(input);
+      const { request } = input;
+      if (request.admin.type === "reconfigure")
+        this.#own.push({ ...input, request: { ...request, admin: { ...request.admin, isConfirmed: true } } });
+      else if (this.#own.length < heldMax) this.#own.push(input);
     }
   }
 

@@ -98,7 +98,13 @@ export type MembershipRequest =
   | { readonly type: "takeover"; readonly bolt: string; readonly dryRun: boolean }
   /** Lifts the fence of a bolt that is back. */
   | { readonly type: "return"; readonly bolt: string; readonly dryRun: boolean }
-  | { readonly type: "reconfigure"; readonly settings: LiveSettings; readonly dryRun: boolean };
+  | {
+      readonly type: "reconfigure";
+      readonly settings: LiveSettings;
+      readonly dryRun: boolean;
+      /** Set for a reload that was answered while the start waited for the standby. */
+      readonly isConfirmed?: true;
+    };
 
 export type MembershipAnswer =
   | Promoted

@@ -56,6 +56,9 @@ export function onReconfigure(
   ctx: MembershipContext,
 ): void {
   const { settings, dryRun } = request;
+  // As at any start, the other settings hold even if the patterns are refused.
+  if (request.isConfirmed === true)
+    ctx.offer({ type: "settings", settings: { ...settings, patterns: ctx.world.config.patterns } });
   const isClaim = claimsPatterns(ctx.world) && (isClaimPending(room.state) || needsClaim(settings, ctx.world));
   const refusal =
     patternsRefusal(settings.patterns) ?? (isClaim ? newClaimRefusal(settings.patterns, room, ctx.world) : null);
