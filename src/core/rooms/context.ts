@@ -203,6 +203,8 @@ export type Fact =
       readonly tree: string;
       readonly bytes: Uint8Array;
       readonly comment: string;
+      /** Further writes for that transaction. */
+      readonly beside?: readonly Write[];
       /** The new version must also be higher than this one. */
       readonly above: number;
       /** The rows to write just before it. */

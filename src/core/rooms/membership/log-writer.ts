@@ -184,13 +184,13 @@ type PolicyOrder = Extract<LogOrder, { type: "policy" }>;
 
 /** Queues the rows for a policy that the policy room wants published: those that announce it, and its own. */
 export function onPublish(
-  { call, tree, bytes, comment, above, announced = [] }: Extract<Fact, { type: "publish" }>,
+  { call, tree, bytes, comment, above, announced = [], beside }: Extract<Fact, { type: "publish" }>,
   room: MembershipRoom,
   ctx: MembershipContext,
 ): void {
   for (const body of announced) queueRow(room.state, { type: "announce", body });
   const restates = announced.find((body) => body.kind === "restatement")?.version;
-  if (queueRow(room.state, { type: "policy", call, tree, bytes, comment, above, restates })) return;
+  if (queueRow(room.state, { type: "policy", call, tree, bytes, comment, above, restates, beside })) return;
   ctx.offer({ type: "published", call, outcome: refused(refusals.busy) });
 }
 
@@ -212,7 +212,9 @@ export function draftPolicy({ tree, comment, above, restates }: PolicyOrder, wor
 
 /** The writes that share the row's transaction: the bytes of a policy (PO-10). */
 export function writesOf(order: LogOrder): readonly Write[] {
-  return order.type === "policy" ? [{ type: "policy", digest: order.tree, bytes: order.bytes }] : [];
+  return order.type === "policy"
+    ? [{ type: "policy", digest: order.tree, bytes: order.bytes }, ...(order.beside ?? [])]
+    : [];
 }
 
 export function onPolicySettled({ call }: PolicyOrder, outcome: Outcome<SignedRow>, ctx: MembershipContext): void {

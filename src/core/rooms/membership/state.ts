@@ -10,6 +10,7 @@
  */
 import type { RateLimits } from "../../kernel/rate-limit.ts";
 import type { BoltId, RowId } from "../../kernel/id.ts";
+import type { Write } from "../../protocol/durable.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
 import type { Micros } from "../../kernel/time.ts";
 import type { Secret } from "../../kernel/verified.ts";
@@ -101,6 +102,8 @@ export type LogOrder =
       readonly tree: string;
       readonly bytes: Uint8Array;
       readonly comment: string;
+      /** Further writes for the row's transaction. */
+      readonly beside?: readonly Write[] | undefined;
       /** The new policy gets a version number above this one. */
       readonly above: number;
       /** The number of the version that the row restates. */

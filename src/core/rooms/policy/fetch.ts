@@ -19,7 +19,7 @@ import { historyWrite } from "./publish.ts";
 import type { PolicyRoom, PolicyContext, PolicyFetch } from "./state.ts";
 import { learnFiles } from "./kept-files.ts";
 import { learnSigning } from "./authors.ts";
-import { baseWrite } from "./stacks-base.ts";
+import { firstBaseWrites } from "./stacks-base.ts";
 
 const pageTimeout = ofMs(5_000);
 const pauseMs = 2_000;
@@ -110,10 +110,7 @@ export function onPage(room: PolicyRoom, outcome: CallOutcome, number: number, c
   room.storing.add(fetch.tree);
   learnFiles(room, fetch.tree, bytes);
   learnSigning(room, fetch.tree, bytes);
-  // The first policy is stored together with the base, the record of which versions stacks/ contains (stacks-base.ts).
-  // At a start, policies without a base would be taken for those of older software.
-  const base = room.held.size === 0 && room.base !== null ? [baseWrite(room.base)] : [];
-  ctx.store([{ type: "policy", digest: fetch.tree, bytes }, ...base], [], {
+  ctx.store([{ type: "policy", digest: fetch.tree, bytes }, ...firstBaseWrites(room)], [], {
     type: "fetched",
     tree: fetch.tree,
     length: bytes.length,

@@ -45,7 +45,7 @@ import { filesOf } from "../../policy/file-source.ts";
 import type { FileOutcome } from "../../protocol/files.ts";
 import { required } from "../../kernel/assert.ts";
 import { advanceHeld, initialAuthors, learnSigning, mayServe, whyNotSigned, withOwnLists } from "./authors.ts";
-import { baseOf, saveBase } from "./stacks-base.ts";
+import { baseOf, firstBaseWrites, saveBase } from "./stacks-base.ts";
 import { answerPublished } from "./standby-files.ts";
 import { rivalsOf } from "./rivals.ts";
 import { findVersion } from "./versions.ts";
@@ -173,7 +173,16 @@ function finish(room: PolicyRoom, call: CallId, request: PublishRequest, checked
     ...(isPlain ? [] : [preface]),
     ...(rollback === undefined ? [] : [{ kind: "rollback", tree, ...rollback } as const]),
   ];
-  ctx.offer({ type: "publish", call, tree, bytes, comment, above: number - 1, announced });
+  ctx.offer({
+    type: "publish",
+    call,
+    tree,
+    bytes,
+    comment,
+    above: number - 1,
+    announced,
+    beside: firstBaseWrites(room),
+  });
 }
 
 /** The number of the next version: above those of the history, and those that only machines have (PO-103). */
@@ -245,7 +254,7 @@ function publishStandalone(
   const { wallMs } = ctx.world;
   const version = { row: null, author: null, version: number, tree, comment, wallMs, ...rollbackField(rollback) };
   const history = [...room.standaloneHistory, version].slice(-keptPolicies);
-  const writes = [{ type: "policy", digest: tree, bytes }, historyWrite(history)] as const;
+  const writes = [{ type: "policy", digest: tree, bytes }, historyWrite(history), ...firstBaseWrites(room)] as const;
   ctx.store(writes, [], { type: "standalone", forCall: call, call, version });
 }
 

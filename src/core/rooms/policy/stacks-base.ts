@@ -49,6 +49,11 @@ export function baseWrite({ rows, body, restoredAt }: StacksBase): Extract<Write
   return { type: "setting", name: setting, value: JSON.stringify({ rows, body, restoredAt }) };
 }
 
+/** What is stored together with the first policy. At a start, policies without a base count as those of older software. */
+export function firstBaseWrites({ held, base }: PolicyRoom): readonly Write[] {
+  return held.size === 0 && base !== null ? [baseWrite(base)] : [];
+}
+
 /** The base of a folder that has just been published or pulled as `policy`: it covers all versions known now. */
 export function baseOf(policy: Policy, world: World): StacksBase {
   return { rows: lastRows(world.roster), body: signedBody(policy) };
