@@ -33,10 +33,12 @@ function judgeState({ scene }: Evidence, { made, acknowledged, restarts }: Machi
   )?.run;
   const earlier = acknowledged.at(-1)?.run;
   // A primary takes what it has lost back from its standby.
-  const shown = stay.server.config.peers === undefined ? taken : (taken ?? earlier);
-  if (shown?.refusedPolicy !== undefined) return;
-  if (shown?.fingerprint !== real.fingerprint || statusBy(shown) !== statusBy(real) || shown.counts.changed > 0)
-    scene.fail("P4", stay.server, `has another state of ${stay.hostname} than its last run left`);
+  const last = acknowledged.findLast(({ server }) => server === stay.server)?.run;
+  const held = stay.server.config.peers === undefined ? [taken] : [taken ?? earlier, last];
+  const isTrue = (shown: typeof taken): boolean =>
+    shown?.refusedPolicy !== undefined ||
+    (shown?.fingerprint === real.fingerprint && statusBy(shown) === statusBy(real) && shown.counts.changed === 0);
+  if (!held.some(isTrue)) scene.fail("P4", stay.server, `has another state of ${stay.hostname} than its last run left`);
 }
 
 function judgeChanges({ scene, weather }: Evidence, machine: Machine, stay: Stay, untilUs: number): void {

@@ -16,7 +16,12 @@ const recoveryUs = 90_000_000;
 
 export class Surroundings {
   readonly #scene: Scene;
-  readonly #lives: { readonly epoch: number; readonly isPaused: boolean; readonly sinceUs: number }[] = [];
+  readonly #lives: {
+    readonly epoch: number;
+    readonly isPaused: boolean;
+    readonly isWaiting: boolean;
+    readonly sinceUs: number;
+  }[] = [];
   readonly #faults = new Set<Fault["fault"]>();
   /** The moments at which begun faults begin or end; some lie ahead. */
   #changesUs: number[] = [];
@@ -74,8 +79,10 @@ export class Surroundings {
     for (const server of processes) {
       const life = this.#lives[server.index];
       const isPaused = server.isPaused();
-      if (life?.epoch !== server.epoch() || life.isPaused !== isPaused) {
-        this.#lives[server.index] = { epoch: server.epoch(), isPaused, sinceUs: nowUs };
+      // A primary whose start waits for its standby hears nobody yet.
+      const isWaiting = server.isUp() && server.outline() === null;
+      if (life?.epoch !== server.epoch() || life.isPaused !== isPaused || life.isWaiting !== isWaiting) {
+        this.#lives[server.index] = { epoch: server.epoch(), isPaused, isWaiting, sinceUs: nowUs };
         this.#changedUs = Math.max(this.#changedUs, nowUs);
         isTroubled = true;
       }
