@@ -320,13 +320,13 @@ outside:
     with: return admitOf(pending.proof);
   overlap-admitted:
     bug: "Breaks: A server whose patterns overlap those of a member is refused."
-    about: membership
+    about: claims
     in: src/core/rooms/membership/claim-check.ts
     replace: overlapRefusal(world, neighbors, claim.patterns, claim.key) ??
     with: ""
   newest-claim-wins:
     bug: "Breaks: The oldest claim wins an overlap."
-    about: all
+    about: claims
     in: src/core/roster/routing.ts
     replace: compareRows(a.owner.age, b.owner.age)
     with: compareRows(b.owner.age, a.owner.age)
@@ -392,7 +392,7 @@ outside:
     with: "next: head.position }"
   license-not-asked:
     bug: "Breaks: A full or expired license lets no further machine in."
-    about: fleet
+    about: enrollment
     in: src/core/rooms/envoys/enrollment/enrollment.ts
     replace: whyNotNamed(room, newcomer, ctx.world) ?? ctx.world.license.refusal();
     with: whyNotNamed(room, newcomer, ctx.world);
@@ -404,7 +404,7 @@ outside:
     with: ""
   upgrade-dry-run-upgrades:
     bug: "Breaks: A dry run of an upgrade changes no machine."
-    about: fleet
+    about: upgrades
     in: src/core/rooms/upgrades/upgrades.ts
     replace: if (order.dryRun) return upgrade;
     with: ""
