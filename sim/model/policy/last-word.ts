@@ -9,7 +9,7 @@ import type { Published } from "../../../src/core/protocol/policy.ts";
 import type { ServedPolicy } from "../../../src/core/protocol/status.ts";
 import { authorsOf } from "../../world/authors.ts";
 import type { SimProcess } from "../../world/process.ts";
-import type { SentRequest } from "../history.ts";
+import { outcomeOf, type SentRequest } from "../history.ts";
 import type { Audit, Judge, Scene } from "../judge.ts";
 import { spareUs, watchedMax } from "./patience.ts";
 import { described, type Publication, type Publications } from "./publications.ts";
@@ -103,9 +103,29 @@ export class LastWord implements Judge {
       if (!isHeld || sighting.genesis !== server.genesis() || this.#mayBeLost(sighting)) continue;
       const owed = publications.behind(sighting.served);
       if (owed.length === 0 || !owed.every((one) => this.#isOwed(one, server))) continue;
+      if (served !== null && this.#needsReset(server, served, sighting.served)) continue;
       if (served === null || publications.replace(owed, live))
         return this.#scene.fail("P2", server, `ends with ${described(live)}, which ${described(owed)} had replaced`);
     }
+  }
+
+  /**
+   * Whether `other` is signed under a list that was begun anew. A bolt with authors takes that only after an
+   * `authors reset` there, which a restore of its disk takes back.
+   */
+  #needsReset(server: SimProcess, served: ServedPolicy, other: ServedPolicy): boolean {
+    const { world, history } = this.#scene;
+    const authors = authorsOf(world);
+    const held = authors.stateOf(this.#publications.contentOf(served.tree)?.signing);
+    const list = authors.stateOf(this.#publications.contentOf(other.tree)?.signing)?.list;
+    if (held === null || held.release === null || list === undefined) return false;
+    if (authors.descends(list, held.list.hash)) return false;
+    return !history.requests.some((sent) => {
+      const { request, to, answeredUs } = sent;
+      if (to !== server || request.type !== "authors-reset" || request.dryRun) return false;
+      const isKept = outcomeOf(sent) === "confirmed" && !history.hasForgotten(server, answeredUs ?? sent.sentUs);
+      return isKept && authors.descends(list, request.pin.list);
+    });
   }
 
   /** Two versions with one number were published without knowledge of each other, and a bolt has to warn of that. */
