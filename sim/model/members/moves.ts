@@ -101,11 +101,20 @@ export class MovesJudge implements Judge {
     request: Extract<AgentRequest, { type: "enroll" }>,
     owner: BoltId | null,
   ): void {
-    const sight = this.#steadySince(server, this.#tokensUs.get(envoy.enrollment.token) ?? -1);
+    const madeUs = this.#tokensUs.get(envoy.enrollment.token) ?? -1;
+    const sight = this.#steadySince(server, madeUs);
     if (sight === null || request.renames !== undefined || (request.again && owner !== null)) return;
     const hostname = request.hostname.toLowerCase();
-    const due = ownerOf(sight, hostname)?.bolt ?? null;
+    const dueBy = (one: Sight): BoltId | null => ownerOf(one, hostname)?.bolt ?? null;
+    const due = dueBy(sight);
     if (due === owner) return;
+    // A placement names a key, so a clone or a thief may have enrolled the machine, by rows of its own.
+    const mayHaveEnrolled = (twin: SimProcess): boolean => {
+      if (twin === server || twin.id !== owner || !twin.isUp()) return false;
+      const its = this.#steadySince(twin, madeUs);
+      return its === null || dueBy(its) === owner;
+    };
+    if (this.#scene.world.processes.some(mayHaveEnrolled)) return;
     this.#scene.fail(
       "P8",
       server,
