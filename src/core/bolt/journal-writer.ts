@@ -249,7 +249,9 @@ function writesOf(record: JournalRecord): readonly Write[] {
 }
 
 /** Describes what a commit creates, using the ids that other commands show. */
-function effectOf(writes: readonly Write[], [draft]: readonly Draft[]): { row?: string; detail?: string } {
+function effectOf(writes: readonly Write[], drafts: readonly Draft[]): { row?: string; detail?: string } {
+  // Rows that announce a POLICY row come before it.
+  const draft = drafts.findLast(({ type }) => type === "row") ?? drafts[0];
   if (draft?.type === "row") {
     const { header, body } = draft.draft;
     const row = rowIdOfPayload(encodeRow(header, body));

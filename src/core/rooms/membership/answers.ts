@@ -104,10 +104,7 @@ const own = "own";
 
 /** Refuses an order that exceeds that limit; null when it may be written. */
 export function checkPace(order: LogOrder, { statements }: MembershipState, now: Micros): Outcome<never> | null {
-  // A row that announces a POLICY row waits with it, and only that one is counted.
-  const waitUs = canWait.has(order.type === "announce" ? "policy" : order.type)
-    ? rateLimitWait(statements, own, statementPace, now)
-    : 0;
+  const waitUs = canWait.has(order.type) ? rateLimitWait(statements, own, statementPace, now) : 0;
   return waitUs === 0 ? null : refused(refusals.tooManyStatements(Math.ceil(waitUs / secondUs)));
 }
 

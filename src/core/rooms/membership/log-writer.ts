@@ -1,12 +1,13 @@
 /**
- * Writes this bolt's own rows, one at a time. It takes each queued order, checks it again, drafts and stores its row,
- * and answers its caller. This is the only file that knows every kind of order.
+ * Writes this bolt's own rows, one order at a time. It takes each queued order, checks it again, drafts and stores its
+ * row, and answers its caller. This is the only file that knows every kind of order.
  */
 import { assertNever, required } from "../../kernel/assert.ts";
 import { done, refused, type Outcome, type Refusal } from "../../kernel/refusal.ts";
 import type { Secret } from "../../kernel/verified.ts";
 import type { Signed, StoreFailure, Write } from "../../protocol/durable.ts";
 import { genesisHeader } from "../../roster/roster.ts";
+import { encodeRow, rowIdOfPayload } from "../../roster/row-codec.ts";
 import type { Genesis, PublishPolicy, RowDraft, SignedRow } from "../../roster/row.ts";
 import type { CallId, Fact, World } from "../context.ts";
 import { failedWrite, whyNoWrites } from "../storage.ts";
@@ -44,11 +45,27 @@ export function writeNext(room: MembershipRoom, ctx: MembershipContext): void {
       // A server that founds a spanner may still have its standalone roster, which is discarded here.
       const startsOver = order.type === "genesis" && ctx.world.roster.size() > 0;
       const writes = [...(startsOver ? [{ type: "reset" } as const] : []), ...writesOf(order)];
-      return ctx.store(writes, [{ type: "row", draft: drafted.value, as }], { type: "row", forCall: callOf(order) });
+      const drafts = rowsOf(order, drafted.value).map((draft) => ({ type: "row", draft, as }) as const);
+      return ctx.store(writes, drafts, { type: "row", forCall: callOf(order) });
     }
     finishRow(room.state);
     settle(order, drafted, room, ctx);
   }
+}
+
+/**
+ * The rows of an order, each after the one before; the last is its own. They are stored together, because an
+ * announcement that a failed publish left behind would apply to the next publish of the same bytes.
+ */
+function rowsOf(order: LogOrder, own: RowDraft): RowDraft[] {
+  const rows: RowDraft[] = [];
+  let { header } = own;
+  for (const body of order.type === "policy" ? order.announced : []) {
+    rows.push({ header, body });
+    const id = rowIdOfPayload(encodeRow(header, body));
+    header = { ...header, seq: header.seq + 1, prev: id, seen: id, rank: header.rank + 1 };
+  }
+  return [...rows, { header, body: own.body }];
 }
 
 function callOf(order: LogOrder): CallId | null {
@@ -59,9 +76,9 @@ function callOf(order: LogOrder): CallId | null {
 /** The row under way is on disk and in the roster. */
 export function onRowStored(signed: readonly Signed[], room: MembershipRoom, ctx: MembershipContext): void {
   const order = required(finishRow(room.state), "a row was stored that was not being written");
-  const first = signed[0];
-  if (first?.type !== "row") return settle(order, refused(failedWrite("stopped")), room, ctx);
-  settle(order, done(first.row), room, ctx);
+  const last = signed.at(-1);
+  if (last?.type !== "row") return settle(order, refused(failedWrite("stopped")), room, ctx);
+  settle(order, done(last.row), room, ctx);
 }
 
 /** The row under way did not reach the disk, as far as is known. */
@@ -95,8 +112,6 @@ function draftOf(order: LogOrder, room: MembershipRoom, world: World): Outcome<R
       return withHeader(draftClaim(order, room, world), world);
     case "policy":
       return withHeader(draftPolicy(order, world), world);
-    case "announce":
-      return withHeader(isMember(world) && whyNoWrites(world) === null ? done(order.body) : refused(withdrawn), world);
     case "takeover":
       return withHeader(draftTakeover(order, room, world), world);
     case "promote":
@@ -147,7 +162,6 @@ function settle(order: LogOrder, outcome: Outcome<SignedRow>, room: MembershipRo
     case "genesis":
       return outcome.ok ? onFounded(order, outcome.value, room, ctx) : ctx.refuse(order.call, outcome.refusal);
     case "standalone":
-    case "announce":
       return;
     case "mint":
       return outcome.ok ? onMinted(order, outcome.value, room, ctx) : ctx.refuse(order.call, outcome.refusal);
@@ -188,22 +202,16 @@ export function onPublish(
   room: MembershipRoom,
   ctx: MembershipContext,
 ): void {
-  for (const body of announced) queueRow(room.state, { type: "announce", body });
-  const restates = announced.find((body) => body.kind === "restatement")?.version;
-  if (queueRow(room.state, { type: "policy", call, tree, bytes, comment, above, restates, beside })) return;
+  if (queueRow(room.state, { type: "policy", call, tree, bytes, comment, above, announced, beside })) return;
   ctx.offer({ type: "published", call, outcome: refused(refusals.busy) });
 }
 
-export function draftPolicy({ tree, comment, above, restates }: PolicyOrder, world: World): Outcome<PublishPolicy> {
+export function draftPolicy({ tree, comment, above, announced }: PolicyOrder, world: World): Outcome<PublishPolicy> {
   if (!isMember(world)) return refused(refusals.notAMember(world.phase));
   const noWrites = whyNoWrites(world);
   if (noWrites !== null) return refused(noWrites);
-  if (restates !== undefined) {
-    // Without its announcement the row would count as a new version.
-    const { prev } = world.roster.nextHeader(required(world.self, "a member has no key"), 0, 0);
-    const last = prev === null ? undefined : world.roster.get(prev)?.message.body.kind;
-    return last === "restatement" ? done({ kind: "policy", version: restates, tree, comment }) : refused(withdrawn);
-  }
+  const restated = announced.find((body) => body.kind === "restatement");
+  if (restated !== undefined) return done({ kind: "policy", version: restated.version, tree, comment });
   const highest = world.roster.view().policies.reduce((most, { version }) => Math.max(most, version), above);
   // The number saturates, so that a policy with the largest one cannot block publishing. Rows decide what is live;
   // numbers are only for people (T13).

@@ -3,8 +3,8 @@
  * log writer, admissions under way, and bounded records of callers. None of it survives a restart; whatever must is
  * stored in rows.
  *
- * The log writer writes this bolt's log one row at a time, for each row names the one before it: two rows under way at
- * once would fork the log (AD-4). An order is checked when its turn comes, not when it is queued.
+ * The log writer writes this bolt's log one order at a time, for each row names the one before it: two orders under way
+ * at once would fork the log (AD-4). An order is checked when its turn comes, not when it is queued.
  *
  *   idle --order--> writing --stored or failed--> next order, or idle
  */
@@ -106,11 +106,9 @@ export type LogOrder =
       readonly beside?: readonly Write[] | undefined;
       /** The new policy gets a version number above this one. */
       readonly above: number;
-      /** The number of the version that the row restates. */
-      readonly restates?: number | undefined;
+      /** The rows that say more about the POLICY row. They stand before it, and share its transaction. */
+      readonly announced: readonly (AnnounceRollback | Preface | Restatement)[];
     }
-  /** A row that says more about the POLICY row after it. */
-  | { readonly type: "announce"; readonly body: AnnounceRollback | Preface | Restatement }
   | { readonly type: "takeover"; readonly call: CallId; readonly target: BoltId }
   | { readonly type: "promote"; readonly call: CallId; readonly target: BoltId }
   | { readonly type: "standby" }
