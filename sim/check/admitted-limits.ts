@@ -9,6 +9,14 @@ export const orderUnheard = declareExcuse({
   check: null,
 });
 
+export const sidesSevered = declareExcuse({
+  name: "the sides of a split have removed each other",
+  of: "I2, I12, I13",
+  page: "LIMITS.md",
+  says: "If each side of a split removes all bolts of the other, no bolt dials the other side again, and the two stay apart.",
+  check: null,
+});
+
 export const countedTwice = declareExcuse({
   name: "a bolt has not heard that a machine moved",
   of: "I8",

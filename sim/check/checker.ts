@@ -20,6 +20,7 @@ import {
   hostnameTaken,
   keyUsedTwice,
   orderUnheard,
+  sidesSevered,
 } from "./admitted-limits.ts";
 import { Ages } from "./ages.ts";
 import { Calm } from "./calm.ts";
@@ -194,7 +195,13 @@ export class Checker {
     for (const process of healthy) this.#checkAcknowledged(process);
     this.#checkSettled(healthy, pending);
     this.#compareOwners(healthy, probes);
-    for (const [process, finding] of this.#fleets.atEnd(healthy, world.loop.nowUs)) this.#report(process, [finding]);
+    const mayLack = (holder: SimProcess, author: SimProcess): boolean => {
+      const isSevered = areSevered(holder, author);
+      if (isSevered) this.excuse(sidesSevered);
+      return isSevered;
+    };
+    for (const [process, finding] of this.#fleets.atEnd(healthy, world.loop.nowUs, mayLack))
+      this.#report(process, [finding]);
     for (const process of world.processes) {
       const bolt = process.bolt();
       if (bolt === null) continue;
@@ -340,7 +347,9 @@ export class Checker {
       if (held === undefined) {
         const witnesses = by.isUp() ? [by] : (this.#world?.processes ?? []);
         if (witnesses.some((one) => listsAsUndone(one, row))) continue;
-        if (this.#isUnreachable(by, row)) this.excuse(orderUnheard);
+        const holders = this.#holdersOf(row);
+        if (holders.length === 0 && this.#mayBeUnheard(by, row)) this.excuse(orderUnheard);
+        else if (holders.length > 0 && holders.every((one) => areSevered(one, process))) this.excuse(sidesSevered);
         else this.#report(process, [["I2", `lacks ${what} (${row.slice(0, 12)})`]]);
       } else if (!view.counts(row) && !isListed) {
         this.#report(process, [["I2", `${what} (${row.slice(0, 12)}) does not count and is not listed as undone`]]);
@@ -348,15 +357,14 @@ export class Checker {
     }
   }
 
-  /**
-   * Whether there is a good reason why an acknowledged row has not spread. No running bolt in the spanner holds the
-   * row, and its writer `by` was restored or cloned, has departed, or is off with the row on its disk.
-   */
-  #isUnreachable(by: SimProcess, row: RowId): boolean {
+  /** The running bolts that hold a row and can pass it on: other bolts ignore one that left or was removed. */
+  #holdersOf(row: RowId): SimProcess[] {
     const world = required(this.#world, "the checker is not attached to a world");
-    const holders = world.processes.filter((process) => process.bolt()?.roster.get(row) !== undefined);
-    // Other bolts ignore a bolt that left or was removed.
-    if (holders.some((process) => !isGone(process))) return false;
+    return world.processes.filter((process) => process.bolt()?.roster.get(row) !== undefined && !isGone(process));
+  }
+
+  /** Whether the writer of a row was restored or cloned, has departed, or is off with the row on its disk. */
+  #mayBeUnheard(by: SimProcess, row: RowId): boolean {
     return (
       this.#exempt.has(by) ||
       isGone(by) ||
@@ -376,7 +384,8 @@ export class Checker {
       const first = groups.get(genesis);
       if (first === undefined) groups.set(genesis, { process, digest: roster.digest() });
       else if (first.digest !== roster.digest()) {
-        this.#report(process, [["I12", `its roster still differs from that of ${first.process.name}`]]);
+        if (areSevered(first.process, process)) this.excuse(sidesSevered);
+        else this.#report(process, [["I12", `its roster still differs from that of ${first.process.name}`]]);
       }
       this.#checkFreshness(process, members);
     }
@@ -436,6 +445,16 @@ export class Checker {
 function isGone(process: SimProcess): boolean {
   const phase = process.status()?.phase;
   return phase === "removed" || phase === "left" || phase === "orphaned";
+}
+
+/** Whether each of two bolts has all members that the other knows as departed, so that no bolt dials the other side. */
+function areSevered(a: SimProcess, b: SimProcess): boolean {
+  const ours = a.bolt()?.roster.view();
+  const theirs = b.bolt()?.roster.view();
+  if (ours === undefined || theirs === undefined) return false;
+  return (
+    ours.members.every(({ id }) => hasDeparted(theirs, id)) && theirs.members.every(({ id }) => hasDeparted(ours, id))
+  );
 }
 
 /** Whether the bolt has departed and does not know it, because it has lost its disk since. */

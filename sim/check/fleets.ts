@@ -49,8 +49,12 @@ export class Fleets {
     return found;
   }
 
-  /** Every settled bolt holds every fleet that has not changed for some time. */
-  atEnd(healthy: readonly SimProcess[], nowUs: number): readonly (readonly [SimProcess, Finding])[] {
+  /** Every settled bolt holds every fleet that has not changed for some time, unless `mayLack` excuses it. */
+  atEnd(
+    healthy: readonly SimProcess[],
+    nowUs: number,
+    mayLack: (holder: SimProcess, author: SimProcess) => boolean = () => false,
+  ): readonly (readonly [SimProcess, Finding])[] {
     const members = healthy.filter((process) => process.status()?.phase === "member");
     const found: (readonly [SimProcess, Finding])[] = [];
     for (const author of members) {
@@ -61,7 +65,7 @@ export class Fleets {
         const isOurs = holder.bolt()?.roster.view().genesis === author.bolt()?.roster.view().genesis;
         if (holder === author || holder.id === author.id || !isOurs) continue;
         const copy = holder.bolt()?.replicaOf(author.id);
-        if (copy?.tree.root() === current.root) continue;
+        if (copy?.tree.root() === current.root || mayLack(holder, author)) continue;
         found.push([holder, ["I13", `does not hold the fleet of ${author.name} as it is`]]);
       }
     }
