@@ -175,7 +175,7 @@ export class Streams {
     if (!target.isUp()) return this.#after(roundTripUs, endpoint.index, next);
     this.#after(roundTripUs * 1.5, endpoint.index, () => {
       if (this.#links.get(endpoint.index) !== links) return;
-      if (target.isPaused() || this.#isCut(endpoint, target))
+      if (endpoint.isPaused() || target.isPaused() || this.#isCut(endpoint, target))
         return this.#after(connectTimeoutUs, endpoint.index, next);
       const isOpen = this.#handshake(endpoint, target, peer, links);
       if (isOpen) links.dialling.delete(peer);
