@@ -147,6 +147,12 @@ test("KE-4 T11 of a backup nothing opens anything once the bolt is removed and h
   const secrets = (): string[] =>
     ["secrets/admin.token", "tls/key", "tls/ca_key"].map((name) => readFileSync(join(west.dataDir, name), "utf8"));
   const before = secrets();
+  // A bolt signs its fallback list when an agent first needs it, so the list may come only with a later check-in.
+  const fallbackBolts = async (): Promise<number | undefined> => {
+    await troubleOf(own);
+    return stateOf(own).loadPlace()?.fallback?.message.endpoints.length;
+  };
+  await expect.poll(fallbackBolts).toBe(2);
   await west.end();
   await type(`spanner bolt remove west --recovery-key-file ${file("new.key")} --yes`);
   await server("east").end("SIGKILL");
