@@ -17,6 +17,14 @@ export const sidesSevered = declareExcuse({
   check: null,
 });
 
+export const removerUnknown = declareExcuse({
+  name: "a removed bolt runs on, and does not know its remover",
+  of: "the final state",
+  page: "LIMITS.md",
+  says: "A bolt does not learn of its removal if a successor or a recovery key that it has not heard of signed it.",
+  check: null,
+});
+
 export const countedTwice = declareExcuse({
   name: "a bolt has not heard that a machine moved",
   of: "I8",

@@ -1,7 +1,8 @@
 /**
  * Finds the runs that cannot be expected to settle by their end. The oracles of the final state are off for them.
  */
-import { keyUsedTwice } from "../check/admitted-limits.ts";
+import { keyUsedTwice, removerUnknown } from "../check/admitted-limits.ts";
+import type { SimProcess } from "../world/process.ts";
 import { endOfFault } from "./bounds.ts";
 import type { ScenarioRun } from "./scenario-run.ts";
 
@@ -34,9 +35,22 @@ export function whyUnjudged({ scenario, world, checker }: ScenarioRun): string |
   const endless = lasting.find(({ at }) => at >= lastHealUs);
   if (endless !== undefined) return `the fault ${endless.fault} never ends`;
   if (lasting.length > 0 && scenario.settle < afterHealUs) return "after a heal, settle has to be at least 5m";
+  const running = world.processes.filter((process) => process.isUp());
   // Two servers with one key keep overwriting each other's PROFILE.
-  const keys = world.processes.filter((process) => process.isUp()).map(({ id }) => id);
-  if (new Set(keys).size === keys.length) return null;
-  checker.excuse(keyUsedTwice);
-  return "two servers run with one key";
+  const hasTwins = new Set(running.map(({ id }) => id)).size < running.length;
+  if (!hasTwins && !running.some((one) => isRemovedByStranger(one, running))) return null;
+  const excuse = hasTwins ? keyUsedTwice : removerUnknown;
+  checker.excuse(excuse);
+  return excuse.name;
+}
+
+/** Whether the server takes itself for a member, because it does not know the key that has signed its removal. */
+function isRemovedByStranger(server: SimProcess, running: readonly SimProcess[]): boolean {
+  const own = server.bolt()?.roster.view();
+  if (own === undefined || server.outline()?.phase !== "member") return false;
+  return running.some((other) => {
+    const theirs = other.bolt()?.roster.view();
+    const standing = theirs?.genesis === own.genesis ? theirs.byId.get(server.id)?.standing : undefined;
+    return standing?.status === "removed" && standing.by !== own.recoveryKey && !own.byId.has(standing.by);
+  });
 }

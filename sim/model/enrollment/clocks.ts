@@ -11,6 +11,7 @@ const slackMs = 2_000;
 interface Offsets {
   leastMs: number;
   mostMs: number;
+  lastMs: number;
   epoch: number;
 }
 
@@ -52,9 +53,11 @@ export class Clocks {
   #offsetsOf(server: SimProcess): Offsets {
     const { nowUs } = this.#scene.world.loop;
     const offsetMs = server.clock.wallMs(nowUs) - epochMs - nowUs / 1_000;
-    const offsets = this.#offsets.get(server) ?? { leastMs: 0, mostMs: 0, epoch: -1 };
+    const offsets = this.#offsets.get(server) ?? { leastMs: 0, mostMs: 0, lastMs: offsetMs, epoch: -1 };
     if (offsets.epoch === -1) this.#offsets.set(server, offsets);
-    if (offsets.epoch !== server.epoch()) offsets.leastMs = Math.min(offsets.leastMs, offsetMs);
+    // It may have started by a clock that stood still until just now.
+    if (offsets.epoch !== server.epoch()) offsets.leastMs = Math.min(offsets.leastMs, offsets.lastMs, offsetMs);
+    offsets.lastMs = offsetMs;
     offsets.epoch = server.epoch();
     offsets.mostMs = Math.max(offsets.mostMs, offsetMs);
     return offsets;
