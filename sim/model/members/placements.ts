@@ -7,8 +7,8 @@ import { mayHaveHappened } from "./effects.ts";
 
 export class Placements {
   readonly #scene: Pick<Scene, "world" | "history">;
-  /** The placements that bolts have given to each key. */
-  readonly #given = new Map<string, Placement[]>();
+  /** The placements that bolts have given to each key, and to which of its machines. */
+  readonly #given = new Map<string, { readonly placement: Placement; readonly to: SimEnvoy }[]>();
   /** The highest placement that each key has held before its disk was restored. */
   readonly #left = new Map<string, Placement>();
 
@@ -17,11 +17,11 @@ export class Placements {
   }
 
   /** Notes a placement that a bolt gives to a machine. Returns whether that is the first time. */
-  give({ id }: SimEnvoy, placement: Placement): boolean {
-    const given = this.#given.get(id) ?? [];
-    if (given.some((one) => isSamePlacement(one, placement))) return false;
-    this.#given.set(id, [...given, placement]);
-    return true;
+  give(to: SimEnvoy, placement: Placement): boolean {
+    const given = this.#given.get(to.id) ?? [];
+    const same = given.filter((one) => isSamePlacement(one.placement, placement));
+    if (!same.some((one) => one.to === to)) this.#given.set(to.id, [...given, { placement, to }]);
+    return same.length === 0;
   }
 
   /** Notes the placement on the disk of a machine before that disk is replaced. */
@@ -47,6 +47,9 @@ export class Placements {
   dependsOnOwner(envoy: SimEnvoy): boolean {
     const held = envoy.placement();
     if (held === null || this.#hasGoneBack(envoy, held) || this.ordersAbout(envoy, "take-out").length > 0) return false;
+    // A clone that is gone may have taken the key elsewhere.
+    const given = this.#given.get(envoy.id) ?? [];
+    if (given.some(({ placement, to }) => to !== envoy && comparePlacements(placement, held) > 0)) return false;
     return !this.#scene.world.envoys.some((other) => other !== envoy && other.id === envoy.id);
   }
 
