@@ -11,7 +11,16 @@ import type { Handlers, Room } from "../room.ts";
 import { answerList, listEntries } from "./listing.ts";
 import type { JournalContext, JournalContinuations, JournalState } from "./state.ts";
 import { answerVerdicts, checkPage, readChains, verifyJournals } from "./verifying.ts";
-import { onFollowed, onHead, onTold, savedTestimonies, tellHead, tellSoon, testimoniesReply } from "./witnesses.ts";
+import {
+  onFollowed,
+  onHead,
+  onTold,
+  savedTestimonies,
+  tellHead,
+  tellSoon,
+  testimoniesReply,
+  untoldWitnesses,
+} from "./witnesses.ts";
 import type { World } from "../context.ts";
 import { alarmedNames, savedAlarms } from "./alarms.ts";
 
@@ -69,6 +78,11 @@ export class Journal implements Room<JournalContinuations, JournalState> {
       },
       facts: {
         journaled: () => tellSoon(state, ctx.world),
+        // A witness that leaves the spanner takes its testimony along, so the next member steps in.
+        merged: () => {
+          if (state.tellAt === null && untoldWitnesses(state, this.#head(), ctx.world).length > 0)
+            tellSoon(state, ctx.world);
+        },
         linked: ({ bolt }) => {
           state.told.delete(bolt);
           if (this.#head().seq > 0) tellSoon(state, ctx.world);

@@ -60,17 +60,20 @@ export function tellSoon(state: JournalState, { now, links }: World): void {
   if (links.size > 0 && (state.tellAt === null || at < state.tellAt)) state.tellAt = at;
 }
 
-/** Sends this bolt's head to its witnesses, except those that already have it. Peers without journals are skipped. */
-export function tellHead(state: JournalState, head: JournalHead, ctx: JournalContext): void {
-  state.tellAt = null;
-  const { roster, self, links } = ctx.world;
+/** The witnesses that lack this head. Peers without journals are no witnesses. */
+export function untoldWitnesses({ told }: JournalState, head: JournalHead, { roster, self, links }: World): BoltId[] {
   const { members } = roster.view();
   const own = members.findIndex(({ id }) => id === self);
-  if (own < 0 || head.seq === 0) return;
+  if (own < 0 || head.seq === 0) return [];
   const ring = [...members.slice(own + 1), ...members.slice(0, own)];
-  const witnesses = ring.filter(({ id }) => links.has(id) && state.told.get(id) !== null).slice(0, witnessCount);
-  for (const { id: bolt } of witnesses) {
-    if (state.told.get(bolt) === head.seq) continue;
+  const witnesses = ring.filter(({ id }) => links.has(id) && told.get(id) !== null).slice(0, witnessCount);
+  return witnesses.map(({ id }) => id).filter((bolt) => told.get(bolt) !== head.seq);
+}
+
+/** Sends this bolt's head to the witnesses that lack it. */
+export function tellHead(state: JournalState, head: JournalHead, ctx: JournalContext): void {
+  state.tellAt = null;
+  for (const bolt of untoldWitnesses(state, head, ctx.world)) {
     state.told.set(bolt, head.seq);
     ctx.call({ bolt }, { type: "journal-head", head }, timeout, { type: "told", bolt });
   }
