@@ -71,18 +71,17 @@ export class MachineLog {
     return this.#runs < runsMax;
   }
 
-  onRun({ id }: SimEnvoy, run: AppliedRun, nowUs: number): void {
-    const machine = this.machines.get(id);
+  onRun(agent: SimEnvoy, run: AppliedRun, nowUs: number): void {
+    const machine = this.machines.get(agent.id);
     if (machine === undefined) return;
-    noteLife(machine, nowUs);
+    noteLife(machine, agent, nowUs);
     if (this.#runs++ < runsMax) machine.made.push(run);
   }
 
   onBoltReply(agent: SimEnvoy, server: SimProcess, request: AgentRequest, reply: AgentReply, nowUs: number): void {
     const machine = this.machines.get(agent.id) ?? this.#follow(agent, nowUs);
     if (machine === undefined) return;
-    noteLife(machine, nowUs);
-    if (machine.agent !== agent) machine.isCloned = true;
+    noteLife(machine, agent, nowUs);
     if (request.type === "check-in" && (reply.type === "same" || reply.type === "policy")) {
       noteServed(machine, server, request, 1_000 * reply.nextMs, nowUs);
     } else if (request.type === "report" && reply.type === "noted" && reply.last === request.run.number) {
@@ -115,7 +114,8 @@ export class MachineLog {
   }
 }
 
-function noteLife(machine: Machine, nowUs: number): void {
+function noteLife(machine: Machine, agent: SimEnvoy, nowUs: number): void {
+  if (machine.agent !== agent) machine.isCloned = true;
   const life = machine.agent.life();
   if (life !== machine.life) machine.restarts.push({ fromUs: machine.seenUs, toUs: nowUs });
   machine.life = life;

@@ -57,13 +57,13 @@ function fits(
 
 export function judgeRunReadings(evidence: Evidence, readings: readonly Reading[]): void {
   const pages = readingsOf(readings, "runs", "runs");
-  for (const page of pages) judgeRunSources(evidence, page);
+  for (const page of pages) judgeRunSources(evidence, page, page.request.query.envoy);
   for (const walk of walksOf(pages, ({ answer }) => answer.next)) judgeWalk(evidence, walk);
   const anyRun = { status: null, sinceMs: null, beforeMs: null };
   for (const reading of readingsOf(readings, "run-show", "run")) {
     const { run } = reading.answer;
     const choice = { ...anyRun, ...reading.request };
-    judgeRunSources(evidence, reading);
+    judgeRunSources(evidence, reading, choice.envoy);
     judgeReport(evidence, reading, choice, run, true);
     if (dueRuns(evidence, choice, [reading]).some((due) => compare(due, run) < 0))
       evidence.scene.fail("P4", reading.server, "shows another run than the newest that was asked for");
@@ -175,7 +175,7 @@ function isCopyKept({ scene: { history }, weather }: Evidence, primary: SimProce
 }
 
 /** A copy is enough for a bolt that was declared dead, and for no other. A promoted standby reads its own. */
-function judgeRunSources(evidence: Evidence, reading: Sourced): void {
+function judgeRunSources(evidence: Evidence, reading: Sourced, envoy: string | null): void {
   const { scene, weather } = evidence;
   const { server, answer, fromUs, toUs, members, silent } = reading;
   judgeSources(evidence, "P4", reading);
@@ -183,6 +183,8 @@ function judgeRunSources(evidence: Evidence, reading: Sourced): void {
   const mayBeDead = orders.some(({ request }) => /^(?:takeover|promote|remove|leave)$/u.test(request.type));
   if (answer.complete && !mayBeDead && answer.bolts.some(({ source }) => source === "cache"))
     scene.fail("P4", server, "calls runs complete that come from the copy of a bolt that may have more");
+  // A copy is not searched for the beginning of a key.
+  if (/^[0-9a-f]{10,63}$/u.test(envoy ?? "")) return;
   const isPromoted = orders.some(({ to, request, answer: given, answeredUs }) => {
     const isWithCopy = request.type === "promote" && !request.dryRun && !request.withoutCopy;
     return (
@@ -254,7 +256,7 @@ function failedIn({ error, outcomes }: Run): (string | null)[] {
 function judgeFailures(evidence: Evidence, reading: ReadingOf<"run-failures", "run-failures">): void {
   const { failures, failing, more, complete, bolts } = reading.answer;
   const fail = (text: string): void => evidence.scene.fail("P4", reading.server, `runs failures ${text}`);
-  judgeRunSources(evidence, reading);
+  judgeRunSources(evidence, reading, null);
   if (failures.some(({ envoys }, at) => envoys > (failures[at - 1]?.envoys ?? failing)))
     fail("is out of order, or counts more than fail");
   if (!more && failing > 0 && failures.length === 0) fail("names no resource, and says that none is left out");

@@ -2,6 +2,7 @@
  * Reads the runs of a bolt that does not answer from the copy of its database at its standby. That standby, the
  * keeper of the copy, may be this bolt or another one.
  */
+import { isKeyBeginning } from "../../fleet-model/record.ts";
 import { parseEnvoyId, type BoltId, type EnvoyId } from "../../kernel/id.ts";
 import { mark } from "../../kernel/mark.ts";
 import { ofMs } from "../../kernel/time.ts";
@@ -55,7 +56,9 @@ export function onCopiedName(asked: CopiedRuns, page: LoadPage, ctx: QueryContex
 
 function loadRunsOf(envoy: EnvoyId | undefined, asked: CopiedRuns, ctx: QueryContext): void {
   const { query, bolt } = asked;
-  if (query.envoy !== null && envoy === undefined) return answerFromCopy(asked, { runs: [], more: false }, ctx);
+  // A copy cannot be searched for the beginning of a key, so it cannot say that it has no runs of that envoy.
+  if (query.envoy !== null && envoy === undefined)
+    return answerFromCopy(asked, isKeyBeginning(query.envoy) ? null : { runs: [], more: false }, ctx);
   ctx.load({ type: "runs", ...query, envoy: envoy ?? null, copyOf: bolt }, { ...asked, type: "copied-runs" });
 }
 

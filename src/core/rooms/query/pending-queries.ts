@@ -9,11 +9,9 @@
 import type { FleetVersion } from "../../fleet-model/fleet-history.ts";
 import { isServedRow, type FleetRow } from "../../fleet-model/fleet-row.ts";
 import type { FleetTree, RowChange } from "../../fleet-model/fleet-tree.ts";
-import { isKeyBeginning } from "../../fleet-model/record.ts";
 import type { Software } from "../../fleet-model/agent.ts";
 import { Bug } from "../../kernel/assert.ts";
-import { parseEnvoyId, type BoltId, type EnvoyId } from "../../kernel/id.ts";
-import { isHostname } from "../../pattern/hostname.ts";
+import type { BoltId, EnvoyId } from "../../kernel/id.ts";
 import {
   allEnvoys,
   type EnvoyDetail,
@@ -31,7 +29,7 @@ import { groupingOf, nextStep, type Counted } from "./offset-search.ts";
 import { continueTally, countsOf } from "./row-tally.ts";
 import { readFailures } from "./run-failures.ts";
 import { takenOverFrom } from "./taken-over.ts";
-import { heldFleet, heldFleets, localScan } from "./replicas.ts";
+import { findRows, heldFleet, heldFleets, localScan } from "./replicas.ts";
 import {
   queryLimits,
   type QueryCaller,
@@ -345,25 +343,4 @@ function findEnvoys(
     const known = bolt === world.self ? room.ownFleet.detailOf(row.envoy, world) : { token: null, seenMs: null };
     return { row, ...known };
   });
-}
-
-/** The rows with this hostname, key or key prefix: at most `queryLimits.found`, served envoys first. */
-export function findRows(tree: FleetTree, text: string): FleetRow[] {
-  const rows: FleetRow[] = [];
-  const out: FleetRow[] = [];
-  const add = (row: FleetRow): void => void (isServedRow(row) ? rows : out).push(row);
-  if (isHostname(text)) {
-    const before = { hostname: text, envoy: "" as FleetRow["envoy"] };
-    for (const row of tree.after(before)) {
-      if (row.hostname !== text || rows.length === queryLimits.found) break;
-      add(row);
-    }
-  }
-  if (rows.length + out.length === 0 && (isKeyBeginning(text) || parseEnvoyId(text) !== undefined)) {
-    for (const chunk of tree.chunks) {
-      for (const row of chunk.rows) if (row.envoy.startsWith(text)) add(row);
-      if (rows.length >= queryLimits.found) break;
-    }
-  }
-  return [...rows, ...out].slice(0, queryLimits.found);
 }

@@ -11,19 +11,21 @@
  */
 import { sorted } from "../../kernel/collections.ts";
 import { FleetHistory, compareFleetVersions, type FleetVersion } from "../../fleet-model/fleet-history.ts";
-import type { FleetKey, FleetRow } from "../../fleet-model/fleet-row.ts";
+import { isServedRow, type FleetKey, type FleetRow } from "../../fleet-model/fleet-row.ts";
 import { FleetTree, type RowChange } from "../../fleet-model/fleet-tree.ts";
+import { isKeyBeginning } from "../../fleet-model/record.ts";
 import { required } from "../../kernel/assert.ts";
-import type { BoltId } from "../../kernel/id.ts";
+import { parseEnvoyId, type BoltId } from "../../kernel/id.ts";
 import { mark } from "../../kernel/mark.ts";
 import { micros, ofMs, toMs, type Micros } from "../../kernel/time.ts";
+import { isHostname } from "../../pattern/hostname.ts";
 import { noFleet, type SignedBeacon } from "../../protocol/fleet.ts";
 import type { EnvoySource } from "../../protocol/envoys.ts";
 import { nameOf } from "../../roster/names.ts";
 import type { World } from "../context.ts";
 import { scanStart } from "./envoy-scan.ts";
 import { versionText } from "./cursors.ts";
-import type { QueryRoom, LocalScan, QueryContext } from "./state.ts";
+import { queryLimits, type QueryRoom, type LocalScan, type QueryContext } from "./state.ts";
 
 /** The fleet version in a beacon. */
 export function beaconVersion({ message }: SignedBeacon): FleetVersion {
@@ -286,6 +288,27 @@ export function heldFleets(
     if (tree) fleets.set(bolt, tree);
   }
   return fleets;
+}
+
+/** The rows with this hostname, key or key prefix: at most `queryLimits.found`, served envoys first. */
+export function findRows(tree: FleetTree, text: string): FleetRow[] {
+  const rows: FleetRow[] = [];
+  const out: FleetRow[] = [];
+  const add = (row: FleetRow): void => void (isServedRow(row) ? rows : out).push(row);
+  if (isHostname(text)) {
+    const before = { hostname: text, envoy: "" as FleetRow["envoy"] };
+    for (const row of tree.after(before)) {
+      if (row.hostname !== text || rows.length === queryLimits.found) break;
+      add(row);
+    }
+  }
+  if (rows.length + out.length === 0 && (isKeyBeginning(text) || parseEnvoyId(text) !== undefined)) {
+    for (const chunk of tree.chunks) {
+      for (const row of chunk.rows) if (row.envoy.startsWith(text)) add(row);
+      if (rows.length >= queryLimits.found) break;
+    }
+  }
+  return [...rows, ...out].slice(0, queryLimits.found);
 }
 
 /** Age of the rows of a bolt; 0 for this bolt, null without a replica. */

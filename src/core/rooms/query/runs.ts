@@ -6,11 +6,11 @@
  */
 import { parseEnvoyId, type BoltId, type EnvoyId } from "../../kernel/id.ts";
 import { done } from "../../kernel/refusal.ts";
-import { isHostname } from "../../pattern/hostname.ts";
 import { findBolt, nameOf } from "../../roster/names.ts";
 import { compareRunPositions, statusOfRun, type RunPosition } from "../../fleet-model/run.ts";
 import { encodeRun } from "../../fleet-model/run-codec.ts";
 import { isServedRow } from "../../fleet-model/fleet-row.ts";
+import { FleetTree } from "../../fleet-model/fleet-tree.ts";
 import { runPageMax, type LoadPage } from "../../protocol/durable.ts";
 import type { AdminRequest } from "../../protocol/admin.ts";
 import type { EnvoySource } from "../../protocol/envoys.ts";
@@ -18,7 +18,7 @@ import { fleetLimits } from "../../protocol/fleet.ts";
 import type { RunReport, RunQuery, PeerRun } from "../../protocol/runs.ts";
 import type { CallId, World } from "../context.ts";
 import { whyMissing, type MemberReply } from "../gather.ts";
-import { heldFleet } from "./replicas.ts";
+import { findRows, heldFleet } from "./replicas.ts";
 import { boltPrefix, decodeRunCursor, encodeRunCursor, skippedReason } from "./cursors.ts";
 import { sourcesOf } from "./envoy-answers.ts";
 import { compareByPlacement, type SourcedRow } from "./merging.ts";
@@ -80,17 +80,18 @@ function startRunQuery(room: QueryRoom, start: RunQueryStart, only: BoltId | nul
   if (isStarted && self !== null && bolts.includes(self)) loadRuns(room, query, { type: "own-runs", call }, ctx);
 }
 
-/** Resolves a known hostname to a key: another bolt may have stored the runs of an envoy under its key alone. */
+/**
+ * Resolves a known hostname, or the beginning of a key, to the whole key: another bolt may have stored the runs of an
+ * envoy under its key alone.
+ */
 function keyOf(room: QueryRoom, text: string | null, world: World): string | null {
-  if (text === null || !isHostname(text)) return text;
-  const found: SourcedRow[] = [];
-  const before = { hostname: text, envoy: "" as EnvoyId };
-  for (const { id } of world.roster.view().members) {
-    for (const row of heldFleet(room, id, world)?.tree.after(before) ?? []) {
-      if (row.hostname !== text) break;
-      found.push({ row, bolt: id });
-    }
-  }
+  if (text === null || parseEnvoyId(text) !== undefined) return text;
+  const found = world.roster.view().members.flatMap(({ id: bolt }) => {
+    const tree = heldFleet(room, bolt, world)?.tree ?? FleetTree.empty;
+    return findRows(tree, text).map((row): SourcedRow => ({ row, bolt }));
+  });
+  // The beginning of several keys names no envoy.
+  if (found.some(({ row }) => row.hostname !== text && row.envoy !== found[0]?.row.envoy)) return text;
   // The row with the highest placement comes first.
   found.sort((a, b) => compareByPlacement(b, a));
   // Keys that were removed are skipped: a fenced bolt may still list one, while the reinstalled machine has a new key.
@@ -161,6 +162,13 @@ export function hasAllRuns(sources: readonly EnvoySource[], { roster }: World): 
   );
 }
 
+/** A copy may lack the last runs of a member, and so cannot show that a run is unknown. */
+function namesOfSilent(sources: readonly EnvoySource[], { roster }: World): string[] {
+  const isSilent = ({ bolt, source }: EnvoySource): boolean =>
+    source === "missing" || (source === "cache" && !hasDeparted(roster.view(), bolt));
+  return sources.filter(isSilent).map(({ name }) => name);
+}
+
 export function answerRuns(
   call: CallId,
   pending: PendingRunQuery,
@@ -175,8 +183,7 @@ export function answerRuns(
   const { reports, next } = mergeRuns(parts, pending.query, world);
   if (pending.wanted === "one") {
     const [run] = reports;
-    const silent = bolts.filter(({ source }) => source === "missing").map(({ name }) => name);
-    if (run === undefined) return ctx.refuse(call, refusals.runUnknown(pending.query, silent));
+    if (run === undefined) return ctx.refuse(call, refusals.runUnknown(pending.query, namesOfSilent(bolts, world)));
     return ctx.respond(call, { type: "run", run, complete, bolts });
   }
   const silent = bolts.filter(({ source }) => source === "missing").map(({ bolt }) => boltPrefix(bolt));
