@@ -10,6 +10,7 @@ import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin
 import type { Row } from "../../../src/core/roster/row.ts";
 import { declareExcuse } from "../../check/excuse.ts";
 import type { SimProcess } from "../../world/process.ts";
+import { mayHaveForgotten } from "../enrollment/facts.ts";
 import { isDryRun, type SentRequest } from "../history.ts";
 import type { Audit, Judge, PromiseId, Scene } from "../judge.ts";
 import { barsOf, joinBars, type Bars } from "./bars.ts";
@@ -105,7 +106,9 @@ export class OrdersJudge implements Judge {
       now === undefined || row === null || now.list.rows.has(row) ? [] : ["has confirmed an order whose row it lacks"];
     if (before !== undefined && now !== undefined) {
       if (steady.some(isHere)) wrong.push(...missingEffects(sent, answer, before, now));
-      wrong.push(...lostByCut(sent, answer, begun.all, now));
+      // Of two servers with one key only one is asked, and a disk may be replaced before the question arrives.
+      const sure = begun.all.filter((one) => isHere(one) || !mayHaveForgotten(this.#scene, one.server, sent.sentUs));
+      wrong.push(...lostByCut(sent, answer, sure, now));
     }
     for (const text of wrong) this.#scene.fail("P2", sent.to, text);
   }
@@ -133,8 +136,9 @@ export class OrdersJudge implements Judge {
     admit: RowId | null,
     before: readonly Sight[],
   ): void {
-    const known = before.find(({ server }) => server.id === sponsor)?.list;
-    if (request.type !== "join" || admit === null || known === undefined || known.seats.has(to.id)) return;
+    const known = before.flatMap(({ server, list }) => (server.id === sponsor ? list : []));
+    const isNew = known.length > 0 && known.every(({ seats }) => !seats.has(to.id));
+    if (request.type !== "join" || admit === null || !isNew) return;
     const { mint } = request.bundle;
     const revoked = this.#scene.history.requests.find(
       ({ answer, answeredUs }) =>
@@ -145,7 +149,7 @@ export class OrdersJudge implements Judge {
       (one) => one.to === to && one.sentUs < sentUs && one.request.type === "join" && mayHaveHappened(one),
     );
     if (revoked?.type !== "revoked" || !isFirst) return;
-    const hasHeard = known.counting("revoke").some(({ body }) => body.mint === mint);
+    const hasHeard = known.every((list) => list.counting("revoke").some(({ body }) => body.mint === mint));
     if (revoked.invite.mode === "key-bound" && !hasHeard) this.#scene.excuse(unheardRevocation);
     else this.#scene.fail("P6", to, "has joined by an invite whose revocation was confirmed");
   }
@@ -246,9 +250,10 @@ function lostByCut({ request, to }: SentRequest, answer: AdminAnswer, before: re
   if (request.type !== "remove" || request.cut !== null || answer.type !== "removed") return [];
   const own = before.find(({ server }) => server === to);
   const isWrittenHere = answer.by === to.id || request.recovery !== null;
-  const asked = before.filter(({ server, status }) => {
-    if (server.id === answer.target || own?.list.isMember(server.id) !== true) return false;
-    return isWrittenHere && now.list.isMember(server.id) && !answer.notAsked.includes(status.name);
+  const asked = before.filter(({ server }) => {
+    const seat = own?.list.seats.get(server.id);
+    if (server.id === answer.target || seat?.standing !== "member") return false;
+    return isWrittenHere && now.list.isMember(server.id) && !answer.notAsked.includes(seat.name);
   });
   const isKept = ({ id, origin }: Row): boolean => origin !== answer.target || now.list.isWithin(id, answer.cut);
   const loser = asked.find(({ list }) => ![...list.rows.values()].every(isKept));
