@@ -112,7 +112,11 @@ export class Licenses {
       reports.set(server, answer.licence);
     }
     for (const [server, report] of reports) this.#judgeOthers(server, report, reports);
-    const refused = machines.all().find(({ envoy }) => envoy.isUp() && envoy.refusal === "LICENSE_LIMIT");
+    // An older refusal may be of a bolt that is gone.
+    const sinceUs = scene.world.loop.nowUs - audit.quietUs / 2;
+    const refused = machines
+      .all()
+      .find(({ envoy, last }) => envoy.isUp() && envoy.refusal === "LICENSE_LIMIT" && (last?.atUs ?? 0) > sinceUs);
     const isAnyFull = [...reports.values()].some(({ stage }) => stage === "blocked");
     if (refused !== undefined && !isAnyFull && reports.size === audit.running.length)
       scene.fail("P6", null, `${refused.envoy.hostname} is refused for a license, and none is blocked`);
