@@ -41,6 +41,14 @@ export class History {
       (rewind) => rewind.server === server && rewind.toUs <= storedUs && storedUs <= rewind.atUs,
     );
   }
+
+  /** Whether the server has today what it stored at this moment. A later backup brings back what an earlier one took. */
+  stillHas(server: SimProcess, storedUs: number): boolean {
+    let diskUs = Infinity;
+    for (const rewind of this.rewinds.toReversed())
+      if (rewind.server === server && storedUs <= rewind.atUs && rewind.atUs <= diskUs) diskUs = rewind.toUs;
+    return storedUs < diskUs;
+  }
 }
 
 /** An order is `uncertain` when it has no answer, or a refusal whose code says that it may have been carried out. */

@@ -14,7 +14,7 @@ import { MachineLog } from "./machine-log.ts";
 import type { Reading } from "./readings.ts";
 import { judgeRefusals } from "./refusals.ts";
 import { judgeRunReadings } from "./run-lists.ts";
-import { Weather } from "./weather.ts";
+import { Outages, Weather } from "./weather.ts";
 
 const questions = /^(?:envoys|envoy-counts|envoy-show|runs|run-show|run-failures|journal-list|journal-verify)$/u;
 /** Beyond this number of servers, only the asked one's status is looked at. */
@@ -23,6 +23,7 @@ const serversMax = 30;
 export function readJudges(scene: Scene): Judge[] {
   const { world } = scene;
   const log = new MachineLog();
+  const outages = new Outages();
   const journals = new JournalJudge(scene);
   const readings: Reading[] = [];
   const open = new Map<SentRequest, (answer: AdminAnswer) => void>();
@@ -35,7 +36,7 @@ export function readJudges(scene: Scene): Judge[] {
 
   const audit = (end: Audit): void => {
     const { members, running, quietUs } = end;
-    const weather = new Weather(scene);
+    const weather = new Weather(scene, outages);
     const isAtRest = running.length > 0 && quietUs > 2 * scene.scenario.bolts.checkin;
     const evidence = { scene, log, weather, restUs: isAtRest ? world.loop.nowUs : Infinity };
     const turn = world.loop.trace.count();
@@ -67,6 +68,7 @@ export function readJudges(scene: Scene): Judge[] {
         open.get(sent)?.(answer);
         if (!open.delete(sent)) journals.onAnswer(sent, answer);
       },
+      check: () => outages.look(world),
       audit,
     },
   ];

@@ -29,7 +29,7 @@ function judgeState({ scene }: Evidence, { made, acknowledged, restarts }: Machi
   )
     return;
   const taken = acknowledged.findLast(
-    ({ server, atUs }) => server === stay.server && !scene.history.hasForgotten(server, atUs),
+    ({ server, atUs }) => server === stay.server && scene.history.stillHas(server, atUs),
   )?.run;
   const earlier = acknowledged.at(-1)?.run;
   // A primary takes what it has lost back from its standby.

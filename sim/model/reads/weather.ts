@@ -2,6 +2,7 @@
 import type { BoltId } from "../../../src/core/kernel/id.ts";
 import type { AdminRequest } from "../../../src/core/protocol/admin.ts";
 import type { Fault } from "../../scenario/fault-forms.ts";
+import type { SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
 
 /** A stretch of simulated time. */
@@ -29,13 +30,36 @@ const ofMembers: ReadonlySet<AdminRequest["type"]> = new Set([
 /** After two failures of its disk a server waits a minute before it restarts. */
 const restartUs = 70_000_000;
 
+function hits(fault: Fault, server: string): boolean {
+  return "bolt" in fault ? fault.bolt === server : /move|heal/u.test(fault.fault);
+}
+
+/** When servers were really down. Not only faults end a process: so do an upgrade, a new name and a drain. */
+export class Outages {
+  readonly all: { readonly server: SimProcess; readonly fromUs: number; readonly toUs: number }[] = [];
+  readonly #last = new Map<SimProcess, { readonly epoch: number; seenUs: number }>();
+
+  /** Looks which servers have come back since the last call. */
+  look({ processes, loop }: Scene["world"]): void {
+    for (const server of processes) {
+      if (!server.isUp()) continue;
+      const last = this.#last.get(server);
+      if (last?.epoch === server.epoch()) last.seenUs = loop.nowUs;
+      else {
+        if (last !== undefined) this.all.push({ server, fromUs: last.seenUs, toUs: loop.nowUs });
+        this.#last.set(server, { epoch: server.epoch(), seenUs: loop.nowUs });
+      }
+    }
+  }
+}
+
 export class Weather {
   /** The longest interval between the heartbeats of any server. */
   readonly heartbeatUs: number;
   readonly #scene: Scene;
-  readonly #faults: readonly (Span & { readonly fault: Fault })[];
+  readonly #faults: (Span & { readonly fault: Fault })[];
 
-  constructor(scene: Scene) {
+  constructor(scene: Scene, outages: Outages) {
     this.#scene = scene;
     this.heartbeatUs = Math.max(...scene.world.processes.map(({ config }) => config.tier1Us));
     this.#faults = scene.history.events.flatMap((fault) => {
@@ -43,6 +67,8 @@ export class Weather {
       const untilUs = "until" in fault ? fault.until : undefined;
       return { fault, fromUs: fault.at, toUs: untilUs ?? (momentary.test(fault.fault) ? fault.at : Infinity) };
     });
+    for (const { server, fromUs, toUs } of outages.all)
+      this.#faults.push({ fault: { fault: "restart", bolt: server.name, at: fromUs }, fromUs, toUs });
   }
 
   /** Whether a fault whose name fits was in effect at some moment of the span. */
@@ -70,9 +96,8 @@ export class Weather {
 
   /** Whether the process of this server ran without a fault of its own. */
   wasLeftAlone(name: string, span: Span): boolean {
-    const isHit = (fault: Fault): boolean => ("bolt" in fault ? fault.bolt === name : /move|heal/u.test(fault.fault));
     const longer = { fromUs: span.fromUs - restartUs, toUs: span.toUs };
-    return !this.#faults.some((one) => overlaps(one, longer) && isHit(one.fault));
+    return !this.#faults.some((one) => overlaps(one, longer) && hits(one.fault, name));
   }
 
   /** Whether two servers have this key. Nobody can tell which of them an answer is from. */
