@@ -48,10 +48,12 @@ interface Due {
   readonly via: BoltId | null;
   readonly result: string | null;
   readonly row: string | null;
+  /** It was stored between these moments: those of the order and of its answer. */
+  readonly sentUs: number;
   readonly atUs: number;
   readonly epoch: number;
-  /** Whether its bolt had a peer to tell. */
-  readonly hasWitness: boolean;
+  /** The peers that its bolt could tell. */
+  readonly linked: readonly BoltId[];
 }
 
 /** The roles that may give a relayed order, by the manual of access. */
@@ -123,9 +125,9 @@ export class JournalJudge {
     this.#lengths.set(request, new Map(servers.map((server) => [server.id, lengthOf(server)])));
   }
 
-  onAnswer({ to, request }: SentRequest, answer: AdminAnswer): void {
+  onAnswer({ to, request, sentUs }: SentRequest, answer: AdminAnswer): void {
     if (request.type === "journal-record" && request.draft.kind === "order" && answer.type === "journal-recorded")
-      return this.#expect(to, { ...request.draft, via: null, row: null });
+      return this.#expect(to, { ...request.draft, via: null, row: null, sentUs });
     const order = simulatedOrder(request);
     if (order === undefined) return;
     const { actor } = order;
@@ -133,7 +135,7 @@ export class JournalJudge {
       "row" in answer && typeof answer.row === "string" && /pinned|published|fenced/u.test(answer.type)
         ? answer.row
         : null;
-    this.#expect(to, { verb: order.verb, actor, via: null, result: resultOf(answer), row });
+    this.#expect(to, { verb: order.verb, actor, via: null, result: resultOf(answer), row, sentUs });
     if (answer.type === "refused" && answer.refusal.code === "FORBIDDEN" && actor !== null) {
       const mayGive = actor.role === "owner" || (movers.includes(actor.role) && request.type !== "return");
       if (mayGive) this.#scene.fail("P9", to, `${order.verb} is forbidden to the role ${actor.role}`);
@@ -143,11 +145,11 @@ export class JournalJudge {
       if (relayed === null || server.id === to.id || !relayed.bolts.includes(server.id)) continue;
       if (actor !== null && !relayed.roles.includes(actor.role))
         this.#scene.fail("P9", server, `carried out ${relayed.verb} for the role ${actor.role}`);
-      this.#expect(server, { verb: relayed.verb, actor, via: to.id, result: "done", row: null });
+      this.#expect(server, { verb: relayed.verb, actor, via: to.id, result: "done", row: null, sentUs });
     }
   }
 
-  #expect(server: SimProcess, entry: Omit<Due, "server" | "atUs" | "epoch" | "hasWitness">): void {
+  #expect(server: SimProcess, entry: Omit<Due, "server" | "atUs" | "epoch" | "linked">): void {
     if (server.index >= serversMax) return;
     const status = server.status();
     const { nowUs } = this.#scene.world.loop;
@@ -159,8 +161,9 @@ export class JournalJudge {
       );
     if (isStopping || server.disk.fault !== "none" || status?.storeFailed !== null)
       return this.#scene.excuse(notJournaled);
-    const hasWitness = status.phase === "member" && status.bolts.some(({ linkUp }) => linkUp === true);
-    this.#due.push({ ...entry, server, atUs: nowUs, epoch: server.epoch(), hasWitness });
+    const linked =
+      status.phase === "member" ? status.bolts.flatMap(({ id, linkUp }) => (linkUp === true ? id : [])) : [];
+    this.#due.push({ ...entry, server, atUs: nowUs, epoch: server.epoch(), linked });
   }
 
   #tamperings({ name, config }: SimProcess): { readonly at: number; readonly how: string }[] {
@@ -199,7 +202,8 @@ export class JournalJudge {
     const written = groupBy(entries, nameOf);
     const own = this.#due.filter((due) => due.server === server);
     const kept = own.filter(
-      ({ atUs }) => !history.hasForgotten(server, atUs) && !history.hasForgotten(server, atUs - 30_000_000),
+      ({ sentUs, atUs }) =>
+        !history.rewinds.some((one) => one.server === server && one.toUs <= atUs && sentUs <= one.atUs),
     );
     if (kept.length < own.length) this.#scene.excuse(wentWithDisk);
     for (const [name, due] of groupBy(kept, nameOf)) {
@@ -208,7 +212,10 @@ export class JournalJudge {
       );
       const found = written.get(name) ?? [];
       if (isPaced) this.#judgePace(evidence, server, due, found.length);
-      if (found.length < Math.min(due.length, isPaced ? refusalsAtOnce : Infinity)) fail(`lacks ${name}`);
+      // Refusals share their pace with those of the same order that other bolts have relayed.
+      const isFlood =
+        isPaced && entries.filter((entry) => nameOf({ ...entry, via: null }) === name).length >= refusalsAtOnce;
+      if (found.length < due.length && !isFlood) fail(`lacks ${name}`);
       else if (due.some(({ row }) => row !== null && !found.some((entry) => entry.row === row)))
         fail(`lacks the row of ${name}`);
     }
@@ -319,24 +326,22 @@ export class JournalJudge {
   }
 
   /** Whether an entry that witnesses knew was lost or forged before the question, and all of them can still say so. */
-  #lostWhatWasWitnessed({ weather }: Evidence, server: SimProcess, { fromUs, toUs }: Reading): boolean {
+  #lostWhatWasWitnessed({ weather }: Evidence, server: SimProcess, { fromUs, toUs, members }: Reading): boolean {
     const { rewinds, requests } = this.#scene.history;
     const mayLackWitness =
+      weather.had(/thief/u) ||
       rewinds.some((rewind) => rewind.server !== server) ||
       requests.some(({ request }) => request.type === "remove" || request.type === "leave");
     if (mayLackWitness || server.config.peers !== undefined) return false;
     const forgings = this.#tamperings(server).flatMap(({ at, how }) => (how === "forge" ? { toUs: 0, atUs: at } : []));
     const [loss, ...others] = [...rewinds, ...forgings].filter(({ atUs }) => atUs <= toUs);
     if (loss === undefined || others.length > 0 || loss.atUs >= fromUs) return false;
-    return this.#due.some(({ server: writer, atUs, hasWitness, result }) => {
-      const isLost =
-        writer === server && loss.toUs + 30_000_000 * Math.sign(loss.toUs) < atUs && atUs + witnessedUs < loss.atUs;
-      return (
-        isLost &&
-        hasWitness &&
-        result === "done" &&
-        weather.isClear({ fromUs: atUs - 10_000_000, toUs: atUs + witnessedUs })
-      );
+    return this.#due.some(({ server: writer, sentUs, atUs, linked, result }) => {
+      const knownUs = atUs + witnessedUs + 3 * weather.latencyUs;
+      const isLost = writer === server && loss.toUs < sentUs && knownUs < loss.atUs;
+      // A bolt that was restored may not know yet of the members that came later, and then does not ask them.
+      const isAsked = linked.length > 0 && linked.every((id) => members.includes(id));
+      return isLost && isAsked && result === "done" && weather.isClear({ fromUs: atUs - 10_000_000, toUs: knownUs });
     });
   }
 }

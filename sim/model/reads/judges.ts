@@ -26,12 +26,25 @@ export function readJudges(scene: Scene): Judge[] {
   const outages = new Outages();
   const journals = new JournalJudge(scene);
   const readings: Reading[] = [];
+  /** The cursors of pages at which a bolt was silent. The next page does not wait for it, however late it is read. */
+  const afterSilence = new Set<string | null>();
   const open = new Map<SentRequest, (answer: AdminAnswer) => void>();
 
   const begin = (server: SimProcess, request: AdminRequest): ((answer: AdminAnswer) => void) => {
     journals.onRequest(request);
     const end = beginReading(scene, server, request);
-    return (answer) => void readings.push(end(answer));
+    return (answer) => {
+      const skips = "cursor" in request && afterSilence.has(request.cursor);
+      if (
+        "next" in answer &&
+        typeof answer.next === "string" &&
+        "bolts" in answer &&
+        answer.bolts.some(({ why }) => why !== null)
+      )
+        afterSilence.add(answer.next);
+      const reading = end(answer);
+      readings.push(skips ? { ...reading, areAllThere: false } : reading);
+    };
   };
 
   const audit = (end: Audit): void => {

@@ -16,7 +16,7 @@ export interface Reading<Request = AdminRequest, Answer = AdminAnswer> extends S
   readonly members: readonly BoltId[];
   /** The servers that were down all that time. */
   readonly silent: readonly BoltId[];
-  /** Whether all those bolts ran, and said that they are members. */
+  /** Whether all those bolts ran, said that they are members, and had answered for the page before. */
   readonly areAllThere: boolean;
 }
 

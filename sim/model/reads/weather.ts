@@ -1,5 +1,6 @@
 /** Says from the steps and faults of a run when servers were left in peace, so that more may be asked of answers. */
 import type { BoltId } from "../../../src/core/kernel/id.ts";
+import { micros } from "../../../src/core/kernel/time.ts";
 import type { AdminRequest } from "../../../src/core/protocol/admin.ts";
 import type { Fault } from "../../scenario/fault-forms.ts";
 import type { SimProcess } from "../../world/process.ts";
@@ -56,19 +57,23 @@ export class Outages {
 export class Weather {
   /** The longest interval between the heartbeats of any server. */
   readonly heartbeatUs: number;
+  /** The longest way of a message between two servers, without a fault. */
+  readonly latencyUs: number;
   readonly #scene: Scene;
   readonly #faults: (Span & { readonly fault: Fault })[];
 
   constructor(scene: Scene, outages: Outages) {
     this.#scene = scene;
     this.heartbeatUs = Math.max(...scene.world.processes.map(({ config }) => config.tier1Us));
+    const { between, latency } = scene.scenario.network;
+    this.latencyUs = (between ?? latency).max;
     this.#faults = scene.history.events.flatMap((fault) => {
       if (!("fault" in fault) || harmless.test(fault.fault)) return [];
       const untilUs = "until" in fault ? fault.until : undefined;
       return { fault, fromUs: fault.at, toUs: untilUs ?? (momentary.test(fault.fault) ? fault.at : Infinity) };
     });
     for (const { server, fromUs, toUs } of outages.all)
-      this.#faults.push({ fault: { fault: "restart", bolt: server.name, at: fromUs }, fromUs, toUs });
+      this.#faults.push({ fault: { fault: "restart", bolt: server.name, at: micros(fromUs) }, fromUs, toUs });
   }
 
   /** Whether a fault whose name fits was in effect at some moment of the span. */
@@ -84,10 +89,10 @@ export class Weather {
   /** Whether the bolts have had time to get over all faults and all changes of members. */
   isCalm({ fromUs, toUs }: Span): boolean {
     const span = { fromUs: fromUs - restartUs - 8 * this.heartbeatUs, toUs };
-    const { history, scenario } = this.#scene;
+    const { history } = this.#scene;
     const isChanging = (atUs: number): boolean => span.fromUs <= atUs && atUs <= toUs;
     return (
-      (scenario.network.between ?? scenario.network.latency).max < 500_000 &&
+      this.latencyUs < 500_000 &&
       this.isClear(span) &&
       !history.events.some((event) => "do" in event && /start|grow/u.test(event.do) && isChanging(event.at)) &&
       !history.requests.some(({ request, sentUs }) => ofMembers.has(request.type) && isChanging(sentUs))
