@@ -14,7 +14,7 @@ import { MachineLog } from "./machine-log.ts";
 import type { Reading } from "./readings.ts";
 import { judgeRefusals } from "./refusals.ts";
 import { judgeRunReadings } from "./run-lists.ts";
-import { Weather } from "./weather.ts";
+import { Outages, Weather } from "./weather.ts";
 
 const questions = /^(?:envoys|envoy-counts|envoy-show|runs|run-show|run-failures|journal-list|journal-verify)$/u;
 /** Beyond this number of servers, only the asked one's status is looked at. */
@@ -23,19 +23,33 @@ const serversMax = 30;
 export function readJudges(scene: Scene): Judge[] {
   const { world } = scene;
   const log = new MachineLog();
+  const outages = new Outages();
   const journals = new JournalJudge(scene);
   const readings: Reading[] = [];
+  /** The cursors of pages at which a bolt was silent. The next page does not wait for it, however late it is read. */
+  const afterSilence = new Set<string | null>();
   const open = new Map<SentRequest, (answer: AdminAnswer) => void>();
 
   const begin = (server: SimProcess, request: AdminRequest): ((answer: AdminAnswer) => void) => {
     journals.onRequest(request);
     const end = beginReading(scene, server, request);
-    return (answer) => void readings.push(end(answer));
+    return (answer) => {
+      const skips = "cursor" in request && afterSilence.has(request.cursor);
+      if (
+        "next" in answer &&
+        typeof answer.next === "string" &&
+        "bolts" in answer &&
+        answer.bolts.some(({ why }) => why !== null)
+      )
+        afterSilence.add(answer.next);
+      const reading = end(answer);
+      readings.push(skips ? { ...reading, areAllThere: false } : reading);
+    };
   };
 
   const audit = (end: Audit): void => {
     const { members, running, quietUs } = end;
-    const weather = new Weather(scene);
+    const weather = new Weather(scene, outages);
     const isAtRest = running.length > 0 && quietUs > 2 * scene.scenario.bolts.checkin;
     const evidence = { scene, log, weather, restUs: isAtRest ? world.loop.nowUs : Infinity };
     const turn = world.loop.trace.count();
@@ -67,6 +81,7 @@ export function readJudges(scene: Scene): Judge[] {
         open.get(sent)?.(answer);
         if (!open.delete(sent)) journals.onAnswer(sent, answer);
       },
+      check: () => outages.look(world),
       audit,
     },
   ];

@@ -1,7 +1,9 @@
 /** Says from the steps and faults of a run when servers were left in peace, so that more may be asked of answers. */
 import type { BoltId } from "../../../src/core/kernel/id.ts";
+import { micros } from "../../../src/core/kernel/time.ts";
 import type { AdminRequest } from "../../../src/core/protocol/admin.ts";
 import type { Fault } from "../../scenario/fault-forms.ts";
+import type { SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
 
 /** A stretch of simulated time. */
@@ -29,20 +31,49 @@ const ofMembers: ReadonlySet<AdminRequest["type"]> = new Set([
 /** After two failures of its disk a server waits a minute before it restarts. */
 const restartUs = 70_000_000;
 
+function hits(fault: Fault, server: string): boolean {
+  return "bolt" in fault ? fault.bolt === server : /move|heal/u.test(fault.fault);
+}
+
+/** When servers were really down. Not only faults end a process: so do an upgrade, a new name and a drain. */
+export class Outages {
+  readonly all: { readonly server: SimProcess; readonly fromUs: number; readonly toUs: number }[] = [];
+  readonly #last = new Map<SimProcess, { readonly epoch: number; seenUs: number }>();
+
+  /** Looks which servers have come back since the last call. */
+  look({ processes, loop }: Scene["world"]): void {
+    for (const server of processes) {
+      if (!server.isUp()) continue;
+      const last = this.#last.get(server);
+      if (last?.epoch === server.epoch()) last.seenUs = loop.nowUs;
+      else {
+        if (last !== undefined) this.all.push({ server, fromUs: last.seenUs, toUs: loop.nowUs });
+        this.#last.set(server, { epoch: server.epoch(), seenUs: loop.nowUs });
+      }
+    }
+  }
+}
+
 export class Weather {
   /** The longest interval between the heartbeats of any server. */
   readonly heartbeatUs: number;
+  /** The longest way of a message between two servers, without a fault. */
+  readonly latencyUs: number;
   readonly #scene: Scene;
-  readonly #faults: readonly (Span & { readonly fault: Fault })[];
+  readonly #faults: (Span & { readonly fault: Fault })[];
 
-  constructor(scene: Scene) {
+  constructor(scene: Scene, outages: Outages) {
     this.#scene = scene;
     this.heartbeatUs = Math.max(...scene.world.processes.map(({ config }) => config.tier1Us));
+    const { between, latency } = scene.scenario.network;
+    this.latencyUs = (between ?? latency).max;
     this.#faults = scene.history.events.flatMap((fault) => {
       if (!("fault" in fault) || harmless.test(fault.fault)) return [];
       const untilUs = "until" in fault ? fault.until : undefined;
       return { fault, fromUs: fault.at, toUs: untilUs ?? (momentary.test(fault.fault) ? fault.at : Infinity) };
     });
+    for (const { server, fromUs, toUs } of outages.all)
+      this.#faults.push({ fault: { fault: "restart", bolt: server.name, at: micros(fromUs) }, fromUs, toUs });
   }
 
   /** Whether a fault whose name fits was in effect at some moment of the span. */
@@ -58,10 +89,10 @@ export class Weather {
   /** Whether the bolts have had time to get over all faults and all changes of members. */
   isCalm({ fromUs, toUs }: Span): boolean {
     const span = { fromUs: fromUs - restartUs - 8 * this.heartbeatUs, toUs };
-    const { history, scenario } = this.#scene;
+    const { history } = this.#scene;
     const isChanging = (atUs: number): boolean => span.fromUs <= atUs && atUs <= toUs;
     return (
-      (scenario.network.between ?? scenario.network.latency).max < 500_000 &&
+      this.latencyUs < 500_000 &&
       this.isClear(span) &&
       !history.events.some((event) => "do" in event && /start|grow/u.test(event.do) && isChanging(event.at)) &&
       !history.requests.some(({ request, sentUs }) => ofMembers.has(request.type) && isChanging(sentUs))
@@ -70,9 +101,8 @@ export class Weather {
 
   /** Whether the process of this server ran without a fault of its own. */
   wasLeftAlone(name: string, span: Span): boolean {
-    const isHit = (fault: Fault): boolean => ("bolt" in fault ? fault.bolt === name : /move|heal/u.test(fault.fault));
     const longer = { fromUs: span.fromUs - restartUs, toUs: span.toUs };
-    return !this.#faults.some((one) => overlaps(one, longer) && isHit(one.fault));
+    return !this.#faults.some((one) => overlaps(one, longer) && hits(one.fault, name));
   }
 
   /** Whether two servers have this key. Nobody can tell which of them an answer is from. */
