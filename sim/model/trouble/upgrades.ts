@@ -40,6 +40,8 @@ interface Dealings {
   /** Its last check-in that was served. */
   shown: { readonly version: string | null; readonly hostname: string } | null;
   hasShownTarget: boolean;
+  /** In any attempt, since a part that is being read may outlast one. */
+  wasOffered: boolean;
   attempt: Attempt | null;
   /** When any of this last changed. An answer that was under way then may tell of the state before. */
   changedUs: number;
@@ -58,6 +60,8 @@ interface Process {
   readonly epoch: number;
   readonly version: string;
   readonly machines: Map<EnvoyId, Dealings>;
+  /** A server that is stopping refuses every request. */
+  isStopping: boolean;
 }
 
 export class Upgrades implements Judge {
@@ -71,22 +75,30 @@ export class Upgrades implements Judge {
   onInput(server: SimProcess, input: Input, effects: readonly Effect[]): void {
     if (input.type === "start") {
       const version = server.config.softwareVersion;
-      this.#processes.set(server, { epoch: server.epoch(), version, machines: new Map() });
+      this.#processes.set(server, { epoch: server.epoch(), version, machines: new Map(), isStopping: false });
     }
+    const process = this.#processes.get(server);
+    if (input.type === "stop" && process !== undefined) process.isStopping = true;
+    // The reply may wait for the disk, so the silence ends with the request.
+    if (input.type === "request" && input.from.type === "envoy" && "agent" in input.request)
+      if (input.request.agent.type === "upgrade") this.#hear(this.#dealings(server, input.from.envoy));
     for (const effect of effects)
       if (effect.type === "push" && effect.dryRun === upgradeJob) this.#begin(server, effect.to);
   }
 
   onBoltReply(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void {
+    const process = this.#processes.get(by);
+    // A primary whose start waits for its standby refuses everything, and knows nothing of the process before it.
+    if (process?.epoch !== by.epoch() || (process.isStopping && reply.type === "refused")) return;
     const dealings = this.#dealings(by, envoy.id);
-    const target = this.#processes.get(by)?.version ?? "";
+    const target = process.version;
     if (request.type === "check-in" && (reply.type === "same" || reply.type === "policy")) {
       const version = request.software?.version ?? null;
       if (dealings.shown?.version !== version || dealings.shown.hostname !== request.hostname)
         Object.assign(dealings, { shown: { version, hostname: request.hostname }, changedUs: this.#nowUs() });
       dealings.hasShownTarget ||= version === target;
     } else if (request.type === "file-part" && request.digest === archiveOf(target).digest) {
-      if (reply.type === "file-part" && dealings.attempt?.isOffered !== true)
+      if (reply.type === "file-part" && !dealings.wasOffered)
         this.#fail(by, `gives its program to ${envoy.hostname}, which was offered none`);
       if (reply.type !== "file-part" && this.#isUnderWay(dealings, target) && dealings.attempt?.isOffered === true)
         this.#fail(by, `withholds its program from ${envoy.hostname}`);
@@ -142,23 +154,21 @@ export class Upgrades implements Judge {
       this.#isUnderWay(dealings, target)
     )
       this.#fail(by, `refuses ${envoy.hostname} in the midst of its upgrade: ${reply.refusal.message}`);
-    if (reply.type !== "upgrade" && reply.type !== "noted") {
-      // A bolt without an archive for this machine has heard it all the same.
-      if (attempt !== null && request.kind !== "linux-x64") this.#hear(dealings, attempt);
-      return;
-    }
+    if (reply.type !== "upgrade" && reply.type !== "noted") return;
     if (attempt === null) return this.#fail(by, `lets ${envoy.hostname} upgrade, which nobody has ordered`);
-    this.#hear(dealings, attempt);
+    dealings.changedUs = this.#nowUs();
     if (request.state === "failed" || request.state === "skipped") attempt.gaveUp ??= request;
     if (reply.type !== "upgrade") return;
-    attempt.isOffered = true;
+    attempt.isOffered = dealings.wasOffered = true;
     if (reply.version !== target || reply.digest !== archiveOf(target).digest)
       this.#fail(by, `has the version ${target}, and offers ${envoy.hostname} another`);
     const { installation } = envoy;
     if (installation !== null) installation.onSwitch = (offer, trust) => this.#onSwitch(envoy, offer, trust);
   }
 
-  #hear(dealings: Dealings, attempt: Attempt): void {
+  #hear(dealings: Dealings): void {
+    const { attempt } = dealings;
+    if (attempt === null) return;
     dealings.changedUs = this.#nowUs();
     attempt.longestSilenceUs = Math.max(attempt.longestSilenceUs, dealings.changedUs - attempt.heardUs);
     attempt.heardUs = dealings.changedUs;
@@ -284,7 +294,7 @@ export class Upgrades implements Judge {
     const machines = this.#processes.get(server)?.machines;
     const known = machines?.get(envoy);
     if (known !== undefined) return known;
-    const made = { shown: null, hasShownTarget: false, attempt: null, changedUs: 0 };
+    const made = { shown: null, hasShownTarget: false, wasOffered: false, attempt: null, changedUs: 0 };
     machines?.set(envoy, made);
     return made;
   }

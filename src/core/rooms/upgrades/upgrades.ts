@@ -170,9 +170,11 @@ export class Upgrades implements Room<Continuations, UpgradesState> {
   }
 
   #offer(call: CallId, envoy: EnvoyId, outcome: FileOutcome, ctx: Context): void {
-    const upgrade = this.#upgrades.get(envoy);
+    // The upgrade may have ended while the disk was read.
+    const upgrade = this.#underWay(envoy, ctx.world);
+    if (upgrade === undefined) return ctx.respond(call, { type: "refused", refusal: notOrdered });
     const program = outcome.type === "done" ? outcome.program : undefined;
-    if (upgrade === undefined || program === undefined)
+    if (program === undefined)
       return ctx.respond(call, { type: "refused", refusal: noProgram });
     upgrade.digest = program.digest;
     const { softwareVersion: version } = ctx.world.config;
