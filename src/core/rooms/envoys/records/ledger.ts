@@ -1,6 +1,8 @@
 /**
  * The envoys on record at this bolt, and how they are found. The ledger holds exactly what is on disk: an entry is
  * added when its write is durable. Until then the record is among the pending ones.
+ *
+ * Every answer and every order follows from `entries()` alone, so a ledger that is rebuilt from them is the same (BO-6).
  */
 import {
   isEnrolling,
@@ -36,9 +38,9 @@ export class Ledger {
   /** What was removed at any bolt. It may overrule a record, and knows envoys that have none here. */
   readonly log: RemovalLog;
   readonly #entries = new Map<EnvoyId, LedgerEntry>();
-  /** The key that occupies a hostname: of an envoy that is granted or held, else of one that moved away. */
+  /** The key that occupies a hostname: the latest of those that are granted or held, else of those that moved away. */
   readonly #byName = new Map<Hostname, EnvoyId>();
-  /** For each hostname that several keys are granted or held under, all of them. */
+  /** For each hostname that several keys have and that are not removed, all of them. */
   readonly #shared = new Map<Hostname, Set<EnvoyId>>();
   /** By target, the envoys that were handed over and have not checked in there. */
   readonly #underway = new Map<BoltId, Map<EnvoyId, Placement>>();
@@ -83,19 +85,21 @@ export class Ledger {
   /** All keys that occupy this hostname. There are several only after a split or a restore. */
   holdersOf(hostname: Hostname): readonly EnvoyId[] {
     const holder = this.#byName.get(hostname);
-    return sorted(this.#shared.get(hostname) ?? (holder === undefined ? [] : [holder]), compareText);
+    const here = this.#hereOf(this.#shared.get(hostname) ?? []);
+    return here.length > 0 || holder === undefined ? sorted(here, compareText) : [holder];
   }
 
   /** The hostnames under which several keys are served. */
   sharedHostnames(): Hostname[] {
     const isServedTwice = (keys: Set<EnvoyId>): boolean => [...keys].filter((key) => this.#held.has(key)).length > 1;
-    return [...this.#shared].flatMap(([hostname, keys]) => (isServedTwice(keys) ? [hostname] : []));
+    return [...this.#shared].flatMap(([hostname, keys]) => (isServedTwice(keys) ? [hostname] : [])).sort(compareText);
   }
 
   put(entry: LedgerEntry): void {
     const { envoy } = entry.record;
     const before = this.#entries.get(envoy);
     if (before !== undefined) this.#drop(before.record);
+    this.#entries.delete(envoy);
     this.#entries.set(envoy, entry);
     this.#enter(entry.record);
   }
@@ -115,7 +119,7 @@ export class Ledger {
    */
   expected(most: number, isServed: (record: EnvoyRecord) => boolean): readonly EnvoyRecord[] {
     const found: EnvoyRecord[] = [];
-    for (const envoys of [this.#enrolling, this.#promised, ...this.#underway.values()]) {
+    for (const envoys of [this.#enrolling, this.#promised, ...this.#underwayByTarget()]) {
       for (const envoy of envoys.keys()) {
         if (found.length === most) return found;
         const { record } = required(this.#entries.get(envoy), "an expected envoy has no record");
@@ -125,7 +129,7 @@ export class Ledger {
     return found;
   }
 
-  /** Served envoys, in the order in which they came. */
+  /** Served envoys, in the order of `entries`. */
   heldEnvoys(): Iterable<EnvoyId> {
     return this.#held;
   }
@@ -144,7 +148,7 @@ export class Ledger {
 
   /** Envoys on their way from here, then those that were offered. */
   *movingEnvoys(): Generator<EnvoyId, void, undefined> {
-    for (const envoys of this.#underway.values()) yield* envoys.keys();
+    for (const envoys of this.#underwayByTarget()) yield* envoys.keys();
     yield* this.#promised;
   }
 
@@ -192,9 +196,24 @@ export class Ledger {
     return [...found, ...before].slice(0, most);
   }
 
-  /** All entries, in the order in which the envoys were first added. */
+  /** All entries, in the order in which they were put. */
   entries(): Iterable<LedgerEntry> {
     return this.#entries.values();
+  }
+
+  #underwayByTarget(): ReadonlyMap<EnvoyId, Placement>[] {
+    return this.targets().flatMap((target) => this.#underway.get(target) ?? []);
+  }
+
+  #hereOf(keys: Iterable<EnvoyId>): EnvoyId[] {
+    return [...keys].filter((key) => isHere(this.#entries.get(key)?.record.state));
+  }
+
+  /** Notes the keys that have a hostname, the latest last, and which of them occupies it. */
+  #share(hostname: Hostname, keys: Set<EnvoyId>): void {
+    if (keys.size > 1) this.#shared.set(hostname, keys);
+    else this.#shared.delete(hostname);
+    this.#byName.set(hostname, required(this.#hereOf(keys).at(-1) ?? [...keys].at(-1), "a hostname has no key"));
   }
 
   #enter({ envoy, hostname, token, earlierTokens = [], state }: EnvoyRecord): void {
@@ -204,10 +223,10 @@ export class Ledger {
     if (isEnrolling(state)) this.#enrolling.add(envoy);
     if (state.type === "granted" && state.how === "offered") this.#promised.add(envoy);
     if (isGone(state)) this.#gone++;
+    if (state.type === "removed") return;
     const holder = this.#byName.get(hostname);
-    if (holder !== undefined && isHere(state) && isHere(this.#entries.get(holder)?.record.state))
-      this.#shared.set(hostname, (this.#shared.get(hostname) ?? new Set([holder])).add(envoy));
-    if (isHere(state) || (state.type === "moved" && holder === undefined)) this.#byName.set(hostname, envoy);
+    if (holder === undefined) this.#byName.set(hostname, envoy);
+    else this.#share(hostname, (this.#shared.get(hostname) ?? new Set([holder])).add(envoy));
     if (state.type !== "moved" || state.agent === "arrived") return;
     const held = this.#underway.get(state.to.owner) ?? new Map<EnvoyId, Placement>();
     this.#underway.set(state.to.owner, held.set(envoy, state.to));
@@ -220,11 +239,8 @@ export class Ledger {
     this.#enrolling.delete(envoy);
     this.#promised.delete(envoy);
     if (isGone(state)) this.#gone--;
-    const others = this.#shared.get(hostname);
-    others?.delete(envoy);
-    const [other] = others ?? [];
-    if (others?.size === 1) this.#shared.delete(hostname);
-    if (other !== undefined) this.#byName.set(hostname, other);
+    const keys = this.#shared.get(hostname);
+    if (keys?.delete(envoy) === true) this.#share(hostname, keys);
     else if (this.#byName.get(hostname) === envoy) this.#byName.delete(hostname);
     if (state.type !== "moved" || state.agent === "arrived") return;
     const held = required(this.#underway.get(state.to.owner), "no envoy is under way to this target");

@@ -19,7 +19,7 @@ export class OldAgents {
   readonly #old = new Map<EnvoyId, Known>();
   readonly #unheard = new Map<EnvoyId, Known>();
 
-  /** Called for each envoy at the start, and when one reports another version. */
+  /** Called for each envoy at the start or when it comes, and when one reports another version. */
   note(envoy: Known): void {
     this.remove(envoy.envoy);
     if (envoy.software === undefined) this.#unheard.set(envoy.envoy, envoy);

@@ -11,6 +11,7 @@ import type { Health, Presence } from "../../../fleet-model/run.ts";
 import { isSameSoftware, softwareKey, type Software } from "../../../fleet-model/agent.ts";
 import type { Receipt } from "../../../fleet-model/statement.ts";
 import { Bug, required } from "../../../kernel/assert.ts";
+import { compareText } from "../../../kernel/collections.ts";
 import type { EnvoyId } from "../../../kernel/id.ts";
 import { after, ofMs, toMs, type Micros } from "../../../kernel/time.ts";
 import { TimerWheel } from "../../../kernel/timer-wheel.ts";
@@ -131,6 +132,7 @@ export class ServedEnvoys {
     const entry = new ServedEnvoyEntry({ ...loadedEnvoy(envoy), cadence: wholeMs(interval) }, receipt);
     this.#served.set(envoy, entry);
     this.#counts.add(entry, 1);
+    this.old.note(entry);
   }
 
   /** Removes an envoy that is no longer served. */
@@ -184,6 +186,9 @@ export class ServedEnvoys {
     }
     if (!isSameSoftware(entry.software, software)) {
       entry.software = this.#shared(software);
+      // The lists of old agents are rebuilt from an image in the order of `#served`, so the entry goes last in both.
+      this.#served.delete(envoy);
+      this.#served.set(envoy, entry);
       this.old.note(entry);
     }
     return entry;
@@ -264,15 +269,18 @@ export class ServedEnvoys {
       this.#listensSince = nowMs;
       this.#lost.clear();
     }
+    const silent: ServedEnvoyEntry[] = [];
     for (const entry of this.#wheel.take(nowMs, looksMax)) {
       const isSilent = this.#silentAt(entry) <= nowMs;
       if (this.#lost.size > 0) this.#lost.delete(entry.envoy);
-      if (!isSilent) this.#watch(entry);
-      else {
-        entry.dueAt = never;
-        this.#change(entry, () => (entry.isOffline = true));
-        if (!entry.isDirty) this.#markDirty(entry, now);
-      }
+      if (isSilent) silent.push(entry);
+      else this.#watch(entry);
+    }
+    // An image does not keep the order within a slot of the wheel.
+    for (const entry of silent.sort((a, b) => compareText(a.hostname, b.hostname) || compareText(a.envoy, b.envoy))) {
+      entry.dueAt = never;
+      this.#change(entry, () => (entry.isOffline = true));
+      if (!entry.isDirty) this.#markDirty(entry, now);
     }
   }
 
