@@ -185,6 +185,7 @@ export class ReferenceView {
   alarms(): Alarm[] {
     const alarms: Alarm[] = [];
     for (const origin of [...new Set(this.rows.map((row) => row.origin))].sort()) {
+      if (origin === this.recoveryKey) continue;
       const own = this.rows.filter((row) => row.origin === origin);
       const twinsOf = (row: Row): Row[] =>
         own.filter((other) => other.incarnation === row.incarnation && other.seq === row.seq);
@@ -193,8 +194,7 @@ export class ReferenceView {
         if (rows.length > 1 && rows[0] === row) alarms.push({ kind: "twin-rows", origin, rows: rows.map(idOf) });
       }
       const heads = own.filter((row) => !own.some((later) => later.prev === row.id));
-      if (heads.length > 1 && origin !== this.recoveryKey)
-        alarms.push({ kind: "fork", origin, heads: heads.map(idOf) });
+      if (heads.length > 1) alarms.push({ kind: "fork", origin, heads: heads.map(idOf) });
     }
     return alarms;
   }

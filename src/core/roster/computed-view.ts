@@ -306,13 +306,14 @@ export class ComputedView implements RosterView {
   #findAlarms(): readonly Alarm[] {
     const alarms: Alarm[] = [];
     for (const origin of this.#index.authors()) {
+      // The recovery key signs at any bolt, and also rows that one bolt drafted before it had the last. So its log
+      // forks and has twins in good faith.
+      if (this.recoveryKeys.has(origin) && !this.byId.has(origin)) continue;
       for (const twins of this.#index.sameSeqRows(origin)) {
         alarms.push({ kind: "twin-rows", origin, rows: twins.map(({ message }) => message.id) });
       }
       const heads = this.#index.headIds(origin);
-      // The recovery key signs at any bolt, so two that have not heard of each other fork its log in good faith.
-      const isShared = this.recoveryKeys.has(origin) && !this.byId.has(origin);
-      if (heads.length > 1 && !isShared) alarms.push({ kind: "fork", origin, heads });
+      if (heads.length > 1) alarms.push({ kind: "fork", origin, heads });
     }
     if (this.#size > rowCountWarning) alarms.push({ kind: "many-rows", rows: this.#size });
     return alarms;

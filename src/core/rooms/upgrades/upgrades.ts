@@ -174,8 +174,7 @@ export class Upgrades implements Room<Continuations, UpgradesState> {
     const upgrade = this.#underWay(envoy, ctx.world);
     if (upgrade === undefined) return ctx.respond(call, { type: "refused", refusal: notOrdered });
     const program = outcome.type === "done" ? outcome.program : undefined;
-    if (program === undefined)
-      return ctx.respond(call, { type: "refused", refusal: noProgram });
+    if (program === undefined) return ctx.respond(call, { type: "refused", refusal: noProgram });
     upgrade.digest = program.digest;
     const { softwareVersion: version } = ctx.world.config;
     ctx.respond(call, { type: "upgrade", version, ...program, signing: upgrade.signing });
