@@ -62,6 +62,7 @@ export class TroubleSeen implements Judge {
   onInput(server: SimProcess, input: Input, effects: readonly Effect[]): void {
     const { nowUs } = this.#scene.world.loop;
     if (input.type === "duplicate") this.#twins.onSeen(server, input.envoy, nowUs);
+    if (input.type === "link") this.#twins.onLink(server, nowUs);
     this.#disks.onInput(server, input, effects, nowUs);
     this.#machines?.onInput(server, input, nowUs);
   }

@@ -18,6 +18,12 @@ interface Sighting {
 
 export class TwinsShown {
   readonly #seen = new Map<EnvoyId, Sighting>();
+  /** When a stream of each server last began or ended. A bolt tells only those that it has a stream to. */
+  readonly #relinkedUs = new Map<SimProcess, number>();
+
+  onLink(server: SimProcess, atUs: number): void {
+    this.#relinkedUs.set(server, atUs);
+  }
 
   onSeen(by: SimProcess, envoy: EnvoyId, atUs: number): void {
     this.#seen.set(envoy, { by, epoch: by.epoch(), atUs, intervalUs: by.config.checkinUs });
@@ -39,7 +45,9 @@ export class TwinsShown {
       const agoUs = around.nowUs - atUs;
       if (agoUs > 2 * intervalUs || agoUs < 1_000_000 + around.delayUs || epoch !== by.epoch()) continue;
       const isLinked =
-        around.linksCalmUs() > agoUs + intervalUs + 30_000_000 && around.fellowOf(server, by.id) !== null;
+        around.linksCalmUs() > agoUs + intervalUs + 30_000_000 &&
+        (this.#relinkedUs.get(server) ?? 0) < atUs - intervalUs - around.delayUs &&
+        around.fellowOf(server, by.id) !== null;
       const isShown = duplicates.some((one) => one.envoy === envoy);
       if (by === server || isLinked)
         look.expect(isShown, () => `does not mark an envoy whose twin ${by.name} has seen`);
