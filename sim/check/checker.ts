@@ -408,7 +408,7 @@ export class Checker {
 
   #checkFreshness(process: SimProcess, members: readonly SimProcess[]): void {
     for (const report of process.status()?.bolts ?? []) {
-      const isHealthyMember = members.some((other) => other.id === report.id);
+      const isHealthyMember = members.some((other) => other.id === report.id && other.genesis() === process.genesis());
       const isStale = report.marks.includes("stale") || report.marks.includes("never heard");
       if (isHealthyMember && isStale)
         this.#report(process, [["I12", `still sees ${report.name} as ${report.marks.join(", ")}`]]);

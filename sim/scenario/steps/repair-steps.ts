@@ -58,7 +58,7 @@ function repairMember(server: SimProcess, status: StatusReport, activates: boole
     if (other === server) {
       if (marks.includes("fenced")) ask({ type: "return", bolt, dryRun: false });
       if (marks.includes("draining") && activates) ask(activation(bolt));
-    } else if (other?.isUp() !== true) {
+    } else if (other?.isUp() !== true || isOfAnotherSpanner(other, status)) {
       if (!marks.includes("fenced")) declareDead(server, bolt, simulator);
     } else if (marks.includes("link down")) {
       for (const address of other.config.addresses.grpc) ask({ type: "repoint", bolt, address, dryRun: false });
@@ -67,6 +67,11 @@ function repairMember(server: SimProcess, status: StatusReport, activates: boole
   const sending = status.pair?.sending;
   if (sending?.problem?.code === "COPY_DIVERGED") ask({ type: "peer-reseed", dryRun: false });
   if (sending?.isSynchronous === true && !sending.isLinked) simulator.reload(server.name, undefined, { sync: "none" });
+}
+
+/** A joiner that never got its answer may have founded a spanner since. */
+function isOfAnotherSpanner(server: SimProcess, { genesis }: StatusReport): boolean {
+  return server.status()?.phase === "member" && server.status()?.genesis !== genesis;
 }
 
 /** A server that has not listened for long enough says when to come back, and the operator does so once. */
