@@ -41,16 +41,16 @@ export function referencePages(): Record<string, string> {
 }
 
 function excusesPage(): string {
-  const rows = declaredExcuses().map(({ name, of, page: file, says, check }) => [
+  const rows = declaredExcuses().map(({ name, of, page: file, says, shownBy }) => [
     name,
     of,
     `[${file.replace(/\.md$/u, "")}](../${file}): ${says.replaceAll(/\[([^\]]*)\]\([^)]*\)/gu, "$1")}`,
-    check === null ? "none" : code(check),
+    "none" in shownBy ? shownBy.none : shownBy.map(code).join(", "),
   ]);
   return page("What the simulator excuses", [
     "Each row is a limit of the product, in which an oracle or a judge of [the promises](../PROMISES.md) lets a run pass.",
     table(
-      ["excuse", "softens", "the manual says", "check"],
+      ["excuse", "softens", "the manual says", "the check that shows it, or why none does"],
       rows.toSorted((a, b) => (String(a) < String(b) ? -1 : 1)),
     ),
   ]);

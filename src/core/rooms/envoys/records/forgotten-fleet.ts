@@ -17,8 +17,8 @@ import { isCatchingUp, staleAfter } from "../removals/catch-up.ts";
 
 export function beginRemembering(room: EnvoysRoom, ctx: EnvoysContext): void {
   const { world } = ctx;
-  // Members are asked which envoys they took over even if the old rows never come. Peers may replace their copy with
-  // this process's fleet before they have sent it.
+  // Members are asked which envoys they took over even if the old rows never come, because no peer that is reached
+  // has a copy.
   reconcileOnce(room, ctx);
   room.reconciliation.rememberUntil = after(world.now, staleAfter(world));
 }
