@@ -13,8 +13,8 @@ interface Invite {
   readonly expiresMs: number;
   /** The process that minted a bearer invite, which no other process may redeem; null for a key-bound invite. */
   readonly mintedIn: string | null;
-  /** The process that revoked the invite. Other processes may not know of the revocation. */
-  revokedIn: string | null;
+  /** The disk on which the invite was revoked. Other servers, and that one after a restore, may not know of it. */
+  revokedOn: string | null;
   /** The key that the invite is bound to, or has admitted. */
   key: BoltId | null;
 }
@@ -31,24 +31,24 @@ export class Admissions {
   onWritten(process: SimProcess, { id, body, wallMs }: Row): Finding[] {
     // Names one process: the index of its machine, and its epoch, which changes with every restart.
     const life = `${process.index} ${process.epoch()}`;
+    const disk = `${process.index} ${process.disk.restores}`;
     if (body.kind === "mint") {
       const key = body.bound?.key ?? null;
-      this.#invites.set(id, { expiresMs: body.expiresMs, mintedIn: key === null ? life : null, revokedIn: null, key });
+      this.#invites.set(id, { expiresMs: body.expiresMs, mintedIn: key === null ? life : null, revokedOn: null, key });
     }
     const invite = "mint" in body ? this.#invites.get(body.mint) : undefined;
     if (invite === undefined) return [];
-    if (body.kind === "revoke") invite.revokedIn = life;
+    if (body.kind === "revoke") invite.revokedOn = disk;
     if (body.kind !== "admit") return [];
     invite.key ??= body.key;
-    const why = whyClosed(invite, body.key, life, wallMs);
-    if (why === null && invite.revokedIn !== null) this.#onExcuse?.(revocationUnheard);
+    const why = invite.revokedOn === disk ? "it had revoked" : whyClosed(invite, body.key, life, wallMs);
+    if (why === null && invite.revokedOn !== null) this.#onExcuse?.(revocationUnheard);
     return why === null ? [] : [["I3", `admitted ${body.name} by an invite that ${why}`]];
   }
 }
 
 function whyClosed(invite: Invite, key: BoltId, life: string, wallMs: number): string | null {
   if (invite.key !== key) return "belongs to another key";
-  if (invite.revokedIn === life) return "it had revoked";
   if (wallMs >= invite.expiresMs) return "had expired";
   return invite.mintedIn === null || invite.mintedIn === life ? null : "another process minted";
 }

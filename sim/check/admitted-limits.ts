@@ -1,4 +1,4 @@
-/** The excuses of the oracles I1 to I20: each is a limit of the product that the manual admits. */
+/** The excuses of the oracles, and those that several judges share: each is a limit that the manual admits. */
 import { declareExcuse } from "./excuse.ts";
 
 export const orderUnheard = declareExcuse({
@@ -6,7 +6,7 @@ export const orderUnheard = declareExcuse({
   of: "I2, I8",
   page: "LIMITS.md",
   says: "An order that no other bolt has heard of is missing while its bolt is off, and is lost if that bolt is restored, loses its database, is a clone, or is out of the spanner.",
-  check: null,
+  shownBy: { none: "No running member has the order." },
 });
 
 export const sidesSevered = declareExcuse({
@@ -14,7 +14,7 @@ export const sidesSevered = declareExcuse({
   of: "I2, I12, I13",
   page: "LIMITS.md",
   says: "If each side of a split removes all bolts of the other, no bolt dials the other side again, and the two stay apart.",
-  check: null,
+  shownBy: { none: "Each side takes the other for removed, as was ordered." },
 });
 
 export const countedTwice = declareExcuse({
@@ -22,7 +22,7 @@ export const countedTwice = declareExcuse({
   of: "I8",
   page: "LIMITS.md",
   says: "After a takeover, a removal, a clone, or the restore of a server or of a machine, the former bolt of a machine counts it too, until it hears of the move.",
-  check: null,
+  shownBy: { none: "The bolt cannot know yet, and it passes when it does." },
 });
 
 export const enrollmentForgotten = declareExcuse({
@@ -30,15 +30,15 @@ export const enrollmentForgotten = declareExcuse({
   of: "I8",
   page: "LIMITS.md",
   says: "A machine that is restored to before it enrolled counts as offline until it enrolls again or you remove it.",
-  check: "fleet",
+  shownBy: ["fleet"],
 });
 
 export const silentMachineForgotten = declareExcuse({
-  name: "a restored bolt has forgotten a machine that is off",
+  name: "a restored bolt does not count a machine that is off",
   of: "I8",
   page: "LIMITS.md",
-  says: "A restored bolt may lack a machine that came after its backup, until that machine checks in.",
-  check: null,
+  says: "A restored bolt does not count a machine that came after its backup until that machine checks in. It keeps its hostname only if the machine is in the list of envoys that the bolt fetches at its first start, from the first peer that answers; that peer must have heard its last process.",
+  shownBy: { none: "It passes when the machine checks in. Without a peer's copy, no server can know." },
 });
 
 export const agentStranded = declareExcuse({
@@ -46,15 +46,15 @@ export const agentStranded = declareExcuse({
   of: "I1",
   page: "LIMITS.md",
   says: "Agents are not told of fenced bolts, and one that knows no remaining member needs `vigo enroll --again`.",
-  check: null,
+  shownBy: { none: "The agent reaches no server that could tell." },
 });
 
-export const addressesOutdated = declareExcuse({
-  name: "an agent knows only old addresses",
+export const agentAtClone = declareExcuse({
+  name: "an agent knows only the address of a clone",
   of: "I1, I8",
-  page: "NETWORK.md",
-  says: "Agents that know only old addresses of all bolts need `vigo enroll --again`, so prefer DNS names.",
-  check: null,
+  page: "LIMITS.md",
+  says: "An agent that was told the address of a clone, and that of no running member, needs `vigo enroll --again` once the clone is off.",
+  shownBy: { none: "The agent reaches no server that could tell." },
 });
 
 export const agentUnconfirmed = declareExcuse({
@@ -62,15 +62,15 @@ export const agentUnconfirmed = declareExcuse({
   of: "I1, I8",
   page: "OPERATING.md",
   says: "A machine missing from its last known fleet waits for `envoys admit`.",
-  check: "unconfirmed",
+  shownBy: ["unconfirmed"],
 });
 
 export const hostnameTaken = declareExcuse({
   name: "a machine of a former bolt finds its hostname taken",
-  of: "I1",
+  of: "I1, I8",
   page: "LIMITS.md",
   says: "If two keys have one hostname and the bolt of one is out of the spanner, that machine is refused until you remove the other.",
-  check: null,
+  shownBy: ["unconfirmed"],
 });
 
 export const keyUsedTwice = declareExcuse({
@@ -78,7 +78,7 @@ export const keyUsedTwice = declareExcuse({
   of: "I13, I19, and the final state",
   page: "LIMITS.md",
   says: "While two servers run with one key, the bolts need not agree on members, fleets or policy.",
-  check: "bolt NAME",
+  shownBy: ["bolt NAME"],
 });
 
 export const heartbeatDelayed = declareExcuse({
@@ -86,7 +86,7 @@ export const heartbeatDelayed = declareExcuse({
   of: "I11",
   page: "LIMITS.md",
   says: "The age of a heartbeat leaves out the time that it spent in the network, or waiting for a suspended server.",
-  check: null,
+  shownBy: { none: "No server can know how long a message was under way." },
 });
 
 export const clockSlow = declareExcuse({
@@ -94,15 +94,15 @@ export const clockSlow = declareExcuse({
   of: "I11",
   page: "LIMITS.md",
   says: "A server whose clock runs slow shows ages that are too small by as much.",
-  check: null,
+  shownBy: ["clock", "clock of NAME"],
 });
 
 export const revocationUnheard = declareExcuse({
   name: "a bolt has not heard that an invite was revoked",
-  of: "I3",
-  page: "LIMITS.md",
-  says: "A bolt that has not heard that an invite for a key was revoked can still answer that key's join with success.",
-  check: null,
+  of: "I3, P6",
+  page: "OPERATING.md",
+  says: "A member that has not heard of the revocation still redeems a key-bound invite.",
+  shownBy: { none: "The bolt cannot know. `spanner status` lists the new member." },
 });
 
 export const pairDead = declareExcuse({
@@ -110,7 +110,7 @@ export const pairDead = declareExcuse({
   of: "I16",
   page: "LIMITS.md",
   says: "While a primary and its standby are both declared dead, a third bolt can adopt a machine whose removal only those two have heard of.",
-  check: null,
+  shownBy: ["bolt NAME"],
 });
 
 export const keptAhead = declareExcuse({
@@ -118,7 +118,7 @@ export const keptAhead = declareExcuse({
   of: "I17, P3",
   page: "PUBLISHING.md",
   says: "A machine keeps a version that its bolt does not have, or cannot serve yet.",
-  check: "policy of machines",
+  shownBy: ["policy of machines"],
 });
 
 export const policyOutOfReach = declareExcuse({
@@ -126,5 +126,21 @@ export const policyOutOfReach = declareExcuse({
   of: "I17",
   page: "LIMITS.md",
   says: "A version of the policy whose content no running member has is not served, and an earlier one stays live.",
-  check: "policy",
+  shownBy: ["policy"],
+});
+
+export const offerLeft = declareExcuse({
+  name: "a refused reassign leaves its offer",
+  of: "P1, P2",
+  page: "SCRIPTING.md",
+  says: "A refused `reassign` may leave its offer on record at the target, where it serves no machine. If the machine later cannot reach its bolt, it may follow that offer.",
+  shownBy: { none: "Nothing is to be done: one bolt serves the machine either way." },
+});
+
+export const undoneRowUnspread = declareExcuse({
+  name: "an order that a cut has undone is not passed on",
+  of: "I2",
+  page: "LIMITS.md",
+  says: "An order that a cut has undone is listed as `undone` only by the servers that had its row before.",
+  shownBy: { none: "A server without the row cannot know of it, and the order has no effect." },
 });

@@ -17,8 +17,6 @@ import type { Finding } from "./roster-checks.ts";
 const keptPerAuthor = 4_096;
 /** Tolerance for rounding to whole milliseconds, ms. */
 const roundingMs = 3;
-/** Tolerance for a clock that runs slow, as a share of the age. */
-const driftMax = 0.11;
 
 /** The longest transit of a relay's answer, µs: calls time out sooner. */
 const relayedForUs = 10_000_000;
@@ -53,6 +51,8 @@ export class Ages {
   readonly #signed = new Map<BoltId, Signed[]>();
   /** The newest beacons that each running process has, by the index of its machine and then by author. */
   readonly #held: { readonly epoch: number; readonly byAuthor: Map<BoltId, Held> }[] = [];
+  /** Tolerance for the slowest clock so far, as a share of the age. Any bolt may have relayed a beacon. */
+  #slowness = 0;
   readonly #onExcuse: ((excuse: Excuse) => void) | undefined;
 
   constructor(onExcuse?: (excuse: Excuse) => void) {
@@ -61,6 +61,7 @@ export class Ages {
 
   /** Sees every step of a bolt, and records the beacons that it signs, relays or receives. */
   watch(process: SimProcess, nowUs: number, input: Input, effects: readonly Effect[]): void {
+    this.#slowness = this.#slownessAt(process);
     for (const effect of effects) {
       if (effect.type === "beacon") this.#sign(effect.beacon, nowUs);
       else if (effect.type === "respond" && effect.answer.type === "beacon") {
@@ -84,7 +85,7 @@ export class Ages {
    */
   isSuspect(process: SimProcess, nowUs: number): boolean {
     for (const [author, held] of this.#heldBy(process)) {
-      if (isTooYoung(process.beaconAgeMs(author), held, nowUs)) return true;
+      if (isTooYoung(process.beaconAgeMs(author), held, nowUs, this.#slownessAt(process))) return true;
     }
     return false;
   }
@@ -96,12 +97,16 @@ export class Ages {
       if (held === undefined || !isSame(process.keyring()?.authors.get(id), held.signed)) return [];
       if (held.transitUs > longTransitUs) this.#onExcuse?.(heartbeatDelayed);
       const isUnderstated = ageMs !== null && ageMs + roundingMs < trueAgeMs(held, nowUs);
-      if (!isTooYoung(ageMs, held, nowUs)) {
+      if (!isTooYoung(ageMs, held, nowUs, this.#slownessAt(process))) {
         if (isUnderstated) this.#onExcuse?.(clockSlow);
         return [];
       }
       return [["I11", `shows ${name} ${ageMs.toFixed(0)} ms old, but it is ${trueAgeMs(held, nowUs).toFixed(0)} ms`]];
     });
+  }
+
+  #slownessAt({ clock }: SimProcess): number {
+    return Math.max(this.#slowness, clock.slowness);
   }
 
   /** The beacons of the current process of a machine. A restarted process begins without any. */
@@ -161,8 +166,8 @@ function trueAgeMs({ signed, transitUs }: Held, nowUs: number): number {
   return (nowUs - signed.atUs - transitUs) / 1_000;
 }
 
-function isTooYoung(ageMs: number | null, held: Held, nowUs: number): ageMs is number {
-  return ageMs !== null && ageMs + roundingMs < trueAgeMs(held, nowUs) * (1 - driftMax);
+function isTooYoung(ageMs: number | null, held: Held, nowUs: number, slowness: number): ageMs is number {
+  return ageMs !== null && ageMs + roundingMs < trueAgeMs(held, nowUs) * (1 - slowness);
 }
 
 function isSame(a: Omit<Numbered, "author"> | undefined, b: Omit<Numbered, "author">): boolean {

@@ -1,5 +1,5 @@
 /**
- * Runs the oracles, the invariants I1 to I20 that every simulated run must keep (docs/SCENARIOS.md lists them). After
+ * Runs the oracles, the invariants I1 to I21 that every simulated run must keep (docs/SCENARIOS.md lists them). After
  * every step it runs those whose inputs changed, periodically those that compare bolts, and at the end those that
  * expect a settled spanner.
  */
@@ -13,7 +13,7 @@ import type { SimProcess } from "../world/process.ts";
 import type { Watch } from "../world/context.ts";
 import type { SimWorld } from "../world/world.ts";
 import {
-  addressesOutdated,
+  agentAtClone,
   agentStranded,
   agentUnconfirmed,
   countedTwice,
@@ -21,6 +21,7 @@ import {
   keyUsedTwice,
   orderUnheard,
   sidesSevered,
+  undoneRowUnspread,
 } from "./admitted-limits.ts";
 import { Ages } from "./ages.ts";
 import { Calm } from "./calm.ts";
@@ -30,15 +31,9 @@ import { Fleets } from "./fleets.ts";
 import { loadFindings, stateFindings } from "./bounds.ts";
 import { Logs } from "./logs.ts";
 import { ownersOf, probesOf, scanFindings } from "./owners.ts";
-import {
-  hasLostItsName,
-  isStranded,
-  knowsOnlyOldAddresses,
-  Placements,
-  waitsByRule,
-  type HandOver,
-} from "./placements.ts";
+import { hasLostItsName, isStranded, knowsOnlyClones, Placements, waitsByRule, type HandOver } from "./placements.ts";
 import { policyFindings } from "./policies.ts";
+import { Recoveries } from "./recoveries.ts";
 import { replayFindings } from "./replays.ts";
 import { Restarts } from "./restarts.ts";
 import { RollbackPushes } from "./rollback-pushes.ts";
@@ -76,10 +71,11 @@ export class Checker {
   readonly #spreading = new Spreading((excuse) => this.excuse(excuse));
   readonly #logs = new Logs((excuse) => this.excuse(excuse));
   readonly #restarts = new Restarts();
+  readonly #recoveries = new Recoveries();
   readonly #rollbackPushes = new RollbackPushes();
   readonly #placements = new Placements();
   readonly #fleets = new Fleets();
-  readonly #acknowledged: Acknowledged[] = [];
+  readonly #acknowledged: (Acknowledged & { readonly atUs: number })[] = [];
   readonly #secrets: { readonly label: string; readonly forms: readonly string[] }[] = [];
   /** The digest of each set of rows that a roster has held, by `setName`. */
   readonly #digests = new Map<string, string>();
@@ -91,8 +87,8 @@ export class Checker {
   readonly #hasStepped: boolean[] = [];
   /** The routing table of each machine at the last thorough check. Only changed tables are compared again. */
   #routings: readonly unknown[] = [];
-  /** Machines with a cloned key or a restored disk. They may forget what they acknowledged to an operator. */
-  readonly #exempt = new Set<SimProcess>();
+  /** When each machine was last cloned or restored. It may forget what it acknowledged to an operator. */
+  readonly #exempt = new Map<SimProcess, number>();
   /** Machines that were removed at some time, even if the removal was undone. */
   readonly #removed = new Set<SimProcess>();
   readonly #everFenced = new Set<BoltId>();
@@ -103,7 +99,10 @@ export class Checker {
   readonly watch: Watch<SimProcess> = (process, input, now, effects) => {
     const world = required(this.#world, "the checker is not attached to a world");
     this.#report(process, this.#logs.watch(process, input));
-    if (input.type === "start") this.#report(process, this.#restarts.onStart(process));
+    if (input.type === "start") {
+      this.#report(process, this.#restarts.onStart(process));
+      this.#recoveries.onStart(process, world);
+    }
     this.#ages.watch(process, world.loop.nowUs, input, effects);
     if (world.processes.length <= smallWorld)
       this.#report(process, this.#spreading.watch(process, input, effects, world));
@@ -123,7 +122,7 @@ export class Checker {
   }
 
   acknowledge(acknowledged: Acknowledged): void {
-    this.#acknowledged.push(acknowledged);
+    this.#acknowledged.push({ ...acknowledged, atUs: this.#world?.loop.nowUs ?? 0 });
   }
 
   /** Registers an acknowledged hand-over. The agent has to reach that placement, or a later one. */
@@ -143,7 +142,7 @@ export class Checker {
 
   /** Excuses a machine from keeping what it acknowledged, because its disk was restored or its key was cloned. */
   exempt(process: SimProcess): void {
-    this.#exempt.add(process);
+    this.#exempt.set(process, this.#world?.loop.nowUs ?? 0);
   }
 
   /** Reports the registered secrets that appear in a text for people (I10). */
@@ -158,7 +157,7 @@ export class Checker {
     const world = required(this.#world, "the checker is not attached to a world");
     const { nowUs } = world.loop;
     const late = world.processes.length > smallWorld ? [] : this.#spreading.check(world, this.#calm.lastedUs(world));
-    for (const [process, finding] of late) this.#report(process, [finding]);
+    for (const [process, finding] of [...late, ...this.#recoveries.check(world)]) this.#report(process, [finding]);
     const isThorough = this.#checks++ % thoroughEvery === 0;
     // Building a status is expensive, so the machines take turns. This is the index of the one whose turn it is.
     const inTurn = Math.floor(this.#checks / thoroughEvery) % world.processes.length;
@@ -239,15 +238,15 @@ export class Checker {
     const { envoys, loop, processes } = world;
     for (const envoy of envoys) {
       if (waitsByRule(envoy, envoys, healthy)) this.excuse(agentUnconfirmed);
+      if (hasLostItsName(envoy, healthy)) this.excuse(hostnameTaken);
     }
     const stranded = new Set(envoys.filter((envoy) => isStranded(envoy, healthy, this.#everFenced)));
     const unserved = (some: readonly SimEnvoy[]): Finding[] =>
       Placements.atEnd(some, healthy, loop.nowUs, quietUs, processes);
     if (unserved([...stranded]).length > 0) this.excuse(agentStranded);
-    const due = envoys.filter((envoy) => !stranded.has(envoy) && !hasLostItsName(envoy, healthy));
-    if (due.length + stranded.size < envoys.length) this.excuse(hostnameTaken);
-    const lost = new Set(due.filter((envoy) => knowsOnlyOldAddresses(envoy, processes)));
-    if (unserved([...lost]).length > 0) this.excuse(addressesOutdated);
+    const due = envoys.filter((envoy) => !stranded.has(envoy));
+    const lost = new Set(due.filter((envoy) => knowsOnlyClones(envoy, processes)));
+    if (unserved([...lost]).length > 0) this.excuse(agentAtClone);
     for (const [oracle, text] of unserved(due.filter((envoy) => !lost.has(envoy)))) this.fail(oracle, "", text);
     const unapplied = policyFindings(world, healthy, quietUs, (excuse) => this.excuse(excuse));
     for (const [process, finding] of unapplied) this.#report(process, [finding]);
@@ -266,8 +265,10 @@ export class Checker {
    * Called when the bolt `by` serves a check-in. Checks that this bolt is the owner in the agent's placement (I1), and
    * that the previous owner has stopped counting the envoy (I8).
    */
-  #onServed(envoy: SimEnvoy, by: SimProcess, { processes }: SimWorld): void {
+  #onServed(envoy: SimEnvoy, by: SimProcess, world: SimWorld): void {
     if (Placements.isUnchanged(envoy, by)) return;
+    const { processes } = world;
+    this.#report(by, this.#recoveries.onServed(envoy, by, world));
     this.#report(by, Placements.served(envoy, by));
     const hadTwoOwners = this.#placements.hadTwoOwners(envoy, processes);
     // A bolt that was fenced, restored or removed learns of moved envoys later, from the other bolts.
@@ -340,15 +341,14 @@ export class Checker {
     const { roster } = bolt;
     const view = roster.view();
     const undone = new Set(view.undone.map(({ row }) => row));
-    for (const { what, by, genesis, row, admits } of this.#acknowledged) {
+    for (const { what, by, genesis, row, admits, atUs } of this.#acknowledged) {
       if (genesis !== view.genesis) continue;
       const held = roster.get(row);
       const isListed = undone.has(row) || (admits !== null && view.orphans.has(admits));
       if (held === undefined) {
-        const witnesses = by.isUp() ? [by] : (this.#world?.processes ?? []);
-        if (witnesses.some((one) => listsAsUndone(one, row))) continue;
         const holders = this.#holdersOf(row);
-        if (holders.length === 0 && this.#mayBeUnheard(by, row)) this.excuse(orderUnheard);
+        if ([by, ...holders].some((one) => isUndoneBy(roster, one, row))) this.excuse(undoneRowUnspread);
+        else if (holders.length === 0 && this.#mayBeUnheard(by, row, atUs)) this.excuse(orderUnheard);
         else if (holders.length > 0 && holders.every((one) => areSevered(one, process))) this.excuse(sidesSevered);
         else this.#report(process, [["I2", `lacks ${what} (${row.slice(0, 12)})`]]);
       } else if (!view.counts(row) && !isListed) {
@@ -363,10 +363,11 @@ export class Checker {
     return world.processes.filter((process) => process.bolt()?.roster.get(row) !== undefined && !isGone(process));
   }
 
-  /** Whether the writer of a row was restored or cloned, has departed, or is off with the row on its disk. */
-  #mayBeUnheard(by: SimProcess, row: RowId): boolean {
+  /** Whether the writer of a row was restored since, has a clone, has departed, or is off with the row on its disk. */
+  #mayBeUnheard(by: SimProcess, row: RowId, acknowledgedUs: number): boolean {
     return (
-      this.#exempt.has(by) ||
+      (this.#exempt.get(by) ?? -1) >= acknowledgedUs ||
+      this.#isClone(by, required(this.#world, "the checker is not attached to a world")) ||
       isGone(by) ||
       (!by.isUp() && by.disk.saved().rows.some(({ message }) => message.id === row))
     );
@@ -463,17 +464,10 @@ function isShutOut(process: SimProcess, healthy: readonly SimProcess[]): boolean
   return views.some((view) => hasDeparted(view, process.id)) && process.status()?.phase === "unadmitted";
 }
 
-/**
- * Whether a server lists the row as undone. Rows beyond a cut are not passed on, so only their writer and the bolts
- * that got them before the removal can list them.
- */
-function listsAsUndone(by: SimProcess, row: RowId): boolean {
-  return (
-    by
-      .bolt()
-      ?.roster.view()
-      .undone.some((undone) => undone.row === row) === true
-  );
+/** Whether the witness lists the row as undone, by a row that this roster has too. */
+function isUndoneBy(roster: Roster, witness: SimProcess, row: RowId): boolean {
+  const undone = witness.bolt()?.roster.view().undone ?? [];
+  return undone.some((one) => one.row === row && roster.get(one.by) !== undefined);
 }
 
 /** The forms of secret bytes in a text: hex, and base64 of either alphabet at each of its three alignments. */

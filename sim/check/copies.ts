@@ -27,7 +27,7 @@ const copyPutBack = declareExcuse({
   of: "I15",
   page: "STANDBY.md",
   says: "A copy that is put back from a snapshot lacks acknowledged writes until it has caught up.",
-  check: "copy",
+  shownBy: ["copy"],
 });
 
 export const copyStates = ["none", "behind", "current", "diverged"] as const;

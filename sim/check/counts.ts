@@ -10,7 +10,7 @@ import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
 import { enrollmentForgotten, orderUnheard, silentMachineForgotten } from "./admitted-limits.ts";
 import type { Excuse } from "./excuse.ts";
-import { waitsByRule } from "./placements.ts";
+import { hasLostItsName, waitsByRule } from "./placements.ts";
 import type { Finding } from "./roster-checks.ts";
 
 /** An envoy as the disks of its agents describe it. */
@@ -53,7 +53,9 @@ export class Counts {
   ): (readonly [SimProcess, Finding])[] {
     const placed = placedOf(envoys);
     const waiting = new Set(
-      envoys.filter((envoy) => lost.has(envoy) || waitsByRule(envoy, envoys, healthy)).map(({ id }) => id),
+      envoys
+        .filter((envoy) => lost.has(envoy) || waitsByRule(envoy, envoys, healthy) || hasLostItsName(envoy, healthy))
+        .map(({ id }) => id),
     );
     // These agents were restored to before they enrolled and cannot enroll again. To their bolt they are just silent.
     const forgetful = new Set(envoys.filter(({ id, saved }) => saved === null && !placed.has(id)).map(({ id }) => id));
@@ -117,7 +119,8 @@ function missingFindings(
     // The bolt accounts for an envoy that it holds or has removed. For an agent that is off or ignores redirects, any
     // record will do, because the agent may not have learned yet that it was moved.
     const isNamed = state === "held" || state === "removed" || (state !== undefined && !isHealthy);
-    const isForgotten = state === undefined && !isHealthy && process.disk.restores > 0;
+    // I21 judges whether a restored bolt has the record back; even then it only expects the machine.
+    const isForgotten = (state ?? "granted") === "granted" && !isHealthy && process.disk.restores > 0;
     if (isForgotten) onExcuse?.(silentMachineForgotten);
     return isNamed || isForgotten ? [] : [`does not count ${hostname}, which is there`];
   });

@@ -9,8 +9,8 @@ export interface Excuse {
   /** A file in docs, and one sentence of it. */
   readonly page: string;
   readonly says: string;
-  /** The check of `doctor` that shows an operator that the limit has struck; null if no server can know that. */
-  readonly check: string | null;
+  /** The checks of `doctor` that show an operator that the limit has struck, or in a few words why none does. */
+  readonly shownBy: readonly [string, ...string[]] | { readonly none: string };
 }
 
 const declared: Excuse[] = [];

@@ -5,6 +5,7 @@
  * never at status reports. In the parameters, `healthy` are the bolts that run at the end of the scenario, and `all`
  * includes those that are off.
  */
+import type { Bolt } from "../../src/core/bolt/bolt.ts";
 import {
   compareHeights,
   comparePlacements,
@@ -13,6 +14,7 @@ import {
 } from "../../src/core/fleet-model/placement.ts";
 import { placementOf, type EnvoyRecord } from "../../src/core/fleet-model/record.ts";
 import type { BoltId, EnvoyId } from "../../src/core/kernel/id.ts";
+import { hasDeparted } from "../../src/core/roster/view.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { Finding } from "./roster-checks.ts";
@@ -151,7 +153,12 @@ function isExcused(
   healthy: readonly SimProcess[],
   all: readonly SimProcess[],
 ): boolean {
-  return !envoy.isHealthy() || isTakenOut(envoy, healthy, all) || waitsByRule(envoy, envoys, healthy);
+  return (
+    !envoy.isHealthy() ||
+    isTakenOut(envoy, healthy, all) ||
+    waitsByRule(envoy, envoys, healthy) ||
+    hasLostItsName(envoy, healthy)
+  );
 }
 
 /**
@@ -169,31 +176,33 @@ export function isStranded(
   return members.some(({ id }) => wereFenced.has(id)) && !members.some(({ id }) => known.includes(id));
 }
 
-/** Whether the agent was told the address of a clone that is off, and has the right address of no running member. */
-export function knowsOnlyOldAddresses({ saved }: SimEnvoy, all: readonly SimProcess[]): boolean {
+/** Whether the agent was told the address of a clone, and has the right address of no running member. */
+export function knowsOnlyClones({ saved }: SimEnvoy, all: readonly SimProcess[]): boolean {
   if (saved === null) return false;
   const { placement, addresses } = saved.assignment.message;
   const endpoints = [{ bolt: placement.owner, addresses }, ...(saved.fallback?.message.endpoints ?? [])];
   const known = all.filter(({ id, config }) =>
     endpoints.some((one) => one.bolt === id && one.addresses.some((at) => config.addresses.grpc.includes(at))),
   );
-  const hasTwin = (process: SimProcess): boolean => all.some((one) => one !== process && one.id === process.id);
-  return known.some(hasTwin) && !known.some((process) => process.status()?.phase === "member");
+  const isClone = ({ id, index }: SimProcess): boolean => all.some((one) => one.id === id && one.index < index);
+  return known.some(isClone) && !known.some((process) => process.status()?.phase === "member");
 }
 
-/** Whether the agent's bolt is out of the spanner, and the others refuse it because another key has its hostname. */
-export function hasLostItsName(envoy: SimEnvoy, healthy: readonly SimProcess[]): boolean {
-  if (envoy.refusal !== "IDENTITY_CONFLICT") return false;
-  const members = healthy.filter((process) => process.status()?.phase === "member");
-  const holdsName = (process: SimProcess): boolean =>
-    Array.from(process.bolt()?.ledger.entries() ?? []).some(({ record }) => {
-      return (
-        record.envoy !== envoy.id &&
-        record.hostname === envoy.saved?.receipt.message.hostname &&
-        record.state.type !== "removed"
-      );
-    });
-  return members.every(({ id }) => id !== envoy.placement()?.owner) && members.some(holdsName);
+/**
+ * Whether the agent is refused because a member has its hostname on record for another key, and the bolt that owns or
+ * placed it is out of the spanner.
+ */
+export function hasLostItsName({ id, refusal, saved }: SimEnvoy, healthy: readonly SimProcess[]): boolean {
+  if (refusal !== "IDENTITY_CONFLICT" || saved === null) return false;
+  const { issuer, hostname, placement } = saved.assignment.message;
+  const members = healthy.flatMap((process) => (process.status()?.phase === "member" ? (process.bolt() ?? []) : []));
+  const holdsName = ({ ledger }: Bolt): boolean =>
+    Array.from(ledger.entries()).some(
+      ({ record }) => record.envoy !== id && record.hostname === hostname && record.state.type !== "removed",
+    );
+  const isOfFormerBolt = ({ roster }: Bolt): boolean =>
+    [issuer, placement.owner].some((one) => hasDeparted(roster.view(), one));
+  return members.some(isOfFormerBolt) && members.some(holdsName);
 }
 
 /**
@@ -206,7 +215,7 @@ export function waitsByRule(
   envoys: readonly SimEnvoy[],
   healthy: readonly SimProcess[],
 ): boolean {
-  if ((!isUnconfirmed && refusal !== "IDENTITY_CONFLICT") || saved === null) return false;
+  if (!isUnconfirmed || refusal === "IDENTITY_CONFLICT" || saved === null) return false;
   const { issuer, envoy, hostname, placement } = saved.assignment.message;
   const members = healthy.filter((process) => process.status()?.phase === "member");
   const owners = members.filter(({ id }) => id === placement.owner);
@@ -220,9 +229,7 @@ export function waitsByRule(
     const rows = view.admitted.flatMap(({ id }) => bolt.replicaOf(id)?.tree.get({ envoy, hostname }) ?? []);
     const isInFleet = rows.length > 0 && rows.every(({ placedBy }) => placedBy !== "nobody");
     const isKnown = record === undefined ? isInFleet : record.hostname === hostname && record.state.type !== "removed";
-    const status = view.byId.get(issuer)?.standing.status;
-    if (refusal === "IDENTITY_CONFLICT") return isNameShared && (status === "removed" || status === "left");
-    return status === "removed" && (isNameShared || !isKnown);
+    return view.byId.get(issuer)?.standing.status === "removed" && (isNameShared || !isKnown);
   });
 }
 

@@ -80,7 +80,7 @@ gossip:
     with: ""
   past-beacon-ignored:
     bug: A bolt from a backup does not ask what became of its fleet.
-    about: all
+    about: membership
     in: src/core/rooms/gossip/received-beacons.ts
     replace: if (message.fleet.root === ctx.world.fleetHead().root) return;
     with: return;

@@ -23,7 +23,7 @@ const ownRouting = declareExcuse({
   of: "I13",
   page: "SCRIPTING.md",
   says: "Each bolt judges that by the pins and patterns that it knows, also at a vector.",
-  check: null,
+  shownBy: { none: "It passes as soon as the rosters agree." },
 });
 
 /**

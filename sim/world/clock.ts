@@ -8,6 +8,8 @@ import { micros, type Micros } from "../../src/core/kernel/time.ts";
 export const epochMs = 1_767_225_600_000;
 
 export class SimClock {
+  /** The largest share by which it has ever run slow. */
+  slowness = 0;
   #offsetMs = 0;
   #driftPpm = 0;
   #frozenAtMs: number | null = null;
@@ -40,6 +42,7 @@ export class SimClock {
     this.#baseMonotonicUs = this.monotonic(simulatedUs);
     this.#baseUs = simulatedUs;
     this.#driftPpm = ppm;
+    this.slowness = Math.max(this.slowness, -ppm / 1_000_000);
   }
 
   /** Stops the wall clock, or lets it go on. */

@@ -22,6 +22,7 @@ test("MU-2 SM-9 oracles kill planted bugs, which reach no file", () => {
   const before = files.map((file) => statSync(file).mtimeMs);
   const oracles = {
     "invite-spent-twice": "I3",
+    "past-beacon-ignored": "I21",
     "oldest-policy-served": "I17",
     "rollback-pushed-at-home": "I18",
     "sb-1-serves-from-copy": "I16",

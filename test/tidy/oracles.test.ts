@@ -13,7 +13,8 @@ test("SM-101 every excuse quotes a sentence of the manual, and names a check tha
   const unquoted = excuses.filter(({ page, says }) => pages.get(`docs/${page}`)?.includes(flowing(says)) !== true);
   expect(unquoted).toEqual([]);
   const checks = pages.get("docs/CHECKS.md") ?? "";
-  expect(excuses.filter(({ check }) => check !== null && !checks.includes(`\`${check}\``))).toEqual([]);
+  const cited = excuses.flatMap(({ shownBy }) => ("none" in shownBy ? [] : shownBy));
+  expect(cited.filter((check) => !checks.includes(`\`${check}\``))).toEqual([]);
 });
 
 test("SM-102 the model of promises imports nothing of the rooms, and does not look into a bolt", () => {

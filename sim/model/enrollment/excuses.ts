@@ -7,7 +7,7 @@ const unheard = declareExcuse({
   of: "P2, P6",
   page: "REMOVALS.md",
   says: "Until then, a bolt that is cut off from all that know may serve or adopt the machine, and accept the token.",
-  check: "removals",
+  shownBy: ["removals", "peer NAME", "isolation"],
 });
 
 const lost = declareExcuse({
@@ -15,15 +15,17 @@ const lost = declareExcuse({
   of: "P2, P6",
   page: "REMOVALS.md",
   says: "A removal is lost if every disk that holds it is lost or restored before another bolt has heard of it.",
-  check: null,
+  shownBy: {
+    none: "No server has it any more. `restore` lists what comes back, if it can read the data that it replaces.",
+  },
 });
 
 export const undoneByCut = declareExcuse({
-  name: "a cut has undone the removal of a machine",
+  name: "a cut with a time undoes a removal that was ordered elsewhere",
   of: "P2",
   page: "REMOVALS.md",
-  says: "`--cut` undoes the removals of machines that were ordered at that bolt after that row.",
-  check: null,
+  says: "With a time, the cut therefore also undoes the removals that only that bolt has signed, whoever ordered them",
+  shownBy: { none: "The answer lists each machine, and so does its dry run." },
 });
 
 /** The excuse of a bolt that need not know these news. */

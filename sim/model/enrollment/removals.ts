@@ -59,8 +59,9 @@ export class Removals {
       if (servesBlindly(by)) scene.fail("P2", by, `serves ${envoy.hostname} without any news, and does not say so`);
       return scene.excuse(ignoranceOf([removal.news]));
     }
-    if (this.#undoings.some((sent) => mayUndo(scene, sent, envoy.id, removal.order))) return scene.excuse(undoneByCut);
-    scene.fail("P2", by, `serves ${envoy.hostname}, which an operator has taken out`);
+    const undoings = this.#undoings.filter((sent) => mayUndo(scene, sent, envoy.id, removal.order));
+    if (undoings.length === 0) scene.fail("P2", by, `serves ${envoy.hostname}, which an operator has taken out`);
+    else if (!undoings.some((sent) => isAimedAt(sent, removal.order))) scene.excuse(undoneByCut);
   }
 
   /** Called when a bolt tells a machine that it is out. */
@@ -116,9 +117,11 @@ export class Removals {
       const { envoy, removal } = machine;
       const listed = envoys.find((one) => one.envoy === envoy.id);
       const orders = machines.takeOutsOf(machine);
-      const isChosen = orders.some((order) => order.to.id === request.bolt);
-      if (listed !== undefined && !isChosen && !orders.some((order) => mayBeSignedAlone(scene, sent, order)))
-        scene.fail("P2", to, `undoes a removal of ${envoy.hostname} that is not meant`);
+      const isChosen = orders.some((order) => isAimedAt(sent, order));
+      if (listed !== undefined && !isChosen) {
+        if (orders.some((order) => mayBeSignedAlone(scene, sent, order))) scene.excuse(undoneByCut);
+        else scene.fail("P2", to, `undoes a removal of ${envoy.hostname} that is not meant`);
+      }
       const isDue =
         isChosen && orders.length === 1 && request.sinceMs === 0 && this.#undoings.every((one) => one === sent);
       if (
@@ -173,17 +176,21 @@ function servesBlindly(server: SimProcess): boolean {
  * A cut with a time also undoes what only the removed bolt has signed. That bolt signs the order of another one if a
  * fault kept that one's entry from it.
  */
-function mayBeSignedAlone(scene: Facts["scene"], { request }: SentRequest, { answer }: SentRequest): boolean {
+function mayBeSignedAlone(scene: Facts["scene"], { request }: SentRequest, { answer, sentUs }: SentRequest): boolean {
   if (request.type !== "removals-undo" || request.sinceMs === null) return false;
   const hasReachedAll = answer?.type === "taken-out" && answer.missing.length === 0;
-  return !hasReachedAll || scene.history.rewinds.length > 0;
+  return !hasReachedAll || scene.history.rewinds.some(({ atUs }) => atUs >= sentUs);
+}
+
+/** Whether the first order is to undo the removals of the bolt at which the second was given. */
+function isAimedAt({ request }: SentRequest, removal: SentRequest): boolean {
+  return request.type === "removals-undo" && request.bolt === removal.to.id;
 }
 
 /** Whether the first order may have undone the removal of this key by the second. */
 function mayUndo(scene: Facts["scene"], undoing: SentRequest, key: EnvoyId, removal: SentRequest): boolean {
-  const { request, answer } = undoing;
-  if (request.type !== "removals-undo") return false;
-  if (request.bolt !== removal.to.id && !mayBeSignedAlone(scene, undoing, removal)) return false;
+  const { answer } = undoing;
+  if (!isAimedAt(undoing, removal) && !mayBeSignedAlone(scene, undoing, removal)) return false;
   if (answer?.type !== "removals-undone") return outcomeOf(undoing) === "uncertain";
   return (
     answer.count > answer.envoys.length || answer.envoys.some(({ envoy, isNameTaken }) => envoy === key && !isNameTaken)

@@ -20,7 +20,7 @@ const forgottenMachines = declareExcuse({
   of: "P7",
   page: "OPERATING.md",
   says: "A bolt that was restored, or has lost its database, cannot drain the machines that it has forgotten until they check in.",
-  check: null,
+  shownBy: { none: "The bolt cannot know of machines that it has forgotten." },
 });
 
 export class DrainsJudge implements Judge {

@@ -9,7 +9,7 @@ import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/age
 import type { Placement } from "../../../src/core/fleet-model/placement.ts";
 import type { BoltId } from "../../../src/core/kernel/id.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
-import { declareExcuse } from "../../check/excuse.ts";
+import { offerLeft } from "../../check/admitted-limits.ts";
 import type { ScenarioEvent } from "../../scenario/grammar.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
@@ -25,14 +25,6 @@ import { reportOf, type Sight, type Sights } from "./sights.ts";
 const handOverUs = 6_000_000;
 /** Streams are open again this long after a fault. */
 const relinkUs = 40_000_000;
-
-const followedOffer = declareExcuse({
-  name: "a machine follows the offer of a refused reassign",
-  of: "P1, P2",
-  page: "SCRIPTING.md",
-  says: "If the machine later cannot reach its bolt, it may follow that offer.",
-  check: null,
-});
 
 export class MovesJudge implements Judge {
   readonly #scene: Scene;
@@ -171,7 +163,7 @@ export class MovesJudge implements Judge {
     if (target !== undefined && !this.#orders.mayBeActive(target, fromUs - handOverUs))
       this.#scene.fail("P2", by, `has handed ${what}, which is being drained`);
     if (isReassigned) return;
-    if (order === undefined && by.id !== held.owner && this.#wasOffered(envoy, to)) this.#scene.excuse(followedOffer);
+    if (order === undefined && by.id !== held.owner && this.#wasOffered(envoy, to)) this.#scene.excuse(offerLeft);
     else if (order === undefined) this.#scene.fail("P2", by, `has handed ${what}, and no order in force says so`);
     else if (other === undefined && isDirect) this.#judgeRate(order, by);
   }

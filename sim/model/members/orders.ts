@@ -8,7 +8,7 @@
 import type { RowId } from "../../../src/core/kernel/id.ts";
 import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin.ts";
 import type { Row } from "../../../src/core/roster/row.ts";
-import { declareExcuse } from "../../check/excuse.ts";
+import { revocationUnheard } from "../../check/admitted-limits.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { isDryRun, type SentRequest } from "../history.ts";
 import type { Audit, Judge, PromiseId, Scene } from "../judge.ts";
@@ -52,14 +52,6 @@ const forMembers: readonly AdminRequest["type"][] = [
   "reassign",
   "recovery-replace",
 ];
-
-const unheardRevocation = declareExcuse({
-  name: "a member has not heard that an invite was revoked",
-  of: "P6, I3",
-  page: "OPERATING.md",
-  says: "A member that has not heard of the revocation still redeems a key-bound invite.",
-  check: null,
-});
 
 /** An order that takes longer has waited for a timeout, in which much may have changed and changed back. */
 const quickUs = 1_000_000;
@@ -146,7 +138,7 @@ export class OrdersJudge implements Judge {
     );
     if (revoked?.type !== "revoked" || !isFirst) return;
     const hasHeard = known.counting("revoke").some(({ body }) => body.mint === mint);
-    if (revoked.invite.mode === "key-bound" && !hasHeard) this.#scene.excuse(unheardRevocation);
+    if (revoked.invite.mode === "key-bound" && !hasHeard) this.#scene.excuse(revocationUnheard);
     else this.#scene.fail("P6", to, "has joined by an invite whose revocation was confirmed");
   }
 

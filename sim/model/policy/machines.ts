@@ -28,7 +28,7 @@ const fileLost = declareExcuse({
   of: "P3",
   page: "PUBLISHING.md",
   says: "it serves the version anyway and keeps trying; its machines ask other bolts, and `doctor` names the file",
-  check: "policy",
+  shownBy: ["policy"],
 });
 
 /** A catalog that a bolt has sent. */

@@ -32,7 +32,7 @@ const pushLost = declareExcuse({
   of: "P2",
   page: "AGENT.md",
   says: "may miss a push that still waited at that bolt; push again",
-  check: null,
+  shownBy: { none: "No server has the push any more. The machine still runs at its interval." },
 });
 
 const machinesMax = 300;

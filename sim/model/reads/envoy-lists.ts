@@ -28,8 +28,8 @@ const shownTwice = declareExcuse({
   name: "a bolt that has not heard of a move still lists the machine",
   of: "P5",
   page: "SCRIPTING.md",
-  says: "Until a bolt that was dead, cut off or restored has heard that an envoy left it, a list that is filtered, or in another order than by hostname, may show the envoy there too.",
-  check: null,
+  says: "Until a bolt that was dead, cut off or restored has heard that an envoy left it, a list that is filtered, or in another order than by hostname, may show the envoy there too. Such a list may also have an envoy twice that moves while it is read, and any list one that was renamed.",
+  shownBy: { none: "The bolt cannot know yet, and it passes when it does." },
 });
 
 const onlyPromised = declareExcuse({
@@ -37,7 +37,7 @@ const onlyPromised = declareExcuse({
   of: "P4, P5",
   page: "SCRIPTING.md",
   says: "An envoy whose hand-over broke off is listed as moving whenever the target does not reach the source.",
-  check: null,
+  shownBy: ["peer NAME", "isolation"],
 });
 
 /** What some answers claim to know: each bolt up to its own moment, and so all of them from `fromUs`. */

@@ -23,14 +23,21 @@ const notJournaled = declareExcuse({
   of: "P9",
   page: "AUDIT.md",
   says: "While the disk takes no writes, entries go to the log as `not-journaled`.",
-  check: "disk",
+  shownBy: ["disk"],
+});
+const refusedWhileStopping = declareExcuse({
+  name: "a server that stops takes no entries",
+  of: "P9",
+  page: "AUDIT.md",
+  says: "An order that a stopping server refuses with `BUSY` may have no entry.",
+  shownBy: { none: "The answer says that the order was refused." },
 });
 const wentWithDisk = declareExcuse({
   name: "entries go with their disk",
   of: "P9",
   page: "AUDIT.md",
   says: "A journal goes with its bolt's disk or identity, and others do not ask a removed bolt: export first.",
-  check: "journal of NAME",
+  shownBy: ["journal of NAME"],
 });
 
 /** So many refusals of one kind are written at once. */
@@ -157,8 +164,8 @@ export class JournalJudge {
       this.#scene.history.events.some(
         (one) => "fault" in one && one.fault === "stop" && one.bolt === server.name && nowUs < one.at + stopUs,
       );
-    if (isStopping || server.disk.fault !== "none" || status?.storeFailed !== null)
-      return this.#scene.excuse(notJournaled);
+    if (isStopping) return this.#scene.excuse(refusedWhileStopping);
+    if (server.disk.fault !== "none" || status?.storeFailed !== null) return this.#scene.excuse(notJournaled);
     const hasWitness = status.phase === "member" && status.bolts.some(({ linkUp }) => linkUp === true);
     this.#due.push({ ...entry, server, atUs: nowUs, epoch: server.epoch(), hasWitness });
   }

@@ -6,6 +6,7 @@ import type { EnvoyId } from "../../../src/core/kernel/id.ts";
 import type { RunQuery, RunReport } from "../../../src/core/protocol/runs.ts";
 import { declareExcuse } from "../../check/excuse.ts";
 import type { SimProcess } from "../../world/process.ts";
+import { outcomeOf } from "../history.ts";
 import { boundsOf, viewOf } from "./envoy-lists.ts";
 import { startUsOf, statusBy, type Evidence } from "./fleet-truth.ts";
 import type { Acknowledged, Machine } from "./machine-log.ts";
@@ -18,7 +19,7 @@ const wentWithDisk = declareExcuse({
   of: "P4",
   page: "SCRIPTING.md",
   says: "A run is lost with the disk of the bolt that took it, and is in no list once that bolt has left or was removed, unless a standby has a copy.",
-  check: null,
+  shownBy: { none: "No server has the runs, and nothing brings them back." },
 });
 
 const reportedAgain = declareExcuse({
@@ -26,7 +27,7 @@ const reportedAgain = declareExcuse({
   of: "P4",
   page: "SCRIPTING.md",
   says: "An agent that was restored from a backup, or cloned, may report a run again under a new number, or replace the run of the same number at a bolt that it returns to.",
-  check: null,
+  shownBy: { none: "Nothing is to be done, and the next run is reported as usual." },
 });
 
 const onlyByKey = declareExcuse({
@@ -34,7 +35,7 @@ const onlyByKey = declareExcuse({
   of: "P4",
   page: "SCRIPTING.md",
   says: "The runs of a removed envoy stay in `runs list`, and are found by its whole key alone.",
-  check: null,
+  shownBy: { none: "It follows from the removal, and nothing is lost." },
 });
 
 /** The retention that the manual states. */
@@ -153,8 +154,9 @@ function wasReplaced(
 }
 
 function mayBeOut({ scene }: Evidence, { hostnames, agent }: Machine, { toUs }: Span): boolean {
-  return scene.history.requests.some(({ request, sentUs }) => {
-    if (request.type !== "take-out" || request.dryRun || sentUs > toUs) return false;
+  return scene.history.requests.some((sent) => {
+    const { request, sentUs } = sent;
+    if (request.type !== "take-out" || request.dryRun || sentUs > toUs || outcomeOf(sent) === "refused") return false;
     return hostnames.has(request.envoy.toLowerCase()) || agent.id.startsWith(request.envoy);
   });
 }

@@ -8,6 +8,7 @@ import { compareText } from "../../../src/core/kernel/collections.ts";
 import { errorOf } from "../../../src/core/kernel/errors/catalog.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { StatusReport } from "../../../src/core/protocol/status.ts";
+import { offerLeft } from "../../check/admitted-limits.ts";
 import { declareExcuse } from "../../check/excuse.ts";
 import { dryRunOf, orderIn } from "../../world/orders.ts";
 import type { SimProcess } from "../../world/process.ts";
@@ -18,28 +19,23 @@ import { Consequences, keptOffer } from "./consequences.ts";
 /** In larger worlds a status costs too much to take two for each order. */
 const statusServersMax = 20;
 
-const leftOffer = declareExcuse({
-  name: "a refused reassign leaves its offer",
-  of: "P1",
-  page: "SCRIPTING.md",
-  says: "A refused `reassign` may leave its offer on record at the target, where it serves no machine.",
-  check: null,
-});
-
 const notSignedYet = declareExcuse({
   name: "a dry run of an author's publish does not judge its signatures",
   of: "P1",
   page: "AUTHORS.md",
   says: "A plain dry run comes before the signing, so the publish may still be refused for its signatures.",
-  check: null,
+  shownBy: { none: "The answer to the order says it." },
 });
+
+/** A release lacks signatures, or was signed on top of another one than is live. */
+const ofSignatures: ReadonlySet<string> = new Set(["AUTHOR_NEEDED", "TOO_MANY_PROPOSALS", "PLAN_CHANGED"]);
 
 const targetNotAsked = declareExcuse({
   name: "a dry run does not ask the receiving side",
   of: "P1",
   page: "SCRIPTING.md",
   says: "The dry run of a `join` does not ask the spanner, nor that of a `reassign` the target, so these may still refuse.",
-  check: null,
+  shownBy: { none: "The answer to the order says it." },
 });
 
 const cutNotGathered = declareExcuse({
@@ -47,7 +43,7 @@ const cutNotGathered = declareExcuse({
   of: "P1",
   page: "SCRIPTING.md",
   says: "The dry run of `spanner bolt remove` asks no other bolt, so the removal may get a later cut, or another signer.",
-  check: null,
+  shownBy: { none: "The answer to the order says it." },
 });
 
 interface Order {
@@ -127,11 +123,16 @@ export class NoChange implements Judge {
     }
     if ("dryRun" in answer && answer.dryRun) this.#fail(order, "was no dry run, and its answer says that it was");
     this.#judgeChange(order);
-    if (order.hasLeftOffer && outcomeOf(sent) === "refused") this.#scene.excuse(leftOffer);
+    if (order.hasLeftOffer && outcomeOf(sent) === "refused") this.#scene.excuse(offerLeft);
     const difference = order.preview === null || order.isDisturbed ? null : differenceOf(order.preview, answer);
     if (difference === null) return;
     if (answer.type === "refused" && order.hasAskedReceiver) this.#scene.excuse(targetNotAsked);
-    else if (answer.type === "refused" && "sent" in sent.request && sent.request.sent !== undefined)
+    else if (
+      answer.type === "refused" &&
+      "sent" in sent.request &&
+      sent.request.sent !== undefined &&
+      ofSignatures.has(answer.refusal.code)
+    )
       this.#scene.excuse(notSignedYet);
     else if (order.hasAskedMembers && /^in removed\.(?:cut|by)/u.test(difference)) this.#scene.excuse(cutNotGathered);
     else this.#fail(order, `answers otherwise than its dry run: ${difference}`);

@@ -4,6 +4,7 @@ import { loadFindings, stateFindings } from "../../../sim/check/bounds.ts";
 import { Counts } from "../../../sim/check/counts.ts";
 import { ownersOf, probesOf, scanFindings } from "../../../sim/check/owners.ts";
 import { Placements } from "../../../sim/check/placements.ts";
+import { Recoveries } from "../../../sim/check/recoveries.ts";
 import type { SimEnvoy } from "../../../sim/world/envoy.ts";
 import type { SimProcess } from "../../../sim/world/process.ts";
 import type { Bolt } from "../../../src/core/bolt/bolt.ts";
@@ -184,4 +185,26 @@ test("PL-19 no bolt counts an envoy whose disk was put back to before its remova
     '- {at: 120s, fault: agent-old-image, envoys: "*", copy: removed}',
   ]);
   expect([violations, run.bolt("b1").bolt()?.counters().envoys]).toEqual([[], 0]);
+});
+
+test("SM-9 I21 a restored bolt that lacks a machine which its peers know is reported, unless there was a fault", () => {
+  const findingsWith = (isDisturbed: boolean): unknown => {
+    const { run } = playLines([
+      ...three.slice(0, 5),
+      "  - {at: 20s, fault: keep-image, bolt: b1, as: old}",
+      ...three.slice(5),
+    ]);
+    const { world } = run;
+    const b1 = run.bolt("b1");
+    const recoveries = new Recoveries();
+    recoveries.onStart(b1, world);
+    b1.crash(false);
+    b1.disk.restore(required(run.images.get("old"), "no backup was taken"));
+    b1.start();
+    recoveries.onStart(b1, world);
+    if (isDisturbed) run.bolt("b2").restart();
+    return recoveries.onServed(required(world.envoys[0], "no agent enrolled"), b1, world);
+  };
+  expect(findingsWith(false)).toEqual([["I21", expect.stringContaining("back from its peers")]]);
+  expect(findingsWith(true)).toEqual([]);
 });

@@ -1,0 +1,110 @@
+/**
+ * Oracle I21: a restored bolt that reaches its peers gets back the machines that they know of it, while agents wait
+ * (PL-21). Machines that run would soon hide a loss by checking in, so this is judged as soon as the first is served.
+ */
+import type { FleetKey, FleetRow } from "../../src/core/fleet-model/fleet-row.ts";
+import type { Bolt } from "../../src/core/bolt/bolt.ts";
+import type { SimEnvoy } from "../world/envoy.ts";
+import type { SimProcess } from "../world/process.ts";
+import type { SimWorld } from "../world/world.ts";
+import type { Finding } from "./roster-checks.ts";
+
+/** A restored bolt that has not been judged yet. */
+interface Recovery {
+  /** The machines that its backup lacks, and that all its peers have in their copies of its fleet. */
+  readonly forgotten: readonly FleetKey[];
+  /** When agents stop waiting, even if the fleet has not come. */
+  readonly staleUs: number;
+  /** The count of `disturbances` at its start. */
+  readonly disturbances: number;
+}
+
+export class Recoveries {
+  readonly #last = new Map<SimProcess, { readonly bolt: Bolt; readonly restores: number }>();
+  readonly #open = new Map<SimProcess, Recovery>();
+
+  onStart(process: SimProcess, world: SimWorld): void {
+    const { disk, config } = process;
+    const before = this.#last.get(process);
+    const bolt = process.bolt();
+    this.#open.delete(process);
+    if (bolt === null) return;
+    this.#last.set(process, { bolt, restores: disk.restores });
+    if (before === undefined || before.restores === disk.restores || hasFaults(world)) return;
+    const forgotten = knownToPeers(process, bolt, before.bolt, world).filter(
+      ({ envoy, hostname }) => bolt.ledger.get(envoy) === undefined && bolt.ledger.holderOf(hostname) === undefined,
+    );
+    const staleUs = world.loop.nowUs + (config.staleAfterUs ?? 3 * config.tier1Us);
+    if (forgotten.length > 0) this.#open.set(process, { forgotten, staleUs, disturbances: disturbances(world) });
+  }
+
+  /** A bolt that serves a forgotten hostname has stored a record for it, and before that those that it got back. */
+  onServed({ hostname }: SimEnvoy, by: SimProcess, world: SimWorld): Finding[] {
+    const isForgotten = this.#open.get(by)?.forgotten.some((one) => one.hostname === hostname) === true;
+    return isForgotten ? this.#judge(by, world) : [];
+  }
+
+  /** Judges the bolts whose wait is over. */
+  check(world: SimWorld): (readonly [SimProcess, Finding])[] {
+    if (this.#open.size === 0) return [];
+    if (hasFaults(world)) this.#open.clear();
+    return [...this.#open].flatMap(([process, { staleUs }]) =>
+      world.loop.nowUs < staleUs ? [] : this.#judge(process, world).map((finding) => [process, finding] as const),
+    );
+  }
+
+  #judge(process: SimProcess, world: SimWorld): Finding[] {
+    const recovery = this.#open.get(process);
+    const ledger = process.bolt()?.ledger;
+    this.#open.delete(process);
+    if (ledger === undefined || recovery?.disturbances !== disturbances(world) || hasFaults(world)) return [];
+    const lost = recovery.forgotten.find(({ envoy }) => ledger.recordOrRemoval(envoy) === undefined);
+    return lost === undefined ? [] : [["I21", `was restored, and has not got ${lost.hostname} back from its peers`]];
+  }
+}
+
+/**
+ * The rows that every running peer has of this bolt, also one that was removed after the backup. There are none unless it can expect them: no server has a
+ * clone, it knows where to find a peer, and each peer has a heartbeat and the fleet of its `former` process.
+ */
+function knownToPeers(process: SimProcess, bolt: Bolt, former: Bolt, { processes }: SimWorld): FleetRow[] {
+  const { id } = process;
+  const others = processes.filter((other) => other !== process);
+  const { genesis, members, fenced } = bolt.roster.view();
+  const peers = others.flatMap((other) => {
+    const view = other.bolt()?.roster.view();
+    return view?.genesis === genesis && [...view.members, ...members].some((one) => one.id === other.id) ? other : [];
+  });
+  const isAtHand = (peer: SimProcess): boolean =>
+    members.some((one) => one.id === peer.id) && !fenced.has(peer.id) && peer.host === peer.name;
+  const hasTwins = new Set(processes.map((one) => one.id)).size < processes.length;
+  if (hasTwins || process.host !== process.name || !peers.some(isAtHand)) return [];
+  const trees = peers.map((peer) => {
+    const isMember = peer.bolt()?.roster.view().byId.get(id)?.standing.status === "member";
+    const copy = isMember && peer.beaconAgeMs(id) !== null ? peer.bolt()?.replicaOf(id) : undefined;
+    return copy?.version.incarnation === former.fleetRows?.version.incarnation ? copy?.tree : undefined;
+  });
+  const isEverywhere = (row: FleetRow): boolean =>
+    trees.every((tree) => (tree?.get(row)?.placedBy ?? "nobody") !== "nobody");
+  return [...(trees[0]?.rows() ?? [])].filter(isEverywhere);
+}
+
+function hasFaults({ conditions, processes }: SimWorld): boolean {
+  return conditions.hasFaults() || processes.some(isAiling);
+}
+
+function isAiling(process: SimProcess): boolean {
+  const { disk } = process;
+  const outline = process.outline();
+  return (
+    process.isPaused() ||
+    disk.fault !== "none" ||
+    disk.slowUs > 0 ||
+    Boolean(outline?.storeFailed ?? outline?.isStalled)
+  );
+}
+
+/** Rises with every start, end or pause of a process, and with every change of the network. */
+function disturbances({ conditions, processes }: SimWorld): number {
+  return processes.reduce((sum, process) => sum + process.epoch() + process.pauses, conditions.changes);
+}
