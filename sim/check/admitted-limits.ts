@@ -17,6 +17,14 @@ export const sidesSevered = declareExcuse({
   shownBy: { none: "Each side takes the other for removed, as was ordered." },
 });
 
+export const removerUnknown = declareExcuse({
+  name: "a removed bolt runs on, and does not know its remover",
+  of: "the final state",
+  page: "LIMITS.md",
+  says: "A bolt does not learn of its removal if a successor or a recovery key that it has not heard of signed it.",
+  shownBy: ["peer NAME", "isolation"],
+});
+
 export const countedTwice = declareExcuse({
   name: "a bolt has not heard that a machine moved",
   of: "I8",
