@@ -39,8 +39,8 @@ export function broughtBack(present: SavedState, backup: SavedState): BroughtBac
   };
 }
 
-function ledgerOf({ envoys, settings }: SavedState): Ledger {
-  return new Ledger(envoys, new RemovalLog(savedPages(settings)));
+function ledgerOf(saved: SavedState): Ledger {
+  return new Ledger(saved.envoys, new RemovalLog(savedPages(saved)));
 }
 
 function revokedIn({ settings }: SavedState): Set<string> {

@@ -32,7 +32,10 @@ export class Columns {
     return value;
   };
 
-  readonly text = (name: string): string => Buffer.from(this.bytes(name)).toString("utf8");
+  readonly text = (name: string): string => {
+    const { buffer, byteOffset, length } = this.bytes(name);
+    return length === 0 ? "" : Buffer.from(buffer, byteOffset, length).toString("utf8");
+  };
 
   /**
    * Throws `DamagedRecord` unless the stored checksum is right. `expected` is what `withChecksum` gives for the values
@@ -41,7 +44,7 @@ export class Columns {
    */
   check(expected: readonly Value[], derived?: Uint8Array): void {
     const isThere = (stored: Uint8Array): boolean =>
-      expected.some((value) => value instanceof Uint8Array && Buffer.from(value).equals(stored));
+      expected.some((value) => value instanceof Uint8Array && Buffer.compare(value, stored) === 0);
     if (!isThere(this.bytes("checksum")) || (derived !== undefined && !isThere(derived))) throw this.#damaged();
   }
 

@@ -35,7 +35,6 @@ import {
   readPresence,
   readProfile,
   readRow,
-  readSetting,
   rowColumns,
   runColumns,
   settingColumns,
@@ -44,6 +43,7 @@ import { faultIn, layoutOf } from "./open.ts";
 import { freezeFile } from "./live-copy.ts";
 import { loadRuns } from "./runs.ts";
 import { queries, statements } from "./schema.ts";
+import { readSettings } from "./settings.ts";
 
 type Name = keyof typeof statements;
 
@@ -74,7 +74,7 @@ export class Database {
       profiles: all(queries.profiles, readProfile),
       marks: all(queries.marks, readMark),
       fleetCopies: readFleetCopies(this.#connection),
-      settings: all(queries.settings, readSetting),
+      ...readSettings(this.#connection),
       envoys: all(queries.envoys, readEnvoy),
       health: all(queries.health, readHealth),
       presence: all(queries.presence, readPresence),

@@ -109,7 +109,7 @@ export interface PlainEvidence {
 }
 
 /** Everything a start loads. */
-export interface StoredRecords extends Pick<SavedState, "log"> {
+export interface StoredRecords extends Pick<SavedState, "log" | "removalPages"> {
   readonly rows: readonly PlainRow[];
   readonly profiles: readonly PlainProfile[];
   readonly marks: readonly PlainMark[];

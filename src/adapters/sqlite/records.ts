@@ -114,9 +114,8 @@ export function readMark(found: unknown): PlainMark {
 
 export function readSetting(found: unknown): PlainSetting {
   const columns = new Columns("setting", found);
-  const setting = { name: columns.text("name"), value: columns.text("value") };
-  columns.check(settingColumns(setting));
-  return setting;
+  columns.check(withChecksum("setting", [columns.bytes("name"), columns.bytes("value")]));
+  return { name: columns.text("name"), value: columns.text("value") };
 }
 
 export function readEnvoy(found: unknown): PlainEnvoy {
@@ -252,6 +251,7 @@ function plainRun({ envoy, run, heldMs }: StoredRun): PlainRun {
 export function savedOf(contents: StoredRecords, verifier: Verifier): SavedState {
   return {
     ...(contents.log === undefined ? {} : { log: contents.log }),
+    ...(contents.removalPages === undefined ? {} : { removalPages: contents.removalPages }),
     rows: contents.rows.map((row) => rowOf(row, verifier)),
     profiles: contents.profiles.map(profileOf),
     highWater: contents.marks.map(({ author, incarnation, number }) => ({

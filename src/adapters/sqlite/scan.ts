@@ -14,6 +14,7 @@ import type { ScannedRecords, StoredRecords } from "./messages.ts";
 import * as records from "./records.ts";
 import { heldRun } from "./runs.ts";
 import { queries } from "./schema.ts";
+import { settingsAfter } from "./settings.ts";
 
 type Keyed = Exclude<CopiedTable, "evidence" | "journal" | "runs">;
 
@@ -58,10 +59,16 @@ export function scanRecords(connection: Connection, query: ScanQuery): ScannedRe
     return { writes, next: page.more ? String(page.records.at(-1)?.seq) : null };
   }
   const [name, key, read] = keyed[table];
-  const sql = `SELECT * FROM (${queries[name]}) WHERE ${key} > coalesce(?, x'') ORDER BY ${key} LIMIT ?`;
-  const found = connection.prepare(sql).all(Buffer.from(after, "hex"), limit) as Record<string, Uint8Array>[];
+  const found = rowsAfter(connection, table, Buffer.from(after, "hex"), limit) as Record<string, Uint8Array>[];
   const last = found[limit - 1]?.[key];
   return { saved: { [name]: found.map((one) => read(one)) }, next: last === undefined ? null : hex(last) };
+}
+
+function rowsAfter(connection: Connection, table: Keyed, after: Uint8Array, limit: number): readonly unknown[] {
+  if (table === "settings") return settingsAfter(connection, after, limit);
+  const [name, key] = keyed[table];
+  const sql = `SELECT * FROM (${queries[name]}) WHERE ${key} > coalesce(?, x'') ORDER BY ${key} LIMIT ?`;
+  return connection.prepare(sql).all(after, limit);
 }
 
 /** Runs are ordered by their start, so that a copy deletes old ones in about the same order as its primary. */

@@ -123,7 +123,8 @@ export const queries = {
   fleetCopies: "SELECT author, genesis, seen_ms, payload, signature, checksum FROM fleet_copy",
   fleetChunks: "SELECT author, digest, payload, checksum FROM fleet_chunk WHERE author = ?",
   marks: "SELECT author, incarnation, number, checksum FROM high_water",
-  settings: "SELECT CAST(name AS BLOB) AS name, CAST(value AS BLOB) AS value, checksum FROM setting",
+  settingsFrom: `SELECT CAST(name AS BLOB) AS name, CAST(value AS BLOB) AS value, checksum FROM setting
+    WHERE setting.name >= CAST(coalesce(?, x'') AS TEXT) ORDER BY setting.name LIMIT ?`,
   envoys: "SELECT key, payload, checksum FROM envoy",
   health: "SELECT key, payload, checksum FROM health",
   presence: "SELECT key, seen_ms, cadence_ms, marks, checksum FROM presence",

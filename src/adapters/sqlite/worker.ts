@@ -10,6 +10,7 @@ import { Database } from "./database.ts";
 import { openRefusal } from "./failure.ts";
 import type { StoreResponse, PlainWrite, StoreRequest, WorkerOptions } from "./messages.ts";
 import { openDatabase } from "./open.ts";
+import { buffersOf } from "./settings.ts";
 
 /** A transaction takes no more than this, so that its batches do not wait long for each other. */
 const groupWritesMax = 4_096;
@@ -24,7 +25,7 @@ async function run({ path, busyMs, isCheck }: WorkerOptions): Promise<void> {
     database = new Database(opened.value, path);
     const contents = database.contents();
     if (isCheck === true) return database.close();
-    send({ type: "opened", contents });
+    send({ type: "opened", contents }, buffersOf(contents));
   } catch (caught) {
     opened.value.close();
     return send({ type: "refused", refusal: openRefusal(caught, path) });
@@ -87,8 +88,9 @@ function nextWaiting(): StoreRequest | undefined {
   return receiveMessageOnPort(port)?.message as StoreRequest | undefined;
 }
 
-function send(response: StoreResponse): void {
-  port.postMessage(response);
+/** The buffers in `moved` go to the other thread without a copy. */
+function send(response: StoreResponse, moved: readonly ArrayBuffer[] = []): void {
+  port.postMessage(response, moved);
 }
 
 await run(workerData as WorkerOptions);

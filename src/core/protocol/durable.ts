@@ -20,6 +20,7 @@ import type { Profile, SignedProfile } from "../roster/profile.ts";
 import type { RowDraft, SignedRow } from "../roster/row.ts";
 import type { FleetCopyWrite, SavedFleetCopy } from "./fleet.ts";
 import type { JournalPage, JournalQuery, JournalRecord } from "./journal.ts";
+import type { SavedSettings } from "./removals.ts";
 import type { RemovalPage } from "../fleet-model/removal-page.ts";
 
 /**
@@ -102,11 +103,10 @@ export type Signed =
   | { readonly type: "consent"; readonly signature: Uint8Array };
 
 /** The durable state at a start. Its rows come from the bolt's own checksummed disk and are not verified again. */
-export interface SavedState {
+export interface SavedState extends SavedSettings {
   readonly rows: readonly SignedRow[];
   readonly profiles: readonly SignedProfile[];
   readonly highWater: readonly { readonly author: BoltId; readonly incarnation: number; readonly number: number }[];
-  readonly settings: ReadonlyMap<string, string>;
   readonly envoys: readonly { readonly record: EnvoyRecord; readonly assignment: SignedAssignment | null }[];
   readonly fleetCopies?: readonly SavedFleetCopy[];
   readonly health: readonly { readonly envoy: EnvoyId; readonly health: Health }[];

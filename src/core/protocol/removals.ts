@@ -2,8 +2,9 @@
  * The messages by which bolts make their removal logs equal, and how a page of that log is stored. A page's id is the
  * hash of its bytes. Pages are sorted into buckets by their ids, and each bucket has a digest.
  */
-import { base64Decode, base64Encode } from "@bufbuild/protobuf/wire";
+import { base64Decode } from "@bufbuild/protobuf/wire";
 import type { RemovalPage } from "../fleet-model/removal-page.ts";
+import { toBase64 } from "../kernel/base64.ts";
 import { concat } from "../kernel/bytes.ts";
 import type { EnvoyId, RowId } from "../kernel/id.ts";
 import type { Hostname } from "../pattern/hostname.ts";
@@ -79,17 +80,32 @@ export function pageSetting(
   slot: number,
   { payload, signature }: RemovalPage,
 ): { readonly type: "setting"; readonly name: string; readonly value: string } {
-  return { type: "setting", name: `${settingPrefix}${slot}`, value: base64Encode(concat(signature, payload)) };
+  return { type: "setting", name: `${settingPrefix}${slot}`, value: toBase64(concat(signature, payload)) };
+}
+
+/** The slot of the page in a setting of this name; null for any other setting. */
+export function pageSlotOf(name: string): number | null {
+  return name.startsWith(settingPrefix) ? Number(name.slice(settingPrefix.length)) : null;
+}
+
+/** The page in the bytes that the value of its setting encodes. */
+export function storedPage(bytes: Uint8Array): RemovalPage {
+  return { payload: bytes.subarray(signatureBytes), signature: bytes.subarray(0, signatureBytes) };
+}
+
+/** The part of the state at a start that has the pages. */
+export interface SavedSettings {
+  readonly settings: ReadonlyMap<string, string>;
+  /** Pages by their slots that the store has decoded already. They are not among `settings`. */
+  readonly removalPages?: ReadonlyMap<number, RemovalPage>;
 }
 
 /** The stored pages by their slots, in the order of those. */
-export function savedPages(settings: ReadonlyMap<string, string>): Map<number, RemovalPage> {
-  const pages: [number, RemovalPage][] = [];
+export function savedPages({ settings, removalPages }: SavedSettings): Map<number, RemovalPage> {
+  const pages = [...(removalPages ?? [])];
   for (const [name, value] of settings) {
-    if (!name.startsWith(settingPrefix)) continue;
-    const bytes = base64Decode(value);
-    const page = { payload: bytes.subarray(signatureBytes), signature: bytes.subarray(0, signatureBytes) };
-    pages.push([Number(name.slice(settingPrefix.length)), page]);
+    const slot = pageSlotOf(name);
+    if (slot !== null) pages.push([slot, storedPage(base64Decode(value))]);
   }
   return new Map(pages.sort(([a], [b]) => a - b));
 }

@@ -132,10 +132,10 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
   }
 
   /** The state at a start, from what is on disk. */
-  static initial(saved: Pick<SavedState, "envoys" | "settings" | "health" | "presence">): EnvoysState {
+  static initial(saved: Pick<SavedState, "envoys" | "settings" | "removalPages" | "health" | "presence">): EnvoysState {
     const entries = saved.envoys;
     const served = entries.flatMap(({ record }) => (record.state.type === "held" ? [record.envoy] : []));
-    const removalPages = savedPages(saved.settings);
+    const removalPages = savedPages(saved);
     return {
       entries,
       removalPages,

@@ -59,7 +59,7 @@ test("entries are stored and read back, and one of an unknown kind is passed ove
     4,
     signed(concat(header, later, ...entries.map((one) => encodeEntry(one, writer)))),
   );
-  const [[slot, page] = [0, pageOf()]] = savedPages(new Map([[name, value]]));
+  const [[slot, page] = [0, pageOf()]] = savedPages({ settings: new Map([[name, value]]) });
   expect([slot, isPage(page.payload), [...entriesOf(page.payload)]]).toEqual([4, true, entries]);
 });
 
