@@ -212,7 +212,8 @@ export class Checker {
     if (healthy.length > 0) this.#checkAgents(world, healthy, quietUs);
     for (const process of world.processes) {
       this.checkText(process, JSON.stringify(process.status()));
-      if (process.recording !== null) this.#report(process, replayFindings(process.recording, world.signatures));
+      const recording = world.recordings.linesOf(process.name);
+      if (recording !== undefined) this.#report(process, replayFindings(recording, world.signatures));
     }
     for (const { process, bug, atUs, event } of world.bugs) {
       this.#violations.add({ oracle: "bug", atUs, event, bolt: process.name, text: bug.message });

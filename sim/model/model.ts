@@ -19,8 +19,6 @@ export class Model {
   readonly #scene: Scene;
   readonly #judges: readonly Judge[];
   readonly #ofInputs: readonly Judge[];
-  /** When each backup of a server was taken, by its name. */
-  readonly #backupsUs = new Map<string, number>();
 
   constructor(surroundings: Omit<Scene, "history">) {
     const scene = { ...surroundings, history: this.history };
@@ -33,6 +31,11 @@ export class Model {
     scene.world.onBoltReply = (envoy, by, request, reply) => {
       for (const judge of ofReplies) judge.onBoltReply?.(envoy, by, request, reply);
     };
+    scene.world.onRewind = (server, toUs) => {
+      const rewind = { server, toUs, atUs: scene.world.loop.nowUs };
+      this.history.rewinds.push(rewind);
+      for (const judge of judges) judge.onRewind?.(rewind);
+    };
     scene.world.onRun = (envoy, run) => {
       for (const judge of ofRuns) judge.onRun?.(envoy, run);
     };
@@ -40,7 +43,6 @@ export class Model {
 
   onEvent(event: ScenarioEvent): void {
     this.history.events.push(event);
-    if ("fault" in event && "bolt" in event) this.#noteRewind(event);
     for (const judge of this.#judges) judge.onEvent?.(event);
   }
 
@@ -78,16 +80,5 @@ export class Model {
     world.ask(server, request, (answer) => answers.push(answer));
     while (answers.length === 0 && world.loop.next(untilUs));
     return answers[0] ?? null;
-  }
-
-  #noteRewind(fault: Extract<ScenarioEvent, { fault: string; bolt: string }>): void {
-    const { loop, processes } = this.#scene.world;
-    const rewind = (toUs: number): void => {
-      const server = processes.find(({ name }) => name === fault.bolt);
-      if (server !== undefined) this.history.rewinds.push({ server, toUs, atUs: loop.nowUs });
-    };
-    if (fault.fault === "keep-image") this.#backupsUs.set(fault.as, loop.nowUs);
-    else if (fault.fault === "old-image") rewind(this.#backupsUs.get(fault.image) ?? 0);
-    else if (fault.fault === "wipe" || fault.fault === "lose-disk") rewind(0);
   }
 }

@@ -5,7 +5,7 @@
 import { assertNever, required } from "../../src/core/kernel/assert.ts";
 import { ofMs } from "../../src/core/kernel/time.ts";
 import { randomStreams } from "../world/sim-random.ts";
-import { emptyDisk } from "../world/disk.ts";
+import { emptyDisk, type DiskImage, type KeptImage } from "../world/disk.ts";
 import type { SimProcess } from "../world/process.ts";
 import { applyAgentFault } from "./apply-agent-fault.ts";
 import type { Fault } from "./fault-forms.ts";
@@ -157,7 +157,7 @@ function applyDiskFault(
   fault: DiskFault,
   atItsEnd: (action: () => void) => void,
 ): void {
-  const image = (name: string): NonNullable<ReturnType<typeof run.images.get>> =>
+  const kept = (name: string): KeptImage =>
     required(run.images.get(name), `the image ${name} was not kept before its use`);
   switch (fault.fault) {
     case "disk-full":
@@ -179,17 +179,17 @@ function applyDiskFault(
       // What a primary may forget depends on its copy (I15).
       if (run.pairOf(process) === undefined) run.checker.exempt(process);
       process.crash(true);
-      process.disk.restore(emptyDisk);
+      process.disk.rewind(emptyDisk);
       process.copies.restore();
       return fault.until === undefined ? process.start() : atItsEnd(() => process.start());
     case "keep-image":
       run.copyImages.set(fault.as, process.copies.stored.copy());
-      return void run.images.set(fault.as, process.disk.image());
+      return void run.images.set(fault.as, { image: process.disk.image(), takenUs: run.world.loop.nowUs });
     case "old-image":
     case "wipe":
       run.checker.exempt(process);
       process.crash(false);
-      process.disk.restore(fault.fault === "wipe" ? emptyDisk : image(fault.image));
+      process.disk.rewind(fault.fault === "wipe" ? emptyDisk : kept(fault.image));
       return process.start();
     case "flood":
       process.crash(false);
@@ -198,7 +198,7 @@ function applyDiskFault(
     case "clone":
       return startClone(run, process, fault.as, process.disk.image());
     case "thief":
-      return startClone(run, process, fault.as, image(fault.image));
+      return startClone(run, process, fault.as, kept(fault.image).image);
     default:
       return assertNever(fault);
   }
@@ -207,12 +207,7 @@ function applyDiskFault(
 const diskFaults = { "disk-full": "full", "disk-read-only": "read-only", "disk-fsync": "fsync" } as const;
 
 /** Starts another machine with the same key. Neither machine has to keep what the other acknowledged. */
-function startClone(
-  run: ScenarioRun,
-  process: SimProcess,
-  name: string,
-  image: ReturnType<SimProcess["disk"]["image"]>,
-): void {
+function startClone(run: ScenarioRun, process: SimProcess, name: string, image: DiskImage): void {
   const { addresses: _, tlsPin: __, caCertificate: ___, softwareVersion: ____, ...config } = process.config;
   const other = run.world.addBolt(name, config, 0, process);
   run.add(name, other);

@@ -84,6 +84,8 @@ interface DefinedNames {
   readonly images: ReadonlyMap<string, DefinedAt>;
   /** Copies of agents' disks. */
   readonly copies: ReadonlyMap<string, DefinedAt>;
+  readonly tokens: ReadonlyMap<string, DefinedAt>;
+  readonly backups: ReadonlyMap<string, DefinedAt>;
   readonly marks: ReadonlyMap<string, DefinedAt>;
   readonly ids: ReadonlyMap<string, DefinedAt>;
 }
@@ -177,6 +179,8 @@ function knownNames(scenario: Scenario): DefinedNames {
   const invites = new Map<string, DefinedAt>();
   const images = new Map<string, DefinedAt>();
   const copies = new Map<string, DefinedAt>();
+  const tokens = new Map<string, DefinedAt>();
+  const backups = new Map<string, DefinedAt>();
   const marks = new Map<string, DefinedAt>();
   const ids = new Map<string, DefinedAt>();
   for (const [step, event] of scenario.steps.entries()) {
@@ -185,11 +189,18 @@ function knownNames(scenario: Scenario): DefinedNames {
       if (event.id !== undefined) ids.set(event.id, definedAt);
       if (event.do === "invite") invites.set(event.as, definedAt);
       if (event.do === "mark") marks.set(event.as, definedAt);
+      if (event.do === "make-token") keepEarliest(tokens, event.as, definedAt);
+      if (event.do === "backup") keepEarliest(backups, event.as, definedAt);
     } else if (event.fault === "clone" || event.fault === "thief") bolts.set(event.as, definedAt);
     else if (event.fault === "keep-image") images.set(event.as, definedAt);
     else if (event.fault === "agent-keep-image") copies.set(event.as, definedAt);
   }
-  return { bolts, invites, images, copies, marks, ids };
+  return { bolts, invites, images, copies, tokens, backups, marks, ids };
+}
+
+/** Defines a name that later steps may give again. */
+function keepEarliest(names: Map<string, DefinedAt>, name: string, definedAt: DefinedAt): void {
+  if (isBeforeDefinition(definedAt, names.get(name) ?? end)) names.set(name, definedAt);
 }
 
 /** The earliest moment at which an expectation is checked. `always` may name an invite before it is minted. */
@@ -243,6 +254,8 @@ const fieldKinds: Readonly<Partial<Record<FieldsOf<ScenarioEvent | State>, keyof
   token: "invites",
   image: "images",
   copy: "copies",
+  enrollment_token: "tokens",
+  backup: "backups",
   cut: "marks",
   answer: "ids",
 };
@@ -251,6 +264,8 @@ const words: Readonly<Record<keyof DefinedNames, string>> = {
   invites: "invite",
   images: "image",
   copies: "copy",
+  tokens: "enrollment token",
+  backups: "backup",
   marks: "mark",
   ids: "step",
 };

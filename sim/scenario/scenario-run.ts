@@ -12,7 +12,7 @@ import type { Checker } from "../check/checker.ts";
 import type { PairCheck } from "../check/copies.ts";
 import type { StoredCopies } from "../../src/adapters/store/stored-copies.ts";
 import { Model } from "../model/model.ts";
-import type { DiskImage } from "../world/disk.ts";
+import type { KeptImage } from "../world/disk.ts";
 import type { AgentDisk, SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
 import { wordOf } from "../world/order-words.ts";
@@ -52,7 +52,7 @@ export class ScenarioRun {
   /** Agents by hostname. */
   readonly envoys = new Map<string, SimEnvoy>();
   /** Copies of bolts' disks, by the name that the fault `keep-image` gave them. */
-  readonly images = new Map<string, DiskImage>();
+  readonly images = new Map<string, KeptImage>();
   /** The copies that a standby kept, under the name of the image of its disk. */
   readonly copyImages = new Map<string, StoredCopies>();
   readonly pairs: PairCheck[] = [];

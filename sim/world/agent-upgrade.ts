@@ -33,9 +33,11 @@ export function archiveOf(version: string): { readonly digest: string; readonly 
   return { digest: sha256Hex(bytes), bytes };
 }
 
-/** Reads the archive of a server with this version; null for an operation on other files. */
-export function readArchive(version: string, operation: FileOperation): FileOutcome | null {
-  if (operation.type !== "find-program" && operation.type !== "read-program") return null;
+/** Reads the archive of a server with this version. */
+export function readArchive(
+  version: string,
+  operation: Extract<FileOperation, { type: "find-program" | "read-program" }>,
+): FileOutcome {
   const { digest, bytes } = archiveOf(version);
   if (operation.type === "find-program")
     return operation.kind === archiveKind ? { type: "done", program: { digest, size: bytes.length } } : missing;

@@ -46,6 +46,8 @@ export interface ProcessContext<Process> {
   /** The bolt's number in the trace; `nobody` for an unknown key. */
   indexOf(bolt: BoltId): number;
   onNote(process: Process, note: Note): void;
+  /** Called when its disk has lost all that was stored since `toUs`. */
+  onRewind(process: Process, toUs: number): void;
   onBug(process: Process, bug: Bug): void;
   onExit(process: Process, bolt: Bolt, withPower: boolean): void;
   /** Called when the state of the process may have changed. */

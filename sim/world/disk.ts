@@ -8,6 +8,7 @@ import type { LoadPage, LoadQuery, SavedState, StoreFailure, Write } from "../..
 import { StoredState } from "../../src/adapters/store/stored-state.ts";
 import type { FileOperation, FileOutcome } from "../../src/core/protocol/files.ts";
 import type { StoredFiles } from "../../src/adapters/store/stored-files.ts";
+import { readArchive } from "./agent-upgrade.ts";
 
 type Batch = readonly Write[];
 
@@ -17,8 +18,14 @@ export type DiskFault = "none" | "full" | "read-only" | "fsync";
 /** The content of a disk at some moment. */
 export type DiskImage = Pick<StoredState, "saved" | "load" | "copy">;
 
-/** A disk without content. */
-export const emptyDisk: DiskImage = new StoredState();
+/** An image with the simulated time at which it was taken. */
+export interface KeptImage {
+  readonly image: DiskImage;
+  readonly takenUs: number;
+}
+
+/** A disk without content, as it was at the beginning. */
+export const emptyDisk: KeptImage = { image: new StoredState(), takenUs: 0 };
 
 export class SimDisk {
   #durable = new StoredState();
@@ -32,6 +39,13 @@ export class SimDisk {
   restores = 0;
   /** Lets the oracles of a primary follow this disk. Each call gets the content after the change. */
   watcher: { onDurable(batch: Batch, disk: DiskImage): void; onRestored(disk: DiskImage): void } | null = null;
+  /** The installed release, which brings the archive of its agent; null for a disk without programs. */
+  release: string | null = null;
+  readonly #onRewind: (toUs: number) => void;
+
+  constructor(onRewind: (toUs: number) => void = () => undefined) {
+    this.#onRewind = onRewind;
+  }
 
   /** Writes a batch. Returns its number for the later sync, or the failure. */
   write(batch: Batch): number | StoreFailure {
@@ -71,6 +85,12 @@ export class SimDisk {
     this.watcher?.onRestored(image);
   }
 
+  /** Goes back to an earlier content, and reports that all since then is lost. */
+  rewind({ image, takenUs }: KeptImage): void {
+    this.#onRewind(takenUs);
+    this.restore(image);
+  }
+
   /** Changes the durable content behind the back of the server. */
   overwrite(batch: Batch): void {
     this.#durable.apply(batch);
@@ -92,8 +112,10 @@ export class SimDisk {
     return this.#durable.files;
   }
 
-  /** Performs an operation on the file store of the disk. It is durable at once. */
+  /** Performs an operation on the files of the disk. It is durable at once. */
   perform(operation: FileOperation): FileOutcome {
+    if (this.release !== null && (operation.type === "find-program" || operation.type === "read-program"))
+      return readArchive(this.release, operation);
     const isWrite = operation.type === "import" || operation.type === "write";
     return isWrite && this.fault !== "none" ? { type: "failed", why: this.fault } : this.files.perform(operation);
   }

@@ -15,14 +15,11 @@ import type { CheckFacts } from "../../src/adapters/checks/checks.ts";
 import { recoveryEveryMs, recoveryRestMs } from "../../src/adapters/store/recovery-pace.ts";
 import { Codec } from "../../src/core/driver/codec.ts";
 import { Driver, type DriverParts, type Observer } from "../../src/core/driver/driver.ts";
-import { limitOf } from "../../src/core/protocol/tiny-limits.ts";
-import type { CopiesPort, FilePort, Ports, StorePort } from "../../src/core/driver/ports.ts";
-import { Recorder } from "../../src/core/driver/recorder.ts";
+import type { FilePort, Ports, StorePort } from "../../src/core/driver/ports.ts";
 import type { Signer } from "../../src/core/wire/signatures.ts";
 import { noteTexts, type Belonging, type BoltConfig, type Note } from "../../src/core/rooms/context.ts";
 import { belongingIn } from "../../src/core/rooms/membership/lost-database.ts";
 import type { StatusOutline } from "../../src/core/rooms/status/status.ts";
-import { readArchive } from "./agent-upgrade.ts";
 import { SimClock } from "./clock.ts";
 import { randomStreams } from "./sim-random.ts";
 import { DiskStore, type DiskHost } from "./disk-store.ts";
@@ -40,8 +37,6 @@ const syncSpanUs = 1_600;
 const wallEveryUs = 30_000_000;
 /** The most actions that wait for a paused process. Further ones are dropped. */
 const inboxMax = 65_536;
-/** The size of a segment of a recording. It is small, so that a short run has several. */
-const segmentBytes = 60_000;
 
 interface Running {
   readonly bolt: Bolt;
@@ -57,7 +52,7 @@ interface Running {
 type State = { readonly phase: "down" } | { readonly phase: "up" | "paused"; readonly running: Running };
 
 export class SimProcess implements Endpoint {
-  readonly disk = new SimDisk();
+  readonly disk = new SimDisk((toUs) => this.#context.onRewind(this, toUs));
   readonly copies = new CopiesDisk(this.disk);
   readonly clock = new SimClock();
   readonly crashTrigger = new CrashTrigger();
@@ -72,8 +67,6 @@ export class SimProcess implements Endpoint {
   isResuming = false;
   /** How often it was paused. */
   pauses = 0;
-  /** The lines that it has recorded; null unless it is to record from its next start on. */
-  recording: string[] | null = null;
   readonly #context: ProcessContext<SimProcess>;
   /** The actions that wait for the end of a pause. */
   readonly #inbox: ((driver: Driver) => void)[] = [];
@@ -165,6 +158,7 @@ export class SimProcess implements Endpoint {
     this.#epoch++;
     loop.mark(marks.start, this.index, nobody, this.#epoch);
     if (this.config.peers !== undefined) this.copies.openDatabase(this.id);
+    this.disk.release = this.config.softwareVersion;
     const saved = this.disk.saved();
     const boot: Boot = {
       seed: random.word(randomStreams.machine, this.index),
@@ -290,10 +284,7 @@ export class SimProcess implements Endpoint {
 
   #observer(): Observer | null {
     const { watch } = this.#context;
-    const { recording } = this;
-    const append = (line: string): void => void recording?.push(line);
-    const recorder =
-      recording === null ? this.#context.recorderOf(this) : new Recorder({ begin: append, append }, segmentBytes);
+    const recorder = this.#context.recorderOf(this);
     if (watch === null) return recorder;
     return {
       beforeStep: (machine, now) => recorder?.beforeStep(machine, now),
@@ -351,7 +342,7 @@ export class SimProcess implements Endpoint {
       clock: { now: () => this.#now(), wallMs: () => this.clock.wallMs(context.loop.nowUs) },
       store: this.#timedStore,
       files: store,
-      ...(this.config.peers === undefined ? {} : { copies: this.#copiesPort(host) }),
+      ...(this.config.peers === undefined ? {} : { copies: this.copies.port(host, () => this.restart()) }),
       net: {
         multicast: (datagram) => {
           this.#effect(marks.multicast, nobody, 0);
@@ -389,11 +380,6 @@ export class SimProcess implements Endpoint {
     };
   }
 
-  #copiesPort(host: DiskHost): CopiesPort {
-    const port = this.copies.port(host, () => this.restart());
-    return { ...port, pageRecords: limitOf(this.config, "copy-page", port.pageRecords ?? 128) };
-  }
-
   /** Wraps a callback so that it runs on the process of this epoch, and not at all once that has ended. */
   #whileAlive<Outcome>(epoch: number, done: (outcome: Outcome) => void): (outcome: Outcome) => void {
     return (outcome) => {
@@ -429,7 +415,6 @@ export class SimProcess implements Endpoint {
   }
 
   #store({ schedule, drawSyncUs, onMoment }: DiskHost): StorePort & FilePort {
-    const { softwareVersion } = this.config;
     const store = new DiskStore(this.disk, schedule, drawSyncUs, onMoment);
     return {
       commit: (writes, done) => {
@@ -442,8 +427,7 @@ export class SimProcess implements Endpoint {
       },
       perform: (operation, done) => {
         this.#effect(marks.file, nobody, 0);
-        if (this.#state.phase === "down") return;
-        store.perform(operation, (outcome) => done(readArchive(softwareVersion, operation) ?? outcome));
+        if (this.#state.phase !== "down") store.perform(operation, done);
       },
       load: (query, done) => {
         this.#effect(marks.load, nobody, 0);

@@ -28,6 +28,7 @@ import { events, marks, nobody } from "./kinds.ts";
 import { Multicast } from "./multicast.ts";
 import { simulatedOrder, wordOf } from "./order-words.ts";
 import { SimProcess } from "./process.ts";
+import { Recordings } from "./recordings.ts";
 import { Streams, type Directory } from "./streams.ts";
 import type { EnvoyContext, JoinCall, ProcessContext, Watch } from "./context.ts";
 import { LinkConditions } from "./link-conditions.ts";
@@ -62,6 +63,7 @@ export class SimWorld {
   readonly conditions: LinkConditions;
   readonly multicast: Multicast;
   readonly streams: Streams;
+  readonly recordings = new Recordings();
   readonly processes: SimProcess[] = [];
   readonly envoys: SimEnvoy[] = [];
   /** Broken invariants of bolts; each is a violation. */
@@ -75,6 +77,7 @@ export class SimWorld {
   readonly advice: { readonly server: SimProcess; readonly next: string }[] = [];
   /** Called after every event with the bolts whose state may have changed. */
   onStep: ((touched: readonly SimProcess[]) => void) | null = null;
+  onRewind: ProcessContext<SimProcess>["onRewind"] | null = null;
   onNote: ((noted: NoteEvent) => void) | null = null;
   /** Called when a bolt serves an envoy, before the answer leaves. */
   onServed: ((envoy: SimEnvoy, by: SimProcess) => void) | null = null;
@@ -290,7 +293,7 @@ export class SimWorld {
       signatures,
       streams: this.streams,
       watch,
-      recorderOf: ({ name }) => recorderOf?.(name) ?? null,
+      recorderOf: ({ name }) => this.recordings.recorderOf(name) ?? recorderOf?.(name) ?? null,
       multicast: (from, datagram) => this.multicast.send(from.index, datagram),
       join: (from, call) => this.#join(from, call),
       push: (from, to, timeout, done, job) => {
@@ -301,6 +304,7 @@ export class SimWorld {
       },
       indexOf: (bolt) => this.#indexes.get(bolt) ?? nobody,
       onNote: (process, note) => this.onNote?.({ atUs: loop.nowUs, process, note }),
+      onRewind: (process, toUs) => this.onRewind?.(process, toUs),
       onBug: (process, bug) => this.bugs.push({ process, bug, atUs: loop.nowUs, event: loop.event() }),
       onExit: (process, bolt, withPower) => {
         this.streams.onExit(process, withPower);

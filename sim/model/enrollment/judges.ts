@@ -41,6 +41,7 @@ export function enrollmentJudges(scene: Scene): Judge[] {
       grapevine.onEvent(event);
       strangers.check();
     },
+    onRewind: (rewind) => grapevine.onRewind(rewind),
     onRequest(sent) {
       machines.onRequest(sent);
       tokens.onRequest(sent);

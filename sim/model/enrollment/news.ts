@@ -5,6 +5,7 @@
 import type { ScenarioEvent } from "../../scenario/grammar.ts";
 import { boltsMax } from "../../world/link-conditions.ts";
 import type { SimProcess } from "../../world/process.ts";
+import type { Rewind } from "../history.ts";
 import type { Scene } from "../judge.ts";
 
 /** Links that are slower than this one way count as disturbed. */
@@ -35,7 +36,8 @@ export class Grapevine {
   /** For each pair of bolts in contact, since when, and the sum of their epochs. */
   readonly #contacts = new Map<number, { readonly sinceUs: number; readonly epochs: number }>();
   #isWatching = false;
-  #rewinds = 0;
+  /** The bolts that were in contact with the one that the last fault struck. */
+  #cutOff: readonly SimProcess[] = [];
 
   constructor(scene: Scene) {
     this.#scene = scene;
@@ -80,11 +82,22 @@ export class Grapevine {
   onEvent(event: ScenarioEvent): void {
     if (!("fault" in event) || "envoys" in event || event.fault === "keep-image") return;
     for (const news of this.#news) news.recalledUs.clear();
-    this.#forget();
-    const { processes } = this.#scene.world;
+    const { processes, loop } = this.#scene.world;
     const struck = "bolt" in event ? processes.filter(({ name }) => name === event.bolt) : processes;
+    this.#cutOff = struck === processes ? [] : struck.flatMap((one) => this.contactsOf(one, loop.nowUs));
     if (struck === processes) this.#contacts.clear();
     else for (const one of struck) for (const other of processes) this.#contacts.delete(pairKey(one, other));
+  }
+
+  /** The server forgets what it has heard since, and gets it back at its start if all its peers are at hand. */
+  onRewind({ server, toUs, atUs }: Rewind): void {
+    const peers = this.#scene.world.processes.filter((one) => one !== server && !isOutside(one));
+    for (const news of this.#news) {
+      if ((news.heardUs.get(server) ?? -1) < toUs) continue;
+      news.heardUs.delete(server);
+      const isAtHand = peers.every((one) => news.heardUs.has(one) && this.#cutOff.includes(one));
+      if (toUs > 0 && peers.length > 0 && isAtHand) news.recalledUs.set(server, atUs);
+    }
   }
 
   check(): void {
@@ -107,20 +120,6 @@ export class Grapevine {
     for (const [knower, sinceUs] of heardUs)
       if (Math.max(sinceUs, this.contactSinceUs(server, knower)) + this.spreadUs(server, knower) <= nowUs) return true;
     return false;
-  }
-
-  #forget(): void {
-    const { rewinds } = this.#scene.history;
-    for (const { server, toUs, atUs } of rewinds.slice(this.#rewinds)) {
-      for (const news of this.#news) {
-        if ((news.heardUs.get(server) ?? -1) < toUs) continue;
-        news.heardUs.delete(server);
-        const peers = this.#scene.world.processes.filter((one) => one !== server && !isOutside(one));
-        const isAtHand = peers.every((one) => news.heardUs.has(one) && this.contactSinceUs(server, one) <= atUs);
-        if (toUs > 0 && peers.length > 0 && isAtHand) news.recalledUs.set(server, atUs);
-      }
-    }
-    this.#rewinds = rewinds.length;
   }
 
   #isReady(server: SimProcess): boolean {

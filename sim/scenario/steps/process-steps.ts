@@ -21,8 +21,6 @@ export const processSteps = [
     about: "A server records its inputs from its next start on, as with --record. They are replayed at the end.",
     fields: { bolt: name("The server.") },
     notReal: "Start vigosrv with --record, and use vigosim replay.",
-    play: ({ bolt }, simulator) => {
-      simulator.server(bolt).recording ??= [];
-    },
+    play: ({ bolt }, simulator) => simulator.world.recordings.begin(bolt),
   }),
 ] as const;

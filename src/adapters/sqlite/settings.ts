@@ -24,7 +24,7 @@ export function settingsAfter(connection: Connection, after: Uint8Array, limit: 
 export function readSettings(connection: Connection): Pick<StoredRecords, "settings" | "removalPages"> {
   const settings: PlainSetting[] = [];
   const removalPages = new Map<number, RemovalPage>();
-  for (let after: string | undefined = ""; after !== undefined; ) {
+  for (let after: string | undefined = ""; after !== undefined;) {
     const part: PlainSetting[] = settingsAfter(connection, Buffer.from(after), partRecords).map(readSetting);
     const pages = new Map<number, string>();
     for (const setting of part) {

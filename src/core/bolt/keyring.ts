@@ -60,14 +60,23 @@ export function changesKeyring(fact: Fact): boolean {
 }
 
 export function copyPlanOf(world: SharedWorld, source: KeyringSource): CopyPlan {
-  const { peers = noPeers, retentionUs } = world.config;
+  const { peers = noPeers, retentionUs, tiny = [] } = world.config;
   const { self, links } = world;
   const view = world.roster.view();
   const { standby, primaries } = draftStandby(world);
   const former = [...view.namings].flatMap(([bolt, named]) =>
     named.standby === self && isLost(view, bolt) ? [bolt] : [],
   );
-  return { peers, standby, primaries, former, links, retentionUs, keyring: () => keyringOf(world, source, true, 0) };
+  return {
+    peers,
+    standby,
+    primaries,
+    former,
+    links,
+    retentionUs,
+    tiny,
+    keyring: () => keyringOf(world, source, true, 0),
+  };
 }
 
 function keyringOf(world: SharedWorld, source: KeyringSource, listens: boolean, version: number): Keyring {

@@ -15,6 +15,7 @@ import type { PeerSettings } from "../protocol/pair.ts";
 import type { Beacon } from "../protocol/fleet.ts";
 import type { PeerReply, PeerRequest, PeerNotification } from "../protocol/peer.ts";
 import type { StatusReport } from "../protocol/status.ts";
+import type { TinyLimit } from "../protocol/tiny-limits.ts";
 import type { BoltConfig, CallId, CallOutcome, CallTarget, KeyKind, JoinOrder, Note } from "../rooms/context.ts";
 import type { FileOperation, FileOutcome } from "../protocol/files.ts";
 import type { SignedReceipt } from "../fleet-model/statement.ts";
@@ -163,6 +164,7 @@ export interface CopyPlan {
   readonly former: readonly BoltId[];
   readonly links: ReadonlySet<BoltId>;
   readonly retentionUs: Micros;
+  readonly tiny?: readonly TinyLimit[];
   /** The keyring that a member with this roster would have. It is available before the bolt has started. */
   keyring(): Keyring;
 }

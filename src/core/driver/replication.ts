@@ -17,6 +17,7 @@ import type { CopyPart } from "../wire/frame.ts";
 import type { CopyAnswer, CopyRequest, CopyStatus, SendingStatus } from "../protocol/copy.ts";
 import type { PeerSettings } from "../protocol/pair.ts";
 import type { PeerReply } from "../protocol/peer.ts";
+import { limitOf } from "../protocol/tiny-limits.ts";
 import type { CallId } from "../rooms/context.ts";
 import { CopyingStore } from "./copying-store.ts";
 import { HeldStart } from "./held-start.ts";
@@ -348,7 +349,7 @@ export class Replication {
       starting: this.#start,
       isAwaited: this.#start !== null || (this.#isSynchronous() && this.store.waitingCount() > 0),
       retainedSinceMs: Math.max(0, Math.ceil(ports.clock.wallMs() - toMs(this.#plan.retentionUs))),
-      pageRecords: copies.pageRecords ?? pageRecords,
+      pageRecords: limitOf(this.#plan, "copy-page", copies.pageRecords ?? pageRecords),
     };
   }
 }

@@ -22,6 +22,8 @@ test.each([
   ["the shorter first", "network: {latency: ^9ms..1ms}"],
   ["two durations", "network: {latency: ^1ms..2ms..3ms}"],
   ["in two groups", "steps: [{at: 1s, fault: partition, groups: ^[[b1, b2], [b2]]}]"],
+  ["no enrollment token of this name", "steps: [{at: 1s, do: revoke-token, on: b1, enrollment_token: ^web}]"],
+  ["only at 9s", "steps: [{at: 1s, do: restore, bolt: b1, backup: ^a}, {at: 9s, do: backup, bolt: b1, as: a}]"],
   ["at most 1000", "bolts: {count: ^1000000000}"],
   ["more than 1024 servers", `bolts: {count: 1000, also: [${many(24, "x#")}, ^last]}`],
   ["Another server", "bolts: {count: 2, also: [^b2]}"],
@@ -49,6 +51,13 @@ test("a replay gets a warning unless its bolt was captured before", () => {
     "- {at: 9s, fault: replay, bolt: b2, to: b1}";
   expect(loadScenario(replaying("b1"), "again.yaml")).toMatchObject({ ok: true, warnings: [{ line: 5 }] });
   expect(loadScenario(replaying("b2"), "again.yaml")).toMatchObject({ ok: true, warnings: [] });
+});
+
+test("a name of a backup may be given again after its use", () => {
+  const steps = ["backup, as: a", "restore, backup: a", "backup, as: a"].map(
+    (step) => `{at: 1s, bolt: b1, do: ${step}}`,
+  );
+  expect(loadScenario(`name: twice\nbolts: {count: 1}\nsteps: [${steps.join()}]`, "twice.yaml").ok).toBe(true);
 });
 
 test("of very many unknown names a hundred are told", () => {

@@ -106,7 +106,7 @@ test("ST-4 an image is a disk as it was, and putting it back undoes what came af
   other.restore(image);
   expect(other.saved().settings).toEqual(new Map([["a", "old"]]));
   expect(evidenceIn(other.load({ type: "evidence", about: null, limit: 9 }))).toHaveLength(1);
-  other.restore(emptyDisk);
+  other.rewind(emptyDisk);
   expect(other.saved().settings.size).toBe(0);
 });
 

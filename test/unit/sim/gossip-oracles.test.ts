@@ -41,7 +41,7 @@ test("SM-9 I19 a row that a linked bolt lacks after seconds is reported, unless 
 
 test("SM-9 I20 a recording that lacks steps is reported", () => {
   const { run } = playLines(calmPair);
-  const lines = required(run.bolt("b2").recording, "b2 has not recorded");
+  const lines = required(run.world.recordings.linesOf("b2"), "b2 has not recorded");
   expect(replayFindings(lines, run.world.signatures)).toEqual([]);
   expect(replayFindings(lines.toSpliced(2, 10), run.world.signatures)).toEqual([["I20", expect.any(String)]]);
 });
