@@ -11,15 +11,14 @@ import type { Keyring, PeerAddress } from "../../src/core/bolt/machine.ts";
 import type { Packet, Received } from "../../src/core/driver/codec.ts";
 import type { Frame } from "../../src/core/wire/frame.ts";
 import type { CarrierOutcome } from "../../src/core/driver/ports.ts";
-import type { Micros } from "../../src/core/kernel/time.ts";
+import { EndedStreams, redialTimes, waitAfterFailure } from "../../src/core/driver/redial.ts";
+import { millisecondUs, type Micros } from "../../src/core/kernel/time.ts";
 import { randomStreams } from "./sim-random.ts";
 import { Connection, connectTimeoutUs, keepaliveUs, type Delivery, type NetworkContext } from "./connection.ts";
 import type { Endpoint } from "./endpoint.ts";
 import { events, nobody } from "./kinds.ts";
 import { boltsMax } from "./link-conditions.ts";
 
-const firstWaitUs = 200_000;
-const longestWaitUs = 15_000_000;
 const noSuchHostUs = 50_000;
 
 /** The streams of one machine, and the peers it has to reach. */
@@ -33,6 +32,7 @@ interface PeerLinks {
   readonly dialling: Map<BoltId, number>;
   /** How many times in a row dialling each peer has failed. The wait doubles with each failure. */
   readonly failures: Map<BoltId, number>;
+  readonly ended: Map<BoltId, EndedStreams>;
 }
 
 /** The world's services for streams: finding machines, and frames for strangers. */
@@ -143,15 +143,23 @@ export class Streams {
   #linksOf(endpoint: Endpoint, keyring: Keyring): PeerLinks {
     const held = this.#links.get(endpoint.index);
     if (held !== undefined) return held;
-    const made = { keyring, peers: new Map(), current: new Map(), dialling: new Map(), failures: new Map() };
+    const made = {
+      keyring,
+      peers: new Map(),
+      current: new Map(),
+      dialling: new Map(),
+      failures: new Map(),
+      ended: new Map(),
+    };
     this.#links.set(endpoint.index, made);
     return made;
   }
 
-  #dialSoon(endpoint: Endpoint, peer: BoltId, waitUs: number): void {
+  #dialSoon(endpoint: Endpoint, peer: BoltId, waitMs: number): void {
     const links = this.#links.get(endpoint.index);
     if (links === undefined || links.dialling.has(peer) || links.current.has(peer)) return;
     links.dialling.set(peer, this.#network.loop.nowUs);
+    const waitUs = waitMs * millisecondUs;
     const jitterUs = this.#network.random.below(randomStreams.dial, endpoint.index, 20_000 + Math.floor(waitUs / 2));
     this.#after(waitUs + jitterUs, endpoint.index, () => this.#dial(endpoint, peer, links, 0));
   }
@@ -188,7 +196,7 @@ export class Streams {
     if (!links.peers.has(peer)) return;
     const failures = links.failures.get(peer) ?? 0;
     links.failures.set(peer, failures + 1);
-    this.#dialSoon(endpoint, peer, Math.min(longestWaitUs, firstWaitUs * 2 ** Math.min(failures, 10)));
+    this.#dialSoon(endpoint, peer, waitAfterFailure(redialTimes, failures));
   }
 
   /** Performs the handshake and opens the stream, unless one side refuses. Returns whether a stream is open then. */
@@ -248,7 +256,10 @@ export class Streams {
       if (links === undefined || end.epoch !== endpoint.epoch()) return;
       if (links.current.get(peer) === connection) links.current.delete(peer);
       if (end.isAnnounced) endpoint.run((driver) => driver.onLink(peer, false, why));
-      if (links.peers.has(peer)) this.#dialSoon(endpoint, peer, firstWaitUs);
+      if (!links.peers.has(peer) || links.current.has(peer)) return;
+      const ended = links.ended.get(peer) ?? new EndedStreams();
+      links.ended.set(peer, ended);
+      this.#dialSoon(endpoint, peer, ended.onEnded(redialTimes, this.#network.loop.nowUs / millisecondUs));
     });
   }
 

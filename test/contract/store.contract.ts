@@ -14,6 +14,7 @@ import type {
   StoreFailure,
   Write,
 } from "../../src/core/protocol/durable.ts";
+import { pageSetting, savedPages } from "../../src/core/protocol/removals.ts";
 import { StoredState } from "../../src/adapters/store/stored-state.ts";
 import { chainEntry, entriesAfter, fieldText } from "../../src/core/protocol/journal-chain.ts";
 import { emptyHead, type JournalQuery, type JournalRecord } from "../../src/core/protocol/journal.ts";
@@ -159,6 +160,24 @@ export function storeContract(name: string, createDisk: () => StoreDisk, faults:
     expect(saved.settings.get("odd")).toBe(text);
     const twice = await openOn(disk);
     expect(twice.saved).toEqual(saved);
+  });
+
+  test(`ST-4 ${name}: a start loads every page of removals and every setting around them`, async () => {
+    const disk = createDisk();
+    const opened = await openOn(disk);
+    const pages = Array.from({ length: 300 }, (_, slot) => {
+      const page = { payload: new Uint8Array(100 + slot).fill(slot), signature: new Uint8Array(64).fill(slot + 1) };
+      return [slot, page] as const;
+    });
+    const others = ["a", "removals", "z"];
+    commitAll(
+      opened.store,
+      pages.map(([slot, page]) => pageSetting(slot, page)),
+      others.map((one) => settingWrite(one, one)),
+    );
+    const saved = await reopened(disk, opened);
+    expect([...savedPages(saved)]).toEqual(pages);
+    expect(others.map((one) => saved.settings.get(one))).toEqual(others);
   });
 
   test(`ST-4 ${name}: of an envoy the last record stays, whatever its state`, async () => {

@@ -1,4 +1,5 @@
 /** Options, events and times of a bolt's streams with its peers. */
+import { redialTimes, type RedialTimes } from "../../src/core/driver/redial.ts";
 import type { BoltId } from "../../src/core/kernel/id.ts";
 import type { SignedRow } from "../../src/core/roster/row.ts";
 import { encodeFrame } from "../../src/core/wire/frames.ts";
@@ -37,16 +38,13 @@ export interface PeersEvents extends Pick<StreamEvents, "onMessage" | "onRequest
 }
 
 /** All in ms. */
-export interface PeerTimes {
+export interface PeerTimes extends RedialTimes {
   /** A peer silent for so long is gone. */
   readonly silence: number;
   /** The time to connect to one address. */
   readonly connect: number;
   /** The time for the whole hello. */
   readonly greeting: number;
-  /** The wait before dialling again doubles from the first to the longest. */
-  readonly firstWait: number;
-  readonly longestWait: number;
 }
 
 export interface PeersStats {
@@ -61,8 +59,7 @@ export const timesDefault: PeerTimes = {
   silence: 3_000,
   connect: 3_000,
   greeting: 5_000,
-  firstWait: 200,
-  longestWait: 15_000,
+  ...redialTimes,
 };
 export const strangerReply = encodeFrame(strangerRefusal);
 export const busyReply = encodeFrame(busyRefusal);

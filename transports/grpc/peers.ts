@@ -13,6 +13,7 @@ import type { Micros } from "../../src/core/kernel/time.ts";
 import type { Keyring, PeerAddress } from "../../src/core/bolt/machine.ts";
 import type { SignedRow } from "../../src/core/roster/row.ts";
 import type { CarrierOutcome } from "../../src/core/driver/ports.ts";
+import { EndedStreams, waitAfterFailure } from "../../src/core/driver/redial.ts";
 import type { PeerMessage } from "../../src/core/wire/gen/spanner_pb.ts";
 import { failSoon } from "./calls.ts";
 import { dial } from "./dial.ts";
@@ -57,6 +58,7 @@ interface Slot {
   current: PeerStream | null;
   /** Failed rounds of dialling in a row; each doubles the wait before the next. */
   failures: number;
+  readonly ended: EndedStreams;
   /** Starts the next round of dialling. */
   timer: NodeJS.Timeout | null;
   isDialling: boolean;
@@ -169,7 +171,15 @@ export class Peers {
   #slotOf(peer: BoltId): Slot {
     const held = this.#slots.get(peer);
     if (held !== undefined) return held;
-    const made: Slot = { peer, address: null, current: null, failures: 0, timer: null, isDialling: false };
+    const made: Slot = {
+      peer,
+      address: null,
+      current: null,
+      failures: 0,
+      ended: new EndedStreams(),
+      timer: null,
+      isDialling: false,
+    };
     this.#slots.set(peer, made);
     return made;
   }
@@ -227,8 +237,7 @@ export class Peers {
     if (slot.current !== null || this.#isClosed) return;
     if (slot.address === null) return this.#forgetIfUnused(slot);
     if (slot.failures >= 2) this.#options.on.onTrouble(slot.peer, why ?? "it has no address");
-    const { firstWait, longestWait } = this.#times;
-    this.#dialAfter(slot, Math.min(longestWait, firstWait * 2 ** Math.min(10, slot.failures++)));
+    this.#dialAfter(slot, waitAfterFailure(this.#times, slot.failures++));
   }
 
   async #tryAddress(address: string, peer: PeerAddress): Promise<HandshakeResult> {
@@ -376,7 +385,7 @@ export class Peers {
     }
     slot.current = null;
     if (!stream.isStranger) this.#options.on.onLink(slot.peer, false, why);
-    this.#dialAfter(slot, this.#times.firstWait);
+    this.#dialAfter(slot, slot.ended.onEnded(this.#times, performance.now()));
     this.#forgetIfUnused(slot);
   }
 

@@ -1,6 +1,7 @@
-/** Between which bolts a carrier holds links, and what it tells of them (RW-31 to RW-36). */
+/** Between which bolts a carrier holds links, and what it tells of them (RW-31 to RW-36, RW-101). */
 import { describe, expect, test } from "vitest";
 import type { RowId } from "../../../src/core/kernel/id.ts";
+import { ofMs } from "../../../src/core/kernel/time.ts";
 import type { Frame } from "../../../src/core/wire/frame.ts";
 import { removal } from "../../support/peer-ends.ts";
 import { CarriedBolt, brief, ended, entry, linkedPair, numbered } from "./carried-bolt.ts";
@@ -112,6 +113,21 @@ export function linksContract(newWorld: () => World): void {
       a.send(b, numbered(1));
       await world.until("it arrives", () => [b, otherKey, otherSpanner].some(({ messages }) => messages.length > 0));
       expect([a.order, b.order, otherKey.order, otherSpanner.order]).toEqual([["up"], ["up", "message"], [], []]);
+    });
+
+    test("RW-101 two servers with one key take turns at a peer, less and less often", async () => {
+      const world = newWorld();
+      const [a, silent] = await linkedPair(world);
+      const original = await CarriedBolt.start(world);
+      const clone = await CarriedBolt.start(world, await world.addHost(original.host));
+      const turns = (): number => a.links.filter(({ peer, isUp }) => peer === original.id && isUp).length;
+      a.follow([silent.host.address, original.withoutAddress]);
+      const fiveSeconds = a.call(silent, numbered(1), ofMs(5_000));
+      for (const bolt of [original, clone]) bolt.follow([a.host.address]);
+      await ended(world, fiveSeconds);
+      // Each dials at once, and then after 0.2, 0.2, 0.2, 0.4 and 0.8 s. The next wait of 1.6 s ends too late.
+      expect(turns()).toBeLessThanOrEqual(12);
+      await world.until("they go on", () => turns() >= 12);
     });
 
     test("RW-36 a stranger may only present its admission, until the keyring makes its stream a link", async () => {
