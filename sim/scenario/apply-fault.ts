@@ -5,7 +5,7 @@
 import { assertNever, required } from "../../src/core/kernel/assert.ts";
 import { ofMs } from "../../src/core/kernel/time.ts";
 import { randomStreams } from "../world/sim-random.ts";
-import { emptyDisk, type DiskImage, type KeptImage } from "../world/disk.ts";
+import { firstImage, type DiskImage, type KeptImage } from "../world/disk.ts";
 import type { SimProcess } from "../world/process.ts";
 import { applyAgentFault } from "./apply-agent-fault.ts";
 import type { Fault } from "./fault-forms.ts";
@@ -179,7 +179,7 @@ function applyDiskFault(
       // What a primary may forget depends on its copy (I15).
       if (run.pairOf(process) === undefined) run.checker.exempt(process);
       process.crash(true);
-      process.disk.rewind(emptyDisk);
+      process.disk.rewind(firstImage);
       process.copies.restore();
       return fault.until === undefined ? process.start() : atItsEnd(() => process.start());
     case "keep-image":
@@ -189,7 +189,7 @@ function applyDiskFault(
     case "wipe":
       run.checker.exempt(process);
       process.crash(false);
-      process.disk.rewind(fault.fault === "wipe" ? emptyDisk : kept(fault.image));
+      process.disk.rewind(fault.fault === "wipe" ? firstImage : kept(fault.image));
       return process.start();
     case "flood":
       process.crash(false);

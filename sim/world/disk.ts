@@ -24,8 +24,10 @@ export interface KeptImage {
   readonly takenUs: number;
 }
 
-/** A disk without content, as it was at the beginning. */
-export const emptyDisk: KeptImage = { image: new StoredState(), takenUs: 0 };
+/** A disk without content. */
+export const emptyDisk: DiskImage = new StoredState();
+/** Every disk as it was at the beginning of a run. */
+export const firstImage: KeptImage = { image: emptyDisk, takenUs: 0 };
 
 export class SimDisk {
   #durable = new StoredState();

@@ -34,6 +34,7 @@ export async function bench(report: Report, { removals }: { removals: number }):
   try {
     await fleet.start();
     report("start without a log, processor", usageOf(east).cpuMs / 1_000, "s");
+    report("memory without a log", usageOf(east).rssKb / 1_000, "MB");
     await east.ask("init", {});
     await east.end();
     const bytes = await fill(east, removals);

@@ -39,7 +39,7 @@ import {
   runColumns,
   settingColumns,
 } from "./records.ts";
-import { faultIn, layoutOf } from "./open.ts";
+import { faultIn, layoutOf, withSmallCache } from "./open.ts";
 import { freezeFile } from "./live-copy.ts";
 import { loadRuns } from "./runs.ts";
 import { queries, statements } from "./schema.ts";
@@ -74,7 +74,7 @@ export class Database {
       profiles: all(queries.profiles, readProfile),
       marks: all(queries.marks, readMark),
       fleetCopies: readFleetCopies(this.#connection),
-      ...readSettings(this.#connection),
+      ...withSmallCache(this.#connection, () => readSettings(this.#connection)),
       envoys: all(queries.envoys, readEnvoy),
       health: all(queries.health, readHealth),
       presence: all(queries.presence, readPresence),

@@ -12,6 +12,7 @@ import type { Connect, Connection } from "./binding.ts";
 import { damagedRefusal, foreignRefusal, newerRefusal, openRefusal } from "./failure.ts";
 import { applicationId, loggedVersion, logTable, schemaVersion, tables, tablesOfLayout } from "./schema.ts";
 
+const usualCache = "PRAGMA cache_size = -65536";
 const ownerOnly = 0o600;
 /** SQLite would treat a shorter file as new. */
 const pageBytes = 4_096;
@@ -59,7 +60,7 @@ function check(connection: Connection, path: string): Outcome<Connection> {
   const mode = firstColumn(connection.prepare("PRAGMA journal_mode = WAL").all()[0]);
   if (mode !== "wal") return refused(damagedRefusal(path, `its journal stays in mode ${String(mode)}`));
   connection.exec("PRAGMA synchronous = FULL");
-  connection.exec("PRAGMA cache_size = -65536");
+  connection.exec(usualCache);
   connection.exec("PRAGMA journal_size_limit = 4194304");
   const fault = faultIn(connection);
   if (fault !== null) return refused(damagedRefusal(path, fault));
@@ -74,6 +75,16 @@ function check(connection: Connection, path: string): Outcome<Connection> {
   if (version < schemaVersion) migrate(connection, older);
   connection.exec("COMMIT");
   return done(connection);
+}
+
+/** Runs a read that needs each page of the file only once, without filling the cache of 64 MiB with them. */
+export function withSmallCache<T>(connection: Connection, read: () => T): T {
+  connection.exec("PRAGMA cache_size = -2048");
+  try {
+    return read();
+  } finally {
+    connection.exec(usualCache);
+  }
 }
 
 /** The first fault of the file in SQLite's words; null when there is none. */

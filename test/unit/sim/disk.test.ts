@@ -106,7 +106,7 @@ test("ST-4 an image is a disk as it was, and putting it back undoes what came af
   other.restore(image);
   expect(other.saved().settings).toEqual(new Map([["a", "old"]]));
   expect(evidenceIn(other.load({ type: "evidence", about: null, limit: 9 }))).toHaveLength(1);
-  other.rewind(emptyDisk);
+  other.restore(emptyDisk);
   expect(other.saved().settings.size).toBe(0);
 });
 
@@ -119,3 +119,11 @@ function storeOn(disk: SimDisk): { store: DiskStore; run: (steps: number) => voi
   );
   return { store, run: (steps) => due.splice(0, steps).forEach((run) => run()) };
 }
+
+test("a disk reports a rewind, and not the content that it gets from elsewhere", () => {
+  const reported: number[] = [];
+  const disk = new SimDisk((toUs) => reported.push(toUs));
+  disk.restore(emptyDisk);
+  disk.rewind({ image: emptyDisk, takenUs: 7 });
+  expect([reported, disk.restores]).toEqual([[7], 2]);
+});

@@ -13,8 +13,13 @@ export class EntryIndex {
   #entries = new Uint32Array(0);
   #count = 0;
 
+  /** Has room for so many entries, so that a start need not grow it step by step. */
+  constructor(expected = 0) {
+    if (expected > 0) this.#grow(2 ** (32 - Math.clz32(expected)));
+  }
+
   add(word: number, position: number): void {
-    if (this.#count === this.#heads.length) this.#grow();
+    if (this.#count === this.#heads.length) this.#grow(Math.max(4, 2 * this.#count));
     this.#entries[fields * this.#count + field.word] = word;
     this.#entries[fields * this.#count + field.position] = position;
     this.#link(++this.#count);
@@ -34,9 +39,10 @@ export class EntryIndex {
     this.#heads[chain] = entry;
   }
 
-  #grow(): void {
+  /** `room` is a power of two. */
+  #grow(room: number): void {
     const before = this.#entries;
-    this.#heads = new Uint32Array(Math.max(4, 2 * this.#heads.length));
+    this.#heads = new Uint32Array(room);
     this.#entries = new Uint32Array(fields * this.#heads.length);
     this.#entries.set(before);
     for (let entry = 1; entry <= this.#count; entry++) this.#link(entry);

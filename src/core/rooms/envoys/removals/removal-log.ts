@@ -63,9 +63,10 @@ export class RemovalLog {
   readonly #buckets = new Map<number, Bucket>();
   #digest: string | null = null;
   readonly #pageCounts = new Map<BoltId, number>();
-  #index = new EntryIndex();
+  #index: EntryIndex;
 
   constructor(pages: ReadonlyMap<number, RemovalPage> = new Map()) {
+    this.#index = indexFor(pages);
     for (const [slot, page] of pages) this.put(slot, page);
   }
 
@@ -124,7 +125,7 @@ export class RemovalLog {
     this.#pages.clear();
     this.#buckets.clear();
     this.#pageCounts.clear();
-    this.#index = new EntryIndex();
+    this.#index = indexFor(all);
     for (const [slot, page] of all) this.put(slot, page);
   }
 
@@ -210,6 +211,14 @@ export function pageIdOf({ payload }: RemovalPage): string {
 /** The fence and generation of a placement, as a key for maps. */
 export function heightKey({ fence, generation }: Omit<Placement, "owner">): string {
   return `${fence} ${generation}`;
+}
+
+/** An empty index with room for the entries of these pages. */
+function indexFor(pages: ReadonlyMap<number, RemovalPage>): EntryIndex {
+  let entries = 0;
+  for (const { payload } of pages.values())
+    for (let at = pageHeaderBytes; at < payload.length; at = entryEnd(payload, at)) entries++;
+  return new EntryIndex(entries);
 }
 
 function bucketOf(id: string): number {
