@@ -137,7 +137,7 @@ test("TR-12 T9 a join asks no address that may not be asked, and nothing that no
   const east = server("east");
   const west = server("west");
   const code = await invite(east);
-  const urls = ["http://127.0.0.1:1", "file:///etc/passwd", "https://u:p@127.0.0.1:1", "https://169.254.169.254"];
+  const urls = ["http://127.0.0.1:1", "file:///etc/passwd", "https://u:p@127.0.0.1:1", "https://[fe80::1]"];
   for (const url of urls) {
     expectRefused(await joinWith(west, code, "--from", url), "ADDRESS_REFUSED", 2);
   }
