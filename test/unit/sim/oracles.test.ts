@@ -199,7 +199,7 @@ test("SM-9 I21 a restored bolt that lacks a machine which its peers know is repo
     const recoveries = new Recoveries();
     recoveries.onStart(b1, world);
     b1.crash(false);
-    b1.disk.restore(required(run.images.get("old"), "no backup was taken"));
+    b1.disk.rewind(required(run.images.get("old"), "no backup was taken"));
     b1.start();
     recoveries.onStart(b1, world);
     if (isDisturbed) run.bolt("b2").restart();
