@@ -68,7 +68,7 @@ tokens:
     bug: A bearer invite is good after a restart of its minter.
     about: invites
     in: src/core/rooms/membership/claim-check.ts
-    replace: "!world.ownIncarnations.has(invite.incarnation)"
+    replace: invite.incarnation !== world.incarnation
     with: "false"
 
 gossip:

@@ -24,7 +24,10 @@ export function closedBy(
   const hasRestarted = (): boolean | undefined => {
     const made = history.requests.find(({ answer }) => answer?.type === "invited" && answer.bundle?.mint === mint.id);
     if (made === undefined || world.processes.filter(({ id }) => id === mint.origin).length > 1) return undefined;
-    if (made.epoch === made.to.epoch()) return false;
+    // A bolt that finds that it was restored begins anew, as at a restart.
+    const isRestored = history.rewinds.some((one) => one.server === made.to);
+    const own = isRestored ? made.to.status()?.bolts.find(({ id }) => id === mint.origin) : undefined;
+    if (made.epoch === made.to.epoch() && (own?.incarnation ?? 0) <= mint.incarnation) return false;
     // Another bolt learns of the restart by a heartbeat.
     return made.to === server || (reportOf(sight, mint.origin)?.incarnation ?? 0) > mint.incarnation ? true : undefined;
   };

@@ -95,9 +95,9 @@ function countOwnOpenInvites(world: World): number {
   return open;
 }
 
-/** Whether an invite of this bolt can still be used. A bearer invite ends with the process that minted it. */
+/** Whether an invite of this bolt can still be used. A bearer invite ends with the incarnation that minted it. */
 function isOpen(invite: Invite, world: World): boolean {
-  const lives = invite.bound !== null || world.ownIncarnations.has(invite.incarnation);
+  const lives = invite.bound !== null || invite.incarnation === world.incarnation;
   return lives && invite.admits.length === 0 && invite.revoked === null && invite.expiresMs > world.wallMs;
 }
 
@@ -281,13 +281,13 @@ function stateOf(invite: Invite, world: World, neighbors: Neighbors): InviteStat
 
 /**
  * Whether the invite is void. Any invite is void if its MINT does not count; a bearer invite also once its minter has
- * restarted or is out.
+ * another incarnation or is out. Other bolts cannot tell a jump from a restart, so both end it.
  */
 function isVoid(invite: Invite, world: World, neighbors: Neighbors): boolean {
   const view = world.roster.view();
   if (!view.counts(invite.mint)) return true;
   if (invite.bound !== null) return false;
   if (view.byId.get(invite.minter)?.standing.status !== "member") return true;
-  if (invite.minter === world.self) return !world.ownIncarnations.has(invite.incarnation);
+  if (invite.minter === world.self) return invite.incarnation !== world.incarnation;
   return (neighbors.incarnationOf(invite.minter) ?? invite.incarnation) > invite.incarnation;
 }
