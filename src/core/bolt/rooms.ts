@@ -148,6 +148,7 @@ export class Rooms {
     world.withdrawnVersions = (): readonly number[] => this.policy.withdrawn(world);
     const peers: PeerReports = {
       reports: (now) => this.gossip.reports(now).map((report) => this.query.withLastKnown(report, now)),
+      clocksMs: (now) => this.gossip.clocksMs(now),
     };
     const license = new Licensing(states.license, peers, this.query, this.envoys);
     this.license = license;

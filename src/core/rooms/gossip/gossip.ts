@@ -43,7 +43,7 @@ import {
 } from "./hot-push.ts";
 import { onProfileMessage } from "./new-addresses.ts";
 import { onNotRepointed, onRepoint, onRepointed } from "./repoint.ts";
-import { isIsolated, multicastWorks, reportsOf, type PeerReport } from "./report.ts";
+import { isIsolated, multicastWorks, peerClocksMs, reportsOf, type PeerReport } from "./report.ts";
 import { onNotTaken, onOffered, peerHandlers } from "./serving.ts";
 import {
   emptyGossip,
@@ -158,6 +158,10 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
 
   reports(world: World): readonly PeerReport[] {
     return reportsOf(this.#room, world);
+  }
+
+  clocksMs(world: World): readonly number[] {
+    return peerClocksMs(this.#room, world);
   }
 
   isolated(world: World): boolean {

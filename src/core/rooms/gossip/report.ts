@@ -40,6 +40,16 @@ export function isIsolated({ state }: GossipRoom, world: World): boolean {
   return true;
 }
 
+/** What the clocks of the fresh peers show now. The clock of this bolt has no part in it, and may have been set since. */
+export function peerClocksMs({ state }: GossipRoom, world: World): number[] {
+  const clocksMs: number[] = [];
+  for (const peer of state.peers.values()) {
+    if (peer.newest !== null && isFresh(peer, world))
+      clocksMs.push(peer.newest.message.wallMs + Math.floor(toMs(micros(world.now - peer.at))));
+  }
+  return clocksMs;
+}
+
 /** Whether any peer is heard by multicast; null when it is off or there are no peers. */
 export function multicastWorks({ state }: GossipRoom, world: World): boolean | null {
   if (!world.config.multicast || state.peers.size === 0) return null;

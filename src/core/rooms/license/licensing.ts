@@ -32,8 +32,6 @@ export interface LicenseState {
   /** For each bolt, the hash of its PROFILE and the limit of the license in it; null without a verified one. */
   readonly limits: ReadonlyMap<BoltId, { readonly hash: string; readonly nodes: number | null }>;
   readonly fullSinceMs: number | null;
-  /** How far most other bolts' clocks were ahead of this one at the last count. */
-  readonly aheadMs: number;
   readonly nextCountAt: Micros | null;
   /** The number of envoys that others took over from silent bolts, at the last count. */
   readonly takenOver: TakenOverByBolt;
@@ -50,6 +48,8 @@ export interface TakenOverCounts {
 /** The part of gossip that this room reads. */
 export interface PeerReports {
   reports(world: World): readonly Omit<BoltReport, "rowsAgeMs">[];
+  /** What the clocks of the peers that are not stale show now. */
+  clocksMs(world: World): readonly number[];
 }
 
 /** The part of the envoys room that this room reads. */
@@ -69,7 +69,6 @@ const parseOnce = memoized(parseLicense);
 export class Licensing implements Room<LicenseContinuations, LicenseState> {
   readonly #limits: Map<BoltId, { readonly hash: string; readonly nodes: number | null }>;
   #fullSinceMs: number | null;
-  #aheadMs: number;
   #nextCountAt: Micros | null;
   #takenOver: TakenOverByBolt;
   readonly #peers: PeerReports;
@@ -80,7 +79,6 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
   constructor(state: LicenseState, peers: PeerReports, replicas: TakenOverCounts, envoys: ExpectedEnvoys) {
     this.#limits = new Map(state.limits);
     this.#fullSinceMs = state.fullSinceMs;
-    this.#aheadMs = state.aheadMs;
     this.#nextCountAt = state.nextCountAt;
     this.#takenOver = state.takenOver;
     this.#peers = peers;
@@ -92,7 +90,7 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
   static initial(settings: ReadonlyMap<string, string>): LicenseState {
     const saved = Number(settings.get(settingName) ?? "0");
     const fullSinceMs = Number.isSafeInteger(saved) && saved > 0 ? saved : null;
-    return { limits: new Map(), fullSinceMs, aheadMs: 0, nextCountAt: null, takenOver: new Map() };
+    return { limits: new Map(), fullSinceMs, nextCountAt: null, takenOver: new Map() };
   }
 
   handlers(ctx: LicensingContext): Handlers<LicenseContinuations> {
@@ -126,14 +124,10 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
     return enrollmentRefusal(this.#count(world));
   }
 
-  /**
-   * The periodic count. Updates how far other clocks are ahead, the envoys taken over from silent bolts, and the time
-   * at which the limit was reached.
-   */
+  /** The periodic count. Updates the envoys taken over from silent bolts, and the time at which the limit was reached. */
   #onDue(ctx: LicensingContext): void {
     const { world } = ctx;
     const others = this.#peers.reports(world).filter(({ id }) => id !== world.self);
-    this.#aheadMs = aheadMs(others);
     const silent = others.filter(({ ageMs, staleAfterMs }) => ageMs !== null && ageMs >= staleAfterMs);
     const isSummed = world.config.licenseMode === "aggregate" && silent.length > 0;
     this.#nextCountAt = after(world.now, isSummed ? silentCountInterval : countInterval);
@@ -152,7 +146,6 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
     return {
       limits: new Map(this.#limits),
       fullSinceMs: this.#fullSinceMs,
-      aheadMs: this.#aheadMs,
       nextCountAt: this.#nextCountAt,
       takenOver: this.#takenOver,
     };
@@ -196,7 +189,7 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
         return countBolt({ bolt: id, name, envoys: counters.envoys, ageMs, isSelf: false, limit, takenOver });
       }),
     ];
-    const nowMs = Math.max(wallMs, clockMs + this.#aheadMs);
+    const nowMs = Math.max(wallMs, medianMs(clockMs, this.#peers.clocksMs(world)));
     const expected = this.#envoys.expected();
     return { mode: config.licenseMode, allowance, bolts, expected, fullSinceMs: this.#fullSinceMs, nowMs, clockMs };
   }
@@ -232,13 +225,10 @@ function idsOf(reports: readonly Pick<BoltReport, "id">[]): BoltId[] {
 }
 
 /**
- * How far the median clock of the bolts is ahead of ours, so that setting ours back revives no license (T56). Our own
- * clock is the 0 in the list. With fewer than two fresh peers there is no majority, and the result is 0.
+ * The median clock of the bolts, so that setting ours back revives no license (T56). With fewer than two peers there is
+ * no majority, and ours counts.
  */
-function aheadMs(others: readonly Pick<BoltReport, "skewMs" | "ageMs" | "staleAfterMs">[]): number {
-  const fresh = others.filter(({ ageMs, staleAfterMs }) => ageMs !== null && ageMs < staleAfterMs);
-  const skews = fresh.map(({ skewMs }) => skewMs).filter((skewMs) => skewMs !== null);
-  if (skews.length < 2) return 0;
-  const middle = [...skews, 0].sort((a, b) => a - b)[Math.floor(skews.length / 2)] ?? 0;
-  return Math.max(0, middle);
+function medianMs(ownMs: number, othersMs: readonly number[]): number {
+  if (othersMs.length < 2) return ownMs;
+  return [...othersMs, ownMs].sort((a, b) => a - b)[Math.floor(othersMs.length / 2)] ?? ownMs;
 }

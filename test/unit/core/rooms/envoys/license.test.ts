@@ -88,6 +88,21 @@ test("since when it is full survives a restart", () => {
   expect(reachedMs).toBeLessThan(130_000);
 });
 
+test("the correction of a slow clock does not end a license early", () => {
+  const verdict = playLines([
+    "name: corrected",
+    "bolts: {count: 3, tier1: 30s, each: {b3: {clock: -2d, license_ends: 1d}}}",
+    "steps:",
+    "  - {at: 0s, do: found, on: b1}",
+    "  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}",
+    "  - {at: 70s, fault: clock-jump, bolt: b3, by: 2d}",
+    "expect:",
+    "  - {at: 95s, expect: {on: b3, licence: warning}}",
+    "settle: 100s",
+  ]);
+  expect(verdict.violations).toEqual([]);
+});
+
 test("BO-3 T56 a clock set back before the start revives nothing where most others are ahead", () => {
   const verdict = playLines([
     "name: back",
@@ -96,7 +111,7 @@ test("BO-3 T56 a clock set back before the start revives nothing where most othe
     "  - {at: 0s, do: found, on: b1}",
     "  - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}",
     "expect:",
-    "  - {at: 20s, expect: {on: b4, licence: within}}",
+    "  - {at: 20s, expect: {on: b4, licence: warning}}",
     "  - {at: 80s, expect: {on: b4, licence: blocked}}",
     "settle: 100s",
   ]);
