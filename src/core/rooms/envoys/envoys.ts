@@ -134,7 +134,6 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
   /** The state at a start, from what is on disk. */
   static initial(saved: Pick<SavedState, "envoys" | "settings" | "removalPages" | "health" | "presence">): EnvoysState {
     const entries = saved.envoys;
-    const served = entries.flatMap(({ record }) => (record.state.type === "held" ? [record.envoy] : []));
     const removalPages = savedPages(saved);
     return {
       entries,
@@ -144,7 +143,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       offers: new Map(),
       arrivalChecks: new Set(),
       arrivalCheckAt: null,
-      served: ServedEnvoys.initial(served, saved),
+      served: ServedEnvoys.initial(saved),
       reporting: new Set(),
       runPace: new Map(),
       unconfirmed: new Map(),
@@ -443,7 +442,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     this.#room.ledger.put(entry);
     this.#room.pair.informed.delete(envoy);
     if (state.type === "held") this.#room.served.add(state.receipt.message, ctx.world.config.checkinUs);
-    else this.#room.served.remove(envoy);
+    else this.#room.served.remove(entry.record, pushes.hasPush(this.#room, envoy));
     this.#room.ownFleet.markDirty(entry.record.envoy);
     this.#sharedHostnames.follow(envoy, ctx.world.self);
     followRecord(this.#room, entry.record, remover, ctx.world);

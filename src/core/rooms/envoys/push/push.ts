@@ -148,7 +148,7 @@ function storeNextPage(room: EnvoysRoom, number: number, job: PushJob, ctx: Envo
 
 /** Whether a push waits for this envoy, or is being stored. */
 export function hasPush({ served, pushes }: EnvoysRoom, envoy: EnvoyId): boolean {
-  return served.get(envoy)?.isPushed === true || pushes.storing.has(envoy);
+  return served.isPushed(envoy) || pushes.storing.has(envoy);
 }
 
 /** Adds a push to the record of an envoy being handed over, when it was requested while that record was stored. */

@@ -53,6 +53,8 @@ export interface ServedEnvoysState {
   /** Since when this bolt could hear, ms; earlier silence does not count. */
   readonly listensSince: number;
   readonly lost?: ReadonlyMap<EnvoyId, LostStream>;
+  /** Envoys that are being placed anew at this bolt, and for which a push waits. */
+  readonly keptPushes?: readonly EnvoyId[];
 }
 
 /**
@@ -64,6 +66,11 @@ interface LostStream {
   readonly offlineAt: number;
 }
 
+/** Whether the agent has yet to take the next placement at the bolt that has served it, as after a founding (GR-5). */
+function isPlacedAnew({ state }: EnvoyRecord): boolean {
+  return state.type === "granted" && state.how === "followed";
+}
+
 export class ServedEnvoys {
   readonly #served = new Map<EnvoyId, ServedEnvoyEntry>();
   /** For each envoy that is online, the timer at which its silence is checked. */
@@ -73,6 +80,7 @@ export class ServedEnvoys {
   #batchAt: Micros | null;
   #listensSince: number;
   readonly #lost: Map<EnvoyId, LostStream>;
+  readonly #keptPushes: Set<EnvoyId>;
   readonly #offline = new Set<ServedEnvoyEntry>();
   /** One object for all agents with the same software, so that a check-in finds it in the processor's cache. */
   readonly #programs = new Map<string, Software>();
@@ -83,12 +91,13 @@ export class ServedEnvoys {
 
   /** `changed` is called for each envoy whose health or reachability changes. */
   constructor(
-    { envoys, dirty, batchAt, listensSince, lost }: ServedEnvoysState,
+    { envoys, dirty, batchAt, listensSince, lost, keptPushes }: ServedEnvoysState,
     ledger: Pick<Ledger, "get">,
     changed: (envoy: EnvoyId) => void,
   ) {
     this.#changed = changed;
     this.#lost = new Map(lost);
+    this.#keptPushes = new Set(keptPushes);
     for (const image of envoys) {
       const entry = new ServedEnvoyEntry(image, receiptOf(ledger.get(image.envoy)?.record));
       this.#served.set(image.envoy, entry);
@@ -104,14 +113,20 @@ export class ServedEnvoys {
   }
 
   /** The state at a start: what is on disk of the served envoys. */
-  static initial(
-    served: Iterable<EnvoyId>,
-    { health, presence }: Pick<SavedState, "health" | "presence">,
-  ): ServedEnvoysState {
+  static initial({
+    envoys: entries,
+    health,
+    presence,
+  }: Pick<SavedState, "envoys" | "health" | "presence">): ServedEnvoysState {
     const healths = new Map(health.map((one) => [one.envoy, one.health]));
     const presences = new Map(presence.map((one) => [one.envoy, one.presence]));
-    const envoys = [...served].map((envoy) => loadedEnvoy(envoy, healths.get(envoy), presences.get(envoy)));
-    return { envoys, dirty: [], batchAt: null, listensSince: 0 };
+    const envoys = entries.flatMap(({ record: { envoy, state } }) =>
+      state.type === "held" ? [loadedEnvoy(envoy, healths.get(envoy), presences.get(envoy))] : [],
+    );
+    const keptPushes = entries.flatMap(({ record }) =>
+      isPlacedAnew(record) && presences.get(record.envoy)?.isPushed === true ? [record.envoy] : [],
+    );
+    return { envoys, dirty: [], batchAt: null, listensSince: 0, keptPushes };
   }
 
   /** Starts the timers. An agent's silence counts only from now on, when this bolt can hear it. */
@@ -129,14 +144,18 @@ export class ServedEnvoys {
     const { envoy } = receipt;
     const before = this.#served.get(envoy);
     if (before !== undefined) return before.follow(receipt);
-    const entry = new ServedEnvoyEntry({ ...loadedEnvoy(envoy), cadence: wholeMs(interval) }, receipt);
+    const isPushed = this.#keptPushes.delete(envoy);
+    const entry = new ServedEnvoyEntry({ ...loadedEnvoy(envoy), cadence: wholeMs(interval), isPushed }, receipt);
     this.#served.set(envoy, entry);
     this.#counts.add(entry, 1);
     this.old.note(entry);
   }
 
-  /** Removes an envoy that is no longer served. */
-  remove(envoy: EnvoyId): void {
+  /** Removes an envoy that is no longer served. A push waits on while the envoy is only placed anew here (CV-13). */
+  remove(record: EnvoyRecord, hasPush: boolean): void {
+    const { envoy } = record;
+    if (hasPush && isPlacedAnew(record)) this.#keptPushes.add(envoy);
+    else this.#keptPushes.delete(envoy);
     const entry = this.#served.get(envoy);
     if (entry === undefined) return;
     this.#served.delete(envoy);
@@ -150,6 +169,11 @@ export class ServedEnvoys {
 
   get(envoy: EnvoyId): ServedEnvoy | undefined {
     return this.#served.get(envoy);
+  }
+
+  /** Whether a push that is on disk waits for this envoy. */
+  isPushed(envoy: EnvoyId): boolean {
+    return this.#served.get(envoy)?.isPushed ?? this.#keptPushes.has(envoy);
   }
 
   /**
@@ -314,6 +338,7 @@ export class ServedEnvoys {
       batchAt: this.#batchAt,
       listensSince: this.#listensSince,
       lost: new Map(this.#lost),
+      ...(this.#keptPushes.size === 0 ? {} : { keptPushes: [...this.#keptPushes] }),
     };
   }
 
