@@ -155,7 +155,8 @@ export function publishFirst(room: PolicyRoom, ctx: PolicyContext): void {
   const { world } = ctx;
   const { policy } = world;
   if (policy === null || policy.row !== null || room.isWritingUnasked || !isFounder(world)) return;
-  if (world.storeFailed !== null || world.roster.view().policies.length > 0) return;
+  // Rows that a cut has undone count here, or the founder would put its name under the version of a thief.
+  if (world.storeFailed !== null || world.roster.index.policies().length > 0) return;
   room.isWritingUnasked = true;
   const { digest: tree, version } = policy;
   const comment = room.standaloneHistory.findLast((one) => one.tree === tree)?.comment ?? "";

@@ -112,8 +112,12 @@ export function publish(
   finish(room, call, request, { tree, policy: validated.value, census, isLive, unseen, behind }, ctx);
 }
 
-/** Whether the live version has rivals, or machines hold a later one. Publishing it again then settles that. */
+/**
+ * Whether the live version has rivals, machines hold a later one, or the other bolts know nothing of it. Publishing it
+ * again then settles that.
+ */
 function isDisputed(room: PolicyRoom, world: World): boolean {
+  if (world.policy?.row === null && !isStandaloneServer(world)) return true;
   return rivalsOf(room, world).length > 0 || world.ahead().versions.length > 0;
 }
 
