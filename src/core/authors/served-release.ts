@@ -49,6 +49,16 @@ export class ServedRelease {
     return pin?.list === this.pin.list && pin.number > this.pin.number;
   }
 
+  /**
+   * Whether an agent that reports this pin may hold a later version. While authors are on, the agent itself refuses an
+   * earlier release, unless a list that is unknown here has turned them off; it then reports the number 0.
+   */
+  mayBeBehind(told = ""): boolean {
+    if (!this.isOn || this.isBehind(told)) return true;
+    const pin = parsePin(told);
+    return pin?.number === 0 && !this.#lists.includes(pin.list);
+  }
+
   /** Whether the catalog that this bolt builds for a hostname is the one that the authors signed (AU-1). */
   fits(hostname: Hostname): boolean {
     const { release, salt } = this.#signing;

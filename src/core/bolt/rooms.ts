@@ -145,6 +145,7 @@ export class Rooms {
     world.ahead = (): Ahead => this.envoys.ahead(world);
     world.unheardEnvoys = (): number => this.envoys.unheard();
     world.hasPublishedAlone = (): boolean => this.policy.hasPublishedAlone();
+    world.isBarred = (tree): boolean => this.policy.isBarred(tree);
     world.withdrawnVersions = (): readonly number[] => this.policy.withdrawn(world);
     const peers: PeerReports = {
       reports: (now) => this.gossip.reports(now).map((report) => this.query.withLastKnown(report, now)),

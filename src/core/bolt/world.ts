@@ -71,6 +71,7 @@ export class SharedWorld implements World {
   ahead: World["ahead"] = () => ({ machines: [], versions: [] });
   unheardEnvoys: () => number = () => 0;
   hasPublishedAlone: () => boolean = () => false;
+  isBarred: World["isBarred"] = () => false;
   withdrawnVersions: () => readonly number[] = () => [];
   fleetOf: (bolt: BoltId) => FleetTree | null = () => null;
   license: LicenseView = {

@@ -135,6 +135,8 @@ export interface World {
   unheardEnvoys(): number;
   /** Whether this process has published a version as a standalone server. */
   hasPublishedAlone(): boolean;
+  /** Whether this bolt holds the policy with this digest, and its authors keep it from being served. */
+  isBarred(tree: string): boolean;
   /** The numbers of the recent versions that rollbacks have withdrawn. */
   withdrawnVersions(): readonly number[];
   /** The envoys of all bolts whose key two machines use. */

@@ -67,7 +67,9 @@ export function isAhead({ version, published }: HeldVersion, world: World): bool
   const { policies } = world.roster.view();
   const served = policies.findLastIndex(({ row }) => row === world.policy?.row);
   if (world.roster.get(published.row) !== undefined)
-    return policies.slice(served + 1).some(({ row, author }) => row === published.row && accepts(world, author));
+    return policies
+      .slice(served + 1)
+      .some(({ row, author, tree }) => row === published.row && accepts(world, author) && !world.isBarred(tree));
   const isAbsurd = version > highestNumber(world) + leadMax;
   return !policies
     .slice(0, served + 1)

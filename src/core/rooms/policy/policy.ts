@@ -352,6 +352,11 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
     return this.#room.hasPublishedAlone;
   }
 
+  isBarred(tree: string): boolean {
+    const { held, unservable, authors } = this.#room;
+    return held.has(tree) && !unservable.has(tree) && !mayServe(authors, tree);
+  }
+
   image(): PolicyState {
     const { cache: _cache, ...state } = this.#room;
     return clonePlain(state);

@@ -104,8 +104,7 @@ export function serve(
   const release = servedRelease(policy);
   const mark = policy === null ? undefined : markOf(policy, ctx.world);
   const hasMark = mark !== undefined && details.mark === mark;
-  // With authors the numbers of releases say which is later, and the agent itself refuses an earlier one.
-  const mayBeAhead = !hasMark && (release?.isOn !== true || release.isBehind(software?.authors));
+  const mayBeAhead = !hasMark && (release === null || release.mayBeBehind(software?.authors));
   if (!mayBeAhead && room.ahead.size > 0) room.ahead.delete(envoy);
   const isAhead = mayBeAhead && noteShown(room, seen, details, ctx);
   const lacksMark = isReadable && !hasMark && details.mark !== undefined;
