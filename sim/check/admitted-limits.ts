@@ -11,7 +11,7 @@ export const orderUnheard = declareExcuse({
 
 export const sidesSevered = declareExcuse({
   name: "the sides of a split have removed each other",
-  of: "I2, I12, I13",
+  of: "I2, I12, I13, P2",
   page: "LIMITS.md",
   says: "If each side of a split removes all bolts of the other, no bolt dials the other side again, and the two stay apart.",
   shownBy: { none: "Each side takes the other for removed, as was ordered." },
@@ -27,7 +27,7 @@ export const removerUnknown = declareExcuse({
 
 export const countedTwice = declareExcuse({
   name: "a bolt has not heard that a machine moved",
-  of: "I8",
+  of: "I8, P2",
   page: "LIMITS.md",
   says: "After a takeover, a removal, a clone, or the restore of a server or of a machine, the former bolt of a machine counts it too, until it hears of the move.",
   shownBy: { none: "The bolt cannot know yet, and it passes when it does." },

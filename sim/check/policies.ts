@@ -38,7 +38,8 @@ export function policyFindings(
     if (bolt === null || policyAccept !== null || spareUs < 0) return [];
     const { policies, byId } = bolt.roster.view();
     // `tree` is the digest of a policy's contents. A policy whose contents no member has cannot be served.
-    const newest = policies.findLast(({ tree }) => members.some((one) => byId.has(one.id) && holds(one, tree)));
+    const peers = members.filter(({ id }) => byId.get(id)?.standing.status === "member");
+    const newest = policies.findLast(({ tree }) => peers.some((one) => holds(one, tree)));
     if (newest !== policies.at(-1)) onExcuse(policyOutOfReach);
     if (newest === undefined) return [];
     if (bolt.policy?.row !== newest.row) return [[process, ["I17", `does not serve policy ${newest.version}`]]];

@@ -7,12 +7,13 @@ import { policyDigest } from "../../../src/core/policy/live.ts";
 import type { Policy } from "../../../src/core/policy/policy.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { PolicyAnswer, Published, VersionReport } from "../../../src/core/protocol/policy.ts";
+import type { ServedPolicy } from "../../../src/core/protocol/status.ts";
 import { sampleSecret } from "../../scenario/sample-crates.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { SentRequest } from "../history.ts";
 import type { Audit, Judge, Scene } from "../judge.ts";
 import { changesBetween, droppedBetween } from "./changes-twin.ts";
-import { hasMoves, isCalmSince, serverOf, spareUs } from "./patience.ts";
+import { hasMoves, isCalmSince, peersOf, serverOf, spareUs } from "./patience.ts";
 import type { Publication, Publications } from "./publications.ts";
 
 type AnswerOf<Type> = Extract<PolicyAnswer, { type: Type }>;
@@ -23,10 +24,19 @@ const keptVersions = 20;
 export class Answers implements Judge {
   readonly #scene: Scene;
   readonly #publications: Publications;
+  /** The requests that came while no version was under way, and whether all machines were served then. */
+  readonly #settled = new WeakMap<SentRequest, { readonly wereAllServed: boolean }>();
 
   constructor(scene: Scene, publications: Publications) {
     this.#scene = scene;
     this.#publications = publications;
+  }
+
+  onRequest(sent: SentRequest): void {
+    const { request, to } = sent;
+    const isCompared = ["config-publish", "config-rollback", "config-status"].includes(request.type);
+    if (isCompared && this.#publications.isSettled(sent))
+      this.#settled.set(sent, { wereAllServed: this.#areAllServed(to) });
   }
 
   onAnswer(sent: SentRequest, answer: AdminAnswer): void {
@@ -40,9 +50,9 @@ export class Answers implements Judge {
     const publications = this.#publications;
     if (spareUs(audit) < 0 || publications.all.length === 0) return;
     const { history, world } = this.#scene;
-    const isWhole = history.rewinds.length === 0 && audit.members.length === world.processes.length;
     const hasAllFiles = !history.events.some((event) => "do" in event && event.do === "lose-files");
     for (const server of audit.members.slice(0, 3)) {
+      const isWhole = history.rewinds.length === 0 && peersOf(server, audit).length === world.processes.length;
       const answer = audit.ask(server, { type: "config-history" });
       const versions = answer?.type === "policy-history" ? answer.versions : [];
       const served = server.status()?.policy ?? null;
@@ -91,33 +101,50 @@ export class Answers implements Judge {
       request.type === "config-publish" ? decodePolicy(request.policy) : publications.contentOf(answer.tree);
     if (content instanceof Malformed || (content !== null && !isValid(content))) return "accepts an invalid policy";
     if (answer.dryRun !== request.dryRun) return "is wrong about being a dry run";
-    if (answer.isNew && answer.version <= (before?.version ?? 0)) return "gives a new version an old number";
+    if (answer.isNew && before !== null && answer.version <= before.version && !this.#mayBeOutside(to, before))
+      return "gives a new version an old number";
     if (request.after !== undefined && request.after !== (before?.tree ?? "")) return "follows an outdated preview";
     const old = publications.contentOf(before?.tree ?? null);
     // What a publish is compared with is certain only if no other version can have come while it was under way.
     if (content === null || (before !== null && old === null) || !this.#isAlone(sent)) return null;
-    // The live bytes make a new version where that settles a conflict, or gives machines that are ahead a later one.
+    // The live bytes make a new version where that settles a conflict, or brings them to machines or bolts.
     const isLive = answer.tree === before?.tree;
-    const mayRepeat = !publications.areAllKnown() || !publications.areInOneLine();
+    const isUnshared = before?.row === null && (to.config.mode === "spanner" || to.config.peers !== undefined);
+    const mayRepeat = isUnshared || !publications.areAllKnown() || !publications.areInOneLine();
     if (answer.isNew === isLive && !(isLive && mayRepeat) && !publications.hasAuthors())
       return "is wrong about what is live";
     if (request.dryRun && answer.preview?.after !== (before?.tree ?? "")) return "names another version as live";
     if (!hasChanges(answer, old, content)) return "lists other changes than it makes";
-    return old === null ? null : this.#whyWrongLeaving(to, answer, old, content);
+    return old === null ? null : this.#whyWrongLeaving(sent, answer, old, content);
+  }
+
+  /** Whether a served version may be no part of the server's history: a cut has undone it, or a join brought it along. */
+  #mayBeOutside(server: SimProcess, served: ServedPolicy): boolean {
+    const publications = this.#publications;
+    const hasJoined = this.#scene.history.requests.some(({ to, request }) => to === server && request.type === "join");
+    const isBrought = hasJoined && publications.behind(served).some(({ genesis }) => genesis !== server.genesis());
+    return isBrought || publications.mayBeUndone(served);
   }
 
   /** Whether all other publications have had time to reach every bolt, and none was made since. */
   #isAlone(sent: SentRequest): boolean {
     const others = this.#publications.all.filter((one) => one.sent !== sent);
-    return isCalmSince(this.#scene, sent.sentUs) && others.every((one) => one.sent.sentUs < sent.sentUs - 3_000_000);
+    const isLast = others.every((one) => one.sent.sentUs < sent.sentUs);
+    return this.#settled.has(sent) && isLast && isCalmSince(this.#scene, sent.sentUs);
+  }
+
+  /** Whether the fleet is small, and all of it is served in the spanner of this server. */
+  #areAllServed(server: SimProcess): boolean {
+    const { envoys } = this.#scene.world;
+    const genesis = server.genesis();
+    return envoys.length <= 500 && envoys.every((one) => serverOf(this.#scene, one)?.genesis() === genesis);
   }
 
   /** Packages, links and jobs are judged exactly. A file, folder or account may be kept by what needs it. */
-  #whyWrongLeaving(server: SimProcess, { leaving }: Published, old: Policy, content: Policy): string | null {
+  #whyWrongLeaving(sent: SentRequest, { leaving }: Published, old: Policy, content: Policy): string | null {
     const { envoys } = this.#scene.world;
-    const isCounted = (one: (typeof envoys)[number]): boolean =>
-      serverOf(this.#scene, one)?.genesis() === server.genesis();
-    if (envoys.length > 500 || hasMoves(this.#scene) || !envoys.every(isCounted)) return null;
+    const isSteady = this.#settled.get(sent)?.wereAllServed === true && this.#areAllServed(sent.to);
+    if (!isSteady || hasMoves(this.#scene)) return null;
     const dropped = droppedBetween(old, content, [...new Set(envoys.map(({ hostname }) => hostname))]);
     const { stays, jobs } = leaving ?? {};
     const listed = [...(stays?.resources ?? []), ...(jobs?.resources ?? [])];
@@ -164,7 +191,8 @@ export class Answers implements Judge {
       before === null ? [null] : [...publications.treesNumbered(before)].map((one) => publications.contentOf(one));
     if (before !== null && olds.includes(null)) return null;
     if (!olds.some((old) => hasChanges(answer, old, content))) return "lists other changes than the version has made";
-    const isOneLine = publications.areInOneLine() && publications.all.every((one) => one.answer?.row !== null);
+    const isInHistory = (one: Publication): boolean => one.answer?.row !== null && !publications.mayBeCut(one);
+    const isOneLine = publications.areInOneLine() && publications.all.every(isInHistory);
     const isPlain = isOneLine && to.config.policyAccept === null && !publications.hasAuthors();
     return isPlain && (before ?? 0) !== version.version - 1
       ? "compares with another version than the one before"
@@ -234,6 +262,7 @@ export class Answers implements Judge {
       (one) =>
         one.sent.to === server &&
         one.answer !== null &&
+        one.genesis === server.genesis() &&
         one.sent.sentUs > joinedUs &&
         !this.#publications.mayBeVoid(one),
     );

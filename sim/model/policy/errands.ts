@@ -26,8 +26,8 @@ interface Trial {
   readonly sent: SentRequest;
   readonly on: DryRunTarget;
   readonly policy: Policy;
-  /** Whether nothing stood in its way when it was ordered. */
-  readonly isPossible: boolean;
+  /** Whether nothing stood in its way when it was ordered, and the agent has not restarted since. */
+  readonly isPossible: () => boolean;
   /** What the machine has reported since. */
   readonly reports: DryRunReport[];
   /** What the operator was told, until it is compared with those. */
@@ -54,7 +54,10 @@ export class Errands implements Judge {
     const policy = decodePolicy(request.policy);
     const machine = this.#scene.world.envoys.find(({ id }) => id === on.envoy);
     const server = machine && serverOf(this.#scene, machine);
-    const isPossible = server?.id === on.bolt && acceptsFrom(server, to) && server.genesis() === to.genesis();
+    const isLinked = server === to || to.outline()?.links.has(on.bolt) === true;
+    const isAllowed = server?.id === on.bolt && acceptsFrom(server, to) && server.genesis() === to.genesis();
+    const life = isLinked && isAllowed && machine?.servedBy ? machine.life() : null;
+    const isPossible = (): boolean => machine?.life() === life;
     if (!(policy instanceof Malformed)) this.#trials.push({ sent, on, policy, isPossible, reports: [], told: null });
   }
 
@@ -65,7 +68,7 @@ export class Errands implements Judge {
     const fail = (text: string): void => this.#scene.fail("P3", sent.to, `a dry run on ${trial.on.hostname} ${text}`);
     if (answer.type === "refused") {
       const { code } = answer.refusal;
-      const isDue = trial.isPossible && isCalmSince(this.#scene, sent.sentUs) && !hasMoves(this.#scene);
+      const isDue = trial.isPossible() && isCalmSince(this.#scene, sent.sentUs) && !hasMoves(this.#scene);
       if (isDue && !this.#publications.hasAuthors() && code !== "BUSY") fail(`is refused with ${code}`);
     }
     if (answer.type !== "published") return;
@@ -148,10 +151,11 @@ export class Errands implements Judge {
       (resourcesFor(content, request.hostname) ?? []).some(
         (one) => one.kind === "file" && one.source?.digest === request.digest,
       );
-    const { nowUs } = this.#scene.world.loop;
     const served = by.status()?.policy ?? null;
-    const isSure = isCalmSince(this.#scene, nowUs) && publications.all.every(({ sent }) => sent.sentUs < nowUs - 5e6);
-    const trees = isSure ? [served?.tree ?? null] : publications.all.flatMap(({ tree }) => tree ?? []);
+    if (served !== null && names(publications.contentOf(served.tree))) return;
+    const trees = publications.isSettled()
+      ? [served?.tree ?? null]
+      : publications.all.flatMap(({ tree }) => tree ?? []);
     const mayBeRenamed = this.#scene.history.events.some((event) => "do" in event && event.do === "rename");
     if (!mayBeRenamed && !trees.some((tree) => names(publications.contentOf(tree))))
       this.#scene.fail("P3", by, `gives ${request.hostname} a file that version ${served?.version} does not give it`);

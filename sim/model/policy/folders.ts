@@ -42,6 +42,9 @@ export class Folders implements Judge {
     if (live === undefined || other !== undefined) return;
     if (this.#withdraws(live, tree, others))
       this.#scene.fail("P2", to, "publishes again what a rollback has withdrawn");
+    // The folder may also be the same as a version that is on its way to this bolt.
+    const mayBeNewest = others.some((one) => one.tree === tree && !live.follows.has(one));
+    if (mayBeNewest || served.row === null || publications.mayBeCut(live)) return;
     const hasRollbacks = others.some(({ answer: one }) => one === null || one.rollback !== undefined);
     const isUnseen = live.sent.to.id !== to.id && this.#lastFilledUs(to, sent) < live.sent.sentUs;
     if (isUnseen && !hasRollbacks && !this.#isRestored(to))

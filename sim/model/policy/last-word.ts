@@ -7,12 +7,22 @@ import { policyDigest } from "../../../src/core/policy/live.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { Published } from "../../../src/core/protocol/policy.ts";
 import type { ServedPolicy } from "../../../src/core/protocol/status.ts";
+import { sidesSevered } from "../../check/admitted-limits.ts";
+import { declareExcuse } from "../../check/excuse.ts";
 import { authorsOf } from "../../world/authors.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { outcomeOf, type SentRequest } from "../history.ts";
 import type { Audit, Judge, Scene } from "../judge.ts";
-import { spareUs, watchedMax } from "./patience.ts";
+import { peersOf, spareUs, watchedMax } from "./patience.ts";
 import { described, type Publication, type Publications } from "./publications.ts";
+
+const cutServed = declareExcuse({
+  name: "a bolt serves a signed version that a cut has undone",
+  of: "P2",
+  page: "STOLEN.md",
+  says: "A bolt goes on serving a version that the cut has undone if authors have signed it, or if no other is left.",
+  shownBy: { none: "the publish that ends it is the last step after a theft" },
+});
 
 /** A server has served or confirmed a version, which it stored between these moments. */
 interface Sighting {
@@ -62,7 +72,7 @@ export class LastWord implements Judge {
     for (const server of audit.running.slice(0, watchedMax)) {
       const status = server.status();
       if (status === null || (status.phase !== "member" && status.phase !== "standalone")) continue;
-      const peers = status.phase === "member" ? audit.members.filter((one) => one.genesis() === server.genesis()) : [];
+      const peers = status.phase === "member" ? peersOf(server, audit) : [];
       this.#judgeLive(server, status.policy, peers);
       if (status.policy !== null) this.#judgeConflict(server, status.policy, status.rivals !== undefined, peers);
       if (status.phase !== "member" || server.config.policyAccept !== null || !this.#areAuthorsAgreed()) continue;
@@ -70,9 +80,21 @@ export class LastWord implements Judge {
       firsts.set(status.genesis, first);
       const other = first.status()?.policy ?? null;
       // A server that has joined keeps its own policy while the spanner has none.
-      if ((other?.row ?? status.policy?.row ?? null) !== null && other?.tree !== status.policy?.tree)
-        this.#scene.fail("P2", server, `ends with another policy than ${first.name}`);
+      if ((other?.row ?? status.policy?.row ?? null) === null || other?.tree === status.policy?.tree) continue;
+      if (!peers.includes(first) && !peersOf(first, audit).includes(server)) this.#scene.excuse(sidesSevered);
+      else if (this.#servesUndone(first, audit) || this.#servesUndone(server, audit)) this.#scene.excuse(cutServed);
+      else this.#scene.fail("P2", server, `ends with another policy than ${first.name}`);
     }
+  }
+
+  /** Whether a cut has taken a signed version out of the history of a server that serves it. */
+  #servesUndone(server: SimProcess, audit: Audit): boolean {
+    const publications = this.#publications;
+    const served = server.status()?.policy ?? null;
+    if (served === null || !publications.mayBeUndone(served) || !publications.contentOf(served.tree)?.signing)
+      return false;
+    const answer = audit.ask(server, { type: "config-history" });
+    return answer?.type === "policy-history" && !answer.versions.some(({ row }) => row !== null && row === served.row);
   }
 
   /** Lists of authors that stand side by side keep bolts apart until somebody merges them, and so does a reset. */
@@ -103,29 +125,30 @@ export class LastWord implements Judge {
       if (!isHeld || sighting.genesis !== server.genesis() || this.#mayBeLost(sighting)) continue;
       const owed = publications.behind(sighting.served);
       if (owed.length === 0 || !owed.every((one) => this.#isOwed(one, server))) continue;
-      if (served !== null && this.#needsReset(server, served, sighting.served)) continue;
+      if (this.#mayDistrust(server, served, sighting.served)) continue;
       if (served === null || publications.replace(owed, live))
         return this.#scene.fail("P2", server, `ends with ${described(live)}, which ${described(owed)} had replaced`);
     }
   }
 
   /**
-   * Whether `other` is signed under a list that was begun anew. A bolt with authors takes that only after an
-   * `authors reset` there, which a restore of its disk takes back.
+   * Whether `other` may be signed by other authors than the server follows. Those are the ones of its last
+   * `authors reset`, which a restore of its disk takes back, or else those of the version that it serves.
    */
-  #needsReset(server: SimProcess, served: ServedPolicy, other: ServedPolicy): boolean {
+  #mayDistrust(server: SimProcess, served: ServedPolicy | null, other: ServedPolicy): boolean {
     const { world, history } = this.#scene;
     const authors = authorsOf(world);
-    const held = authors.stateOf(this.#publications.contentOf(served.tree)?.signing);
-    const list = authors.stateOf(this.#publications.contentOf(other.tree)?.signing)?.list;
-    if (held === null || held.release === null || list === undefined) return false;
-    if (authors.descends(list, held.list.hash)) return false;
-    return !history.requests.some((sent) => {
+    const held = authors.stateOf(this.#publications.contentOf(served?.tree ?? null)?.signing);
+    let trusted = held?.release ? [held.list.hash] : [];
+    for (const sent of history.requests) {
       const { request, to, answeredUs } = sent;
-      if (to !== server || request.type !== "authors-reset" || request.dryRun) return false;
+      if (to !== server || request.type !== "authors-reset" || request.dryRun || outcomeOf(sent) === "refused")
+        continue;
       const isKept = outcomeOf(sent) === "confirmed" && !history.hasForgotten(server, answeredUs ?? sent.sentUs);
-      return isKept && authors.descends(list, request.pin.list);
-    });
+      trusted = [...(isKept ? [] : trusted), request.pin.list];
+    }
+    const list = authors.stateOf(this.#publications.contentOf(other.tree)?.signing)?.list;
+    return trusted.some((hash) => list === undefined || !authors.descends(list, hash));
   }
 
   /** Two versions with one number were published without knowledge of each other, and a bolt has to warn of that. */

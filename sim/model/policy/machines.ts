@@ -19,7 +19,7 @@ import type { SentRequest } from "../history.ts";
 import type { Audit, Judge, Scene } from "../judge.ts";
 import { isCatalogOf, isMatch, resourcesFor } from "./catalog-twin.ts";
 import { acceptsFrom } from "./last-word.ts";
-import { Followed, runUs, serverOf, signedPauseUs, spareUs } from "./patience.ts";
+import { Followed, mayBeKept, peersOf, runUs, serverOf, signedPauseUs, spareUs } from "./patience.ts";
 import { mayRefuse } from "./signatures.ts";
 import { described, type Publications } from "./publications.ts";
 
@@ -31,10 +31,20 @@ const fileLost = declareExcuse({
   shownBy: ["policy"],
 });
 
+const otherSpanner = declareExcuse({
+  name: "a machine goes back when a restored server is in another spanner than its version",
+  of: "P3",
+  page: "PUBLISHING.md",
+  says: "A machine does not keep a version of another spanner, so publish before a restored standalone server founds or joins one, or gets a standby.",
+  shownBy: ["policy of machines"],
+});
+
 /** A catalog that a bolt has sent. */
 interface Offer {
   readonly by: SimProcess;
   readonly served: ServedPolicy;
+  /** Differs between two spanners, and between a server that is alone and the same one with a standby. */
+  readonly spanner: string;
 }
 
 interface Watched {
@@ -88,10 +98,12 @@ export class Machines implements Judge {
     if (reply.type === "placed") this.#judgeMove(envoy, by, reply.assignment.message.placement);
     if (reply.type !== "policy" || request.type !== "check-in") return;
     const watched = this.#followed.of(envoy);
-    const served = watched === undefined ? null : (by.status()?.policy ?? null);
-    if (watched === undefined || served === null) return;
+    const status = watched === undefined ? null : by.status();
+    if (watched === undefined || !status?.policy) return;
+    const { policy: served, genesis, bolts } = status;
     const { catalog, version } = reply;
-    if (catalog !== null) watched.offers.set(catalog.fingerprint, { by, served });
+    const spanner = `${genesis} ${served.row === null && bolts.length <= 1}`;
+    if (catalog !== null) watched.offers.set(catalog.fingerprint, { by, served, spanner });
     this.#judgeWithdrawn(by, served, reply.withdrawn ?? []);
     const content = this.#publications.contentOf(served.tree);
     if (version !== served.version)
@@ -144,6 +156,7 @@ export class Machines implements Judge {
     const gets = publications.behind(to.served);
     if (!publications.replace(had, gets)) return;
     if (had.some((one) => publications.mayBeVoid(one) || !acceptsFrom(to.by, one.sent.to))) return;
+    if (from.spanner !== to.spanner && this.#scene.history.rewinds.length > 0) return this.#scene.excuse(otherSpanner);
     this.#scene.fail("P3", to.by, `${envoy.hostname} goes back from ${described(had)} to ${described(gets)}`);
   }
 
@@ -170,6 +183,7 @@ export class Machines implements Judge {
     const to = other === undefined ? live?.answer?.rollback?.to : undefined;
     const before = live && publications.servedBefore.get(live.sent);
     if (to === undefined || !before || before.version <= to || served.version !== before.version + 1) return;
+    if (before.tree === served.tree || publications.mayBeUndone(before)) return;
     const isOfHere = (before.row === null) === (served.row === null) && served.version - to < 20;
     if (isOfHere && !withdrawn.includes(before.version))
       this.#scene.fail("P2", by, `does not tell machines that version ${before.version} is withdrawn`);
@@ -185,18 +199,17 @@ export class Machines implements Judge {
       const id = resourceId(resource);
       if (machine.isBroken(id) || resource.dependsOn.some((other) => failed.has(other))) failed.add(id);
       else if (machine.stateOf(id) === stateOf(resource)) continue;
-      else if (this.#mayBeAhead(envoy, server, served)) return this.#scene.excuse(keptAhead);
+      else if (this.#mayBeAhead(envoy, served) && mayBeKept(envoy, server, audit)) return this.#scene.excuse(keptAhead);
       else if (resource.kind === "file" && resource.source && this.#isLost(resource.source.digest, server, audit))
         return this.#scene.excuse(fileLost);
       else return this.#scene.fail("P3", server, `${hostname} ends without the ${id} of version ${served.version}`);
     }
   }
 
-  /** Whether its bolt warns of machines that are ahead, and the live version is not known to replace the machine's. */
-  #mayBeAhead(envoy: SimEnvoy, server: SimProcess, served: ServedPolicy): boolean {
+  /** Whether the live version is not known to replace the machine's. */
+  #mayBeAhead(envoy: SimEnvoy, served: ServedPolicy): boolean {
     const publications = this.#publications;
     const held = this.#followed.states.get(envoy)?.applied?.offer.served;
-    if (server.status()?.ahead === undefined) return false;
     const had = held === undefined ? [] : publications.behind(held);
     return (
       !publications.behind(served).every((live) => had.length > 0 && had.every((one) => live.follows.has(one))) ||
@@ -207,7 +220,7 @@ export class Machines implements Judge {
   /** Whether a file has gone with a disk or a bolt, and the machine's bolt says that it lacks files. */
   #isLost(digest: string, server: SimProcess, audit: Audit): boolean {
     const { history, world } = this.#scene;
-    const peers = audit.members.filter((one) => one.genesis() === server.genesis());
+    const peers = peersOf(server, audit);
     const hasLost = history.events.some((event) => "do" in event && event.do === "lose-files");
     if (!hasLost && history.rewinds.length === 0 && peers.length === world.processes.length) return false;
     if (peers.some((one) => one.disk.files.held.has(digest))) return false;

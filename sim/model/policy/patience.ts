@@ -46,6 +46,20 @@ export function serverOf({ world, scenario }: Scene, envoy: SimEnvoy): SimProces
   return isServed && owner !== undefined && envoy.servedPlacement?.owner === owner ? world.byId(owner) : undefined;
 }
 
+/** The running members that this server takes for members of its spanner, itself included. */
+export function peersOf(server: SimProcess, { members }: Audit): readonly SimProcess[] {
+  const listed = new Set(server.status()?.bolts.map(({ id }) => id));
+  return members.filter((one) => listed.has(one.id) && one.genesis() === server.genesis());
+}
+
+/** Whether the server warns of machines that are ahead, and does not have the version that this one was last given. */
+export function mayBeKept(envoy: SimEnvoy, server: SimProcess, audit: Audit): boolean {
+  if (server.status()?.ahead === undefined) return false;
+  const answer = audit.ask(server, { type: "config-history" });
+  const versions = answer?.type === "policy-history" ? answer.versions : [];
+  return !versions.some(({ row, isHeld }) => isHeld && row !== null && envoy.work?.mark?.includes(row) === true);
+}
+
 /** A state for each of the first machines that a judge meets. A large fleet is judged by these. */
 export class Followed<State> {
   readonly states = new Map<SimEnvoy, State>();

@@ -15,6 +15,10 @@ import type { ServedPolicy } from "../../../src/core/protocol/status.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { outcomeOf, type SentRequest } from "../history.ts";
 import type { Judge, Scene } from "../judge.ts";
+import { isCalmSince } from "./patience.ts";
+
+/** The time in which the row of a version reaches every bolt when there are no faults. */
+const spreadUs = 3_000_000;
 
 export interface Publication {
   readonly sent: SentRequest;
@@ -23,6 +27,8 @@ export interface Publication {
   /** Null until it is confirmed as a new version. */
   answer: Published | null;
   readonly isSigned: boolean;
+  /** The spanner that its bolt was in. */
+  readonly genesis: string | null;
   /** What its bolt served or had confirmed when it was ordered, and all that those follow. */
   readonly follows: ReadonlySet<Publication>;
   /** The bolts that its bolt showed as fenced when it was ordered. */
@@ -35,6 +41,7 @@ export class Publications implements Judge {
   readonly #contents = new Map<string, Policy>();
   /** The trees that were seen under each version number. */
   readonly #numbered = new Map<number, Set<string>>();
+  readonly #removals: { readonly sent: SentRequest; readonly mayUndo: (one: Publication) => boolean }[] = [];
 
   /** What a server served when it got a request about policies; absent when it could not take the request at once. */
   readonly servedBefore = new WeakMap<SentRequest, ServedPolicy | null>();
@@ -45,6 +52,7 @@ export class Publications implements Judge {
 
   onRequest(sent: SentRequest): void {
     const { request, to } = sent;
+    this.#noteRemoval(sent);
     if (!request.type.startsWith("config-") && request.type !== "authors") return;
     const status = to.status();
     if (status !== null && !to.isPaused()) this.servedBefore.set(sent, status.policy);
@@ -54,7 +62,8 @@ export class Publications implements Judge {
     const own = this.all.filter((one) => one.sent.to === to && one.answer !== null && this.#isKept(one));
     const follows = new Set([...own.flatMap(withPast), ...this.#surelyBehind(status?.policy ?? null)]);
     const fenced = status?.bolts.flatMap(({ id, marks }) => (marks.includes("fenced") ? id : [])) ?? [];
-    this.all.push({ sent, tree, answer: null, isSigned: request.sent !== undefined, follows, fenced });
+    const isSigned = request.sent !== undefined;
+    this.all.push({ sent, tree, answer: null, isSigned, genesis: to.genesis(), follows, fenced });
   }
 
   onAnswer(sent: SentRequest, answer: AdminAnswer): void {
@@ -119,12 +128,44 @@ export class Publications implements Judge {
   }
 
   /** Whether an operator has ordered that this publication need not stay: by a cut, or by a reset of the authors. */
-  mayBeVoid({ sent }: Publication): boolean {
-    return this.#scene.history.requests.some((other) => {
-      const { request } = other;
-      const isVoiding = request.type === "remove" ? request.cut !== null : request.type === "authors-reset";
-      return isVoiding && outcomeOf(other) !== "refused" && (request.type === "remove" || other.sentUs >= sent.sentUs);
-    });
+  mayBeVoid(one: Publication): boolean {
+    const isLaterReset = (other: SentRequest): boolean =>
+      other.request.type === "authors-reset" && other.sentUs >= one.sent.sentUs && outcomeOf(other) !== "refused";
+    return this.mayBeCut(one) || this.#scene.history.requests.some(isLaterReset);
+  }
+
+  /** Whether the removal of a bolt may have taken this publication out of the history. */
+  mayBeCut(one: Publication): boolean {
+    return this.#removals.some(({ sent, mayUndo }) => outcomeOf(sent) !== "refused" && mayUndo(one));
+  }
+
+  /** Whether a removal may have taken this served version out of the history. */
+  mayBeUndone(served: ServedPolicy): boolean {
+    return this.behind(served).some((one) => this.mayBeCut(one));
+  }
+
+  /** Whether every order to publish had been answered some time ago, and all members serve one version. */
+  isSettled(except?: SentRequest): boolean {
+    const { loop, processes } = this.#scene.world;
+    const isOver = ({ sent }: Publication): boolean =>
+      sent === except || (sent.answeredUs ?? sent.sentUs) < loop.nowUs - spreadUs;
+    if (!this.all.every(isOver) || !isCalmSince(this.#scene, loop.nowUs)) return false;
+    const outlines = processes.flatMap((server) => server.outline() ?? []).filter(({ phase }) => phase === "member");
+    return new Set(outlines.map(({ policy }) => policy?.row ?? policy?.tree)).size <= 1;
+  }
+
+  /**
+   * A removal undoes those versions of its bolt that the remover lacks. A cut that the operator chooses may undo any
+   * version, also of bolts that the removed one has admitted.
+   */
+  #noteRemoval(sent: SentRequest): void {
+    const { request, to } = sent;
+    if ((request.type !== "remove" && request.type !== "remove-signed") || request.dryRun) return;
+    const isChosen = request.type === "remove-signed" || request.cut !== null;
+    const known = new Set(isChosen ? [] : this.#surelyBehind(to.status()?.policy ?? null));
+    const mayUndo = (one: Publication): boolean =>
+      isChosen || (!known.has(one) && [one.sent.to.id, one.sent.to.name].includes(request.bolt));
+    this.#removals.push({ sent, mayUndo });
   }
 
   /** Whether `old` was written by a bolt that `fresh` found fenced, without knowing of `fresh` and before a return. */

@@ -5,6 +5,7 @@
 import type { AppliedRun } from "../../../src/core/fleet-model/run.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import { pushLimits, type PushAnswer, type PushRequest, type PushSelection } from "../../../src/core/protocol/push.ts";
+import { countedTwice } from "../../check/admitted-limits.ts";
 import { declareExcuse } from "../../check/excuse.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import { outcomeOf, type SentRequest } from "../history.ts";
@@ -25,10 +26,14 @@ interface Owed extends Before {
   readonly envoy: SimEnvoy;
   readonly sent: SentRequest;
   readonly isDelivered: boolean;
+  /** Whether the bolt on the machine's disk is among those that answered. */
+  readonly isOwnerHeard: boolean;
+  /** The answer, or the last moment at which the machine was fetching files, µs. */
+  busyUs: number;
 }
 
 const pushLost = declareExcuse({
-  name: "a push that waits at a bolt is lost in a failover, or with that bolt's database",
+  name: "a push that waits at a bolt is lost in a failover, with that bolt's database, or to a clone",
   of: "P2",
   page: "AGENT.md",
   says: "may miss a push that still waited at that bolt; push again",
@@ -43,7 +48,8 @@ export class Pushes implements Judge {
   /** The pushes that were no dry runs. */
   readonly #orders: { readonly sent: SentRequest; readonly choice: PushSelection }[] = [];
   readonly #before = new Map<SentRequest, ReadonlyMap<SimEnvoy, Before>>();
-  readonly #pushedUs = new Map<SimEnvoy, number>();
+  /** The last run of each machine that answers a push: one that a push caused, or the first after its agent's start. */
+  readonly #ran = new Map<SimEnvoy, { readonly atUs: number; readonly life: number }>();
   #owed: Owed[] = [];
 
   constructor(scene: Scene, publications: Publications) {
@@ -65,20 +71,26 @@ export class Pushes implements Judge {
     if (before === undefined || sent.request.type !== "push" || answer.type !== "pushed") return;
     this.#judgeList(sent, sent.request, answer, before);
     if (sent.request.dryRun) return;
+    const { bolt } = sent.request;
+    const busyUs = this.#scene.world.loop.nowUs;
     const listed = new Map(answer.report.envoys.map(({ envoy, result }) => [envoy, result]));
     for (const [envoy, state] of before) {
       const result = listed.get(envoy.id);
       // `unreachable` also stands for the machines of a bolt that did not answer.
       if (result === undefined || (result === "unreachable" && answer.missing.length > 0)) continue;
-      if (envoy.work?.policy?.catalog) this.#owed.push({ ...state, envoy, sent, isDelivered: result === "delivered" });
+      if (!envoy.work?.policy?.catalog) continue;
+      const owner = state.placement?.owner;
+      const isOwnerHeard = (bolt === null || bolt === owner) && !answer.missing.some((one) => one.bolt === owner);
+      this.#owed.push({ ...state, envoy, sent, isDelivered: result === "delivered", isOwnerHeard, busyUs });
     }
   }
 
   onRun(envoy: SimEnvoy, { trigger }: AppliedRun): void {
-    if (trigger !== "push") return;
-    const { world } = this.#scene;
-    if (this.#pushedUs.size < machinesMax || this.#pushedUs.has(envoy)) this.#pushedUs.set(envoy, world.loop.nowUs);
-    if (!this.#orders.some(({ sent }) => outcomeOf(sent) !== "refused"))
+    const { loop, envoys } = this.#scene.world;
+    const life = envoy.life();
+    const isFirst = envoys.length <= machinesMax && this.#ran.get(envoy)?.life !== life;
+    if (trigger === "push" || isFirst) this.#ran.set(envoy, { atUs: loop.nowUs, life });
+    if (trigger === "push" && !this.#orders.some(({ sent }) => outcomeOf(sent) !== "refused"))
       this.#scene.fail("P1", null, `${envoy.hostname} runs for a push that was refused or a dry run`);
   }
 
@@ -89,8 +101,9 @@ export class Pushes implements Judge {
     const { latency, between = latency } = scenario.network;
     const pauseUs = this.#publications.hasAuthors() ? signedPauseUs : 0;
     const soonUs = 2 * runUs + pauseUs + 50 * Math.max(latency.max, between.max);
-    const late = this.#owed.find(({ sent, isDelivered, envoy, placement }) => {
-      const isLate = isDelivered && !envoy.isFetching && world.loop.nowUs > (sent.answeredUs ?? Infinity) + soonUs;
+    for (const owed of this.#owed) if (owed.envoy.isFetching) owed.busyUs = world.loop.nowUs;
+    const late = this.#owed.find(({ sent, isDelivered, envoy, placement, busyUs }) => {
+      const isLate = isDelivered && world.loop.nowUs > busyUs + soonUs;
       return isLate && envoy.placement() === placement && isCalmSince(this.#scene, sent.sentUs);
     });
     if (late === undefined || serverOf(this.#scene, late.envoy) === undefined) return;
@@ -103,6 +116,7 @@ export class Pushes implements Judge {
     for (const owed of this.#owed) {
       if (!this.#isOpen(owed) || serverOf(this.#scene, owed.envoy) === undefined) continue;
       if (this.#mayBeLost(owed)) this.#scene.excuse(pushLost);
+      else if (!owed.isOwnerHeard && this.#mayBeCountedTwice()) this.#scene.excuse(countedTwice);
       else
         this.#scene.fail("P2", owed.sent.to, `${owed.hostname} never runs for the push at ${owed.sent.sentUs / 1e6}s`);
     }
@@ -110,15 +124,30 @@ export class Pushes implements Judge {
 
   /** An agent that starts runs in any case. */
   #isOpen({ envoy, sent, life }: Owed): boolean {
-    if ((this.#pushedUs.get(envoy) ?? -1) >= sent.sentUs || envoy.life() !== life) return false;
+    if ((this.#ran.get(envoy)?.atUs ?? -1) >= sent.sentUs || envoy.life() !== life) return false;
     return Boolean(envoy.work?.policy?.catalog);
   }
 
   /** A bolt may also take a push for a machine that has failed over from it a moment before. */
   #mayBeLost({ envoy, sent, placement, isDelivered }: Owed): boolean {
-    const { rewinds } = this.#scene.history;
+    const { history, world } = this.#scene;
+    const hasClone =
+      world.processes.filter(({ id }) => id === placement?.owner).length > 1 ||
+      history.events.some(
+        (event) =>
+          "fault" in event &&
+          event.fault === "agent-clone" &&
+          (event.until ?? Infinity) >= sent.sentUs &&
+          isMatch(event.envoys, envoy.hostname),
+      );
     const hasFailedOver = envoy.placement()?.fence !== (isDelivered ? placement?.fence : 0);
-    return hasFailedOver || rewinds.some(({ atUs }) => atUs >= sent.sentUs);
+    return hasFailedOver || hasClone || history.rewinds.some(({ atUs }) => atUs >= sent.sentUs);
+  }
+
+  /** Whether a former bolt of a machine may have taken the push. */
+  #mayBeCountedTwice(): boolean {
+    const faults = ["old-image", "agent-old-image", "clone", "thief"];
+    return this.#scene.history.events.some((event) => "fault" in event && faults.includes(event.fault));
   }
 
   #judgeList(

@@ -8,6 +8,7 @@ import { signingIn } from "../../../src/core/policy/codec.ts";
 import type { Policy } from "../../../src/core/policy/policy.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { ServedPolicy } from "../../../src/core/protocol/status.ts";
+import { keptAhead } from "../../check/admitted-limits.ts";
 import type { ScenarioEvent } from "../../scenario/grammar.ts";
 import { authorsOf, type SignedState, type SimAuthors, type WrittenRelease } from "../../world/authors.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
@@ -15,7 +16,7 @@ import type { SimProcess } from "../../world/process.ts";
 import { outcomeOf, type SentRequest } from "../history.ts";
 import type { Audit, Judge, Scene } from "../judge.ts";
 import { isCatalogOf, isMatch, resourcesFor } from "./catalog-twin.ts";
-import { Followed, serverOf, signedPauseUs, spareUs, watchedMax } from "./patience.ts";
+import { Followed, mayBeKept, serverOf, signedPauseUs, spareUs, watchedMax } from "./patience.ts";
 import type { Publications } from "./publications.ts";
 
 interface Watched {
@@ -117,8 +118,9 @@ export class Signatures implements Judge {
       const trust = envoy.authors?.trust ?? null;
       // A machine tells its bolt only the number, so of two releases with one number and one catalog it may keep either.
       const hasRelease = trust?.list === live.list.hash && trust.number === live.release?.number;
-      if (live.release === null ? trust !== null && this.#isOn(trust) : !hasRelease)
-        this.#scene.fail("P3", server, `${envoy.hostname} ends without the live list and release`);
+      if (live.release === null ? trust === null || !this.#isOn(trust) : hasRelease) continue;
+      if (mayBeKept(envoy, server, audit)) this.#scene.excuse(keptAhead);
+      else this.#scene.fail("P3", server, `${envoy.hostname} ends without the live list and release`);
     }
   }
 
