@@ -47,6 +47,8 @@ const witnessedUs = 2_000_000;
 const stopUs = 6_000_000;
 const serversMax = 12;
 
+type Page = ReadingOf<"journal-list", "journal-entries">;
+
 /** An entry that a journal has to have. `result` is null when it may be any. */
 interface Due {
   readonly server: SimProcess;
@@ -190,6 +192,10 @@ export class JournalJudge {
     for (const page of pages) judgeSources(evidence, "P9", page);
     const walks = walksOf(pages, ({ request, answer }) => (request.isForward ? answer.follow : answer.next));
     for (const walk of walks) this.#judgeWalk(evidence, walk);
+    for (const page of pages) {
+      const start = pages.find(({ request, answer }) => !request.isForward && answer.follow === page.request.cursor);
+      if (start !== undefined) this.#judgeFollowing(evidence, start, page);
+    }
     for (const reading of readingsOf(readings, "journal-verify", "journal-verified"))
       this.#judgeVerdicts(evidence, reading);
   }
@@ -252,7 +258,7 @@ export class JournalJudge {
     if (written < due.length && !isCounted && hadTime) fail("skips entries in silence");
   }
 
-  #judgeWalk(evidence: Evidence, walk: Walk<ReadingOf<"journal-list", "journal-entries">>): void {
+  #judgeWalk(evidence: Evidence, walk: Walk<Page>): void {
     const { request, server: asked } = walk[0];
     const fail = (text: string): void => this.#scene.fail("P9", asked, `a list of entries ${text}`);
     if (walk.some(({ answer }) => answer.entries.length > request.limit)) fail("has a page beyond its limit");
@@ -292,6 +298,28 @@ export class JournalJudge {
       fail("is not in the order of time");
   }
 
+  /** Who watches gets what was written after the newest entries that he was shown, and none of these again. */
+  #judgeFollowing(evidence: Evidence, start: Page, { request, answer, server: asked }: Page): void {
+    if (evidence.weather.had(/clock/u)) return;
+    for (const server of this.#scene.world.processes.slice(0, serversMax)) {
+      const first = answer.entries.find(({ bolt }) => bolt === server.id)?.seq;
+      const wasRead = start.answer.bolts.some(({ bolt, source }) => bolt === server.id && source === "live");
+      if (first === undefined || !wasRead || !this.#isUntouched(evidence, server)) continue;
+      const shownMs = server.clock.wallMs(start.toUs) + 1_000;
+      const isRepeated = start.answer.entries.some(({ bolt, seq }) => bolt === server.id && seq >= first);
+      const isSkipped = entriesOn(server).some(
+        (one) => one.seq < first && one.wallMs > shownMs && fitsRequest(request, one),
+      );
+      if (isRepeated || isSkipped) this.#scene.fail("P9", asked, `a watch skips or repeats an entry of ${server.name}`);
+    }
+  }
+
+  /** Whether all breaks that a restore has made lie before this time, by the clock of every witness. */
+  #arePast({ weather }: Evidence, sinceMs: number | null, { fromUs }: Reading): boolean {
+    const isPast = ({ clock }: SimProcess): boolean => clock.wallMs(fromUs - 30_000_000) < (sinceMs ?? 0);
+    return !weather.had(/clock|clone|thief/u) && this.#scene.world.processes.every(isPast);
+  }
+
   #judgeVerdicts(evidence: Evidence, reading: ReadingOf<"journal-verify", "journal-verified">): void {
     const { request, answer, members, silent } = reading;
     const fail = (text: string): void => this.#scene.fail("P9", reading.server, `audit verify ${text}`);
@@ -311,6 +339,9 @@ export class JournalJudge {
       if (server === undefined || length === undefined || evidence.weather.hasTwin(bolt)) continue;
       if (state === "broken" && this.#isUntouched(evidence, server))
         fail(`calls the journal of ${name} broken, which nobody touched`);
+      const isOnlyRestored = state === "broken" && this.#tamperings(server).length === 0;
+      if (isOnlyRestored && isCalm && this.#arePast(evidence, request.sinceMs, reading))
+        fail(`does not pass over the restore of ${name}, which is before its time`);
       if (state === "none") fail(`says that ${name} keeps no journal`);
       if (state !== "intact") continue;
       if (silent.includes(bolt)) fail(`vouches for ${name}, which is silent`);

@@ -63,7 +63,7 @@ export function readJudges(scene: Scene): Judge[] {
         return answer;
       });
     }
-    judgeRefusals(scene, readings);
+    judgeRefusals(evidence, readings);
     judgeEnvoyReadings(evidence, readings);
     judgeLastRuns(evidence);
     judgeRunReadings(evidence, readings);

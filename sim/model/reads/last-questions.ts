@@ -63,7 +63,24 @@ export function askLastQuestions(scene: Scene, server: SimProcess, turn: number,
     beforeMs: null,
   } as const;
   readPages(ask, { type: "journal-list", ...anyEntry, isForward: turn % 2 === 0, limit: 25, cursor: null });
-  ask({ type: "journal-verify", bolt: null, sinceMs: null });
+  const { requests } = scene.history;
+  const newest = requests.find(({ request }) => request.type === "journal-list" && !request.isForward)?.answer;
+  if (newest?.type === "journal-entries")
+    ask({ type: "journal-list", ...anyEntry, kind: null, isForward: true, limit: 25, cursor: newest.follow });
+  if (!verify(scene, server, null, ask)) verify(scene, server, server.clock.wallMs(scene.world.loop.nowUs), ask);
+}
+
+/** `doctor` warns of a journal from when it is found broken until it is found intact. False if one is broken. */
+function verify(scene: Scene, server: SimProcess, sinceMs: number | null, ask: Ask): boolean {
+  const answer = ask({ type: "journal-verify", bolt: null, sinceMs });
+  if (answer?.type !== "journal-verified") return true;
+  const warned = server.checkFacts().brokenJournals ?? [];
+  for (const { name, state } of answer.journals) {
+    const isAlone = answer.journals.filter((one) => one.name === name).length === 1;
+    if (state !== "missing" && isAlone && warned.includes(name) !== (state === "broken"))
+      scene.fail("P9", server, `finds the journal of ${name} ${state}, and doctor says otherwise`);
+  }
+  return answer.intact;
 }
 
 /** Misplaced means served by another bolt than routing says, unless an operator put it there against a pattern. */

@@ -1,5 +1,5 @@
 /** P5 for the input of lists: a cursor is valid at any bolt for its own order alone, and an offset stands alone. */
-import type { Scene } from "../judge.ts";
+import type { Evidence } from "./fleet-truth.ts";
 import type { Reading } from "./readings.ts";
 
 /** The order that a cursor belongs to; null for a request that has no cursors. */
@@ -9,7 +9,11 @@ function orderOf({ request }: Reading): string | null {
   return request.type === "runs" ? "runs" : null;
 }
 
-export function judgeRefusals(scene: Scene, readings: readonly Reading[]): void {
+export function judgeRefusals({ scene, weather }: Evidence, readings: readonly Reading[]): void {
+  // The copy of a former member may be wanted for its runs, and not be whole.
+  const mayWantCopy =
+    scene.world.processes.some(({ config }) => config.peers !== undefined) &&
+    scene.history.requests.some(({ request }) => /^(?:remove|leave)$/u.test(request.type));
   const orders = new Map<string, string | null>();
   for (const reading of readings) {
     const { server, request, answer, members } = reading;
@@ -26,6 +30,8 @@ export function judgeRefusals(scene: Scene, readings: readonly Reading[]): void 
     if (code === null && (isBadCursor || isBadOffset || isBadVector)) fail("is answered in spite of wrong input");
     if ((code === "CURSOR_INVALID" && isOwnCursor) || (code === "OFFSET_INVALID" && !isBadOffset))
       fail(`gets ${code} for right input`);
+    if (code === "ANSWERS_MISSING" && reading.areAllThere && weather.isCalm(reading) && !mayWantCopy)
+      fail("lacks answers while all is well");
     if (code === "NOT_A_MEMBER" && members.length > 0) fail("is refused by a member");
     if (cursor !== null && "next" in answer && answer.next === cursor) fail("gets its own cursor back");
     if ("next" in answer && typeof answer.next === "string") orders.set(answer.next, orderOf(reading));

@@ -12,6 +12,7 @@ import { answerList, listEntries } from "./listing.ts";
 import type { JournalContext, JournalContinuations, JournalState } from "./state.ts";
 import { answerVerdicts, checkPage, readChains, verifyJournals } from "./verifying.ts";
 import {
+  followAsStandIn,
   onFollowed,
   onHead,
   onTold,
@@ -85,6 +86,7 @@ export class Journal implements Room<JournalContinuations, JournalState> {
         },
         linked: ({ bolt }) => {
           state.told.delete(bolt);
+          followAsStandIn(state, bolt, ctx);
           if (this.#head().seq > 0) tellSoon(state, ctx.world);
         },
       },

@@ -60,14 +60,18 @@ export function tellSoon(state: JournalState, { now, links }: World): void {
   if (links.size > 0 && (state.tellAt === null || at < state.tellAt)) state.tellAt = at;
 }
 
+/** The other members, in the order in which they become witnesses of this one; none if it is no member. */
+function membersAfter(bolt: BoltId | null, { roster }: World): BoltId[] {
+  const members = roster.view().members.map(({ id }) => id);
+  const at = members.findIndex((id) => id === bolt);
+  return at < 0 ? [] : [...members.slice(at + 1), ...members.slice(0, at)];
+}
+
 /** The witnesses that lack this head. Peers without journals are no witnesses. */
-export function untoldWitnesses({ told }: JournalState, head: JournalHead, { roster, self, links }: World): BoltId[] {
-  const { members } = roster.view();
-  const own = members.findIndex(({ id }) => id === self);
-  if (own < 0 || head.seq === 0) return [];
-  const ring = [...members.slice(own + 1), ...members.slice(0, own)];
-  const witnesses = ring.filter(({ id }) => links.has(id) && told.get(id) !== null).slice(0, witnessCount);
-  return witnesses.map(({ id }) => id).filter((bolt) => told.get(bolt) !== head.seq);
+export function untoldWitnesses({ told }: JournalState, head: JournalHead, world: World): BoltId[] {
+  if (head.seq === 0) return [];
+  const able = membersAfter(world.self, world).filter((bolt) => world.links.has(bolt) && told.get(bolt) !== null);
+  return able.slice(0, witnessCount).filter((bolt) => told.get(bolt) !== head.seq);
 }
 
 /** Sends this bolt's head to the witnesses that lack it. */
@@ -96,6 +100,17 @@ export function onHead(state: JournalState, bolt: BoltId, head: JournalHead, ctx
   if (held === undefined) keep(state, { bolt, head, broken: null }, ctx);
   else if (state.following.has(bolt)) state.following.set(bolt, true);
   else if (held.hash !== head.hash) follow(state, bolt, held, ctx);
+}
+
+/**
+ * A bolt that only stood in as a witness is told no more. So it asks when the other is back, which may be from a backup:
+ * else each verification would find that break anew, and `--since` could never pass over it.
+ */
+export function followAsStandIn(state: JournalState, bolt: BoltId, ctx: JournalContext): void {
+  const held = state.testimonies.get(bolt)?.head;
+  if (held === undefined || state.following.has(bolt)) return;
+  const regular = membersAfter(bolt, ctx.world).slice(0, witnessCount);
+  if (!regular.some((id) => id === ctx.world.self)) follow(state, bolt, held, ctx);
 }
 
 /** Asks the bolt for its entries after the head that is held here; `onFollowed` gets them. */

@@ -13,6 +13,8 @@ const lines = [
   "  - {at: 10s, do: publish, on: b1, says: one}",
   '  - {at: 10s, fault: resource-fails, envoys: "web1.*", resource: file /etc/scenario}',
   "  - {at: 11s, do: order-as, on: b1, bolt: b2, role: viewer, order: activate}",
+  "  - {at: 12s, do: read-journal, on: b1, pages: 1}",
+  "  - {at: 20s, do: publish, on: b1, says: two}",
   "settle: 2m",
 ];
 
@@ -51,9 +53,19 @@ test("SM-9: P4 finds a wrong status, a lost run, a changed run and hidden failur
 test("SM-9: P9 finds a skipped entry, a false alarm, and an answer that the journal does not have", () => {
   expect(findings("journal-entries", (one) => ({ ...one, entries: one.entries.slice(1) }))).toContain("P9 a list");
   const alarmed = (one: Of<"journal-verified">): AdminAnswer => {
-    return { ...one, intact: false, journals: one.journals.map((journal) => ({ ...journal, state: "broken" })) };
+    const journals = one.journals.slice(0, 1).map((journal) => ({ ...journal, state: "broken" as const }));
+    return { ...one, journals: [...journals, ...one.journals.slice(1)] };
   };
-  expect(findings("journal-verified", alarmed)).toContain("which nobody touched");
+  expect(findings("journal-verified", alarmed)).toMatch(/doctor says otherwise.*which nobody touched/su);
   const busy = (one: Of<"refused">): AdminAnswer => ({ ...one, refusal: { code: "BUSY", message: "" } });
   expect(findings("refused", busy)).toContain("P9 its journal lacks drain by some-viewer");
+});
+
+test("SM-9: P9 finds a watch that repeats entries", () => {
+  expect(findings("journal-entries", (one) => ({ ...one, follow: "f" }))).toContain("a watch skips or repeats");
+});
+
+test("SM-9: P5 finds a refusal for silent bolts while all answer", () => {
+  const refusal = { code: "ANSWERS_MISSING", message: "" } as const;
+  expect(findings("run", () => ({ type: "refused", refusal, row: null }))).toContain("lacks answers while all is well");
 });
