@@ -165,7 +165,7 @@ export class JournalWriter {
   }
 
   /**
-   * Sends the responses that wait only for their journal entry, such as refusals, without waiting any longer. This is
+   * Sends the responses that wait only for their journal entry, such as refusals, once it is on this disk. This is
    * called while commits are held up by an absent standby, which must not delay such responses (SB-6).
    */
   releaseResponses(): void {
@@ -173,7 +173,7 @@ export class JournalWriter {
     for (const [ticket, entry] of storing) {
       if (entry.response === null) continue;
       storing.set(ticket, { ...entry, response: null });
-      this.#outbox.effect(entry.response);
+      this.#outbox.effect({ ...entry.response, isAfterCommits: true });
     }
   }
 

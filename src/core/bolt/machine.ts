@@ -110,7 +110,13 @@ export type Effect =
       readonly timeout: Micros;
       readonly dryRun?: number;
     }
-  | { readonly type: "respond"; readonly call: CallId; readonly answer: PeerReply | AgentReply | AdminAnswer }
+  | {
+      readonly type: "respond";
+      readonly call: CallId;
+      readonly answer: PeerReply | AgentReply | AdminAnswer;
+      /** The answer waits until the commits before it have ended on this disk, though not for a standby. */
+      readonly isAfterCommits?: true;
+    }
   | {
       readonly type: "store";
       readonly ticket: Ticket;

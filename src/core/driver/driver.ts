@@ -292,7 +292,9 @@ export class Driver {
         return ports.net.push(effect.to, effect.timeout, done, effect.dryRun);
       }
       case "respond":
-        return this.#respond(effect.call, effect.answer);
+        if (effect.isAfterCommits !== true) return this.#respond(effect.call, effect.answer);
+        // ST-1: outcomes come in the order of the calls.
+        return ports.store.commit([], () => this.#respond(effect.call, effect.answer));
       case "store":
         return this.#store(effect);
       case "load":
