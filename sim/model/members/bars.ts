@@ -10,7 +10,7 @@ import { isValidHostname, isValidPattern } from "./globs.ts";
 import { closedBy, invitesNamed, usesOf } from "./invites.ts";
 import type { MemberList, Seat } from "./member-list.ts";
 import { overlaps } from "./owners.ts";
-import { reportOf, stateOf, type Sight } from "./sights.ts";
+import { rejects, reportOf, stateOf, type Sight } from "./sights.ts";
 
 export type Bars = Partial<Record<ErrorCode, boolean | undefined>>;
 type Request<Type extends AdminRequest["type"]> = Extract<AdminRequest, { type: Type }>;
@@ -75,7 +75,9 @@ export function barsOf(request: AdminRequest, situation: Situation): Bars {
       return at(situation, request.bolt, (there) => ({ NOT_FENCED: !there.list.isFenced(there.server.id) }));
     case "drain":
       return at(situation, request.bolt, (there) =>
-        request.request.type === "start" ? drainBars(request.to, there, list) : {},
+        request.request.type === "start"
+          ? { ...drainBars(request.to, there, list), BOLT_NOT_ACCEPTED: rejects(there, server.id) || undefined }
+          : {},
       );
     case "reassign":
       return about(list, request.to, ({ id }) =>
@@ -221,10 +223,14 @@ function drainBars(to: string | null, source: Sight, names: MemberList): Bars {
 }
 
 /** The target of a hand-over has the last word on whether it takes envoys. */
-function reassignBars(to: BoltId, source: Sight, { all }: Situation): Bars {
+function reassignBars(to: BoltId, source: Sight, { here, all }: Situation): Bars {
   const target = all.find(({ server }) => server.id === to);
   if (target?.status.phase !== "member") return {};
-  return { ...targetBars(to, source, target), POLICY_BEHIND: isBehind(target, source) || undefined };
+  return {
+    ...targetBars(to, source, target),
+    POLICY_BEHIND: isBehind(target, source) || undefined,
+    BOLT_NOT_ACCEPTED: rejects(source, here.server.id) || rejects(source, to) || undefined,
+  };
 }
 
 function targetBars(to: BoltId, source: Sight, decider: Sight): Bars {

@@ -6,6 +6,7 @@ import { MoveOrders } from "./move-orders.ts";
 import { MovesJudge } from "./moves.ts";
 import { OrdersJudge } from "./orders.ts";
 import { Placements } from "./placements.ts";
+import { servingJudge } from "./serving.ts";
 import { shownJudge } from "./shown.ts";
 import { Sights } from "./sights.ts";
 
@@ -15,6 +16,7 @@ export function memberJudges(scene: Scene): Judge[] {
   const placements = new Placements(scene);
   return [
     shownJudge(scene, sights),
+    servingJudge(scene, sights),
     new OrdersJudge(scene, sights),
     new DrainsJudge(scene, sights, orders, placements),
     new MovesJudge(scene, sights, orders, placements),

@@ -1,5 +1,5 @@
 /**
- * P2 for `where` and for rebalances. A bolt that is asked for a machine names the bolt that serves it, and says truly
+ * P2 for `where`, `expected` and rebalances. A bolt that is asked for a machine names the bolt that serves it, and says truly
  * whether it belongs there. A confirmed rebalance brings every machine home, also across restarts (DR-1).
  */
 import { comparePlacements, type Placement } from "../../../src/core/fleet-model/placement.ts";
@@ -78,6 +78,7 @@ export class LocationsJudge implements Judge {
     const { members, quietUs } = audit;
     const [first] = members;
     if (first === undefined || !this.#sights.isSmallWorld()) return;
+    if (quietUs >= restUs) this.#judgeExpected(first, audit);
     const left = members.flatMap((server) => this.#leftBehind(server));
     const status =
       quietUs < restUs || this.#rebalanced.size === 0
@@ -104,6 +105,19 @@ export class LocationsJudge implements Judge {
           keeper,
           `has confirmed a rebalance, and keeps ${served.envoy.hostname} without a reason`,
         );
+    }
+  }
+
+  /** When all is quiet, `envoys expected` lists no machine that a member serves. */
+  #judgeExpected(server: SimProcess, audit: Audit): void {
+    const served = this.#served();
+    const answer = audit.ask(server, { type: "expected" });
+    if (answer?.type !== "expected" || answer.envoys.length === 0) return;
+    const linked = (server.status()?.bolts ?? []).flatMap(({ id, linkUp }) => (linkUp === false ? [] : id));
+    for (const { envoy, placement } of served) {
+      const listed = answer.envoys.find((one) => one.envoy === envoy.id);
+      if (listed !== undefined && linked.includes(placement.owner))
+        this.#scene.fail("P2", server, `expects ${envoy.hostname} at ${listed.boltName}, and it is being served`);
     }
   }
 

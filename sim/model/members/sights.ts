@@ -77,6 +77,13 @@ export function stateOf(sight: Sight, bolt: BoltId): "active" | "draining" | "fe
   return reportOf(sight, bolt)?.marks.includes("draining") === true ? "draining" : "active";
 }
 
+/** Whether the server has a `policy.accept` that names this bolt neither by its key nor by its name. */
+export function rejects({ server, list }: Sight, bolt: BoltId): boolean {
+  const { policyAccept } = server.config;
+  const isNamed = (text: string): boolean => [bolt, list.seats.get(bolt)?.name].includes(text.toLowerCase());
+  return policyAccept !== null && bolt !== server.id && list.seats.has(bolt) && !policyAccept.some(isNamed);
+}
+
 /** Compares what is shown with what is true, field by field. Returns a sentence for each field that differs. */
 export function differences<Shown extends object>(
   what: string,

@@ -93,6 +93,23 @@ describe("SM-9 the judges of members object to", () => {
     );
   });
 
+  test("a machine that is served by a bolt which has been removed", () => {
+    const run = begin();
+    const request = { type: "remove", bolt: "b2", cut: null, recovery: null, dryRun: false } as const;
+    run.model.onRequest(run.bolt("b1"), request)(secretly(run, request));
+    run.model.check();
+    const envoy = required(run.world.envoys[0], "no machine");
+    const seen: Parameters<typeof run.world.onBoltReply>[] = [];
+    const judge = run.world.onBoltReply;
+    run.world.onBoltReply = (...all) => void seen.push(all);
+    run.world.run(run.world.loop.nowUs + 10_000_000);
+    const [, , checkIn, reply] = required(seen[0], "no check-in");
+    judge(envoy, run.bolt("b1"), checkIn, reply);
+    expect(objections(run)).toBe("");
+    judge(envoy, run.bolt("b2"), checkIn, reply);
+    expect(objections(run)).toMatch(/knows that it is out/u);
+  });
+
   test("a move and a pin that nobody has ordered", () => {
     const run = begin();
     secretly(run, { type: "reassign", envoy: "web1.b1.example.com", from: "b1", to: "b2", dryRun: false });
