@@ -18,10 +18,10 @@ export const sidesSevered = declareExcuse({
 });
 
 export const removerUnknown = declareExcuse({
-  name: "a removed bolt runs on, and does not know its remover",
+  name: "a removed bolt runs on, and does not believe its remover",
   of: "the final state",
   page: "LIMITS.md",
-  says: "A bolt does not learn of its removal if a successor or a recovery key that it has not heard of signed it.",
+  says: "A bolt does not believe its removal by a successor or a recovery key that it has not heard of, or by a bolt that it has as removed.",
   shownBy: ["peer NAME", "isolation"],
 });
 

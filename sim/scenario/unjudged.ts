@@ -38,19 +38,23 @@ export function whyUnjudged({ scenario, world, checker }: ScenarioRun): string |
   const running = world.processes.filter((process) => process.isUp());
   // Two servers with one key keep overwriting each other's PROFILE.
   const hasTwins = new Set(running.map(({ id }) => id)).size < running.length;
-  if (!hasTwins && !running.some((one) => isRemovedByStranger(one, running))) return null;
+  const members = running.filter((one) => one.outline()?.phase === "member");
+  if (!hasTwins && !members.some((one) => isRemovedByStranger(one, members))) return null;
   const excuse = hasTwins ? keyUsedTwice : removerUnknown;
   checker.excuse(excuse);
   return excuse.name;
 }
 
-/** Whether the server takes itself for a member, because it does not know the key that has signed its removal. */
-function isRemovedByStranger(server: SimProcess, running: readonly SimProcess[]): boolean {
+/** Whether a member has this server as out by a removal whose signer the server does not know as a member. */
+function isRemovedByStranger(server: SimProcess, members: readonly SimProcess[]): boolean {
   const own = server.bolt()?.roster.view();
-  if (own === undefined || server.outline()?.phase !== "member") return false;
-  return running.some((other) => {
-    const theirs = other.bolt()?.roster.view();
-    const standing = theirs?.genesis === own.genesis ? theirs.byId.get(server.id)?.standing : undefined;
-    return standing?.status === "removed" && standing.by !== own.recoveryKey && !own.byId.has(standing.by);
+  return members.some((other) => {
+    const roster = other.bolt()?.roster;
+    if (own === undefined || roster?.view().genesis !== own.genesis) return false;
+    const standing = roster.view().byId.get(server.id)?.standing;
+    const cause = standing?.status === "removed" ? standing.row : roster.view().orphans.get(server.id)?.why.row;
+    const row = cause === undefined || cause === null ? undefined : roster.get(cause)?.message;
+    if (row?.body.kind !== "remove" || row.origin === own.recoveryKey) return false;
+    return own.byId.get(row.origin)?.standing.status !== "member";
   });
 }
