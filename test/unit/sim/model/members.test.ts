@@ -99,8 +99,8 @@ describe("SM-9 the judges of members object to", () => {
     run.model.onRequest(run.bolt("b1"), request)(secretly(run, request));
     run.model.check();
     const envoy = required(run.world.envoys[0], "no machine");
-    const seen: Parameters<typeof run.world.onBoltReply>[] = [];
-    const judge = run.world.onBoltReply;
+    const judge = required(run.world.onBoltReply, "the model does not listen");
+    const seen: Parameters<typeof judge>[] = [];
     run.world.onBoltReply = (...all) => void seen.push(all);
     run.world.run(run.world.loop.nowUs + 10_000_000);
     const [, , checkIn, reply] = required(seen[0], "no check-in");
