@@ -313,7 +313,7 @@ export function expectArrival(room: EnvoysRoom, ctx: EnvoysContext): void {
   room.arrivalCheckAt ??= after(ctx.world.now, ctx.world.config.tier1Us);
 }
 
-/** Answers which envoys have presented that placement or a higher one here, or have moved on since. */
+/** Answers which envoys are known to have taken that placement or a higher one, or were removed. */
 export function answerArrivals(
   room: EnvoysRoom,
   call: CallId,
@@ -327,6 +327,8 @@ export function answerArrivals(
 
 function hasArrived(record: EnvoyRecord | undefined, to: HandedOverEnvoy["to"]): boolean {
   if (record === undefined || record.state.type === "granted") return false;
+  // An envoy may be handed on before its agent has heard of the first hand-over.
+  if (record.state.type === "moved" && record.state.agent !== "arrived") return false;
   return comparePlacements(placementOf(record), to) >= 0;
 }
 

@@ -7,7 +7,7 @@
  * release refuses the message; `checkArrivals` in hand-over.ts asks it for arrivals.
  */
 import { canRise, compareHeights, type Placement } from "../../../fleet-model/placement.ts";
-import type { EnvoyRecord } from "../../../fleet-model/record.ts";
+import { placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
 import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
 import { after, ofMs, type Micros } from "../../../kernel/time.ts";
 import { movingLimits, type MoveNotice } from "../../../protocol/moving.ts";
@@ -96,10 +96,14 @@ export function takeNotices(room: EnvoysRoom, notices: readonly MoveNotice[], ct
     return notice.stage === "arrived" && isAwaited ? [{ envoy, placement: known.targetOf(notice) }] : [];
   });
   endMoves(room, arrivals, ctx);
-  const staying = valid.flatMap(({ stage, row: { envoy } }) => {
+  const staying = valid.flatMap(({ stage, row }) => {
+    const { envoy } = row;
     const record = room.ledger.get(envoy)?.record;
     const isStaying = record?.state.type === "held" && !room.offers.has(envoy) && !room.writing.has(envoy);
-    return stage !== "promised" && isStaying ? [record] : [];
+    if (stage === "promised" || !isStaying) return [];
+    // A lower placement may be from a backup. An agent's software is known only from a check-in since the start.
+    const isLower = compareHeights(placementOf(record), row) < 0;
+    return isLower && room.served.get(envoy)?.software === undefined ? [] : [record];
   });
   return { type: "located", found: toLocated(staying) };
 }
