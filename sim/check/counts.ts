@@ -8,7 +8,7 @@ import { placementOf } from "../../src/core/fleet-model/record.ts";
 import type { BoltId, EnvoyId } from "../../src/core/kernel/id.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
-import { enrollmentForgotten, orderUnheard, silentMachineForgotten } from "./admitted-limits.ts";
+import { countedTwice, enrollmentForgotten, orderUnheard, silentMachineForgotten } from "./admitted-limits.ts";
 import type { Excuse } from "./excuse.ts";
 import { hasLostItsName, waitsByRule } from "./placements.ts";
 import type { Finding } from "./roster-checks.ts";
@@ -72,6 +72,7 @@ export class Counts {
         if (forgetful.has(envoy)) onExcuse?.(enrollmentForgotten);
         if (agent?.placement.owner === process.id || forgetful.has(envoy)) continue;
         if (agent?.isRemoved === true && !knowsRemoval(healthy, envoy)) onExcuse?.(orderUnheard);
+        else if (agent?.isHealthy === false && !holdsReceipt(healthy, envoy, agent.placement)) onExcuse?.(countedTwice);
         else problems.push(`counts ${nameOf(agent, envoy)}, which is not there`);
       }
       const reported = bolt.counters().envoys;
@@ -82,6 +83,14 @@ export class Counts {
       return problems.map((text) => [process, ["I8", text]] as const);
     });
   }
+}
+
+/** Whether a bolt could show the agent's receipt of this placement to the bolt that it has left. */
+function holdsReceipt(healthy: readonly SimProcess[], envoy: EnvoyId, placement: Placement): boolean {
+  return healthy.some((process) => {
+    const receipt = process.bolt()?.ledger.receiptOf(envoy)?.message;
+    return receipt !== undefined && isSamePlacement(receipt.placement, placement);
+  });
 }
 
 function knowsRemoval(healthy: readonly SimProcess[], envoy: EnvoyId): boolean {
