@@ -358,8 +358,8 @@ outside:
     bug: "Breaks: An enrollment token for N machines admits at most N."
     about: fleet
     in: src/core/rooms/envoys/enrollment/enrollment.ts
-    replace: return spent < count ? null
-    with: return spent <= count ? null
+    replace: if (spent < count ||
+    with: if (spent <= count ||
   rollback-to-wrong-version:
     bug: "Breaks: A rollback to version N makes the content of version N live."
     about: policy

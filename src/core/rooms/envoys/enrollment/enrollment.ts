@@ -42,7 +42,7 @@ import * as refusals from "../refusals.ts";
 import type { EnvoysRoom, EnvoysContext } from "../state.ts";
 import { unconfirmedHere } from "../check-in/unconfirmed.ts";
 import { usesInCopies } from "../standby/copy-walk.ts";
-import { logUse, usesHere } from "../removals/token-uses.ts";
+import { hasForgottenUse, logUse, usesHere } from "../removals/token-uses.ts";
 
 export const relayTimeout: Micros = ofMs(8_000);
 
@@ -155,11 +155,8 @@ function enrollHere(
 }
 
 /** Why this bolt, the owner of the hostname, does not give it to the key. */
-export function whyNotNamed(
-  room: EnvoysRoom,
-  { envoy, hostname, token }: EnrollmentRequest,
-  world: World,
-): Refusal | null {
+export function whyNotNamed(room: EnvoysRoom, newcomer: EnrollmentRequest, world: World): Refusal | null {
+  const { envoy, hostname } = newcomer;
   const { ledger, writing } = room;
   const noWrites = whyNoWrites(world);
   if (noWrites !== null) return noWrites;
@@ -168,7 +165,7 @@ export function whyNotNamed(
   if (isFull(room)) return refusals.tooManyEnvoys;
   const holder = ledger.holderOf(hostname) ?? writing.holderOf(hostname);
   if (holder !== undefined && holder !== envoy) return refusals.identityConflict(hostname);
-  return whyNotFree(room, envoy, hostname, world) ?? judgeEnrollmentToken(room, hostname, token, world);
+  return whyNotFree(room, envoy, hostname, world) ?? judgeEnrollmentToken(room, newcomer, world);
 }
 
 /**
@@ -201,8 +198,7 @@ export function judgeIssuer(
 /** Why the token does not let this hostname enroll; null when it does. */
 function judgeEnrollmentToken(
   room: EnvoysRoom,
-  hostname: Hostname,
-  token: SignedEnrollmentToken,
+  { envoy, hostname, token }: EnrollmentRequest,
   world: World,
 ): Refusal | null {
   const { issuer, pattern, count, expiresMs } = token.message;
@@ -220,7 +216,8 @@ function judgeEnrollmentToken(
   if (before === null) return refusals.busy;
   if (before > 0) mark("a standby counted the uses of a token at its primary");
   const spent = before + usesHere(room, token, world);
-  return spent < count ? null : refusals.enrollmentTokenRefused(`all ${count} of its uses are spent`);
+  if (spent < count || hasForgottenUse(room, token, envoy, world)) return null;
+  return refusals.enrollmentTokenRefused(`all ${count} of its uses are spent`);
 }
 
 /** An agent waits when the reason is temporary; any other refusal ends its enrollment (EN-5). */

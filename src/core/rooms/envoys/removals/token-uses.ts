@@ -6,9 +6,11 @@
 import { enrollmentTokenId, type SignedEnrollmentToken } from "../../../fleet-model/statement.ts";
 import { placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
 import type { TokenUse } from "../../../fleet-model/removal-page.ts";
+import type { EnvoyId } from "../../../kernel/id.ts";
 import type { World } from "../../context.ts";
 import type { EnvoysRoom } from "../state.ts";
 import { append } from "./log-writer.ts";
+import type { KnownRemoval } from "./removal-log.ts";
 
 /** Every use of a token is logged if it has at most this many. */
 const loggedUsesMax = 100;
@@ -21,22 +23,38 @@ export function usesHere(room: EnvoysRoom, token: SignedEnrollmentToken, world: 
   return forgotten > 0 && count > loggedUsesMax ? count : forgotten + room.ledger.usesOf(id) + room.writing.usesOf(id);
 }
 
+/**
+ * Whether this key has a use of the token here that a restore has left without a record. Its agent may never have got
+ * the answer, so that use is still its own, unless it was removed since.
+ */
+export function hasForgottenUse(room: EnvoysRoom, token: SignedEnrollmentToken, envoy: EnvoyId, world: World): boolean {
+  if (world.self === null || token.message.count > loggedUsesMax) return false;
+  const logged = room.ledger.log.usesOf(enrollmentTokenId(token), world.self);
+  return logged.some((use) => use.envoy === envoy && isForgotten(room, use) && removalsAfter(room, use).length === 0);
+}
+
 /** The number of logged uses that no record counts, and that no `envoys replace` has given back. */
 export function forgottenUses(room: EnvoysRoom, token: string, { self }: World): number {
   const logged = self === null ? [] : room.ledger.log.usesOf(token, self);
   return new Set(logged.filter((use) => isForgotten(room, use)).map(({ envoy }) => envoy)).size;
 }
 
-function isForgotten({ ledger, writing }: EnvoysRoom, { token, envoy, fence }: TokenUse): boolean {
-  const record = ledger.get(envoy)?.record;
-  if (countsUse(record, token) || countsUse(writing.get(envoy), token)) return false;
-  const tombstones = record?.state.type === "removed" ? [record.state] : [];
-  // A removal has a higher fence than the enrollments before it, and at most that of those after it. One that an
-  // earlier release ordered may have the same fence, and shows only in the tombstone.
-  const isReplaced = ledger.log.removalsOf(envoy).some(({ kind, last, isFinal }) => {
-    return kind === "replace" && (isFinal ? last.fence > fence : last.fence >= fence);
-  });
-  return !isReplaced && !tombstones.some(({ kind, last }) => kind === "replace" && last.fence >= fence);
+function isForgotten(room: EnvoysRoom, use: TokenUse): boolean {
+  const { token, envoy } = use;
+  if (countsUse(room.ledger.get(envoy)?.record, token) || countsUse(room.writing.get(envoy), token)) return false;
+  return !removalsAfter(room, use).some(({ kind }) => kind === "replace");
+}
+
+/**
+ * A removal has a higher fence than the enrollments before it, and at most that of those after it. One that an earlier
+ * release ordered may have the same fence, and shows only in the tombstone.
+ */
+function removalsAfter({ ledger }: EnvoysRoom, { envoy, fence }: TokenUse): readonly Pick<KnownRemoval, "kind">[] {
+  const state = ledger.get(envoy)?.record.state;
+  const logged = ledger.log
+    .removalsOf(envoy)
+    .filter(({ last, isFinal }) => (isFinal ? last.fence > fence : last.fence >= fence));
+  return state?.type === "removed" && state.last.fence >= fence ? [...logged, state] : logged;
 }
 
 function countsUse(record: EnvoyRecord | undefined, token: string): boolean {
