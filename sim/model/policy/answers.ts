@@ -13,7 +13,7 @@ import type { SimProcess } from "../../world/process.ts";
 import type { SentRequest } from "../history.ts";
 import type { Audit, Judge, Scene } from "../judge.ts";
 import { changesBetween, droppedBetween } from "./changes-twin.ts";
-import { hasMoves, isCalmSince, peersOf, serverOf, spareUs } from "./patience.ts";
+import { hasMoves, hasSteps, isCalmSince, peersOf, serverOf, spareUs } from "./patience.ts";
 import type { Publication, Publications } from "./publications.ts";
 
 type AnswerOf<Type> = Extract<PolicyAnswer, { type: Type }>;
@@ -50,7 +50,7 @@ export class Answers implements Judge {
     const publications = this.#publications;
     if (spareUs(audit) < 0 || publications.all.length === 0) return;
     const { history, world } = this.#scene;
-    const hasAllFiles = !history.events.some((event) => "do" in event && event.do === "lose-files");
+    const hasAllFiles = !hasSteps(history, "lose-files");
     for (const server of audit.members.slice(0, 3)) {
       const isWhole = history.rewinds.length === 0 && peersOf(server, audit).length === world.processes.length;
       const answer = audit.ask(server, { type: "config-history" });

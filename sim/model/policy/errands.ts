@@ -19,7 +19,7 @@ import type { SentRequest } from "../history.ts";
 import type { Judge, Scene } from "../judge.ts";
 import { isCatalogOf, resourcesFor } from "./catalog-twin.ts";
 import { acceptsFrom } from "./last-word.ts";
-import { hasMoves, isCalmSince, serverOf } from "./patience.ts";
+import { hasMoves, hasSteps, isCalmSince, serverOf } from "./patience.ts";
 import type { Publications } from "./publications.ts";
 
 interface Trial {
@@ -156,7 +156,7 @@ export class Errands implements Judge {
     const trees = publications.isSettled()
       ? [served?.tree ?? null]
       : publications.all.flatMap(({ tree }) => tree ?? []);
-    const mayBeRenamed = this.#scene.history.events.some((event) => "do" in event && event.do === "rename");
+    const mayBeRenamed = hasSteps(this.#scene.history, "rename", "rename-with", "enrol-again");
     if (!mayBeRenamed && !trees.some((tree) => names(publications.contentOf(tree))))
       this.#scene.fail("P3", by, `gives ${request.hostname} a file that version ${served?.version} does not give it`);
   }
@@ -165,9 +165,7 @@ export class Errands implements Judge {
   #judgeStandby(server: SimProcess, { tree }: Published): void {
     const { world, history } = this.#scene;
     const standby = world.byId(server.status()?.standbys?.[server.id] ?? server.id);
-    const mayDiffer = history.events.some(
-      (event) => "do" in event && ["set-sync", "lose-files", "repair"].includes(event.do),
-    );
+    const mayDiffer = hasSteps(history, "set-sync", "lose-files", "repair");
     if (server.config.peers?.sync !== "one" || standby === undefined || mayDiffer || history.rewinds.length > 0) return;
     const content = this.#publications.contentOf(tree);
     const lacked = content && filesOf(content).find(({ digest }) => !standby.disk.files.held.has(digest));

@@ -1,5 +1,6 @@
 /** The judges of P3, and P2 for publishes, rollbacks and pushes. */
 import type { Judge, Scene } from "../judge.ts";
+import { Ahead } from "./ahead.ts";
 import { Answers } from "./answers.ts";
 import { Errands } from "./errands.ts";
 import { Folders } from "./folders.ts";
@@ -11,6 +12,7 @@ import { Signatures } from "./signatures.ts";
 
 export function policyJudges(scene: Scene): Judge[] {
   const publications = new Publications(scene);
+  const ahead = new Ahead(scene, publications);
   const kinds = [LastWord, Machines, Pushes, Answers, Folders, Signatures, Errands];
-  return [publications, ...kinds.map((Kind) => new Kind(scene, publications))];
+  return [publications, ahead, ...kinds.map((Kind) => new Kind(scene, publications, ahead))];
 }

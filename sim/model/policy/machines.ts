@@ -17,9 +17,10 @@ import { stateOf } from "../../world/machine.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { SentRequest } from "../history.ts";
 import type { Audit, Judge, Scene } from "../judge.ts";
+import type { Ahead } from "./ahead.ts";
 import { isCatalogOf, isMatch, resourcesFor } from "./catalog-twin.ts";
 import { acceptsFrom } from "./last-word.ts";
-import { Followed, mayBeKept, peersOf, runUs, serverOf, signedPauseUs, spareUs } from "./patience.ts";
+import { Followed, hasSteps, peersOf, runUs, serverOf, signedPauseUs, spareUs } from "./patience.ts";
 import { mayRefuse } from "./signatures.ts";
 import { described, type Publications } from "./publications.ts";
 
@@ -61,6 +62,7 @@ interface Watched {
 export class Machines implements Judge {
   readonly #scene: Scene;
   readonly #publications: Publications;
+  readonly #ahead: Ahead;
   readonly #followed = new Followed<Watched>(() => ({
     offers: new Map(),
     applied: null,
@@ -69,9 +71,10 @@ export class Machines implements Judge {
     life: -1,
   }));
 
-  constructor(scene: Scene, publications: Publications) {
+  constructor(scene: Scene, publications: Publications, ahead: Ahead) {
     this.#scene = scene;
     this.#publications = publications;
+    this.#ahead = ahead;
   }
 
   /** A machine that is restored is as its backup has it. */
@@ -199,29 +202,18 @@ export class Machines implements Judge {
       const id = resourceId(resource);
       if (machine.isBroken(id) || resource.dependsOn.some((other) => failed.has(other))) failed.add(id);
       else if (machine.stateOf(id) === stateOf(resource)) continue;
-      else if (this.#mayBeAhead(envoy, served) && mayBeKept(envoy, server, audit)) return this.#scene.excuse(keptAhead);
+      else if (this.#ahead.mayKeep(envoy, server, audit)) return this.#scene.excuse(keptAhead);
       else if (resource.kind === "file" && resource.source && this.#isLost(resource.source.digest, server, audit))
         return this.#scene.excuse(fileLost);
       else return this.#scene.fail("P3", server, `${hostname} ends without the ${id} of version ${served.version}`);
     }
   }
 
-  /** Whether the live version is not known to replace the machine's. */
-  #mayBeAhead(envoy: SimEnvoy, served: ServedPolicy): boolean {
-    const publications = this.#publications;
-    const held = this.#followed.states.get(envoy)?.applied?.offer.served;
-    const had = held === undefined ? [] : publications.behind(held);
-    return (
-      !publications.behind(served).every((live) => had.length > 0 && had.every((one) => live.follows.has(one))) ||
-      envoy.work?.policy?.version !== held?.version
-    );
-  }
-
   /** Whether a file has gone with a disk or a bolt, and the machine's bolt says that it lacks files. */
   #isLost(digest: string, server: SimProcess, audit: Audit): boolean {
     const { history, world } = this.#scene;
     const peers = peersOf(server, audit);
-    const hasLost = history.events.some((event) => "do" in event && event.do === "lose-files");
+    const hasLost = hasSteps(history, "lose-files");
     if (!hasLost && history.rewinds.length === 0 && peers.length === world.processes.length) return false;
     if (peers.some((one) => one.disk.files.held.has(digest))) return false;
     const answer = audit.ask(server, { type: "config-history" });

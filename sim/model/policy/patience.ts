@@ -1,6 +1,8 @@
 /** How long the judges of this folder wait for things, by the settings and faults of the scenario. */
+import type { ScenarioEvent } from "../../scenario/grammar.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
+import type { History } from "../history.ts";
 import type { Audit, Scene } from "../judge.ts";
 
 /** The longest run of a simulated machine, with some room. */
@@ -14,6 +16,8 @@ const spreadIntervals = 8;
 /** The most servers whose status is read at each check. */
 export const watchedMax = 24;
 const followedMax = 100;
+/** The steps that restart a server. */
+const restarting = new Set(["grow", "install-servers", "set-name"]);
 
 /** The quiet time that is left after every bolt has had time to get the live version; negative if there was too little. */
 export function spareUs({ members, quietUs }: Audit): number {
@@ -24,7 +28,8 @@ export function spareUs({ members, quietUs }: Audit): number {
 export function isCalmSince({ history, scenario }: Scene, sinceUs: number): boolean {
   const fromUs = sinceUs - 4 * redialUs - 3 * scenario.bolts.checkin;
   return history.events.every((event) => {
-    if (!("fault" in event) || event.fault === "resource-fails") return true;
+    if ("do" in event && event.do !== "switch-off-drained") return !restarting.has(event.do) || event.at < fromUs;
+    if ("fault" in event && event.fault === "resource-fails") return true;
     return "until" in event && event.until !== undefined && event.until < fromUs;
   });
 }
@@ -34,8 +39,13 @@ export function hasMoves({ history }: Scene): boolean {
   const moving = /^(?:reassign|drain|rebalance|take-out|takeover|promote|remove|leave|peer)/u;
   return (
     history.requests.some(({ request }) => moving.test(request.type)) ||
-    history.events.some((event) => "do" in event && ["rename", "grow"].includes(event.do))
+    hasSteps(history, "rename", "rename-with", "enrol-again", "grow")
   );
+}
+
+/** Whether a step of one of these kinds has begun. */
+export function hasSteps({ events }: History, ...kinds: Extract<ScenarioEvent, { do: string }>["do"][]): boolean {
+  return events.some((event) => "do" in event && kinds.includes(event.do));
 }
 
 /** The server that has served the machine within the last three intervals, by the placement on its disk. */
@@ -50,14 +60,6 @@ export function serverOf({ world, scenario }: Scene, envoy: SimEnvoy): SimProces
 export function peersOf(server: SimProcess, { members }: Audit): readonly SimProcess[] {
   const listed = new Set(server.status()?.bolts.map(({ id }) => id));
   return members.filter((one) => listed.has(one.id) && one.genesis() === server.genesis());
-}
-
-/** Whether the server warns of machines that are ahead, and does not have the version that this one was last given. */
-export function mayBeKept(envoy: SimEnvoy, server: SimProcess, audit: Audit): boolean {
-  if (server.status()?.ahead === undefined) return false;
-  const answer = audit.ask(server, { type: "config-history" });
-  const versions = answer?.type === "policy-history" ? answer.versions : [];
-  return !versions.some(({ row, isHeld }) => isHeld && row !== null && envoy.work?.mark?.includes(row) === true);
 }
 
 /** A state for each of the first machines that a judge meets. A large fleet is judged by these. */

@@ -15,8 +15,9 @@ import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { outcomeOf, type SentRequest } from "../history.ts";
 import type { Audit, Judge, Scene } from "../judge.ts";
+import type { Ahead } from "./ahead.ts";
 import { isCatalogOf, isMatch, resourcesFor } from "./catalog-twin.ts";
-import { Followed, mayBeKept, serverOf, signedPauseUs, spareUs, watchedMax } from "./patience.ts";
+import { Followed, serverOf, signedPauseUs, spareUs, watchedMax } from "./patience.ts";
 import type { Publications } from "./publications.ts";
 
 interface Watched {
@@ -28,15 +29,17 @@ interface Watched {
 export class Signatures implements Judge {
   readonly #scene: Scene;
   readonly #publications: Publications;
+  readonly #ahead: Ahead;
   readonly #authors: SimAuthors;
   readonly #followed = new Followed<Watched>(() => ({ trust: null, ran: null }));
   /** The last signed version that each server was seen to serve. */
   readonly #served = new Map<SimProcess, { readonly state: SignedState; readonly atUs: number }>();
   readonly #states = new Map<string, SignedState | null>();
 
-  constructor(scene: Scene, publications: Publications) {
+  constructor(scene: Scene, publications: Publications, ahead: Ahead) {
     this.#scene = scene;
     this.#publications = publications;
+    this.#ahead = ahead;
     this.#authors = authorsOf(scene.world);
   }
 
@@ -119,7 +122,7 @@ export class Signatures implements Judge {
       // A machine tells its bolt only the number, so of two releases with one number and one catalog it may keep either.
       const hasRelease = trust?.list === live.list.hash && trust.number === live.release?.number;
       if (live.release === null ? trust === null || !this.#isOn(trust) : hasRelease) continue;
-      if (mayBeKept(envoy, server, audit)) this.#scene.excuse(keptAhead);
+      if (this.#ahead.mayKeep(envoy, server, audit)) this.#scene.excuse(keptAhead);
       else this.#scene.fail("P3", server, `${envoy.hostname} ends without the live list and release`);
     }
   }

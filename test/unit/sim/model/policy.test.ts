@@ -76,6 +76,16 @@ test("SM-9 a machine has to end with the content of the live version", () => {
   expect(violationsAfter(edit, 207)).toContain("ends without the file /etc/scenario");
 });
 
+test("SM-9 a publish has to stand above the version of a machine that is ahead", () => {
+  const lost = [
+    "{at: 20s, fault: keep-image, bolt: b1, as: old}",
+    "{at: 21s, fault: isolate, bolts: b1, until: 60s}",
+    "{at: 22s, do: publish, on: b1, says: lost}",
+    "{at: 50s, fault: old-image, bolt: b1, image: old}",
+  ];
+  expect(violationsAfter(confirming(), 150, ...lost)).toContain("publishes nothing above the version 3");
+});
+
 test("SM-9 a machine that a push was delivered to has to run", () => {
   const push = (run: ScenarioRun): void => {
     const envoys = [{ envoy: machineOf(run).id, hostname, result: "delivered" }] as const;

@@ -1,0 +1,82 @@
+/**
+ * P3 for machines that hold a later version than their bolt. A publish at a bolt that warns of them makes a version
+ * with a higher number, which replaces theirs. This also tells the other judges which machines may keep their version.
+ */
+import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
+import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
+import type { ServedPolicy } from "../../../src/core/protocol/status.ts";
+import type { SimEnvoy } from "../../world/envoy.ts";
+import type { SimProcess } from "../../world/process.ts";
+import type { SentRequest } from "../history.ts";
+import type { Audit, Judge, Scene } from "../judge.ts";
+import type { Publication, Publications } from "./publications.ts";
+
+/** What a server warned of when it got an order to publish. */
+interface Warning {
+  readonly version: number;
+  /** The marks of the machines that it named. */
+  readonly marks: readonly string[];
+}
+
+export class Ahead implements Judge {
+  readonly #scene: Scene;
+  readonly #publications: Publications;
+  /** The version that a bolt served when it gave a machine this mark. */
+  readonly #marked = new Map<string, ServedPolicy>();
+  readonly #warnings = new Map<SentRequest, Warning>();
+
+  constructor(scene: Scene, publications: Publications) {
+    this.#scene = scene;
+    this.#publications = publications;
+  }
+
+  onBoltReply(_envoy: SimEnvoy, by: SimProcess, _request: AgentRequest, reply: AgentReply): void {
+    const mark = reply.type === "same" || reply.type === "policy" ? reply.mark : undefined;
+    const served = mark === undefined || this.#marked.has(mark) ? null : (by.outline()?.policy ?? null);
+    if (mark !== undefined && served !== null) this.#marked.set(mark, served);
+  }
+
+  onRequest(sent: SentRequest): void {
+    const { request, to } = sent;
+    if (request.type !== "config-publish" && request.type !== "config-rollback") return;
+    const ahead = to.isPaused() ? undefined : to.status()?.ahead;
+    if (ahead === undefined) return;
+    const named = this.#scene.world.envoys.filter(({ hostname }) => ahead.hostnames.some((one) => one === hostname));
+    const marks = named.flatMap(({ work }) => work?.mark ?? []);
+    this.#warnings.set(sent, { version: ahead.version, marks });
+  }
+
+  onAnswer(sent: SentRequest, answer: AdminAnswer): void {
+    const warned = this.#warnings.get(sent);
+    if (warned === undefined || answer.type !== "published") return;
+    // The warning may have ended while the publish was under way.
+    const version = Math.min(warned.version, sent.to.status()?.ahead?.version ?? 0);
+    if (version > 0 && (!answer.isNew || answer.version <= version))
+      this.#scene.fail("P3", sent.to, `publishes nothing above the version ${version} of its machines`);
+  }
+
+  /** Whether the server warns of machines that are ahead, lacks this one's version, and serves none that replaces it. */
+  mayKeep(envoy: SimEnvoy, server: SimProcess, audit: Audit): boolean {
+    const { ahead, policy } = server.status() ?? {};
+    if (ahead === undefined || !policy) return false;
+    const mark = envoy.work?.mark ?? "";
+    const held = this.#marked.get(mark);
+    if (held === undefined) return true;
+    const had = this.#publications.behind(held);
+    const replaces = (live: Publication): boolean =>
+      (had.length > 0 && had.every((one) => live.follows.has(one))) ||
+      [live, ...live.follows].some((one) => this.#wasShown(mark, one));
+    if (this.#publications.behind(policy).every(replaces)) return false;
+    const answer = audit.ask(server, { type: "config-history" });
+    const versions = answer?.type === "policy-history" ? answer.versions : [];
+    return !versions.some(({ row, isHeld }) => isHeld && row !== null && row === held.row);
+  }
+
+  /** Whether a version was published at a bolt that warned of a machine with this mark, and cannot have been lost. */
+  #wasShown(mark: string, publication: Publication): boolean {
+    const { sent } = publication;
+    if (this.#warnings.get(sent)?.marks.includes(mark) !== true || this.#publications.mayBeCut(publication))
+      return false;
+    return !this.#scene.history.rewinds.some(({ atUs }) => atUs >= sent.sentUs);
+  }
+}
