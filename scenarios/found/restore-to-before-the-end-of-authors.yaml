@@ -1,5 +1,5 @@
 name: a bolt is restored to before authors were turned off
-about: Its machine checks no signatures any more, so the bolt itself has to keep it from going back to the last release.
+about: One machine checks no signatures any more and one never did, so the bolt itself has to keep them from going back to the last release.
 bolts: {count: 2, tier1: 5s, checkin: 10s}
 settle: 3m
 steps:
@@ -11,5 +11,6 @@ steps:
   - {at: 50s, fault: keep-image, bolt: b1, as: signed}
   - {at: 52s, do: set-authors, on: b1, keys: [], need: 0}
   - {at: 54s, do: publish, on: b1, says: after the authors}
+  - {at: 60s, do: enrol, on: b1, hostname: web2.b1.example.com}
   - {at: 90s, fault: isolate, bolts: b1, until: 240s}
   - {at: 91s, fault: old-image, bolt: b1, image: signed}

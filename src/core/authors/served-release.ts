@@ -51,12 +51,13 @@ export class ServedRelease {
 
   /**
    * Whether an agent that reports this pin may hold a later version. While authors are on, the agent itself refuses an
-   * earlier release, unless a list that is unknown here has turned them off; it then reports the number 0.
+   * earlier release. That fails if it knows no authors, or if a list that is unknown here has turned them off; it then
+   * reports the number 0.
    */
   mayBeBehind(told = ""): boolean {
     if (!this.isOn || this.isBehind(told)) return true;
     const pin = parsePin(told);
-    return pin?.number === 0 && !this.#lists.includes(pin.list);
+    return pin === null || (pin.number === 0 && !this.#lists.includes(pin.list));
   }
 
   /** Whether the catalog that this bolt builds for a hostname is the one that the authors signed (AU-1). */
