@@ -142,6 +142,11 @@ export class SimProcess implements Endpoint {
     return bolt === null || this.#timedStore === null ? {} : boltFacts(bolt, this.#timedStore);
   }
 
+  /** Whether a write of this process has failed, so that all later ones do. Its bolt may not have heard of it yet. */
+  hasFailedWrite(): boolean {
+    return this.#failedEpoch === this.#epoch;
+  }
+
   beaconAgeMs(author: BoltId): number | null {
     const age = this.bolt()?.beaconAge(author, this.#now()) ?? null;
     return age === null ? null : toMs(age);

@@ -169,7 +169,8 @@ export class JournalJudge {
         (one) => "fault" in one && one.fault === "stop" && one.bolt === server.name && nowUs < one.at + stopUs,
       );
     if (isStopping) return this.#scene.excuse(refusedWhileStopping);
-    if (server.disk.fault !== "none" || status?.storeFailed !== null) return this.#scene.excuse(notJournaled);
+    if (server.disk.fault !== "none" || server.hasFailedWrite() || status?.storeFailed !== null)
+      return this.#scene.excuse(notJournaled);
     const linked =
       status.phase === "member" ? status.bolts.flatMap(({ id, linkUp }) => (linkUp === true ? id : [])) : [];
     this.#due.push({ ...entry, server, atUs: nowUs, epoch: server.epoch(), linked });

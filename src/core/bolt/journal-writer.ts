@@ -173,7 +173,7 @@ export class JournalWriter {
     for (const [ticket, entry] of storing) {
       if (entry.response === null) continue;
       storing.set(ticket, { ...entry, response: null });
-      this.#outbox.effect({ ...entry.response, isAfterCommits: true });
+      this.#outbox.effect({ ...entry.response, afterCommits: { ifFailed: notJournaled(entry.record) } });
     }
   }
 
@@ -223,12 +223,16 @@ export class JournalWriter {
    * Logs the entry and sends the response anyway: a failed disk must not keep an operator from revoking a token, or
    * from draining another bolt.
    */
-  #logInstead({ text }: JournalRecord, response: Response | null): void {
+  #logInstead(record: JournalRecord, response: Response | null): void {
     if (response === null) return;
     mark("an order was answered without its entry");
-    this.#outbox.effect({ type: "note", note: { what: "not-journaled", detail: text } });
+    this.#outbox.effect({ type: "note", note: notJournaled(record) });
     this.#outbox.effect(response);
   }
+}
+
+function notJournaled({ text }: JournalRecord): Note {
+  return { what: "not-journaled", detail: text };
 }
 
 /** A refusal says that nothing was changed, unless its code is one of "check first". */

@@ -114,8 +114,11 @@ export type Effect =
       readonly type: "respond";
       readonly call: CallId;
       readonly answer: PeerReply | AgentReply | AdminAnswer;
-      /** The answer waits until the commits before it have ended on this disk, though not for a standby. */
-      readonly isAfterCommits?: true;
+      /**
+       * With this the answer waits until the commits before it have ended on this disk, though not for a standby. If they
+       * failed, the note is logged first.
+       */
+      readonly afterCommits?: { readonly ifFailed: Note };
     }
   | {
       readonly type: "store";

@@ -292,9 +292,7 @@ export class Driver {
         return ports.net.push(effect.to, effect.timeout, done, effect.dryRun);
       }
       case "respond":
-        if (effect.isAfterCommits !== true) return this.#respond(effect.call, effect.answer);
-        // ST-1: outcomes come in the order of the calls.
-        return ports.store.commit([], () => this.#respond(effect.call, effect.answer));
+        return this.#answer(effect);
       case "store":
         return this.#store(effect);
       case "load":
@@ -355,6 +353,16 @@ export class Driver {
     const frame = this.#parts.codec.read(outcome.reply);
     if (frame instanceof Malformed || frame.type !== "reply") return { ok: false, why: "refused", perhapsDone: true };
     return { ok: true, reply: frame.reply };
+  }
+
+  #answer({ call, answer, afterCommits }: Extract<Effect, { type: "respond" }>): void {
+    if (afterCommits === undefined) return this.#respond(call, answer);
+    const { ports } = this.#parts;
+    // An empty commit ends after all before it (ST-1), and fails if one of them has (ST-6).
+    ports.store.commit([], (failure) => {
+      if (failure !== null) ports.note(afterCommits.ifFailed);
+      this.#respond(call, answer);
+    });
   }
 
   #respond(call: CallId, answer: Answer): void {
