@@ -123,12 +123,18 @@ export function judgeEnvoyReadings(evidence: Evidence, readings: readonly Readin
   for (const reading of readingsOf(readings, "envoy-show", "refused")) judgeUnknown(evidence, reading);
 }
 
-/** The bolt that gave a vector gives the same answer again for ten minutes. */
+/** Any bolt gives the same list again for ten minutes. A count or an offset needs the version in the bolt's own copies. */
 function judgeAtVector({ scene, weather }: Evidence, origin: Sourced, walk: Walk<Sourced>): void {
-  for (const { server, request, answer, toUs } of walk) {
+  const isOfCopies = origin.answer.bolts.every(({ bolt, source }) => source !== "live" || bolt === origin.server.id);
+  for (const { server, request, answer, toUs, areAllThere } of walk) {
     const fail = (text: string): void => scene.fail("P5", server, `an answer at a vector ${text}`);
     const isKept = toUs - origin.fromUs < 540_000_000 && weather.isCalm({ fromUs: origin.fromUs, toUs });
-    if (!answer.complete && server === origin.server && isKept && scene.world.envoys.length < 100)
+    // The copies that gave the vector were a few heartbeats old already.
+    const isAtAuthors =
+      toUs - origin.fromUs < 540_000_000 - 8 * weather.heartbeatUs && origin.areAllThere && areAllThere;
+    const mayAsk = request.type === "envoys" && (request.offset ?? null) === null;
+    const isAtHand = (server === origin.server && isOfCopies) || (mayAsk && isAtAuthors);
+    if (!answer.complete && isAtHand && isKept && scene.world.envoys.length < 100)
       fail("is partial within ten minutes");
     const given = new Map(origin.answer.bolts.map(({ bolt, version }) => [bolt, JSON.stringify(version)]));
     if (answer.bolts.some(({ bolt, version }) => version !== null && given.get(bolt) !== JSON.stringify(version)))

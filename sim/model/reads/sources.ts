@@ -6,7 +6,12 @@ import type { Evidence } from "./fleet-truth.ts";
 import type { Reading } from "./readings.ts";
 
 export type Sourced = Reading<
-  { readonly type: string; readonly bolt?: string | null; readonly at?: string | null },
+  {
+    readonly type: string;
+    readonly bolt?: string | null;
+    readonly at?: string | null;
+    readonly offset?: number | null;
+  },
   { readonly complete: boolean; readonly bolts: readonly EnvoySource[]; readonly envoys?: readonly EnvoyReport[] }
 >;
 

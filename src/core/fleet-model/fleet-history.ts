@@ -85,6 +85,11 @@ export class FleetHistory {
     this.prune(at);
   }
 
+  /** Whether the tree of a version is kept. */
+  has(version: FleetVersion): boolean {
+    return compareFleetVersions(version, this.#version) === 0 || this.#after(version)?.[0]?.from === version.version;
+  }
+
   /** The tree of a version; null when that is no longer kept. */
   treeAt(version: FleetVersion): FleetTree | null {
     if (compareFleetVersions(version, this.#version) === 0) return this.#tree;

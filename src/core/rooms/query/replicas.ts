@@ -341,7 +341,7 @@ export function localScan(
     return { bolt, name, source: "missing", ageMs: null, version: null, why: reason };
   };
   if (held === null) return missing(why ?? "this bolt has no copy of its fleet");
-  if (at !== null && held.treeAt(at) === null) {
+  if (at !== null && !held.has(at)) {
     return missing(`the copy here is at version ${versionText(held.version)}, and ${versionText(at)} is not kept`);
   }
   const age = rowsAge(room, bolt, world);

@@ -160,8 +160,11 @@ function targetsOf(
   return chosen.map((bolt) => {
     const why = bolt !== world.self && silent.has(boltPrefix(bolt)) ? skippedReason : null;
     const isHere = bolt === world.self || why !== null;
-    const isCalled = !isHere && (fansOut || !isRecentEnough(room, bolt, readPreference, world));
-    return { bolt, at: versions?.get(bolt) ?? null, isCalled, why };
+    const at = versions?.get(bolt) ?? null;
+    // The replica may not have reached the version yet, or have skipped it.
+    const isLacking = at !== null && room.replicas.get(bolt)?.history.has(at) !== true;
+    const isCalled = !isHere && (fansOut || isLacking || !isRecentEnough(room, bolt, readPreference, world));
+    return { bolt, at, isCalled, why };
   });
 }
 
