@@ -74,6 +74,11 @@ export class SimDisk {
     return this.#unsynced.length;
   }
 
+  /** The number of batches that have become durable, or were lost. */
+  settled(): number {
+    return this.#settled;
+  }
+
   /** A backup of the durable content. */
   image(): DiskImage {
     return this.#durable.copy();

@@ -33,7 +33,9 @@ export function judgeBolts(look: Look, { world, scenario }: Scene): void {
 function judgeSilence(look: Look, peer: BoltReport, { conditions }: SimWorld): void {
   const { server, status, around } = look;
   const { name, marks, ageMs, staleAfterMs } = peer;
-  const dueMs = (server.config.staleAfterUs ?? 3_000 * (peer.intervalMs ?? server.config.tier1Us / 1_000)) / 1_000;
+  // The interval in server.yaml may still wait for its reload.
+  const intervalMs = peer.intervalMs ?? status.bolts.find(({ id }) => id === server.id)?.intervalMs;
+  const dueMs = (server.config.staleAfterUs ?? 3 * (intervalMs ? 1_000 * intervalMs : server.config.tier1Us)) / 1_000;
   look.expect(
     Math.abs(staleAfterMs - dueMs) < 1,
     () => `takes ${name} for stale after ${staleAfterMs} ms, not ${dueMs}`,

@@ -18,6 +18,7 @@ import { judgeBolts } from "./bolts-shown.ts";
 import { DisksShown } from "./disks-shown.ts";
 import { expectCheck, expectNoCheck, type Look } from "./look.ts";
 import { MachinesShown } from "./machines-shown.ts";
+import { PairShown } from "./pair-shown.ts";
 import { Surroundings } from "./surroundings.ts";
 import { TwinsShown } from "./twins-shown.ts";
 import { judgeAnswer } from "./views-shown.ts";
@@ -35,6 +36,7 @@ export class TroubleSeen implements Judge {
   readonly #scene: Scene;
   readonly #around: Surroundings;
   readonly #disks = new DisksShown();
+  readonly #pair = new PairShown();
   readonly #twins = new TwinsShown();
   readonly #machines: MachinesShown | null;
   #checks = 0;
@@ -64,6 +66,7 @@ export class TroubleSeen implements Judge {
     if (input.type === "duplicate") this.#twins.onSeen(server, input.envoy, nowUs);
     if (input.type === "link") this.#twins.onLink(server, nowUs);
     this.#disks.onInput(server, input, effects, nowUs);
+    this.#pair.onInput(server, input, effects, nowUs);
     this.#machines?.onInput(server, input, nowUs);
   }
 
@@ -114,6 +117,7 @@ export class TroubleSeen implements Judge {
     const { world } = this.#scene;
     judgeBolts(look, this.#scene);
     this.#disks.judge(look, world);
+    this.#pair.judge(look, world);
     this.#machines?.judge(look);
     this.#twins.judge(look);
     this.#judgeLicense(look);

@@ -30,14 +30,15 @@ const answering =
   };
 
 const showing =
-  (change: (status: StatusReport) => StatusReport) =>
+  (change: (status: StatusReport) => StatusReport, names = ["b1"]) =>
   (run: ScenarioRun): void => {
-    const server = run.bolt("b1");
-    const status = server.status.bind(server);
-    server.status = () => {
-      const real = status();
-      return real && change(real);
-    };
+    for (const server of names.map((name) => run.bolt(name))) {
+      const status = server.status.bind(server);
+      server.status = () => {
+        const real = status();
+        return real && change(real);
+      };
+    }
   };
 
 const showingBolts = (change: (bolt: BoltReport) => Partial<BoltReport>): ((run: ScenarioRun) => void) =>
@@ -98,6 +99,34 @@ test.each<[string, string[], (run: ScenarioRun) => void]>([
   ],
 ])("SM-9 P10 is reported of a server that %s", (text, steps, falsify) => {
   expect(violationsOf(steps, falsify)).toContain(`P10 ${text}`);
+});
+
+test("SM-9 P10 a primary that hides waiting writes, and a standby that hides the age of its copy, are reported", () => {
+  const lines = [
+    "name: pair",
+    "bolts: {count: 2, tier1: 5s, each: {b1: {peers: {standby: b2, sync: one}}}}",
+    "settle: 1m",
+    "steps:",
+    "  - {at: 0s, do: found, on: b1}",
+    "  - {at: 1s, do: admit, bolts: b2, by: b1}",
+    "  - {at: 10s, fault: crash, bolt: b2, until: 50s}",
+    "  - {at: 11s, do: publish, on: b1, says: one}",
+    "  - {at: 60s, fault: crash, bolt: b1, until: 120s}",
+  ];
+  const flatter = ({ pair, ...status }: StatusReport): StatusReport => {
+    if (pair === undefined) return status;
+    const primaries = pair.primaries.map((one) => ({ ...one, copy: one.copy && { ...one.copy, ageMs: 0 } }));
+    return {
+      ...status,
+      pair: { ...pair, primaries, sending: pair.sending && { ...pair.sending, stalledSinceMs: null } },
+    };
+  };
+  const { violations } = playLines(lines, {
+    onEvent: ({ at }, run) => (at === 10_000_000 ? showing(flatter, ["b1", "b2"])(run) : undefined),
+  });
+  const found = violations.map(({ text }) => text).join("\n");
+  expect(found).toContain("does not say that a write has waited for the standby");
+  expect(found).toContain("shows the copy of b1");
 });
 
 test("SM-9 an upgrade that failed and is reported as done is reported", () => {

@@ -1,0 +1,115 @@
+/** P10 for a primary and its standby: their link, the state and the age of the copy, and writes that wait for it. */
+import type { Effect, Input, Ticket } from "../../../src/core/bolt/machine.ts";
+import type { PrimaryReport } from "../../../src/core/protocol/pair.ts";
+import { orderIn } from "../../world/orders.ts";
+import type { SimProcess } from "../../world/process.ts";
+import type { SimWorld } from "../../world/world.ts";
+import { outcomeOf } from "../history.ts";
+import { expectCheck, expectNoCheck, type Look } from "./look.ts";
+
+/** The times of the manual, with some slack for clocks that drift. */
+const lagUs = 70_000_000;
+const stallUs = { least: 4_000_000, most: 8_000_000 };
+/** A primary confirms an idle copy every ten seconds, and a status may be a second old. */
+const confirmedUs = 13_000_000;
+
+export class PairShown {
+  /** For each server with `peers`, when each write without an outcome began, the oldest first. */
+  readonly #writes = new Map<SimProcess, Map<Ticket, number>>();
+
+  onInput(server: SimProcess, input: Input, effects: readonly Effect[], nowUs: number): void {
+    if (server.config.peers === undefined) return;
+    if (input.type === "start") this.#writes.set(server, new Map());
+    const writes = this.#writes.get(server);
+    if (input.type === "stored" || input.type === "store-failed") writes?.delete(input.ticket);
+    for (const effect of effects) if (effect.type === "store") writes?.set(effect.ticket, nowUs);
+  }
+
+  judge(look: Look, world: SimWorld): void {
+    const { phase, lostDatabase } = look.status;
+    if (lostDatabase !== undefined || (phase !== "member" && phase !== "standalone")) return;
+    judgePair(look, world);
+    this.#judgeStall(look);
+  }
+
+  /** Writes that have waited for the standby for five seconds are shown, and only these. */
+  #judgeStall(look: Look): void {
+    const { server, status, around } = look;
+    const sending = status.pair?.sending ?? null;
+    const writes = this.#writes.get(server);
+    if (sending === null || writes === undefined) return;
+    const [sinceUs = around.nowUs] = writes.values();
+    const waitedUs = around.nowUs - sinceUs;
+    const isStalled = sending.stalledSinceMs !== null;
+    look.expect(!isStalled || waitedUs > stallUs.least, () => "says that writes wait for the standby, and none does");
+    if (around.hasHad("disk-slow") || Math.min(waitedUs, around.unchangedUs(server)) < stallUs.most) return;
+    look.expect(isStalled, () => `does not say that a write has waited for the standby for ${waitedUs / 1e6} s`);
+    expectCheck(look, "copy", "writes wait for the standby", "failed");
+  }
+}
+
+function judgePair(look: Look, world: SimWorld): void {
+  const { server, status, around } = look;
+  const { standby = null, primaries = [] } = status.pair ?? {};
+  const named = server.config.peers?.standby ?? null;
+  look.expect((standby === null) === (named === null), () => `shows the standby ${standby?.name}, and has ${named}`);
+  const partners = [
+    ...primaries.map((one) => ["primary", one] as const),
+    ...(standby ? [["standby", standby] as const] : []),
+  ];
+  for (const [role, { name, bolt, state }] of partners) {
+    const check = `${role} ${name}`;
+    const isLinked = status.bolts.some(({ id, linkUp }) => id === bolt && linkUp === true);
+    if (!isLinked) expectCheck(look, check, `${name} cannot be reached`);
+    const fellow = bolt === null || !around.isAtRest() ? null : around.fellowOf(server, bolt);
+    if (fellow === null || state !== "paired") continue;
+    expectNoCheck(look, check);
+    // After a restore the copy may have diverged, which lasts until an operator reseeds it.
+    if (around.mayHaveTwoHistories()) continue;
+    expectNoCheck(look, role === "standby" ? "copy" : `copy of ${name}`);
+    if (role === "standby") judgeSending(look);
+  }
+  for (const primary of primaries) judgeAge(look, primary);
+  const keeper = standby?.state === "paired" && standby.bolt !== null ? world.byId(standby.bolt) : undefined;
+  if (keeper !== undefined && around.withKey(keeper.id).length === 1) judgeLag(look, keeper);
+}
+
+/** A write that the standby has not got for a minute is a warning. */
+function judgeLag(look: Look, standby: SimProcess): void {
+  const { server, around, history } = look;
+  const offUs = standby.isUp() && !standby.isPaused() ? 0 : around.unchangedUs(standby);
+  const spanUs = Math.min(offUs, around.unchangedUs(server), around.clocksSteadyUs() - 31_000_000);
+  if (spanUs < lagUs) return;
+  const isBehind = history.requests.some((sent) => {
+    const agoUs = around.nowUs - (sent.answeredUs ?? Infinity);
+    const isWritten = sent.to === server && orderIn(sent.request)?.dryRun === false && outcomeOf(sent) === "confirmed";
+    return isWritten && agoUs > lagUs && around.nowUs - sent.sentUs < spanUs;
+  });
+  if (isBehind) expectCheck(look, "copy", "the standby has lacked a write for more than a minute");
+}
+
+/** What a primary says of a copy to which nothing has happened for long. */
+function judgeSending(look: Look): void {
+  const { sending = null, sync } = look.status.pair ?? {};
+  const { state, isLinked, isSynchronous, acknowledged = null, position = 0 } = sending ?? {};
+  look.expect(state === "following" && isLinked === true, () => `calls a healthy copy ${state}, linked: ${isLinked}`);
+  look.expect(isSynchronous === (sync === "one"), () => `says isSynchronous: ${isSynchronous} with sync: ${sync}`);
+  look.expect((acknowledged ?? Infinity) <= position, () => `shows its copy at ${acknowledged} of ${position}`);
+}
+
+/** An operator who promotes a standby reads from the age of its copy what may be missing. */
+function judgeAge(look: Look, { name, bolt, copy, state }: PrimaryReport): void {
+  const { server, around } = look;
+  const ageMs = copy?.ageMs ?? null;
+  if (bolt === null || ageMs === null || around.hasHad("clock-jump", "clock-freeze", "clock-drift")) return;
+  const [primary, ...twins] = around.withKey(bolt);
+  if (primary === undefined || twins.length > 0) return;
+  const skewMs = Math.abs(primary.clock.wallMs(around.nowUs) - server.clock.wallMs(around.nowUs));
+  const slackUs = 1_000 * skewMs + 4 * around.delayUs + confirmedUs;
+  // The last word of the primary may have been held up by a cut, a pause or a slow disk.
+  const offUs = primary.isUp() || around.hasHad("disk-slow") ? 0 : around.steadyUs();
+  const isHealthy =
+    state === "paired" && around.isAtRest() && !around.mayHaveTwoHistories() && around.fellowOf(server, bolt) !== null;
+  const isTrue = 1_000 * ageMs >= offUs - slackUs && (!isHealthy || 1_000 * ageMs <= slackUs);
+  look.expect(isTrue, () => `shows the copy of ${name}, which has been off for ${offUs / 1e6} s, as ${ageMs} ms old`);
+}
