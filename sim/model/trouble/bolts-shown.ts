@@ -68,8 +68,8 @@ function judgeHealthy(look: Look, shown: BoltReport): void {
   const own = fellow?.status.bolts.find(({ id }) => id === shown.id);
   if (fellow === null || own === undefined) return;
   const { name, marks, ageMs } = shown;
-  const intervalMs = fellow.peer.config.tier1Us / 1_000;
-  const oldestMs = 1.35 * intervalMs + look.around.delayUs / 1_000;
+  const intervalsMs = look.around.intervalsUs(fellow.peer).map((intervalUs) => intervalUs / 1_000);
+  const oldestMs = 1.35 * Math.max(...intervalsMs) + look.around.delayUs / 1_000;
   look.expect((ageMs ?? Infinity) <= oldestMs, () => `shows the last heartbeat of ${name} as ${ageMs} ms old`);
   const wrong = marks.find((mark) => ["link down", "stopping", "never heard", "disk failed"].includes(mark));
   look.expect(wrong === undefined, () => `marks ${name} as ${wrong}, which runs well`);
@@ -83,7 +83,7 @@ function judgeHealthy(look: Look, shown: BoltReport): void {
     own.version === fellow.peer.config.softwareVersion,
     () => `shows ${name} with the version ${own.version}`,
   );
-  look.expect(own.intervalMs === intervalMs, () => `shows ${name} with the interval ${own.intervalMs}`);
+  look.expect(intervalsMs.includes(own.intervalMs ?? 0), () => `shows ${name} with the interval ${own.intervalMs}`);
   for (const mark of ["draining", "fenced", "contested"] as const) {
     const isAlike = marks.includes(mark) === own.marks.includes(mark);
     look.expect(isAlike, () => `differs from ${name} on whether that is ${mark}`);

@@ -7,6 +7,7 @@ import type { StatusReport } from "../../../src/core/protocol/status.ts";
 import type { Fault } from "../../scenario/fault-forms.ts";
 import type { ScenarioEvent } from "../../scenario/grammar.ts";
 import type { SimProcess } from "../../world/process.ts";
+import { outcomeOf, type SentRequest } from "../history.ts";
 import type { Scene } from "../judge.ts";
 
 /** Faults that change something again and again while they last. */
@@ -22,6 +23,9 @@ export class Surroundings {
     readonly isWaiting: boolean;
     readonly sinceUs: number;
   }[] = [];
+  /** The interval of heartbeats that each server last started with, and the reloads of its last process. */
+  readonly #startIntervalsUs: number[] = [];
+  readonly #reloads: { readonly sent: SentRequest; readonly intervalUs: number }[][] = [];
   readonly #faults = new Set<Fault["fault"]>();
   /** The moments at which begun faults begin or end; some lie ahead. */
   #changesUs: number[] = [];
@@ -32,6 +36,7 @@ export class Surroundings {
   #orderedUs = 0;
   #clocksChangedUs = 0;
   #delayUs: number;
+  #heartbeatUs: number | null = null;
 
   constructor(scene: Scene) {
     const { latency, between = latency } = scene.scenario.network;
@@ -68,9 +73,19 @@ export class Surroundings {
     this.#orderedUs = this.nowUs;
   }
 
+  onStart(server: SimProcess, intervalUs: number): void {
+    this.#startIntervalsUs[server.index] = intervalUs;
+  }
+
+  onReload(sent: SentRequest, intervalUs: number): void {
+    const earlier = this.#reloads[sent.to.index]?.filter((one) => one.sent.epoch === sent.epoch) ?? [];
+    this.#reloads[sent.to.index] = [...earlier, { sent, intervalUs }];
+  }
+
   sample(): void {
     const { nowUs } = this;
     const { processes, conditions } = this.#scene.world;
+    this.#heartbeatUs = null;
     if (this.#changesUs.some((atUs) => atUs <= nowUs)) {
       this.#changedUs = Math.max(this.#changedUs, nowUs);
       this.#changesUs = this.#changesUs.filter((atUs) => atUs > nowUs);
@@ -129,8 +144,20 @@ export class Surroundings {
       : nowUs - this.#clocksChangedUs;
   }
 
+  /** The intervals of heartbeats of which one is in effect: a reload may have been refused, or have no answer. */
+  intervalsUs(server: SimProcess): number[] {
+    let intervalsUs = [this.#startIntervalsUs[server.index] ?? server.config.tier1Us];
+    for (const { sent, intervalUs } of this.#reloads[server.index] ?? []) {
+      const outcome = sent.epoch === server.epoch() ? outcomeOf(sent) : "refused";
+      if (outcome !== "refused") intervalsUs = outcome === "confirmed" ? [intervalUs] : [...intervalsUs, intervalUs];
+    }
+    return intervalsUs;
+  }
+
+  /** The longest interval of heartbeats at the last sample. */
   heartbeatUs(): number {
-    return this.#scene.world.processes.reduce((most, { config }) => Math.max(most, config.tier1Us), 0);
+    const { processes } = this.#scene.world;
+    return (this.#heartbeatUs ??= Math.max(...processes.flatMap((one) => this.intervalsUs(one))));
   }
 
   /** Whether faults and orders have been over for so long that all bolts have found each other, and `moreUs` longer. */

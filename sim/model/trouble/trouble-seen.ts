@@ -52,17 +52,21 @@ export class TroubleSeen implements Judge {
     this.#around.onEvent(event);
   }
 
-  onRequest({ request }: SentRequest): void {
+  onRequest(sent: SentRequest): void {
+    const { request } = sent;
     if (orderIn(request)?.dryRun === false) this.#around.onOrder();
+    if (request.type === "reconfigure" && !request.dryRun)
+      this.#around.onReload(sent, 1_000 * request.settings.tier1Ms);
   }
 
   onAnswer(sent: SentRequest, answer: AdminAnswer): void {
-    this.onRequest(sent);
+    if (orderIn(sent.request)?.dryRun === false) this.#around.onOrder();
     if (judgedAnswers.has(answer.type)) this.#judgeAnswer(sent.to, sent.request, answer, sent.sentUs);
   }
 
   onInput(server: SimProcess, input: Input, effects: readonly Effect[]): void {
     const { nowUs } = this.#scene.world.loop;
+    if (input.type === "start") this.#around.onStart(server, input.boot.config.tier1Us);
     if (input.type === "duplicate") this.#twins.onSeen(server, input.envoy, nowUs);
     if (input.type === "link") this.#twins.onLink(server, nowUs);
     this.#disks.onInput(server, input, effects, nowUs);
