@@ -193,6 +193,9 @@ export function differenceOf(dry: AdminAnswer, real: AdminAnswer): string | null
   if (dry.type === "published" && dry.preview?.elsewhere && wordOf(real) === "STACKS_BEHIND") return null;
   // A removal for a key that signs elsewhere is only drafted; its dry run shows the removal.
   if (dry.type === "removed" && real.type === "removal-draft") return null;
+  // The dry run of an undoing is part of that of `spanner bolt remove --cut`, so it takes the bolt for removed.
+  if (dry.type === "removals-undone" && real.type === "refused" && real.refusal.message.includes("is not removed"))
+    return null;
   if (wordOf(dry) !== wordOf(real)) return `${wordOf(real)} after ${wordOf(dry)}`;
   if (
     dry.type === "refused" ||
