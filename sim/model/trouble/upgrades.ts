@@ -58,6 +58,7 @@ interface Attempt {
 
 interface Process {
   readonly epoch: number;
+  readonly startedUs: number;
   readonly version: string;
   readonly machines: Map<EnvoyId, Dealings>;
   /** A server that is stopping refuses every request. */
@@ -75,7 +76,13 @@ export class Upgrades implements Judge {
   onInput(server: SimProcess, input: Input, effects: readonly Effect[]): void {
     if (input.type === "start") {
       const version = server.config.softwareVersion;
-      this.#processes.set(server, { epoch: server.epoch(), version, machines: new Map(), isStopping: false });
+      this.#processes.set(server, {
+        epoch: server.epoch(),
+        startedUs: this.#nowUs(),
+        version,
+        machines: new Map(),
+        isStopping: false,
+      });
     }
     const process = this.#processes.get(server);
     if (input.type === "stop" && process !== undefined) process.isStopping = true;
@@ -127,9 +134,10 @@ export class Upgrades implements Judge {
       if (sent.request.type !== "upgrades" || sent.request.bolt !== server.id || outcomeOf(sent) === "refused")
         return false;
       const { order } = sent.request;
-      return order?.envoy === envoy && !order.dryRun && (sent.answer?.type ?? "refused") === "refused";
+      const isOpen = order?.envoy === envoy && !order.dryRun && (sent.answer?.type ?? "refused") === "refused";
+      return isOpen && (order.hostname === hostname || this.#mayHaveMoved());
     });
-    if (!isChosen) this.#fail(server, `upgrades ${hostname}, for which no order is open`);
+    if (!isChosen) this.#fail(server, `upgrades ${hostname}, for which no order is open under that name`);
     if (!canRise(version, target)) this.#fail(server, `upgrades ${hostname} from ${version} to ${target}`);
     if (this.#isUnderWay(dealings, target) && dealings.attempt?.isOffered === true)
       this.#fail(server, `begins the upgrade of ${hostname} anew while it is under way`);
@@ -193,6 +201,8 @@ export class Upgrades implements Judge {
     const [server, ...others] = processes.filter(({ id, config }) => id === bolt || config.name === bolt);
     const process = server === undefined ? undefined : this.#processes.get(server);
     if (server === undefined || others.length > 0 || process?.epoch !== server.epoch()) return;
+    // A relayed answer may be that of the process before.
+    if (process.startedUs >= sentUs) return;
     // A name may have gone to a successor.
     if (server.id !== bolt && asked.status()?.bolts.find(({ name }) => name === bolt)?.id !== server.id) return;
     if (answer.type === "refused" && order !== null) return this.#judgeRefusal(server, order, answer.refusal);
@@ -238,7 +248,6 @@ export class Upgrades implements Judge {
     if (state === "started" && !order.dryRun && attempt === null) return wrongly("and has not told it");
     if (this.#mayHaveMoved() || (changedUs >= sentUs && !isBegun)) return;
     const isNamed = shown?.hostname === order.hostname;
-    if (isBegun && !isNamed && changedUs === attempt.begunUs) return wrongly("and upgrades a machine of another name");
     // An upgrade that is under way is only reported.
     if (isBegun || (state === "started" && attempt !== null) || shown === null) return;
     const due = !isNamed
