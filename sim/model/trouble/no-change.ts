@@ -6,6 +6,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { Effect, Input } from "../../../src/core/bolt/machine.ts";
 import { compareText } from "../../../src/core/kernel/collections.ts";
 import { errorOf } from "../../../src/core/kernel/errors/catalog.ts";
+import { receivedCode, type Refusal } from "../../../src/core/kernel/refusal.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { StatusReport } from "../../../src/core/protocol/status.ts";
 import { offerLeft } from "../../check/admitted-limits.ts";
@@ -202,8 +203,22 @@ export function differenceOf(dry: AdminAnswer, real: AdminAnswer): string | null
     ("missing" in dry && "missing" in real && !isDeepStrictEqual(dry.missing, real.missing))
   )
     return null;
-  const field = differingField(dry, real, dry.type);
+  const field =
+    dry.type === "rebalance" && real.type === "rebalance"
+      ? differingReport(dry.bolts, real.bolts)
+      : differingField(dry, real, dry.type);
   return field === null ? null : `in ${field}`;
+}
+
+type BoltAnswers = Extract<AdminAnswer, { type: "rebalance" }>["bolts"];
+
+/** Each bolt answers a rebalance for itself, so each may meet a passing refusal alone. */
+function differingReport(dry: BoltAnswers, real: BoltAnswers): string | null {
+  const hindered = [...dry, ...real].flatMap(({ bolt, missing }) =>
+    missing !== null && isPassingCode(receivedCode(missing)) ? [bolt] : [],
+  );
+  const others = (bolts: BoltAnswers): BoltAnswers => bolts.filter(({ bolt }) => !hindered.includes(bolt));
+  return differingField(others(dry), others(real), "rebalance.bolts");
 }
 
 /**
@@ -211,8 +226,10 @@ export function differenceOf(dry: AdminAnswer, real: AdminAnswer): string | null
  * too, since for a dry run it is the REST API that checks them.
  */
 function isPassing(answer: AdminAnswer): boolean {
-  if (answer.type !== "refused") return false;
-  const { code } = answer.refusal;
+  return answer.type === "refused" && isPassingCode(answer.refusal.code);
+}
+
+function isPassingCode(code: Refusal["code"]): boolean {
   return ["STORAGE_READONLY", "SOURCE_CHANGED", "FORBIDDEN"].includes(code) || errorOf(code).retry !== "no";
 }
 
