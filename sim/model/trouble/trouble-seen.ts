@@ -18,6 +18,7 @@ import { judgeBolts } from "./bolts-shown.ts";
 import { DisksShown } from "./disks-shown.ts";
 import { expectCheck, expectNoCheck, type Look } from "./look.ts";
 import { MachinesShown } from "./machines-shown.ts";
+import { PairShown } from "./pair-shown.ts";
 import { Surroundings } from "./surroundings.ts";
 import { TwinsShown } from "./twins-shown.ts";
 import { judgeAnswer } from "./views-shown.ts";
@@ -35,6 +36,7 @@ export class TroubleSeen implements Judge {
   readonly #scene: Scene;
   readonly #around: Surroundings;
   readonly #disks = new DisksShown();
+  readonly #pair = new PairShown();
   readonly #twins = new TwinsShown();
   readonly #machines: MachinesShown | null;
   #checks = 0;
@@ -50,20 +52,25 @@ export class TroubleSeen implements Judge {
     this.#around.onEvent(event);
   }
 
-  onRequest({ request }: SentRequest): void {
+  onRequest(sent: SentRequest): void {
+    const { request } = sent;
     if (orderIn(request)?.dryRun === false) this.#around.onOrder();
+    if (request.type === "reconfigure" && !request.dryRun)
+      this.#around.onReload(sent, 1_000 * request.settings.tier1Ms);
   }
 
   onAnswer(sent: SentRequest, answer: AdminAnswer): void {
-    this.onRequest(sent);
+    if (orderIn(sent.request)?.dryRun === false) this.#around.onOrder();
     if (judgedAnswers.has(answer.type)) this.#judgeAnswer(sent.to, sent.request, answer, sent.sentUs);
   }
 
   onInput(server: SimProcess, input: Input, effects: readonly Effect[]): void {
     const { nowUs } = this.#scene.world.loop;
+    if (input.type === "start") this.#around.onStart(server, input.boot.config.tier1Us);
     if (input.type === "duplicate") this.#twins.onSeen(server, input.envoy, nowUs);
     if (input.type === "link") this.#twins.onLink(server, nowUs);
     this.#disks.onInput(server, input, effects, nowUs);
+    this.#pair.onInput(server, input, effects, nowUs);
     this.#machines?.onInput(server, input, nowUs);
   }
 
@@ -114,6 +121,7 @@ export class TroubleSeen implements Judge {
     const { world } = this.#scene;
     judgeBolts(look, this.#scene);
     this.#disks.judge(look, world);
+    this.#pair.judge(look, world);
     this.#machines?.judge(look);
     this.#twins.judge(look);
     this.#judgeLicense(look);
