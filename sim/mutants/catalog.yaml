@@ -68,8 +68,8 @@ tokens:
     bug: A bearer invite is good after a restart of its minter.
     about: invites
     in: src/core/rooms/membership/claim-check.ts
-    replace: invite.incarnation !== world.incarnation
-    with: "false"
+    replace: invite.incarnation === world.incarnation
+    with: "true"
 
 gossip:
   no-jump:

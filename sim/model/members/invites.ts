@@ -27,7 +27,8 @@ export function closedBy(
     // A bolt that finds that it was restored begins anew, as at a restart.
     const isRestored = history.rewinds.some((one) => one.server === made.to);
     const own = isRestored ? made.to.status()?.bolts.find(({ id }) => id === mint.origin) : undefined;
-    if (made.epoch === made.to.epoch() && (own?.incarnation ?? 0) <= mint.incarnation) return false;
+    if (made.epoch === made.to.epoch() && (own?.incarnation ?? 0) <= mint.incarnation)
+      return isRestored && hasRivalBranch(list, mint) ? undefined : false;
     // Another bolt learns of the restart by a heartbeat.
     return made.to === server || (reportOf(sight, mint.origin)?.incarnation ?? 0) > mint.incarnation ? true : undefined;
   };
@@ -73,4 +74,9 @@ export function wrongInInvites(
       admitted: (uses.find((one) => sight.list.admits(one)) ?? uses[0])?.body.key ?? null,
     });
   });
+}
+
+/** Whether the log of the minter has a branch without the invite, on which it may go on. */
+function hasRivalBranch(list: MemberList, { id, origin, seq }: RowOf<"mint">): boolean {
+  return [...list.rows.values()].some((row) => row.origin === origin && row.seq >= seq && !list.isWithin(id, [row.id]));
 }

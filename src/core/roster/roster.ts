@@ -232,6 +232,12 @@ export class Roster {
     };
   }
 
+  /** Whether the next row of its author will follow this row. In a forked log that holds for one branch only. */
+  isContinued(row: RowId, author: BoltId): boolean {
+    const head = highestRow(this.#index.heads(author))?.message.id;
+    return head !== undefined && (head === row || this.#index.isAncestorByPrev(row, head));
+  }
+
   /** Extends the last walk where possible, else walks the whole set. */
   #currentWalk(): WalkResult {
     const before = this.#walk;

@@ -134,7 +134,8 @@ function closedInviteRefusal(claim: JoinClaim, view: RosterView, invite: Invite,
  */
 function admissionRefusal(claim: JoinClaim, invite: Invite, world: World, neighbors: Neighbors): Refusal | null {
   if (world.wallMs >= invite.expiresMs) return refusals.inviteExpired(invite.mint, invite.expiresMs, world.wallMs);
-  if (invite.bound === null && invite.incarnation !== world.incarnation) {
+  const isCurrent = invite.incarnation === world.incarnation && world.roster.isContinued(invite.mint, invite.minter);
+  if (invite.bound === null && !isCurrent) {
     return refusals.inviteVoid(invite.mint, "the bolt that minted it has restarted or was restored");
   }
   const { members } = world.roster.view();

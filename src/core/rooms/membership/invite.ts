@@ -281,13 +281,15 @@ function stateOf(invite: Invite, world: World, neighbors: Neighbors): InviteStat
 
 /**
  * Whether the invite is void. Any invite is void if its MINT does not count; a bearer invite also once its minter has
- * another incarnation or is out. Other bolts cannot tell a jump from a restart, so both end it.
+ * another incarnation or is out. Other bolts cannot tell a jump from a restart, so both end it. So does a
+ * fork of the minter's log, if its ADMIT would be on another branch and so not count (VI-3).
  */
 function isVoid(invite: Invite, world: World, neighbors: Neighbors): boolean {
   const view = world.roster.view();
   if (!view.counts(invite.mint)) return true;
   if (invite.bound !== null) return false;
   if (view.byId.get(invite.minter)?.standing.status !== "member") return true;
+  if (!world.roster.isContinued(invite.mint, invite.minter)) return true;
   if (invite.minter === world.self) return invite.incarnation !== world.incarnation;
   return (neighbors.incarnationOf(invite.minter) ?? invite.incarnation) > invite.incarnation;
 }
