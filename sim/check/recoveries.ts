@@ -58,6 +58,9 @@ export class Recoveries {
     const ledger = process.bolt()?.ledger;
     this.#open.delete(process);
     if (ledger === undefined || recovery?.disturbances !== disturbances(world) || hasFaults(world)) return [];
+    // It may learn at once, from its copy or by multicast, that its peers count as dead, and then waits for none.
+    const view = process.bolt()?.roster.view();
+    if (view?.members.some(({ id }) => id !== process.id && !view.fenced.has(id)) !== true) return [];
     const lost = recovery.forgotten.find(({ envoy }) => ledger.recordOrRemoval(envoy) === undefined);
     return lost === undefined ? [] : [["I21", `was restored, and has not got ${lost.hostname} back from its peers`]];
   }

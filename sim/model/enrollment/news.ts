@@ -6,6 +6,7 @@ import type { ScenarioEvent } from "../../scenario/grammar.ts";
 import { boltsMax } from "../../world/link-conditions.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Rewind } from "../history.ts";
+import { isDryRun, outcomeOf } from "../history.ts";
 import type { Scene } from "../judge.ts";
 
 /** Links that are slower than this one way count as disturbed. */
@@ -96,7 +97,7 @@ export class Grapevine {
       if ((news.heardUs.get(server) ?? -1) < toUs) continue;
       news.heardUs.delete(server);
       const isAtHand = peers.every((one) => news.heardUs.has(one) && this.#cutOff.includes(one));
-      if (toUs > 0 && peers.length > 0 && isAtHand) news.recalledUs.set(server, atUs);
+      if (toUs > 0 && isAtHand && peers.some((one) => this.#isAwaited(one, toUs))) news.recalledUs.set(server, atUs);
     }
   }
 
@@ -120,6 +121,16 @@ export class Grapevine {
     for (const [knower, sinceUs] of heardUs)
       if (Math.max(sinceUs, this.contactSinceUs(server, knower)) + this.spreadUs(server, knower) <= nowUs) return true;
     return false;
+  }
+
+  /** Whether a bolt with a backup of this moment waits for the peer: it knows it, and does not take it for dead. */
+  #isAwaited(peer: SimProcess, backupUs: number): boolean {
+    return !this.#scene.history.requests.some((sent) => {
+      const { request, to, answeredUs } = sent;
+      if (isDryRun(request) || outcomeOf(sent) === "refused") return false;
+      if (request.type === "join") return to === peer && (answeredUs ?? Infinity) + reconnectUs > backupUs;
+      return request.type === "promote" || (request.type === "takeover" && [peer.id, peer.name].includes(request.bolt));
+    });
   }
 
   #isReady(server: SimProcess): boolean {
