@@ -43,3 +43,9 @@ export function momentText(atMs: number): string {
 export function momentAfter({ random, nowMs, faultsEndMs }: GeneratorContext, leastMs: number, mostMs: number): number {
   return Math.min(nowMs + random.between(leastMs, mostMs), faultsEndMs);
 }
+
+/** Marks the last row of a bolt, for a cut. A bolt without rows gets no mark, so it mostly writes one first. */
+export function marked({ random }: GeneratorContext, bolt: string, as: string, atMs: number): TimedEvent[] {
+  const pin = { do: "pin", on: bolt, hostname: `before${atMs}.example.org`, to: bolt } as const;
+  return [...(random.percent(80) ? [{ atMs: atMs - 300, event: pin }] : []), { atMs, event: { do: "mark", bolt, as } }];
+}

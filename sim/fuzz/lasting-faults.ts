@@ -3,7 +3,7 @@
  * address. A group has the steps that the manual asks for at once; the step `repair` at the end does the rest.
  */
 import type { Server } from "./actors.ts";
-import { momentAfter, momentText, type EventGenerator, type GeneratorContext } from "./event-group.ts";
+import { marked, momentAfter, momentText, type EventGenerator, type GeneratorContext } from "./event-group.ts";
 
 /** Members without a fault that have been there from the beginning, and are in no pair. */
 function unpaired({ actors, world, nowMs }: GeneratorContext): Server[] {
@@ -58,7 +58,7 @@ const stolen: EventGenerator = (context) => {
   const removal = { do: "remove", on: actors.anchor.name, bolt, recovery: true, ...cut } as const;
   return [
     { atMs: takenMs, event: { fault: "keep-image", bolt, as: thief } },
-    { atMs: takenMs, event: { do: "mark", bolt, as: thief } },
+    ...marked(context, bolt, thief, takenMs),
     { atMs: nowMs, event: { fault: "thief", bolt, image: thief, as: thief } },
     {
       atMs: momentAfter(context, 0, 5_000),

@@ -5,6 +5,7 @@
  */
 import type { Server } from "./actors.ts";
 import {
+  marked,
   momentAfter,
   type EventGenerator,
   type EventInput,
@@ -131,11 +132,27 @@ const cutOff: EventGenerator = (context) => {
   ]);
   server.phase = "gone";
   return [
-    { atMs: nowMs, event: { do: "mark", bolt, as: cut } },
+    ...marked(context, bolt, cut, nowMs),
     ...orders.filter(() => random.percent(50)).map((event) => ({ atMs: nowMs + random.between(1, 900), event })),
     { atMs: cutMs, event: removed },
     // A mark of one bolt is no cut for another.
     ...(random.percent(15) ? [{ atMs: cutMs, event: { do: "remove", ...removal, bolt: other() } as const }] : []),
+  ];
+};
+
+/** The youngest bolt is to remove an older one with a cut, and has to pass that order on. */
+const relayedCut: EventGenerator = (context) => {
+  const { actors, random, nowMs } = context;
+  const between = actors.members().slice(1, -1);
+  const server = random.pick(actors.removable(nowMs).filter((one) => between.includes(one)));
+  const { name: bolt } = server;
+  const on = actors.members().at(-1)?.name ?? bolt;
+  const cut = `${bolt}-until-${nowMs}`;
+  server.phase = "gone";
+  return [
+    ...marked(context, bolt, cut, nowMs),
+    { atMs: nowMs + 100, event: { do: "pin", on: bolt, hostname: `web1.${on}.example.com`, to: bolt } },
+    { atMs: momentAfter(context, 1_000, 20_000), event: { do: "remove", on, bolt, cut } },
   ];
 };
 
@@ -179,7 +196,19 @@ const anywhere: EventGenerator = ({ actors, random, nowMs }) => {
 };
 
 export const membershipTheme: Theme = () => ({
-  events: [newcomer, removal, departure, succession, diskWiped, restored, cutOff, newRecoveryKey, anywhere],
+  events: [
+    newcomer,
+    removal,
+    departure,
+    succession,
+    diskWiped,
+    restored,
+    cutOff,
+    cutOff,
+    relayedCut,
+    newRecoveryKey,
+    anywhere,
+  ],
 });
 
 function join(server: Server, nowMs: number): void {

@@ -1,4 +1,5 @@
 /** Generates the events of the topic `policy`: publications, edited machines, failing resources, compared answers. */
+import { choosyMoves } from "./choosy-moves.ts";
 import { configEvents } from "./config-events.ts";
 import { momentText, momentAfter, type EventGenerator } from "./event-group.ts";
 import { missedPublishes } from "./missed-publishes.ts";
@@ -45,7 +46,8 @@ const missed: EventGenerator = (context) => {
 };
 
 /** In some spanners one bolt accepts the policies of some others only. */
-export const policyTheme: Theme = ({ actors, random, world }) => {
+export const policyTheme: Theme = (context) => {
+  const { actors, random, world } = context;
   const events = [
     published,
     rolledBack,
@@ -59,8 +61,8 @@ export const policyTheme: Theme = ({ actors, random, world }) => {
     missed,
     ...configEvents,
   ];
-  if (world.shape !== "spanner" || !random.percent(10)) return { events };
+  if (world.shape !== "spanner" || !random.percent(15)) return { events };
   const choosy = random.pick(actors.others(actors.anchor));
   const accept = actors.others(choosy).flatMap((one) => (one === actors.anchor || random.percent(30) ? one.name : []));
-  return { bolts: { each: { [choosy.name]: { accept } } }, events };
+  return { bolts: { each: { [choosy.name]: { accept } } }, groups: choosyMoves(context, choosy.name, accept), events };
 };

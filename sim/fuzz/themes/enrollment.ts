@@ -3,6 +3,7 @@
  * are taken out, reinstalled, renamed and enrolled again; licenses with few seats; backups and restores.
  */
 import {
+  marked,
   momentAfter,
   momentText,
   type EventGenerator,
@@ -244,13 +245,36 @@ class EnrollmentEvents {
     const cut = `theft-${nowMs}`;
     const removedMs = laterMs(context, nowMs + 1_000);
     return [
-      at(nowMs, { do: "mark", bolt, as: cut }),
+      ...marked(context, bolt, cut, nowMs),
       at(nowMs + 100, { do: "take-out", on: bolt, envoy }),
       ...(random.percent(25) ? [at(nowMs + 600, { do: "enrol", on, hostname: envoy })] : []),
       at(removedMs, { do: "remove", on, bolt, recovery: true }),
       at(removedMs + 500, { fault: "power-cut", bolt }),
       at(removedMs + 1_000, { do: "undo-removals", on, bolt, cut, ...(random.percent(50) && { within: "36500d" }) }),
       at(Math.max(removedMs, faultsEndMs) + 30_000, { do: "remove", on, bolt, recovery: true }),
+    ];
+  };
+
+  /** A bolt makes a token and is removed. Then a machine tries the token at another bolt. */
+  readonly cancelled: EventGenerator = (context) => {
+    const { actors, random, world, nowMs, faultsEndMs } = context;
+    const server = random.pick(actors.removable(nowMs));
+    if (world.shape !== "spanner") return null;
+    server.phase = "gone";
+    const { name: bolt } = server;
+    const on = actors.anchor.name;
+    const token = { name: `t${++this.#names}x${nowMs}`, maker: bolt, uses: 5, owner: on };
+    this.#tokens.push(token);
+    return [
+      at(nowMs - 1_000, { do: "make-token", on: bolt, as: token.name, hostnames: `${token.name}-*`, uses: token.uses }),
+      at(nowMs, { do: "remove", on, bolt, recovery: random.percent(50) }),
+      at(laterMs(context, nowMs + 1_500), {
+        do: "enrol-with",
+        enrollment_token: token.name,
+        hostname: `${token.name}-late.${on}.example.com`,
+        via: on,
+      }),
+      at(faultsEndMs + 30_000, { do: "remove", on, bolt, recovery: true }),
     ];
   };
 
@@ -275,6 +299,7 @@ export const enrollmentTheme: Theme = (context) => {
     own.twoHistories,
     own.stranger,
     own.undone,
+    own.cancelled,
     own.contested,
     ...licenses.events,
   ];

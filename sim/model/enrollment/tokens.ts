@@ -64,7 +64,7 @@ export class Tokens {
       this.byId
         .get(answer.token.id)
         ?.revocations.push(grapevine.tell([sent.to, ...grapevine.contactsOf(sent.to, sent.sentUs)]));
-    else if (answer.type === "removed" && !answer.dryRun && answer.by === sent.to.id && this.byId.size > 0)
+    else if (answer.type === "removed" && !answer.dryRun && this.byId.size > 0 && !this.#departures.has(answer.target))
       this.#departures.set(answer.target, grapevine.tell([sent.to]));
   }
 

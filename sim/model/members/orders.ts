@@ -89,6 +89,13 @@ export class OrdersJudge implements Judge {
     if (this.#scene.world.loop.nowUs - sent.sentUs < quickUs)
       this.#judgeBars(sent, answer, begun.bars, this.#bars(sent, steady));
     if (answer.type === "refused" || isDryRun(sent.request)) return;
+    const { request } = sent;
+    if (
+      request.type === "remove" &&
+      answer.type === "removed" &&
+      (request.cut ?? answer.cut).join() !== answer.cut.join()
+    )
+      this.#scene.fail("P2", sent.to, "has removed a bolt with another cut than was ordered");
     if (answer.type === "joined") this.#judgeRevocation(sent, answer.sponsor, answer.admit, begun.all);
     const isHere = ({ server }: Sight): boolean => server === sent.to;
     const before = begun.all.find(isHere);
