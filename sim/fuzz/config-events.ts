@@ -7,6 +7,7 @@ import {
   type GeneratorContext,
   type TimedEvent,
 } from "./event-group.ts";
+import { unpaired } from "./lasting-faults.ts";
 
 type RecipeInput = Omit<Recipe, "lines" | "without"> & {
   lines: { match: string; crates: (typeof crateNames)[number][]; port?: number }[];
@@ -84,13 +85,35 @@ export const rolledBackBy: EventGenerator = (context) => {
   return inTurn(context, { do: "roll-back-by", on: someBolt(context), ...options });
 };
 
-/** A version is rolled back, and a folder that still has it is published, as it is or edited. */
+/** A version is rolled back, others may follow, and a folder that still has it is published, as it is or edited. */
 const broughtBack: EventGenerator = (context) => {
+  const { random } = context;
   const good = publishing(context);
-  const bad = { ...good, says: `${good.says} bad`, edition: context.random.between(0, 5) };
-  const again = context.random.pick([bad, bad, { ...bad, says: `${good.says} mended` }, { ...bad, edition: 6 }]);
-  const back = { do: "roll-back-by", on: context.random.pick([good.on, someBolt(context)]), versions: 1 } as const;
-  return inTurn(context, good, bad, back, { ...again, stacks: "checked" });
+  const bad = { ...good, says: `${good.says} bad`, edition: random.between(0, 5) };
+  const mended = { ...random.pick([good, bad]), says: `${good.says} mended` };
+  const again = random.pick([bad, bad, mended, { ...bad, edition: 6 }]);
+  const back = { do: "roll-back-by", on: random.pick([good.on, someBolt(context)]), versions: 1 } as const;
+  const later = { ...good, says: `${good.says} later` };
+  const between = random.pick([[], [later], [later], [later, back]]);
+  return inTurn(context, good, bad, back, ...between, { ...again, stacks: "checked" });
+};
+
+/** A bolt is restored to before its last versions, gets them from its peers, and publishes the folder of its backup. */
+export const restoredFolder: EventGenerator = (context) => {
+  const { random, nowMs, faultsEndMs } = context;
+  const { name: bolt } = random.pick(unpaired(context));
+  const image = `folder-${bolt}-${nowMs}`;
+  const old = { ...publishing(context), on: bolt, stacks: "checked" } as const;
+  const events: EventInput[] = [
+    { ...old, stacks: "forced" },
+    { fault: "keep-image", bolt, as: image },
+    ...random.pick([["lost"], ["lost"], ["lost", "gone"]]).map((word) => ({ ...old, says: `${old.says} ${word}` })),
+    { fault: "old-image", bolt, image },
+    ...(random.percent(25) ? [{ do: "pull", on: bolt } as const] : []),
+    { ...old, says: `${old.says} edited` },
+  ];
+  const timed = events.map((event, at) => ({ atMs: nowMs + 1_500 * at, event }));
+  return timed.every(({ atMs }) => atMs < faultsEndMs) ? timed : null;
 };
 
 const pulled: EventGenerator = (context) => {

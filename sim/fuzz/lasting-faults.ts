@@ -6,7 +6,7 @@ import type { Server } from "./actors.ts";
 import { momentAfter, momentText, type EventGenerator, type GeneratorContext } from "./event-group.ts";
 
 /** Members without a fault that have been there from the beginning, and are in no pair. */
-function unpaired({ actors, world, nowMs }: GeneratorContext): Server[] {
+export function unpaired({ actors, world, nowMs }: GeneratorContext): Server[] {
   const paired = world.shape === "pair" ? ["b1", "b2"] : [];
   return actors.idle(nowMs).filter(({ name, sinceMs }) => sinceMs === 0 && !paired.includes(name));
 }

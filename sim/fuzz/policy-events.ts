@@ -1,5 +1,5 @@
 /** Generates the events of the topic `policy`: publications, edited machines, failing resources, compared answers. */
-import { configEvents } from "./config-events.ts";
+import { configEvents, restoredFolder } from "./config-events.ts";
 import { momentText, momentAfter, type EventGenerator } from "./event-group.ts";
 import { missedPublishes } from "./missed-publishes.ts";
 import type { Theme } from "./theme.ts";
@@ -58,6 +58,8 @@ export const policyTheme: Theme = ({ actors, random, world }) => {
     missed,
     missed,
     ...configEvents,
+    // After a restore less can be known of any answer, so most runs have none.
+    ...(random.percent(20) ? [restoredFolder, restoredFolder] : []),
   ];
   if (world.shape !== "spanner" || !random.percent(10)) return { events };
   const choosy = random.pick(actors.others(actors.anchor));

@@ -14,12 +14,9 @@ import type { SentRequest } from "../history.ts";
 import type { Audit, Judge, Scene } from "../judge.ts";
 import { changesBetween, droppedBetween } from "./changes-twin.ts";
 import { hasMoves, hasSteps, isCalmSince, peersOf, serverOf, spareUs } from "./patience.ts";
-import type { Publication, Publications } from "./publications.ts";
+import { keptVersions, type Publication, type Publications } from "./publications.ts";
 
 type AnswerOf<Type> = Extract<PolicyAnswer, { type: Type }>;
-
-/** Every bolt keeps so many versions. */
-const keptVersions = 20;
 
 export class Answers implements Judge {
   readonly #scene: Scene;

@@ -1,14 +1,16 @@
 /**
  * P2 for a publish from stacks/ that is not forced: it never undoes a version that came from elsewhere since the
- * server's last publish or pull, or brings back what a rollback has withdrawn. Where neither can be, it passes.
+ * server's last publish or pull, or one that is newer than its backup, and brings back nothing that a rollback has
+ * withdrawn. Where none of that can be, it passes.
  */
 import { policyDigest } from "../../../src/core/policy/live.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { ServedPolicy } from "../../../src/core/protocol/status.ts";
+import { policyText } from "../../scenario/publish.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
 import type { Judge, Scene } from "../judge.ts";
-import type { Publication, Publications } from "./publications.ts";
+import { described, keptVersions, type Publication, type Publications } from "./publications.ts";
 
 export class Folders implements Judge {
   readonly #scene: Scene;
@@ -35,40 +37,77 @@ export class Folders implements Judge {
     const isHeldBack =
       answer.type === "published" ? Boolean(answer.preview?.elsewhere) : outcomeOf(sent) !== "confirmed";
     const isBehind = answer.type === "refused" ? answer.refusal.code === "STACKS_BEHIND" : isHeldBack;
-    if (isBehind && this.#hasAll(sent, served, others))
+    if (isBehind && this.#hasAll(sent, tree, served, others))
       this.#scene.fail("P2", to, "calls a folder behind that has all versions");
     if (isHeldBack || tree === served.tree) return;
     const [live, other] = publications.behind(served);
     if (live === undefined || other !== undefined) return;
-    if (this.#withdraws(live, tree, others))
-      this.#scene.fail("P2", to, "publishes again what a rollback has withdrawn");
-    // The folder may also be the same as a version that is on its way to this bolt.
-    const mayBeNewest = others.some((one) => one.tree === tree && !live.follows.has(one));
-    if (mayBeNewest || served.row === null || publications.mayBeCut(live)) return;
-    const hasRollbacks = others.some(({ answer: one }) => one === null || one.rollback !== undefined);
-    const isUnseen = live.sent.to.id !== to.id && this.#lastFilledUs(to, sent) < live.sent.sentUs;
-    if (isUnseen && !hasRollbacks && !this.#isRestored(to))
+    const withdrawn = this.#withdrawnBy(live, others, to).find((one) => this.#saysOf(one.tree) === this.#saysOf(tree));
+    if (withdrawn !== undefined)
+      this.#scene.fail("P2", to, `publishes again what a rollback has withdrawn, ${described([withdrawn])}`);
+    // The folder may also be the same as a version that is on its way to this bolt, or a rollback may be.
+    const mayCome = others.filter((one) => !live.follows.has(one));
+    if (mayCome.some((one) => one.tree === tree || one.answer === null || one.answer.rollback !== undefined)) return;
+    if (served.row === null || publications.mayBeCut(live) || !this.#knowsItsFolder(to)) return;
+    if (this.#lastFilledUs(to, sent) < live.sent.sentUs)
       this.#scene.fail("P2", to, `undoes version ${served.version}, which its folder lacks`);
   }
 
-  /** Whether this is a rollback, the last of all publications, and has taken back just the one with this tree. */
-  #withdraws(live: Publication, tree: string, others: readonly Publication[]): boolean {
-    const { servedBefore } = this.#publications;
-    const withdrawn = others.find(({ answer }) => answer?.tree === tree && answer.rollback === undefined);
-    if (withdrawn === undefined || others.at(-1) !== live || live.answer?.rollback === undefined) return false;
-    const good = servedBefore.get(withdrawn.sent);
-    const bad = servedBefore.get(live.sent);
-    const isBad =
-      bad?.tree === tree && bad.row === withdrawn.answer?.row && (bad.row === null) === (live.answer.row === null);
-    return (
-      isBad && good?.tree === live.tree && good.version === live.answer.rollback.to && bad.version === good.version + 1
-    );
+  /**
+   * Those versions of this server that are among the last twenty, and whose text a rollback has taken back for good.
+   * A rollback withdraws the versions after its target, and so also the rollbacks among them.
+   */
+  #withdrawnBy(live: Publication, others: readonly Publication[], server: SimProcess): Publication[] {
+    const line = this.#lineUpTo(live, others, server);
+    const withdrawn: Publication[] = [];
+    let kept: Publication | undefined;
+    for (const [at, one] of line.entries()) {
+      const { version = 0, rollback } = one.answer ?? {};
+      const says = this.#saysOf(one.tree);
+      if (version <= (kept?.answer?.rollback?.to ?? Infinity)) kept = rollback === undefined ? undefined : one;
+      else if (one.sent.to === server && line.slice(0, at).every(({ tree }) => this.#saysOf(tree) !== says))
+        withdrawn.push(one);
+    }
+    return withdrawn;
   }
 
-  /** Whether all versions were published here, or before a pull of the live one, and none is a rollback. */
-  #hasAll(sent: SentRequest, served: ServedPolicy, others: readonly Publication[]): boolean {
+  /** The last versions, the live one first, as far back as each was published with knowledge of all before it. */
+  #lineUpTo(live: Publication, others: readonly Publication[], server: SimProcess): Publication[] {
+    const publications = this.#publications;
+    if (others.at(-1) !== live || server.config.policyAccept !== null || !publications.areAllKnown()) return [];
+    const isInLine = (one: Publication, at: number): boolean =>
+      one.follows.size >= at &&
+      one.genesis === server.genesis() &&
+      (one.answer?.row === null) === (live.answer?.row === null) &&
+      publications.contentOf(one.tree) !== null &&
+      !publications.mayBeCut(one);
+    const broken = others.findLastIndex((one, at) => !isInLine(one, at));
+    return others
+      .slice(broken + 1)
+      .slice(-keptVersions)
+      .reverse();
+  }
+
+  /** The text that tells a scenario's policy from others. */
+  #saysOf(tree: string | null): string {
+    return policyText(this.#publications.contentOf(tree));
+  }
+
+  /** Whether a policy has a text of its own, and is otherwise what each rollback has gone back to. */
+  #isCorrected(tree: string, others: readonly Publication[]): boolean {
+    const restOf = (one: string | null): string => {
+      const { lines, crates } = this.#publications.contentOf(one) ?? {};
+      return JSON.stringify([lines, crates?.slice(1)]);
+    };
+    const rollbacks = others.filter(({ answer }) => answer?.rollback !== undefined);
+    const isNew = others.every((one) => this.#saysOf(one.tree) !== this.#saysOf(tree));
+    return rollbacks.every((one) => isNew && restOf(one.tree) === restOf(tree));
+  }
+
+  /** Whether all versions were published here, or before a pull of the live one, and nothing withdrawn returns. */
+  #hasAll(sent: SentRequest, tree: string, served: ServedPolicy, others: readonly Publication[]): boolean {
     const { to } = sent;
-    if (!this.#publications.areAllKnown() || others.some(({ answer }) => answer?.rollback !== undefined)) return false;
+    if (!this.#publications.areAllKnown() || !this.#isCorrected(tree, others)) return false;
     const isPulled = this.#scene.history.requests.some(
       (one) =>
         one.to === to &&
@@ -84,18 +123,32 @@ export class Folders implements Judge {
     return others.every((one) => one.sent.to === to) || (isPulled && isOneLine);
   }
 
-  /** The last moment at which the server's folder may have been published or pulled, other than by this request. */
+  /**
+   * The last moment at which the server's folder may have been published or pulled, other than by this request. A
+   * restore brings the folder of its backup.
+   */
   #lastFilledUs(server: SimProcess, except: SentRequest): number {
-    const filling = this.#scene.history.requests.filter((one) => {
+    const { history } = this.#scene;
+    const filling = history.requests.filter((one) => {
       const isFilling = one.request.type === "config-pull" || one.request.type === "config-publish";
-      return (
-        one.to.id === server.id && one !== except && isFilling && !isDryRun(one.request) && outcomeOf(one) !== "refused"
-      );
+      const isOwn = one.to.id === server.id && one !== except && history.stillHas(server, one.sentUs);
+      return isOwn && isFilling && !isDryRun(one.request) && outcomeOf(one) !== "refused";
     });
     return Math.max(0, ...filling.map(({ answeredUs }) => answeredUs ?? Infinity));
   }
 
-  #isRestored(server: SimProcess): boolean {
-    return this.#scene.history.rewinds.some((one) => one.server === server);
+  /** False if the server has lost its database but not its folder, or was restored and had other trouble as well. */
+  #knowsItsFolder(server: SimProcess): boolean {
+    const { rewinds, events, requests } = this.#scene.history;
+    const [first, second] = rewinds.filter((one) => one.server === server);
+    if (first === undefined) return true;
+    const hasJoined = requests.some(
+      (one) => one.to === server && one.request.type === "join" && one.sentUs > first.atUs,
+    );
+    const mayLoseWrites = events.some(
+      (event) =>
+        "fault" in event && /^(?:crash-at|disk)-/u.test(event.fault) && "bolt" in event && event.bolt === server.name,
+    );
+    return first.toUs > 0 && second === undefined && !hasJoined && !mayLoseWrites;
   }
 }

@@ -22,7 +22,7 @@ import { isCatalogOf, isMatch, resourcesFor } from "./catalog-twin.ts";
 import { acceptsFrom } from "./last-word.ts";
 import { Followed, hasSteps, peersOf, runUs, serverOf, signedPauseUs, spareUs } from "./patience.ts";
 import { mayRefuse } from "./signatures.ts";
-import { described, type Publications } from "./publications.ts";
+import { described, keptVersions, type Publications } from "./publications.ts";
 
 const fileLost = declareExcuse({
   name: "a machine lacks a source file that no bolt has any more",
@@ -187,8 +187,9 @@ export class Machines implements Judge {
     const before = live && publications.servedBefore.get(live.sent);
     if (to === undefined || !before || before.version <= to || served.version !== before.version + 1) return;
     if (before.tree === served.tree || publications.mayBeUndone(before)) return;
-    const isOfHere = (before.row === null) === (served.row === null) && served.version - to < 20;
-    if (isOfHere && !withdrawn.includes(before.version))
+    const isOfHere = (before.row === null) === (served.row === null);
+    const isKept = publications.all.filter((one) => live?.follows.has(one) !== true).length < keptVersions;
+    if (isOfHere && isKept && !withdrawn.includes(before.version))
       this.#scene.fail("P2", by, `does not tell machines that version ${before.version} is withdrawn`);
   }
 

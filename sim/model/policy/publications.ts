@@ -17,6 +17,8 @@ import { outcomeOf, type SentRequest } from "../history.ts";
 import type { Judge, Scene } from "../judge.ts";
 import { isCalmSince } from "./patience.ts";
 
+/** Every bolt keeps so many versions. */
+export const keptVersions = 20;
 /** The time in which the row of a version reaches every bolt when there are no faults. */
 const spreadUs = 3_000_000;
 
