@@ -168,12 +168,16 @@ function hasReached(room: Room, bolt: BoltId, { row }: MoveNotice, world: World)
   return served !== undefined && compareHeights(served, row) >= 0;
 }
 
-/** Whether the envoy is on its way. A mere promise does not count while a linked source, or a third bolt, serves it. */
+/**
+ * Whether the envoy is on its way. A mere promise does not count while a linked source serves it. No move counts once a
+ * third bolt has the envoy; a source that is there and has let it go reports that itself.
+ */
 function isOpen(room: Room, move: KnownMove, world: World): boolean {
   if (!isPending(move) || move.until <= world.now || hasReached(room, move.to, move, world)) return false;
-  const servesOn = (bolt: BoltId): boolean =>
-    (bolt === world.self || world.links.has(bolt)) && servedAt(room, bolt, move.row, world) !== undefined;
-  return move.stage === "moving" || !(move.sources.some(servesOn) || isOvertaken(room, move, world));
+  const isThere = (bolt: BoltId): boolean => bolt === world.self || world.links.has(bolt);
+  if (move.stage === "moving") return isThere(move.from) || !isOvertaken(room, move, world);
+  const servesOn = (bolt: BoltId): boolean => isThere(bolt) && servedAt(room, bolt, move.row, world) !== undefined;
+  return !move.sources.some(servesOn) && !isOvertaken(room, move, world);
 }
 
 /** Whether any bolt has the envoy by a placement as high as that of this move. */
@@ -232,6 +236,6 @@ function changeOf(room: Room, move: KnownMove, bolt: BoltId, fleet: FleetTree, w
   if (before !== null && compareHeights(before, move.row) >= 0) return null;
   if (move.stage === "promised" && !isOpen(room, move, world)) return null;
   if (move.to !== bolt) return before !== null && hidesRowOf(move, bolt, world) ? { before, after: null } : null;
-  const isListed = isPending(move) || (move.stage === "arrived" && bolt !== world.self);
+  const isListed = move.stage === "arrived" ? bolt !== world.self : isOpen(room, move, world);
   return isListed && move.until > world.now ? { before, after: move.row } : null;
 }
