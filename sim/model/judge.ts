@@ -8,6 +8,7 @@ import type { AgentReply, AgentRequest } from "../../src/core/fleet-model/agent.
 import type { AppliedRun } from "../../src/core/fleet-model/run.ts";
 import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts";
 import type { Scenario, ScenarioEvent } from "../scenario/grammar.ts";
+import type { AgentAct } from "../world/context.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { SimWorld } from "../world/world.ts";
@@ -51,6 +52,8 @@ export interface Judge {
   onBoltReply?(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void;
   /** Called when a machine has applied a catalog. */
   onRun?(envoy: SimEnvoy, run: AppliedRun): void;
+  /** Called just before an agent starts, asks, takes an answer, and begins or ends a run. This is called very often. */
+  onAgent?(envoy: SimEnvoy, act: AgentAct): void;
   /**
    * Called after each step of a bolt, so very often. No user sees this: it is only for judges that have to know what
    * followed from a request, or what a bolt was told by its disk and its streams.

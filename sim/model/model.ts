@@ -36,6 +36,10 @@ export class Model {
       this.history.rewinds.push(rewind);
       for (const judge of judges) judge.onRewind?.(rewind);
     };
+    const ofAgents = judges.filter((judge) => judge.onAgent !== undefined);
+    scene.world.onAgent = (envoy, act) => {
+      for (const judge of ofAgents) judge.onAgent?.(envoy, act);
+    };
     scene.world.onRun = (envoy, run) => {
       for (const judge of ofRuns) judge.onRun?.(envoy, run);
     };

@@ -54,6 +54,10 @@ export interface ProcessContext<Process> {
   touched(process: Process): void;
 }
 
+/** What can be seen of an agent on its machine. It `is answered` when it is served or refused, and not told to wait. */
+export type AgentAct =
+  "is restored" | "starts" | "starts to enroll" | "asks" | "is answered" | "applies" | "has applied";
+
 /** The services of the simulated world for an agent. */
 export interface EnvoyContext<Envoy, Process> {
   readonly loop: Loop;
@@ -68,6 +72,7 @@ export interface EnvoyContext<Envoy, Process> {
   /** Called when a bolt answers a request of the agent, in time or not. */
   onBoltReply(envoy: Envoy, by: Process, request: AgentRequest, reply: AgentReply): void;
   onRun(envoy: Envoy, run: AppliedRun): void;
+  onAgent(envoy: Envoy, act: AgentAct): void;
   /** Called when the agent has saved a placement. */
   onPlaceSaved(envoy: Envoy): void;
 }

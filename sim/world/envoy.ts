@@ -18,6 +18,7 @@ import type { AgentBoot, AgentOutcome, SavedEnrollment, SavedWork } from "../../
 import { AgentDriver, type AgentPorts, type ApplyRequest } from "../../src/core/driver/agent-driver.ts";
 import type { Packet, Received } from "../../src/core/driver/codec.ts";
 import { Malformed } from "../../src/core/kernel/bytes.ts";
+import type { AppliedRun } from "../../src/core/fleet-model/run.ts";
 import { decodeAgentReply, encodeAgentRequest } from "../../src/core/wire/agent-frames.ts";
 import type { Signer } from "../../src/core/wire/signatures.ts";
 import { randomStreams } from "./sim-random.ts";
@@ -165,6 +166,7 @@ export class SimEnvoy implements AgentPorts {
   restore(disk: AgentDisk): void {
     this.servedPlacement = null;
     Object.assign(this, disk);
+    this.#context.onAgent(this, "is restored");
   }
 
   /** Starts the agent from its disk. With `rename` it first enrolls again, under that hostname. */
@@ -185,6 +187,7 @@ export class SimEnvoy implements AgentPorts {
       askedNames: this.askedNames,
       ...(rename === undefined ? { enrollment: this.enrollment } : { enrollment: rename, saved: null }),
     };
+    this.#context.onAgent(this, boot.saved === null ? "starts to enroll" : "starts");
     this.#driver = new AgentDriver(boot, this.signer, this);
     this.#driver.start();
   }
@@ -332,6 +335,7 @@ export class SimEnvoy implements AgentPorts {
   /** A run begins with fetching the source files that the machine lacks. */
   apply(request: ApplyRequest): void {
     const { catalogs, loop } = this.#context;
+    this.#context.onAgent(this, "applies");
     const startedMs = epochMs + Math.floor(loop.nowUs / 1_000);
     const { catalog } = request;
     const hostname = this.saved?.receipt.message.hostname;
@@ -356,8 +360,13 @@ export class SimEnvoy implements AgentPorts {
     const tookMs = isQuiet ? 0 : 50 + this.#context.random.below(randomStreams.runs, this.site, 2_000);
     const applied = appliedRun(made, catalog, version, trigger, { startedMs, tookMs });
     this.#context.onRun(this, applied);
-    if (isQuiet) this.#driver?.onApplied(applied, false);
-    else this.#later(tookMs * 1_000, () => this.#driver?.onApplied(applied, false));
+    if (isQuiet) this.#onApplied(applied);
+    else this.#later(tookMs * 1_000, () => this.#onApplied(applied));
+  }
+
+  #onApplied(applied: AppliedRun): void {
+    this.#context.onAgent(this, "has applied");
+    this.#driver?.onApplied(applied, false);
   }
 
   /** Plays `vigo authors reset`, with the agent stopped meanwhile. A pin never lowers the number under its list. */
@@ -475,6 +484,7 @@ export class SimEnvoy implements AgentPorts {
    * bolt's reply or with a failure.
    */
   send(endpoint: BoltEndpoint, asked: AgentRequest): void {
+    this.#context.onAgent(this, "asks");
     const told = this.#gate !== null && asked.type === "check-in" ? this.#gate.tell(asked) : asked;
     const request = this.installation?.stamp(told) ?? told;
     const { loop, inBytes } = this.#context;
@@ -566,6 +576,7 @@ export class SimEnvoy implements AgentPorts {
     this.#context.loop.probe?.onAgentOutcome(this.hostname, outcome);
     // The agent closes a connection on which it got no answer.
     if (!outcome.ok) this.servedBy = null;
+    else if ("nextMs" in outcome.reply || outcome.reply.type === "refused") this.#context.onAgent(this, "is answered");
     this.#driver?.onReply(outcome);
   }
 

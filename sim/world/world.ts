@@ -83,6 +83,7 @@ export class SimWorld {
   onServed: ((envoy: SimEnvoy, by: SimProcess) => void) | null = null;
   onBoltReply: EnvoyContext<SimEnvoy, SimProcess>["onBoltReply"] | null = null;
   onRun: EnvoyContext<SimEnvoy, SimProcess>["onRun"] | null = null;
+  onAgent: EnvoyContext<SimEnvoy, SimProcess>["onAgent"] | null = null;
   /** Called when an agent has saved a placement. */
   onPlaceSaved: ((envoy: SimEnvoy) => void) | null = null;
   readonly #options: WorldOptions;
@@ -123,6 +124,7 @@ export class SimWorld {
       },
       onBoltReply: (envoy, by, request, reply) => this.onBoltReply?.(envoy, by, request, reply),
       onRun: (envoy, run) => this.onRun?.(envoy, run),
+      onAgent: (envoy, act) => this.onAgent?.(envoy, act),
       onPlaceSaved: (kept) => this.onPlaceSaved?.(kept),
     };
   }

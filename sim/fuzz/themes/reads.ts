@@ -213,6 +213,20 @@ const switchedOff: EventGenerator = (context) => {
   ];
 };
 
+/** Agents die in the run that a push has begun, and then hear nothing of their bolt for a while. */
+const cutShort: EventGenerator = (context) => {
+  const { actors, random, nowMs } = context;
+  const endMs = momentAfter(context, 10_000, 60_000);
+  if (endMs <= nowMs + 1_000 || actors.envoys.size === 0) return null;
+  const diesMs = nowMs + random.between(200, 1_000);
+  return [
+    { atMs: nowMs, event: { do: "edit", envoys: "*" } },
+    { atMs: nowMs, event: { do: "push", on: random.pick(actors.members()).name, envoys: "*" } },
+    { atMs: diesMs, event: { fault: "lost-answer", envoys: "*", says: "same", until: momentText(endMs) } },
+    { atMs: diesMs, event: { fault: "agent-restart", envoys: someMachines(context) } },
+  ];
+};
+
 /** A clock is ahead by more than runs are kept, while runs come in. */
 const clockAhead: EventGenerator = (context) => {
   const { actors, random, nowMs } = context;
@@ -274,6 +288,7 @@ export const readsTheme: Theme = (context) => {
       orderedAs,
       orderedAs,
       switchedOff,
+      cutShort,
       ...(random.percent(40) ? [tampered] : []),
       ...(random.percent(10) ? [clockAhead] : []),
     ],

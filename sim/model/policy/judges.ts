@@ -1,5 +1,6 @@
 /** The judges of P3, and P2 for publishes, rollbacks and pushes. */
 import type { Judge, Scene } from "../judge.ts";
+import { agentStartsJudge } from "./agent-starts.ts";
 import { Ahead } from "./ahead.ts";
 import { Answers } from "./answers.ts";
 import { Errands } from "./errands.ts";
@@ -14,5 +15,5 @@ export function policyJudges(scene: Scene): Judge[] {
   const publications = new Publications(scene);
   const ahead = new Ahead(scene, publications);
   const kinds = [LastWord, Machines, Pushes, Answers, Folders, Signatures, Errands];
-  return [publications, ahead, ...kinds.map((Kind) => new Kind(scene, publications, ahead))];
+  return [publications, ahead, agentStartsJudge(scene), ...kinds.map((Kind) => new Kind(scene, publications, ahead))];
 }
