@@ -276,8 +276,10 @@ export function onRelayedRevoke(
   ctx: EnvoysContext,
 ): void {
   const caller: OperatorCaller = { type: "admin", call };
-  if (!outcome.ok) return revokeForMaker(room, caller, token, dryRun, ctx);
-  if (outcome.reply.type === "refused") return refuse(caller, outcome.reply.refusal, ctx);
+  const refusal = outcome.ok && outcome.reply.type === "refused" ? outcome.reply.refusal : null;
+  // The maker may have forgotten the token since it listed it, by a restore.
+  if (!outcome.ok || refusal?.code === "VOUCHER_UNKNOWN") return revokeForMaker(room, caller, token, dryRun, ctx);
+  if (refusal !== null) return refuse(caller, refusal, ctx);
   answerRevoked(room, caller, token, dryRun, ctx);
 }
 
