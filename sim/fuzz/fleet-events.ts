@@ -93,6 +93,26 @@ const fencing: EventGenerator = (context) => {
   ];
 };
 
+/** Two bolts are declared dead, and the first is back by then. The machines of the second ask it too. */
+const twoDead: EventGenerator = (context) => {
+  const { actors, random, world, nowMs, faultsEndMs } = context;
+  const back = random.pick(actors.idle(nowMs));
+  const dead = random.pick(actors.idle(nowMs).filter((one) => one !== back));
+  const { name: on } = random.pick(actors.others(back).filter((one) => one !== dead));
+  const staleMs = nowMs + world.staleMs + 2_000;
+  const secondMs = staleMs + random.between(3_000, 15_000);
+  const endMs = Math.min(secondMs + 3 * world.checkinMs, faultsEndMs);
+  if (endMs < secondMs + 5_000) return null;
+  back.busyUntilMs = endMs;
+  dead.busyUntilMs = endMs;
+  return [
+    { atMs: nowMs, event: { fault: "crash", bolt: back.name, until: momentText(staleMs + 500) } },
+    { atMs: nowMs, event: { fault: "crash", bolt: dead.name, until: momentText(endMs) } },
+    { atMs: staleMs, event: { do: "takeover", on, bolt: back.name } },
+    { atMs: secondMs, event: { do: "takeover", on, bolt: dead.name } },
+  ];
+};
+
 /** A rebalance, often after pins that give it work. */
 const rebalance: EventGenerator = (context) => {
   const { actors, random, nowMs } = context;
@@ -234,6 +254,7 @@ export const fleetTheme: Theme = () => ({
     drain,
     drain,
     fencing,
+    twoDead,
     newEnvoys,
     rebalance,
     pinned,

@@ -12,6 +12,7 @@ import {
   type EventInput,
   type GeneratorContext,
 } from "../event-group.ts";
+import { ifItFits } from "../swarm.ts";
 import type { Theme } from "../theme.ts";
 import { licensePlan } from "./licenses.ts";
 
@@ -244,7 +245,9 @@ class EnrollmentEvents {
     const on = actors.anchor.name;
     const cut = `theft-${nowMs}`;
     const removedMs = laterMs(context, nowMs + 1_000);
+    const earlier = anyEnvoy(context) ?? envoy;
     return [
+      ...(random.percent(60) ? [at(nowMs - 1_000, { do: "take-out", on: bolt, envoy: earlier })] : []),
       ...marked(context, bolt, cut, nowMs),
       at(nowMs + 100, { do: "take-out", on: bolt, envoy }),
       ...(random.percent(25) ? [at(nowMs + 600, { do: "enrol", on, hostname: envoy })] : []),
@@ -252,6 +255,51 @@ class EnrollmentEvents {
       at(removedMs + 500, { fault: "power-cut", bolt }),
       at(removedMs + 1_000, { do: "undo-removals", on, bolt, cut, ...(random.percent(50) && { within: "36500d" }) }),
       at(Math.max(removedMs, faultsEndMs) + 30_000, { do: "remove", on, bolt, recovery: true }),
+    ];
+  };
+
+  /** The bolt that has undone the removal of a machine is removed too, before that machine is back. */
+  readonly undoneInVain: EventGenerator = (context) => {
+    const { actors, random, world, nowMs, faultsEndMs } = context;
+    const first = random.pick(actors.removable(nowMs));
+    const second = random.pick(actors.removable(nowMs).filter((one) => one !== first));
+    const on = actors.anchor.name;
+    const [envoy] = random.pick([...actors.envoys].filter(([, by]) => by === on));
+    if (world.shape !== "spanner" || nowMs + 6_000 > faultsEndMs) return null;
+    const cut = `theft-${nowMs}`;
+    const removals = [first, second].flatMap((server, number) => {
+      server.phase = "gone";
+      const removal = { do: "remove", on, bolt: server.name, recovery: true } as const;
+      return [at(nowMs + 1_000 + 3_000 * number, removal), at(faultsEndMs + 30_000, removal)];
+    });
+    return [
+      ...marked(context, first.name, cut, nowMs),
+      at(nowMs, { fault: "agent-crash", envoys: envoy, until: momentText(nowMs + 6_000) }),
+      at(nowMs + 100, { do: "take-out", on: first.name, envoy }),
+      at(nowMs + 2_500, { do: "undo-removals", on: second.name, bolt: first.name, cut }),
+      ...removals,
+    ];
+  };
+
+  /** The one use of a token goes to a rename, and the bolt of the new name is restored to before that. */
+  readonly renamedAndRestored: EventGenerator = (context) => {
+    const { actors, random, world, nowMs, faultsEndMs } = context;
+    const server = random.pick(actors.idle(nowMs).filter(({ sinceMs }) => sinceMs === 0));
+    const { name: bolt } = server;
+    const isOwn = random.percent(60);
+    const [envoys] = random.pick([...actors.envoys].filter(([, by]) => (by === bolt) === isOwn));
+    const restoredMs = nowMs + 3 * world.tier1Ms + 13_000;
+    if (restoredMs > faultsEndMs) return null;
+    server.busyUntilMs = restoredMs;
+    actors.diskLostMs.set(bolt, restoredMs);
+    const name = `t${++this.#names}x${nowMs}`;
+    const named = (label: string): string => `${name}-${label}.${bolt}.example.com`;
+    return [
+      at(nowMs - 1_000, { do: "make-token", on: bolt, as: name, hostnames: `${name}-*`, uses: 1 }),
+      at(nowMs, { do: "backup", bolt, as: name }),
+      at(nowMs + 100, { do: "rename-with", enrollment_token: name, envoys, hostname: named("renamed") }),
+      at(restoredMs, { do: "restore", bolt, backup: name, keep_config: true }),
+      at(restoredMs + 3_000, { do: "enrol-with", enrollment_token: name, hostname: named("late") }),
     ];
   };
 
@@ -299,6 +347,9 @@ export const enrollmentTheme: Theme = (context) => {
     own.twoHistories,
     own.stranger,
     own.undone,
+    own.undone,
+    own.undoneInVain,
+    own.renamedAndRestored,
     own.cancelled,
     own.contested,
     ...licenses.events,
@@ -307,5 +358,8 @@ export const enrollmentTheme: Theme = (context) => {
   const first = [own.madeAndUsed, context.random.pick(often), context.random.pick(often)].map((generate, number) => {
     return generate({ ...context, nowMs: context.nowMs + number }) ?? [];
   });
-  return { ...licenses, groups: first, events };
+  // Stories of many steps seldom get through the faults that come later.
+  const story = context.random.pick([own.renamedAndRestored, own.undoneInVain, own.undone]);
+  const early = context.random.percent(35) ? ifItFits(() => story(context)) : null;
+  return { ...licenses, groups: early === null ? first : [...first, early], events };
 };

@@ -12,6 +12,7 @@ import { outcomeOf, type SentRequest } from "../history.ts";
 import type { Audit } from "../judge.ts";
 import { ignoranceOf, undoneByCut } from "./excuses.ts";
 import { askedBy, mayBeCut, mayHaveForgotten, type Facts } from "./facts.ts";
+import { Lapses } from "./lapses.ts";
 import { isNamed, type Admission, type Machine } from "./machines.ts";
 
 export class Removals {
@@ -22,18 +23,23 @@ export class Removals {
   readonly #undoings: SentRequest[] = [];
   /** The machines whose only removal an operator has undone, with that order. */
   readonly #undone = new Map<Machine, SentRequest>();
+  readonly #lapses: Lapses;
 
   constructor(facts: Facts) {
     this.#facts = facts;
+    this.#lapses = new Lapses(facts);
   }
 
   onRequest(sent: SentRequest): void {
-    if (sent.request.type === "removals-undo" && !sent.request.dryRun) this.#undoings.push(sent);
+    if (sent.request.type !== "removals-undo" || sent.request.dryRun) return;
+    this.#undoings.push(sent);
+    this.#lapses.onUndoing(sent);
   }
 
   onAnswer(sent: SentRequest, answer: AdminAnswer): void {
     const { scene, machines, grapevine } = this.#facts;
     const { request, to } = sent;
+    this.#lapses.onAnswer(sent, answer);
     if (answer.type === "removals-undone") return this.#judgeUndoing(sent, answer);
     if (request.type !== "take-out") return;
     if (answer.type === "refused") return this.#judgeRefusal(sent, request.envoy, answer.refusal);
@@ -52,14 +58,17 @@ export class Removals {
     if (!request.dryRun && !mayBeBack) machine.removal = { order: sent, news: grapevine.tell(knowers) };
   }
 
-  onServed({ envoy, removal }: Machine, by: SimProcess): void {
+  onServed(machine: Machine, by: SimProcess): void {
+    const { envoy, removal } = machine;
     if (removal === null) return;
     const { scene } = this.#facts;
     if (!removal.news.isKnownTo(by, Infinity)) {
       if (servesBlindly(by)) scene.fail("P2", by, `serves ${envoy.hostname} without any news, and does not say so`);
       return scene.excuse(ignoranceOf([removal.news]));
     }
-    const undoings = this.#undoings.filter((sent) => mayUndo(scene, sent, envoy.id, removal.order));
+    const undoings = this.#undoings.filter(
+      (sent) => mayUndo(scene, sent, envoy.id, removal.order) && !this.#lapses.hasLapsed(sent, machine, by),
+    );
     if (undoings.length === 0) scene.fail("P2", by, `serves ${envoy.hostname}, which an operator has taken out`);
     else if (!undoings.some((sent) => isAimedAt(sent, removal.order))) scene.excuse(undoneByCut);
   }
@@ -122,8 +131,11 @@ export class Removals {
         if (orders.some((order) => mayBeSignedAlone(scene, sent, order))) scene.excuse(undoneByCut);
         else scene.fail("P2", to, `undoes a removal of ${envoy.hostname} that is not meant`);
       }
-      const isDue =
-        isChosen && orders.length === 1 && request.sinceMs === 0 && this.#undoings.every((one) => one === sent);
+      const sides = orders.map((order) => sideOfCut(scene, sent, order));
+      if (listed !== undefined && isChosen && sides.every((side) => side === "before"))
+        scene.fail("P2", to, `undoes the removal of ${envoy.hostname}, which was ordered before the cut`);
+      const isAfter = request.sinceMs === 0 || sides[0] === "after";
+      const isDue = isChosen && orders.length === 1 && isAfter && this.#undoings.every((one) => one === sent);
       if (
         listed === undefined &&
         isDue &&
@@ -180,6 +192,15 @@ function mayBeSignedAlone(scene: Facts["scene"], { request }: SentRequest, { ans
   if (request.type !== "removals-undo" || request.sinceMs === null) return false;
   const hasReachedAll = answer?.type === "taken-out" && answer.missing.length === 0;
   return !hasReachedAll || scene.history.rewinds.some(({ atUs }) => atUs >= sentUs);
+}
+
+/** Whether a removal was ordered before or after the row at which an undoing cuts; null where that is not known. */
+function sideOfCut(scene: Facts["scene"], { request }: SentRequest, removal: SentRequest): "before" | "after" | null {
+  if (request.type !== "removals-undo" || request.sinceMs !== null || request.cut.length !== 1) return null;
+  const pin = scene.history.requests.find(({ answer }) => answer?.type === "pinned" && answer.row === request.cut[0]);
+  if (pin?.to !== removal.to || removal.answer?.type !== "taken-out" || mayHaveForgotten(scene, pin.to, 0)) return null;
+  if ((removal.answeredUs ?? Infinity) < pin.sentUs) return "before";
+  return (pin.answeredUs ?? Infinity) < removal.sentUs ? "after" : null;
 }
 
 /** Whether the first order is to undo the removals of the bolt at which the second was given. */

@@ -16,7 +16,7 @@ export function memberJudges(scene: Scene): Judge[] {
   const placements = new Placements(scene);
   return [
     shownJudge(scene, sights),
-    servingJudge(scene, sights),
+    servingJudge(scene, sights, placements),
     new OrdersJudge(scene, sights),
     new DrainsJudge(scene, sights, orders, placements),
     new MovesJudge(scene, sights, orders, placements),

@@ -7,12 +7,13 @@
  */
 import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
 import type { Placement } from "../../../src/core/fleet-model/placement.ts";
-import type { BoltId } from "../../../src/core/kernel/id.ts";
-import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
+import type { BoltId, RowId } from "../../../src/core/kernel/id.ts";
+import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin.ts";
 import { offerLeft } from "../../check/admitted-limits.ts";
 import type { ScenarioEvent } from "../../scenario/grammar.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
+import { mayHaveForgotten } from "../enrollment/facts.ts";
 import type { SentRequest } from "../history.ts";
 import type { Judge, Scene } from "../judge.ts";
 import { mayHaveHappened } from "./effects.ts";
@@ -26,6 +27,9 @@ const handOverUs = 6_000_000;
 /** Streams are open again this long after a fault. */
 const relinkUs = 40_000_000;
 
+/** The orders after which the machines of a bolt may be adopted. */
+const givingUp: readonly AdminRequest["type"][] = ["takeover", "promote", "remove", "remove-signed", "leave"];
+
 export class MovesJudge implements Judge {
   readonly #scene: Scene;
   readonly #sights: Sights;
@@ -35,6 +39,8 @@ export class MovesJudge implements Judge {
   readonly #tokensUs = new Map<object, number>();
   /** The number of machines that only this order can have moved. */
   readonly #moved = new Map<string, number>();
+  /** For each server, the takeovers of it that it had whenever an operator gave up another bolt. */
+  readonly #fences = new Map<SimProcess, readonly RowId[]>();
   /** When a process was last held up, so that a hand-over may have taken longer. */
   #stalledUntilUs = 0;
   /** When the last fault of a server or a link ends. */
@@ -57,6 +63,16 @@ export class MovesJudge implements Judge {
     if (event.fault === "agent-old-image") for (const envoy of this.#scene.world.envoys) this.#placements.keep(envoy);
     if (event.fault === "pause" || event.fault === "disk-slow")
       this.#stalledUntilUs = Math.max(this.#stalledUntilUs, event.until ?? Infinity);
+  }
+
+  onRequest({ request }: SentRequest): void {
+    if (!givingUp.includes(request.type)) return;
+    const target = "bolt" in request ? request.bolt : null;
+    for (const server of this.#sights.isSmallWorld() ? this.#scene.world.processes : []) {
+      if (target === server.id || this.#fences.get(server)?.length === 0) continue;
+      const own = fencesOf(this.#sights.of(server));
+      this.#fences.set(server, this.#fences.get(server)?.filter((row) => own.includes(row)) ?? own);
+    }
   }
 
   onAnswer(sent: SentRequest, answer: AdminAnswer): void {
@@ -116,10 +132,8 @@ export class MovesJudge implements Judge {
 
   /** Failover is never automatic (PL-10), and a fenced bolt takes no machines (PL-16). */
   #judgeAdoption(envoy: SimEnvoy, by: SimProcess, held: Placement, placement: Placement): void {
-    const isGivenUp = this.#scene.history.requests.some((sent) => {
-      const { type } = sent.request;
-      return ["takeover", "promote", "remove", "remove-signed", "leave"].includes(type) && mayHaveHappened(sent);
-    });
+    const { requests } = this.#scene.history;
+    const isGivenUp = requests.some((sent) => givingUp.includes(sent.request.type) && mayHaveHappened(sent));
     const sight = placement.generation === 0 ? this.#steadySince(by, this.#placements.servedUs(envoy)) : null;
     const now = placement.generation === 0 ? this.#sights.of(by) : null;
     const wasLost =
@@ -134,8 +148,14 @@ export class MovesJudge implements Judge {
         by,
         `lets ${envoy.hostname} be adopted from ${this.#name(held.owner)}, which no operator has given up`,
       );
-    else if (placement.owner === by.id && sight?.list.isFenced(by.id) === true)
+    else if (placement.owner === by.id && (fencesOf(sight).length > 0 || this.#wasFencedFirst(by, now)))
       this.#scene.fail("P2", by, `adopts ${envoy.hostname}, although it is fenced`);
+  }
+
+  /** Whether the server has known that it is fenced since before any other bolt was given up. */
+  #wasFencedFirst(server: SimProcess, now: Sight | null): boolean {
+    const isKept = fencesOf(now).some((row) => this.#fences.get(server)?.includes(row));
+    return isKept && !mayHaveForgotten(this.#scene, server, 0);
   }
 
   #judgeHandOver(envoy: SimEnvoy, by: SimProcess, held: Placement, placement: Placement): void {
@@ -213,6 +233,11 @@ export class MovesJudge implements Judge {
   #name(bolt: BoltId | null): string {
     return (bolt === null ? undefined : this.#scene.world.byId(bolt)?.name) ?? "nobody";
   }
+}
+
+/** The takeovers by which a server knows that it is fenced. */
+function fencesOf(sight: Sight | null): RowId[] {
+  return sight?.list.takeovers.flatMap(({ id, body }) => (body.target === sight.server.id ? id : [])) ?? [];
 }
 
 /** Whether a stream between two bolts may break by this event. */

@@ -1,15 +1,19 @@
 /**
  * P2 for what a bolt may tell a machine. One that knows that it is out of the spanner serves nobody (PL-26), and one
- * with `policy.accept` leads its machines to no other bolts than those (KE-8).
+ * with `policy.accept` leads its machines to no other bolts than those (KE-8). In the end a machine knows where to
+ * find the bolts that could take it over.
  */
 import type { AgentReply } from "../../../src/core/fleet-model/agent.ts";
+import { statementLimits, type BoltEndpoint } from "../../../src/core/fleet-model/statement.ts";
 import type { BoltId } from "../../../src/core/kernel/id.ts";
 import type { SimProcess } from "../../world/process.ts";
+import { mayHaveForgotten } from "../enrollment/facts.ts";
 import { isOutside } from "../enrollment/news.ts";
 import type { Judge, Scene } from "../judge.ts";
-import { rejects, type Sights } from "./sights.ts";
+import type { Placements } from "./placements.ts";
+import { rejects, type Sight, type Sights } from "./sights.ts";
 
-export function servingJudge(scene: Scene, sights: Sights): Judge {
+export function servingJudge(scene: Scene, sights: Sights, placements: Placements): Judge {
   let mayBeOut = false;
   /** The servers that were out at the last check. */
   let out: readonly SimProcess[] = [];
@@ -31,7 +35,32 @@ export function servingJudge(scene: Scene, sights: Sights): Judge {
       if (sight !== null && named.some((bolt) => rejects(sight, bolt)))
         scene.fail("P2", by, `leads ${hostname} to a bolt whose policy it does not accept`);
     },
+    audit({ members, quietUs }) {
+      for (const server of sights.isSmallWorld() ? members : []) {
+        // A list of a restored bolt, or of another one, may rank above those that this bolt signs.
+        if (quietUs < 4 * server.config.checkinUs + 90_000_000 || mayHaveForgotten(scene, server, 0)) continue;
+        const sight = sights.of(server);
+        if (sight === null || sight.status.storeFailed !== null) continue;
+        for (const envoy of scene.world.envoys) {
+          const list = envoy.saved?.fallback?.message;
+          const isOwn = list?.issuer === server.id && list.genesis === sight.status.genesis;
+          if (!isOwn || envoy.placement()?.owner !== server.id || !placements.isSettled(envoy)) continue;
+          const wrong = wrongInFallback(sight, list.endpoints);
+          if (wrong !== null) scene.fail("P2", server, `has left ${envoy.hostname} with a fallback list ${wrong}`);
+        }
+      }
+    },
   };
+}
+
+function wrongInFallback({ server, status, list }: Sight, endpoints: readonly BoltEndpoint[]): string | null {
+  if (endpoints.some(({ bolt }) => !list.isMember(bolt))) return "that names a former bolt";
+  if (server.config.policyAccept !== null || list.members.length > statementLimits.endpoints) return null;
+  const lacked = status.bolts.find(({ id, linkUp, addresses }) => {
+    const isListed = endpoints.some((one) => one.bolt === id && one.addresses.join() === addresses.grpc.join());
+    return linkUp === true && list.isMember(id) && !list.isFenced(id) && !isListed;
+  });
+  return lacked === undefined ? null : `that lacks ${lacked.name} or its address`;
 }
 
 /** The bolts that a reply makes a machine trust, beside the one at which it enrolls. */

@@ -1,0 +1,53 @@
+/**
+ * "What a bolt has undone ends when that bolt is removed" (docs/REMOVALS.md). A machine may have been let in again by
+ * then, so this follows only those that were off from before the undoing until their own bolt had that removal.
+ */
+import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
+import type { SimProcess } from "../../world/process.ts";
+import type { SentRequest } from "../history.ts";
+import { mayHaveForgotten, type Facts } from "./facts.ts";
+import type { Machine } from "./machines.ts";
+
+interface Sleeper {
+  readonly undoing: SentRequest;
+  readonly machine: Machine;
+  /** The life of its agent at the undoing. */
+  readonly life: number;
+  readonly owner: SimProcess;
+  hasLapsed: boolean;
+}
+
+export class Lapses {
+  readonly #facts: Facts;
+  readonly #sleepers: Sleeper[] = [];
+
+  constructor(facts: Facts) {
+    this.#facts = facts;
+  }
+
+  onUndoing(undoing: SentRequest): void {
+    const { scene, machines } = this.#facts;
+    for (const machine of machines.all()) {
+      const { envoy, removal } = machine;
+      const owner = scene.world.processes.find(({ id }) => id === envoy.placement()?.owner);
+      if (owner !== undefined && !envoy.isUp() && removal?.news.isKnownTo(owner, undoing.sentUs) === true)
+        this.#sleepers.push({ undoing, machine, life: envoy.life(), owner, hasLapsed: false });
+    }
+  }
+
+  onAnswer({ to }: SentRequest, answer: AdminAnswer): void {
+    if (answer.type !== "removed" || answer.dryRun) return;
+    for (const one of this.#sleepers)
+      one.hasLapsed ||=
+        one.owner === to && one.undoing.to.id === answer.target && one.life === one.machine.envoy.life();
+  }
+
+  /** Whether the undoing can no longer let this bolt serve the machine. */
+  hasLapsed(undoing: SentRequest, machine: Machine, by: SimProcess): boolean {
+    const { scene } = this.#facts;
+    const isMeant = (one: Sleeper): boolean => one.undoing === undoing && one.machine === machine && one.owner === by;
+    if (!this.#sleepers.some((one) => one.hasLapsed && isMeant(one)) || mayHaveForgotten(scene, by, 0)) return false;
+    const hasClones = scene.history.events.some((event) => "fault" in event && event.fault === "agent-clone");
+    return !hasClones && by.status()?.bolts.some(({ id }) => id === undoing.to.id) === false;
+  }
+}
