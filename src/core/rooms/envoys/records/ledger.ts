@@ -48,7 +48,10 @@ export class Ledger {
   readonly #held = new Set<EnvoyId>();
   /** Enrolled here, and not yet checked in. */
   readonly #enrolling = new Set<EnvoyId>();
-  /** Offered to this bolt, and not yet arrived. Adopted envoys are not expected: the agent may turn to another bolt. */
+  /**
+   * Offered to this bolt, or to follow it into its spanner, and not yet arrived. Adopted envoys are not expected: the
+   * agent may turn to another bolt.
+   */
   readonly #promised = new Set<EnvoyId>();
   /** Number of records of envoys that were taken out, or have arrived elsewhere. */
   #gone = 0;
@@ -221,7 +224,7 @@ export class Ledger {
     if (token !== null) this.#uses.set(token, this.usesOf(token) + 1);
     if (state.type === "held") this.#held.add(envoy);
     if (isEnrolling(state)) this.#enrolling.add(envoy);
-    if (state.type === "granted" && state.how === "offered") this.#promised.add(envoy);
+    if (state.type === "granted" && (state.how === "offered" || state.how === "followed")) this.#promised.add(envoy);
     if (isGone(state)) this.#gone++;
     if (state.type === "removed") return;
     const holder = this.#byName.get(hostname);
