@@ -342,8 +342,14 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
         arrived: ({ records }) => records.forEach(({ envoy }) => room.writing.remove(envoy)),
         run: ({ call, envoy }, why) => onRunFailed(room, call, envoy, why, ctx),
         "push-stored": (page, why) => pushes.onPushNotStored(room, page, why, ctx),
-        "enrollment-token": ({ call }, why) => ctx.refuse(call, failedWrite(why)),
-        revoked: ({ caller }, why) => ctx.refuse(caller.call, failedWrite(why)),
+        "enrollment-token": ({ call, id }, why) => {
+          tokens.forgetToken(room, id);
+          ctx.refuse(call, failedWrite(why));
+        },
+        revoked: ({ caller, token, isNew }, why) => {
+          if (isNew === true) tokens.forgetRevocation(room, token.id);
+          ctx.refuse(caller.call, failedWrite(why));
+        },
         drain: (move, why) => moving.onMoveNotStored(room, move, why, ctx),
         rebalance: (move, why) => moving.onMoveNotStored(room, move, why, ctx),
         // The rebalance stays on disk, and ends after the next start.

@@ -138,12 +138,14 @@ export interface Rename extends EnrollmentRequest {
 export interface EnvoysContinuations {
   readonly store:
     | { readonly type: "write"; readonly record: EnvoyRecord; readonly answer: PendingAnswer }
-    | { readonly type: "enrollment-token"; readonly call: CallId }
+    | { readonly type: "enrollment-token"; readonly call: CallId; readonly id: string }
     | {
         readonly type: "revoked";
         readonly caller: OperatorCaller;
         readonly token: RevokedEnrollmentToken;
         readonly waits?: number;
+        /** Set if this write is the first to have the token as revoked. */
+        readonly isNew?: boolean;
       }
     | { readonly type: "drain"; readonly drain: Drain | null; readonly caller: MoveCaller }
     | { readonly type: "rebalance"; readonly rebalance: Rebalance | null; readonly caller: MoveCaller }

@@ -110,7 +110,18 @@ export function makeEnrollmentToken(
     type: "enrollment-token",
     forCall: call,
     call,
+    id,
   });
+}
+
+/** Takes back a token that could not be stored, and so was never signed. */
+export function forgetToken(room: EnvoysRoom, id: string): void {
+  room.tokens = room.tokens.filter((one) => one.id !== id);
+}
+
+/** Takes back a revocation that could not be stored. */
+export function forgetRevocation(room: EnvoysRoom, id: string): void {
+  room.tokens = room.tokens.map((one) => (one.id === id ? { ...one, isRevoked: false } : one));
 }
 
 /** `envoys token list`: asks all bolts for their tokens, and then for the uses of each token there. */
@@ -328,8 +339,9 @@ function storeRevoked(
   const revoked = { ...token, isRevoked: true };
   const held = rememberedTokens(room, world);
   const isKnown = held.some(({ id }) => id === token.id);
+  const isNew = !held.some((one) => one.id === token.id && one.isRevoked);
   room.tokens = isKnown ? held.map((one) => (one.id === token.id ? revoked : one)) : [...held, revoked];
-  ctx.store([tokensSetting(room)], [], { type: "revoked", forCall: caller.call, caller, token: answer });
+  ctx.store([tokensSetting(room)], [], { type: "revoked", forCall: caller.call, caller, token: answer, isNew });
 }
 
 function whyNotRevoke({ id }: KeptEnrollmentToken, open: readonly KeptEnrollmentToken[], world: World): Refusal | null {
