@@ -4,6 +4,7 @@ import { boxSecret, signerOf } from "../../../src/core/driver/keys.ts";
 import { ofMs } from "../../../src/core/kernel/time.ts";
 import type { AdminRequest } from "../../../src/core/protocol/admin.ts";
 import type { StatusReport } from "../../../src/core/protocol/status.ts";
+import { pairId } from "../../../src/core/roster/pairs.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Simulator } from "./operator.ts";
 import { simulatedStep } from "./step.ts";
@@ -92,10 +93,12 @@ function bringBack(
   members: readonly SimProcess[],
   simulator: Simulator,
 ): void {
-  const sponsors = members.filter((one) => one.status()?.bolts.some(({ id }) => id === server.id) === true);
+  const lists = (one: SimProcess): boolean => one.status()?.bolts.some(({ id }) => id === server.id) === true;
+  const sponsors = members.filter(lists);
   const [first] = members;
   if (status.lostDatabase !== undefined) {
-    for (const sponsor of sponsors.slice(0, 1)) joinAgain(server, sponsor, simulator);
+    const partners = simulator.world.processes.filter((one) => one.status()?.phase === "standalone" && lists(one));
+    for (const sponsor of [...sponsors, ...partners].slice(0, 1)) joinAgain(server, sponsor, simulator);
     if (status.lostDatabase.next?.includes("delete bolt/member.json") === true) server.beginEmpty();
   } else if (first !== undefined && (status.phase === "orphaned" || sponsors.length > 0)) {
     const { name } = sponsors[0] ?? first;
@@ -111,7 +114,8 @@ function bringBack(
 function joinAgain(server: SimProcess, sponsor: SimProcess, simulator: Simulator): void {
   const status = sponsor.status();
   if (status === null || status.genesis === null) return;
-  const { genesis, spannerId } = status;
+  const { genesis } = status;
+  const spannerId = server.config.mode === "standalone" ? pairId : status.spannerId;
   const seed = new Uint8Array(32).fill(7);
   const { signatures } = simulator.world;
   const tokenKey = signerOf(signatures, signatures.generate(seed)).id;
