@@ -32,7 +32,7 @@ export interface OwnFleet {
   /** The rows, brought up to date. Call it only while the bolt handles an input. */
   upToDate(world: World): FleetHistory;
   detailOf(envoy: EnvoyId, world: World): Omit<EnvoyDetail, "row">;
-  /** Whether this bolt serves the envoy by a lower placement than that. */
+  /** Whether this bolt serves the envoy, or has enrolled it, by a lower placement than that. */
   servesBelow(envoy: EnvoyId, placement: Placement): boolean;
   /** The only envoy on record, served or not, with this hostname, key or key prefix; null for none or several. */
   find(text: string): EnvoyId | null;

@@ -4,7 +4,7 @@
  */
 import type { FleetHistory } from "../../../fleet-model/fleet-history.ts";
 import { fleetRow, isServedRow, type FleetKey, type FleetRow } from "../../../fleet-model/fleet-row.ts";
-import { misplaced, placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
+import { isEnrolling, misplaced, placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
 import { comparePlacements, type Placement } from "../../../fleet-model/placement.ts";
 import { noHealth } from "../../../fleet-model/run.ts";
 import { parseEnvoyId, type BoltId, type EnvoyId } from "../../../kernel/id.ts";
@@ -170,10 +170,11 @@ export class OwnRows {
     return { token, seenMs: seenMs === 0 ? null : seenMs, agent: served.get(envoy)?.software };
   }
 
-  /** Whether this bolt serves the envoy by a lower placement than this one. */
+  /** Whether this bolt serves the envoy, or has enrolled it, by a lower placement than this one. */
   servesBelow(envoy: EnvoyId, placement: Placement): boolean {
     const record = this.#room.ledger.get(envoy)?.record;
-    return record?.state.type === "held" && comparePlacements(placementOf(record), placement) < 0;
+    if (record === undefined || !(record.state.type === "held" || isEnrolling(record.state))) return false;
+    return comparePlacements(placementOf(record), placement) < 0;
   }
 
   /** The envoy on record with this hostname, key or beginning of a key; null: none, or several. */
