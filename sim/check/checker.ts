@@ -254,7 +254,7 @@ export class Checker {
     const counting = healthy.filter((process) => !isGone(process) && !isShutOut(process, healthy));
     const departed = healthy.filter((process) => !counting.includes(process));
     if (departed.length > 0 && Counts.atEnd(envoys, departed).length > 0) this.excuse(countedTwice);
-    const miscounts = Counts.atEnd(envoys, counting, (excuse) => this.excuse(excuse), lost);
+    const miscounts = Counts.atEnd(envoys, counting, (excuse) => this.excuse(excuse), new Set([...lost, ...stranded]));
     for (const [process, finding] of miscounts) this.#report(process, [finding]);
     for (const [process, finding] of this.#placements.lostHandOvers(envoys, healthy, processes)) {
       if (this.#exempt.has(process)) this.excuse(orderUnheard);

@@ -59,6 +59,7 @@ export class Counts {
     );
     // These agents were restored to before they enrolled and cannot enroll again. To their bolt they are just silent.
     const forgetful = new Set(envoys.filter(({ id, saved }) => saved === null && !placed.has(id)).map(({ id }) => id));
+    const lostKeys = new Set([...lost].map(({ id }) => id));
     const owned = new Map<BoltId, number>();
     for (const { placement } of placed.values()) owned.set(placement.owner, (owned.get(placement.owner) ?? 0) + 1);
     return healthy.flatMap((process) => {
@@ -70,7 +71,7 @@ export class Counts {
         counted++;
         const agent = placed.get(envoy);
         if (forgetful.has(envoy)) onExcuse?.(enrollmentForgotten);
-        if (agent?.placement.owner === process.id || forgetful.has(envoy)) continue;
+        if (agent?.placement.owner === process.id || forgetful.has(envoy) || lostKeys.has(envoy)) continue;
         if (agent?.isRemoved === true && !knowsRemoval(healthy, envoy)) onExcuse?.(orderUnheard);
         else if (agent?.isHealthy === false && !holdsReceipt(healthy, envoy, agent.placement)) onExcuse?.(countedTwice);
         else problems.push(`counts ${nameOf(agent, envoy)}, which is not there`);

@@ -72,7 +72,9 @@ export class OrdersJudge implements Judge {
     // The other orders about a drain are barred only by the drain itself, which has its own judge.
     if (decidedBy[request.type] === undefined || (request.type === "drain" && request.request.type !== "start")) return;
     const all = this.#look(sent);
-    this.#begun.set(sent, { all, bars: this.#bars(sent, all) });
+    // A paused server takes in all that it has missed before it gets to the order.
+    const isPaused = all.some(({ server }) => server.isPaused());
+    this.#begun.set(sent, { all, bars: isPaused ? {} : this.#bars(sent, all) });
   }
 
   onAnswer(sent: SentRequest, answer: AdminAnswer): void {
