@@ -106,6 +106,8 @@ export class SimEnvoy implements AgentPorts {
   forge: ((reply: Served) => Served) | null = null;
   /** Null for an agent of version 0.1.0, which cannot upgrade itself. */
   installation: AgentInstallation | null = null;
+  /** How far the clock of its machine is ahead. Only the times of its runs show that. */
+  aheadMs = 0;
   /** Whether its run is waiting for source files. */
   isFetching = false;
   /** Its placement when an operator removed it from the fleet. */
@@ -336,7 +338,7 @@ export class SimEnvoy implements AgentPorts {
   apply(request: ApplyRequest): void {
     const { catalogs, loop } = this.#context;
     this.#context.onAgent(this, "applies");
-    const startedMs = epochMs + Math.floor(loop.nowUs / 1_000);
+    const startedMs = epochMs + this.aheadMs + Math.floor(loop.nowUs / 1_000);
     const { catalog } = request;
     const hostname = this.saved?.receipt.message.hostname;
     const refusal = this.#gate?.whyNotHeld(catalog.bytes, hostname ?? "") ?? null;

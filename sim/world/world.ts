@@ -175,6 +175,7 @@ export class SimWorld {
     const clone = this.#makeEnvoy(original.signer, original.site, original.enrollment);
     this.#twins.add(original.id);
     clone.hostname = original.hostname;
+    clone.aheadMs = original.aheadMs;
     clone.restore(original.image());
     clone.start();
     return clone;

@@ -13,6 +13,7 @@ import {
   type GeneratorContext,
 } from "../event-group.ts";
 import type { Theme } from "../theme.ts";
+import { readStories } from "./reads-stories.ts";
 
 type Question = (context: GeneratorContext) => EventInput;
 
@@ -251,18 +252,21 @@ const orderedAs: EventGenerator = (context) => {
   return [{ atMs: nowMs, event: { do: "order-as", on: on.name, bolt, role, order } }];
 };
 
-/** A forger stops the server first, so that it goes on from the forged head. */
+/** A forger stops the server first, so that it goes on from the forged head. Often its witnesses restart later. */
 const tampered: EventGenerator = (context) => {
   const { actors, random, nowMs, faultsEndMs } = context;
   const server = random.pickAny(actors.idle(nowMs));
   const endMs = nowMs + 1_000;
   if (server === undefined || endMs > faultsEndMs) return null;
   server.busyUntilMs = endMs;
-  const how = random.pick([...tamperings, "forge"] as const);
+  const how = random.pick([...tamperings, "forge", "forge"] as const);
+  const restartMs = momentAfter(context, 5_000, 20_000);
+  const witnesses = how === "forge" && random.percent(60) ? actors.idle(nowMs) : [];
   const stop = { atMs: nowMs, event: { fault: "crash", bolt: server.name, until: momentText(endMs) } } as const;
   return [
     ...(how === "forge" ? [stop] : []),
     { atMs: nowMs, event: { do: "tamper-journal", bolt: server.name, how, entry: random.between(0, 50) } },
+    ...witnesses.map(({ name: bolt }) => ({ atMs: restartMs, event: { fault: "restart", bolt } as const })),
     ...asking(context, [verdicts, verdicts, entries], 20_000),
   ];
 };
@@ -289,6 +293,7 @@ export const readsTheme: Theme = (context) => {
       orderedAs,
       switchedOff,
       cutShort,
+      ...readStories,
       ...(random.percent(40) ? [tampered] : []),
       ...(random.percent(10) ? [clockAhead] : []),
     ],

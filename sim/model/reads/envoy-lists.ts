@@ -118,13 +118,14 @@ export function judgeEnvoyReadings(evidence: Evidence, readings: readonly Readin
     judgeSources(evidence, "P5", reading);
     const view = viewAt([reading]);
     if (view !== null) judgeCounts(evidence, reading, view);
+    for (const page of pages) if (page.fromUs === reading.fromUs) judgeAgreement(evidence, reading, page);
   }
   for (const reading of readingsOf(readings, "envoy-show", "envoy")) judgeShown(evidence, reading);
   for (const reading of readingsOf(readings, "envoy-show", "refused")) judgeUnknown(evidence, reading);
 }
 
 /** Any bolt gives the same list again for ten minutes. A count or an offset needs the version in the bolt's own copies. */
-function judgeAtVector({ scene, weather }: Evidence, origin: Sourced, walk: Walk<Sourced>): void {
+function judgeAtVector({ scene, log, weather }: Evidence, origin: Sourced, walk: Walk<Sourced>): void {
   const isOfCopies = origin.answer.bolts.every(({ bolt, source }) => source !== "live" || bolt === origin.server.id);
   for (const { server, request, answer, toUs, areAllThere } of walk) {
     const fail = (text: string): void => scene.fail("P5", server, `an answer at a vector ${text}`);
@@ -139,11 +140,11 @@ function judgeAtVector({ scene, weather }: Evidence, origin: Sourced, walk: Walk
     const given = new Map(origin.answer.bolts.map(({ bolt, version }) => [bolt, JSON.stringify(version)]));
     if (answer.bolts.some(({ bolt, version }) => version !== null && given.get(bolt) !== JSON.stringify(version)))
       fail("has another version");
-    if (
-      request.type === "envoys" &&
-      answer.envoys?.some(({ lastRunMs }) => startUsOf({ startedMs: lastRunMs }) > origin.toUs)
-    )
-      fail("has a later run");
+    const isLater = ({ envoy, lastRunMs }: EnvoyReport): boolean => {
+      const machine = log.machines.get(envoy);
+      return machine !== undefined && startUsOf(machine, { startedMs: lastRunMs }) > origin.toUs;
+    };
+    if (answer.envoys?.some(isLater)) fail("has a later run");
   }
 }
 
@@ -351,6 +352,20 @@ function judgeCounts(
     if (chosen.reduce((sum, [, count]) => sum + count, 0) !== answer.total)
       evidence.scene.fail("P5", view.server, `counts by ${field} do not add up to the total`);
   }
+}
+
+/** A count may have a machine twice, but lacks none that a list from the same copies has. */
+function judgeAgreement(
+  { scene }: Evidence,
+  counted: ReadingOf<"envoy-counts", "envoy-counts">,
+  page: ReadingOf<"envoys", "envoys">,
+): void {
+  const choiceOf = ({ server, request, answer, toUs }: typeof counted | typeof page): string =>
+    JSON.stringify([server.name, toUs, request.bolt, request.filter, request.at, answer.vector]);
+  if (page.request.offset === null || choiceOf(counted) !== choiceOf(page)) return;
+  const { total } = counted.answer;
+  const { length } = page.answer.envoys;
+  if (total < length) scene.fail("P5", page.server, `counts ${total} envoys, and lists ${length} from the same copies`);
 }
 
 function judgeShown(evidence: Evidence, reading: ReadingOf<"envoy-show", "envoy">): void {

@@ -49,8 +49,9 @@ export function driftBy(runs: readonly Run[]): Drift {
   return inRow === 0 ? "none" : inRow < 3 ? "changed" : "diverged";
 }
 
-export function startUsOf({ startedMs }: Pick<Run, "startedMs">): number {
-  return 1_000 * (startedMs - epochMs);
+/** When a run of this machine really began. */
+export function startUsOf({ agent }: Machine, { startedMs }: Pick<Run, "startedMs">): number {
+  return 1_000 * (startedMs - agent.aheadMs - epochMs);
 }
 
 /** Null unless the machine was surely at one bolt all through the span. */
@@ -73,7 +74,7 @@ function endOf({ restUs }: Evidence, { stays }: Machine, stay: Stay): number {
 
 /** The runs that the bolt took in this stay; undefined if it may have taken one in the span, or has any from before. */
 function settledRuns({ weather }: Evidence, machine: Machine, stay: Stay, span: Span): Run[] | undefined {
-  const isOpen = ({ run, atUs }: Acknowledged): boolean => atUs >= span.fromUs && startUsOf(run) <= span.toUs;
+  const isOpen = ({ run, atUs }: Acknowledged): boolean => atUs >= span.fromUs && startUsOf(machine, run) <= span.toUs;
   if (machine.acknowledged.some(isOpen)) return undefined;
   const taken = machine.acknowledged.filter(({ server, placement, atUs }) => {
     const isInStay = server === stay.server && isSamePlacement(placement, stay.placement);

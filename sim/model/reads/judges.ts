@@ -13,6 +13,7 @@ import { judgeLastRuns } from "./last-runs.ts";
 import { MachineLog } from "./machine-log.ts";
 import type { Reading } from "./readings.ts";
 import { judgeRefusals } from "./refusals.ts";
+import { judgeRemovedMachines } from "./removed-machines.ts";
 import { judgeRunReadings } from "./run-lists.ts";
 import { Outages, Weather } from "./weather.ts";
 
@@ -32,7 +33,7 @@ export function readJudges(scene: Scene): Judge[] {
 
   const begin = (server: SimProcess, request: AdminRequest): ((answer: AdminAnswer) => void) => {
     journals.onRequest(request);
-    const end = beginReading(scene, server, request);
+    const end = beginReading(scene, outages, server, request);
     return (answer) => {
       const skips = "cursor" in request && afterSilence.has(request.cursor);
       if (
@@ -65,6 +66,7 @@ export function readJudges(scene: Scene): Judge[] {
     }
     judgeRefusals(evidence, readings);
     judgeEnvoyReadings(evidence, readings);
+    judgeRemovedMachines(evidence, readings);
     judgeLastRuns(evidence);
     judgeRunReadings(evidence, readings);
     journals.judge(evidence, readings);
@@ -93,10 +95,16 @@ function membersOf(server: SimProcess): Reading["members"] {
 }
 
 /** Notes how things stand before a question. Returns the function that makes a reading of the answer. */
-function beginReading({ world }: Scene, server: SimProcess, request: AdminRequest): (answer: AdminAnswer) => Reading {
+function beginReading(
+  { world }: Scene,
+  outages: Outages,
+  server: SimProcess,
+  request: AdminRequest,
+): (answer: AdminAnswer) => Reading {
   const fromUs = world.loop.nowUs;
   const before = membersOf(server);
   const down = world.processes.filter((one) => !one.isUp()).map((one) => ({ one, epoch: one.epoch() }));
+  const downSinceUs = new Map(down.map(({ one }) => [one.id, outages.downSinceUs(one) ?? fromUs]));
   return (answer) => {
     const after = membersOf(server);
     const members = before.filter((id) => after.includes(id));
@@ -108,6 +116,6 @@ function beginReading({ world }: Scene, server: SimProcess, request: AdminReques
         const status = world.byId(id)?.status();
         return status?.phase === "member" && status.digest === server.status()?.digest;
       });
-    return { server, request, answer, fromUs, toUs: world.loop.nowUs, members, silent, areAllThere };
+    return { server, request, answer, fromUs, toUs: world.loop.nowUs, members, silent, downSinceUs, areAllThere };
   };
 }

@@ -19,8 +19,9 @@ export function judgeLastRuns(evidence: Evidence): void {
   }
 }
 
-function judgeState({ scene }: Evidence, { made, acknowledged, restarts }: Machine, stay: Stay, sinceUs: number): void {
-  const real = made.findLast((run) => startUsOf(run) < sinceUs);
+function judgeState({ scene }: Evidence, machine: Machine, stay: Stay, sinceUs: number): void {
+  const { made, acknowledged, restarts } = machine;
+  const real = made.findLast((run) => startUsOf(machine, run) < sinceUs);
   // A machine that no line of the policy matches runs no more, and a restored agent may not know its last run.
   if (real === made.at(-1) && restarts.length > 0) return;
   if (
@@ -46,13 +47,17 @@ function judgeChanges({ scene, weather }: Evidence, machine: Machine, stay: Stay
   if (machine.enrolledUs > (machine.stays[0]?.fromUs ?? 0)) return;
   const reported = new Set(acknowledged.map(({ run }) => run.startedMs));
   for (const [at, run] of made.entries()) {
-    const fromUs = startUsOf(run);
-    if (run.counts.changed === 0 || fromUs > untilUs || reported.has(run.startedMs)) continue;
-    const wasCutShort = mayHaveStopped(machine, { fromUs, toUs: fromUs + 1_000 * (run.tookMs + 1) });
+    const fromUs = startUsOf(machine, run);
+    const before = made[at - 1] ?? run;
+    const isOther = before.fingerprint !== run.fingerprint || before.counts.failed !== run.counts.failed;
+    if ((run.counts.changed === 0 && !isOther) || fromUs > untilUs || reported.has(run.startedMs)) continue;
+    // A run that changed nothing is news only to an agent that has finished the one before, and remembers it.
+    const sinceUs = run.counts.changed === 0 ? startUsOf(machine, before) : fromUs;
+    const wasCutShort = mayHaveStopped(machine, { fromUs: sinceUs, toUs: fromUs + 1_000 * (run.tookMs + 1) });
     const pushedOut = made[at + queueLength];
     const nextUs = acknowledged.find((one) => one.run.startedMs > run.startedMs)?.atUs ?? Infinity;
-    const isDropped = pushedOut !== undefined && startUsOf(pushedOut) < nextUs;
+    const isDropped = pushedOut !== undefined && startUsOf(machine, pushedOut) < nextUs;
     if (!wasCutShort && !isDropped && !weather.had(/agent-old-image/u, { fromUs, toUs: Infinity }))
-      scene.fail("P4", stay.server, `never heard of a run that changed ${stay.hostname}`);
+      scene.fail("P4", stay.server, `never heard of a run that changed ${stay.hostname}, or had another result`);
   }
 }

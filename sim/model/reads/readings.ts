@@ -16,6 +16,8 @@ export interface Reading<Request = AdminRequest, Answer = AdminAnswer> extends S
   readonly members: readonly BoltId[];
   /** The servers that were down all that time. */
   readonly silent: readonly BoltId[];
+  /** Since when the servers that were down at the question have surely been so. */
+  readonly downSinceUs: ReadonlyMap<BoltId, number>;
   /** Whether all those bolts ran, said that they are members, and had answered for the page before. */
   readonly areAllThere: boolean;
 }

@@ -133,7 +133,7 @@ function dueRuns(evidence: Evidence, choice: Choice, answers: Walk<Sourced>): Po
       const { run } = taken;
       if (taken.atUs >= span.fromUs || !fits(choice, run) || run.number <= highest - runsOfEnvoy + 1) continue;
       if (wasReplaced(evidence, machine, taken)) evidence.scene.excuse(reportedAgain);
-      else if (isRetained(evidence, taken, span) && answers.every((one) => hasSource(evidence, taken, one)))
+      else if (isRetained(evidence, machine, taken, span) && answers.every((one) => hasSource(evidence, taken, one)))
         due.push({ envoy, startedMs: run.startedMs, number: run.number });
     }
   }
@@ -161,13 +161,19 @@ function mayBeOut({ scene }: Evidence, { hostnames, agent }: Machine, { toUs }: 
   });
 }
 
-/** A run that a bolt took while its clock was behind looks older than it is. A clock that is ahead deletes nothing. */
-function isRetained({ scene }: Evidence, { run, server, atUs }: Acknowledged, { toUs }: Span): boolean {
+/** A run that a bolt took while its clock was behind looks older than it is. A clock that is ahead deletes nothing, unless that of a machine is ahead too. */
+function isRetained(
+  { scene, log, weather }: Evidence,
+  machine: Machine,
+  { run, server, atUs }: Acknowledged,
+  { toUs }: Span,
+): boolean {
+  if (log.hasClockAhead && weather.had(/clock-jump/u)) return false;
   const jumpsUs = scene.history.events.map((one) =>
     "fault" in one && one.fault === "clock-jump" && one.bolt === server.name && one.at <= atUs ? one.by : 0,
   );
   const aheadUs = jumpsUs.reduce((sum, one) => sum + one, scene.scenario.bolts.each[server.name]?.clock ?? 0);
-  return toUs - startUsOf(run) - Math.min(0, aheadUs) < 0.85 * server.config.retentionUs;
+  return toUs - startUsOf(machine, run) - Math.min(0, aheadUs) < 0.85 * server.config.retentionUs;
 }
 
 /** Whether the standby's copy of this primary has never been replaced by less. */

@@ -15,6 +15,9 @@ export type Sourced = Reading<
   { readonly complete: boolean; readonly bolts: readonly EnvoySource[]; readonly envoys?: readonly EnvoyReport[] }
 >;
 
+/** So long the last heartbeat of a bolt may be on its way, in a stream that is cut and comes back. */
+const underWayUs = 10_000_000;
+
 export function judgeSources({ scene, weather }: Evidence, promise: PromiseId, reading: Sourced): void {
   const { server, request, answer, members, silent } = reading;
   const fail = (text: string): void => scene.fail(promise, server, `an answer to ${request.type} ${text}`);
@@ -42,6 +45,7 @@ export function judgeCopies({ scene, weather }: Evidence, reading: Sourced, want
   const fail = (text: string): void => scene.fail("P5", server, `an answer to ${request.type} ${text}`);
   const agesMs = answer.bolts.flatMap(({ source, ageMs }) => (source === "cache" ? (ageMs ?? 0) : []));
   const oldestMs = Math.max(-1, ...agesMs);
+  judgeAges({ scene, weather }, reading);
   const { staleAfterUs } = server.config;
   const staleMs = Math.max(staleAfterUs ?? 0, 3 * weather.heartbeatUs) / 1_000;
   const mostMs = Math.min(
@@ -54,6 +58,20 @@ export function judgeCopies({ scene, weather }: Evidence, reading: Sourced, want
     fail("has all that was asked for, and says partial");
   if (1_000 * oldestMs > 4 * weather.heartbeatUs && reading.areAllThere && weather.isCalm(reading))
     fail("rests on an old copy while all is well");
+}
+
+/** The copy of a bolt that is down is at least as old as its outage, also if it comes from a disk or from a third bolt. */
+function judgeAges({ scene, weather }: Pick<Evidence, "scene" | "weather">, reading: Sourced): void {
+  const { server, answer, fromUs, toUs, silent, downSinceUs } = reading;
+  if (weather.had(/clock|pause|delay|reorder|replay|clone|thief/u, { fromUs: 0, toUs })) return;
+  for (const { bolt, name, source, ageMs } of answer.bolts) {
+    const author = scene.world.byId(bolt);
+    if (source !== "cache" || author === undefined || !silent.includes(bolt)) continue;
+    // Without a heartbeat since its start, a bolt may go by the time that the author has signed.
+    const aheadUs = 1_000 * Math.max(0, author.clock.wallMs(fromUs) - server.clock.wallMs(fromUs));
+    const leastUs = 0.9 * (fromUs - (downSinceUs.get(bolt) ?? fromUs)) - aheadUs - underWayUs;
+    if (1_000 * (ageMs ?? 0) < leastUs) scene.fail("P5", server, `calls its copy of ${name} younger than it is`);
+  }
 }
 
 /** For each bolt that all these answers have rows of, the moment up to which they claim to know it. */

@@ -38,14 +38,21 @@ function hits(fault: Fault, server: string): boolean {
 /** When servers were really down. Not only faults end a process: so do an upgrade, a new name and a drain. */
 export class Outages {
   readonly all: { readonly server: SimProcess; readonly fromUs: number; readonly toUs: number }[] = [];
-  readonly #last = new Map<SimProcess, { readonly epoch: number; seenUs: number }>();
+  readonly #last = new Map<SimProcess, { readonly epoch: number; seenUs: number; downUs?: number }>();
+
+  /** Since when a server has surely been down; undefined if that is not known. */
+  downSinceUs(server: SimProcess): number | undefined {
+    const last = this.#last.get(server);
+    return last?.epoch === server.epoch() - 1 ? last.downUs : undefined;
+  }
 
   /** Looks which servers have come back since the last call. */
   look({ processes, loop }: Scene["world"]): void {
     for (const server of processes) {
-      if (!server.isUp()) continue;
       const last = this.#last.get(server);
-      if (last?.epoch === server.epoch()) last.seenUs = loop.nowUs;
+      if (!server.isUp()) {
+        if (last !== undefined) last.downUs ??= loop.nowUs;
+      } else if (last?.epoch === server.epoch()) last.seenUs = loop.nowUs;
       else {
         if (last !== undefined) this.all.push({ server, fromUs: last.seenUs, toUs: loop.nowUs });
         this.#last.set(server, { epoch: server.epoch(), seenUs: loop.nowUs });

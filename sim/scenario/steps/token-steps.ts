@@ -72,6 +72,7 @@ export const tokenSteps = [
       hostname: z.string().max(300).describe("The hostname of each; {n} counts from 1."),
       via,
       beside: name("The bolt whose side of the network they are on; the first one asked unless given.").optional(),
+      clock: span().optional().describe("How far the clocks of the machines are ahead."),
       reinstalled: z.boolean().default(false).describe("The agents that had these hostnames end first."),
     },
     answers: [noToken],
@@ -82,6 +83,8 @@ export const tokenSteps = [
         const hostname = numbered(step.hostname, number);
         if (step.reinstalled) for (const former of simulator.machines(hostname)) former.crash();
         simulator.enroll({ hostname, token: kept.token, endpoints }, step.beside ?? step.via?.[0] ?? kept.maker);
+        if (step.clock !== undefined)
+          for (const machine of simulator.machines(hostname)) machine.aheadMs = toMs(step.clock);
       }
     }),
   }),
