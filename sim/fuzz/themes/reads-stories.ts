@@ -1,6 +1,6 @@
 /** Stories of the theme `reads` in which copies, counts and reports are hard to get right, each with its questions. */
 import { drifts, statuses } from "../../../src/core/fleet-model/run-codec.ts";
-import { momentText, type EventGenerator, type EventInput, type TimedEvent } from "../event-group.ts";
+import { momentAfter, momentText, type EventGenerator, type EventInput, type TimedEvent } from "../event-group.ts";
 
 /** A count and the list that it has to agree with, from the same copies. */
 function countAndList(atMs: number, on: string, filter: object): TimedEvent[] {
@@ -23,7 +23,7 @@ const compared: EventGenerator = ({ actors, random, nowMs }) => {
 };
 
 /** A bolt is declared dead while one of its machines is off. That one is replaced, and the others are adopted. */
-const partlyAdopted: EventGenerator = ({ actors, random, nowMs, faultsEndMs, world }) => {
+export const partlyAdopted: EventGenerator = ({ actors, random, nowMs, faultsEndMs, world }) => {
   const dead = random.pickAny(actors.idle(nowMs));
   const hostname = random.pickAny([...actors.envoys].flatMap(([name, bolt]) => (bolt === dead?.name ? name : [])));
   const fencedMs = nowMs + world.staleMs + 5_000;
@@ -34,6 +34,7 @@ const partlyAdopted: EventGenerator = ({ actors, random, nowMs, faultsEndMs, wor
   const { name: bolt } = dead;
   const other = (): string => random.pick(actors.others(dead)).name;
   const on = other();
+  const third = other();
   const at = (atMs: number, event: EventInput): TimedEvent => ({ atMs, event });
   return [
     at(nowMs, { fault: "power-cut", bolt, until: momentText(endMs) }),
@@ -42,6 +43,8 @@ const partlyAdopted: EventGenerator = ({ actors, random, nowMs, faultsEndMs, wor
     ...[0.3, 0.7, 1.2, 1.9].flatMap((share) =>
       countAndList(fencedMs + Math.floor(share * world.checkinMs), other(), {}),
     ),
+    // A bolt that can write has the removal in its own rows at once.
+    ...(third === on ? [] : [at(replacedMs, { fault: "disk-full", bolt: third, until: momentText(replacedMs + 1_000) })]),
     at(replacedMs, { do: "pin", on, hostname, to: on }),
     at(replacedMs, { do: "take-out", on, envoy: hostname, replace: true }),
     ...actors.others(dead).map(({ name }) => at(replacedMs + 400, { do: "read-envoys", on: name, source: "fanout" })),
@@ -87,6 +90,21 @@ const quietVersion: EventGenerator = ({ actors, random, nowMs, faultsEndMs, worl
   ];
 };
 
+/** A journal is written anew, and later all its witnesses restart. */
+export const forgedLongAgo: EventGenerator = (context) => {
+  const { actors, random, nowMs } = context;
+  const server = random.pickAny(actors.idle(nowMs));
+  const restartMs = momentAfter(context, 8_000, 30_000);
+  if (server === undefined || restartMs < nowMs + 8_000) return null;
+  server.busyUntilMs = nowMs + 1_000;
+  return [
+    { atMs: nowMs, event: { fault: "crash", bolt: server.name, until: momentText(nowMs + 1_000) } },
+    { atMs: nowMs, event: { do: "tamper-journal", bolt: server.name, how: "forge", entry: 0 } },
+    ...actors.others(server).map(({ name: bolt }): TimedEvent => ({ atMs: restartMs, event: { fault: "restart", bolt } })),
+    { atMs: restartMs + 3_000, event: { do: "verify-journals", on: random.pick(actors.members()).name } },
+  ];
+};
+
 /** A machine enrolls whose clock is ahead by more than runs are kept. */
 const machineAhead: EventGenerator = ({ actors, random, nowMs }) => {
   const { name: on } = random.pick(actors.members());
@@ -100,7 +118,6 @@ const machineAhead: EventGenerator = ({ actors, random, nowMs }) => {
 
 export const readStories: readonly EventGenerator[] = [
   compared,
-  partlyAdopted,
   partlyAdopted,
   outdatedCopy,
   outdatedCopy,

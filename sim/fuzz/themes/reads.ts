@@ -13,7 +13,7 @@ import {
   type GeneratorContext,
 } from "../event-group.ts";
 import type { Theme } from "../theme.ts";
-import { readStories } from "./reads-stories.ts";
+import { forgedLongAgo, partlyAdopted, readStories } from "./reads-stories.ts";
 
 type Question = (context: GeneratorContext) => EventInput;
 
@@ -252,21 +252,18 @@ const orderedAs: EventGenerator = (context) => {
   return [{ atMs: nowMs, event: { do: "order-as", on: on.name, bolt, role, order } }];
 };
 
-/** A forger stops the server first, so that it goes on from the forged head. Often its witnesses restart later. */
+/** A forger stops the server first, so that it goes on from the forged head. */
 const tampered: EventGenerator = (context) => {
   const { actors, random, nowMs, faultsEndMs } = context;
   const server = random.pickAny(actors.idle(nowMs));
   const endMs = nowMs + 1_000;
   if (server === undefined || endMs > faultsEndMs) return null;
   server.busyUntilMs = endMs;
-  const how = random.pick([...tamperings, "forge", "forge"] as const);
-  const restartMs = momentAfter(context, 5_000, 20_000);
-  const witnesses = how === "forge" && random.percent(60) ? actors.idle(nowMs) : [];
+  const how = random.pick([...tamperings, "forge"] as const);
   const stop = { atMs: nowMs, event: { fault: "crash", bolt: server.name, until: momentText(endMs) } } as const;
   return [
     ...(how === "forge" ? [stop] : []),
     { atMs: nowMs, event: { do: "tamper-journal", bolt: server.name, how, entry: random.between(0, 50) } },
-    ...witnesses.map(({ name: bolt }) => ({ atMs: restartMs, event: { fault: "restart", bolt } as const })),
     ...asking(context, [verdicts, verdicts, entries], 20_000),
   ];
 };
@@ -279,8 +276,10 @@ export const readsTheme: Theme = (context) => {
   const spread = Array.from({ length: 4 }, () =>
     asking({ ...context, nowMs: random.between(nowMs, faultsEndMs) }, questions, 0),
   );
+  // These stories are long, or need servers without other faults, so they come first.
+  const opening = actors.members().length > 1 && random.percent(40) ? random.pick([partlyAdopted, partlyAdopted, forgedLongAgo])(context) : null;
   return {
-    groups: [...(random.percent(85) ? [published] : []), ...spread],
+    groups: [...(random.percent(85) ? [published] : []), ...(opening === null ? [] : [opening]), ...spread],
     events: [
       asked,
       asked,
