@@ -44,7 +44,9 @@ export const partlyAdopted: EventGenerator = ({ actors, random, nowMs, faultsEnd
       countAndList(fencedMs + Math.floor(share * world.checkinMs), other(), {}),
     ),
     // A bolt that can write has the removal in its own rows at once.
-    ...(third === on ? [] : [at(replacedMs, { fault: "disk-full", bolt: third, until: momentText(replacedMs + 1_000) })]),
+    ...(third === on
+      ? []
+      : [at(replacedMs, { fault: "disk-full", bolt: third, until: momentText(replacedMs + 1_000) })]),
     at(replacedMs, { do: "pin", on, hostname, to: on }),
     at(replacedMs, { do: "take-out", on, envoy: hostname, replace: true }),
     ...actors.others(dead).map(({ name }) => at(replacedMs + 400, { do: "read-envoys", on: name, source: "fanout" })),
@@ -55,7 +57,7 @@ export const partlyAdopted: EventGenerator = ({ actors, random, nowMs, faultsEnd
 };
 
 /** A bolt dies just after a hand-over, and the target restarts: all that it has of the dead one is from its disk. */
-const outdatedCopy: EventGenerator = ({ actors, random, nowMs, faultsEndMs, world }) => {
+export const outdatedCopy: EventGenerator = ({ actors, random, nowMs, faultsEndMs, world }) => {
   const source = random.pickAny(actors.idle(nowMs));
   const target = random.pickAny(actors.idle(nowMs).filter((one) => one !== source));
   const envoy = random.pickAny([...actors.envoys].flatMap(([name, bolt]) => (bolt === source?.name ? name : [])));
@@ -100,7 +102,9 @@ export const forgedLongAgo: EventGenerator = (context) => {
   return [
     { atMs: nowMs, event: { fault: "crash", bolt: server.name, until: momentText(nowMs + 1_000) } },
     { atMs: nowMs, event: { do: "tamper-journal", bolt: server.name, how: "forge", entry: 0 } },
-    ...actors.others(server).map(({ name: bolt }): TimedEvent => ({ atMs: restartMs, event: { fault: "restart", bolt } })),
+    ...actors
+      .others(server)
+      .map(({ name: bolt }): TimedEvent => ({ atMs: restartMs, event: { fault: "restart", bolt } })),
     { atMs: restartMs + 3_000, event: { do: "verify-journals", on: random.pick(actors.members()).name } },
   ];
 };

@@ -13,7 +13,7 @@ import {
   type GeneratorContext,
 } from "../event-group.ts";
 import type { Theme } from "../theme.ts";
-import { forgedLongAgo, partlyAdopted, readStories } from "./reads-stories.ts";
+import { forgedLongAgo, outdatedCopy, partlyAdopted, readStories } from "./reads-stories.ts";
 
 type Question = (context: GeneratorContext) => EventInput;
 
@@ -277,7 +277,10 @@ export const readsTheme: Theme = (context) => {
     asking({ ...context, nowMs: random.between(nowMs, faultsEndMs) }, questions, 0),
   );
   // These stories are long, or need servers without other faults, so they come first.
-  const opening = actors.members().length > 1 && random.percent(40) ? random.pick([partlyAdopted, partlyAdopted, forgedLongAgo])(context) : null;
+  const opening =
+    actors.members().length > 1 && random.percent(60)
+      ? random.pick([partlyAdopted, partlyAdopted, outdatedCopy, outdatedCopy, forgedLongAgo])(context)
+      : null;
   return {
     groups: [...(random.percent(85) ? [published] : []), ...(opening === null ? [] : [opening]), ...spread],
     events: [
