@@ -43,7 +43,7 @@ export interface AgentPorts {
   saveUnfinished(count: number): void;
   /** Starts a run, one at a time. The host calls `onApplied` when it is over. */
   apply(request: ApplyRequest): void;
-  /** Ends the current run before its next resource. The simulator needs none: its runs apply everything at once. */
+  /** Ends the current run before its next resource. */
   endRun?(): void;
   /** Reports that the bolt serves a policy that this agent cannot read, or with null that this has ended. */
   onPolicyRefused(refused: RefusedPolicy | null): void;

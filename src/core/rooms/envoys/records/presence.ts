@@ -260,7 +260,8 @@ export class ServedEnvoys {
    */
   nextPush(envoy: EnvoyId, received: number, now: Micros, wallMs: number): number {
     const entry = required(this.#served.get(envoy), "a served envoy has no entry");
-    if (entry.lastPush === 0 || entry.lastPush !== received) return (entry.lastPush = wallMs);
+    if (entry.lastPush === 0 || entry.lastPush !== received)
+      return (entry.lastPush = wallMs === received ? wallMs + 1 : wallMs);
     this.setPushed(envoy, false, now);
     return 0;
   }
