@@ -107,7 +107,11 @@ export class Checker {
     if (world.processes.length <= smallWorld)
       this.#report(process, this.#spreading.watch(process, input, effects, world));
     const bolt = process.bolt();
-    if (bolt !== null) this.#report(process, this.#rollbackPushes.watch(bolt, world.envoys, now, effects));
+    if (bolt !== null)
+      this.#report(
+        process,
+        this.#rollbackPushes.watch(bolt, world.envoys, now, effects, process.config.policyAccept === null),
+      );
   };
 
   attach(world: SimWorld): void {

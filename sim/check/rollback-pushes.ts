@@ -1,12 +1,13 @@
 /**
- * Oracle I18: when a bolt begins to serve a rollback that asks for a push, it pushes to each of its online agents whose
- * catalog the rollback changes.
+ * Oracle I18: when a bolt begins to serve a rollback that asks for a push, or skips one for a later version, it pushes
+ * to each of its online agents whose catalog that changes.
  */
 import type { Bolt } from "../../src/core/bolt/bolt.ts";
 import type { Effect } from "../../src/core/bolt/machine.ts";
 import type { EnvoyId } from "../../src/core/kernel/id.ts";
 import type { Micros } from "../../src/core/kernel/time.ts";
 import type { LivePolicy } from "../../src/core/policy/live.ts";
+import type { PublishedPolicy } from "../../src/core/roster/view.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { Finding } from "./roster-checks.ts";
 
@@ -27,13 +28,19 @@ export class RollbackPushes {
 
   /**
    * Called after every step of a bolt. Strikes off the agents that were pushed or went offline, and reports the others
-   * once the bolt has nothing more to do.
+   * once the bolt has nothing more to do. `acceptsAll` is false for a bolt with `policy.accept`.
    */
-  watch(bolt: Bolt, envoys: readonly SimEnvoy[], now: Micros, effects: readonly Effect[]): Finding[] {
+  watch(
+    bolt: Bolt,
+    envoys: readonly SimEnvoy[],
+    now: Micros,
+    effects: readonly Effect[],
+    acceptsAll = true,
+  ): Finding[] {
     const watched = this.#bolts.get(bolt);
     if (watched === undefined) this.#bolts.set(bolt, { policy: bolt.policy, owed: new Map() });
     if (watched === undefined) return [];
-    if (watched.policy !== bolt.policy) onNewPolicy(watched, bolt, envoys);
+    if (watched.policy !== bolt.policy) onNewPolicy(watched, bolt, envoys, acceptsAll);
     const { owed } = watched;
     if (owed.size === 0) return [];
     for (const effect of effects) if (effect.type === "push") owed.delete(effect.to);
@@ -52,13 +59,17 @@ export class RollbackPushes {
  * Notes which agents a newly served policy has to be pushed to. Pushes that were still owed are forgotten, because the
  * new version may give a machine its former catalog back.
  */
-function onNewPolicy(watched: Watched, bolt: Bolt, envoys: readonly SimEnvoy[]): void {
+function onNewPolicy(watched: Watched, bolt: Bolt, envoys: readonly SimEnvoy[], acceptsAll: boolean): void {
   const before = watched.policy;
   const live = bolt.policy;
   watched.policy = live;
   watched.owed.clear();
   if (before === null || live === null) return;
-  if (bolt.roster.view().policies.find(({ row }) => row === live.row)?.rollback?.push !== true) return;
+  const { policies } = bolt.roster.view();
+  const upToLive = policies.slice(0, policies.findIndex(({ row }) => row === live.row) + 1);
+  const isPassed = ({ row, version }: PublishedPolicy): boolean =>
+    row === live.row || (acceptsAll && before.version < version && version <= live.version);
+  if (!upToLive.some((one) => one.rollback?.push === true && isPassed(one))) return;
   for (const { id } of envoys) {
     const hostname = bolt.served.get(id)?.hostname;
     if (hostname !== undefined && before.fingerprintFor(hostname) !== live.fingerprintFor(hostname))

@@ -95,7 +95,13 @@ const broughtBack: EventGenerator = (context) => {
   const back = { do: "roll-back-by", on: random.pick([good.on, someBolt(context)]), versions: 1 } as const;
   const later = { ...good, says: `${good.says} later` };
   const between = random.pick([[], [later], [later], [later, back]]);
-  return inTurn(context, good, bad, back, ...between, { ...again, stacks: "checked" });
+  const withdrawal = random.percent(30)
+    ? [
+        { ...good, says: `${good.says} worse` },
+        { ...back, versions: 2 },
+      ]
+    : [back];
+  return inTurn(context, good, bad, ...withdrawal, ...between, { ...again, stacks: "checked" });
 };
 
 /** A bolt is restored to before its last versions, gets them from its peers, and publishes the folder of its backup. */

@@ -23,9 +23,11 @@ export function missedPublishes(
     return { atMs, event: { do: "publish", on, says: `at ${momentText(atMs)} on ${on}` } };
   };
   const missed = Array.from({ length: random.between(1, 6) }, (_, at) => publish(publisher, offMs + 100 + 100 * at));
-  const fixes = Array.from({ length: random.between(0, 2) }, () =>
-    publish(heir, random.between(takenMs + 500, backMs)),
-  );
+  const fixes = Array.from({ length: random.between(0, 2) }, (): TimedEvent => {
+    const atMs = random.between(takenMs + 500, backMs);
+    const unchanged = { do: "publish", on: heir, says: `at ${momentText(nowMs)} on ${publisher}` } as const;
+    return random.percent(25) ? { atMs, event: unchanged } : publish(heir, atMs);
+  });
   const returned: TimedEvent = {
     atMs: random.pick([backMs + random.between(500, 5_000), faultsEndMs + 25_000]),
     event: { do: "return", on: publisher, bolt: publisher },

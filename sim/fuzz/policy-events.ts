@@ -3,6 +3,7 @@ import { choosyMoves } from "./choosy-moves.ts";
 import { configEvents, restoredFolder } from "./config-events.ts";
 import { momentText, momentAfter, type EventGenerator } from "./event-group.ts";
 import { missedPublishes } from "./missed-publishes.ts";
+import { pushEvents } from "./push-events.ts";
 import type { Theme } from "./theme.ts";
 
 const published: EventGenerator = ({ actors, random, nowMs }) => [
@@ -45,6 +46,16 @@ const missed: EventGenerator = (context) => {
   return missedPublishes(context, publisher.name, heir, takeover, world.staleMs + 3_000);
 };
 
+/** Two bolts publish at once, and somebody ends the conflict with one of the two versions. */
+const conflictSettled: EventGenerator = (context) => {
+  const { actors, random, nowMs } = context;
+  const one = random.pick(actors.members());
+  const rivals = [one, random.pick(actors.others(one))].map(({ name }) => {
+    return { do: "publish", on: name, says: `at ${momentText(nowMs)} on ${name}` } as const;
+  });
+  return [...rivals.map((event) => ({ atMs: nowMs, event })), { atMs: nowMs + 3_000, event: random.pick(rivals) }];
+};
+
 /** In some spanners one bolt accepts the policies of some others only. */
 export const policyTheme: Theme = (context) => {
   const { actors, random, world } = context;
@@ -59,7 +70,9 @@ export const policyTheme: Theme = (context) => {
     compared,
     missed,
     missed,
+    conflictSettled,
     ...configEvents,
+    ...pushEvents,
     // After a restore less can be known of any answer, so most runs have none.
     ...(random.percent(20) ? [restoredFolder, restoredFolder] : []),
   ];

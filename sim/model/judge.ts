@@ -52,8 +52,8 @@ export interface Judge {
   onBoltReply?(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void;
   /** Called when a machine has applied a catalog. */
   onRun?(envoy: SimEnvoy, run: AppliedRun): void;
-  /** Called just before an agent starts, asks, takes an answer, and begins or ends a run. This is called very often. */
-  onAgent?(envoy: SimEnvoy, act: AgentAct): void;
+  /** Called just before an agent starts, asks, takes an answer or a push, and begins or ends a run, so very often. */
+  onAgent?(envoy: SimEnvoy, act: AgentAct, message?: AgentRequest | AgentReply): void;
   /**
    * Called after each step of a bolt, so very often. No user sees this: it is only for judges that have to know what
    * followed from a request, or what a bolt was told by its disk and its streams.

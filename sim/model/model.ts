@@ -37,8 +37,8 @@ export class Model {
       for (const judge of judges) judge.onRewind?.(rewind);
     };
     const ofAgents = judges.filter((judge) => judge.onAgent !== undefined);
-    scene.world.onAgent = (envoy, act) => {
-      for (const judge of ofAgents) judge.onAgent?.(envoy, act);
+    scene.world.onAgent = (envoy, act, message) => {
+      for (const judge of ofAgents) judge.onAgent?.(envoy, act, message);
     };
     scene.world.onRun = (envoy, run) => {
       for (const judge of ofRuns) judge.onRun?.(envoy, run);

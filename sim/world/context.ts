@@ -56,7 +56,15 @@ export interface ProcessContext<Process> {
 
 /** What can be seen of an agent on its machine. It `is answered` when it is served or refused, and not told to wait. */
 export type AgentAct =
-  "is restored" | "starts" | "starts to enroll" | "asks" | "is answered" | "applies" | "has applied";
+  | "is restored"
+  | "starts"
+  | "starts to enroll"
+  | "asks"
+  | "is answered"
+  | "applies"
+  | "has applied"
+  | "is pushed"
+  | "cuts its run short";
 
 /** The services of the simulated world for an agent. */
 export interface EnvoyContext<Envoy, Process> {
@@ -72,7 +80,8 @@ export interface EnvoyContext<Envoy, Process> {
   /** Called when a bolt answers a request of the agent, in time or not. */
   onBoltReply(envoy: Envoy, by: Process, request: AgentRequest, reply: AgentReply): void;
   onRun(envoy: Envoy, run: AppliedRun): void;
-  onAgent(envoy: Envoy, act: AgentAct): void;
+  /** `message` is the request that it asks, or the reply that it is answered. */
+  onAgent(envoy: Envoy, act: AgentAct, message?: AgentRequest | AgentReply): void;
   /** Called when the agent has saved a placement. */
   onPlaceSaved(envoy: Envoy): void;
 }

@@ -68,6 +68,8 @@ export class SimEnvoy implements AgentPorts {
   site: number;
   /** Whether it was told to wait for an operator, and has got only refusals since. */
   isUnconfirmed = false;
+  /** Whether a request waits for its outcome. */
+  isAsking = false;
   /** The id of the current request. */
   #requestId = 0;
   /** Counts starts and crashes, so that events of an earlier process are ignored. */
@@ -203,6 +205,7 @@ export class SimEnvoy implements AgentPorts {
     this.servedBy = null;
     this.#crashPoint = null;
     this.isFetching = false;
+    this.isAsking = false;
   }
 
   /**
@@ -253,7 +256,7 @@ export class SimEnvoy implements AgentPorts {
     loop.schedule(loop.nowUs + way, events.envoy, this.site, from.index, () => {
       if (life !== this.#life) return;
       if (back !== null) loop.schedule(loop.nowUs + back, events.envoy, from.index, this.site, () => end(true));
-      if (job === undefined) this.#driver?.onPush();
+      if (job === undefined) this.#onPush();
       else if (job === upgradeJob) this.#upgrade(from);
       else this.#takeJob(from, job);
     });
@@ -362,6 +365,16 @@ export class SimEnvoy implements AgentPorts {
     this.#context.onRun(this, applied);
     if (isQuiet) this.#onApplied(applied);
     else this.#later(tookMs * 1_000, () => this.#onApplied(applied));
+  }
+
+  /** A simulated run has applied all of its resources when it begins, so this is only shown to the judges. */
+  endRun(): void {
+    this.#context.onAgent(this, "cuts its run short");
+  }
+
+  #onPush(): void {
+    this.#context.onAgent(this, "is pushed");
+    this.#driver?.onPush();
   }
 
   #onApplied(applied: AppliedRun): void {
@@ -484,7 +497,8 @@ export class SimEnvoy implements AgentPorts {
    * bolt's reply or with a failure.
    */
   send(endpoint: BoltEndpoint, asked: AgentRequest): void {
-    this.#context.onAgent(this, "asks");
+    this.#context.onAgent(this, "asks", asked);
+    this.isAsking = true;
     const told = this.#gate !== null && asked.type === "check-in" ? this.#gate.tell(asked) : asked;
     const request = this.installation?.stamp(told) ?? told;
     const { loop, inBytes } = this.#context;
@@ -573,10 +587,12 @@ export class SimEnvoy implements AgentPorts {
   #answer({ id }: OpenRequest, outcome: AgentOutcome): void {
     if (id !== this.#requestId) return;
     this.#requestId++;
+    this.isAsking = false;
     this.#context.loop.probe?.onAgentOutcome(this.hostname, outcome);
     // The agent closes a connection on which it got no answer.
     if (!outcome.ok) this.servedBy = null;
-    else if ("nextMs" in outcome.reply || outcome.reply.type === "refused") this.#context.onAgent(this, "is answered");
+    else if ("nextMs" in outcome.reply || outcome.reply.type === "refused")
+      this.#context.onAgent(this, "is answered", outcome.reply);
     this.#driver?.onReply(outcome);
   }
 

@@ -124,7 +124,7 @@ export class SimWorld {
       },
       onBoltReply: (envoy, by, request, reply) => this.onBoltReply?.(envoy, by, request, reply),
       onRun: (envoy, run) => this.onRun?.(envoy, run),
-      onAgent: (envoy, act) => this.onAgent?.(envoy, act),
+      onAgent: (envoy, act, message) => this.onAgent?.(envoy, act, message),
       onPlaceSaved: (kept) => this.onPlaceSaved?.(kept),
     };
   }

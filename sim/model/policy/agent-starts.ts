@@ -71,7 +71,7 @@ export function agentStartsJudge(scene: Scene): Judge {
     if (act === "has applied") {
       life.isInRun = false;
       life.applyByUs = nowUs + Math.max(1.5 * (agent.interval ?? defaultIntervalUs), signedPauseUs);
-    } else {
+    } else if (act === "is answered") {
       life.isAnswered = true;
       life.applyByUs = Infinity;
     }

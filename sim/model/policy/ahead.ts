@@ -1,6 +1,7 @@
 /**
  * P3 for machines that hold a later version than their bolt. A publish at a bolt that warns of them makes a version
- * with a higher number, which replaces theirs. This also tells the other judges which machines may keep their version.
+ * with a higher number, which replaces theirs, even if nothing has changed; it also makes one in a conflict. This tells
+ * the other judges which machines may keep their version.
  */
 import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
@@ -24,6 +25,7 @@ export class Ahead implements Judge {
   /** The version that a bolt served when it gave a machine this mark. */
   readonly #marked = new Map<string, ServedPolicy>();
   readonly #warnings = new Map<SentRequest, Warning>();
+  readonly #disputed = new Set<SentRequest>();
 
   constructor(scene: Scene, publications: Publications) {
     this.#scene = scene;
@@ -39,7 +41,8 @@ export class Ahead implements Judge {
   onRequest(sent: SentRequest): void {
     const { request, to } = sent;
     if (request.type !== "config-publish" && request.type !== "config-rollback") return;
-    const ahead = to.isPaused() ? undefined : to.status()?.ahead;
+    const { ahead, rivals } = (to.isPaused() ? null : to.status()) ?? {};
+    if (rivals !== undefined) this.#disputed.add(sent);
     if (ahead === undefined) return;
     const named = this.#scene.world.envoys.filter(({ hostname }) => ahead.hostnames.some((one) => one === hostname));
     const marks = named.flatMap(({ work }) => work?.mark ?? []);
@@ -47,9 +50,12 @@ export class Ahead implements Judge {
   }
 
   onAnswer(sent: SentRequest, answer: AdminAnswer): void {
+    if (answer.type !== "published") return;
+    // A warning may have ended while the publish was under way.
+    if (!answer.isNew && this.#disputed.has(sent) && sent.to.status()?.rivals !== undefined)
+      this.#scene.fail("P2", sent.to, "publishes nothing that ends the conflict which it warns of");
     const warned = this.#warnings.get(sent);
-    if (warned === undefined || answer.type !== "published") return;
-    // The warning may have ended while the publish was under way.
+    if (warned === undefined) return;
     const version = Math.min(warned.version, sent.to.status()?.ahead?.version ?? 0);
     if (version > 0 && (!answer.isNew || answer.version <= version))
       this.#scene.fail("P3", sent.to, `publishes nothing above the version ${version} of its machines`);

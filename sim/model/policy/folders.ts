@@ -10,7 +10,8 @@ import { policyText } from "../../scenario/publish.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
 import type { Judge, Scene } from "../judge.ts";
-import { described, keptVersions, type Publication, type Publications } from "./publications.ts";
+import { described, type Publication, type Publications } from "./publications.ts";
+import { lineUpTo, withdrawnIn } from "./withdrawals-twin.ts";
 
 export class Folders implements Judge {
   readonly #scene: Scene;
@@ -53,39 +54,12 @@ export class Folders implements Judge {
       this.#scene.fail("P2", to, `undoes version ${served.version}, which its folder lacks`);
   }
 
-  /**
-   * Those versions of this server that are among the last twenty, and whose text a rollback has taken back for good.
-   * A rollback withdraws the versions after its target, and so also the rollbacks among them.
-   */
+  /** The withdrawn versions of this server whose text no later version has. */
   #withdrawnBy(live: Publication, others: readonly Publication[], server: SimProcess): Publication[] {
-    const line = this.#lineUpTo(live, others, server);
-    const withdrawn: Publication[] = [];
-    let kept: Publication | undefined;
-    for (const [at, one] of line.entries()) {
-      const { version = 0, rollback } = one.answer ?? {};
-      const says = this.#saysOf(one.tree);
-      if (version <= (kept?.answer?.rollback?.to ?? Infinity)) kept = rollback === undefined ? undefined : one;
-      else if (one.sent.to === server && line.slice(0, at).every(({ tree }) => this.#saysOf(tree) !== says))
-        withdrawn.push(one);
-    }
-    return withdrawn;
-  }
-
-  /** The last versions, the live one first, as far back as each was published with knowledge of all before it. */
-  #lineUpTo(live: Publication, others: readonly Publication[], server: SimProcess): Publication[] {
-    const publications = this.#publications;
-    if (others.at(-1) !== live || server.config.policyAccept !== null || !publications.areAllKnown()) return [];
-    const isInLine = (one: Publication, at: number): boolean =>
-      one.follows.size >= at &&
-      one.genesis === server.genesis() &&
-      (one.answer?.row === null) === (live.answer?.row === null) &&
-      publications.contentOf(one.tree) !== null &&
-      !publications.mayBeCut(one);
-    const broken = others.findLastIndex((one, at) => !isInLine(one, at));
-    return others
-      .slice(broken + 1)
-      .slice(-keptVersions)
-      .reverse();
+    const line = lineUpTo(this.#publications, live, others, server);
+    const isLast = (one: Publication): boolean =>
+      line.find(({ tree }) => this.#saysOf(tree) === this.#saysOf(one.tree)) === one;
+    return withdrawnIn(line).filter((one) => one.sent.to === server && isLast(one));
   }
 
   /** The text that tells a scenario's policy from others. */

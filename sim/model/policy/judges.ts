@@ -5,6 +5,7 @@ import { Ahead } from "./ahead.ts";
 import { Answers } from "./answers.ts";
 import { Errands } from "./errands.ts";
 import { Folders } from "./folders.ts";
+import { Interruptions } from "./interruptions.ts";
 import { LastWord } from "./last-word.ts";
 import { Machines } from "./machines.ts";
 import { Publications } from "./publications.ts";
@@ -14,6 +15,6 @@ import { Signatures } from "./signatures.ts";
 export function policyJudges(scene: Scene): Judge[] {
   const publications = new Publications(scene);
   const ahead = new Ahead(scene, publications);
-  const kinds = [LastWord, Machines, Pushes, Answers, Folders, Signatures, Errands];
+  const kinds = [LastWord, Machines, Pushes, Interruptions, Answers, Folders, Signatures, Errands];
   return [publications, ahead, agentStartsJudge(scene), ...kinds.map((Kind) => new Kind(scene, publications, ahead))];
 }

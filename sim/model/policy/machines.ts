@@ -22,7 +22,8 @@ import { isCatalogOf, isMatch, resourcesFor } from "./catalog-twin.ts";
 import { acceptsFrom } from "./last-word.ts";
 import { Followed, hasSteps, peersOf, runUs, serverOf, signedPauseUs, spareUs } from "./patience.ts";
 import { mayRefuse } from "./signatures.ts";
-import { described, keptVersions, type Publications } from "./publications.ts";
+import { described, type Publications } from "./publications.ts";
+import { lineUpTo, withdrawnIn } from "./withdrawals-twin.ts";
 
 const fileLost = declareExcuse({
   name: "a machine lacks a source file that no bolt has any more",
@@ -181,16 +182,21 @@ export class Machines implements Judge {
   /** A machine ends its run of a version that a rollback has withdrawn, so it has to be told of that version. */
   #judgeWithdrawn(by: SimProcess, served: ServedPolicy, withdrawn: readonly number[]): void {
     const publications = this.#publications;
-    if (!publications.areAllKnown() || publications.hasAuthors() || by.config.policyAccept !== null) return;
-    const [live, other] = publications.behind(served);
-    const to = other === undefined ? live?.answer?.rollback?.to : undefined;
-    const before = live && publications.servedBefore.get(live.sent);
-    if (to === undefined || !before || before.version <= to || served.version !== before.version + 1) return;
-    if (before.tree === served.tree || publications.mayBeUndone(before)) return;
-    const isOfHere = (before.row === null) === (served.row === null);
-    const isKept = publications.all.filter((one) => live?.follows.has(one) !== true).length < keptVersions;
-    if (isOfHere && isKept && !withdrawn.includes(before.version))
-      this.#scene.fail("P2", by, `does not tell machines that version ${before.version} is withdrawn`);
+    const { all } = publications;
+    const live = all.at(-1);
+    if (live?.answer?.row !== served.row || live.answer.version !== served.version || publications.hasAuthors()) return;
+    const line = lineUpTo(publications, live, all, by);
+    const numbers = withdrawnIn(line).map(({ answer }) => answer?.version);
+    for (const { answer } of line) {
+      const version = answer?.version ?? 0;
+      const isTold = withdrawn.includes(version);
+      if (isTold !== numbers.includes(version))
+        this.#scene.fail(
+          "P2",
+          by,
+          `${isTold ? "tells" : "does not tell"} machines that version ${version} is withdrawn`,
+        );
+    }
   }
 
   #judgeContent(envoy: SimEnvoy, server: SimProcess, served: ServedPolicy, audit: Audit): void {

@@ -30,6 +30,7 @@ export function isCalmSince({ history, scenario }: Scene, sinceUs: number): bool
   return history.events.every((event) => {
     if ("do" in event && event.do !== "switch-off-drained") return !restarting.has(event.do) || event.at < fromUs;
     if ("fault" in event && event.fault === "resource-fails") return true;
+    if ("fault" in event && event.fault === "restart") return event.at < fromUs;
     return "until" in event && event.until !== undefined && event.until < fromUs;
   });
 }

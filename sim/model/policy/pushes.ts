@@ -1,17 +1,21 @@
 /**
- * P2 for pushes: a machine that the answer lists makes a run, at once if the push was delivered. The answer lists the
- * machines that were chosen and no others, and no machine runs for a push that nobody ordered.
+ * P2 for pushes: a machine that the answer lists makes a run, at once if the push was delivered, and else
+ * after its next check-in. The answer lists the machines that were chosen and no others, and no machine runs for a
+ * push that nobody ordered.
  */
+import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
 import type { AppliedRun } from "../../../src/core/fleet-model/run.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import { pushLimits, type PushAnswer, type PushRequest, type PushSelection } from "../../../src/core/protocol/push.ts";
 import { countedTwice } from "../../check/admitted-limits.ts";
 import { declareExcuse } from "../../check/excuse.ts";
+import type { AgentAct } from "../../world/context.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
+import type { SimProcess } from "../../world/process.ts";
 import { outcomeOf, type SentRequest } from "../history.ts";
-import type { Audit, Judge, Scene } from "../judge.ts";
+import type { Judge, Scene } from "../judge.ts";
 import { isMatch } from "./catalog-twin.ts";
-import { hasMoves, isCalmSince, runUs, serverOf, signedPauseUs, spareUs } from "./patience.ts";
+import { hasMoves, isCalmSince, runUs, serverOf, signedPauseUs } from "./patience.ts";
 import type { Publications } from "./publications.ts";
 
 /** A machine when a push was ordered. */
@@ -28,8 +32,12 @@ interface Owed extends Before {
   readonly isDelivered: boolean;
   /** Whether the bolt on the machine's disk is among those that answered. */
   readonly isOwnerHeard: boolean;
-  /** The answer, or the last moment at which the machine was fetching files, µs. */
+  /** The answer, or the last moment at which the machine was fetching files, asking or first served, µs. */
   busyUs: number;
+  /** How far the first successful check-in after the answer has come. */
+  checkIn: "none" | "asked" | "served";
+  /** Whether another bolt than its own has given it a placement. */
+  isRedirected: boolean;
 }
 
 const pushLost = declareExcuse({
@@ -50,7 +58,7 @@ export class Pushes implements Judge {
   readonly #before = new Map<SentRequest, ReadonlyMap<SimEnvoy, Before>>();
   /** The last run of each machine that answers a push: one that a push caused, or the first after its agent's start. */
   readonly #ran = new Map<SimEnvoy, { readonly atUs: number; readonly life: number }>();
-  #owed: Owed[] = [];
+  readonly #owed = new Map<SimEnvoy, readonly Owed[]>();
 
   constructor(scene: Scene, publications: Publications) {
     this.#scene = scene;
@@ -81,7 +89,12 @@ export class Pushes implements Judge {
       if (!envoy.work?.policy?.catalog) continue;
       const owner = state.placement?.owner;
       const isOwnerHeard = (bolt === null || bolt === owner) && !answer.missing.some((one) => one.bolt === owner);
-      this.#owed.push({ ...state, envoy, sent, isDelivered: result === "delivered", isOwnerHeard, busyUs });
+      const isDelivered = result === "delivered";
+      const progress = { busyUs, checkIn: "none", isRedirected: false } as const;
+      this.#owed.set(envoy, [
+        ...(this.#owed.get(envoy) ?? []),
+        { ...state, envoy, sent, isDelivered, isOwnerHeard, ...progress },
+      ]);
     }
   }
 
@@ -94,32 +107,53 @@ export class Pushes implements Judge {
       this.#scene.fail("P1", null, `${envoy.hostname} runs for a push that was refused or a dry run`);
   }
 
+  onAgent(envoy: SimEnvoy, _act: AgentAct, message?: AgentRequest | AgentReply): void {
+    if (message === undefined || this.#owed.size === 0) return;
+    for (const owed of this.#owed.get(envoy) ?? []) {
+      if (message.type === "check-in" && owed.checkIn === "none") owed.checkIn = "asked";
+      if ((message.type !== "same" && message.type !== "policy") || owed.checkIn !== "asked") continue;
+      owed.checkIn = "served";
+      owed.busyUs = this.#scene.world.loop.nowUs;
+    }
+  }
+
+  onBoltReply(envoy: SimEnvoy, by: SimProcess, _request: AgentRequest, reply: AgentReply): void {
+    if (reply.type !== "placed") return;
+    for (const owed of this.#owed.get(envoy) ?? []) owed.isRedirected ||= by.id !== owed.placement?.owner;
+  }
+
   check(): void {
-    if (this.#owed.length === 0) return;
+    for (const [envoy, all] of this.#owed) {
+      const left = all.filter((owed) => this.#isOpen(owed) && this.#hasTime(owed));
+      if (left.length === 0) this.#owed.delete(envoy);
+      else this.#owed.set(envoy, left);
+    }
+  }
+
+  /** False once the machine should have run, which is then judged. */
+  #hasTime(owed: Owed): boolean {
     const { world, scenario } = this.#scene;
-    this.#owed = this.#owed.filter((owed) => this.#isOpen(owed));
+    const { envoy, sent, hostname, checkIn, isDelivered, placement } = owed;
     const { latency, between = latency } = scenario.network;
     const pauseUs = this.#publications.hasAuthors() ? signedPauseUs : 0;
     const soonUs = 2 * runUs + pauseUs + 50 * Math.max(latency.max, between.max);
-    for (const owed of this.#owed) if (owed.envoy.isFetching) owed.busyUs = world.loop.nowUs;
-    const late = this.#owed.find(({ sent, isDelivered, envoy, placement, busyUs }) => {
-      const isLate = isDelivered && world.loop.nowUs > busyUs + soonUs;
-      return isLate && envoy.placement() === placement && isCalmSince(this.#scene, sent.sentUs);
-    });
-    if (late === undefined || serverOf(this.#scene, late.envoy) === undefined) return;
-    this.#owed = [];
-    this.#scene.fail("P2", late.sent.to, `${late.hostname} does not run, although the push was delivered`);
-  }
-
-  audit(audit: Audit): void {
-    if (spareUs(audit) < 3 * this.#scene.scenario.bolts.checkin) return;
-    for (const owed of this.#owed) {
-      if (!this.#isOpen(owed) || serverOf(this.#scene, owed.envoy) === undefined) continue;
+    if (envoy.isFetching || envoy.isAsking) owed.busyUs = world.loop.nowUs;
+    if (world.loop.nowUs <= owed.busyUs + soonUs) return true;
+    if (checkIn === "served") {
       if (this.#mayBeLost(owed)) this.#scene.excuse(pushLost);
       else if (!owed.isOwnerHeard && this.#mayBeCountedTwice()) this.#scene.excuse(countedTwice);
       else
-        this.#scene.fail("P2", owed.sent.to, `${owed.hostname} never runs for the push at ${owed.sent.sentUs / 1e6}s`);
+        this.#scene.fail(
+          "P2",
+          sent.to,
+          `${hostname} is served, and does not run for the push at ${sent.sentUs / 1e6}s`,
+        );
+      return false;
     }
+    const isDue = isDelivered && envoy.placement() === placement && serverOf(this.#scene, envoy) !== undefined;
+    if (!isDue || !isCalmSince(this.#scene, sent.sentUs)) return true;
+    this.#scene.fail("P2", sent.to, `${hostname} does not run, although the push was delivered`);
+    return false;
   }
 
   /** An agent that starts runs in any case. */
@@ -129,7 +163,7 @@ export class Pushes implements Judge {
   }
 
   /** A bolt may also take a push for a machine that has failed over from it a moment before. */
-  #mayBeLost({ envoy, sent, placement, isDelivered }: Owed): boolean {
+  #mayBeLost({ envoy, sent, placement, isDelivered, isRedirected }: Owed): boolean {
     const { history, world } = this.#scene;
     const hasClone =
       world.processes.filter(({ id }) => id === placement?.owner).length > 1 ||
@@ -140,7 +174,7 @@ export class Pushes implements Judge {
           (event.until ?? Infinity) >= sent.sentUs &&
           isMatch(event.envoys, envoy.hostname),
       );
-    const hasFailedOver = envoy.placement()?.fence !== (isDelivered ? placement?.fence : 0);
+    const hasFailedOver = isRedirected || envoy.placement()?.fence !== (isDelivered ? placement?.fence : 0);
     return hasFailedOver || hasClone || history.rewinds.some(({ atUs }) => atUs >= sent.sentUs);
   }
 

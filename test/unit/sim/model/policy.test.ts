@@ -4,6 +4,7 @@ import { changesBetween } from "../../../../sim/model/policy/changes-twin.ts";
 import { policyContaining } from "../../../../sim/scenario/publish.ts";
 import { filesOfEdition, policyOf } from "../../../../sim/scenario/sample-crates.ts";
 import type { ScenarioRun } from "../../../../sim/scenario/scenario-run.ts";
+import type { AgentAct } from "../../../../sim/world/context.ts";
 import type { SimEnvoy } from "../../../../sim/world/envoy.ts";
 import { appliedRun } from "../../../../sim/world/machine.ts";
 import type { AgentReply, AgentRequest } from "../../../../src/core/fleet-model/agent.ts";
@@ -93,7 +94,16 @@ test("SM-9 a machine that a push was delivered to has to run", () => {
     const order = { type: "push", bolt: null, choice: { type: "all" }, dryRun: false } as const;
     answering(order, { type: "pushed", report, missing: [], dryRun: false })(run);
   };
-  expect(violationsAfter(push, 100)).toContain("does not run, although the push was delivered");
+  expect(violationsAfter(push, 100)).toContain("does not run for the push");
+});
+
+test("SM-9 an agent has to check in after a push, and to cut only a withdrawn run short", () => {
+  const acting =
+    (...acts: AgentAct[]) =>
+    (run: ScenarioRun): void =>
+      acts.forEach((act) => run.world.onAgent?.(machineOf(run), act));
+  expect(violationsAfter(acting("is pushed"), 100)).toContain("does not check in after a push");
+  expect(violationsAfter(acting("applies", "cuts its run short", "has applied"))).toContain("cuts short a run");
 });
 
 test("SM-9 an export has to be the served version", () => {

@@ -1,0 +1,53 @@
+/**
+ * P2 for what interrupts an agent. After a push it checks in, at once or when its request has ended. It cuts a run
+ * short exactly when its bolt gives it another catalog and says that a rollback has withdrawn the run's version.
+ */
+import type { HeldPolicy } from "../../../src/core/agent/machine.ts";
+import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
+import type { AgentAct } from "../../world/context.ts";
+import type { SimEnvoy } from "../../world/envoy.ts";
+import type { Judge, Scene } from "../judge.ts";
+import { Followed } from "./patience.ts";
+
+interface Watched {
+  /** The life in which it has taken a push that no check-in has followed, and the checks that found it idle since. */
+  push: { readonly life: number; idle: number } | null;
+  run: { readonly policy: HeldPolicy; isWithdrawn: boolean; isCut: boolean } | null;
+}
+
+export class Interruptions implements Judge {
+  readonly #scene: Scene;
+  readonly #followed = new Followed<Watched>(() => ({ push: null, run: null }));
+
+  constructor(scene: Scene) {
+    this.#scene = scene;
+  }
+
+  onAgent(envoy: SimEnvoy, act: AgentAct, message?: AgentRequest | AgentReply): void {
+    const watched = act === "applies" ? this.#followed.of(envoy) : this.#followed.states.get(envoy);
+    if (watched === undefined) return;
+    const { run } = watched;
+    if (act === "is pushed") watched.push = { life: envoy.life(), idle: 0 };
+    else if (act === "asks" && message?.type !== "report") watched.push = null;
+    else if (act === "applies") {
+      const policy = envoy.work?.policy;
+      watched.run = policy ? { policy, isWithdrawn: false, isCut: false } : null;
+    }
+    if (run === null) return;
+    if (act === "cuts its run short") run.isCut = true;
+    else if (message?.type === "policy" && message.withdrawn?.includes(run.policy.version) === true)
+      run.isWithdrawn ||= message.catalog?.fingerprint !== run.policy.catalog?.fingerprint;
+    else if (act === "has applied" && run.isCut !== run.isWithdrawn) {
+      const what = run.isCut ? "cuts short a run of a valid" : "carries on with a withdrawn";
+      this.#scene.fail("P2", null, `${envoy.hostname} ${what} version ${run.policy.version}`);
+    }
+  }
+
+  check(): void {
+    for (const [envoy, watched] of this.#followed.states) {
+      const { push } = watched;
+      if (push?.life !== envoy.life() || envoy.isAsking || envoy.saved === null || ++push.idle !== 2) continue;
+      this.#scene.fail("P2", null, `${envoy.hostname} does not check in after a push`);
+    }
+  }
+}
