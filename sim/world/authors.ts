@@ -95,7 +95,8 @@ export class SimAuthors {
     const authors = listed.map((key) => ({ name: authorOf(key), key: keyOf(key).text }));
     const bytes = listBytes({ number, after: hashes, need, authors });
     const hash = sha256Hex(bytes);
-    this.lists.set(hash, { hash, number, need, keys: listed, after });
+    // Two authors may write the same list.
+    if (!this.lists.has(hash)) this.lists.set(hash, { hash, number, need, keys: listed, after });
     return { bytes, signatures: [] };
   }
 

@@ -61,8 +61,11 @@ export class Answers implements Judge {
       const odd = versions.find(({ tree, isHeld }) => isHeld !== kept.has(tree));
       if (odd !== undefined) fail(`${odd.isHeld ? "still holds" : "has lost"} version ${odd.version}`);
       const contents = [...kept].map((tree) => publications.contentOf(tree));
-      const named = new Set(contents.flatMap((one) => (one === null ? [] : filesOf(one))).map(({ digest }) => digest));
-      const stored = [...server.disk.files.held.keys()];
+      const named = filesIn(contents);
+      // A founder keeps its former versions until the spanner has another one, to know what they had withdrawn.
+      const former = publications.all.filter((one) => one.answer?.row === null && served.tree === versions[0]?.tree);
+      const spared = filesIn(former.map(({ tree }) => publications.contentOf(tree)));
+      const stored = [...server.disk.files.held.keys()].filter((digest) => named.has(digest) || !spared.has(digest));
       if (!contents.includes(null) && (stored.length !== named.size || !stored.every((digest) => named.has(digest))))
         fail("names other files than the bolt has stored");
     }
@@ -264,6 +267,10 @@ export class Answers implements Judge {
         !this.#publications.mayBeVoid(one),
     );
   }
+}
+
+function filesIn(policies: readonly (Policy | null)[]): ReadonlySet<string> {
+  return new Set(policies.flatMap((one) => (one === null ? [] : filesOf(one))).map(({ digest }) => digest));
 }
 
 function isValid({ lines, crates, sources }: Policy): boolean {
