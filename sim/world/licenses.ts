@@ -23,6 +23,7 @@ import {
   type Tier,
 } from "../../src/core/rooms/license/terms.ts";
 import { epochMs } from "./clock.ts";
+import type { LicenseReport } from "../../src/core/protocol/license.ts";
 
 /**
  * `mailed`: a mail program has wrapped its lines. `unbound`: it fits any machine. `other-machine` and `other-card`: it
@@ -101,4 +102,12 @@ export function chooseLicense(
 
 function fingerprintOf(name: string, card: number): MachineFingerprint {
   return machineFingerprint({ machineId: name, mac: `02:00:00:00:00:0${card}`, caSpki: name });
+}
+
+/** The seats of a license that an operator orders: a fixed number, or some more than a running server counts. */
+export function nodesOf(
+  { nodes, spare }: { readonly nodes: number; readonly spare?: number | undefined },
+  report: LicenseReport | null,
+): number {
+  return spare === undefined || report === null ? nodes : Math.max(1, report.counted + report.expected + spare);
 }

@@ -6,6 +6,7 @@
  */
 import { Bolt } from "../../src/core/bolt/bolt.ts";
 import type { Boot, Keyring } from "../../src/core/bolt/machine.ts";
+import type { LicenseReport } from "../../src/core/protocol/license.ts";
 import type { StatusReport } from "../../src/core/protocol/status.ts";
 import { Bug } from "../../src/core/kernel/assert.ts";
 import type { BoltId } from "../../src/core/kernel/id.ts";
@@ -145,6 +146,11 @@ export class SimProcess implements Endpoint {
   /** Whether a write of this process has failed, so that all later ones do. Its bolt may not have heard of it yet. */
   hasFailedWrite(): boolean {
     return this.#failedEpoch === this.#epoch;
+  }
+
+  /** Its answer to `license explain`, as of its last step. */
+  license(): LicenseReport | null {
+    return this.bolt()?.checkFacts().time ?? null;
   }
 
   beaconAgeMs(author: BoltId): number | null {

@@ -282,5 +282,5 @@ export const enrollmentTheme: Theme = (context) => {
   const first = [own.madeAndUsed, context.random.pick(often), context.random.pick(often)].map((generate, number) => {
     return generate({ ...context, nowMs: context.nowMs + number }) ?? [];
   });
-  return { ...licenses, groups: first, events };
+  return { ...licenses, groups: [...first, ...(licenses.groups ?? [])], events };
 };

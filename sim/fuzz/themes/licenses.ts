@@ -1,7 +1,13 @@
 /** The part of the theme `enrollment` that concerns licenses: few seats, early ends, and replacements. */
 import { tiers } from "../../../src/core/rooms/license/terms.ts";
 import { licenseFiles } from "../../world/licenses.ts";
-import { momentText, type EventGenerator, type GeneratorContext } from "../event-group.ts";
+import {
+  momentText,
+  type EventGenerator,
+  type EventGroup,
+  type GeneratorContext,
+  type TimedEvent,
+} from "../event-group.ts";
 import type { ThemePlan } from "../theme.ts";
 
 /** From ten seats on, the grace of a tenth is at least one machine. */
@@ -40,7 +46,39 @@ const weeksLater: EventGenerator = ({ actors, random, nowMs }) => {
   ];
 };
 
-export function licensePlan({ actors, random, world, nowMs, faultsEndMs }: GeneratorContext): ThemePlan {
+/**
+ * A license is full when its bolt counts, which is each minute after its start. Then it has a little room at the next
+ * count, or much room for long, and is full again. Or it stays full over a restart, until its grace is over.
+ */
+function dipped({ actors, random, nowMs }: GeneratorContext): EventGroup {
+  const bolt = random.pick(actors.members()).name;
+  const countMs = nowMs - (nowMs % 60_000);
+  const install = (afterS: number, seats: { spare: number } | { nodes: number }): TimedEvent => {
+    return { atMs: countMs + 1_000 * afterS, event: { do: "install-license", bolt, alone: true, ...seats } };
+  };
+  const dip = [
+    install(5, { nodes: 2 }),
+    install(56, { spare: 0 }),
+    install(58, { spare: 1 }),
+    install(62, { spare: 0 }),
+  ];
+  const outlasted: EventGroup = [
+    { atMs: countMs + 5_000, event: { fault: "restart", bolt } },
+    { atMs: countMs + 7_000, event: { fault: "clock-jump", bolt, by: "15d" } },
+    install(40, { spare: 0 }),
+  ];
+  const sequel = random.pick([dip, dip, [install(5, { spare: 100 }), install(85, { spare: 0 })], outlasted]);
+  return [
+    install(-16, { spare: 100 }),
+    { atMs: countMs - 15_000, event: { do: "enrol", on: bolt, envoys: 10, hostname: `full{n}.${bolt}.example.com` } },
+    install(-2, { spare: 0 }),
+    install(3, { spare: 0 }),
+    ...sequel,
+  ];
+}
+
+export function licensePlan(context: GeneratorContext): ThemePlan {
+  const { actors, random, world, nowMs, faultsEndMs } = context;
   if (world.isLarge || random.percent(55)) return { events: [explained] };
   const each = Object.fromEntries(
     actors.servers.map(({ name }) => {
@@ -48,5 +86,10 @@ export function licensePlan({ actors, random, world, nowMs, faultsEndMs }: Gener
       return [name, { nodes: random.pick(seats), license_mode: random.pick(["local", "aggregate"] as const), ...ends }];
     }),
   );
-  return { bolts: { each }, events: [explained, explained, replaced, replaced, crowd, crowd, crowd, weeksLater] };
+  const groups = faultsEndMs - nowMs >= 60_000 && random.percent(80) ? [dipped(context)] : [];
+  return {
+    bolts: { each },
+    groups,
+    events: [explained, explained, replaced, replaced, crowd, crowd, crowd, weeksLater],
+  };
 }

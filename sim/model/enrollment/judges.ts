@@ -3,9 +3,10 @@ import { enrollmentUncertain, envoyTakenOut, type AgentReply } from "../../../sr
 import type { SimProcess } from "../../world/process.ts";
 import type { Judge, Scene } from "../judge.ts";
 import { Clocks } from "./clocks.ts";
+import { graceJudge } from "./grace.ts";
 import { Hostnames } from "./hostnames.ts";
 import { licenseChoice } from "./license-choice.ts";
-import { Licenses } from "./licenses.ts";
+import { hasFewSeats, Licenses } from "./licenses.ts";
 import { Machines, type Enroll, type Machine } from "./machines.ts";
 import { auditNewcomers } from "./newcomers.ts";
 import { Grapevine } from "./news.ts";
@@ -79,5 +80,6 @@ export function enrollmentJudges(scene: Scene): Judge[] {
       licenses.audit(audit);
     },
   };
-  return [judge, licenseChoice(scene)];
+  const isGraceFollowed = hasFewSeats(scene.scenario) && scene.scenario.bolts.count <= 20;
+  return [judge, licenseChoice(scene), ...(isGraceFollowed ? [graceJudge(scene)] : [])];
 }

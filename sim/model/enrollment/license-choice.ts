@@ -5,6 +5,7 @@
 import { toMs } from "../../../src/core/kernel/time.ts";
 import type { ScenarioEvent } from "../../scenario/grammar.ts";
 import { epochMs } from "../../world/clock.ts";
+import { nodesOf } from "../../world/licenses.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Judge, Scene } from "../judge.ts";
 import { freeTier, termsOf } from "./license-terms.ts";
@@ -21,7 +22,11 @@ export function licenseChoice(scene: Scene): Judge {
     const { license: before, mode } = server.config;
     const { nodes, expiresMs } = termsOf(before);
     const first = expiresMs === null ? [] : [{ file: "genuine", tier: "commercial", nodes, expiresMs } as const];
-    const added = { ...step, expiresMs: epochMs + Math.ceil(toMs(step.ends) / 1_000) * 1_000 };
+    const added = {
+      ...step,
+      nodes: nodesOf(step, server.license()),
+      expiresMs: epochMs + Math.ceil(toMs(step.ends) / 1_000) * 1_000,
+    };
     const folder = [...(step.alone ? [] : (folders.get(before) ?? first)), added];
     const best = bestOf(folder, mode === "standalone", server.clock.wallMs(scene.world.loop.nowUs));
     const due = best ?? (mode === "standalone" ? freeTier : termsOf(before));

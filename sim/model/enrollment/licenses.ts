@@ -6,6 +6,7 @@ import type { Placement } from "../../../src/core/fleet-model/placement.ts";
 import type { Refusal } from "../../../src/core/kernel/refusal.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { LicenseReport } from "../../../src/core/protocol/license.ts";
+import type { Scenario } from "../../scenario/grammar.ts";
 import { epochMs } from "../../world/clock.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { SentRequest } from "../history.ts";
@@ -37,6 +38,11 @@ interface Claim {
   readonly text: string;
 }
 
+export function hasFewSeats({ bolts, steps }: Scenario): boolean {
+  const limits = [bolts, ...Object.values(bolts.each), ...steps.filter((step) => "nodes" in step)];
+  return limits.some(({ nodes = Infinity }) => nodes <= fewSeats) || steps.some((step) => "spare" in step);
+}
+
 export class Licenses {
   readonly #facts: Facts;
   readonly #held = new Map<SimProcess, Held[]>();
@@ -46,9 +52,7 @@ export class Licenses {
 
   constructor(facts: Facts) {
     this.#facts = facts;
-    const { bolts, steps } = facts.scene.scenario;
-    const limits = [bolts, ...Object.values(bolts.each), ...steps.filter((step) => "nodes" in step)];
-    this.#seats = limits.some(({ nodes = Infinity }) => nodes <= fewSeats) ? new Seats(facts.scene) : null;
+    this.#seats = hasFewSeats(facts.scene.scenario) ? new Seats(facts.scene) : null;
     if (this.#seats !== null) facts.grapevine.watch();
   }
 

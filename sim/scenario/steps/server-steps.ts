@@ -5,7 +5,7 @@ import { toMs } from "../../../src/core/kernel/time.ts";
 import type { BoltConfig } from "../../../src/core/rooms/context.ts";
 import { parseLicense, tiers } from "../../../src/core/rooms/license/terms.ts";
 import { epochMs } from "../../world/clock.ts";
-import { chooseLicense, licenseFiles, simLicense, simLicenseText } from "../../world/licenses.ts";
+import { chooseLicense, licenseFiles, nodesOf, simLicense, simLicenseText } from "../../world/licenses.ts";
 import { name, span } from "../fields.ts";
 import { on, simulatedStep, stepKind } from "./step.ts";
 
@@ -32,6 +32,13 @@ export const serverSteps = [
     fields: {
       bolt: name("The server."),
       nodes: z.number().int().min(1).max(10_000_000).default(1_000_000).describe("How many envoys it allows."),
+      spare: z
+        .number()
+        .int()
+        .min(0)
+        .max(1_000)
+        .optional()
+        .describe("In place of `nodes`: so many more than are counted."),
       ends: span("1s", "36500d").prefault("3650d").describe("When it ends, counted from the beginning."),
       tier: z.enum(tiers).default("commercial").describe("Its tier."),
       file: z.enum(licenseFiles).default("genuine").describe("How the file arrives, or what is wrong with it."),
@@ -41,7 +48,8 @@ export const serverSteps = [
     answers: ["reconfigured"],
     notReal: "real servers of a testbed keep the license that they began with",
     play: (step, simulator) => {
-      const { bolt, id, nodes, tier, file } = step;
+      const { bolt, id, tier, file } = step;
+      const nodes = nodesOf(step, simulator.server(bolt).license());
       const { signatures, loop } = simulator.world;
       const { config, clock } = simulator.server(bolt);
       const terms = { nodes, endsMs: toMs(step.ends), tier };

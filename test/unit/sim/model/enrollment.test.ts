@@ -97,6 +97,17 @@ describe("SM-9: the judges of enrollments", () => {
     expect(found(full)).toEqual([expect.stringContaining("as with 1 seats taken, and 2 were")]);
   });
 
+  it("find a grace that begins anew although the license has stayed full", () => {
+    const steps = ["do: enrol, on: b1, envoys: 9, hostname: 'db{n}.b1.example.com'"];
+    const run = played(steps, "hostnames: 'web*', uses: 1", "late", ", nodes: 10");
+    const server = run.bolt("b1");
+    run.model.check();
+    const real = required(server.license(), "b1 runs");
+    server.license = () => ({ ...real, blockedAtMs: (real.blockedAtMs ?? 0) + 1 });
+    run.model.check();
+    expect(found(run)).toContain("P6 moves the end of its grace, and was never below 90%");
+  });
+
   it("find a list that lacks a token, and a wrong stage of a license", () => {
     const emptied = (real: AdminAnswer): AdminAnswer => (real.type === "token-list" ? { ...real, tokens: [] } : real);
     expect(answer(played([]), { type: "token-list" }, emptied)).toEqual(["P6 lists not all open tokens"]);
