@@ -1,5 +1,6 @@
 /** Generates the events of the topic `policy`: publications, edited machines, failing resources, compared answers. */
-import { configEvents } from "./config-events.ts";
+import { choosyMoves } from "./choosy-moves.ts";
+import { configEvents, restoredFolder } from "./config-events.ts";
 import { momentText, momentAfter, type EventGenerator } from "./event-group.ts";
 import { missedPublishes } from "./missed-publishes.ts";
 import type { Theme } from "./theme.ts";
@@ -45,7 +46,8 @@ const missed: EventGenerator = (context) => {
 };
 
 /** In some spanners one bolt accepts the policies of some others only. */
-export const policyTheme: Theme = ({ actors, random, world }) => {
+export const policyTheme: Theme = (context) => {
+  const { actors, random, world } = context;
   const events = [
     published,
     rolledBack,
@@ -58,9 +60,11 @@ export const policyTheme: Theme = ({ actors, random, world }) => {
     missed,
     missed,
     ...configEvents,
+    // After a restore less can be known of any answer, so most runs have none.
+    ...(random.percent(20) ? [restoredFolder, restoredFolder] : []),
   ];
-  if (world.shape !== "spanner" || !random.percent(10)) return { events };
+  if (world.shape !== "spanner" || !random.percent(15)) return { events };
   const choosy = random.pick(actors.others(actors.anchor));
   const accept = actors.others(choosy).flatMap((one) => (one === actors.anchor || random.percent(30) ? one.name : []));
-  return { bolts: { each: { [choosy.name]: { accept } } }, events };
+  return { bolts: { each: { [choosy.name]: { accept } } }, groups: choosyMoves(context, choosy.name, accept), events };
 };

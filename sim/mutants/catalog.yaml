@@ -68,8 +68,8 @@ tokens:
     bug: A bearer invite is good after a restart of its minter.
     about: invites
     in: src/core/rooms/membership/claim-check.ts
-    replace: invite.incarnation !== world.incarnation
-    with: "false"
+    replace: invite.incarnation === world.incarnation
+    with: "true"
 
 gossip:
   no-jump:
@@ -358,8 +358,8 @@ outside:
     bug: "Breaks: An enrollment token for N machines admits at most N."
     about: fleet
     in: src/core/rooms/envoys/enrollment/enrollment.ts
-    replace: return spent < count ? null
-    with: return spent <= count ? null
+    replace: if (spent < count ||
+    with: if (spent <= count ||
   rollback-to-wrong-version:
     bug: "Breaks: A rollback to version N makes the content of version N live."
     about: policy
