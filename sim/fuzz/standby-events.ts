@@ -129,6 +129,23 @@ const failoverBehind: EventGenerator = (context) => {
   return random.percent(75) ? [...events, fix] : events;
 };
 
+/** Both servers let a machine in under one hostname during a split. Once they have met, an operator removes one. */
+const namedTwice: EventGenerator = (context) => {
+  const { random, nowMs, faultsEndMs } = context;
+  const endMs = reserve(primary, context, 12_000, 15_000);
+  if (endMs === null || endMs < nowMs + 12_000) return null;
+  const hostname = `twice${nowMs}.b1.example.com`;
+  const removal = { do: "take-out", on: random.pick([primary, standby]), envoy: hostname, by_key: true } as const;
+  return [
+    { atMs: nowMs, event: { fault: "partition", groups: [[primary], [standby]], until: momentText(endMs) } },
+    { atMs: nowMs + 100, event: { do: "enrol", on: primary, hostname } },
+    { atMs: nowMs + 8_000, event: { do: "promote", on: standby } },
+    { atMs: nowMs + 9_000, event: { do: "enrol", on: standby, hostname } },
+    { atMs: Math.min(endMs + 45_000, faultsEndMs + repairMs), event: removal },
+    { atMs: faultsEndMs + repairMs, event: { do: "return", on: primary, bolt: primary } },
+  ];
+};
+
 /** The standby is promoted although it has missed publishes. */
 const behind: EventGenerator = (context) =>
   missedPublishes(context, primary, standby, { do: "promote", on: standby }, 4_000);
@@ -271,6 +288,7 @@ export function standbyEvents(loser: string): readonly EventGenerator[] {
     restore,
     restore,
     switchover,
+    namedTwice,
     reseeded,
     resynced,
     fork,

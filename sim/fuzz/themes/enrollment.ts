@@ -97,6 +97,36 @@ class EnrollmentEvents {
     return [...made, this.#revoke(context, token, nowMs), this.#use(context, token, laterMs(context, nowMs), 1)];
   };
 
+  /** A token is revoked by its text while its maker is off. */
+  readonly revokedForMaker: EventGenerator = (context) => {
+    const { actors, random, nowMs, faultsEndMs } = context;
+    const [token, made] = this.#newToken(context);
+    const maker = actors.idle(nowMs).find(({ name }) => name === token.maker);
+    const on = maker === undefined ? undefined : random.pickAny(actors.others(maker))?.name;
+    const endMs = nowMs + 6_000;
+    if (maker === undefined || on === undefined || endMs > faultsEndMs) return [made];
+    maker.busyUntilMs = endMs;
+    const revoke = { do: "revoke-token", on, enrollment_token: token.name, by_text: true } as const;
+    return [
+      made,
+      at(nowMs, { fault: "crash", bolt: maker.name, until: momentText(endMs) }),
+      at(nowMs + 500, random.percent(50) ? { ...revoke, dry_run: "first" } : revoke),
+      this.#use(context, token, laterMs(context, nowMs + 500), 1),
+    ];
+  };
+
+  /** After a restore an operator ends the warning of the shortened journal at a witness, which then restarts. */
+  #verified({ actors, random, nowMs, faultsEndMs }: GeneratorContext, restoredMs: number): TimedEvent[] {
+    const witness = random.pickAny(actors.idle(nowMs));
+    const endMs = restoredMs + 12_000;
+    if (witness === undefined || endMs > faultsEndMs || random.percent(60)) return [];
+    witness.busyUntilMs = endMs;
+    return [
+      at(endMs - 4_000, { do: "verify-journals", on: witness.name, since: momentText(endMs - 5_000) }),
+      at(endMs, { fault: "restart", bolt: witness.name }),
+    ];
+  }
+
   readonly asked: EventGenerator = (context) => {
     const { random, nowMs } = context;
     const on = anyBolt(context);
@@ -176,6 +206,7 @@ class EnrollmentEvents {
         : this.#use(context, token, meanwhile(), token.uses),
       at(restoredMs, { do: "restore", bolt, backup, keep_config: random.percent(50) }),
       this.#use(context, token, laterMs(context, restoredMs), 1),
+      ...this.#verified(context, restoredMs),
     ];
     if (envoy === undefined) return events;
     const outMs = meanwhile();
@@ -250,7 +281,14 @@ class EnrollmentEvents {
       ...(random.percent(25) ? [at(nowMs + 600, { do: "enrol", on, hostname: envoy })] : []),
       at(removedMs, { do: "remove", on, bolt, recovery: true }),
       at(removedMs + 500, { fault: "power-cut", bolt }),
-      at(removedMs + 1_000, { do: "undo-removals", on, bolt, cut, ...(random.percent(50) && { within: "36500d" }) }),
+      at(removedMs + 1_000, {
+        do: "undo-removals",
+        on,
+        bolt,
+        cut,
+        ...(random.percent(50) && { within: "36500d" }),
+        ...(random.percent(50) && { dry_run: "first" }),
+      }),
       at(Math.max(removedMs, faultsEndMs) + 30_000, { do: "remove", on, bolt, recovery: true }),
     ];
   };
@@ -296,6 +334,7 @@ export const enrollmentTheme: Theme = (context) => {
     ...often,
     ...often,
     own.usedLater,
+    own.revokedForMaker,
     own.twoHistories,
     own.stranger,
     own.undone,

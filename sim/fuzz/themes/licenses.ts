@@ -51,7 +51,10 @@ const weeksLater: EventGenerator = ({ actors, random, nowMs }) => {
  * count, or much room for long, and is full again. Or it stays full over a restart, until its grace is over.
  */
 function dipped({ actors, random, nowMs }: GeneratorContext): EventGroup {
-  const bolt = random.pick(actors.members()).name;
+  const server = random.pickAny(actors.idle(nowMs));
+  if (server === undefined) return [];
+  server.busyUntilMs = nowMs + 8_000;
+  const { name: bolt } = server;
   const countMs = nowMs - (nowMs % 60_000);
   const install = (afterS: number, seats: { spare: number } | { nodes: number }): TimedEvent => {
     return { atMs: countMs + 1_000 * afterS, event: { do: "install-license", bolt, alone: true, ...seats } };

@@ -40,6 +40,39 @@ const comparison: EventGenerator = ({ actors, random, nowMs }) => {
   ];
 };
 
+/** A disk fails, and an operator tries orders at that bolt, each with its dry run. */
+const unwritable: EventGenerator = ({ actors, random, nowMs, faultsEndMs }) => {
+  const server = random.pickAny(actors.idle(nowMs));
+  if (server === undefined || nowMs + 1_000 > faultsEndMs) return null;
+  server.busyUntilMs = nowMs + 10_000;
+  const { name: on } = server;
+  const hostname = `unwritten-${nowMs}.example.com`;
+  const orders = [
+    { do: "make-token", on, as: `unwritten-${nowMs}`, hostnames: "*" },
+    { do: "invite", on, as: `uninvited-${nowMs}` },
+    { do: "pin", on, hostname, to: on },
+    { do: "publish", on, says: hostname },
+    { do: "drain", on, bolt: on },
+    { do: "push", on, bolt: on },
+  ] as const;
+  const fault: EventInput = {
+    fault: random.pick(["disk-full", "disk-read-only"] as const),
+    bolt: on,
+    until: momentText(nowMs + 1_000),
+  };
+  return [
+    { atMs: nowMs, event: fault },
+    { atMs: nowMs + 1, event: { do: "pin", on, hostname, to: on } },
+    ...orders.map((order, at) => ({ atMs: nowMs + 100 * (at + 1), event: { ...order, dry_run: "first" } }) as const),
+  ];
+};
+
+/** Two bolts publish one content at the same moment, which is no conflict. */
+function twinPublishes({ actors, random, nowMs }: GeneratorContext): EventGroup {
+  const bolts = [actors.anchor, random.pick(actors.members())];
+  return bolts.map(({ name }) => ({ atMs: nowMs + 1_000, event: { do: "publish", on: name, says: "twice" } }));
+}
+
 function lastingTrouble(context: GeneratorContext): EventGroup {
   const { actors, random, world, nowMs } = context;
   const { name: bolt } = random.pick(actors.members());
@@ -81,5 +114,6 @@ function machinesInTrouble({ actors, random, nowMs }: GeneratorContext): EventGr
 export const troubleTheme: Theme = (context) => {
   const later = { ...context, nowMs: context.faultsEndMs + quietAfterMs };
   const groups = context.world.isLarge ? [] : [lastingTrouble(later), ...machinesInTrouble(later)];
-  return { groups, events: [question, question, question, comparison] };
+  if (context.random.percent(30)) groups.push(twinPublishes(later));
+  return { groups, events: [question, question, question, comparison, unwritable] };
 };

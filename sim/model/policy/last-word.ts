@@ -154,10 +154,14 @@ export class LastWord implements Judge {
   /** Two versions with one number were published without knowledge of each other, and a bolt has to warn of that. */
   #judgeConflict(server: SimProcess, served: ServedPolicy, warns: boolean, peers: readonly SimProcess[]): void {
     const publications = this.#publications;
-    const [live, other] = publications.behind(served);
-    if (live === undefined || other !== undefined || publications.hasAuthors()) return;
-    if (warns && publications.all.every((one) => one === live || live.follows.has(one)))
-      return this.#scene.fail("P2", server, `warns of a conflict, although ${described([live])} knew all others`);
+    const lives = publications.behind(served);
+    if (lives.length === 0 || publications.hasAuthors()) return;
+    // Versions with the same content are no conflict.
+    const isKnown = (one: Publication): boolean =>
+      one.tree === served.tree || lives.every((live) => one === live || live.follows.has(one));
+    if (warns && publications.all.every(isKnown))
+      return this.#scene.fail("P2", server, `warns of a conflict, although ${described(lives)} knew all others`);
+    if (lives.length > 1) return;
     const isRival = (one: Publication): boolean =>
       one.answer?.version === served.version &&
       one.answer.row !== null &&

@@ -1,10 +1,16 @@
 /** The judges of P1 and P10, and of upgrades of agents. */
 import type { Judge, Scene } from "../judge.ts";
+import { keptWarnings } from "./kept-warnings.ts";
 import { NoChange } from "./no-change.ts";
 import { TroubleSeen } from "./trouble-seen.ts";
 import { Upgrades } from "./upgrades.ts";
 
 export function troubleJudges(scene: Scene): Judge[] {
   const hasUpgrades = scene.scenario.steps.some((step) => "do" in step && step.do === "upgrade");
-  return [new NoChange(scene), new TroubleSeen(scene), ...(hasUpgrades ? [new Upgrades(scene)] : [])];
+  return [
+    new NoChange(scene),
+    new TroubleSeen(scene),
+    keptWarnings(scene),
+    ...(hasUpgrades ? [new Upgrades(scene)] : []),
+  ];
 }

@@ -61,6 +61,8 @@ interface Order {
   /** Whether a removal has asked other bolts for the rows of its target, or was passed on to an elder. */
   hasAskedMembers: boolean;
   hasLeftOffer: boolean;
+  /** The refusal that the server knew any write would get, until the order calls another bolt. */
+  knownRefusal: Refusal["code"] | null;
 }
 
 export class NoChange implements Judge {
@@ -86,7 +88,9 @@ export class NoChange implements Judge {
       hasAskedReceiver: false,
       hasAskedMembers: false,
       hasLeftOffer: false,
+      knownRefusal: knownRefusalOf(sent.to),
     };
+    if (dry !== null && dry.knownRefusal !== order.knownRefusal) order.knownRefusal = null;
     this.#orders.set(sent, order);
     const isSmall = this.#scene.world.processes.length <= statusServersMax;
     const before = isSmall && !sent.to.isPaused() ? sent.to.status() : null;
@@ -100,6 +104,7 @@ export class NoChange implements Judge {
           this.#onChange(order, `a change of the status of ${server.name}`);
       },
       onCall: (type) => {
+        order.knownRefusal = null;
         order.hasAskedReceiver ||= ["join-order", "offer-envoy", "offer-expected"].includes(type);
         order.hasAskedMembers ||= type === "heads" || type === "remove";
       },
@@ -125,6 +130,9 @@ export class NoChange implements Judge {
     if ("dryRun" in answer && answer.dryRun) this.#fail(order, "was no dry run, and its answer says that it was");
     this.#judgeChange(order);
     if (order.hasLeftOffer && outcomeOf(sent) === "refused") this.#scene.excuse(offerLeft);
+    const isForeseen = answer.type === "refused" && answer.refusal.code === order.knownRefusal && !order.isDisturbed;
+    if (isForeseen && order.preview !== null && order.preview.type !== "refused")
+      this.#fail(order, `is refused with ${order.knownRefusal}, which its dry run knew and did not say`);
     const difference = order.preview === null || order.isDisturbed ? null : differenceOf(order.preview, answer);
     if (difference === null) return;
     if (answer.type === "refused" && order.hasAskedReceiver) this.#scene.excuse(targetNotAsked);
@@ -168,6 +176,11 @@ export class NoChange implements Judge {
   #fail({ sent }: Order, text: string): void {
     this.#scene.fail("P1", sent.to, `the order ${sent.request.type} of ${sent.sentUs / 1e6}s ${text}`);
   }
+}
+
+function knownRefusalOf(server: SimProcess): Refusal["code"] | null {
+  const { storeFailed = null, isStalled = false } = server.outline() ?? {};
+  return storeFailed !== null ? "STORAGE_READONLY" : isStalled ? "STANDBY_AWAITED" : null;
 }
 
 /** Whether the status differs in something that neither time nor a look at it changes. */

@@ -30,6 +30,7 @@ export class PairShown {
     if (lostDatabase !== undefined || (phase !== "member" && phase !== "standalone")) return;
     judgePair(look, world);
     this.#judgeStall(look);
+    judgeConflicts(look, world);
   }
 
   /** Writes that have waited for the standby for five seconds are shown, and only these. */
@@ -86,6 +87,16 @@ function judgeLag(look: Look, standby: SimProcess): void {
     return isWritten && agoUs > lagUs && around.nowUs - sent.sentUs < spanUs;
   });
   if (isBehind) expectCheck(look, "copy", "the standby has lacked a write for more than a minute");
+}
+
+/** The warning of one hostname at both servers ends when the wrong machine is removed. */
+function judgeConflicts({ status, around, history, expect }: Look, world: SimWorld): void {
+  const conflicts = status.pair?.conflicts ?? [];
+  if (conflicts.length === 0 || !around.isAtRest()) return;
+  if (!history.requests.some((sent) => sent.request.type === "take-out" && outcomeOf(sent) === "confirmed")) return;
+  const shared = world.processes.flatMap((one) => one.status()?.sharedHostnames ?? []);
+  for (const { hostname } of conflicts)
+    expect(shared.includes(hostname), () => `warns of two machines named ${hostname}, which no bolt serves twice`);
 }
 
 /** What a primary says of a copy to which nothing has happened for long. */
