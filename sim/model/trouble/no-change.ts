@@ -43,7 +43,7 @@ const cutNotGathered = declareExcuse({
   name: "a dry run of a removal does not collect the bolt's last rows",
   of: "P1",
   page: "SCRIPTING.md",
-  says: "The dry run of `spanner bolt remove` asks no other bolt, so the removal may get a later cut, or another signer.",
+  says: "The dry run of `spanner bolt remove` asks no other bolt, so the removal may get a later cut or another signer, or be refused.",
   shownBy: { none: "The answer to the order says it." },
 });
 
@@ -143,7 +143,8 @@ export class NoChange implements Judge {
       ofSignatures.has(answer.refusal.code)
     )
       this.#scene.excuse(notSignedYet);
-    else if (order.hasAskedMembers && /^in removed\.(?:cut|by)/u.test(difference)) this.#scene.excuse(cutNotGathered);
+    else if (order.hasAskedMembers && (answer.type === "refused" || /^in removed\.(?:cut|by)/u.test(difference)))
+      this.#scene.excuse(cutNotGathered);
     else this.#fail(order, `answers otherwise than its dry run: ${difference}`);
   }
 

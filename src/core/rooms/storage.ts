@@ -44,3 +44,12 @@ export function failedWrite(why: StoreFailure): Refusal {
     next: "vigocli doctor on the server; when its disk takes writes again, check whether the change was made",
   };
 }
+
+/** The refusal of an order that takes several writes, of which one has failed and an earlier one may be on disk. */
+export function failedLaterWrite(why: StoreFailure): Refusal {
+  return {
+    code: "STORAGE_UNCERTAIN",
+    message: `A part of the change may be on disk, but the disk then took no more writes (${why}).`,
+    next: "vigocli doctor on the server; when its disk takes writes again, repeat the command",
+  };
+}

@@ -16,7 +16,7 @@ import type { SavedState } from "../../protocol/durable.ts";
 import type { CallId, Ahead, World } from "../context.ts";
 import { aheadOf, tellHeldVersions } from "./check-in/ahead.ts";
 import type { Room, Handlers, OutcomeHandlers } from "../room.ts";
-import { failedWrite } from "../storage.ts";
+import { failedLaterWrite, failedWrite } from "../storage.ts";
 import { checkIn, storeAllPresence, storePresence } from "./check-in/check-in.ts";
 import { waitReply } from "./check-in/replies.ts";
 import { onRunFailed, onRunStored, takeReport } from "./check-in/reported-runs.ts";
@@ -343,7 +343,8 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
         run: ({ call, envoy }, why) => onRunFailed(room, call, envoy, why, ctx),
         "push-stored": (page, why) => pushes.onPushNotStored(room, page, why, ctx),
         "enrollment-token": ({ call }, why) => ctx.refuse(call, failedWrite(why)),
-        revoked: ({ caller }, why) => ctx.refuse(caller.call, failedWrite(why)),
+        revoked: ({ caller, waits = 0 }, why) =>
+          ctx.refuse(caller.call, waits > 0 ? failedLaterWrite(why) : failedWrite(why)),
         drain: (move, why) => moving.onMoveNotStored(room, move, why, ctx),
         rebalance: (move, why) => moving.onMoveNotStored(room, move, why, ctx),
         // The rebalance stays on disk, and ends after the next start.

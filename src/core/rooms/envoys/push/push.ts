@@ -32,7 +32,7 @@ import { limitOf } from "../../../protocol/tiny-limits.ts";
 import { findBolt, nameOf } from "../../../roster/names.ts";
 import type { CallId, World } from "../../context.ts";
 import type { MemberReply } from "../../gather.ts";
-import { failedWrite, whyNoWrites } from "../../storage.ts";
+import { failedLaterWrite, failedWrite, whyNoWrites } from "../../storage.ts";
 import { findEnvoy } from "../records/ledger.ts";
 import { lastKnown } from "../records/lookup.ts";
 import * as refusals from "../refusals.ts";
@@ -113,7 +113,9 @@ export function onPushNotStored(
   for (const envoy of envoys) room.pushes.storing.delete(envoy);
   const job = room.pushes.jobs.get(number);
   room.pushes.jobs.delete(number);
-  if (job !== undefined) refusePush(job.caller, failedWrite(why), ctx);
+  if (job === undefined) return;
+  const isOnlyPage = job.underway === envoys.length && Object.values(job.counts).every((count) => count === 0);
+  refusePush(job.caller, isOnlyPage ? failedWrite(why) : failedLaterWrite(why), ctx);
 }
 
 /** Counts a push that the agent has acknowledged, or has not. */
