@@ -16,7 +16,7 @@ import type { SavedState } from "../../protocol/durable.ts";
 import type { CallId, Ahead, World } from "../context.ts";
 import { aheadOf, tellHeldVersions } from "./check-in/ahead.ts";
 import type { Room, Handlers, OutcomeHandlers } from "../room.ts";
-import { failedWrite } from "../storage.ts";
+import { failedLaterWrite, failedWrite } from "../storage.ts";
 import { checkIn, storeAllPresence, storePresence } from "./check-in/check-in.ts";
 import { waitReply } from "./check-in/replies.ts";
 import { onRunFailed, onRunStored, takeReport } from "./check-in/reported-runs.ts";
@@ -346,9 +346,9 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
           tokens.forgetToken(room, id);
           ctx.refuse(call, failedWrite(why));
         },
-        revoked: ({ caller, token, isNew }, why) => {
+        revoked: ({ caller, token, isNew, waits = 0 }, why) => {
           if (isNew === true) tokens.forgetRevocation(room, token.id);
-          ctx.refuse(caller.call, failedWrite(why));
+          ctx.refuse(caller.call, waits > 0 ? failedLaterWrite(why) : failedWrite(why));
         },
         drain: (move, why) => moving.onMoveNotStored(room, move, why, ctx),
         rebalance: (move, why) => moving.onMoveNotStored(room, move, why, ctx),
