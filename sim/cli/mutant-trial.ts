@@ -30,19 +30,16 @@ export interface MutantReport {
 const start: WorkerStart = { files: [], mode: { bytes: false, realCrypto: false, failsFast: true } };
 
 export async function tryMutant(root: string, mutant: Mutant, [first, last]: Interval): Promise<MutantReport> {
-  const { name, area, bug, about } = mutant;
   const failing: number[] = [];
   let count = 0;
-  const report = (result: MutantReport["result"], found: Partial<MutantReport> = {}): MutantReport => {
-    const unfound = { seeds_to_kill: null, seed: null, oracle: null, text: null };
-    return { name, area, bug, about, result, seeds_played: count, ...unfound, ...found, failing_anyway: failing };
-  };
+  const report = (result: MutantReport["result"], found: Partial<MutantReport> = {}): MutantReport =>
+    mutantReport(mutant, result, { seeds_played: count, failing_anyway: failing, ...found });
   let worker: Worker | undefined;
   try {
     const script = await buildMutant(root, "sim/cli/play-worker.ts", mutant);
     worker = new Worker(script, { eval: true, workerData: start, resourceLimits: playingThread });
     for (let seed = first; seed <= last; seed++) {
-      const order: PlayOrder = { file: topicFor(about, seed), seed, traceTo: null, timeline: "never" };
+      const order: PlayOrder = { file: topicFor(mutant.about, seed), seed, traceTo: null, timeline: "never" };
       count++;
       const played = (await askThread(worker, order, hangMs)) as PlayResult;
       const [violation] = played.report.violations;
@@ -58,6 +55,16 @@ export async function tryMutant(root: string, mutant: Mutant, [first, last]: Int
   } finally {
     await worker?.terminate();
   }
+}
+
+export function mutantReport(
+  mutant: Mutant,
+  result: MutantReport["result"],
+  found: Partial<MutantReport>,
+): MutantReport {
+  const { name, area, bug, about } = mutant;
+  const unfound = { seeds_played: 0, seeds_to_kill: null, seed: null, oracle: null, text: null, failing_anyway: [] };
+  return { name, area, bug, about, result, ...unfound, ...found };
 }
 
 export function topicFor(about: Mutant["about"], seed: number): Topic {

@@ -10,6 +10,7 @@ import { isCheckout } from "../mutants/build.ts";
 import { everyTopic, readCatalog, shippedCatalog, type Mutant } from "../mutants/catalog.ts";
 import { topFolder } from "./files.ts";
 import { topicFor, tryMutant, type MutantReport } from "./mutant-trial.ts";
+import { tryTogether } from "./mutants-together.ts";
 import { format, interval, workers, type Interval, type OutputFormat } from "./option-values.ts";
 
 interface MutantsOptions {
@@ -18,6 +19,7 @@ interface MutantsOptions {
   readonly about?: Mutant["about"];
   readonly seeds: Interval;
   readonly jobs: number;
+  readonly together: boolean;
   readonly output: OutputFormat;
 }
 
@@ -36,6 +38,7 @@ export function addMutants(root: Command): void {
     )
     .option("--catalog <file>", "bugs of your own; their code is run")
     .option("--jobs <n>", "try so many mutants at once; the output stays in order", workers, 1)
+    .option("--together", "plant all in one build, and play each seed once for all; far quicker for many", false)
     .option("-o, --output <format>", "text, json or jsonl", format, "text")
     .addHelpText(
       "after",
@@ -45,7 +48,8 @@ vigosim fuzz. A seed kills the mutant when it fails with the bug and passes with
 
 Examples:
   vigosim mutants --jobs 4
-  vigosim mutants standby --seeds 1..2000`,
+  vigosim mutants standby --seeds 1..2000
+  vigosim mutants --together --about campaign --seeds 1..1000`,
     )
     .action((names: string[], options: MutantsOptions) => mutants(names, options));
 }
@@ -69,7 +73,10 @@ async function mutants(names: readonly string[], options: MutantsOptions): Promi
   if (options.list) for (const { sources: _, ...row } of chosen) print(row, [`${labels(row)} ${row.bug}`]);
   else {
     let killed = 0;
-    for (const trial of limited(chosen, options.jobs, (mutant) => tryMutant(root, mutant, options.seeds))) {
+    const known = options.together ? await tryTogether(root, chosen, options.seeds) : null;
+    const tried = async (mutant: Mutant): Promise<MutantReport> =>
+      known?.get(mutant) ?? tryMutant(root, mutant, options.seeds);
+    for (const trial of limited(chosen, options.jobs, tried)) {
       const report = await trial;
       print(report, [`${labels(report)} ${resultText(report)}`, ...failingLines(report)]);
       if (report.result === "killed") killed++;

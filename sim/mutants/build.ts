@@ -11,7 +11,7 @@ export function isCheckout(root: string): boolean {
 }
 
 /** The text of a CommonJS script that begins at `entry`. Rejects when the mutant does not compile. */
-export async function buildMutant(root: string, entry: string, { sources }: Mutant): Promise<string> {
+export async function buildMutant(root: string, entry: string, { sources }: Pick<Mutant, "sources">): Promise<string> {
   // esbuild starts a native program that lies beside its own files, so it cannot be bundled into vigosim.
   const { build } = createRequire(join(root, "package.json"))("esbuild") as typeof Esbuild;
   const plant: Esbuild.Plugin = {

@@ -39,7 +39,7 @@ test("MU-2 SM-9 oracles kill planted bugs, which reach no file", () => {
   expect([status, files.map((file) => statSync(file).mtimeMs)]).toEqual([0, before]);
 });
 
-test("a mutant that survives, does not compile or throws is not killed", () => {
+test.for([[], ["--together"]])("a mutant that survives, does not compile or throws is not killed %s", (more) => {
   const catalog = join(tempFolder(), "bugs.yaml");
   const edit = { bug: "A bug.", about: "policy", in: "src/core/rooms/incarnation.ts", replace: "above + 1" };
   const restart = {
@@ -49,7 +49,7 @@ test("a mutant that survives, does not compile or throws is not killed", () => {
     exiting: { ...edit, with: "process.exit(0)" },
   };
   writeFileSync(catalog, JSON.stringify({ restart }));
-  const { status, stdout } = mutants("--catalog", catalog, "--seeds", "1..2");
+  const { status, stdout } = mutants("--catalog", catalog, "--seeds", "1..2", ...more);
   expect(stdout).toMatch(
     /SURVIVED 2 seeds\n.*BROKEN: Build failed.*\n.*BROKEN: .*nowhere is not defined\n.*ended with 0.\n0 of 4 killed/u,
   );
