@@ -124,7 +124,7 @@ export class SimWorld {
       },
       onBoltReply: (envoy, by, request, reply) => this.onBoltReply?.(envoy, by, request, reply),
       onRun: (envoy, run) => this.onRun?.(envoy, run),
-      onAgent: (envoy, act) => this.onAgent?.(envoy, act),
+      onAgent: (envoy, act, message) => this.onAgent?.(envoy, act, message),
       onPlaceSaved: (kept) => this.onPlaceSaved?.(kept),
     };
   }
@@ -175,6 +175,7 @@ export class SimWorld {
     const clone = this.#makeEnvoy(original.signer, original.site, original.enrollment);
     this.#twins.add(original.id);
     clone.hostname = original.hostname;
+    clone.aheadMs = original.aheadMs;
     clone.restore(original.image());
     clone.start();
     return clone;
