@@ -25,6 +25,14 @@ export const removerUnknown = declareExcuse({
   shownBy: ["peer NAME", "isolation"],
 });
 
+export const restoredToStandalone = declareExcuse({
+  name: "a bolt is restored to when it was standalone",
+  of: "the final state",
+  page: "BACKUP.md",
+  says: "The server is in no spanner again, and may refuse the machines that it has got since.",
+  shownBy: ["peer NAME"],
+});
+
 export const countedTwice = declareExcuse({
   name: "a bolt has not heard that a machine moved",
   of: "I8, P2",

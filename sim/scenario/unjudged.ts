@@ -1,7 +1,9 @@
 /**
  * Finds the runs that cannot be expected to settle by their end. The oracles of the final state are off for them.
  */
-import { keyUsedTwice, removerUnknown } from "../check/admitted-limits.ts";
+import { isStandalone } from "../../src/core/roster/view.ts";
+import { keyUsedTwice, removerUnknown, restoredToStandalone } from "../check/admitted-limits.ts";
+import type { Excuse } from "../check/excuse.ts";
 import type { SimProcess } from "../world/process.ts";
 import { endOfFault } from "./bounds.ts";
 import type { ScenarioRun } from "./scenario-run.ts";
@@ -35,14 +37,25 @@ export function whyUnjudged({ scenario, world, checker }: ScenarioRun): string |
   const endless = lasting.find(({ at }) => at >= lastHealUs);
   if (endless !== undefined) return `the fault ${endless.fault} never ends`;
   if (lasting.length > 0 && scenario.settle < afterHealUs) return "after a heal, settle has to be at least 5m";
-  const running = world.processes.filter((process) => process.isUp());
+  const excuse = whyApart(world.processes.filter((process) => process.isUp()));
+  if (excuse !== null) checker.excuse(excuse);
+  return excuse?.name ?? null;
+}
+
+/** The limit that keeps the running servers from agreeing until an operator stops one of them. */
+function whyApart(running: readonly SimProcess[]): Excuse | null {
   // Two servers with one key keep overwriting each other's PROFILE.
-  const hasTwins = new Set(running.map(({ id }) => id)).size < running.length;
+  if (new Set(running.map(({ id }) => id)).size < running.length) return keyUsedTwice;
   const members = running.filter((one) => one.outline()?.phase === "member");
-  if (!hasTwins && !members.some((one) => isRemovedByStranger(one, members))) return null;
-  const excuse = hasTwins ? keyUsedTwice : removerUnknown;
-  checker.excuse(excuse);
-  return excuse.name;
+  if (members.some((one) => isRemovedByStranger(one, members))) return removerUnknown;
+  return running.some((one) => isStandaloneAgain(one, members)) ? restoredToStandalone : null;
+}
+
+/** Whether a restored server has the database of a standalone one, while a spanner has it as a member. */
+function isStandaloneAgain(server: SimProcess, members: readonly SimProcess[]): boolean {
+  const own = server.bolt()?.roster.view();
+  if (server.disk.restores === 0 || own === undefined || !isStandalone(own)) return false;
+  return members.some((other) => other !== server && other.bolt()?.roster.view().byId.has(server.id) === true);
 }
 
 /** Whether a member has this server as out by a removal whose signer the server does not know as a member. */

@@ -152,6 +152,9 @@ export class Machines {
     const wasOut = issuer !== undefined && removal?.news.isKnownTo(issuer, sinceUs) === true;
     const isNew = wasOut || !machine.given.has(assignment.hostname);
     machine.given.add(assignment.hostname);
+    // The key is on record under a name that another request, with another token, has asked for.
+    const isOtherName = assignment.hostname !== request.hostname.toLowerCase();
+    if (isOtherName && this.mayBeRenamed(machine)) return null;
     machine.askingSinceUs = null;
     if (!isNew) return null;
     const isFirstReply = !request.again || nowUs - sinceUs < atOnceUs || assignment.placement.generation === 1;
