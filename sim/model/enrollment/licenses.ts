@@ -150,7 +150,8 @@ export class Licenses {
   /** When all is quiet, a bolt in the mode `aggregate` counts each other one as that one counts itself. */
   #judgeOthers(server: SimProcess, { mode, bolts }: LicenseReport, reports: Map<SimProcess, LicenseReport>): void {
     const { scene } = this.#facts;
-    if (mode !== "aggregate") return;
+    // A simulated server that grows keeps the free tier, with which no real bolt starts. It can check no other license.
+    if (mode !== "aggregate" || termsOf(server.config.license) === freeTier) return;
     for (const other of this.#heardBy(server, scene.world.loop.nowUs)) {
       const own = reports.get(other)?.bolts.find(({ bolt }) => bolt === other.id);
       const shown = bolts.find(({ bolt }) => bolt === other.id);

@@ -63,7 +63,10 @@ export class Removals {
     if (removal === null) return;
     const { scene } = this.#facts;
     if (!removal.news.isKnownTo(by, Infinity)) {
-      if (servesBlindly(by)) scene.fail("P2", by, `serves ${envoy.hostname} without any news, and does not say so`);
+      // It may have compared its removals during a stream that carried no heartbeat, and this one came later.
+      const isRestored = scene.history.rewinds.some(({ server, atUs }) => server === by && atUs > removal.order.sentUs);
+      if (isRestored && servesBlindly(by))
+        scene.fail("P2", by, `serves ${envoy.hostname} without any news, and does not say so`);
       return scene.excuse(ignoranceOf([removal.news]));
     }
     const undoings = this.#undoings.filter(
@@ -173,7 +176,7 @@ export class Removals {
   }
 }
 
-/** Whether a restored bolt has heard none of its living peers since its start, and no check warns of that. */
+/** Whether a bolt has heard none of its living peers since its start, and no check warns of that. */
 function servesBlindly(server: SimProcess): boolean {
   const status = server.status();
   const peers =
@@ -181,7 +184,7 @@ function servesBlindly(server: SimProcess): boolean {
       ({ id, marks }) => id !== server.id && !marks.includes("fenced") && !marks.includes("orphaned"),
     ) ?? [];
   const isAlone = peers.length > 0 && peers.every(({ ageMs, linkUp }) => ageMs === null && linkUp !== true);
-  return isAlone && status?.removalsUnchecked !== true && server.disk.restores > 0;
+  return isAlone && status?.removalsUnchecked !== true;
 }
 
 /**
