@@ -134,9 +134,20 @@ export function unconfirmedHere(room: EnvoysRoom, most: number, world: World, te
     if (found.length === most) break;
     if (until <= world.now || (text !== undefined && !isNamed(one, text.toLowerCase()))) continue;
     const isWaiting = !isKnown(room, one, world) || conflictOf(room, one, world) !== null;
-    if (isWaiting) found.push({ ...one, state: "held", placedBy: "route" });
+    if (isWaiting && !isServedAbove(room, one, world)) found.push({ ...one, state: "held", placedBy: "route" });
   }
   return found;
+}
+
+/** Whether some member has taken the agent over since it showed this placement here. */
+function isServedAbove(
+  { ledger }: EnvoysRoom,
+  waiting: Omit<EnvoyLocation, "state" | "placedBy">,
+  world: World,
+): boolean {
+  const rows = world.roster.view().members.flatMap(({ id }) => world.locationsFrom(id, waiting));
+  const served = [ledger.receiptOf(waiting.envoy)?.message ?? [], rows.filter(({ state }) => state === "held")].flat();
+  return served.some(({ placement }) => comparePlacements(placement, waiting.placement) > 0);
 }
 
 function isNamed({ envoy, hostname }: FleetKey, text: string): boolean {

@@ -76,12 +76,12 @@ test("AD-6 T4 a restart of the minter voids its open bearer invites: TOKEN_VOID,
   expect(keysAdmittedBy(ticket.bundle.mint, east.rows())).toEqual([]);
 });
 
-test("AD-6 an incarnation drawn by the running process does not void its invites", () => {
+test("AD-6 a jump to a new incarnation voids the invites of the running process, as other bolts show them", () => {
   const { bench, east, ticket } = founderWithInvite();
   const before = east.incarnation;
   east.receiveBeacon(east.beacon({ incarnation: before + 5_000, number: 1 }));
   expect(east.incarnation).toBeGreaterThan(before + 5_000);
-  expect(codeOf(bench.bolt("one").execute(joinRequest(ticket, east)))).toBe("joined");
+  expect(codeOf(bench.bolt("one").execute(joinRequest(ticket, east)))).toBe("TOKEN_VOID");
 });
 
 test("AD-5 T6 expired: TOKEN_EXPIRED states both times, judged by the bolt that admits", () => {
