@@ -339,9 +339,9 @@ export class SimEnvoy implements AgentPorts {
 
   /** A run begins with fetching the source files that the machine lacks. */
   apply(request: ApplyRequest): void {
-    const { catalogs, loop } = this.#context;
+    const { catalogs } = this.#context;
     this.#context.onAgent(this, "applies");
-    const startedMs = epochMs + this.aheadMs + Math.floor(loop.nowUs / 1_000);
+    const startedMs = this.#wallMs();
     const { catalog } = request;
     const hostname = this.saved?.receipt.message.hostname;
     const refusal = this.#gate?.whyNotHeld(catalog.bytes, hostname ?? "") ?? null;
@@ -363,7 +363,8 @@ export class SimEnvoy implements AgentPorts {
   #endRun({ catalog, version, trigger }: ApplyRequest, made: ApplyResult, startedMs: number): void {
     const isQuiet = made.outcomes.length === 0;
     const tookMs = isQuiet ? 0 : 50 + this.#context.random.below(randomStreams.runs, this.site, 2_000);
-    const applied = appliedRun(made, catalog, version, trigger, { startedMs, tookMs });
+    const fetchedMs = this.#wallMs() - startedMs;
+    const applied = appliedRun(made, catalog, version, trigger, { startedMs, tookMs: fetchedMs + tookMs });
     this.#context.onRun(this, applied);
     if (isQuiet) this.#onApplied(applied);
     else this.#later(tookMs * 1_000, () => this.#onApplied(applied));
@@ -377,6 +378,10 @@ export class SimEnvoy implements AgentPorts {
   #onPush(): void {
     this.#context.onAgent(this, "is pushed");
     this.#driver?.onPush();
+  }
+
+  #wallMs(): number {
+    return epochMs + this.aheadMs + Math.floor(this.#context.loop.nowUs / 1_000);
   }
 
   #onApplied(applied: AppliedRun): void {

@@ -117,8 +117,8 @@ export function judgeEnvoyReadings(evidence: Evidence, readings: readonly Readin
   for (const reading of counts) {
     judgeSources(evidence, "P5", reading);
     const view = viewAt([reading]);
-    if (view !== null) judgeCounts(evidence, reading, view);
     for (const page of pages) if (page.fromUs === reading.fromUs) judgeAgreement(evidence, reading, page);
+    if (view !== null) judgeCounts(evidence, reading, view);
   }
   for (const reading of readingsOf(readings, "envoy-show", "envoy")) judgeShown(evidence, reading);
   for (const reading of readingsOf(readings, "envoy-show", "refused")) judgeUnknown(evidence, reading);

@@ -20,9 +20,13 @@ const lines = [
 
 type Of<Type> = Extract<AdminAnswer, { type: Type }>;
 
-function findings<Type extends AdminAnswer["type"]>(type: Type, falsify: (answer: Of<Type>) => AdminAnswer): string {
+function findings<Type extends AdminAnswer["type"]>(
+  type: Type,
+  falsify: (answer: Of<Type>) => AdminAnswer,
+  played = lines,
+): string {
   const isMeant = (answer: AdminAnswer): answer is Of<Type> => answer.type === type;
-  const { violations } = playLines(lines, {
+  const { violations } = playLines(played, {
     onEvent: ({ at }, { world }) => {
       if (at > 0) return;
       const ask = world.ask.bind(world);
@@ -68,4 +72,32 @@ test("SM-9: P9 finds a watch that repeats entries", () => {
 test("SM-9: P5 finds a refusal for silent bolts while all answer", () => {
   const refusal = { code: "ANSWERS_MISSING", message: "" } as const;
   expect(findings("run", () => ({ type: "refused", refusal, row: null }))).toContain("lacks answers while all is well");
+});
+
+const withDeadBolt = [
+  "name: a dead bolt",
+  "bolts: {count: 2, tier1: 2s, checkin: 10s}",
+  "steps:",
+  "  - {at: 0s, do: found, on: b1}",
+  "  - {at: 1s, do: admit, bolts: b2, by: b1}",
+  '  - {at: 5s, do: enrol, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}',
+  "  - {at: 20s, fault: power-cut, bolt: b2, until: 55s}",
+  '  - {at: 20s, fault: agent-crash, envoys: "*"}',
+  "  - {at: 40s, do: takeover, on: b1, bolt: b2}",
+  "  - {at: 45s, do: count-envoys, on: b1}",
+  "  - {at: 45s, do: read-envoys, on: b1, offset: 0}",
+  "  - {at: 46s, do: take-out, on: b1, envoy: web1.b2.example.com}",
+  "  - {at: 47s, do: read-envoys, on: b1}",
+  "settle: 10s",
+];
+
+test("SM-9: P5 finds a copy that is called young, a count below its list, and a removed machine of a dead bolt", () => {
+  const young = (one: Of<"envoys">): AdminAnswer => ({
+    ...one,
+    bolts: one.bolts.map((bolt) => ({ ...bolt, ageMs: 0 })),
+  });
+  expect(findings("envoys", young, withDeadBolt)).toContain("younger than it is");
+  expect(findings("envoy-counts", (one) => ({ ...one, total: 1 }), withDeadBolt)).toContain("and lists 2");
+  let first: AdminAnswer | undefined;
+  expect(findings("envoys", (one) => (first ??= one), withDeadBolt)).toContain("the bolt that removed it");
 });
