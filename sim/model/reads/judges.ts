@@ -65,8 +65,8 @@ export function readJudges(scene: Scene): Judge[] {
       });
     }
     judgeRefusals(evidence, readings);
-    judgeEnvoyReadings(evidence, readings);
     judgeRemovedMachines(evidence, readings);
+    judgeEnvoyReadings(evidence, readings);
     judgeLastRuns(evidence);
     judgeRunReadings(evidence, readings);
     journals.judge(evidence, readings);
