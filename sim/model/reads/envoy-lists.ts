@@ -11,6 +11,7 @@ import {
   fitsFilter,
   healthAt,
   mayBePromised,
+  mayBeRemoved,
   mayLinger,
   standingOf,
   startUsOf,
@@ -79,7 +80,8 @@ export function boundsOf(
     if (machine.knownUs > view.toUs + 60_000_000) continue;
     if (wasTakenOut(evidence, machine, view.fromUs) && !mayLinger(evidence, machine, view)) continue;
     const standing = standingIn(evidence, machine, view);
-    if (standing !== null && isSettled(evidence, standing, view)) sure.push(standing);
+    if (standing !== null && isSettled(evidence, standing, view) && !mayBeRemoved(evidence, machine, view))
+      sure.push(standing);
     else unsure += machine.stays.length + 1;
   }
   return (passes) => {
@@ -227,7 +229,8 @@ function judgeWalk(evidence: Evidence, walk: Walk<ReadingOf<"envoys", "envoys">>
     const isAfterStart = (offset ?? 0) === 0 || (first !== undefined && compare(first, place) <= 0);
     const isBeforeEnd = last === null || (last !== undefined && compare(place, last) <= 0);
     const isDue = isAfterStart && isBeforeEnd && fitsFilter(filter, factsOf(standing)) === true;
-    if (times === 0 && isDue && !isOutranked(standing)) fail(`lacks ${place.hostname}`);
+    if (times === 0 && isDue && !isOutranked(standing) && !mayBeRemoved(evidence, machine, view))
+      fail(`lacks ${place.hostname}`);
   }
   if (isPlain && (offset ?? 0) === 0 && last === null) judgeMoving(evidence, walk, view, listed);
   if (offset === null) return;
@@ -385,6 +388,7 @@ function judgeUnknown(evidence: Evidence, reading: ReadingOf<"envoy-show", "refu
   for (const machine of evidence.log.machines.values()) {
     const standing = standingOf(evidence, machine, reading);
     if (standing === null || !reading.members.includes(standing.stay.server.id) || isOutranked(standing)) continue;
+    if (mayBeRemoved(evidence, machine, reading)) continue;
     if (standing.stay.hostname === text || (text.length >= 10 && machine.agent.id.startsWith(text)))
       evidence.scene.fail("P5", reading.server, `says that no bolt serves ${standing.stay.hostname}, and one does`);
   }

@@ -8,6 +8,7 @@ import { isSamePlacement } from "../../../src/core/fleet-model/placement.ts";
 import type { AppliedRun, Drift, EnvoyStatus, Run } from "../../../src/core/fleet-model/run.ts";
 import type { EnvoyFilter, EnvoyReport } from "../../../src/core/protocol/envoys.ts";
 import { epochMs } from "../../world/clock.ts";
+import { outcomeOf, type SentRequest } from "../history.ts";
 import type { Scene } from "../judge.ts";
 import { mayHaveStopped, type Acknowledged, type Machine, type MachineLog, type Stay } from "./machine-log.ts";
 import { overlaps, type Span, type Weather } from "./weather.ts";
@@ -155,6 +156,23 @@ export function wasTakenOut({ scene: { history } }: Evidence, machine: Machine, 
     const isBack = machine.enrolledUs > sentUs || (machine.stays.at(-1)?.toUs ?? 0) > doneUs;
     return doneUs < atUs && answer.missing.length === 0 && !isBack && history.rewinds.length === 0;
   });
+}
+
+/** Whether some bolts may know of a removal of the machine, while the one that serves it has not heard of that. */
+export function mayBeRemoved(
+  { scene, weather }: Evidence,
+  { agent, hostnames, enrolledUs }: Machine,
+  span: Span,
+): boolean {
+  const isRemoval = (sent: SentRequest): boolean => {
+    const { request, answer, sentUs } = sent;
+    if (request.type !== "take-out" || request.dryRun || sentUs > span.toUs || outcomeOf(sent) === "refused")
+      return false;
+    if (sentUs < enrolledUs && enrolledUs < span.fromUs) return false;
+    if (answer?.type === "taken-out") return answer.envoy === agent.id;
+    return hostnames.has(request.envoy.toLowerCase()) || agent.id.startsWith(request.envoy);
+  };
+  return scene.history.requests.some(isRemoval) && !weather.isCalm(span);
 }
 
 /**

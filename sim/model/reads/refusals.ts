@@ -10,10 +10,6 @@ function orderOf({ request }: Reading): string | null {
 }
 
 export function judgeRefusals({ scene, weather }: Evidence, readings: readonly Reading[]): void {
-  // The copy of a former member may be wanted for its runs, and not be whole.
-  const mayWantCopy =
-    scene.world.processes.some(({ config }) => config.peers !== undefined) &&
-    scene.history.requests.some(({ request }) => /^(?:remove|leave)$/u.test(request.type));
   const orders = new Map<string, string | null>();
   for (const reading of readings) {
     const { server, request, answer, members } = reading;
@@ -30,7 +26,7 @@ export function judgeRefusals({ scene, weather }: Evidence, readings: readonly R
     if (code === null && (isBadCursor || isBadOffset || isBadVector)) fail("is answered in spite of wrong input");
     if ((code === "CURSOR_INVALID" && isOwnCursor) || (code === "OFFSET_INVALID" && !isBadOffset))
       fail(`gets ${code} for right input`);
-    if (code === "ANSWERS_MISSING" && reading.areAllThere && weather.isCalm(reading) && !mayWantCopy)
+    if (code === "ANSWERS_MISSING" && reading.areAllThere && weather.isCalm(reading))
       fail("lacks answers while all is well");
     if (code === "NOT_A_MEMBER" && members.length > 0) fail("is refused by a member");
     if (cursor !== null && "next" in answer && answer.next === cursor) fail("gets its own cursor back");

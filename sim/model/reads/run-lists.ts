@@ -3,6 +3,7 @@ import { isSamePlacement } from "../../../src/core/fleet-model/placement.ts";
 import type { AppliedRun, Run } from "../../../src/core/fleet-model/run.ts";
 import { compareText } from "../../../src/core/kernel/collections.ts";
 import type { EnvoyId } from "../../../src/core/kernel/id.ts";
+import type { EnvoySource } from "../../../src/core/protocol/envoys.ts";
 import type { RunQuery, RunReport } from "../../../src/core/protocol/runs.ts";
 import { declareExcuse } from "../../check/excuse.ts";
 import type { SimProcess } from "../../world/process.ts";
@@ -71,9 +72,19 @@ export function judgeRunReadings(evidence: Evidence, readings: readonly Reading[
   }
   for (const reading of readingsOf(readings, "run-show", "refused")) {
     if (reading.answer.refusal.code !== "RUN_UNKNOWN") continue;
-    const bolts = reading.members.map(
-      (bolt) => ({ bolt, name: "", source: "live", ageMs: 0, version: null, why: null }) as const,
-    );
+    const isCopyEnough =
+      mayHaveDeadBolt(evidence, reading) && !(reading.areAllThere && evidence.weather.isCalm(reading));
+    const bolts = reading.members.map((bolt): EnvoySource => {
+      const isCopy = isCopyEnough && typeof evidence.scene.world.byId(bolt)?.config.peers?.standby === "string";
+      return {
+        bolt,
+        name: "",
+        source: isCopy ? "cache" : "live",
+        ageMs: isCopy ? Infinity : 0,
+        version: null,
+        why: null,
+      };
+    });
     if (
       dueRuns(evidence, { ...anyRun, ...reading.request }, [{ ...reading, answer: { complete: true, bolts } }]).length >
       0
@@ -182,14 +193,19 @@ function isCopyKept({ scene: { history }, weather }: Evidence, primary: SimProce
   return !wasReseeded && !weather.had(/copy-/u) && history.rewinds.every(({ server }) => server === primary);
 }
 
+function mayHaveDeadBolt({ scene }: Evidence, { toUs }: Span): boolean {
+  return scene.history.requests.some(
+    ({ request, sentUs }) => sentUs <= toUs && /^(?:takeover|promote|remove|leave)$/u.test(request.type),
+  );
+}
+
 /** A copy is enough for a bolt that was declared dead, and for no other. A promoted standby reads its own. */
 function judgeRunSources(evidence: Evidence, reading: Sourced, envoy: string | null): void {
   const { scene, weather } = evidence;
   const { server, answer, fromUs, toUs, members, silent } = reading;
   judgeSources(evidence, "P4", reading);
   const orders = scene.history.requests.filter(({ sentUs }) => sentUs <= toUs);
-  const mayBeDead = orders.some(({ request }) => /^(?:takeover|promote|remove|leave)$/u.test(request.type));
-  if (answer.complete && !mayBeDead && answer.bolts.some(({ source }) => source === "cache"))
+  if (answer.complete && !mayHaveDeadBolt(evidence, reading) && answer.bolts.some(({ source }) => source === "cache"))
     scene.fail("P4", server, "calls runs complete that come from the copy of a bolt that may have more");
   // A copy is not searched for the beginning of a key.
   if (/^[0-9a-f]{10,63}$/u.test(envoy ?? "")) return;

@@ -162,13 +162,6 @@ export function hasAllRuns(sources: readonly EnvoySource[], { roster }: World): 
   );
 }
 
-/** A copy may lack the last runs of a member, and so cannot show that a run is unknown. */
-function namesOfSilent(sources: readonly EnvoySource[], { roster }: World): string[] {
-  const isSilent = ({ bolt, source }: EnvoySource): boolean =>
-    source === "missing" || (source === "cache" && !hasDeparted(roster.view(), bolt));
-  return sources.filter(isSilent).map(({ name }) => name);
-}
-
 export function answerRuns(
   call: CallId,
   pending: PendingRunQuery,
@@ -183,7 +176,8 @@ export function answerRuns(
   const { reports, next } = mergeRuns(parts, pending.query, world);
   if (pending.wanted === "one") {
     const [run] = reports;
-    if (run === undefined) return ctx.refuse(call, refusals.runUnknown(pending.query, namesOfSilent(bolts, world)));
+    const silent = bolts.filter((source) => !hasAllRuns([source], world)).map(({ name }) => name);
+    if (run === undefined) return ctx.refuse(call, refusals.runUnknown(pending.query, silent));
     return ctx.respond(call, { type: "run", run, complete, bolts });
   }
   const silent = bolts.filter(({ source }) => source === "missing").map(({ bolt }) => boltPrefix(bolt));
