@@ -18,7 +18,7 @@ import { membershipTheme } from "./membership-events.ts";
 import { policyTheme } from "./policy-events.ts";
 import { processEvents } from "./process-events.ts";
 import { momentText, type EventGenerator, type EventGroup, type GeneratorContext } from "./event-group.ts";
-import { standbyEvents } from "./standby-events.ts";
+import { namedTwice, standbyEvents } from "./standby-events.ts";
 import { ifItFits, nextGroup, someOf } from "./swarm.ts";
 import { agentFaults, networkFaults, serverFaults } from "./temporary-faults.ts";
 import type { Theme, ThemePlan } from "./theme.ts";
@@ -30,9 +30,15 @@ import { troubleTheme } from "./themes/trouble.ts";
 import { upgradesTheme } from "./themes/upgrades.ts";
 import { drawWorld, usualIntervals, type BoltSettings, type RunSettings, type Shape } from "./world-plan.ts";
 
-const standbyTheme: Theme = ({ world, random }) => ({
-  events: standbyEvents(world.isMutual || random.percent(75) ? "b1" : "b2"),
-});
+const standbyTheme: Theme = (context) => {
+  const { world, random } = context;
+  // This story seldom gets through the faults that come later.
+  const early = random.percent(25) ? namedTwice(context) : null;
+  return {
+    groups: early === null ? [] : [early],
+    events: standbyEvents(world.isMutual || random.percent(75) ? "b1" : "b2"),
+  };
+};
 
 /** The themes that each topic always has. A seed adds a few of the others. */
 const themesByTopic = {

@@ -130,7 +130,7 @@ const failoverBehind: EventGenerator = (context) => {
 };
 
 /** Both servers let a machine in under one hostname during a split. Once they have met, an operator removes one. */
-const namedTwice: EventGenerator = (context) => {
+export const namedTwice: EventGenerator = (context) => {
   const { random, nowMs, faultsEndMs } = context;
   const endMs = reserve(primary, context, 12_000, 15_000);
   if (endMs === null || endMs < nowMs + 12_000) return null;
@@ -288,7 +288,6 @@ export function standbyEvents(loser: string): readonly EventGenerator[] {
     restore,
     restore,
     switchover,
-    namedTwice,
     reseeded,
     resynced,
     fork,
