@@ -13,6 +13,7 @@ import {
   type GeneratorContext,
 } from "../event-group.ts";
 import type { Theme } from "../theme.ts";
+import { forgedLongAgo, outdatedCopy, partlyAdopted, readStories } from "./reads-stories.ts";
 
 type Question = (context: GeneratorContext) => EventInput;
 
@@ -275,8 +276,13 @@ export const readsTheme: Theme = (context) => {
   const spread = Array.from({ length: 4 }, () =>
     asking({ ...context, nowMs: random.between(nowMs, faultsEndMs) }, questions, 0),
   );
+  // These stories are long, or need servers without other faults, so they come first.
+  const opening =
+    actors.members().length > 1 && random.percent(60)
+      ? random.pick([partlyAdopted, partlyAdopted, outdatedCopy, outdatedCopy, forgedLongAgo])(context)
+      : null;
   return {
-    groups: [...(random.percent(85) ? [published] : []), ...spread],
+    groups: [...(random.percent(85) ? [published] : []), ...(opening === null ? [] : [opening]), ...spread],
     events: [
       asked,
       asked,
@@ -289,6 +295,7 @@ export const readsTheme: Theme = (context) => {
       orderedAs,
       switchedOff,
       cutShort,
+      ...readStories,
       ...(random.percent(40) ? [tampered] : []),
       ...(random.percent(10) ? [clockAhead] : []),
     ],
