@@ -30,7 +30,9 @@ export function carelessOrders(
       atMs: Math.min(againMs + random.between(50, 4_000), faultsEndMs),
       event: { do: "follow-advice" },
     };
-    return [[{ atMs: againMs, event: again }], ...(random.percent(40) ? [[advised]] : [])];
+    // A step with an end cannot be moved behind it.
+    const repeated = "until" in event ? [] : [[{ atMs: againMs, event: again }]];
+    return [...repeated, ...(random.percent(40) ? [[advised]] : [])];
   });
 }
 

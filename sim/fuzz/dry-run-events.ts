@@ -12,7 +12,9 @@ export function withDryRuns(groups: readonly EventGroup[], random: ScenarioRando
     // A copy must define no name a second time, and is never earlier than the names that it uses.
     if (!("do" in event) || "as" in event || event.id !== undefined || !isOrder(event)) return [];
     if (!random.percent(share / 2)) return [];
-    return [[{ atMs: atMs + random.between(0, 20_000), event: { ...event, dry_run: true } }]];
+    const laterMs = atMs + random.between(0, 20_000);
+    // A step with an end cannot be moved behind it.
+    return [[{ atMs: "until" in event ? atMs : laterMs, event: { ...event, dry_run: true } }]];
   });
   const previewed = ({ atMs, event }: TimedEvent): TimedEvent =>
     "do" in event && isOrder(event) && event.dry_run === undefined && random.percent(share)

@@ -60,6 +60,7 @@ interface Order {
   hasAskedReceiver: boolean;
   /** Whether a removal has asked other bolts for the rows of its target, or was passed on to an elder. */
   hasAskedMembers: boolean;
+  hasAskedElder: boolean;
   hasLeftOffer: boolean;
   /** The refusal that the server knew any write would get, until the order calls another bolt. */
   knownRefusal: Refusal["code"] | null;
@@ -87,6 +88,7 @@ export class NoChange implements Judge {
       isDisturbed: dry !== null && (dry.isDisturbed || this.#isBesideAnother(sent)),
       hasAskedReceiver: false,
       hasAskedMembers: false,
+      hasAskedElder: false,
       hasLeftOffer: false,
       knownRefusal: knownRefusalOf(sent.to),
     };
@@ -107,6 +109,7 @@ export class NoChange implements Judge {
         order.knownRefusal = null;
         order.hasAskedReceiver ||= ["join-order", "offer-envoy", "offer-expected"].includes(type);
         order.hasAskedMembers ||= type === "heads" || type === "remove";
+        order.hasAskedElder ||= type === "remove";
       },
       onLasting: (server, what, isDone) => {
         if (what === keptOffer && sent.request.type === "reassign" && !sent.request.dryRun) order.hasLeftOffer = true;
@@ -143,7 +146,11 @@ export class NoChange implements Judge {
       ofSignatures.has(answer.refusal.code)
     )
       this.#scene.excuse(notSignedYet);
-    else if (order.hasAskedMembers && (answer.type === "refused" || /^in removed\.(?:cut|by)/u.test(difference)))
+    else if (
+      answer.type === "refused"
+        ? order.hasAskedElder
+        : order.hasAskedMembers && /^in removed\.(?:cut|by)/u.test(difference)
+    )
       this.#scene.excuse(cutNotGathered);
     else this.#fail(order, `answers otherwise than its dry run: ${difference}`);
   }
