@@ -70,6 +70,10 @@ function onNewPolicy(watched: Watched, bolt: Bolt, envoys: readonly SimEnvoy[], 
   const isPassed = ({ row, version }: PublishedPolicy): boolean =>
     row === live.row || (acceptsAll && before.version < version && version <= live.version);
   if (!upToLive.some((one) => one.rollback?.push === true && isPassed(one))) return;
+  // In one step a bolt may load the version that a rollback goes back to, and find that the rollback changes nothing.
+  const isTarget = ({ row, tree, version }: PublishedPolicy): boolean =>
+    row !== live.row && tree === live.digest && version > before.version;
+  if (upToLive.some(isTarget)) return;
   for (const { id } of envoys) {
     const hostname = bolt.served.get(id)?.hostname;
     if (hostname !== undefined && before.fingerprintFor(hostname) !== live.fingerprintFor(hostname))
