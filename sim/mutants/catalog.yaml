@@ -432,3 +432,258 @@ outside:
     in: src/core/agent/delays.ts
     replace: Math.min(firstRetry * 2 ** Math.min(failures, 20), (interval * 2) / 3)
     with: firstRetry * 2 ** Math.min(failures, 20)
+
+# Also chosen without reading an oracle.
+promises:
+  relayed-removal-loses-cut:
+    bug: "Breaks: bolt remove --cut ROW undoes all that the bolt signed after that row, also when a younger bolt forwards the request to an older one."
+    in: src/core/rooms/membership/remove.ts
+    replace: beginRemoval(requester, target, request.cut, null, room, ctx);
+    with: beginRemoval(requester, target, null, null, room, ctx);
+  key-bound-invite-never-expires:
+    bug: "Breaks: an invite, bearer or key-bound, admits no server once its lifetime is over."
+    in: src/core/rooms/membership/claim-check.ts
+    replace: if (world.wallMs >= invite.expiresMs) return
+    with: if (invite.bound === null && world.wallMs >= invite.expiresMs) return
+  only-first-pattern-checked-for-overlap:
+    bug: "Breaks: patterns that overlap those of another active bolt are refused, wherever in the list they stand."
+    in: src/core/roster/routing.ts
+    replace: "if (found !== undefined) return { ...found, pattern: text };"
+    with: "return found && { ...found, pattern: text };"
+  drain-strays-from-named-target:
+    bug: "Breaks: a drain that names a bolt gives each envoy to that bolt and to no other, even if that bolt is away for a while."
+    in: src/core/rooms/envoys/moves/drain.ts
+    replace: 'if (to !== null) return others.has(to) ? { to, reason: "ordered" } : null;'
+    with: 'if (to !== null && others.has(to)) return { to, reason: "ordered" };'
+  rebalance-ignores-policy-accept:
+    bug: "Breaks: only the bolts that policy.accept lists can receive a bolt's envoys, in a rebalance too."
+    in: src/core/rooms/envoys/moves/drain.ts
+    replace: return wrong === null || !accepts(world, wrong.to) ? null
+    with: return wrong === null ? null
+  simultaneous-enrollments-overspend-token:
+    bug: "Breaks: a token lets no more machines enroll at a bolt than its count, even when they ask at the same moment."
+    in: src/core/rooms/envoys/removals/token-uses.ts
+    replace: forgotten + room.ledger.usesOf(id) + room.writing.usesOf(id);
+    with: forgotten + room.ledger.usesOf(id);
+  tokens-outlive-removed-bolt:
+    bug: "Breaks: removing a bolt cancels all the enrollment tokens that it made."
+    in: src/core/rooms/envoys/enrollment/enrollment.ts
+    replace: if (standing.status !== "member") return refusals.enrollmentTokenRefused(
+    with: if (standing.status === "left") return refusals.enrollmentTokenRefused(
+  cut-undoes-removals-of-other-bolts:
+    bug: "Breaks: a cut undoes only the removals of machines that were ordered at the removed bolt; machines removed at other bolts stay out."
+    in: src/core/rooms/envoys/removals/undoing.ts
+    replace: (isOwn || entry.by === bolt)
+    with: (isOwn || entry.by !== null)
+    and:
+      - in: src/core/rooms/envoys/removals/undoing.ts
+        replace: (one.by === bolt ||
+        with: (one.by !== null ||
+  small-dip-renews-grace:
+    bug: "Breaks: the 14 days of a license's grace begin anew only after the count has been below 90% of the limit."
+    in: src/core/rooms/license/counting.ts
+    replace: "return seats < allowance.nodes * warningShare ? null : fullSinceMs;"
+    with: "return seats < allowance.nodes ? null : fullSinceMs;"
+  restored-folder-one-version-behind:
+    bug: "Breaks: a restored bolt that has learned of a version newer than its backup refuses a publish from its old stacks/ until a pull or --force."
+    in: src/core/rooms/policy/stacks-base.ts
+    replace: "? [body.version - 1] : []"
+    with: "? [body.version] : []"
+  next-publish-forgets-withdrawal:
+    bug: "Breaks: a publish that brings a withdrawn change back is refused for as long as the withdrawn version is among the last 20, whatever was published since."
+    in: src/core/rooms/policy/rollbacks.ts
+    replace: after.push([...(after[target] ?? []), ...earlier.slice(target + 1).map((version) => ({ version, rollback }))]);
+    with: after.push(earlier.slice(target + 1).map((version) => ({ version, rollback })));
+  restart-drops-waiting-push:
+    bug: "Breaks: a push that has not reached its machine yet still waits for it after the bolt has restarted."
+    in: src/core/rooms/envoys/records/served-envoy.ts
+    replace: "isPushed, lastPush: 0,"
+    with: "isPushed: false, lastPush: 0,"
+  one-signature-is-enough-for-machine:
+    bug: "Breaks: with authors need 2, a machine applies no release that only one author has signed, whichever bolt sends it."
+    in: src/core/authors/judge.ts
+    replace: if (signers.length < trust.terms.need) return
+    with: if (signers.length === 0) return
+  failed-upgrade-counts-as-skipped:
+    bug: "Breaks: an agent whose new version does not work counts as a failure, so that envoys upgrade stops after three of them and exits with 1."
+    in: src/core/rooms/upgrades/upgrades.ts
+    replace: if (state !== "upgraded") end(upgrade, state, why);
+    with: if (state !== "upgraded") end(upgrade, "skipped", why);
+  old-copy-passes-max-age:
+    bug: "Breaks: a list asked for with --max-age is not called complete when it rests on an older copy of a silent bolt."
+    in: src/core/rooms/query/envoy-answers.ts
+    replace: "return caller.maxAge === null ? !caller.isFanOut : age <= caller.maxAge;"
+    with: return !caller.isFanOut || (caller.maxAge !== null && age <= caller.maxAge);
+  run-pages-end-early:
+    bug: "Breaks: following the cursor of runs list yields every run that is kept, also when one bolt alone fills a page."
+    in: src/core/rooms/query/runs.ts
+    replace: let isCut = bound !== null;
+    with: let isCut = false;
+  witness-forgets-break:
+    bug: "Breaks: witnesses remember that a journal was shortened or rewritten, so audit verify calls it broken also after it has grown again."
+    in: src/core/rooms/journal/witnesses.ts
+    replace: "const broken = fault === null ? held.broken :"
+    with: "const broken = fault === null ? null :"
+  standby-refusal-counts-as-file:
+    bug: "Breaks: with sync: one, a publish is acknowledged only once the standby has all its files."
+    in: src/core/rooms/policy/standby-files.ts
+    replace: if (!outcome.ok || outcome.reply.type !== "file-part") return
+    with: if (!outcome.ok) return
+  changed-resources-do-not-count-as-held:
+    bug: "Breaks: an envoy is failed only when no resource held; one whose run changed some resources and failed at others is degraded."
+    in: src/core/fleet-model/run.ts
+    replace: 'return counts.ok + counts.changed === 0 ? "failed" : "degraded";'
+    with: 'return counts.ok === 0 ? "failed" : "degraded";'
+  first-death-in-run-not-heeded:
+    bug: "Breaks: an agent that died during a run applies nothing before its bolt has answered, so that a policy that kills it can be withdrawn."
+    in: src/core/agent/start.ts
+    replace: if (boot.unfinished > 0) {
+    with: if (boot.unfinished > 1) {
+
+# Each needs a rare situation, or a judge of its own.
+subtle:
+  only-last-withdrawn-run-ends:
+    bug: After a rollback over several versions, a machine that is applying an earlier one of them carries it out to the end.
+    in: src/core/agent/work.ts
+    replace: versions.includes(run.version)
+    with: versions.at(-1) === run.version
+  push-lost-on-move:
+    bug: A push queued for a machine is never run if the machine is moved to another bolt before it checks in.
+    in: src/core/agent/agent.ts
+    replace: if (isPushed) this.#work.requestRun("push");
+    with: if (isPushed && isFallback) this.#work.requestRun("push");
+  push-during-contact-dropped:
+    bug: A push called delivered waits a whole interval if it reaches the agent during a check-in or report.
+    in: src/core/agent/agent.ts
+    replace: this.#isPushed = true;
+    with: this.#isPushed = !this.#isServed;
+  unchanged-publish-settles-nothing:
+    bug: Publishing unchanged stacks makes no version, so machines that are ahead keep their lost version and a policy conflict never ends.
+    in: src/core/rooms/policy/publish.ts
+    replace: newest?.tree === tree && !isDisputed(room, world);
+    with: newest?.tree === tree;
+  passed-rollback-not-pushed:
+    bug: A bolt that learns of a rollback together with a later publish pushes nobody, so its machines stay on the withdrawn version until they check in.
+    in: src/core/rooms/policy/rollbacks.ts
+    replace: (version > before.version || (row
+    with: (version === live.version || (row
+  second-rollback-forgets-first:
+    bug: After a rollback to a version that follows an earlier rollback, what the first one withdrew is published again without STACKS_BEHIND.
+    in: src/core/rooms/policy/rollbacks.ts
+    replace: "[...(after[target] ?? []), ...earlier"
+    with: "[...earlier"
+  queued-push-not-on-disk:
+    bug: A push confirmed as queued is lost if the bolt crashes before the machine checks in.
+    in: src/core/rooms/envoys/push/push.ts
+    replace: "presence: { ...presence, isPushed: true }"
+    with: presence
+  push-cleared-without-receipt:
+    bug: A confirmed push is never run if the reply that carried it is lost.
+    in: src/core/rooms/envoys/records/presence.ts
+    replace: entry.lastPush === 0 || entry.lastPush !== received
+    with: entry.lastPush === 0
+  only-newest-withdrawal-checked:
+    bug: After a rollback over several versions, a folder with a change of an earlier one passes if the newest one's changes do not return.
+    in: src/core/rooms/policy/withdrawn-check.ts
+    replace: check.left.pop();
+    with: check.left = [];
+  dry-token-ignores-disk:
+    bug: While the bolt takes no writes, a dry run of token create succeeds and the order that follows is refused.
+    in: src/core/rooms/envoys/enrollment/enrollment-tokens.ts
+    replace: if (noWrites !== null) return refuse(caller, noWrites, ctx);
+    with: if (noWrites !== null && !dryRun) return refuse(caller, noWrites, ctx);
+  dry-revoke-by-text-revokes:
+    bug: A dry run of revoking a token by its text, while its maker is down, really revokes it.
+    in: src/core/rooms/envoys/enrollment/enrollment-tokens.ts
+    replace: revokeForMaker(room, caller, terms, dryRun, ctx)
+    with: revokeForMaker(room, caller, terms, false, ctx)
+  dry-undo-undoes:
+    bug: A dry run of undoing removals lets the machines back in when the bolt is removed already.
+    in: src/core/rooms/envoys/removals/undoing.ts
+    replace: if (dryRun || entries.length === 0)
+    with: if (target.standing.status !== "removed" || entries.length === 0)
+  cleared-journal-alarm-returns:
+    bug: A journal warning that a verify has ended comes back when the bolt restarts.
+    in: src/core/rooms/journal/alarms.ts
+    replace: if (ctx.world.storeFailed === null)
+    with: if (isBroken && ctx.world.storeFailed === null)
+  pair-conflict-never-clears:
+    bug: The warning that both servers of a pair let a machine in under one hostname stays after the wrong one is removed.
+    in: src/core/rooms/envoys/standby/pair-duties.ts
+    replace: if (!isBusy) pair.conflicts =
+    with: if (!isBusy && pair.conflicts.length === 0) pair.conflicts =
+  same-content-is-conflict:
+    bug: The check policy conflict warns when both sides of a split published the same content.
+    in: src/core/rooms/policy/rivals.ts
+    replace: if (tree === live.tree) known.add(row);
+    with: if (tree === live.tree && row === live.row) known.add(row);
+  new-policy-run-unreported:
+    bug: A run of a new policy that changes nothing is not reported, so the machine is listed with the old policy for good.
+    in: src/core/agent/work.ts
+    replace: a.fingerprint !== b.fingerprint || a.error
+    with: a.error
+  agent-clock-erases-runs:
+    bug: One report from a machine whose clock is far ahead deletes acknowledged runs that are within their retention.
+    in: src/core/rooms/envoys/check-in/reported-runs.ts
+    replace: Math.min(wallMs, run.startedMs)
+    with: run.startedMs
+  runs-of-replaced-key:
+    bug: The runs of a hostname are those of its removed key, not of the machine that has replaced it.
+    in: src/core/rooms/query/runs.ts
+    replace: if (!isServedRow(row)) out.add(row.envoy);
+    with: if (!isServedRow(row)) return row.envoy;
+  count-by-policy-wrong:
+    bug: Totals and offsets of a list filtered by policy version are wrong while machines in one state run different versions.
+    in: src/core/rooms/query/envoy-scan.ts
+    replace: glob === null && policyVersion === null && requiresMisplaced
+    with: glob === null && requiresMisplaced
+  removed-listed-from-copy:
+    bug: A machine that was removed while its bolt is silent is still listed from the copy of that bolt's fleet.
+    in: src/core/rooms/query/merging.ts
+    replace: if (isTakenOut(head.row, takenOut)) continue;
+    with: if (isTakenOut(head.row, pages.get(head.bolt)?.takenOut ?? [])) continue;
+  show-prefers-first-source:
+    bug: While the copy of its former bolt still has a moved machine, envoys show can give that bolt and its old status.
+    in: src/core/rooms/query/envoy-answers.ts
+    replace: held === undefined || compareByPlacement(candidate, held) > 0
+    with: held === undefined
+  adopted-miscounted:
+    bug: While only some machines of a dead bolt are adopted, totals count machines twice or not at all.
+    in: src/core/rooms/query/pending-queries.ts
+    replace: "...matcher, isByState: false, matches"
+    with: ...matcher, matches
+  stored-copy-looks-fresh:
+    bug: After a restart, the stored copy of a long silent bolt passes as new, and a list with a maximum age says complete.
+    in: src/core/rooms/query/stored-replicas.ts
+    replace: "confirmedAt: momentOf(seenMs, world)"
+    with: "confirmedAt: world.now"
+  witness-forgets-break-at-start:
+    bug: Once its witnesses have restarted, audit verify calls a journal intact that was put back.
+    in: src/core/rooms/journal/witnesses.ts
+    replace: "{ bolt, head: { seq, hash }, broken }"
+    with: "{ bolt, head: { seq, hash }, broken: null }"
+  undoing-outlives-its-bolt:
+    bug: A removed machine gets back in by an undoing whose bolt has itself been removed since.
+    in: src/core/rooms/envoys/removals/enforcement.ts
+    replace: roster.view().byId.get(bolt)?.standing.status !== "removed"
+    with: roster.view().byId.has(bolt)
+  cut-undoes-one-row-more:
+    bug: A cut also undoes removals of machines that were ordered just before the row that it names.
+    in: src/core/rooms/envoys/removals/undoing.ts
+    replace: roster.get(id)?.message.rank ?? 0)));
+    with: roster.get(id)?.message.rank ?? 0)) - 1);
+  rename-use-not-logged:
+    bug: After a restore, a token that was spent on a rename admits another machine.
+    in: src/core/rooms/envoys/check-in/rename.ts
+    replace: logUse(room, token, record, ctx.world);
+    with: if (type === "peer-enrolled") logUse(room, token, record, ctx.world);
+  fenced-bolt-adopts:
+    bug: A bolt that was declared dead and came back adopts machines of another dead bolt before its return is ordered.
+    in: src/core/rooms/envoys/check-in/decision.ts
+    replace: self !== null && !roster.view().fenced.has(self)
+    with: self !== null && roster.view().byId.has(self)
+  fallback-list-never-renewed:
+    bug: A machine never learns of bolts that joined after it enrolled, so it does not fail over when only those are left.
+    in: src/core/agent/assignments.ts
+    replace: list.message.rank > (saved.fallback?.message.rank ?? 0)
+    with: saved.fallback === null
