@@ -5,8 +5,7 @@
 import type { ScenarioEvent } from "../../scenario/grammar.ts";
 import { boltsMax } from "../../world/link-conditions.ts";
 import type { SimProcess } from "../../world/process.ts";
-import type { Rewind } from "../history.ts";
-import { isDryRun, outcomeOf } from "../history.ts";
+import { isDryRun, outcomeOf, type Rewind } from "../history.ts";
 import type { Scene } from "../judge.ts";
 
 /** Links that are slower than this one way count as disturbed. */

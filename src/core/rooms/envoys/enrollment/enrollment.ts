@@ -106,7 +106,8 @@ export function enrolledReply(
   ctx: EnvoysContext,
 ): AgentReply | PeerReply {
   if (type === "peer-enrolled") return { type: "enrolled", assignment };
-  return { type: "enrolled", assignment, fallback: fallbackAbove(room, 0, ctx) };
+  // The agent has no other list, so one that is being replaced is better than none: its owner may be gone at once.
+  return { type: "enrolled", assignment, fallback: fallbackAbove(room, 0, ctx) ?? room.fallback.list };
 }
 
 /** Whether the key has a record here that is no removal, or any record of it is being stored. */
