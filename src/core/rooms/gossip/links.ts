@@ -181,8 +181,11 @@ export function onDigest({ state }: GossipRoom, id: BoltId, { digest, rank }: Be
     if (peer !== undefined) peer.failures = 0;
     return;
   }
-  if (!world.links.has(id) || exchanges.running.has(id) || exchanges.pending.has(id)) return;
+  if (!world.links.has(id) || exchanges.running.has(id)) return;
   const isBehind = rank < world.roster.headRank() || exchanges.past.includes(digest);
+  // An exchange that was put off because the peer seemed behind is brought forward once the peer has news.
+  const plannedAt = exchanges.pending.get(id)?.at;
+  if (plannedAt !== undefined && (isBehind || plannedAt <= world.now + gossipSpans.mismatchWait)) return;
   const delay = isBehind ? 1.5 * world.config.tier1Us : 0;
   planExchange(state.exchanges, id, "differs", state.peers.get(id), delay, ctx);
 }
