@@ -221,7 +221,7 @@ export function waitsByRule(
   const owners = members.filter(({ id }) => id === placement.owner);
   const fallback = members.filter(({ id }) => saved.fallback?.message.endpoints.some(({ bolt }) => bolt === id));
   const isNameShared = envoys.some((other) => other.id !== envoy && other.saved?.receipt.message.hostname === hostname);
-  return (owners.length > 0 ? owners : fallback).every((process) => {
+  const holdsBack = (process: SimProcess): boolean => {
     const bolt = process.bolt();
     if (bolt === null) return true;
     const view = bolt.roster.view();
