@@ -29,6 +29,8 @@ export interface HandOver {
 
 /** The number of check-in intervals within which a healthy agent is served again. */
 const servedWithin = 3;
+/** The number of fallback bolts that an agent has surely asked by the end of a scenario. */
+const shortList = 4;
 
 export class Placements {
   readonly #highest = new Map<SimEnvoy, Placement>();
@@ -230,7 +232,10 @@ export function waitsByRule(
     const isInFleet = rows.length > 0 && rows.every(({ placedBy }) => placedBy !== "nobody");
     const isKnown = record === undefined ? isInFleet : record.hostname === hostname && record.state.type !== "removed";
     return view.byId.get(issuer)?.standing.status === "removed" && (isNameShared || !isKnown);
-  });
+  };
+  if (owners.length > 0) return owners.every(holdsBack);
+  // It asks one bolt in each interval, so with a long list it may not have come back to one that has admitted it.
+  return fallback.length > shortList ? fallback.some(holdsBack) : fallback.every(holdsBack);
 }
 
 /**
