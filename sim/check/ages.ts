@@ -95,6 +95,8 @@ export class Ages {
     return (process.status()?.bolts ?? []).flatMap(({ id, name, ageMs }): Finding[] => {
       const held = id === process.id ? undefined : this.#heldBy(process).get(id);
       if (held === undefined || !isSame(process.keyring()?.authors.get(id), held.signed)) return [];
+      // A bolt drops the beacon of a removed peer. If that removal is undone, it shows the age of its copy of the fleet.
+      if (process.beaconAgeMs(id) === null) return [];
       if (held.transitUs > longTransitUs) this.#onExcuse?.(heartbeatDelayed);
       const isUnderstated = ageMs !== null && ageMs + roundingMs < trueAgeMs(held, nowUs);
       if (!isTooYoung(ageMs, held, nowUs, this.#slownessAt(process))) {
