@@ -207,7 +207,8 @@ export function onSameNumber(id: BoltId, peer: Peer, beacon: SignedBeacon, ctx: 
 /**
  * Handles a beacon signed with this bolt's own key. One of this process is an echo and is ignored, unless its number
  * was never sent. Any other comes from before a restore or from a clone. It is evidence of a clone if it was written
- * after our start. If its incarnation is higher than ours, this bolt jumps: it raises its incarnation above that one.
+ * after our start, or, since clocks may differ, if it overtakes us again an interval after a jump. If its incarnation is
+ * higher than ours, this bolt jumps: it raises its incarnation above that one.
  */
 export function onOwnBeacon({ state }: GossipRoom, beacon: SignedBeacon, ctx: GossipContext): void {
   const { sender } = state;
@@ -227,10 +228,12 @@ export function onOwnBeacon({ state }: GossipRoom, beacon: SignedBeacon, ctx: Go
   reportPastBeacon(sender, beacon, ctx);
   const rival = sender.evidence?.rival ?? null;
   const isNews = rival === null || compareMarks(message, rival) > 0;
-  if (isNews && message.wallMs > sender.startedWallMs) {
+  const interval = clampInterval(world.config.tier1Us);
+  const isOvertaken = message.incarnation > world.incarnation && world.now > (sender.jumpedAt ?? Infinity) + interval;
+  if (isNews && (message.wallMs > sender.startedWallMs || isOvertaken)) {
     sender.evidence ??= noEvidence();
     sender.evidence.rival = { incarnation: message.incarnation, number: message.number };
-    addEvidence(world.self, sender.evidence, clampInterval(world.config.tier1Us), ctx);
+    addEvidence(world.self, sender.evidence, interval, ctx);
   }
   if (message.incarnation > world.incarnation && mayJump(state.sender, message, world)) {
     mark("a bolt jumped above an incarnation that it had forgotten");
