@@ -191,10 +191,11 @@ test("TR-101 T12 two copies of one agent have one stream, and are shown until on
   const mark = async (): Promise<unknown> =>
     expectAnswer(await west.ask("envoy-show", { envoy: agent.hostname }), "envoy").envoy.duplicate;
   await expect.poll(mark).toBeDefined();
-  const shown = await Promise.all(
-    [["envoys", "list"], ["envoys", "show", agent.hostname], ["doctor"]].map((words) => cli(west, words)),
-  );
-  for (const { out, err } of shown) expect(out + err).toMatch(/duplicate.*127\S+ and 127.*vigo enroll --new-key/su);
+  // `envoys show` asks the owner, while the others learn of it with the next heartbeat.
+  for (const words of [["envoys", "list"], ["envoys", "show", agent.hostname], ["doctor"]]) {
+    const shown = (): Promise<string> => cli(west, words).then(({ out, err }) => out + err);
+    await expect.poll(shown).toMatch(/duplicate.*127\S+ and 127.*vigo enroll --new-key/su);
+  }
   await clone.end();
   const token = await tokenOf(east, "*.east.example.com");
   expect(await clone.enroll(token, "--new-key")).toMatchObject({ code: 6 });

@@ -89,15 +89,21 @@ test("a fault meets what its own bolt is doing at the time", () => {
 });
 
 test.each([
-  ["crash-loop/hand-over", "fleet", 1],
-  ["mtu/pull", "fleet", 1],
-  ["disk-slow/copy", "standby", 6],
-] as const)("the second run meets %s when no run has", async (cell, topic, seed) => {
+  ["crash-loop/hand-over", "fleet"],
+  ["mtu/pull", "fleet"],
+  ["disk-slow/copy", "standby"],
+] as const)("the second run meets %s when no run has", async (cell, topic) => {
   const all = faultKinds.flatMap((kind) => phases.map((phase) => cellOf(kind, phase)));
   const aimBy = Object.fromEntries(all.filter((other) => other !== cell).map((other) => [other, 1]));
-  const order = { topic, seed, inBytes: false, known: [] } as const;
-  expect((await playSeed({ ...order, aimBy: null })).cells).not.toContain(cell);
-  expect((await playSeed({ ...order, aimBy })).cells).toContain(cell);
+  const isMetOnlyByAim = async (seed: number): Promise<boolean> => {
+    const order = { topic, seed, inBytes: false, known: [] } as const;
+    if ((await playSeed({ ...order, aimBy: null })).cells.includes(cell)) return false;
+    return (await playSeed({ ...order, aimBy })).cells.includes(cell);
+  };
+  // Not every scenario has the phase, and which ones do changes with the generator.
+  let seed = 1;
+  while (seed <= 8 && !(await isMetOnlyByAim(seed))) seed++;
+  expect(seed).toBeLessThanOrEqual(8);
 });
 
 test("an exception is reported with its stack", async () => {

@@ -6,6 +6,7 @@ import { Ages } from "../../../sim/check/ages.ts";
 import { Checker } from "../../../sim/check/checker.ts";
 import { memberFindings, setName, tokenFindings } from "../../../sim/check/roster-checks.ts";
 import { loadScenario } from "../../../sim/scenario/load.ts";
+import { SimClock } from "../../../sim/world/clock.ts";
 import type { SimProcess } from "../../../sim/world/process.ts";
 import { Roster } from "../../../src/core/roster/roster.ts";
 import type { RosterView } from "../../../src/core/roster/view.ts";
@@ -129,7 +130,7 @@ test("SM-9 I11 an age shown too young is reported, also where a relay made light
     const status = { bolts: [{ id: beacon.author, name: "author", ageMs }] };
     const keyring = { authors: new Map([[beacon.author, beacon]]) };
     const shown = { status: () => status, keyring: () => keyring, beaconAgeMs: () => ageMs };
-    return { id: keyOf(name), epoch: () => 1, ...shown } as unknown as SimProcess;
+    return { id: keyOf(name), epoch: () => 1, clock: new SimClock(), ...shown } as unknown as SimProcess;
   };
   const found = (ageMs: number): string[] => {
     const ages = new Ages();
