@@ -42,6 +42,7 @@ const long = [
  */
 const longest = [
   "machines/two-worlds",
+  "e2e/vigosim-mutants",
   "agent/service-systemd",
   "agent/package-sources",
   "machines/power-cut",

@@ -687,3 +687,116 @@ subtle:
     in: src/core/agent/assignments.ts
     replace: list.message.rank > (saved.fallback?.message.rank ?? 0)
     with: saved.fallback === null
+
+# The last draw by someone who had read neither oracles nor this file, two for each promise.
+blind:
+  dry-revoke-marks-token:
+    bug: "P1: after a dry run of `envoys token revoke` the token is listed as revoked, and after the next token write and a restart it admits nobody."
+    in: src/core/rooms/envoys/enrollment/enrollment-tokens.ts
+    replace: "  if (dryRun) return answerRevoked(room, caller, answer, dryRun, ctx);"
+    with: ""
+    and:
+      - in: src/core/rooms/envoys/enrollment/enrollment-tokens.ts
+        replace: ": [...held, revoked];"
+        with: |-
+          : [...held, revoked];
+            if (dryRun) return answerRevoked(room, caller, answer, dryRun, ctx);
+  broken-link-counts-as-not-done:
+    bug: "P1: a relayed drain or reassign whose link breaks before the answer is refused with a code that says nothing changed, although the other bolt carried it out."
+    in: src/core/bolt/bolt.ts
+    replace: "!outcome.ok && outcome.perhapsDone && waiting !== null"
+    with: '!outcome.ok && outcome.why === "late" && waiting !== null'
+  second-pin-not-written:
+    bug: "P2: pinning a pinned hostname to another bolt is confirmed, but the old pin stays."
+    in: src/core/rooms/membership/claim.ts
+    replace: if (current !== undefined && current.bolt === bolt) {
+    with: if (current !== undefined && bolt !== null) {
+  queued-push-only-in-memory:
+    bug: "P2: a confirmed push that waits for a machine is lost if its bolt crashes within ten minutes; the machine never makes the pushed run."
+    in: src/core/rooms/envoys/push/push.ts
+    replace: 'return { type: "presence", envoy, presence: { ...presence, isPushed: true } } as const;'
+    with: 'return { type: "presence", envoy, presence } as const;'
+  two-keys-count-as-two-authors:
+    bug: "P3: with `need 2`, one author who has two keys signs alone, and machines apply that policy."
+    in: src/core/authors/list.ts
+    replace: return namesOf(authors.filter(({ key }) => used.has(key)));
+    with: return authors.filter(({ key }) => used.has(key)).map(({ name }) => name);
+  known-row-is-never-ahead:
+    bug: "P3: a machine goes back to an older policy when its bolt, after a failover or restore, has the row of the machine's version but not yet its content."
+    in: src/core/rooms/marks.ts
+    replace: .slice(served + 1)
+    with: .slice(served + 2)
+  restored-bolt-keeps-old-status:
+    bug: "P4: after a restore, a bolt shows the status that a machine had in the backup, and never asks for its real last run."
+    in: src/core/rooms/envoys/check-in/check-in.ts
+    replace: const wantsRun = reported > lastNumber || (
+    with: const wantsRun = (reported > 0 && lastNumber === 0) || (
+  runs-of-one-moment-merged:
+    bug: "P4: of the acknowledged runs that different machines began in the same millisecond, as after a push, `runs list` shows only one."
+    in: src/core/rooms/query/runs.ts
+    replace: if (last !== undefined && compareRunPositions(last.position, one.position) === 0) continue;
+    with: if (last !== undefined && last.position.startedMs === one.position.startedMs) continue;
+  sorted-list-ends-early:
+    bug: "P5: a list of envoys in another order than by hostname gives no next cursor once a whole page comes from the last bolt with rows, so machines are missing."
+    in: src/core/rooms/query/envoy-scan.ts
+    replace: kept.length = Math.min(kept.length, limit + 1);
+    with: kept.length = Math.min(kept.length, limit);
+  later-run-pages-forget-silent-bolt:
+    bug: "P5: the second page of `runs list` calls itself complete and live although it leaves out the bolt that was silent for the first."
+    in: src/core/rooms/query/runs.ts
+    replace: "skipped: chosen.filter(isSkipped) };"
+    with: "skipped: bolts.filter(isSkipped) };"
+  bound-invite-never-expires:
+    bug: "P6: a key-bound invite still admits its server after it has expired."
+    in: src/core/rooms/membership/claim-check.ts
+    replace: "  if (world.wallMs >= invite.expiresMs) return refusals.inviteExpired("
+    with: |2-
+        if (invite.bound === null && world.wallMs >= invite.expiresMs)
+          return refusals.inviteExpired(
+  strays-found-only-once:
+    bug: "P6: when a pin or claim on one side of a split gives a hostname to a second key, both machines are served after the heal and no check says so."
+    in: src/core/rooms/envoys/records/shared-hostnames.ts
+    replace: if (roster.routing() === this.#routing) return;
+    with: if (this.#routing !== null) return;
+  drain-forgets-enrolled-machines:
+    bug: "P7: a bolt says drained while a machine that enrolled there has not checked in yet; once the bolt is off, that machine is served nowhere."
+    in: src/core/rooms/envoys/records/ledger.ts
+    replace: |2
+          yield* this.#enrolling;
+    with: ""
+  routing-misses-the-drain:
+    bug: "P7: new machines are still sent to a drained bolt: they enroll there after it said drained, and cannot enroll at the next owner once it is switched off."
+    in: src/core/roster/roster.ts
+    replace: |2
+          this.#routing = undefined;
+    with: ""
+  kept-pattern-loses-its-age:
+    bug: "P8: a bolt that edits any of its patterns makes all of them young, so contested hostnames go to another bolt's younger claim."
+    in: src/core/roster/walk.ts
+    replace: (pattern) => held.get(pattern) ?? { pattern, age });
+    with: (pattern) => ({ ...held.get(pattern), pattern, age }));
+  longer-tail-hides-overlap:
+    bug: "P8: a join or reload with *.east.example.com is accepted although another bolt has *.example.com, and no conflict is shown."
+    in: src/core/pattern/overlap.ts
+    replace: const shared = Math.min(a.tailSteps, b.tailSteps);
+    with: const shared = Math.max(a.tailSteps, b.tailSteps);
+  relayed-order-not-journaled:
+    bug: "P9: an order that a bolt confirms without a write of its own, such as a drain or reassign passed on to another bolt, is missing from its journal."
+    in: src/core/bolt/journal-writer.ts
+    replace: if (open.isWritten && outcome.result === "done") return
+    with: if (outcome.result === "done") return
+  order-commit-omits-journal-head:
+    bug: "P9: if a server restarts while confirmed orders are its newest entries, it writes over them, and its witnesses find the journal broken."
+    in: src/core/bolt/journal-writer.ts
+    replace: "writes: [...writes, ...writesOf(record)], drafts });"
+    with: "writes: [...writes, ...writesOf(record).slice(0, 1)], drafts });"
+  duplicate-mark-never-ends:
+    bug: "P10: the check `envoy NAME` goes on warning of two machines with one key long after the clone is gone."
+    in: src/core/rooms/envoys/check-in/duplicates.ts
+    replace: "known.flatMap(({ duplicate, until }) => (until > now ? [duplicate] : []))"
+    with: "known.flatMap(({ duplicate, since }) => (since <= now ? [duplicate] : []))"
+  unheard-machines-not-watched:
+    bug: "P10: a machine that dies while its bolt is down or restarts stays online for ever, and the check `fleet` never warns."
+    in: src/core/rooms/envoys/records/presence.ts
+    replace: if (!entry.isOffline) this.#watch(entry);
+    with: if (!entry.isOffline && entry.seenAt !== never) this.#watch(entry);

@@ -39,6 +39,15 @@ test("MU-2 SM-9 oracles kill planted bugs, which reach no file", () => {
   expect([status, files.map((file) => statSync(file).mtimeMs)]).toEqual([0, before]);
 });
 
+test("the first seeds of a campaign find the plain bugs of the catalog", { timeout: 1_200_000 }, () => {
+  const rareAreas = ["promises", "subtle", "blind"];
+  const rare = /^(?:unpin-ignored|moved-to-older-policy|sb-(?:3|5-answer-of|7-takes|10|15|17)-.*)$/u;
+  const all = reportsIn(mutants("--list", "-o", "json").stdout);
+  const names = all.flatMap(({ area, name }) => (rareAreas.includes(area) || rare.test(name) ? [] : name));
+  const { stdout } = mutants(...names, "--together", "--about", "campaign", "--seeds", "1..300", "-o", "json");
+  expect(reportsIn(stdout).flatMap(({ name, result }) => (result === "killed" ? name : []))).toEqual(names);
+});
+
 test.for([[], ["--together"]])("a mutant that survives, does not compile or throws is not killed %s", (more) => {
   const catalog = join(tempFolder(), "bugs.yaml");
   const edit = { bug: "A bug.", about: "policy", in: "src/core/rooms/incarnation.ts", replace: "above + 1" };
