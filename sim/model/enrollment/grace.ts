@@ -3,7 +3,6 @@
  * restart. It begins anew after the count has been below 90% of the limit, and only then.
  */
 import type { LicenseReport } from "../../../src/core/protocol/license.ts";
-import { epochMs } from "../../world/clock.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Judge, Scene } from "../judge.ts";
 import { mayHaveForgotten } from "./facts.ts";
@@ -55,7 +54,8 @@ export function graceJudge(scene: Scene): Judge {
     if (server.isPaused() || server.isResuming || server.outline()?.storeFailed !== null)
       grace.highUs = grace.settledUs = nowUs;
     const wrong = follow(grace, report, nowUs);
-    const isEarly = (grace.endMs ?? Infinity) < epochMs + graceMs && !hasHad(/^clock/u);
+    const isBeforeRun = (ms: number): boolean => scene.world.processes.every(({ clock }) => ms < clock.wallMs(0));
+    const isEarly = grace.endMs !== null && isBeforeRun(grace.endMs - graceMs) && !hasHad(/^clock/u);
     if (wrong !== null || isEarly) scene.fail("P6", server, wrong ?? "gives its license less than 14 days of grace");
   }
 

@@ -191,7 +191,10 @@ export class Pushes implements Judge {
     before: ReadonlyMap<SimEnvoy, Before>,
   ): void {
     const fail = (text: string): void => this.#scene.fail("P2", sent.to, `the answer to a push ${text}`);
-    const stray = report.envoys.find(({ envoy, hostname }) => !mayChoose(choice, envoy, hostname));
+    // A machine may be renamed between the choice and the answer.
+    const wasChosen = (key: string): boolean =>
+      [...before].some(([{ id }, { hostname }]) => id === key && mayChoose(choice, key, hostname));
+    const stray = report.envoys.find(({ envoy, hostname }) => !mayChoose(choice, envoy, hostname) && !wasChosen(envoy));
     if (stray !== undefined) return fail(`lists ${stray.hostname}, which was not chosen`);
     if (dryRun && report.counts.delivered > 0) return fail("is delivered, although it is a dry run");
     if (report.envoys.length >= pushLimits.listed) return;

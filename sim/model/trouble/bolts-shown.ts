@@ -2,6 +2,7 @@
 import type { BoltReport, Mark } from "../../../src/core/protocol/status.ts";
 import type { AdminRequest } from "../../../src/core/protocol/admin.ts";
 import { segmentsOf } from "../../scenario/link-faults.ts";
+import { retransmittedUsMax } from "../../world/connection.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { SimWorld } from "../../world/world.ts";
 import { isDryRun, outcomeOf } from "../history.ts";
@@ -138,7 +139,9 @@ function judgeReach(look: Look, peers: readonly BoltReport[], segments: readonly
 /** The difference of two clocks is shown truly, and one of more than 5 s is a warning. */
 function judgeClocks(look: Look, peers: readonly BoltReport[]): void {
   const { server, around, problems } = look;
-  const heardUs = Math.min(around.clocksSteadyUs() - clockReadUs, around.calmUs(), around.unchangedUs(server));
+  // A heartbeat that a loss has delayed may arrive after the fault, and makes its author's clock look late.
+  const calmUs = Math.min(around.calmUs(), around.linksCalmUs() - retransmittedUsMax);
+  const heardUs = Math.min(around.clocksSteadyUs() - clockReadUs, calmUs, around.unchangedUs(server));
   const slackMs = 50 + (3 * around.delayUs) / 1_000;
   const skews = peers.flatMap(({ id, name, ageMs, skewMs, marks }) => {
     const [peer, ...twins] = around.withKey(id);
