@@ -83,11 +83,7 @@ export class Intake {
   ownStored(signed: readonly Signed[]): void {
     const rows = signed.filter((item) => item.type === "row").map(({ row }) => row);
     const profiles = signed.filter((item) => item.type === "profile").map(({ profile }) => profile);
-    // A standby may have passed these rows on before this bolt heard `stored`, so rows of others may already wait for
-    // them. Those are not on disk yet, and have to be stored before they are merged.
-    const followers = rows.flatMap(({ message }) => this.#world.roster.takeWaitingFor(message.id));
     if (rows.length + profiles.length > 0) this.stored(rows, profiles);
-    if (followers.length > 0) this.#outbox.addRows({ rows: followers, profiles: [], operation: null, from: null });
     for (const row of rows) {
       if (row.message.origin === this.#world.self) this.#outbox.fact({ type: "own-row", row });
     }
@@ -95,11 +91,17 @@ export class Intake {
 
   /** Merges rows and profiles that have reached the disk. */
   stored(rows: readonly SignedRow[], profiles: readonly SignedProfile[]): void {
-    const { merged, refused } = this.#world.roster.merge(rows);
-    const news = profiles.filter((profile) => this.#world.roster.mergeProfile(profile));
+    const { roster } = this.#world;
+    // Rows may wait for these without being on disk: the rate limit has held them back, or a standby has passed this
+    // bolt's own rows on before it heard `stored`. They have to be stored before they are merged.
+    const waiting = rows.flatMap(({ message }) => roster.takeWaitingFor(message.id));
+    const { merged, refused } = roster.merge(rows);
+    const news = profiles.filter((profile) => roster.mergeProfile(profile));
     this.#noteRefused(refused);
     invariant(merged.length <= rows.length, "a row was merged that is not on disk");
     if (merged.length + news.length > 0) this.#outbox.fact({ type: "merged", rows: merged, profiles: news });
+    const followers = waiting.filter(({ message }) => roster.get(message.id) === undefined);
+    if (followers.length > 0) this.#outbox.addRows({ rows: followers, profiles: [], operation: null, from: null });
   }
 
   #keepWaiting(early: readonly SignedRow[]): void {
