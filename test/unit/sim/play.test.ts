@@ -126,17 +126,17 @@ test("SM-9 I11 an age shown too young is reported, also where a relay made light
     stopping: false,
   };
   const signed = unsigned(beacon, beacon.author, new Uint8Array(0));
-  const process = (name: string, ageMs: number): SimProcess => {
+  const process = (name: string, index: number, ageMs: number): SimProcess => {
     const status = { bolts: [{ id: beacon.author, name: "author", ageMs }] };
     const keyring = { authors: new Map([[beacon.author, beacon]]) };
     const shown = { status: () => status, keyring: () => keyring, beaconAgeMs: () => ageMs };
-    return { id: keyOf(name), epoch: () => 1, clock: new SimClock(), ...shown } as unknown as SimProcess;
+    return { id: keyOf(name), index, epoch: () => 1, clock: new SimClock(), ...shown } as unknown as SimProcess;
   };
   const found = (ageMs: number): string[] => {
     const ages = new Ages();
-    const author = process("author", 0);
-    const relay = process("relay", 0);
-    const asker = process("asker", ageMs);
+    const author = process("author", 0, 0);
+    const relay = process("relay", 1, 0);
+    const asker = process("asker", 2, ageMs);
     const answer = { type: "beacon", beacon: signed, fresh: null, heldMs: 0 } as const;
     ages.watch(author, 0, { type: "due" }, [{ type: "beacon", beacon, multicast: true, to: [] }]);
     const say = { type: "beacon", beacon: signed } as const;
