@@ -18,6 +18,10 @@ merge:
     in: src/core/bolt/intake.ts
     replace: due.push(...this.#roster.waitingFor(row.message.id));
     with: ""
+    and:
+      - in: src/core/bolt/intake.ts
+        replace: rows.flatMap(({ message }) => roster.takeWaitingFor(message.id))
+        with: "[]"
 
 view:
   elder-cannot-remove:
