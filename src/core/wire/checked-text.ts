@@ -3,6 +3,7 @@
  * then base64url of the content and a checksum (WI-8). The reader finds such a text among other pasted words, even if
  * it was wrapped or its hyphens were changed. If it is damaged, the reader says how.
  */
+import { toBase64 } from "../kernel/base64.ts";
 import { equalBytes } from "../kernel/bytes.ts";
 import { inDomain, sha256 } from "../kernel/digest.ts";
 import { pastedLines, unquoted } from "../kernel/pasted-text.ts";
@@ -30,7 +31,7 @@ export function toCheckedText({ prefix, domain }: TextKind, content: Uint8Array)
   const all = new Uint8Array(content.length + checksumBytes);
   all.set(content);
   all.set(checksum(domain, content), content.length);
-  return prefix + toBase64(all);
+  return prefix + toBase64Url(all);
 }
 
 /** The content, or what looks wrong about the text: a sentence without its full stop. */
@@ -95,15 +96,9 @@ function checksum(domain: string, content: Uint8Array): Uint8Array {
   return sha256(inDomain(domain, content)).slice(0, checksumBytes);
 }
 
-function toBase64(bytes: Uint8Array): string {
-  let text = "";
-  for (let at = 0; at < bytes.length; at += 3) {
-    const [a = 0, b, c] = bytes.subarray(at, at + 3);
-    text += (alphabet[a >> 2] ?? "") + (alphabet[((a & 3) << 4) | ((b ?? 0) >> 4)] ?? "");
-    if (b !== undefined) text += alphabet[((b & 15) << 2) | ((c ?? 0) >> 6)] ?? "";
-    if (c !== undefined) text += alphabet[c & 63] ?? "";
-  }
-  return text;
+/** Base64 in `alphabet`, without padding. */
+function toBase64Url(bytes: Uint8Array): string {
+  return toBase64(bytes).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
 }
 
 /** Undefined when the text is not the encoding of any bytes, for example because it ends early. */
