@@ -74,10 +74,7 @@ export function decidePlacement(
   presented: PresentedPlacement,
   context: PlacementContext,
 ): PlacementDecision {
-  if (record === undefined)
-    return presented.held.owner === context.self
-      ? acceptReceipt(undefined, presented)
-      : adoptOrRedirect(record, null, presented, context);
+  if (record === undefined) return decideByOwner(record, presented, context);
   const order = comparePlacements(presented.held, placementOf(record));
   switch (record.state.type) {
     case "removed": {
@@ -95,11 +92,9 @@ export function decidePlacement(
         ? { type: "serve", write: null }
         : grantInThisSpanner(record, context);
     case "moved":
-      return order === 0
-        ? adoptOrRedirect(record, null, presented, context)
-        : order > 0
-          ? followAgent(record, presented, context)
-          : placedOnRecord;
+      if (order !== 0) return order > 0 ? followAgent(record, presented, context) : placedOnRecord;
+      // A restored bolt may have heard from its peers that the envoy went on to this very bolt.
+      return decideByOwner(record, presented, context);
     case "granted":
       if (order === 0) return acceptReceipt(record, presented);
       return order > 0 || hasLeftGrant(presented.held, record.state)
@@ -133,6 +128,17 @@ function grantInThisSpanner(record: EnvoyRecord, { self }: PlacementContext): Pl
 }
 
 const placedOnRecord: PlacementDecision = { type: "placed", write: null };
+
+/** Decides for an agent that is not served here, when no record contradicts the placement that it holds. */
+function decideByOwner(
+  record: EnvoyRecord | undefined,
+  presented: PresentedPlacement,
+  context: PlacementContext,
+): PlacementDecision {
+  return presented.held.owner === context.self
+    ? acceptReceipt(record, presented)
+    : adoptOrRedirect(record, null, presented, context);
+}
 
 /** Follows an agent that holds a higher placement than the one on record; believed only with its receipt. */
 function followAgent(record: EnvoyRecord, presented: PresentedPlacement, context: PlacementContext): PlacementDecision {

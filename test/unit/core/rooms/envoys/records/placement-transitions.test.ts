@@ -80,6 +80,14 @@ test("PL-6 a bolt that has forgotten takes its own placement by the receipt, unl
   expect(decidePlacement(removed, presented(first, { receipt }), at(east))).toEqual({ type: "removed" });
 });
 
+test("PL-6 a bolt serves by the receipt a machine that it has on record as gone to itself", () => {
+  const back = handedTo(handedTo(first, west), east);
+  const record = recordOf({ type: "moved", to: back, agent: "arrived" });
+  expect(decidePlacement(record, presented(back), at(east))).toEqual({ type: "show" });
+  expect(decidePlacement(record, presented(back, { receipt: receiptOf(back) }), at(east)).type).toBe("serve");
+  expect(decidePlacement(record, presented(back, { receipt: receiptOf(back) }), at(west)).type).toBe("elsewhere");
+});
+
 test("PL-10 adoption needs a request to this bolt and a fenced owner, at that moment", () => {
   const request = requestTo(first, west);
   const adopted = decidePlacement(undefined, presented(first, { adoptionRequest: request }), at(west, [east]));
