@@ -71,7 +71,7 @@ tokens:
   invite-outlives-restart:
     bug: A bearer invite is good after a restart of its minter.
     about: invites
-    in: src/core/rooms/membership/claim-check.ts
+    in: src/core/rooms/membership/invite-state.ts
     replace: invite.incarnation === world.incarnation
     with: "true"
 

@@ -18,6 +18,7 @@ import { memberLimit, rowLimits, type MemberDetails, type SignedRow } from "../.
 import type { Member, RosterView, Invite } from "../../roster/view.ts";
 import type { World } from "../context.ts";
 import { whyNoWrites } from "../storage.ts";
+import { whyVoidByRestart, whyVoidByRoster } from "./invite-state.ts";
 import * as refusals from "./refusals.ts";
 import { claimInvalid } from "./refusals.ts";
 import { isMember } from "./standing.ts";
@@ -120,12 +121,8 @@ function closedInviteRefusal(claim: JoinClaim, view: RosterView, invite: Invite,
   if (spent !== undefined)
     return refusals.inviteSpent(invite.mint, world.roster.get(spent.row)?.message.wallMs ?? null);
   if (invite.revoked !== null) return refusals.inviteRevoked(invite.mint);
-  if (!view.counts(invite.mint)) return refusals.inviteVoid(invite.mint, "its MINT fell beyond a removal's cut");
-  const standing = view.byId.get(invite.minter)?.standing.status;
-  if (invite.bound === null && standing !== "member") {
-    return refusals.inviteVoid(invite.mint, "the bolt that minted it is not a member any more");
-  }
-  return null;
+  const whyVoid = whyVoidByRoster(invite, view);
+  return whyVoid === null ? null : refusals.inviteVoid(invite.mint, whyVoid);
 }
 
 /**
@@ -134,10 +131,8 @@ function closedInviteRefusal(claim: JoinClaim, view: RosterView, invite: Invite,
  */
 function admissionRefusal(claim: JoinClaim, invite: Invite, world: World, neighbors: Neighbors): Refusal | null {
   if (world.wallMs >= invite.expiresMs) return refusals.inviteExpired(invite.mint, invite.expiresMs, world.wallMs);
-  const isCurrent = invite.incarnation === world.incarnation && world.roster.isContinued(invite.mint, invite.minter);
-  if (invite.bound === null && !isCurrent) {
-    return refusals.inviteVoid(invite.mint, "the bolt that minted it has restarted or was restored");
-  }
+  const whyVoid = whyVoidByRestart(invite, world, neighbors);
+  if (whyVoid !== null) return refusals.inviteVoid(invite.mint, whyVoid);
   const { members } = world.roster.view();
   return (
     boundRefusal(claim, invite) ??

@@ -10,13 +10,14 @@ import { sorted } from "../../kernel/collections.ts";
 import { done, refused, type Outcome, type Refusal } from "../../kernel/refusal.ts";
 import type { Secret } from "../../kernel/verified.ts";
 import type { AdminAnswer, AdminRequest } from "../../protocol/admin.ts";
-import type { InviteReport, InviteState } from "../../protocol/membership.ts";
+import type { InviteReport } from "../../protocol/membership.ts";
 import { nameOf } from "../../roster/names.ts";
 import { compareRows, type Mint, type Revoke, type SignedRow } from "../../roster/row.ts";
 import type { RosterView, Invite } from "../../roster/view.ts";
 import type { CallId, World } from "../context.ts";
 import { whyNoWrites } from "../storage.ts";
 import { claimRefusal, overlapRefusal } from "./claim-check.ts";
+import { stateOf } from "./invite-state.ts";
 import * as refusals from "./refusals.ts";
 import { isMember } from "./standing.ts";
 import {
@@ -66,7 +67,7 @@ function mintRefusal(bound: InviteBound | null, room: MembershipRoom, world: Wor
   if (!isMember(world)) return refusals.notAMember(world.phase);
   const refusal = whyPairFull(world) ?? whyNoWrites(world);
   if (refusal !== null) return refusal;
-  if (countOwnOpenInvites(world) >= membershipLimits.openInvites) {
+  if (hasTooManyOpenInvites(world, room.neighbors)) {
     return {
       code: "TOO_MANY_INVITES",
       message: `This bolt has ${membershipLimits.openInvites} open invites.`,
@@ -87,18 +88,10 @@ function boundRefusal(bound: InviteBound, room: MembershipRoom, world: World): R
   return claimRefusal(claimed) ?? overlapRefusal(world, room.neighbors, bound.patterns, bound.key);
 }
 
-function countOwnOpenInvites(world: World): number {
-  let open = 0;
-  for (const invite of world.roster.view().invites.values()) {
-    if (invite.minter === world.self && isOpen(invite, world)) open++;
-  }
-  return open;
-}
-
-/** Whether an invite of this bolt can still be used. A bearer invite ends with the incarnation that minted it. */
-function isOpen(invite: Invite, world: World): boolean {
-  const lives = invite.bound !== null || invite.incarnation === world.incarnation;
-  return lives && invite.admits.length === 0 && invite.revoked === null && invite.expiresMs > world.wallMs;
+function hasTooManyOpenInvites(world: World, neighbors: Neighbors): boolean {
+  const own = [...world.roster.view().invites.values()].filter(({ minter }) => minter === world.self);
+  const { openInvites: most } = membershipLimits;
+  return own.length >= most && own.filter((invite) => stateOf(invite, world, neighbors) === "open").length >= most;
 }
 
 /** Queues the MINT once the invite's key pair has been generated. */
@@ -270,26 +263,4 @@ export function countOpenInvites(world: World, neighbors: Neighbors): number {
   let open = 0;
   for (const invite of world.roster.view().invites.values()) if (stateOf(invite, world, neighbors) === "open") open++;
   return open;
-}
-
-function stateOf(invite: Invite, world: World, neighbors: Neighbors): InviteState {
-  if (invite.admits.length > 0) return "spent";
-  if (invite.revoked !== null) return "revoked";
-  if (world.wallMs >= invite.expiresMs) return "expired";
-  return isVoid(invite, world, neighbors) ? "void" : "open";
-}
-
-/**
- * Whether the invite is void. Any invite is void if its MINT does not count; a bearer invite also once its minter has
- * another incarnation or is out. Other bolts cannot tell a jump from a restart, so both end it. So does a
- * fork of the minter's log, if its ADMIT would be on another branch and so not count (VI-3).
- */
-function isVoid(invite: Invite, world: World, neighbors: Neighbors): boolean {
-  const view = world.roster.view();
-  if (!view.counts(invite.mint)) return true;
-  if (invite.bound !== null) return false;
-  if (view.byId.get(invite.minter)?.standing.status !== "member") return true;
-  if (!world.roster.isContinued(invite.mint, invite.minter)) return true;
-  if (invite.minter === world.self) return invite.incarnation !== world.incarnation;
-  return (neighbors.incarnationOf(invite.minter) ?? invite.incarnation) > invite.incarnation;
 }

@@ -2,6 +2,7 @@
 import { inspect } from "node:util";
 import { expect, test } from "vitest";
 import type { BoltId } from "../../../../../src/core/kernel/id.ts";
+import type { SignedRow } from "../../../../../src/core/roster/row.ts";
 import type { BenchBolt } from "../../../../support/bench-bolt.ts";
 import { Bench } from "../../../../support/bench.ts";
 import {
@@ -93,6 +94,27 @@ test("invites are listed with what became of them, and found by the beginning of
   });
   for (const text of ["zz", ""])
     expect(codeOf(east.execute({ type: "invite-show", invite: text }))).toBe("INVITE_UNKNOWN");
+});
+
+test("1,024 open invites are too many, until a fork of the log has made them void: TOO_MANY_INVITES", () => {
+  const [east] = spanner(new Bench(), "east", "west");
+  const branch = (length: number, expiresMs: number): SignedRow[] => {
+    const body = { kind: "mint", tokenKey: keyOf("token"), expiresMs, bound: null } as const;
+    const rows = [east.forge(body)];
+    for (const { message } of rows) {
+      const { seq, rank, id } = message;
+      if (rows.length < length)
+        rows.push(east.forge(body, east.id, { seq: seq + 1, rank: rank + 1, prev: id, seen: id }));
+    }
+    return rows;
+  };
+  const open = branch(1_024, Number.MAX_SAFE_INTEGER);
+  const expired = branch(1_025, 1);
+  east.receiveRows(open);
+  expect(codeOf(east.execute({ ...order, dryRun: true }))).toBe("TOO_MANY_INVITES");
+  east.receiveRows(expired);
+  expect(east.status().openInvites).toBe(0);
+  expect(codeOf(east.execute({ ...order, dryRun: true }))).toBe("invited");
 });
 
 test("only the minter revokes, and only what is unspent: NOT_THE_MINTER, TOKEN_SPENT", () => {
