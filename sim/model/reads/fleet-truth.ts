@@ -158,21 +158,21 @@ export function wasTakenOut({ scene: { history } }: Evidence, machine: Machine, 
   });
 }
 
-/** Whether some bolts may know of a removal of the machine, while the one that serves it has not heard of that. */
-export function mayBeRemoved(
-  { scene, weather }: Evidence,
-  { agent, hostnames, enrolledUs }: Machine,
-  span: Span,
-): boolean {
-  const isRemoval = (sent: SentRequest): boolean => {
+/** The orders that have taken the machine out by the end of the span, or may have. */
+export function takeOutsOf({ scene }: Evidence, { agent, hostnames }: Machine, { toUs }: Span): SentRequest[] {
+  return scene.history.requests.filter((sent) => {
     const { request, answer, sentUs } = sent;
-    if (request.type !== "take-out" || request.dryRun || sentUs > span.toUs || outcomeOf(sent) === "refused")
-      return false;
-    if (sentUs < enrolledUs && enrolledUs < span.fromUs) return false;
+    if (request.type !== "take-out" || request.dryRun || sentUs > toUs || outcomeOf(sent) === "refused") return false;
     if (answer?.type === "taken-out") return answer.envoy === agent.id;
     return hostnames.has(request.envoy.toLowerCase()) || agent.id.startsWith(request.envoy);
-  };
-  return scene.history.requests.some(isRemoval) && !weather.isCalm(span);
+  });
+}
+
+/** Whether some bolts may know of a removal of the machine, while the one that serves it has not heard of that. */
+export function mayBeRemoved(evidence: Evidence, machine: Machine, span: Span): boolean {
+  const { enrolledUs } = machine;
+  const isEnded = ({ sentUs }: SentRequest): boolean => sentUs < enrolledUs && enrolledUs < span.fromUs;
+  return !takeOutsOf(evidence, machine, span).every(isEnded) && !evidence.weather.isCalm(span);
 }
 
 /**

@@ -7,9 +7,8 @@ import type { EnvoySource } from "../../../src/core/protocol/envoys.ts";
 import type { RunQuery, RunReport } from "../../../src/core/protocol/runs.ts";
 import { declareExcuse } from "../../check/excuse.ts";
 import type { SimProcess } from "../../world/process.ts";
-import { outcomeOf } from "../history.ts";
 import { boundsOf, viewOf } from "./envoy-lists.ts";
-import { startUsOf, statusBy, type Evidence } from "./fleet-truth.ts";
+import { startUsOf, statusBy, takeOutsOf, type Evidence } from "./fleet-truth.ts";
 import type { Acknowledged, Machine } from "./machine-log.ts";
 import { groupBy, lastOf, readingsOf, spanOf, walksOf, type Reading, type ReadingOf, type Walk } from "./readings.ts";
 import { judgeSources, type Sourced } from "./sources.ts";
@@ -135,7 +134,7 @@ function dueRuns(evidence: Evidence, choice: Choice, answers: Walk<Sourced>): Po
   const due: Position[] = [];
   for (const [envoy, machine] of evidence.log.machines) {
     if (machine.isCloned || isNamed(evidence, choice.envoy, machine) !== true) continue;
-    if (choice.envoy !== null && choice.envoy !== envoy && mayBeOut(evidence, machine, span)) {
+    if (choice.envoy !== null && choice.envoy !== envoy && takeOutsOf(evidence, machine, span).length > 0) {
       evidence.scene.excuse(onlyByKey);
       continue;
     }
@@ -162,14 +161,6 @@ function wasReplaced(
     weather.had(/agent-old-image/u) &&
     acknowledged.some((one) => isRival(one) && !isSamePlacement(one.placement, placement))
   );
-}
-
-function mayBeOut({ scene }: Evidence, { hostnames, agent }: Machine, { toUs }: Span): boolean {
-  return scene.history.requests.some((sent) => {
-    const { request, sentUs } = sent;
-    if (request.type !== "take-out" || request.dryRun || sentUs > toUs || outcomeOf(sent) === "refused") return false;
-    return hostnames.has(request.envoy.toLowerCase()) || agent.id.startsWith(request.envoy);
-  });
 }
 
 /** A run that a bolt took while its clock was behind looks older than it is. A clock that is ahead deletes nothing, unless that of a machine is ahead too. */
