@@ -148,17 +148,20 @@ export class Licenses {
   }
 
   /** When all is quiet, a bolt in the mode `aggregate` counts each other one as that one counts itself. */
-  #judgeOthers(server: SimProcess, { mode, bolts }: LicenseReport, reports: Map<SimProcess, LicenseReport>): void {
+  #judgeOthers(server: SimProcess, report: LicenseReport, reports: Map<SimProcess, LicenseReport>): void {
     const { scene } = this.#facts;
-    // A simulated server that grows keeps the free tier, with which no real bolt starts. It can check no other license.
-    if (mode !== "aggregate" || termsOf(server.config.license) === freeTier) return;
+    const { mode, bolts, expiresMs } = report;
+    if (mode !== "aggregate") return;
     for (const other of this.#heardBy(server, scene.world.loop.nowUs)) {
       const own = reports.get(other)?.bolts.find(({ bolt }) => bolt === other.id);
       const shown = bolts.find(({ bolt }) => bolt === other.id);
       if (own === undefined || this.#mayBeHostile(server)) continue;
-      const isWhole = shown?.limit === own.limit && shown.weighed === Math.min(own.envoys, own.limit);
-      const isCapped = shown?.limit === freeTier.nodes && this.#mayBeHostile(other);
-      if (this.#isHostile(other) ? !isCapped : !isWhole && !isCapped)
+      // On the free tier a server has no authority by which to check a license.
+      const isUnchecked = expiresMs === null || this.#isHostile(other);
+      const limits = isUnchecked
+        ? [freeTier.nodes]
+        : [own.limit, ...(this.#mayBeHostile(other) ? [freeTier.nodes] : [])];
+      if (!limits.some((limit) => shown?.limit === limit && shown.weighed === Math.min(own.envoys, limit)))
         scene.fail("P6", server, `counts ${other.name} wrongly against its license`);
     }
   }

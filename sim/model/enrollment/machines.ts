@@ -63,6 +63,7 @@ export class Machines {
   readonly #scene: Scene;
   readonly #byKey = new Map<EnvoyId, Machine>();
   readonly #takeOuts: SentRequest[] = [];
+  readonly #undoings: SentRequest[] = [];
   /** The machines that were made since this moment are not entered yet. */
   #enteredUs = 0;
 
@@ -114,6 +115,7 @@ export class Machines {
 
   onRequest(sent: SentRequest): void {
     if (sent.request.type === "take-out" && !isDryRun(sent.request)) this.#takeOuts.push(sent);
+    if (sent.request.type === "removals-undo" && !isDryRun(sent.request)) this.#undoings.push(sent);
   }
 
   /** The orders that have taken the machine out, or may have. */
@@ -149,7 +151,8 @@ export class Machines {
     const { message: assignment } = reply.assignment;
     const issuer = world.byId(assignment.issuer);
     const sinceUs = askingSinceUs ?? removal?.order.answeredUs ?? 0;
-    const wasOut = issuer !== undefined && removal?.news.isKnownTo(issuer, sinceUs) === true;
+    const wasOut =
+      issuer !== undefined && removal?.news.isKnownTo(issuer, sinceUs) === true && !this.#mayBeUndone(machine);
     const isNew = wasOut || !machine.given.has(assignment.hostname);
     machine.given.add(assignment.hostname);
     // The key is on record under a name that another request, with another token, has asked for.
@@ -160,6 +163,15 @@ export class Machines {
     const isFirstReply = !request.again || nowUs - sinceUs < atOnceUs || assignment.placement.generation === 1;
     const owner = isFirstReply ? (world.byId(assignment.placement.owner) ?? null) : null;
     return { machine, request, assignment, owner, sinceUs };
+  }
+
+  /** Whether a cut may have let the machine in again, which takes no token and no free seat. */
+  #mayBeUndone({ envoy: { id } }: Machine): boolean {
+    return this.#undoings.some((sent) => {
+      const { answer } = sent;
+      if (answer?.type !== "removals-undone") return outcomeOf(sent) === "uncertain";
+      return answer.count > answer.envoys.length || answer.envoys.some(({ envoy }) => envoy === id);
+    });
   }
 }
 
