@@ -91,9 +91,9 @@ export const hostnameTaken = declareExcuse({
 
 export const keyUsedTwice = declareExcuse({
   name: "two servers run with one key",
-  of: "I13, I19, and the final state",
+  of: "I19, and the final state except I1 at other bolts",
   page: "LIMITS.md",
-  says: "While two servers run with one key, the bolts need not agree on members, fleets or policy.",
+  says: "While two servers run with one key, and for eight heartbeats after, the bolts need not agree on members, fleets or policy.",
   shownBy: ["bolt NAME"],
 });
 

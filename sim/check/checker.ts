@@ -18,7 +18,6 @@ import {
   agentUnconfirmed,
   countedTwice,
   hostnameTaken,
-  keyUsedTwice,
   orderUnheard,
   sidesSevered,
   undoneRowUnspread,
@@ -177,9 +176,7 @@ export class Checker {
         if (bolt.roster.size() > largeRoster) this.#compareSet(process, bolt.roster);
         this.#checkView(process, bolt.roster);
       }
-      const ofFleets = this.#fleets.check(process, nowUs);
-      if (ofFleets.length > 0 && this.#isClone(process, world)) this.excuse(keyUsedTwice);
-      else this.#report(process, ofFleets);
+      this.#report(process, this.#fleets.check(process, nowUs));
     }
     if (!isThorough) return;
     const routings = world.processes.map((process) => process.bolt()?.roster.routing());
@@ -222,6 +219,16 @@ export class Checker {
       this.#violations.add({ oracle: "bug", atUs, event, bolt: process.name, text: bug.message });
     }
     return this.#violations.list();
+  }
+
+  /** I1 at the end of a run in which two servers run with one key: every other member serves its machines. */
+  finishBesideClones(quietUs: number): void {
+    const world = required(this.#world, "the checker is not attached to a world");
+    const running = world.processes.filter((process) => process.isUp());
+    const sole = running.filter((one) => one.status()?.phase === "member" && !this.#isClone(one, world));
+    const due = world.envoys.filter((envoy) => sole.some(({ id }) => id === envoy.placement()?.owner));
+    for (const [oracle, text] of Placements.atEnd(due, running, world.loop.nowUs, quietUs, world.processes))
+      this.fail(oracle, "", text);
   }
 
   /** Notes that this run needed an excuse. */
@@ -324,7 +331,7 @@ export class Checker {
     this.#report(process, memberFindings(roster));
   }
 
-  /** Whether another machine has the same key: two such machines announce two fleets under one id. */
+  /** Whether another machine has the same key. */
   #isClone(process: SimProcess, { processes }: SimWorld): boolean {
     return processes.some((other) => other !== process && other.id === process.id);
   }

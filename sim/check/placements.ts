@@ -29,8 +29,10 @@ export interface HandOver {
 
 /** The number of check-in intervals within which a healthy agent is served again. */
 const servedWithin = 3;
-/** The number of fallback bolts that an agent has surely asked by the end of a scenario. */
-const shortList = 4;
+/** The time for which a running server that is no member has an agent wait. */
+const outsiderWaitUs = 30_000_000;
+/** An agent makes each wait up to a tenth longer. */
+const jitter = 1.1;
 
 export class Placements {
   readonly #highest = new Map<SimEnvoy, Placement>();
@@ -132,7 +134,13 @@ export class Placements {
   ): Finding[] {
     return envoys.flatMap((envoy): Finding[] => {
       // An agent that never enrolled has no placement.
-      if (envoy.saved === null || isExcused(envoy, envoys, healthy, all)) return [];
+      if (envoy.saved === null || !envoy.isHealthy() || isTakenOut(envoy, healthy, all)) return [];
+      if (hasLostItsName(envoy, healthy)) return [];
+      if (waitsByRule(envoy, envoys, healthy)) {
+        const [willing] = answersTo(envoy, envoys, healthy).willing;
+        if (willing === undefined || quietUs <= roundUs(envoy, healthy)) return [];
+        return [["I1", `${envoy.hostname} still waits to be admitted, and ${willing.name} would take it`]];
+      }
       const by = servingBolts(envoy, healthy);
       const names = by.map(({ name }) => name).join(", ");
       if (by.length !== 1) return [["I1", `${envoy.hostname} is served by ${names === "" ? "nobody" : names}`]];
@@ -164,8 +172,8 @@ function isExcused(
 }
 
 /**
- * Whether the agent knows no bolt that is still a member, while a member that it could have known was fenced. Fallback
- * lists leave fenced bolts out, so only `vigo enroll --again` helps then.
+ * Whether the agent knows no bolt that is still a member, while one of those was fenced, or was admitted after
+ * the agent's fallback list was signed. Such bolts are on no list, so only `vigo enroll --again` helps then.
  */
 export function isStranded(
   { saved }: SimEnvoy,
@@ -175,7 +183,15 @@ export function isStranded(
   if (saved === null || saved.fallback === null) return false;
   const known = [saved.receipt.message.placement.owner, ...saved.fallback.message.endpoints.map(({ bolt }) => bolt)];
   const members = healthy.filter((process) => process.status()?.phase === "member");
-  return members.some(({ id }) => wereFenced.has(id)) && !members.some(({ id }) => known.includes(id));
+  const { rank } = saved.fallback.message;
+  const isUnlisted = (member: SimProcess): boolean => wereFenced.has(member.id) || admissionRank(member) > rank;
+  return !members.some(({ id }) => known.includes(id)) && members.some(isUnlisted);
+}
+
+function admissionRank(member: SimProcess): number {
+  const roster = member.bolt()?.roster;
+  const row = roster?.view().byId.get(member.id)?.admittedBy;
+  return row === undefined ? 0 : (roster?.get(row)?.message.rank ?? 0);
 }
 
 /** Whether the agent was told the address of a clone, and has the right address of no running member. */
@@ -194,8 +210,8 @@ export function knowsOnlyClones({ saved }: SimEnvoy, all: readonly SimProcess[])
  * Whether the agent is refused because a member has its hostname on record for another key, and the bolt that owns or
  * placed it is out of the spanner.
  */
-export function hasLostItsName({ id, refusal, saved }: SimEnvoy, healthy: readonly SimProcess[]): boolean {
-  if (refusal !== "IDENTITY_CONFLICT" || saved === null) return false;
+export function hasLostItsName({ id, isNameRefused, saved }: SimEnvoy, healthy: readonly SimProcess[]): boolean {
+  if (!isNameRefused || saved === null) return false;
   const { issuer, hostname, placement } = saved.assignment.message;
   const members = healthy.flatMap((process) => (process.status()?.phase === "member" ? (process.bolt() ?? []) : []));
   const holdsName = ({ ledger }: Bolt): boolean =>
@@ -207,17 +223,24 @@ export function hasLostItsName({ id, refusal, saved }: SimEnvoy, healthy: readon
   return members.some(isOfFormerBolt) && members.some(holdsName);
 }
 
+/** Whether the agent was told to wait for an operator, and a member that it asks is still right to say so. */
+export function waitsByRule(envoy: SimEnvoy, envoys: readonly SimEnvoy[], healthy: readonly SimProcess[]): boolean {
+  if (!envoy.isUnconfirmed || envoy.refusal === "IDENTITY_CONFLICT" || envoy.saved === null) return false;
+  const { unwilling, willing } = answersTo(envoy, envoys, healthy);
+  return unwilling.length > 0 || willing.length === 0;
+}
+
 /**
- * Whether the agent was rightly told to wait for an operator (KE-4, EN-4). That is so when the bolt that placed it was
- * removed, and either no member that it asks knows it or another key has its hostname. While its owner is a member, it
- * asks no other bolt.
+ * The members that an agent asks, by whether they would take it. While its owner is a member, it asks no other bolt.
+ * A member holds it back if the bolt that placed it was removed, and either the member does not know it or another key
+ * has its hostname (KE-4, EN-4).
  */
-export function waitsByRule(
-  { isUnconfirmed, refusal, saved }: SimEnvoy,
+function answersTo(
+  { saved }: SimEnvoy,
   envoys: readonly SimEnvoy[],
   healthy: readonly SimProcess[],
-): boolean {
-  if (!isUnconfirmed || refusal === "IDENTITY_CONFLICT" || saved === null) return false;
+): { readonly willing: readonly SimProcess[]; readonly unwilling: readonly SimProcess[] } {
+  if (saved === null) return { willing: [], unwilling: [] };
   const { issuer, envoy, hostname, placement } = saved.assignment.message;
   const members = healthy.filter((process) => process.status()?.phase === "member");
   const owners = members.filter(({ id }) => id === placement.owner);
@@ -233,9 +256,22 @@ export function waitsByRule(
     const isKnown = record === undefined ? isInFleet : record.hostname === hostname && record.state.type !== "removed";
     return view.byId.get(issuer)?.standing.status === "removed" && (isNameShared || !isKnown);
   };
-  if (owners.length > 0) return owners.every(holdsBack);
-  // It asks one bolt in each interval, so with a long list it may not have come back to one that has admitted it.
-  return fallback.length > shortList ? fallback.some(holdsBack) : fallback.every(holdsBack);
+  const asked = owners.length > 0 ? owners : fallback;
+  return { willing: asked.filter((one) => !holdsBack(one)), unwilling: asked.filter(holdsBack) };
+}
+
+/** The time in which a waiting agent has asked each bolt of its fallback list, one in each interval, and is served. */
+function roundUs({ saved, interval }: SimEnvoy, healthy: readonly SimProcess[]): number {
+  const intervalUs = interval ?? Math.max(...healthy.map(({ config }) => config.checkinUs));
+  const outsiders = healthy.filter((process) => process.status()?.phase !== "member");
+  const others = saved?.fallback?.message.endpoints.filter(
+    ({ bolt }) => bolt !== saved.receipt.message.placement.owner,
+  );
+  const waits = (others ?? []).map(({ addresses }) => {
+    const isOutsider = outsiders.some(({ config }) => addresses.some((at) => config.addresses.grpc.includes(at)));
+    return isOutsider ? Math.max(intervalUs, outsiderWaitUs) : intervalUs;
+  });
+  return jitter * waits.reduce((sum, waitUs) => sum + waitUs, intervalUs);
 }
 
 /**

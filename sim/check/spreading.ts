@@ -17,6 +17,8 @@ const roundTrips = 6;
 const calmBeforeUs = 15_000_000;
 /** A flood of rows is slowed down on purpose (BO-12). */
 const rowsMax = 1_000;
+/** Within so many heartbeats after its clone has stopped, the other bolts hear a bolt again. */
+const heardAgainWithin = 8;
 
 interface Written {
   readonly row: SignedRow;
@@ -57,21 +59,28 @@ export class Spreading {
     const { nowUs } = loop;
     const due = this.#written.filter(({ atUs }) => atUs + withinUs <= nowUs);
     this.#written = this.#written.slice(due.length);
-    const late = due.flatMap(({ row: { message }, by, atUs, peers }) => {
+    return due.flatMap(({ row: { message }, by, atUs, peers }) => {
       if (calmUs < nowUs - atUs + calmBeforeUs || !isAtWork(by)) return [];
       return peers.flatMap((peer) => {
         const { minUs, spanUs } = conditions.link(by.index, peer.index);
         const isNear = 2 * roundTrips * (minUs + spanUs) < withinUs / 3;
         if (!isNear || peer.bolt()?.roster.get(message.id) !== undefined || !isAtWork(peer)) return [];
+        if (mayBeDrownedOut([by, peer], processes, calmUs - (nowUs - atUs))) {
+          this.#onExcuse?.(keyUsedTwice);
+          return [];
+        }
         return [
           [peer, ["I19", `lacks a row of the kind ${message.body.kind} seconds after ${by.name} wrote it`]] as const,
         ];
       });
     });
-    if (late.length === 0 || new Set(processes.map(({ id }) => id)).size === processes.length) return late;
-    this.#onExcuse?.(keyUsedTwice);
-    return [];
   }
+}
+
+/** Whether a second server runs with the key of one of these, or may have until a few heartbeats ago. */
+function mayBeDrownedOut(servers: readonly SimProcess[], all: readonly SimProcess[], calmUs: number): boolean {
+  const isRecent = calmUs < heardAgainWithin * Math.max(...all.map(({ config }) => config.tier1Us));
+  return servers.some((one) => all.some((twin) => twin !== one && twin.id === one.id && (twin.isUp() || isRecent)));
 }
 
 /** Whether it is a member whose writes do not wait for its standby. */

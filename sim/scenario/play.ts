@@ -9,6 +9,7 @@ import { ofMs, toMs } from "../../src/core/kernel/time.ts";
 import { noteTexts } from "../../src/core/rooms/context.ts";
 import { createEd25519 } from "../../src/adapters/crypto/ed25519.ts";
 import { createStandInSignatures } from "../../src/adapters/crypto/stand-in.ts";
+import { keyUsedTwice } from "../check/admitted-limits.ts";
 import { Checker } from "../check/checker.ts";
 import { PairCheck } from "../check/copies.ts";
 import type { Violation } from "../check/violation.ts";
@@ -118,6 +119,7 @@ export function play(scenario: Scenario, options: PlayOptions): Verdict {
   const healthy = unjudged === null ? world.processes.filter((process) => process.isUp() && !process.isPaused()) : [];
   for (const pair of run.pairs) pair.finish(healthy, scenario.settle);
   checker.finish(healthy, run.pending(), scenario.settle);
+  if (unjudged === keyUsedTwice.name) checker.finishBesideClones(scenario.settle);
   // The audit lets the world run on. Its events are no part of the scenario, and so not of its fingerprint.
   const verdict = verdictOf(run, options, refusals, endUs);
   world.loop.probe = null;

@@ -44,11 +44,11 @@ export function whyUnjudged({ scenario, world, checker }: ScenarioRun): string |
 
 /** The limit that keeps the running servers from agreeing until an operator stops one of them. */
 function whyApart(running: readonly SimProcess[]): Excuse | null {
-  // Two servers with one key keep overwriting each other's PROFILE.
-  if (new Set(running.map(({ id }) => id)).size < running.length) return keyUsedTwice;
   const members = running.filter((one) => one.outline()?.phase === "member");
   if (members.some((one) => isRemovedByStranger(one, members))) return removerUnknown;
-  return running.some((one) => isStandaloneAgain(one, members)) ? restoredToStandalone : null;
+  if (running.some((one) => isStandaloneAgain(one, members))) return restoredToStandalone;
+  // Two servers with one key keep overwriting each other's PROFILE.
+  return new Set(running.map(({ id }) => id)).size < running.length ? keyUsedTwice : null;
 }
 
 /** Whether a restored server has the database of a standalone one, while a spanner has it as a member. */

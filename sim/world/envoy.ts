@@ -68,6 +68,8 @@ export class SimEnvoy implements AgentPorts {
   site: number;
   /** Whether it was told to wait for an operator, and has got only refusals since. */
   isUnconfirmed = false;
+  /** Whether it was told that another key has its hostname, and has got only refusals since. */
+  isNameRefused = false;
   /** Whether a request waits for its outcome. */
   isAsking = false;
   /** The id of the current request. */
@@ -576,6 +578,7 @@ export class SimEnvoy implements AgentPorts {
     }
     this.refusal = "refusal" in reply ? reply.refusal.code : null;
     this.isUnconfirmed = this.refusal !== null && (this.isUnconfirmed || this.refusal === envoyUnconfirmed);
+    this.isNameRefused = this.refusal !== null && (this.isNameRefused || this.refusal === "IDENTITY_CONFLICT");
     const isIgnored = this.ignoresRedirects && reply.type === "placed" && this.saved !== null;
     this.#answer(open, { ok: true, reply: isIgnored ? this.#ignoredRedirect() : reply });
   }

@@ -72,6 +72,55 @@ test("SM-9 I1 who serves by another placement than the agent holds is reported, 
   expect(Placements.atEnd([envoy], [process], now + 10_000_000, 15_000_000)).toEqual([]);
 });
 
+test("SM-9 I1 a machine that one bolt has admitted is reported once it has had time to ask all", () => {
+  const { run } = playLines([
+    "name: admitted",
+    "bolts: {count: 7, tier1: 5s, checkin: 10s}",
+    "steps:",
+    "  - {at: 0s, do: found, on: b1}",
+    "  - {at: 1s, do: admit, bolts: [b2, b3, b4, b5, b6, b7], by: b1}",
+    "  - {at: 30s, fault: isolate, bolts: b7, until: 35s}",
+    "  - {at: 31s, do: enrol, on: b7, hostname: web1.b7.example.com}",
+    "  - {at: 34s, fault: power-cut, bolt: b7}",
+    "  - {at: 35s, do: remove, on: b1, bolt: b7}",
+    "  - {at: 65s, do: admit-envoy, on: b1, envoy: web1.b7.example.com}",
+    "settle: 1s",
+  ]);
+  const { envoys, processes, loop } = run.world;
+  const healthy = processes.filter((one) => one.isUp());
+  const findingsAfter = (quietUs: number): unknown => Placements.atEnd(envoys, healthy, loop.nowUs, quietUs);
+  expect(findingsAfter(70_000_000)).toEqual([]);
+  expect(findingsAfter(80_000_000)).toEqual([["I1", expect.stringContaining("still waits to be admitted")]]);
+});
+
+test("SM-9 I1 a machine that knows no member is excused, if the members came after its list", () => {
+  const { violations, run } = playLines([
+    "name: stranded",
+    "bolts: {count: 2, tier1: 5s, checkin: 5s}",
+    "steps:",
+    "  - {at: 0s, do: found, on: b1}",
+    "  - {at: 1s, do: enrol, on: b1, hostname: web1.b1.example.com}",
+    '  - {at: 10s, fault: agent-crash, envoys: "*", until: 30s}',
+    "  - {at: 11s, do: admit, bolts: b2, by: b1}",
+    "  - {at: 20s, fault: power-cut, bolt: b1}",
+    "  - {at: 21s, do: remove, on: b2, bolt: b1, recovery: true}",
+    "settle: 60s",
+  ]);
+  expect([violations, [...run.checker.excused]]).toEqual([[], expect.arrayContaining(["an agent knows no member"])]);
+});
+
+test("SM-9 I1 beside a clone, the machines of the other bolts are judged", () => {
+  const oraclesWith = (cloned: string): string[] =>
+    playLines([
+      ...three.slice(0, -1),
+      `  - {at: 40s, fault: clone, bolt: ${cloned}, as: twin}`,
+      "  - {at: 40s, fault: move, bolts: [b1, b2, b3, twin]}",
+      "settle: 60s",
+    ]).violations.map(({ oracle }) => oracle);
+  expect(oraclesWith("b2")).toContain("I1");
+  expect(oraclesWith("b1")).not.toContain("I1");
+});
+
 test("SM-9 I5 a placement that falls on an agent's disk is reported, unless an older disk was put in", () => {
   const { envoy } = boltOf("b1");
   const placements = new Placements();
