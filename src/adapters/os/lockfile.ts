@@ -179,9 +179,16 @@ function tryLink(candidate: string, path: string): boolean {
   }
 }
 
-/** The number stays, so that nobody takes it a second time. */
+/**
+ * The number stays, so that nobody takes it a second time. On a disk that takes no writes the lock stays too, and is
+ * stale once this process has ended.
+ */
 function releaseIfOurs(path: string, ownText: string): void {
-  if (loadText(path, 1_024) === ownText) saveFile(path, Buffer.from(free), openFileMode);
+  try {
+    if (loadText(path, 1_024) === ownText) saveFile(path, Buffer.from(free), openFileMode);
+  } catch (caught) {
+    if (!(caught instanceof Refused)) throw caught;
+  }
 }
 
 /** The lock's text: "pid started-at unique namespace". */

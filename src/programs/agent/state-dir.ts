@@ -101,21 +101,12 @@ export class StateDir {
   #lockBy(take: (folder: string, onLost: () => void) => DataDirLock): () => void {
     try {
       const lock = take(this.folder, () => this.#exitOnLostLock());
-      return () => this.#release(lock);
+      return () => lock.release();
     } catch (caught) {
       if (!(caught instanceof Refused) || caught.refusal.code !== "DATA_DIR_BUSY") throw caught;
       const message = "Another vigo uses this state directory.";
       const next = "stop the other one (systemctl stop vigo), or give this one another --state";
       throw new Refused({ code: "STATE_DIR_BUSY", message, value: this.folder, next }, caught);
-    }
-  }
-
-  /** A full disk may refuse the release. That is harmless, because the lock of an ended process is ignored. */
-  #release(lock: DataDirLock): void {
-    try {
-      lock.release();
-    } catch (caught) {
-      if (!(caught instanceof Refused)) throw caught;
     }
   }
 

@@ -8,7 +8,7 @@ import { eventually } from "../../../../src/programs/trial/trial.ts";
 import { lockDataDir, lockDataDirSoon, lockHolder } from "../../../../src/adapters/os/lockfile.ts";
 import { patienceMs } from "../../../support/patience.ts";
 import { refusalOf } from "../../../support/refusal-of.ts";
-import { tempFolder } from "../../../support/temp-folder.ts";
+import { canMount, smallDisk, tempFolder } from "../../../support/temp-folder.ts";
 
 /** A process that is ready to lock the folder, then prints "locked" or the code, and lives until it is killed. */
 async function contender(folder: string, around: readonly string[] = []): Promise<ChildProcessWithoutNullStreams> {
@@ -201,4 +201,12 @@ test("SY-12 a server that follows one of another container waits until that one 
   touch(8);
   (await lockDataDirSoon(folder)).release();
   expect(readdirSync(folder)).toEqual(["lock.10"]);
+});
+
+test.skipIf(!canMount)("a program can end in order on a disk that has no room to free its lock", () => {
+  const { path } = smallDisk("64k");
+  const lock = lockDataDir(path);
+  expect(() => writeFileSync(join(path, "filler"), new Uint8Array(65_536))).toThrow("ENOSPC");
+  lock.release();
+  expect(lockHolder(path)).toBe(process.pid);
 });
