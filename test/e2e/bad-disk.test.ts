@@ -10,6 +10,7 @@ import {
   rmSync,
   readFileSync,
   statSync,
+  statfsSync,
   symlinkSync,
   writeFileSync,
 } from "node:fs";
@@ -49,15 +50,13 @@ function moveToDisk(server: TrialServer, size: string): ReturnType<typeof smallD
   return disk;
 }
 
-/** Takes all the room there is. */
+/** Takes the room that is free now, and so leaves alone the reserve that a running server then gives up. */
 function fill(disk: { readonly path: string }): void {
-  const piece = new Uint8Array(65_536);
-  for (let size = piece.length; size >= 1; size = Math.floor(size / 2)) {
-    try {
-      for (;;) writeFileSync(join(disk.path, "filler"), piece.subarray(0, size), { flag: "a" });
-    } catch (caught) {
-      if (!String(caught).includes("ENOSPC")) throw caught;
-    }
+  const { bavail, bsize } = statfsSync(disk.path);
+  try {
+    writeFileSync(join(disk.path, "filler"), new Uint8Array(bavail * bsize), { flag: "a" });
+  } catch (caught) {
+    if (!String(caught).includes("ENOSPC")) throw caught;
   }
 }
 

@@ -34,7 +34,8 @@ function start(scenario: string, args: readonly string[], vigosim: string = prog
   return { child, folder, tmp, ended };
 }
 
-function violationsIn(out: string): string[][] {
+function violationsIn({ out, err }: { out: string; err: string }): string[][] {
+  expect(out, err).not.toBe("");
   const { runs } = JSON.parse(out) as { runs: RunReport[] };
   return runs.map(({ violations }) => violations.map(({ oracle, text }) => `${oracle}: ${text}`));
 }
@@ -100,8 +101,8 @@ expect:
   - {finally: {answer: claimed, is: [reconfigured]}}
   - {finally: {envoy: app.b1.example.com, status: converged}}
 `;
-  const { out } = await start(scenario.replace("settle: 6s", "settle: 90s"), ["--grace", "5m", "-o", "json"]).ended;
-  expect(violationsIn(out)).toEqual([[], []]);
+  const ended = await start(scenario.replace("settle: 6s", "settle: 90s"), ["--grace", "5m", "-o", "json"]).ended;
+  expect(violationsIn(ended)).toEqual([[], []]);
 });
 
 test("a clock, a crash loop, a new address, a wiped disk and a clone show as simulated", async () => {
@@ -125,7 +126,7 @@ expect:
   - {at: 19s, expect: {on: b1, sees: b2, marked: [duplicate]}}
   - {at: 20500ms, expect: {on: b1, licence: blocked}}
 `;
-  expect(violationsIn((await start(scenario, ["--grace", "5m", "-o", "json"]).ended).out)).toEqual([[], []]);
+  expect(violationsIn(await start(scenario, ["--grace", "5m", "-o", "json"]).ended)).toEqual([[], []]);
 });
 
 test("a query that a member refuses fails the run, and what was on a small disk is kept", async () => {
@@ -133,8 +134,8 @@ test("a query that a member refuses fails the run, and what was on a small disk 
   const scenario = `${pair}  - {at: 2s, fault: disk-full, bolt: b2, until: 3s}
 expect: [{at: 4s, expect: {on: b1, evidence: false}}]
 `;
-  const { out } = await start(scenario, ["--grace", "0s", "-o", "json"], vigosim).ended;
-  expect(violationsIn(out)).toEqual([[], expect.arrayContaining(["bug: does not answer evidence"])]);
+  const ended = await start(scenario, ["--grace", "0s", "-o", "json"], vigosim).ended;
+  expect(violationsIn(ended)).toEqual([[], expect.arrayContaining(["bug: does not answer evidence"])]);
   const { runs } = JSON.parse(out) as { runs: RunReport[] };
   expect(readdirSync(join(runs[1]?.folder ?? "", "servers", "b2", "data"))).toContain("db");
 });
@@ -145,7 +146,7 @@ expect:
   - {at: 3100ms, expect: {on: b1, sees: b2, marked: [stale]}}
   - {never: {on: b1, sees: b2, marked: [stale]}}
 `;
-  const [, real] = violationsIn((await start(scenario, ["--grace", "5m", "-o", "json"]).ended).out);
+  const [, real] = violationsIn(await start(scenario, ["--grace", "5m", "-o", "json"]).ended);
   expect(real).toEqual(["expect: came about: on b1, sees b2, marked stale"]);
 });
 
@@ -156,25 +157,25 @@ test("a server that cannot start on its full disk starts when there is room", as
 `;
   const args = ["--grace", "2m", "--report", "runs.html", "-o", "json"];
   const { folder, ended } = start(scenario.replace("settle: 6s", "settle: 90s"), args);
-  expect(violationsIn((await ended).out)).toEqual([[], []]);
+  expect(violationsIn(await ended)).toEqual([[], []]);
   expect(readFileSync(join(folder, "runs.html"), "utf8")).toContain("cannot start on its full disk");
 });
 
 test("a bug in the core fails in both worlds", async () => {
   // The bundler numbers a name that two files use.
   const vigosim = withBug(/if \(!isOlder\d* && !recoveryRowCounts\(/u, "if (!recoveryRowCounts(");
-  const { code, out } = await start(removal, ["--grace", "5s", "-o", "json"], vigosim).ended;
+  const ended = await start(removal, ["--grace", "5s", "-o", "json"], vigosim).ended;
   const failure: unknown = expect.arrayContaining([
     expect.stringContaining("does not hold at the end: bolt b2, is removed"),
   ]);
-  expect([code, violationsIn(out)]).toEqual([1, [failure, failure]]);
+  expect([ended.code, violationsIn(ended)]).toEqual([1, [failure, failure]]);
 });
 
 test("a bug in a carrier fails in the real world alone, whose logs are kept", async () => {
   const vigosim = withBug(/sender\.send\(bytes, port,/u, "sender.send(bytes.subarray(1), port,");
-  const { code, out } = await start(removal, ["--grace", "5s", "-o", "json"], vigosim).ended;
+  const ended = await start(removal, ["--grace", "5s", "-o", "json"], vigosim).ended;
   const failure: unknown = expect.arrayContaining(["expect: does not hold then: on b1, multicast works"]);
-  expect([code, violationsIn(out)]).toEqual([1, [[], failure]]);
+  expect([ended.code, violationsIn(ended)]).toEqual([1, [[], failure]]);
   const { runs } = JSON.parse(out) as { runs: RunReport[] };
   expect(existsSync(join(runs[1]?.folder ?? "", "servers", "b1", "vigosrv.log"))).toBe(true);
 });
@@ -183,7 +184,7 @@ test("a server that dies by itself is a violation, and so is the end that differ
   const { tmp, ended } = start(`${pair}  - {at: 5s, do: verify, on: b1}\n`, ["--grace", "0s", "-o", "json"]);
   await expect.poll(() => processesWith(tmp, "server/main.js", "/b2/").length).toBe(1);
   for (const pid of processesWith(tmp, "server/main.js", "/b2/")) process.kill(pid, "SIGKILL");
-  const [simulated, real] = violationsIn((await ended).out);
+  const [simulated, real] = violationsIn(await ended);
   expect(simulated).toEqual([]);
   expect(real?.[0]).toContain("bug: vigosrv ended by itself with SIGKILL");
   expect(real).toContain("differs: the phase of b2: down; in the simulator: member");

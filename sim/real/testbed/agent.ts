@@ -8,7 +8,7 @@ import type { SavedEnrollment } from "../../../src/core/agent/machine.ts";
 import { StateDir } from "../../../src/programs/agent/state-dir.ts";
 import { resourceIds } from "../../scenario/publish.ts";
 import { reportEnd, type MachineContext } from "./machine-context.ts";
-import { kill, pause, type LogLine, type Running } from "./programs.ts";
+import { kill, whileSuspended, type LogLine, type Running } from "./programs.ts";
 import { copyFolder } from "./server.ts";
 
 /** The arguments of `vigo enroll`. */
@@ -84,19 +84,14 @@ export class RealAgent {
     return this.hostname === hostname;
   }
 
-  /**
-   * Copies the agent's state to the folder `image`, for a later restore or a clone. The agent is suspended meanwhile.
-   */
-  async keepImage(image: string): Promise<void> {
-    const resume = this.#running && pause(this.#running);
-    await this.#ctx.schedule.pause(20);
-    copyFolder(this.root, image, stateFolder);
+  /** Copies the agent's state to the folder `image`, for a later restore or a clone. */
+  keepImage(image: string): void {
+    whileSuspended(this.#running, () => copyFolder(this.root, image, stateFolder));
     // The lock file is left out. On another machine its process id would mean nothing, but here it names the running
     // original, and would keep a clone from starting.
     const state = join(image, stateFolder);
     for (const name of existsSync(state) ? readdirSync(state) : [])
       if (name.startsWith("lock.")) rmSync(join(state, name));
-    resume?.();
   }
 
   putBack(image: string): void {
@@ -105,8 +100,10 @@ export class RealAgent {
 
   /** Undoes a managed resource by hand, or all of them. */
   edit(id: string | undefined): void {
-    for (const one of id === undefined ? resourceIds : [id]) this.#remove(one);
-    this.#placeObstacles();
+    whileSuspended(this.#running, () => {
+      for (const one of id === undefined ? resourceIds : [id]) this.#remove(one);
+      this.#placeObstacles();
+    });
   }
 
   setFailing(id: string, isFailing: boolean): void {

@@ -114,7 +114,7 @@ async function performDiskFault(run: RealRun, server: RealServer, fault: Machine
     case "thief": {
       // This cannot collide with an image of the scenario, whose names have no dot.
       const disk = image(fault.fault === "thief" ? fault.image : `${fault.as}.clone`);
-      if (fault.fault === "clone") await server.keepImage(disk);
+      if (fault.fault === "clone") server.keepImage(disk);
       const clone = await run.addClone(fault.as, server);
       clone.putBack("db", disk);
       return clone.start();
@@ -136,16 +136,16 @@ async function performAgentFault(run: RealRun, fault: AgentFault): Promise<unkno
     case "agent-crash-loop":
       return repeat(run, fault, () => each((agent) => agent.restart()));
     case "agent-clone":
-      return each(async (agent) => {
+      return each((agent) => {
         const clone = run.addAgent(agent.hostname, agent.beside, agent.enrollment);
-        await agent.keepImage(clone.root);
+        agent.keepImage(clone.root);
         clone.start();
         atItsEnd(run, fault, () => clone.crash());
       });
     case "agent-keep-image": {
       const images = new Map(agents.map((agent) => [agent, `${agent.root}-${fault.as}`]));
       run.agentImages.set(fault.as, images);
-      return Promise.all([...images].map(([agent, image]) => agent.keepImage(image)));
+      return images.forEach((image, agent) => agent.keepImage(image));
     }
     case "agent-old-image":
       return each((agent) => {

@@ -1,6 +1,6 @@
 /** The processes of one real run: vigosrv, vigo and vigocli, each in the namespaces of its machine. */
 import { spawn, type ChildProcess } from "node:child_process";
-import { appendFileSync } from "node:fs";
+import { appendFileSync, readFileSync, readdirSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 
@@ -46,6 +46,8 @@ const mains = {
 };
 const preload = new URL("./preload.js", import.meta.url);
 const errCharactersMax = 20_000;
+/** The longest wait for a process to obey SIGSTOP, which on a busy machine it does late. */
+const stopMs = 5_000;
 
 export class Programs {
   readonly #running = new Set<Running>();
@@ -91,17 +93,44 @@ export async function kill({ child, ended }: Running): Promise<void> {
 }
 
 /**
- * Suspends a process, and returns the function that resumes it. A guard process resumes it when the testbed ends, which
- * a suspended process would not notice.
+ * Suspends a process, waits until it stands still, and returns the function that resumes it. A guard process resumes it
+ * when the testbed ends, which a suspended process would not notice.
  */
 export function pause({ child, ended }: Running): () => void {
   const guard = spawn("/bin/sh", ["-c", 'read -r _; kill -CONT "$0"', String(child.pid)], { detached: true });
-  child.kill("SIGSTOP");
+  if (child.kill("SIGSTOP")) awaitStandstill(child);
   void ended.then(() => guard.kill());
   return () => {
     guard.kill();
     child.kill("SIGCONT");
   };
+}
+
+/** Lets `action` read or change the files of a process, which cannot touch them meanwhile. */
+export function whileSuspended(running: Running | null, action: () => void): void {
+  const resume = running && pause(running);
+  try {
+    action();
+  } finally {
+    resume?.();
+  }
+}
+
+/** Blocks for at least a moment, which has to be enough on a system without /proc. */
+function awaitStandstill({ pid }: ChildProcess): void {
+  const endMs = performance.now() + stopMs;
+  const never = new Int32Array(new SharedArrayBuffer(4));
+  do Atomics.wait(never, 0, 0, 10);
+  while (hasRunningThread(`/proc/${pid}/task`) && performance.now() < endMs);
+}
+
+function hasRunningThread(tasks: string): boolean {
+  try {
+    return readdirSync(tasks).some((id) => /^State:\s+[RSD]/mu.test(readFileSync(`${tasks}/${id}/status`, "utf8")));
+  } catch {
+    // The process has ended.
+    return false;
+  }
 }
 
 /** Parses JSON; null for any other text. */

@@ -18,7 +18,7 @@ import { AdminClient, ClientRefused } from "../../../src/programs/admin-api/clie
 import { localSocketPath } from "../../../src/programs/admin-api/http/local-socket.ts";
 import { readConfig, type Licenser } from "../../../src/programs/trial/trial.ts";
 import { reportEnd, type MachineContext } from "./machine-context.ts";
-import { kill, pause, type CommandLine, type Ended, type LogLine, type Running } from "./programs.ts";
+import { kill, pause, whileSuspended, type CommandLine, type Ended, type LogLine, type Running } from "./programs.ts";
 import { serverYaml, type ServerSettings } from "./server-settings.ts";
 import { SmallDisk } from "./small-disk.ts";
 import { changedClock, clockVariable, trueClock, type ClockChange } from "./wall-clock.ts";
@@ -27,8 +27,6 @@ import { changedClock, clockVariable, trueClock, type ClockChange } from "./wall
 export type DiskPart = "db" | "copies";
 
 const answerMs = 20_000;
-/** The time that a process needs to be suspended by SIGSTOP. */
-const stopMs = 50;
 
 export class RealServer {
   readonly name: string;
@@ -223,12 +221,10 @@ export class RealServer {
   }
 
   /** Copies its database, and the copies that it keeps as a standby, while the process is suspended. */
-  async keepImage(image: string): Promise<void> {
-    const wasPaused = this.isPaused;
-    this.setPaused(true);
-    await this.#ctx.schedule.pause(stopMs);
-    for (const part of ["db", "copies"]) copyFolder(this.dataDir, image, part);
-    this.setPaused(wasPaused);
+  keepImage(image: string): void {
+    whileSuspended(this.isPaused ? null : this.#running, () => {
+      for (const part of ["db", "copies"]) copyFolder(this.dataDir, image, part);
+    });
   }
 
   /** Replaces a part of its disk by that of an image, or by nothing. */
