@@ -21,6 +21,8 @@ export class HeldStart {
   readonly keyring: Keyring;
   /** The inputs from this server itself (operators, the clock), beginning with `start`. */
   readonly #own: Input[];
+  /** A reading of the clock. Without one the bolt would go on from the time at which its process began. */
+  #wall: readonly Input[] = [];
   /** For each connected peer, its `link` input and the messages since. */
   readonly #ofPeers = new Map<BoltId, Input[]>();
 
@@ -47,6 +49,7 @@ export class HeldStart {
       const held = input.from === null ? undefined : this.#ofPeers.get(input.from);
       if (held !== undefined && held.length < heldMax && input.message.type !== "beacon") held.push(input);
     } else if (input.type === "wall" && input.isTrusted === true) this.#own.push(input);
+    else if (input.type === "wall") this.#wall = [input];
     else if (input.type === "request" && "admin" in input.request) {
       const { request } = input;
       if (request.admin.type === "reconfigure")
@@ -56,6 +59,6 @@ export class HeldStart {
   }
 
   inputs(): readonly Input[] {
-    return [...this.#own, ...[...this.#ofPeers.values()].flat()];
+    return [...this.#own.toSpliced(1, 0, ...this.#wall), ...[...this.#ofPeers.values()].flat()];
   }
 }
