@@ -57,7 +57,7 @@ import type { Rollback } from "../../roster/row.ts";
  * Validates a policy and publishes it; a dry run only answers with the changes. A step that has to wait puts the
  * request aside and calls this function again later, so all checks are repeated against the state of that moment.
  *
- * `readers` is what the other bolts have answered about their levels. `hasFiles` is true only in the step in which the
+ * `readers` is what the other bolts have answered about their levels. `stored` is given only in the step in which the
  * files were stored: they are not kept while a publish waits for other bolts again, so it stores them anew afterwards.
  */
 export function publish(
@@ -66,7 +66,7 @@ export function publish(
   request: PublishRequest,
   ctx: PolicyContext,
   readers: PendingReaders | null = null,
-  hasFiles = false,
+  stored: Pick<Checked, "unseen"> | null = null,
 ): void {
   const { bytes, dryRun } = request;
   const { world } = ctx;
@@ -89,10 +89,7 @@ export function publish(
   if (census === null) return;
   const newest = acceptedOf(world, history).at(-1);
   const isLive = live?.digest === tree && newest?.tree === tree && !isDisputed(room, world);
-  // `unseen` is the number of the newest version, if its bytes or files have not reached this bolt yet.
-  const isSeen = (one: string): boolean =>
-    one === live?.digest || (room.held.has(one) && !isAwaitingFiles(room.files, one));
-  const unseen = newest === undefined || isSeen(newest.tree) ? null : newest.version;
+  const unseen = stored === null ? unseenVersion(room, world) : stored.unseen;
   // A policy above level 1 uses features that older software cannot read, so the bolts are asked for their levels.
   const level = policyLevel(validated.value);
   const known = readers ?? (isLive || level === 1 ? undefined : askReaders(room, call, request, level, ctx));
@@ -104,12 +101,19 @@ export function publish(
   }
   const files = filesOf(validated.value);
   // The files of the live policy are stored too, which brings back any that the store has lost.
-  if (files.length > 0 && !dryRun && !hasFiles) {
+  if (files.length > 0 && !dryRun && stored === null) {
     room.files.named.set(tree, files);
     room.files.importing.set(call, { tree, request, readers: known ?? null });
     return ctx.file({ type: "import", files }, { type: "file", step: "imported", call });
   }
   finish(room, call, request, { tree, policy: validated.value, census, isLive, unseen, behind }, ctx);
+}
+
+/** The number of the newest version, if its bytes or files have not reached this bolt yet. */
+function unseenVersion(room: PolicyRoom, world: World): number | null {
+  const newest = acceptedOf(world, historyOf(world, room.standaloneHistory)).at(-1);
+  if (newest === undefined || newest.tree === world.policy?.digest) return null;
+  return room.held.has(newest.tree) && !isAwaitingFiles(room.files, newest.tree) ? null : newest.version;
 }
 
 /**
@@ -208,11 +212,13 @@ export function onImported(room: PolicyRoom, call: CallId, outcome: FileOutcome,
   files.wantedFor = null;
   if (outcome.type === "failed") return refuse(call, refusals.sourcesNotStored(outcome.why), ctx);
   if (outcome.type === "missing") return refuse(call, refusals.sourceChanged(outcome.path ?? ""), ctx);
+  // These files may be the last that the newest version waits for. It is not live yet, so it is still not compared.
+  const unseen = unseenVersion(room, ctx.world);
   for (const { digest, path } of files.named.get(tree) ?? []) {
     files.held.add(digest);
     if (files.unavailable.delete(digest)) ctx.note({ what: "file-fetched", detail: path });
   }
-  publish(room, call, request, ctx, readers, true);
+  publish(room, call, request, ctx, readers, { unseen });
 }
 
 /** `displaced`: the versions that cannot be rolled back to afterwards, because their files make way for new ones. */
