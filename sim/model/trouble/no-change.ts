@@ -47,6 +47,14 @@ const cutNotGathered = declareExcuse({
   shownBy: { none: "The answer to the order says it." },
 });
 
+const notRemovedYet = declareExcuse({
+  name: "a dry run of an undoing takes the bolt for removed",
+  of: "P1",
+  page: "SCRIPTING.md",
+  says: "The dry run of `removals-undo` takes the bolt for removed, while the order is refused with `CUT_INVALID` until it is.",
+  shownBy: { none: "The answer to the order says it." },
+});
+
 interface Order {
   readonly sent: SentRequest;
   /** The first lasting thing that followed from it; null without one. */
@@ -152,7 +160,19 @@ export class NoChange implements Judge {
         : order.hasAskedMembers && /^in removed\.(?:cut|by)/u.test(difference)
     )
       this.#scene.excuse(cutNotGathered);
+    else if (order.preview?.type === "removals-undone" && wordOf(answer) === "CUT_INVALID" && !this.#isRemoved(sent))
+      this.#scene.excuse(notRemovedYet);
     else this.#fail(order, `answers otherwise than its dry run: ${difference}`);
+  }
+
+  /** Whether this very process has confirmed the removal of the bolt that an undoing names, and does not list it. */
+  #isRemoved({ to, epoch, request }: SentRequest): boolean {
+    if (request.type !== "removals-undo") return false;
+    const isListed = to.status()?.bolts.some(({ id, marks }) => id === request.bolt && !marks.includes("orphaned"));
+    const isConfirmed = (one: SentRequest): boolean =>
+      one.answer?.type === "removed" && !one.answer.dryRun && one.answer.target === request.bolt;
+    const removals = this.#scene.history.requests.filter(isConfirmed);
+    return isListed === false && removals.some((one) => one.to === to && one.epoch === epoch);
   }
 
   #dryRunBefore({ to, request, sentUs }: SentRequest): Order | null {
@@ -215,9 +235,6 @@ export function differenceOf(dry: AdminAnswer, real: AdminAnswer): string | null
   if (dry.type === "published" && dry.preview?.elsewhere && wordOf(real) === "STACKS_BEHIND") return null;
   // A removal for a key that signs elsewhere is only drafted; its dry run shows the removal.
   if (dry.type === "removed" && real.type === "removal-draft") return null;
-  // The dry run of an undoing is part of that of `spanner bolt remove --cut`, so it takes the bolt for removed.
-  if (dry.type === "removals-undone" && real.type === "refused" && real.refusal.message.includes("is not removed"))
-    return null;
   if (wordOf(dry) !== wordOf(real)) return `${wordOf(real)} after ${wordOf(dry)}`;
   if (
     dry.type === "refused" ||
