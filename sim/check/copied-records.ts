@@ -1,12 +1,13 @@
 /**
  * Oracle I16, about the envoy records in a standby's copy of its primary: no bolt serves an agent by such a record, and
  * none acts against one. A takeover does not bring back a machine that the copy records as removed, and the standby
- * gives no hostname of the copy to another key.
+ * gives no hostname of the copy to another key. So no bolt without the copy adopts while the standby can (SB-15).
  */
 import type { Effect } from "../../src/core/bolt/machine.ts";
 import { comparePlacements } from "../../src/core/fleet-model/placement.ts";
 import type { EnvoyRecord } from "../../src/core/fleet-model/record.ts";
 import type { EnvoyId } from "../../src/core/kernel/id.ts";
+import { isLost } from "../../src/core/roster/view.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
 import { pairDead } from "./admitted-limits.ts";
@@ -53,7 +54,20 @@ export class CopiedRecords {
       if (one.type !== "envoy" && one.type !== "assignment") continue;
       const wrong = this.#whatIsWrong(by, one.record);
       if (wrong !== null) this.#checker.fail("I16", by.name, `${wrong} in the copy of ${this.#primary.name}`);
+      else if (this.#passesOverStandby(by, one.record))
+        this.#checker.fail("I16", by.name, `adopts ${one.record.hostname} in place of ${this.#standby.name}`);
     }
+  }
+
+  /** Whether a third bolt newly adopts an envoy of the primary, whose standby it does not take for lost. */
+  #passesOverStandby(by: SimProcess, { envoy, state }: EnvoyRecord): boolean {
+    if (state.type !== "granted" || state.how !== "adopted" || state.base?.owner !== this.#primary.id) return false;
+    const bolt = by.bolt();
+    const view = bolt?.roster.view();
+    const { id: standby } = this.#standby;
+    if (by.id === standby || view?.standbys.get(this.#primary.id) !== standby || isLost(view, standby)) return false;
+    const before = bolt?.ledger.get(envoy)?.record.state;
+    return before?.type !== "granted" || comparePlacements(before.placement, state.placement) !== 0;
   }
 
   /**
