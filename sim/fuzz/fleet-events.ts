@@ -166,6 +166,25 @@ const slowMoves: EventGenerator = (context) => {
   ];
 };
 
+/** The bolt that a drain names goes away halfway, and a third bolt could take the rest. */
+const targetAway: EventGenerator = ({ actors, random, nowMs }) => {
+  const source = random.pick(actors.members());
+  const { name: bolt } = source;
+  const { name: to } = random.pick(actors.others(source));
+  if (actors.members().length < 3) return null;
+  const until = momentText(nowMs + 20_000);
+  const away = random.pick<EventInput>([
+    { fault: random.pick(["crash", "stop"] as const), bolt: to, until },
+    { fault: "partition", groups: [[bolt], [to]], until },
+  ]);
+  return [
+    { atMs: nowMs, event: { do: "enrol", on: bolt, envoys: 3, hostname: `at${nowMs}-{n}.${bolt}.example.com` } },
+    { atMs: nowMs + 3_000, event: { do: "drain", on: bolt, bolt, to, rate: 1 } },
+    { atMs: nowMs + random.between(3_100, 5_000), event: away },
+    { atMs: nowMs + 20_000, event: { do: "drain-status", on: bolt, bolt } },
+  ];
+};
+
 const question: EventGenerator = ({ actors, random, nowMs, world }) => {
   const on = random.pick(actors.members()).name;
   const hostname = random.pick([...actors.envoys.keys()]);
@@ -266,6 +285,7 @@ export const fleetTheme: Theme = () => ({
     agentsFail,
     agentsRestored,
   ],
+  epilogues: [targetAway],
 });
 
 /** A hostname pattern for one agent, for those of one bolt, or for all. */

@@ -18,7 +18,7 @@ import { membershipTheme } from "./membership-events.ts";
 import { policyTheme } from "./policy-events.ts";
 import { processEvents } from "./process-events.ts";
 import { momentText, type EventGenerator, type EventGroup, type GeneratorContext } from "./event-group.ts";
-import { namedTwice, standbyEvents } from "./standby-events.ts";
+import { namedTwice, standbyAway, standbyEvents } from "./standby-events.ts";
 import { ifItFits, nextGroup, someOf } from "./swarm.ts";
 import { agentFaults, networkFaults, serverFaults } from "./temporary-faults.ts";
 import type { Theme, ThemePlan } from "./theme.ts";
@@ -37,6 +37,7 @@ const standbyTheme: Theme = (context) => {
   return {
     groups: early === null ? [] : [early],
     events: standbyEvents(world.isMutual || random.percent(75) ? "b1" : "b2"),
+    epilogues: [standbyAway],
   };
 };
 
@@ -111,6 +112,9 @@ export function generateScenario(about: Topic, seed: number): GeneratedScenario 
   });
   const planned = [...plans.flatMap((plan) => plan.groups ?? []), ...drawEvents(lists, context)];
   const careless = carelessOrders(planned, random.pick([0, 0, 15, 50]), context);
+  const activates = random.percent(60);
+  const groups = withDryRuns([...first, ...planned, ...careless], random);
+  const epilogues = own.length === 0 ? [] : (plans[0]?.epilogues ?? []);
   return {
     about,
     seed,
@@ -120,9 +124,22 @@ export function generateScenario(about: Topic, seed: number): GeneratedScenario 
     settings: [...settings, ...plans.flatMap((plan) => plan.bolts ?? [])],
     runSettings,
     faultsMs: [beginMs, faultsEndMs],
-    activates: random.percent(60),
-    eventGroups: withDryRuns([...first, ...planned, ...careless], random),
+    activates,
+    eventGroups: [...groups, ...drawEpilogue(epilogues, groups, context)],
   };
+}
+
+/** One of the stories or none. It begins when the bolts have had time to recover from the faults. */
+function drawEpilogue(
+  stories: readonly EventGenerator[],
+  before: readonly EventGroup[],
+  context: GeneratorContext,
+): EventGroup[] {
+  const { random, world, faultsEndMs } = context;
+  if (stories.length === 0 || world.isLarge || random.percent(50)) return [];
+  const nowMs = 5_000 + Math.max(faultsEndMs + 30_000, ...before.flat().map(({ atMs }) => atMs));
+  const group = ifItFits(() => random.pick(stories)({ ...context, nowMs, faultsEndMs: nowMs + 120_000 }));
+  return group === null ? [] : [group];
 }
 
 function drawShape(own: readonly Theme[], random: ScenarioRandom): Shape {

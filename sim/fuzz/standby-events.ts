@@ -146,6 +146,20 @@ export const namedTwice: EventGenerator = (context) => {
   ];
 };
 
+/** The standby takes over and is then off for a while, so the machines of the primary ask a third bolt. */
+export const standbyAway: EventGenerator = ({ actors, world, nowMs, faultsEndMs }) => {
+  const backMs = nowMs + 12_000 + 5 * world.checkinMs;
+  if (actors.members().length < 3 || backMs > faultsEndMs) return null;
+  const until = momentText(backMs);
+  return [
+    { atMs: nowMs, event: { do: "enrol", on: primary, hostname: `at${nowMs}.b1.example.com` } },
+    { atMs: nowMs + 2_000, event: { fault: "crash", bolt: primary, until } },
+    { atMs: nowMs + 7_000, event: { do: "promote", on: standby } },
+    { atMs: nowMs + 7_500, event: { fault: "crash", bolt: standby, until } },
+    { atMs: backMs + repairMs, event: { do: "return", on: standby, bolt: primary } },
+  ];
+};
+
 /** The standby is promoted although it has missed publishes. */
 const behind: EventGenerator = (context) =>
   missedPublishes(context, primary, standby, { do: "promote", on: standby }, 4_000);

@@ -9,6 +9,11 @@ export interface ThemePlan {
   readonly groups?: readonly EventGroup[];
   /** A generator that is listed several times is picked more often. */
   readonly events: readonly EventGenerator[];
+  /**
+   * Stories of many steps, which seldom get through faults. If the theme is the first of the topic, some seeds have one
+   * of them after all other events. They are drawn last, so a new one changes no other event of any seed.
+   */
+  readonly epilogues?: readonly EventGenerator[];
 }
 
 /** Called once for each scenario, with `nowMs` at the beginning of the faults. Its generators may share state. */

@@ -2,6 +2,7 @@
  * The theme `enrollment` of random scenarios: tokens that are kept and used later, rightly and wrongly; machines that
  * are taken out, reinstalled, renamed and enrolled again; licenses with few seats; backups and restores.
  */
+import type { Server } from "../actors.ts";
 import {
   marked,
   momentAfter,
@@ -321,11 +322,28 @@ class EnrollmentEvents {
 
   /** The one use of a token goes to a rename, and the bolt of the new name is restored to before that. */
   readonly renamedAndRestored: EventGenerator = (context) => {
-    const { actors, random, world, nowMs, faultsEndMs } = context;
+    const { actors, random, nowMs } = context;
     const server = random.pick(actors.idle(nowMs).filter(({ sinceMs }) => sinceMs === 0));
-    const { name: bolt } = server;
     const isOwn = random.percent(60);
-    const [envoys] = random.pick([...actors.envoys].filter(([, by]) => (by === bolt) === isOwn));
+    const [envoys] = random.pick([...actors.envoys].filter(([, by]) => (by === server.name) === isOwn));
+    return this.#renameAndRestore(context, server, envoys);
+  };
+
+  /** The same for a new machine under a new license, since after many events few machines are where they were planned. */
+  readonly newcomerRenamed: EventGenerator = (context) => {
+    const { actors, random, nowMs } = context;
+    const on = random.percent(75) ? actors.anchor.name : anyBolt(context);
+    const hostname = `newcomer${nowMs}.${on}.example.com`;
+    const story = this.#renameAndRestore({ ...context, nowMs: nowMs + 3_000 }, actors.anchor, hostname);
+    const seats = actors
+      .members()
+      .map(({ name }) => at(nowMs - 1_000, { do: "install-license", bolt: name, alone: true }));
+    return story === null ? null : [...seats, at(nowMs, { do: "enrol", on, hostname }), ...story];
+  };
+
+  #renameAndRestore(context: GeneratorContext, server: Server, envoys: string): EventGroup | null {
+    const { actors, world, nowMs, faultsEndMs } = context;
+    const { name: bolt } = server;
     const restoredMs = nowMs + 3 * world.tier1Ms + 13_000;
     if (restoredMs > faultsEndMs) return null;
     server.busyUntilMs = restoredMs;
@@ -339,6 +357,24 @@ class EnrollmentEvents {
       at(restoredMs, { do: "restore", bolt, backup: name, keep_config: true }),
       at(restoredMs + 3_000, { do: "enrol-with", enrollment_token: name, hostname: named("late") }),
     ];
+  }
+
+  /** An operator tries orders as dry runs and never gives them, so the token and its machine have to stay good. */
+  readonly rehearsed: EventGenerator = (context) => {
+    const { random, nowMs } = context;
+    const maker = anyBolt(context);
+    const name = `t${++this.#names}x${nowMs}`;
+    const named = (label: string): string => `${name}-${label}.${maker}.example.com`;
+    const tried = { on: anyBolt(context), dry_run: true } as const;
+    const steps: EventInput[] = [
+      { do: "make-token", on: maker, as: name, hostnames: `${name}-*`, uses: 2 },
+      { do: "enrol-with", enrollment_token: name, hostname: named("first") },
+      { do: "take-out", ...tried, envoy: named("first"), replace: random.percent(50) },
+      { do: "revoke-token", ...tried, enrollment_token: name, by_text: random.percent(50) },
+      { do: "list-tokens", on: maker },
+      { do: "enrol-with", enrollment_token: name, hostname: named("second") },
+    ];
+    return steps.map((step, number) => at(nowMs + 1_000 * number, step));
   };
 
   /** A bolt makes a token and is removed. Then a machine tries the token at another bolt. */
@@ -400,5 +436,6 @@ export const enrollmentTheme: Theme = (context) => {
   // Stories of many steps seldom get through the faults that come later.
   const story = context.random.pick([own.renamedAndRestored, own.undoneInVain, own.undone]);
   const early = context.random.percent(35) ? ifItFits(() => story(context)) : null;
-  return { ...licenses, groups: [...first, ...(licenses.groups ?? []), ...(early === null ? [] : [early])], events };
+  const groups = [...first, ...(licenses.groups ?? []), ...(early === null ? [] : [early])];
+  return { ...licenses, groups, events, epilogues: [own.newcomerRenamed, own.newcomerRenamed, own.rehearsed] };
 };
