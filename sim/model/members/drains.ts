@@ -23,6 +23,14 @@ const forgottenMachines = declareExcuse({
   shownBy: { none: "The bolt cannot know of machines that it has forgotten." },
 });
 
+const unseenMachines = declareExcuse({
+  name: "a drain does not wait for a machine that may never come",
+  of: "P7",
+  page: "LIMITS.md",
+  says: "A drain does not wait for a machine that a failover or a rename has sent to the bolt and that has not checked in there.",
+  shownBy: { none: "The bolt cannot know whether the machine has taken the placement." },
+});
+
 export class DrainsJudge implements Judge {
   readonly #scene: Scene;
   readonly #sights: Sights;
@@ -111,14 +119,23 @@ export class DrainsJudge implements Judge {
       envoy.placement() === placement && this.#placements.dependsOnOwner(envoy) ? envoy : [],
     );
     const rewoundUs = history.rewinds.findLast((one) => one.server === server)?.atUs ?? -1;
-    const known = machines.filter((envoy) => this.#placements.servedUs(envoy) > rewoundUs);
+    const remembered = machines.filter((envoy) => this.#placements.servedUs(envoy) > rewoundUs);
+    const known = remembered.filter((envoy) => !this.#isUnseen(envoy));
     if (known.length > counted)
       this.#scene.fail(
         "P7",
         server,
         `is ${state} with ${counted} machines to go, and ${known.length} depend on it, such as ${known[0]?.hostname}`,
       );
+    else if (remembered.length > counted) this.#scene.excuse(unseenMachines);
     else if (state === "drained" && machines.length > 0) this.#scene.excuse(forgottenMachines);
+  }
+
+  /** Whether a failover, which begins at generation 0, or a rename has placed the machine, and it was not served so. */
+  #isUnseen(envoy: SimEnvoy): boolean {
+    const isRenamed =
+      envoy.hostname !== envoy.enrollment.hostname && envoy.servedSaved?.receipt.message.hostname !== envoy.hostname;
+    return this.#placements.servedUs(envoy) === 0 && (envoy.placement()?.generation === 0 || isRenamed);
   }
 
   #judgeState(server: SimProcess, { state, left, underway }: MoveReport, fromUs: number): void {
