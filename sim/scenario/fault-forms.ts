@@ -77,7 +77,7 @@ export const faultForms = [
     bolt,
     moment: z.enum(["before-write", "before-sync", "after-sync"]).describe("The moment of the write."),
     row: z
-      .enum(["any", "genesis", "mint", "revoke", "admit", "claim", "leave", "remove"])
+      .enum(["any", "genesis", "mint", "revoke", "admit", "claim", "leave", "remove", "policy"])
       .default("any")
       .describe("The kind of row."),
   }),

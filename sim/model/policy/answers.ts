@@ -42,7 +42,7 @@ export class Answers implements Judge {
     if (wrong !== null) this.#scene.fail("P2", sent.to, `the answer to ${sent.request.type} ${wrong}`);
   }
 
-  /** At rest, the history calls the served version live, and a bolt holds the last twenty versions and no more. */
+  /** At rest, the history calls the served version live, and a bolt holds the last twenty versions, and else only rivals. */
   audit(audit: Audit): void {
     const publications = this.#publications;
     if (spareUs(audit) < 0 || publications.all.length === 0) return;
@@ -57,7 +57,8 @@ export class Answers implements Judge {
       const fail = (text: string): void => this.#scene.fail("P2", server, `its history ${text}`);
       if (versions.find(({ isLive }) => isLive)?.tree !== served.tree) fail("does not call the served version live");
       if (!publications.areAllKnown() || !hasAllFiles) continue;
-      const kept = new Set(versions.slice(-keptVersions).map(({ tree }) => tree));
+      const rivals = versions.filter(({ isRival, isHeld }) => isRival === true && isHeld);
+      const kept = new Set([...versions.slice(-keptVersions), ...rivals].map(({ tree }) => tree));
       const odd = versions.find(({ tree, isHeld }) => isHeld !== kept.has(tree));
       if (odd !== undefined) fail(`${odd.isHeld ? "still holds" : "has lost"} version ${odd.version}`);
       const contents = [...kept].map((tree) => publications.contentOf(tree));

@@ -49,7 +49,7 @@ export class Folders implements Judge {
     // The folder may also be the same as a version that is on its way to this bolt, or a rollback may be.
     const mayCome = others.filter((one) => !live.follows.has(one));
     if (mayCome.some((one) => one.tree === tree || one.answer === null || one.answer.rollback !== undefined)) return;
-    if (served.row === null || publications.mayBeCut(live) || !this.#knowsItsFolder(to)) return;
+    if (served.row === null || publications.mayBeCut(live) || this.#hasTakenCopyBack(to)) return;
     if (this.#lastFilledUs(to, sent) < live.sent.sentUs)
       this.#scene.fail("P2", to, `undoes version ${served.version}, which its folder lacks`);
   }
@@ -99,30 +99,23 @@ export class Folders implements Judge {
 
   /**
    * The last moment at which the server's folder may have been published or pulled, other than by this request. A
-   * restore brings the folder of its backup.
+   * restore brings the folder of its backup, and the loss of the database leaves the folder as it is.
    */
   #lastFilledUs(server: SimProcess, except: SentRequest): number {
     const { history } = this.#scene;
+    const wipes = history.rewinds.filter((one) => one.server === server && one.toUs === 0);
+    const isKept = (atUs: number): boolean => history.stillHas(server, atUs) || wipes.some((one) => one.atUs >= atUs);
     const filling = history.requests.filter((one) => {
       const isFilling = one.request.type === "config-pull" || one.request.type === "config-publish";
-      const isOwn = one.to.id === server.id && one !== except && history.stillHas(server, one.sentUs);
+      const isOwn = one.to.id === server.id && one !== except && isKept(one.sentUs);
       return isOwn && isFilling && !isDryRun(one.request) && outcomeOf(one) !== "refused";
     });
     return Math.max(0, ...filling.map(({ answeredUs }) => answeredUs ?? Infinity));
   }
 
-  /** False if the server has lost its database but not its folder, or was restored and had other trouble as well. */
-  #knowsItsFolder(server: SimProcess): boolean {
-    const { rewinds, events, requests } = this.#scene.history;
-    const [first, second] = rewinds.filter((one) => one.server === server);
-    if (first === undefined) return true;
-    const hasJoined = requests.some(
-      (one) => one.to === server && one.request.type === "join" && one.sentUs > first.atUs,
-    );
-    const mayLoseWrites = events.some(
-      (event) =>
-        "fault" in event && /^(?:crash-at|disk)-/u.test(event.fault) && "bolt" in event && event.bolt === server.name,
-    );
-    return first.toUs > 0 && second === undefined && !hasJoined && !mayLoseWrites;
+  /** Whether a restored primary has its standby's database. Only a real start tells that one the age of stacks/. */
+  #hasTakenCopyBack(server: SimProcess): boolean {
+    const rewinds = this.#scene.history.rewinds.filter((one) => one.server === server);
+    return rewinds.some(({ toUs }) => toUs > 0) && server.disk.restores > rewinds.length;
   }
 }

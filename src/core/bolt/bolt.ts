@@ -40,7 +40,14 @@ import { Intake } from "./intake.ts";
 import { outlineOf, type StatusOutline } from "../rooms/status/status.ts";
 import { changesKeyring, copyPlanOf, KeyringCache } from "./keyring.ts";
 import type { Boot, CopyPlan, Effect, Input, Keyring, Machine, Ticket } from "./machine.ts";
-import { initialContexts, initialStates, Rooms, type ContextImages, type RoomStates } from "./rooms.ts";
+import {
+  initialContexts,
+  initialStates,
+  Rooms,
+  type ContextImages,
+  type RoomDependencies,
+  type RoomStates,
+} from "./rooms.ts";
 
 /** Plain state of a whole bolt. */
 export interface BoltImage {
@@ -68,18 +75,20 @@ export class Bolt implements Machine<BoltImage> {
     this.#world = new SharedWorld(image.world);
     this.#pending = new PendingOperations(image.pending);
     this.#journal = new JournalWriter(image.journal, this.#world, this.#pending, this.#outbox);
-    this.#rooms = new Rooms(image.rooms, image.contexts, {
+    const dependencies: RoomDependencies = {
       world: this.#world,
       pending: this.#pending,
       outbox: this.#outbox,
       journal: this.#journal,
+      beforeRows: (rows) => this.#rooms.policy.beforeRows(rows, this.#rooms.contexts.policy),
       view: () => this.view(this.#world.now),
-    });
+    };
+    this.#rooms = new Rooms(image.rooms, image.contexts, dependencies);
     this.#world.counters = this.#rooms.envoys.counters();
     this.#stoppingBy = image.stoppingBy;
     this.#stopped = image.stopped;
     this.#keyring = new KeyringCache();
-    this.#intake = new Intake(this.#world, this.#pending, this.#outbox, this.#journal);
+    this.#intake = new Intake(this.#world, dependencies);
   }
 
   /** A bolt that waits for its `start`. */

@@ -17,6 +17,7 @@ import { compareSignedRows } from "../roster/row-index.ts";
 import type { SignedRow } from "../roster/row.ts";
 import type { JournalWriter } from "./journal-writer.ts";
 import type { NewRows, Outbox, PendingOperations } from "./pending.ts";
+import type { ContextDependencies } from "./room-context.ts";
 import type { SharedWorld } from "./world.ts";
 
 /**
@@ -30,12 +31,14 @@ export class Intake {
   readonly #pending: PendingOperations;
   readonly #outbox: Outbox;
   readonly #journal: JournalWriter;
+  readonly #beforeRows: ContextDependencies["beforeRows"];
 
-  constructor(world: SharedWorld, pending: PendingOperations, outbox: Outbox, journal: JournalWriter) {
+  constructor(world: SharedWorld, { pending, outbox, journal, beforeRows }: ContextDependencies) {
     this.#world = world;
     this.#pending = pending;
     this.#outbox = outbox;
     this.#journal = journal;
+    this.#beforeRows = beforeRows;
   }
 
   /**
@@ -61,6 +64,7 @@ export class Intake {
     } as const;
     const rowWrites = ready.map((row) => ({ type: "row", row }) as const);
     const profileWrites = profiles.map((profile) => ({ type: "profile", profile }) as const);
+    this.#beforeRows(ready);
     this.#journal.commit(waiting, [...rowWrites, ...profileWrites], []);
     return true;
   }

@@ -47,6 +47,8 @@ export interface ContextDependencies {
   readonly pending: PendingOperations;
   readonly outbox: Outbox;
   readonly journal: JournalWriter;
+  /** Called before rows from other bolts are written, so that what follows from them can reach the disk first. */
+  readonly beforeRows: (rows: readonly SignedRow[]) => void;
 }
 
 const busy: Refusal = { code: "BUSY", message: "This server has too many such requests under way.", retryAfterS: 5 };
@@ -60,12 +62,13 @@ export class BoltRoomContext implements RoomContext<Required<Continuations>> {
   readonly #pending: PendingOperations;
   readonly #outbox: Outbox;
   readonly #journal: JournalWriter;
+  readonly #beforeRows: ContextDependencies["beforeRows"];
 
   constructor(
     name: RoomName,
     room: { handlers(ctx: BoltRoomContext): RequestHandlers & EventHandlers },
     image: ContextImage,
-    { world, pending, outbox, journal }: ContextDependencies,
+    { world, pending, outbox, journal, beforeRows }: ContextDependencies,
   ) {
     this.#room = name;
     this.world = world;
@@ -73,6 +76,7 @@ export class BoltRoomContext implements RoomContext<Required<Continuations>> {
     this.#pending = pending;
     this.#outbox = outbox;
     this.#journal = journal;
+    this.#beforeRows = beforeRows;
     this.gatherings = new Gatherings(image.gatherings, {
       ask: (gathering, bolt, request, timeout) => {
         const call = pending.call({ room: name, gathering, bolt });
@@ -176,6 +180,7 @@ export class BoltRoomContext implements RoomContext<Required<Continuations>> {
     const operation = { room: this.#room, continuation };
     const waiting = { type: "rows", operation, resetsRoster: true, rows: complete, profiles: [] } as const;
     const writes = complete.map((row) => ({ type: "row", row }) as const);
+    this.#beforeRows(complete);
     this.#journal.commit(waiting, [{ type: "reset" }, ...writes], []);
   }
 

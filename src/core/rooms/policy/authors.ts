@@ -23,7 +23,7 @@ import type { Policy } from "../../policy/policy.ts";
 import type { SavedState, Write } from "../../protocol/durable.ts";
 import { authorNeeded, planChanged, authorsOff, type SignatureReport } from "../../protocol/policy.ts";
 import type { CallId, World } from "../context.ts";
-import type { PolicyVersion } from "./history.ts";
+import { keptPolicies, type PolicyVersion } from "./history.ts";
 import * as refusals from "./refusals.ts";
 import type { AuthorsState, PolicyContext, PublishRequest, PolicyRoom } from "./state.ts";
 import { PolicyCache } from "./policy-cache.ts";
@@ -118,6 +118,15 @@ export function mayServe({ held, versions }: AuthorsState, tree: string): boolea
   const one = versions.get(tree);
   if (one === undefined) return held?.isOn !== true;
   return one.missing === 0 && held !== null && relationOf(one, held) === "same";
+}
+
+/**
+ * Whether a version of `accepted` may be served, now or once it is fetched. One that is too old to be fetched does not
+ * count while authors are on: unsigned versions may have pushed it out, and stand after the signed one.
+ */
+export function mayBeServed(room: PolicyRoom, accepted: readonly PolicyVersion[], { tree }: PolicyVersion): boolean {
+  if (room.held.has(tree)) return mayServe(room.authors, tree);
+  return room.authors.held?.isOn !== true || accepted.slice(-keptPolicies).some((one) => one.tree === tree);
 }
 
 /** The signatures of a version as the history shows them; undefined for an unsigned one while authors are off. */

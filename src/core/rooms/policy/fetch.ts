@@ -14,8 +14,9 @@ import { policyLimits } from "../../policy/policy.ts";
 import type { LoadPage } from "../../protocol/durable.ts";
 import { isStandalone } from "../../roster/view.ts";
 import type { CallOutcome, World } from "../context.ts";
-import { treesToHold, type PolicyVersion } from "./history.ts";
+import type { PolicyVersion } from "./history.ts";
 import { historyWrite } from "./publish.ts";
+import { wantedTrees } from "./rivals.ts";
 import type { PolicyRoom, PolicyContext, PolicyFetch } from "./state.ts";
 import { learnFiles } from "./kept-files.ts";
 import { learnSigning } from "./authors.ts";
@@ -32,7 +33,7 @@ export function fetchMissing(room: PolicyRoom, accepted: readonly PolicyVersion[
   else if (room.unavailable.size === 0) return;
   if (room.fetch !== null || ctx.world.storeFailed !== null) return;
   const publishing = new Set([...room.publishing.values()].map(({ tree }) => tree));
-  const tree = treesToHold(accepted).find(
+  const tree = wantedTrees(accepted, ctx.world).find(
     (one) => !room.held.has(one) && !room.storing.has(one) && !publishing.has(one) && !room.unavailable.has(one),
   );
   if (tree === undefined) return;

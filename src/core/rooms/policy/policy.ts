@@ -19,6 +19,7 @@ import { LivePolicy } from "../../policy/live.ts";
 import { policyLimits } from "../../policy/policy.ts";
 import type { LoadPage, SavedState, Write } from "../../protocol/durable.ts";
 import type { PeerRequest } from "../../protocol/peer.ts";
+import type { SignedRow } from "../../roster/row.ts";
 import type { CallId, Fact, World } from "../context.ts";
 import type { Room, Handlers, OutcomeHandlers } from "../room.ts";
 import { failedWrite } from "../storage.ts";
@@ -30,7 +31,7 @@ import { publishFirst, noteReplaced, onCopiedPolicy, onPage, fetchMissing, saveS
 import { saveIndex } from "./file-index.ts";
 import { PolicyCache } from "./policy-cache.ts";
 import { takeReader } from "./left-behind.ts";
-import { acceptedOf, historyOf, newestServable, treesToHold, type PolicyVersion } from "./history.ts";
+import { acceptedOf, historyOf, newestServable, type PolicyVersion } from "./history.ts";
 import {
   refuse,
   onChecking,
@@ -59,6 +60,7 @@ import type { Hostname } from "../../pattern/hostname.ts";
 import type { VersionReport } from "../../protocol/policy.ts";
 import type { StatusReport } from "../../protocol/status.ts";
 import { restateIfDue } from "./restating.ts";
+import { wantedTrees } from "./rivals.ts";
 import { historyAnswer, withVersionTrouble } from "./versions.ts";
 import { limitOf } from "../../protocol/tiny-limits.ts";
 import { followAuthors, initialAuthors, mayServe, resetAuthors, answerAuthors, withOwnLists } from "./authors.ts";
@@ -256,6 +258,11 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
     };
   }
 
+  /** Called with rows from other bolts, before their write is requested. */
+  beforeRows(rows: readonly SignedRow[], ctx: PolicyContext): void {
+    noteForgotten(this.#room, rows, ctx);
+  }
+
   /** Answers an agent that asks for a catalog to try in a dry run, or that reports the result of one. */
   onDryRun(call: CallId, envoy: EnvoyId, question: DryRunQuestion, ctx: PolicyContext): void {
     if (question.type === "published") givePublished(this.#room, call, envoy, question, ctx);
@@ -425,7 +432,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
   #deleteUnused(accepted: readonly PolicyVersion[], best: PolicyVersion | undefined, ctx: PolicyContext): void {
     const room = this.#room;
     if (accepted.length === 0 || ctx.world.storeFailed !== null) return;
-    const kept = new Set([...treesToHold(accepted), best?.tree, ctx.world.policy?.digest, room.loading]);
+    const kept = new Set([...wantedTrees(accepted, ctx.world), best?.tree, ctx.world.policy?.digest, room.loading]);
     for (const { tree } of room.publishing.values()) kept.add(tree);
     for (const { tree } of versionsBeforeFounding(room, ctx.world)) kept.add(tree);
     const dropped = [...room.held.keys()].filter((tree) => !kept.has(tree));

@@ -4,26 +4,37 @@
  */
 import { Knowledge } from "../../roster/policy-order.ts";
 import type { World } from "../context.ts";
-import { mayServe } from "./authors.ts";
-import { acceptedOf, type PolicyVersion } from "./history.ts";
+import { mayBeServed } from "./authors.ts";
+import { acceptedOf, keptPolicies, treesToHold, type PolicyVersion } from "./history.ts";
 import type { PolicyRoom } from "./state.ts";
 
-/** The last result for each history, since every status asks, and finding it walks the whole roster. */
-const found = new WeakMap<readonly PolicyVersion[], { live: PolicyVersion; concurrent: readonly PolicyVersion[] }>();
+/** The results for each history, since every status asks, and finding one walks the whole roster. */
+const found = new WeakMap<readonly PolicyVersion[], Map<PolicyVersion, readonly PolicyVersion[]>>();
 
 /** The rivals, in the order of the history. Proposals and invalid versions were never meant to be live here. */
 export function rivalsOf(room: PolicyRoom, world: World): readonly PolicyVersion[] {
-  const { policies } = world.roster.view();
+  const accepted = acceptedOf(world, world.roster.view().policies);
   const isWhole = ({ tree }: PolicyVersion): boolean =>
     !room.unservable.has(tree) && (room.authors.versions.get(tree)?.missing ?? 0) === 0;
-  const live = acceptedOf(world, policies).findLast(
-    (one) => isWhole(one) && (!room.held.has(one.tree) || mayServe(room.authors, one.tree)),
-  );
-  if (live === undefined) return [];
-  const last = found.get(policies);
-  const concurrent = last?.live === live ? last.concurrent : concurrentWith(live, world);
-  found.set(policies, { live, concurrent });
-  return acceptedOf(world, concurrent).filter(isWhole);
+  const live = accepted.findLast((one) => isWhole(one) && mayBeServed(room, accepted, one));
+  return live === undefined ? [] : acceptedBeside(live, world).filter(isWhole);
+}
+
+/**
+ * The digests of the policies to fetch and keep: the last versions, and the last of those that were published beside
+ * the newest. Only its bytes show that a version is signed, and a signed one is live however many others follow it.
+ */
+export function wantedTrees(accepted: readonly PolicyVersion[], world: World): readonly string[] {
+  const newest = accepted.length > keptPolicies ? accepted.at(-1) : undefined;
+  return [...treesToHold(accepted), ...(newest === undefined ? [] : treesToHold(acceptedBeside(newest, world)))];
+}
+
+function acceptedBeside(version: PolicyVersion, world: World): readonly PolicyVersion[] {
+  const { policies } = world.roster.view();
+  const results = found.get(policies) ?? new Map<PolicyVersion, readonly PolicyVersion[]>();
+  const concurrent = results.get(version) ?? concurrentWith(version, world);
+  found.set(policies, results.set(version, concurrent));
+  return acceptedOf(world, concurrent);
 }
 
 /** A version with the same bytes as the live one has lost nothing, and stands for all that its publisher knew. */

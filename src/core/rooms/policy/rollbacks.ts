@@ -5,7 +5,7 @@
  */
 import type { LivePolicy } from "../../policy/live.ts";
 import type { World } from "../context.ts";
-import { mayServe } from "./authors.ts";
+import { mayBeServed } from "./authors.ts";
 import { acceptedOf, historyOf, keptPolicies, type PolicyVersion } from "./history.ts";
 import type { PolicyContext, PolicyRoom, Withdrawal } from "./state.ts";
 
@@ -47,10 +47,11 @@ export function servedVersions(
   world: World,
   history: readonly PolicyVersion[] = historyOf(world, room.standaloneHistory),
 ): readonly PolicyVersion[] {
-  const whole = acceptedOf(world, history).filter(
+  const accepted = acceptedOf(world, history);
+  const whole = accepted.filter(
     ({ tree }) => !room.unservable.has(tree) && (room.authors.versions.get(tree)?.missing ?? 0) === 0,
   );
-  return whole.slice(0, whole.findLastIndex(({ tree }) => !room.held.has(tree) || mayServe(room.authors, tree)) + 1);
+  return whole.slice(0, whole.findLastIndex((one) => mayBeServed(room, accepted, one)) + 1);
 }
 
 /** The newest served versions, as far back as their bytes are kept. */

@@ -73,7 +73,11 @@ function signedBody(policy: Policy): string | null {
   return policy.signing === undefined ? null : policyDigest(encodePolicy(unsigned(policy)));
 }
 
-/** When peers bring back versions that this bolt published and has forgotten, stacks/ lacks them too (PO-27). */
+/**
+ * When peers bring back versions that this bolt published and has forgotten, stacks/ lacks them too (PO-27). After a
+ * restart they look like any others of its own, so this is stored before their rows are. It is called again when they
+ * are merged, because a publish may have replaced the base in between.
+ */
 export function noteForgotten(room: PolicyRoom, rows: readonly SignedRow[], ctx: PolicyContext): void {
   const { self, ownIncarnations, roster } = ctx.world;
   const numbers = rows.flatMap(({ message: { origin, incarnation, body } }) =>

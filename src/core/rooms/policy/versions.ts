@@ -9,7 +9,7 @@ import { acceptedOf, historyOf, type PolicyVersion } from "./history.ts";
 import * as refusals from "./refusals.ts";
 import type { PolicyRoom } from "./state.ts";
 import { missingFiles } from "./kept-files.ts";
-import { mayServe, signatureReport } from "./authors.ts";
+import { mayBeServed, signatureReport } from "./authors.ts";
 import { rivalsOf } from "./rivals.ts";
 
 /** Maximum number of versions in an answer. */
@@ -19,9 +19,8 @@ const aheadNamed = 3;
 
 /** The accepted versions, without those that are known to be invalid or barred by authors. The last one is live. */
 export function countingVersions(room: PolicyRoom, world: World): readonly PolicyVersion[] {
-  return acceptedOf(world, historyOf(world, room.standaloneHistory)).filter(
-    ({ tree }) => !room.unservable.has(tree) && (!room.held.has(tree) || mayServe(room.authors, tree)),
-  );
+  const accepted = acceptedOf(world, historyOf(world, room.standaloneHistory));
+  return accepted.filter((one) => !room.unservable.has(one.tree) && mayBeServed(room, accepted, one));
 }
 
 /** Finds a version by its number or the beginning of its row. */
