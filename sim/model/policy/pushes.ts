@@ -24,6 +24,8 @@ interface Before {
   readonly placement: ReturnType<SimEnvoy["placement"]>;
   readonly hostname: string;
   readonly isServed: boolean;
+  /** Whether the bolt that got the order knew the machine's bolt, and that one had the machine under this placement. */
+  readonly isAtHome: boolean;
 }
 
 interface Owed extends Before {
@@ -36,8 +38,8 @@ interface Owed extends Before {
   busyUs: number;
   /** How far the first successful check-in after the answer has come. */
   checkIn: "none" | "asked" | "served";
-  /** Whether another bolt than its own has given it a placement. */
-  isRedirected: boolean;
+  /** The bolts at which the push may wait: that of the machine, and those that have answered it since. */
+  readonly bolts: Set<string | undefined>;
 }
 
 const pushLost = declareExcuse({
@@ -58,6 +60,8 @@ export class Pushes implements Judge {
   readonly #before = new Map<SentRequest, ReadonlyMap<SimEnvoy, Before>>();
   /** The last run of each machine that answers a push: one that a push caused, or the first after its agent's start. */
   readonly #ran = new Map<SimEnvoy, { readonly atUs: number; readonly life: number }>();
+  /** When a machine last got a placement from another bolt than its own. */
+  readonly #failedOverUs = new Map<SimEnvoy, number>();
   readonly #owed = new Map<SimEnvoy, readonly Owed[]>();
 
   constructor(scene: Scene, publications: Publications) {
@@ -70,7 +74,8 @@ export class Pushes implements Judge {
     if (request.type !== "push") return;
     if (!request.dryRun) this.#orders.push({ sent, choice: request.choice });
     const envoys = this.#scene.world.envoys.slice(0, machinesMax);
-    this.#before.set(sent, new Map(envoys.map((envoy) => [envoy, this.#stateOf(envoy)])));
+    const known = new Set(sent.to.status()?.bolts.map(({ id }) => id));
+    this.#before.set(sent, new Map(envoys.map((envoy) => [envoy, this.#stateOf(envoy, known)])));
   }
 
   onAnswer(sent: SentRequest, answer: AdminAnswer): void {
@@ -90,7 +95,7 @@ export class Pushes implements Judge {
       const owner = state.placement?.owner;
       const isOwnerHeard = (bolt === null || bolt === owner) && !answer.missing.some((one) => one.bolt === owner);
       const isDelivered = result === "delivered";
-      const progress = { busyUs, checkIn: "none", isRedirected: false } as const;
+      const progress = { busyUs, checkIn: "none", bolts: new Set([owner, envoy.placement()?.owner]) } as const;
       this.#owed.set(envoy, [
         ...(this.#owed.get(envoy) ?? []),
         { ...state, envoy, sent, isDelivered, isOwnerHeard, ...progress },
@@ -118,8 +123,9 @@ export class Pushes implements Judge {
   }
 
   onBoltReply(envoy: SimEnvoy, by: SimProcess, _request: AgentRequest, reply: AgentReply): void {
-    if (reply.type !== "placed") return;
-    for (const owed of this.#owed.get(envoy) ?? []) owed.isRedirected ||= by.id !== owed.placement?.owner;
+    if (reply.type === "placed" && by.id !== envoy.placement()?.owner)
+      this.#failedOverUs.set(envoy, this.#scene.world.loop.nowUs);
+    if (this.#owed.size > 0) for (const { bolts } of this.#owed.get(envoy) ?? []) bolts.add(by.id);
   }
 
   check(): void {
@@ -141,7 +147,7 @@ export class Pushes implements Judge {
     if (world.loop.nowUs <= owed.busyUs + soonUs) return true;
     if (checkIn === "served") {
       if (this.#mayBeLost(owed)) this.#scene.excuse(pushLost);
-      else if (!owed.isOwnerHeard && this.#mayBeCountedTwice()) this.#scene.excuse(countedTwice);
+      else if (this.#mayBeAtFormerBolt(owed)) this.#scene.excuse(countedTwice);
       else
         this.#scene.fail(
           "P2",
@@ -162,8 +168,8 @@ export class Pushes implements Judge {
     return Boolean(envoy.work?.policy?.catalog);
   }
 
-  /** A bolt may also take a push for a machine that has failed over from it a moment before. */
-  #mayBeLost({ envoy, sent, placement, isDelivered, isRedirected }: Owed): boolean {
+  /** Whether the machine has failed over since the push, its bolt has lost its database, or either has a clone. */
+  #mayBeLost({ envoy, sent, placement, bolts }: Owed): boolean {
     const { history, world } = this.#scene;
     const hasClone =
       world.processes.filter(({ id }) => id === placement?.owner).length > 1 ||
@@ -174,14 +180,19 @@ export class Pushes implements Judge {
           (event.until ?? Infinity) >= sent.sentUs &&
           isMatch(event.envoys, envoy.hostname),
       );
-    const hasFailedOver = isRedirected || envoy.placement()?.fence !== (isDelivered ? placement?.fence : 0);
-    return hasFailedOver || hasClone || history.rewinds.some(({ atUs }) => atUs >= sent.sentUs);
+    const hasFailedOver =
+      (this.#failedOverUs.get(envoy) ?? -1) >= sent.sentUs || envoy.placement()?.fence !== placement?.fence;
+    const hasForgotten = history.rewinds.some(({ server, atUs }) => bolts.has(server.id) && atUs >= sent.sentUs);
+    return hasFailedOver || hasClone || hasForgotten;
   }
 
-  /** Whether a former bolt of a machine may have taken the push. */
-  #mayBeCountedTwice(): boolean {
-    const faults = ["old-image", "agent-old-image", "clone", "thief"];
-    return this.#scene.history.events.some((event) => "fault" in event && faults.includes(event.fault));
+  /** Whether a former bolt of a machine may have taken the push, and its own bolt not. */
+  #mayBeAtFormerBolt({ envoy, placement, isAtHome, isOwnerHeard, isDelivered }: Owed): boolean {
+    if (isOwnerHeard && (isDelivered || (isAtHome && envoy.placement() === placement))) return false;
+    const { events, rewinds } = this.#scene.history;
+    const faults = ["agent-old-image", "clone", "thief"];
+    const isCopied = events.some((event) => "fault" in event && faults.includes(event.fault));
+    return isCopied || this.#failedOverUs.has(envoy) || rewinds.some(({ toUs }) => toUs > 0);
   }
 
   #judgeList(
@@ -211,10 +222,16 @@ export class Pushes implements Judge {
     }
   }
 
-  #stateOf(envoy: SimEnvoy): Before {
+  #stateOf(envoy: SimEnvoy, known: ReadonlySet<string>): Before {
     const hostname = envoy.saved?.receipt.message.hostname ?? envoy.hostname;
-    const isServed = serverOf(this.#scene, envoy) !== undefined;
-    return { life: envoy.life(), placement: envoy.placement(), hostname, isServed };
+    const server = serverOf(this.#scene, envoy);
+    const servedUs = (envoy.servedMs ?? 0) * 1_000;
+    const isAtHome =
+      server !== undefined &&
+      known.has(server.id) &&
+      envoy.servedPlacement?.generation === envoy.placement()?.generation &&
+      !this.#scene.history.rewinds.some((one) => one.server === server && one.atUs >= servedUs - 1_000_000);
+    return { life: envoy.life(), placement: envoy.placement(), hostname, isServed: server !== undefined, isAtHome };
   }
 }
 

@@ -133,7 +133,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
 
   /** The state at a start, from what is on disk. */
   static initial(saved: Pick<SavedState, "envoys" | "settings" | "removalPages" | "health" | "presence">): EnvoysState {
-    const entries = saved.envoys;
+    const entries = pushes.withSavedPushes(saved);
     const removalPages = savedPages(saved);
     return {
       entries,
@@ -444,11 +444,12 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
   #enter(entry: LedgerEntry, ctx: EnvoysContext, remover: BoltId | null = null): void {
     notices.noteMove(this.#room, entry.record, ctx);
     const { envoy, state } = entry.record;
+    const hadPush = pushes.carriesPush(this.#room.ledger.get(envoy)?.record);
     this.#room.writing.remove(envoy);
     this.#room.ledger.put(entry);
     this.#room.pair.informed.delete(envoy);
     if (state.type === "held") this.#room.served.add(state.receipt.message, ctx.world.config.checkinUs);
-    else this.#room.served.remove(entry.record, pushes.hasPush(this.#room, envoy));
+    else this.#room.served.remove(entry.record, hadPush || pushes.hasPush(this.#room, envoy));
     this.#room.ownFleet.markDirty(entry.record.envoy);
     this.#sharedHostnames.follow(envoy, ctx.world.self);
     followRecord(this.#room, entry.record, remover, ctx.world);

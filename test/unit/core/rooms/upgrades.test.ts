@@ -1,6 +1,7 @@
 /** What a bolt does for the upgrade of an agent, which versions follow which, and what authors allow. */
 import { expect, test } from "vitest";
 import { judgeProgram, programsBytes } from "../../../../src/core/authors/programs.ts";
+import type { AgentReply } from "../../../../src/core/fleet-model/agent.ts";
 import { upgradeJob, upgradeLimits } from "../../../../src/core/fleet-model/upgrade.ts";
 import { isOlderVersion } from "../../../../src/core/kernel/software-version.ts";
 import { anna, db1, eve, firstList, signed, web1 } from "../../../support/authors.ts";
@@ -47,6 +48,18 @@ test("an upgrade ends with a check-in, its agent's word, a lost push, or silence
   expect(ask()).toBe("upgraded failed skipped started");
   bench.run(upgradeLimits.silenceMs + 1_000);
   expect([ask(), ask("b")]).toEqual(["upgraded failed skipped failed", "started"]);
+});
+
+test("an upgrade that ends while the program is looked for is refused as ended", () => {
+  const { bench, west, ask, tell } = spanner();
+  tell("a", older);
+  ask("a");
+  const replies: AgentReply[] = [];
+  const started = { type: "upgrade", kind: "script", state: "started", why: "" } as const;
+  west.sendAsAgent(envoyOf("a"), started, (reply) => replies.push(reply));
+  west.sendAsAgent(envoyOf("a"), { ...started, state: "failed", why: "no room" }, () => undefined);
+  bench.settle();
+  expect(replies).toMatchObject([{ refusal: { message: "Its bolt has no upgrade under way for this machine." } }]);
 });
 
 test("a dry run of an upgrade pushes nothing, and leaves no upgrade under way", () => {

@@ -87,14 +87,29 @@ test("SM-9 a publish has to stand above the version of a machine that is ahead",
   expect(violationsAfter(confirming(), 150, ...lost)).toContain("publishes nothing above the version 3");
 });
 
-test("SM-9 a machine that a push was delivered to has to run", () => {
-  const push = (run: ScenarioRun): void => {
-    const envoys = [{ envoy: machineOf(run).id, hostname, result: "delivered" }] as const;
-    const report = { counts: { delivered: 1, queued: 0, unreachable: 0 }, envoys, unknown: [] };
+function pushing(result: "delivered" | "queued"): (run: ScenarioRun) => void {
+  return (run) => {
+    const envoys = [{ envoy: machineOf(run).id, hostname, result }];
+    const report = { counts: { delivered: 0, queued: 0, unreachable: 0, [result]: 1 }, envoys, unknown: [] };
     const order = { type: "push", bolt: null, choice: { type: "all" }, dryRun: false } as const;
     answering(order, { type: "pushed", report, missing: [], dryRun: false })(run);
   };
-  expect(violationsAfter(push, 100)).toContain("does not run for the push");
+}
+
+test("SM-9 a machine that a push was delivered to has to run", () => {
+  expect(violationsAfter(pushing("delivered"), 100)).toContain("does not run for the push");
+});
+
+test("SM-9 a lost push is excused by a restore of the machine's bolt, and not by that of another", () => {
+  const withRestoreOf = (bolt: string): string =>
+    violationsAfter(
+      pushing("queued"),
+      100,
+      `{at: 90s, fault: keep-image, bolt: ${bolt}, as: old}`,
+      `{at: 101s, fault: old-image, bolt: ${bolt}, image: old}`,
+    );
+  expect(withRestoreOf("b1")).toBe("");
+  expect(withRestoreOf("b2")).toContain("does not run for the push");
 });
 
 test("SM-9 an agent has to check in after a push, and to cut only a withdrawn run short", () => {

@@ -18,7 +18,7 @@ import type { Refusal } from "../../../kernel/refusal.ts";
 import { after, ofMs, type Micros } from "../../../kernel/time.ts";
 import { matches, parsePattern } from "../../../pattern/glob.ts";
 import type { AdminRequest } from "../../../protocol/admin.ts";
-import type { StoreFailure } from "../../../protocol/durable.ts";
+import type { SavedState, StoreFailure } from "../../../protocol/durable.ts";
 import {
   mergePushReports,
   emptyPushReport,
@@ -153,12 +153,27 @@ export function hasPush({ served, pushes }: EnvoysRoom, envoy: EnvoyId): boolean
   return served.isPushed(envoy) || pushes.storing.has(envoy);
 }
 
+/** Whether the envoy is handed over, and its agent is to get a push with its new placement. */
+export function carriesPush(record: EnvoyRecord | undefined): boolean {
+  return record?.state.type === "moved" && record.state.agent === "pushed";
+}
+
 /** Adds a push to the record of an envoy being handed over, when it was requested while that record was stored. */
 export function withLatePush(room: EnvoysRoom, record: EnvoyRecord): EnvoyRecord {
   const { envoy, state } = record;
   const isLate = state.type === "moved" && state.agent === "underway" && hasPush(room, envoy);
   if (isLate) mark("a push met a hand-over");
   return isLate ? { ...record, state: { ...state, agent: "pushed" } } : record;
+}
+
+/** The entries at a start. A push that met a hand-over is on disk beside the record, and is added to it again. */
+export function withSavedPushes({ envoys, presence }: Pick<SavedState, "envoys" | "presence">): SavedState["envoys"] {
+  const pushed = new Set(presence.flatMap((one) => (one.presence.isPushed ? [one.envoy] : [])));
+  return envoys.map((entry) => {
+    const { envoy, state } = entry.record;
+    if (state.type !== "moved" || state.agent !== "underway" || !pushed.has(envoy)) return entry;
+    return { ...entry, record: { ...entry.record, state: { ...state, agent: "pushed" } } };
+  });
 }
 
 function answerIfDone(room: EnvoysRoom, number: number, job: PushJob, ctx: EnvoysContext): void {

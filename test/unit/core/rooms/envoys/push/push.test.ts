@@ -147,6 +147,30 @@ test("CV-13 T52 a push that the disk does not take is refused, and no agent is a
   expect(bolt.pushes).toEqual([]);
 });
 
+test("CV-13 a second push gets another number than the first, also while the clock stands", () => {
+  const { bench, bolt } = served("web1");
+  const [first, second] = [0, bench.wallMs].map((push) => {
+    bolt.ask(all);
+    endTries(bench, bolt);
+    return toldPush(bolt, "web1", { push });
+  });
+  expect(first).toBe(bench.wallMs);
+  // The reply with the second number is lost, so the agent shows the first again.
+  expect(toldPush(bolt, "web1", { push: bench.wallMs })).toBe(second);
+});
+
+test("a push whose second page the disk does not take is not refused as having changed nothing", () => {
+  const bench = new Bench("north");
+  const bolt = bench.bolt("north", { tiny: ["envoy-page"] });
+  for (const name of ["web1", "web2", "web3"]) checkIn(bolt, name);
+  const told = bolt.ask(all);
+  bench.until(({ type }) => type === "sync").perform();
+  bolt.breakDisk("full");
+  bench.run(1_000);
+  expect(pushedOnDisk(bolt)).toBe(2);
+  expect(told.answer).toMatchObject({ type: "refused", refusal: { code: "STORAGE_UNCERTAIN" } });
+});
+
 test("many envoys go in pages, and after ten seconds the rest is left to check-ins", () => {
   const { bench, bolt } = served(...Array.from({ length: 1_200 }, (_, at) => `web${at}`));
   const told = bolt.ask(all);
