@@ -86,7 +86,7 @@ export const rolledBackBy: EventGenerator = (context) => {
 };
 
 /** A version is rolled back, others may follow, and a folder that still has it is published, as it is or edited. */
-const broughtBack: EventGenerator = (context) => {
+export const broughtBack: EventGenerator = (context) => {
   const { random } = context;
   const good = publishing(context);
   const bad = { ...good, says: `${good.says} bad`, edition: random.between(0, 5) };
@@ -95,7 +95,7 @@ const broughtBack: EventGenerator = (context) => {
   const back = { do: "roll-back-by", on: random.pick([good.on, someBolt(context)]), versions: 1 } as const;
   const later = { ...good, says: `${good.says} later` };
   const between = random.pick([[], [later], [later], [later, back]]);
-  const withdrawal = random.percent(30)
+  const withdrawal = random.percent(50)
     ? [
         { ...good, says: `${good.says} worse` },
         { ...back, versions: 2 },
@@ -120,6 +120,28 @@ export const restoredFolder: EventGenerator = (context) => {
   ];
   const timed = events.map((event, at) => ({ atMs: nowMs + 1_500 * at, event }));
   return timed.every(({ atMs }) => atMs < faultsEndMs) ? timed : null;
+};
+
+/** A restored bolt soon knows of the version that its machines have, but its slow disk takes long to store that. */
+export const restoredSlowly: EventGenerator = (context) => {
+  const { random, nowMs, faultsEndMs } = context;
+  const server = random.pick(unpaired(context));
+  const { name: bolt } = server;
+  const backMs = nowMs + 5_000;
+  const endMs = backMs + random.between(10_000, 20_000);
+  if (endMs > faultsEndMs) return null;
+  server.busyUntilMs = endMs;
+  const image = `slow-${bolt}-${nowMs}`;
+  const lines: RecipeInput["lines"] = [{ match: "*", crates: ["assets"] }];
+  const later = { ...publishing(context), says: `after ${image}`, lines, edition: random.between(7, 50) };
+  return [
+    { atMs: nowMs, event: publishing(context) },
+    { atMs: nowMs + 1_000, event: { fault: "keep-image", bolt, as: image } },
+    { atMs: nowMs + 1_100, event: later },
+    { atMs: nowMs + 2_000, event: { do: "push", on: bolt, bolt } },
+    { atMs: backMs, event: { fault: "old-image", bolt, image } },
+    { atMs: backMs, event: { fault: "disk-slow", bolt, by: random.pick(["500ms", "1s"]), until: momentText(endMs) } },
+  ];
 };
 
 const pulled: EventGenerator = (context) => {

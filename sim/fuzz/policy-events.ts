@@ -1,6 +1,6 @@
 /** Generates the events of the topic `policy`: publications, edited machines, failing resources, compared answers. */
 import { choosyMoves } from "./choosy-moves.ts";
-import { configEvents, restoredFolder } from "./config-events.ts";
+import { broughtBack, configEvents, restoredFolder, restoredSlowly } from "./config-events.ts";
 import { momentText, momentAfter, type EventGenerator } from "./event-group.ts";
 import { missedPublishes } from "./missed-publishes.ts";
 import { pushEvents } from "./push-events.ts";
@@ -74,10 +74,14 @@ export const policyTheme: Theme = (context) => {
     ...configEvents,
     ...pushEvents,
     // After a restore less can be known of any answer, so most runs have none.
-    ...(random.percent(20) ? [restoredFolder, restoredFolder] : []),
+    ...(random.percent(20) ? [restoredFolder, restoredFolder, restoredSlowly, restoredSlowly] : []),
   ];
-  if (world.shape !== "spanner" || !random.percent(15)) return { events };
+  // What a rollback has withdrawn is known best before the faults begin.
+  const early = random.percent(30) ? broughtBack({ ...context, nowMs: context.nowMs - 20_000 }) : null;
+  const groups = early === null ? [] : [early];
+  if (world.shape !== "spanner" || !random.percent(15)) return { groups, events };
   const choosy = random.pick(actors.others(actors.anchor));
   const accept = actors.others(choosy).flatMap((one) => (one === actors.anchor || random.percent(30) ? one.name : []));
-  return { bolts: { each: { [choosy.name]: { accept } } }, groups: choosyMoves(context, choosy.name, accept), events };
+  groups.push(...choosyMoves(context, choosy.name, accept));
+  return { bolts: { each: { [choosy.name]: { accept } } }, groups, events };
 };

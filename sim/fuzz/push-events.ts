@@ -20,19 +20,20 @@ const pushUnheard: EventGenerator = (context) => {
   ];
 };
 
-/** A push comes before the agents have reconnected. Then the bolt restarts again, or hands a machine over. */
+/** A push comes before the agents have reconnected. Then the bolt restarts again, or hands a machine over, which may be handed back. */
 const pushQueued: EventGenerator = (context) => {
   const { actors, random, nowMs } = context;
   const idle = actors.idle(nowMs).map(({ name }) => name);
   const [envoy, bolt] = random.pick([...actors.envoys].filter(([, at]) => idle.includes(at)));
-  const moves = idle.flatMap((to): EventInput[] =>
-    to === bolt ? [] : [{ do: "reassign", on: bolt, envoy, from: bolt, to }],
-  );
+  const move = (from: string, to: string): EventInput => ({ do: "reassign", on: from, envoy, from, to });
+  const other = idle.find((name) => name !== bolt);
+  const moves = other === undefined ? [] : [[move(bolt, other)], [move(bolt, other), move(other, bolt)]];
   const restart = { fault: "restart", bolt } as const;
+  const thenMs = nowMs + random.between(600, 1_500);
   return [
     { atMs: nowMs, event: restart },
     { atMs: nowMs + 500, event: { do: "push", on: bolt, bolt } },
-    { atMs: nowMs + random.between(600, 1_500), event: random.pick([restart, ...moves.slice(0, 1)]) },
+    ...random.pick<EventInput[]>([[restart], ...moves]).map((event, at) => ({ atMs: thenMs + 200 * at, event })),
   ];
 };
 
