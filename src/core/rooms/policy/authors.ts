@@ -23,6 +23,7 @@ import type { Policy } from "../../policy/policy.ts";
 import type { SavedState, Write } from "../../protocol/durable.ts";
 import { authorNeeded, planChanged, authorsOff, type SignatureReport } from "../../protocol/policy.ts";
 import type { CallId, World } from "../context.ts";
+import { whyNoWrites } from "../storage.ts";
 import type { PolicyVersion } from "./history.ts";
 import * as refusals from "./refusals.ts";
 import type { AuthorsState, PolicyContext, PublishRequest, PolicyRoom } from "./state.ts";
@@ -108,6 +109,8 @@ export function resetAuthors(
   { pin, dryRun }: { readonly pin: Pin; readonly dryRun: boolean },
   ctx: PolicyContext,
 ): void {
+  const noWrites = whyNoWrites(ctx.world);
+  if (noWrites !== null) return ctx.refuse(call, noWrites);
   const held = pinned(pin);
   if (dryRun) return answerAuthors({ ...authors, held }, call, ctx);
   ctx.store([standingWrite(held)], [], { type: "authors-reset", forCall: call, call, held });

@@ -2,6 +2,7 @@
 import { policyLimits } from "../../policy/policy.ts";
 import { planChanged, type PolicyRequest } from "../../protocol/policy.ts";
 import type { CallId } from "../context.ts";
+import { storageRefusal } from "../storage.ts";
 import { historyOf, type PolicyVersion } from "./history.ts";
 import { refuse } from "./publish.ts";
 import * as refusals from "./refusals.ts";
@@ -47,6 +48,8 @@ export function notePull(
   const isLive = policy?.digest === report.tree && (counting.at(-1)?.tree ?? report.tree) === report.tree;
   const answer = { type: "pulled", ...report, isLive } as const;
   if (wantsLive && !isLive) return refuse(call, planChanged("another version came during the pull"), ctx);
+  const { storeFailed } = ctx.world;
+  if (isLive && report.dryRun && storeFailed !== null) return refuse(call, storageRefusal(storeFailed), ctx);
   if (!isLive || report.dryRun) return ctx.respond(call, answer);
   const base = baseOf(policy.policy, ctx.world);
   ctx.store([baseWrite(base)], [], { type: "pulled", forCall: call, call, base, answer });

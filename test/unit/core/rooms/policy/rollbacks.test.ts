@@ -91,6 +91,18 @@ test("PO-30 what was withdrawn is refused after a restart, a pull and a correcti
   expect(publish(bolt, saying("bad", "edited"))).toBe("published");
 });
 
+test("the dry run of a pull says that the disk takes no writes", () => {
+  const { bolt } = standalone();
+  publish(bolt, saying("better"));
+  bolt.breakDisk("full");
+  expect(publish(bolt, saying("best"))).not.toBe("published");
+  const tree = policyDigest(encodePolicy(saying("better")));
+  const report = { version: 2, tree, folder: "", written: [], removed: [], keptIn: null, dryRun: true };
+  expect(bolt.execute({ type: "config-pull", report, wantsLive: true })).toMatchObject({
+    refusal: { code: "STORAGE_READONLY" },
+  });
+});
+
 test("PO-30 force lets through the changes that it publishes, and not the one that was corrected", () => {
   const { bench, bolt } = standalone();
   publish(bolt, saying("bad", "harmless"));
