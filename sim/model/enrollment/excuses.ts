@@ -28,6 +28,14 @@ export const undoneByCut = declareExcuse({
   shownBy: { none: "The answer lists each machine, and so does its dry run." },
 });
 
+export const useGivenBack = declareExcuse({
+  name: "a large token gets back the use of a machine that enrolls again",
+  of: "P6",
+  page: "REMOVALS.md",
+  says: "A token for more than 100 machines gets a use back when a machine that was removed enrolls again with another token.",
+  shownBy: { none: "`envoys token list` shows the uses that count." },
+});
+
 /** The excuse of a bolt that need not know these news. */
 export function ignoranceOf(news: readonly News[]): Excuse {
   return news.every((one) => one.isLost()) ? lost : unheard;

@@ -7,7 +7,7 @@ import type { Refusal } from "../../../src/core/kernel/refusal.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
-import { ignoranceOf } from "./excuses.ts";
+import { ignoranceOf, useGivenBack } from "./excuses.ts";
 import { mayBeCut, mayHaveForgotten, type Facts } from "./facts.ts";
 import { fits, idOf, type Admission, type Enroll, type Machine } from "./machines.ts";
 import type { News } from "./news.ts";
@@ -163,9 +163,18 @@ export class Tokens {
   }
 
   /** The uses that still count: `envoys replace` gives one back. */
-  lastingUses({ uses }: Token): Use[] {
+  lastingUses(token: Token): Use[] {
+    const { scene, machines } = this.#facts;
     const isReplace = ({ request }: SentRequest): boolean => request.type === "take-out" && request.kind === "replace";
-    const lasting = uses.filter(({ machine }) => !this.#facts.machines.takeOutsOf(machine).some(isReplace));
+    const lasting = token.uses.filter(({ machine }) => {
+      const takeOuts = machines.takeOutsOf(machine);
+      if (takeOuts.some(isReplace)) return false;
+      if (takeOuts.length === 0 || token.signed.message.count <= exactUsesMax) return true;
+      const hasOther = [...this.byId.values()].some((other) => other !== token && other.askers.has(machine));
+      if (!hasOther && machine.askingSinceUs === null) return true;
+      scene.excuse(useGivenBack);
+      return false;
+    });
     return [...new Map(lasting.map((use) => [use.machine, use])).values()];
   }
 
