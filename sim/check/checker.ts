@@ -138,6 +138,11 @@ export class Checker {
     this.#placements.onRestored(envoy);
   }
 
+  /** Registers that captured datagrams are sent again. */
+  datagramsReplayed(): void {
+    this.#spreading.onReplay(required(this.#world, "the checker is not attached to a world"));
+  }
+
   /** Registers a secret that must not appear in any text for people (I10). */
   addSecret(label: string, hex: string): void {
     this.#secrets.push({ label, forms: secretForms(hex) });

@@ -30,10 +30,17 @@ interface Written {
 
 export class Spreading {
   #written: Written[] = [];
+  /** Until when a replay may make a bolt believe that it hears the multicast of another segment. */
+  #misledUntilUs = 0;
   readonly #onExcuse: ((excuse: Excuse) => void) | undefined;
 
   constructor(onExcuse?: (excuse: Excuse) => void) {
     this.#onExcuse = onExcuse;
+  }
+
+  /** A replayed heartbeat counts as heard for three intervals. */
+  onReplay({ loop, processes }: SimWorld): void {
+    this.#misledUntilUs = loop.nowUs + 3 * longestHeartbeatUs(processes) + calmBeforeUs;
   }
 
   watch(by: SimProcess, input: Input, effects: readonly Effect[], world: SimWorld): Finding[] {
@@ -41,6 +48,7 @@ export class Spreading {
     for (const item of input.signed) {
       const size = by.bolt()?.roster.size() ?? Infinity;
       if (item.type !== "row" || item.row.message.origin !== by.id || size > rowsMax) continue;
+      if (world.loop.nowUs < this.#misledUntilUs) continue;
       const peers = world.processes.filter((peer) => {
         const roster = peer.bolt()?.roster;
         const isLinked = world.streams.linkedForUs(by, peer.id) >= calmBeforeUs && world.streams.isLinked(peer, by.id);
@@ -79,8 +87,12 @@ export class Spreading {
 
 /** Whether a second server runs with the key of one of these, or may have until a few heartbeats ago. */
 function mayBeDrownedOut(servers: readonly SimProcess[], all: readonly SimProcess[], calmUs: number): boolean {
-  const isRecent = calmUs < heardAgainWithin * Math.max(...all.map(({ config }) => config.tier1Us));
+  const isRecent = calmUs < heardAgainWithin * longestHeartbeatUs(all);
   return servers.some((one) => all.some((twin) => twin !== one && twin.id === one.id && (twin.isUp() || isRecent)));
+}
+
+function longestHeartbeatUs(all: readonly SimProcess[]): number {
+  return Math.max(...all.map(({ config }) => config.tier1Us));
 }
 
 /** Whether it is a member whose writes do not wait for its standby. */

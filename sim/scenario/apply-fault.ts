@@ -64,6 +64,7 @@ function applyDatagramFault(run: ScenarioRun, fault: Extract<Fault, { fault: "re
     case "capture":
       return multicast.watch(run.bolt(fault.bolt).index);
     case "replay":
+      run.checker.datagramsReplayed();
       for (const { from, bytes } of multicast.captured(run.bolt(fault.bolt).index)) {
         for (const to of run.bolts(fault.to)) multicast.inject(to.index, from, bytes);
       }
