@@ -161,7 +161,10 @@ export class LastWord implements Judge {
       one.tree === served.tree || lives.every((live) => one === live || live.follows.has(one));
     if (warns && publications.all.every(isKnown))
       return this.#scene.fail("P2", server, `warns of a conflict, although ${described(lives)} knew all others`);
-    if (lives.length > 1) return;
+    // Such a twin with a higher number may have known the rival, and then stands for it.
+    const isLaterTwin = ({ tree, answer }: Publication): boolean =>
+      (tree ?? served.tree) === served.tree && (answer?.version ?? Infinity) > served.version;
+    if (lives.length > 1 || publications.all.some((one) => !lives.includes(one) && isLaterTwin(one))) return;
     const isRival = (one: Publication): boolean =>
       one.answer?.version === served.version &&
       one.answer.row !== null &&
