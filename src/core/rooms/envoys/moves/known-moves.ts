@@ -125,12 +125,13 @@ export function confirmPromise(room: Room, { envoy, to }: HandedOverEnvoy, world
 }
 
 /**
- * A source that has just been linked may have restarted from an older disk and serve its envoys again. So its moves go
- * back to `promised` until it reports them again.
+ * A source that has just been linked may have restarted from an older disk and serve its envoys again, and a target may
+ * have told of arrivals in vain. So their moves go back to `promised` until the source reports them again.
  */
-export function doubtMovesFrom({ moving: { known } }: Room, bolt: BoltId): void {
+export function doubtMovesOf({ moving: { known } }: Room, bolt: BoltId): void {
   for (const [envoy, move] of known) {
-    if (move.from === bolt && move.stage === "moving") known.set(envoy, { ...move, stage: "promised" });
+    if (move.stage === "moving" && (move.from === bolt || move.to === bolt))
+      known.set(envoy, { ...move, stage: "promised" });
   }
 }
 
@@ -168,12 +169,18 @@ function hasReached(room: Room, bolt: BoltId, { row }: MoveNotice, world: World)
   return served !== undefined && compareHeights(served, row) >= 0;
 }
 
+/** Whether the log of removals has ended this move. Unlike a notice, the log reaches a bolt that was cut off. */
+function wasRemoved({ ledger }: Room, { row }: MoveNotice): boolean {
+  return ledger.log.removalsOf(row.envoy).some(({ isFormer, last }) => !isFormer && compareHeights(last, row) >= 0);
+}
+
 /**
  * Whether the envoy is on its way. A mere promise does not count while a linked source serves it. No move counts once a
  * third bolt has the envoy; a source that is there and has let it go reports that itself.
  */
 function isOpen(room: Room, move: KnownMove, world: World): boolean {
   if (!isPending(move) || move.until <= world.now || hasReached(room, move.to, move, world)) return false;
+  if (wasRemoved(room, move)) return false;
   const isThere = (bolt: BoltId): boolean => bolt === world.self || world.links.has(bolt);
   if (move.stage === "moving") return isThere(move.from) || !isOvertaken(room, move, world);
   const servesOn = (bolt: BoltId): boolean => isThere(bolt) && servedAt(room, bolt, move.row, world) !== undefined;
@@ -236,6 +243,7 @@ function changeOf(room: Room, move: KnownMove, bolt: BoltId, fleet: FleetTree, w
   if (before !== null && compareHeights(before, move.row) >= 0) return null;
   if (move.stage === "promised" && !isOpen(room, move, world)) return null;
   if (move.to !== bolt) return before !== null && hidesRowOf(move, bolt, world) ? { before, after: null } : null;
-  const isListed = move.stage === "arrived" ? bolt !== world.self : isOpen(room, move, world);
+  const isListed =
+    move.stage === "arrived" ? bolt !== world.self && !wasRemoved(room, move) : isOpen(room, move, world);
   return isListed && move.until > world.now ? { before, after: move.row } : null;
 }

@@ -39,7 +39,7 @@ export function noteMove(room: EnvoysRoom, record: EnvoyRecord, ctx: EnvoysConte
 
 /** Queues all open moves of this bolt to be sent again. `linked` is the peer whose new stream is the cause, if any. */
 export function retellMoves(room: EnvoysRoom, linked: BoltId | null): void {
-  if (linked !== null) known.doubtMovesFrom(room, linked);
+  if (linked !== null) known.doubtMovesOf(room, linked);
   for (const envoy of room.ledger.movingEnvoys()) {
     if (room.moving.untold.size >= movingLimits.kept) return;
     room.moving.untold.add(envoy);

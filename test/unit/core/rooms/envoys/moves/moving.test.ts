@@ -103,6 +103,25 @@ test("QU-13 a moving envoy is reassigned at its target, and is in no list once i
   expect(totals(verdict)).toEqual([1, 1, 1]);
 });
 
+test("QU-13 a bolt that has missed an arrival ends the move when the envoy is taken out", () => {
+  const verdict = site(
+    "  - {at: 60s, fault: bridge, groups: [[b2], [b3]], by: b1, until: 200s}",
+    `  - {at: 150s, do: reassign, on: b1, envoy: ${hostname}, from: b1, to: b3}`,
+    `  - {at: 152s, do: take-out, on: b3, envoy: ${hostname}}`,
+  );
+  expect(totals(verdict)).toEqual([1, 1, 1]);
+});
+
+test("QU-13 a bolt that has missed an arrival ends the move when the envoy has moved on", () => {
+  const verdict = site(
+    "  - {at: 30s, do: admit, bolts: [new], by: b1}",
+    "  - {at: 60s, fault: bridge, groups: [[b2], [b3, new]], by: b1, until: 200s}",
+    `  - {at: 150s, do: reassign, on: b1, envoy: ${hostname}, from: b1, to: b3}`,
+    `  - {at: 152s, do: reassign, on: b3, envoy: ${hostname}, from: b3, to: new}`,
+  );
+  expectListed(verdict, all, "new");
+});
+
 test("an offer whose answer came too late moves nobody while its source is there", () => {
   const verdict = site(
     "  - {at: 100s, fault: delay, by: 6s..6s, from: b2, to: b1, until: 102s}",
