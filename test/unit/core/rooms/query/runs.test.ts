@@ -136,3 +136,20 @@ test("runs of a machine that was replaced at a dead bolt are found by its hostna
   report(verdict, hostname, "b1", runOf(1));
   for (const on of ["b1", "b2"]) expect(runs(verdict, on, { envoy: hostname }).runs).toHaveLength(1);
 });
+
+test("a standby's copy is read by the beginning of a known key, and counts as missing for any other", () => {
+  const hostname = "web1.b1.example.com";
+  const verdict = playLines([
+    "name: pair",
+    "bolts: {count: 3, tier1: 5s, checkin: 5s, each: {b1: {peers: {standby: b2, sync: one}}}}",
+    ...three.slice(2),
+  ]);
+  report(verdict, hostname, "b1", runOf(1));
+  verdict.run.bolt("b1").crash(false);
+  const known = required(verdict.run.envoys.get(hostname), "an agent").id.slice(0, 12);
+  for (const on of ["b2", "b3"]) {
+    const found = runs(verdict, on, { envoy: known });
+    expect([found.bolts[0]?.source, found.runs.map(({ number }) => number)]).toEqual(["cache", [1]]);
+    expect(runs(verdict, on, { envoy: "0123456789ab" }).bolts[0]).toMatchObject({ name: "b1", source: "missing" });
+  }
+});
