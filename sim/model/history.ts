@@ -35,19 +35,18 @@ export class History {
   readonly events: ScenarioEvent[] = [];
   readonly rewinds: Rewind[] = [];
 
-  /** Whether the server has lost, by a rewind, what it stored at this moment. */
-  hasForgotten(server: SimProcess, storedUs: number): boolean {
-    return this.rewinds.some(
-      (rewind) => rewind.server === server && rewind.toUs <= storedUs && storedUs <= rewind.atUs,
-    );
-  }
-
-  /** Whether the server has today what it stored at this moment. A later backup brings back what an earlier one took. */
-  stillHas(server: SimProcess, storedUs: number): boolean {
-    let diskUs = Infinity;
-    for (const rewind of this.rewinds.toReversed())
-      if (rewind.server === server && storedUs <= rewind.atUs && rewind.atUs <= diskUs) diskUs = rewind.toUs;
-    return storedUs < diskUs;
+  /**
+   * Whether the server lacks at `atUs`, by a rewind, what it stored at `storedUs`. A later backup brings back what an
+   * earlier one took.
+   */
+  hasForgotten(server: SimProcess, storedUs: number, atUs = Infinity): boolean {
+    let diskUs = atUs;
+    for (const rewind of this.rewinds.toReversed()) {
+      if (rewind.server !== server || rewind.atUs < storedUs || rewind.atUs > diskUs) continue;
+      if (rewind.toUs <= storedUs) return true;
+      diskUs = rewind.toUs;
+    }
+    return false;
   }
 }
 

@@ -105,7 +105,7 @@ export class Folders implements Judge {
     const { history } = this.#scene;
     const filling = history.requests.filter((one) => {
       const isFilling = one.request.type === "config-pull" || one.request.type === "config-publish";
-      const isOwn = one.to.id === server.id && one !== except && history.stillHas(server, one.sentUs);
+      const isOwn = one.to.id === server.id && one !== except && !history.hasForgotten(server, one.sentUs);
       return isOwn && isFilling && !isDryRun(one.request) && outcomeOf(one) !== "refused";
     });
     return Math.max(0, ...filling.map(({ answeredUs }) => answeredUs ?? Infinity));

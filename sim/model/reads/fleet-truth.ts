@@ -91,7 +91,7 @@ function settledRuns({ weather }: Evidence, machine: Machine, stay: Stay, span: 
 
 /** What the runs up to the one that a row names say, however old the row is; null if nobody acknowledged that run. */
 export function healthAt(
-  { scene }: Evidence,
+  { scene, weather }: Evidence,
   { acknowledged, stays }: Machine,
   row: EnvoyReport,
 ): Pick<Standing, "status" | "drift"> | null {
@@ -105,7 +105,9 @@ export function healthAt(
   if (last === undefined) return null;
   const hasAll = runs.every(({ number }, place) => number === place + 1) && scene.history.rewinds.length === 0;
   const isFirst = stays[0]?.server.id === row.bolt && isSamePlacement(stays[0].placement, { ...row, owner: row.bolt });
-  return { status: statusBy(last), drift: hasAll && isFirst ? driftBy(runs) : undefined };
+  // Of two servers with one key, each has counted only the runs that it took itself.
+  const isCounted = hasAll && isFirst && !weather.hasTwin(row.bolt);
+  return { status: statusBy(last), drift: isCounted ? driftBy(runs) : undefined };
 }
 
 /** A bolt waits for two and a half of the intervals that it has observed, and less after the agent's process ended. */

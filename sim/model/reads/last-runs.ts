@@ -30,7 +30,7 @@ function judgeState({ scene }: Evidence, machine: Machine, stay: Stay, sinceUs: 
   )
     return;
   const taken = acknowledged.findLast(
-    ({ server, atUs }) => server === stay.server && scene.history.stillHas(server, atUs),
+    ({ server, atUs }) => server === stay.server && !scene.history.hasForgotten(server, atUs),
   )?.run;
   const earlier = acknowledged.at(-1)?.run;
   // A primary takes what it has lost back from its standby.

@@ -59,8 +59,6 @@ const runsMax = 200_000;
 
 export class MachineLog {
   readonly machines = new Map<EnvoyId, Machine>();
-  /** Whether a machine whose clock is ahead has made a run. */
-  hasClockAhead = false;
   #runs = 0;
 
   /** Whether every machine is followed. */
@@ -74,7 +72,6 @@ export class MachineLog {
   }
 
   onRun(agent: SimEnvoy, run: AppliedRun, nowUs: number): void {
-    this.hasClockAhead ||= agent.aheadMs > 0;
     const machine = this.machines.get(agent.id);
     if (machine === undefined) return;
     noteLife(machine, agent, nowUs);

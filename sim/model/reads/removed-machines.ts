@@ -1,15 +1,17 @@
 /**
- * P4 and P5 for a machine that was removed while its bolt was dead. The copies of that bolt's fleet still have it, and
- * only the bolt that took the order knows better.
+ * P4 and P5 for machines that were removed, and for those that have their hostnames since. If the bolt of a removed
+ * machine was dead, the copies of its fleet still have the machine, and only the bolt that took the order knows better.
  */
 import type { EnvoyId } from "../../../src/core/kernel/id.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { SentRequest } from "../history.ts";
-import { standingOf, type Evidence } from "./fleet-truth.ts";
+import { mayLinger, standingOf, wasTakenOut, type Evidence } from "./fleet-truth.ts";
+import type { Machine } from "./machine-log.ts";
 import { readingsOf, type Reading } from "./readings.ts";
+import type { Span } from "./weather.ts";
 
 /** The bolts that have declared this machine's bolt dead and then removed the machine, if nothing has undone either. */
-function removersOf({ scene, log, weather }: Evidence, envoy: EnvoyId, { fromUs, toUs }: Reading): SimProcess[] {
+function removersOf({ scene, log, weather }: Evidence, envoy: EnvoyId, { fromUs, toUs }: Span): SimProcess[] {
   const { requests, rewinds } = scene.history;
   const machine = log.machines.get(envoy);
   const isUndoing = ({ request, sentUs }: SentRequest): boolean =>
@@ -21,13 +23,35 @@ function removersOf({ scene, log, weather }: Evidence, envoy: EnvoyId, { fromUs,
       const isTakeover = request.type === "takeover" && !request.dryRun && request.bolt === answer.bolt;
       return isTakeover && asked === to && given?.type === "fenced" && (atUs ?? Infinity) < sentUs;
     });
-    const isUndone = requests.some(isUndoing) || rewinds.length > 0 || weather.had(/^(?:clone|thief)$/u);
+    const isUndone =
+      requests.some(isUndoing) ||
+      rewinds.some(({ atUs }) => atUs <= toUs) ||
+      weather.had(/^(?:clone|thief)$/u, { fromUs: 0, toUs });
     return isDead && !isBack && !isUndone && (answeredUs ?? Infinity) < fromUs ? [to] : [];
   });
 }
 
+/** Of the machines that have had a hostname, the one that the asked bolt has to know as the only one left, if any. */
+export function heirAmong(
+  evidence: Evidence,
+  holders: readonly Machine[],
+  reading: Reading<unknown, unknown>,
+): Machine | undefined {
+  const { weather } = evidence;
+  const lately = { fromUs: reading.fromUs - 8 * weather.heartbeatUs, toUs: reading.toUs };
+  const areCopiesTrue = reading.areAllThere && weather.isCalm(reading);
+  const isGone = (machine: Machine): boolean =>
+    removersOf(evidence, machine.agent.id, reading).includes(reading.server) ||
+    (areCopiesTrue && wasTakenOut(evidence, machine, lately.fromUs) && !mayLinger(evidence, machine, reading));
+  const [heir, ...others] = holders.filter((machine) => !isGone(machine));
+  if (heir === undefined || others.length > 0) return undefined;
+  if (standingOf(evidence, heir, reading)?.stay.server === reading.server) return heir;
+  const bolt = areCopiesTrue ? standingOf(evidence, heir, lately)?.stay.server.id : undefined;
+  return bolt !== undefined && reading.members.includes(bolt) ? heir : undefined;
+}
+
 export function judgeRemovedMachines(evidence: Evidence, readings: readonly Reading[]): void {
-  const { scene, log } = evidence;
+  const { scene } = evidence;
   if (!scene.history.requests.some(({ answer }) => answer?.type === "fenced")) return;
   for (const reading of readingsOf(readings, "envoys", "envoys")) {
     const { server, request, answer } = reading;
@@ -36,12 +60,5 @@ export function judgeRemovedMachines(evidence: Evidence, readings: readonly Read
     for (const { envoy, hostname } of request.at === null ? answer.envoys : [])
       if (removersOf(evidence, envoy, reading).some(isAsked))
         scene.fail("P5", server, `lists ${hostname}, although it has asked the bolt that removed it`);
-  }
-  for (const reading of readingsOf(readings, "run-show", "run")) {
-    const { server, request, answer } = reading;
-    if (!removersOf(evidence, answer.run.envoy, reading).includes(server)) continue;
-    const stays = [...log.machines.values()].map((machine) => standingOf(evidence, machine, reading)?.stay);
-    if (stays.some((stay) => stay?.server === server && stay.hostname === request.envoy))
-      scene.fail("P4", server, `shows a run of the machine that ${request.envoy} has replaced`);
   }
 }

@@ -6,12 +6,14 @@ import type { EnvoyId } from "../../../src/core/kernel/id.ts";
 import type { EnvoySource } from "../../../src/core/protocol/envoys.ts";
 import type { RunQuery, RunReport } from "../../../src/core/protocol/runs.ts";
 import { declareExcuse } from "../../check/excuse.ts";
+import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { outcomeOf } from "../history.ts";
 import { boundsOf, viewOf } from "./envoy-lists.ts";
 import { startUsOf, statusBy, type Evidence } from "./fleet-truth.ts";
 import type { Acknowledged, Machine } from "./machine-log.ts";
 import { groupBy, lastOf, readingsOf, spanOf, walksOf, type Reading, type ReadingOf, type Walk } from "./readings.ts";
+import { heirAmong } from "./removed-machines.ts";
 import { judgeSources, type Sourced } from "./sources.ts";
 import type { Span } from "./weather.ts";
 
@@ -39,8 +41,18 @@ const onlyByKey = declareExcuse({
   shownBy: { none: "It follows from the removal, and nothing is lost." },
 });
 
+const expiredEarly = declareExcuse({
+  name: "wrong clocks make a run look old",
+  of: "P4",
+  page: "SCRIPTING.md",
+  says: "A run expires early if its bolt's clock was behind when it came, or if the clocks of that bolt and of a machine that reports to it are both ahead.",
+  shownBy: ["clock", "clock of NAME"],
+});
+
 /** The retention that the manual states. */
 const runsOfEnvoy = 100;
+
+const anyRun = { status: null, sinceMs: null, beforeMs: null };
 
 type Choice = Pick<RunQuery, "envoy" | "number" | "status" | "sinceMs" | "beforeMs">;
 type Position = Pick<RunReport, "startedMs" | "envoy" | "number">;
@@ -61,37 +73,33 @@ export function judgeRunReadings(evidence: Evidence, readings: readonly Reading[
   const pages = readingsOf(readings, "runs", "runs");
   for (const page of pages) judgeRunSources(evidence, page, page.request.query.envoy);
   for (const walk of walksOf(pages, ({ answer }) => answer.next)) judgeWalk(evidence, walk);
-  const anyRun = { status: null, sinceMs: null, beforeMs: null };
   for (const reading of readingsOf(readings, "run-show", "run")) {
     const { run } = reading.answer;
     const choice = { ...anyRun, ...reading.request };
     judgeRunSources(evidence, reading, choice.envoy);
-    judgeReport(evidence, reading, choice, run, true);
+    judgeReport(evidence, [reading], choice, run, true);
     if (dueRuns(evidence, choice, [reading]).some((due) => compare(due, run) < 0))
       evidence.scene.fail("P4", reading.server, "shows another run than the newest that was asked for");
   }
-  for (const reading of readingsOf(readings, "run-show", "refused")) {
-    if (reading.answer.refusal.code !== "RUN_UNKNOWN") continue;
-    const isCopyEnough =
-      mayHaveDeadBolt(evidence, reading) && !(reading.areAllThere && evidence.weather.isCalm(reading));
-    const bolts = reading.members.map((bolt): EnvoySource => {
-      const isCopy = isCopyEnough && typeof evidence.scene.world.byId(bolt)?.config.peers?.standby === "string";
-      return {
-        bolt,
-        name: "",
-        source: isCopy ? "cache" : "live",
-        ageMs: isCopy ? Infinity : 0,
-        version: null,
-        why: null,
-      };
-    });
-    if (
-      dueRuns(evidence, { ...anyRun, ...reading.request }, [{ ...reading, answer: { complete: true, bolts } }]).length >
-      0
-    )
-      evidence.scene.fail("P4", reading.server, "says that no bolt keeps a run that one has acknowledged");
-  }
+  for (const reading of readingsOf(readings, "run-show", "refused")) judgeNotFound(evidence, reading);
   for (const reading of readingsOf(readings, "run-failures", "run-failures")) judgeFailures(evidence, reading);
+}
+
+/** A bolt that calls a run unknown has read the runs of all. One that lacks answers has still read its own. */
+function judgeNotFound(evidence: Evidence, reading: ReadingOf<"run-show", "refused">): void {
+  const { scene, weather } = evidence;
+  const { server, request, answer } = reading;
+  const { code } = answer.refusal;
+  if (code !== "RUN_UNKNOWN" && (code !== "ANSWERS_MISSING" || !weather.wasLeftAlone(server.name, reading))) return;
+  const isCopyEnough = mayHaveDeadBolt(evidence, reading) && !(reading.areAllThere && weather.isCalm(reading));
+  const bolts = reading.members.map((bolt): EnvoySource => {
+    const live = { bolt, name: "", source: "live", ageMs: 0, version: null, why: null } as const;
+    if (code === "ANSWERS_MISSING") return bolt === server.id ? live : { ...live, source: "missing", ageMs: null };
+    const isCopy = isCopyEnough && typeof scene.world.byId(bolt)?.config.peers?.standby === "string";
+    return isCopy ? { ...live, source: "cache", ageMs: Infinity } : live;
+  });
+  if (dueRuns(evidence, { ...anyRun, ...request }, [{ ...reading, answer: { complete: true, bolts } }]).length > 0)
+    scene.fail("P4", server, `answers ${code} for a run that a bolt which it has read has acknowledged`);
 }
 
 function judgeWalk(evidence: Evidence, walk: Walk<ReadingOf<"runs", "runs">>): void {
@@ -101,7 +109,7 @@ function judgeWalk(evidence: Evidence, walk: Walk<ReadingOf<"runs", "runs">>): v
   if (walk.some(({ answer }) => answer.runs.length > Math.max(1, request.query.limit)))
     fail("has a page beyond its limit");
   if (runs.some((run, at) => at > 0 && compare(runs[at - 1] ?? run, run) >= 0)) fail("is out of order");
-  for (const run of runs) judgeReport(evidence, walk[0], request.query, run, false);
+  for (const run of runs) judgeReport(evidence, walk, request.query, run, false);
   const nameOf = ({ envoy, startedMs }: Position): string => `${envoy} ${startedMs}`;
   const listed = groupBy(runs, nameOf);
   for (const [run, ...others] of listed.values()) {
@@ -121,12 +129,18 @@ function judgeWalk(evidence: Evidence, walk: Walk<ReadingOf<"runs", "runs">>): v
     fail(`lacks run ${lacking.number} of ${evidence.log.machines.get(lacking.envoy)?.agent.hostname}`);
 }
 
-/** Whether the text names this machine; undefined for a hostname that not only it has had, or not always. */
-function isNamed({ log }: Evidence, text: string | null, machine: Machine): boolean | undefined {
+/** Whether the text names this machine in all these answers; undefined if the bolts may take it either way. */
+function isNamed(
+  evidence: Evidence,
+  text: string | null,
+  machine: Machine,
+  answers: Walk<Sourced>,
+): boolean | undefined {
   if (text === null || (text.length >= 10 && machine.agent.id.startsWith(text))) return true;
   if (!machine.hostnames.has(text.toLowerCase())) return false;
-  const holders = [...log.machines.values()].filter(({ hostnames }) => hostnames.has(text));
-  return holders.length === 1 && machine.hostnames.size === 1 ? true : undefined;
+  const holders = [...evidence.log.machines.values()].filter(({ hostnames }) => hostnames.has(text));
+  const [named, ...others] = holders.length > 1 ? answers.map((one) => heirAmong(evidence, holders, one)) : holders;
+  return named?.hostnames.size === 1 && others.every((one) => one === named) ? named === machine : undefined;
 }
 
 /** The acknowledged runs that these answers have to know of. */
@@ -134,7 +148,7 @@ function dueRuns(evidence: Evidence, choice: Choice, answers: Walk<Sourced>): Po
   const span = spanOf(answers);
   const due: Position[] = [];
   for (const [envoy, machine] of evidence.log.machines) {
-    if (machine.isCloned || isNamed(evidence, choice.envoy, machine) !== true) continue;
+    if (machine.isCloned || isNamed(evidence, choice.envoy, machine, answers) !== true) continue;
     if (choice.envoy !== null && choice.envoy !== envoy && mayBeOut(evidence, machine, span)) {
       evidence.scene.excuse(onlyByKey);
       continue;
@@ -143,9 +157,11 @@ function dueRuns(evidence: Evidence, choice: Choice, answers: Walk<Sourced>): Po
     for (const taken of machine.acknowledged) {
       const { run } = taken;
       if (taken.atUs >= span.fromUs || !fits(choice, run) || run.number <= highest - runsOfEnvoy + 1) continue;
+      const leftUs = 0.85 * taken.server.config.retentionUs - (span.toUs - startUsOf(machine, run));
+      if (leftUs <= 0 || !answers.every((one) => hasSource(evidence, taken, one))) continue;
       if (wasReplaced(evidence, machine, taken)) evidence.scene.excuse(reportedAgain);
-      else if (isRetained(evidence, machine, taken, span) && answers.every((one) => hasSource(evidence, taken, one)))
-        due.push({ envoy, startedMs: run.startedMs, number: run.number });
+      else if (mayLookOlder(evidence, taken, leftUs, span)) evidence.scene.excuse(expiredEarly);
+      else due.push({ envoy, startedMs: run.startedMs, number: run.number });
     }
   }
   return due;
@@ -166,25 +182,29 @@ function wasReplaced(
 
 function mayBeOut({ scene }: Evidence, { hostnames, agent }: Machine, { toUs }: Span): boolean {
   return scene.history.requests.some((sent) => {
-    const { request, sentUs } = sent;
+    const { request, answer, sentUs } = sent;
     if (request.type !== "take-out" || request.dryRun || sentUs > toUs || outcomeOf(sent) === "refused") return false;
+    if (answer?.type === "taken-out") return answer.envoy === agent.id;
     return hostnames.has(request.envoy.toLowerCase()) || agent.id.startsWith(request.envoy);
   });
 }
 
-/** A run that a bolt took while its clock was behind looks older than it is. A clock that is ahead deletes nothing, unless that of a machine is ahead too. */
-function isRetained(
-  { scene, log, weather }: Evidence,
-  machine: Machine,
-  { run, server, atUs }: Acknowledged,
-  { toUs }: Span,
-): boolean {
-  if (log.hasClockAhead && weather.had(/clock-jump/u)) return false;
-  const jumpsUs = scene.history.events.map((one) =>
-    "fault" in one && one.fault === "clock-jump" && one.bolt === server.name && one.at <= atUs ? one.by : 0,
+/**
+ * Whether clocks may have added this much to the age of a run. Its bolt counts from its own time at the report to the
+ * time of a later report, of any machine, and takes for that the earlier of its clock and the machine's.
+ */
+function mayLookOlder({ scene, log }: Evidence, { server, atUs }: Acknowledged, byUs: number, { toUs }: Span): boolean {
+  const jumps = scene.history.events.flatMap((one) =>
+    "fault" in one && one.fault === "clock-jump" && one.bolt === server.name && one.at <= toUs ? one : [],
   );
-  const aheadUs = jumpsUs.reduce((sum, one) => sum + one, scene.scenario.bolts.each[server.name]?.clock ?? 0);
-  return toUs - startUsOf(machine, run) - Math.min(0, aheadUs) < 0.85 * server.config.retentionUs;
+  const offsetUs = scene.scenario.bolts.each[server.name]?.clock ?? 0;
+  const behindUs = Math.max(0, -jumps.reduce<number>((sum, { at, by }) => (at <= atUs ? sum + by : sum), offsetUs));
+  // A bolt's time need not follow its clock back.
+  const aheadUs = jumps.reduce((sum, { by }) => sum + Math.max(0, by), Math.max(0, offsetUs));
+  if (behindUs + aheadUs < byUs) return false;
+  const mayHaveReported = ({ id }: SimEnvoy): boolean =>
+    log.machines.get(id)?.stays.some((stay) => stay.server === server && stay.fromUs <= toUs) ?? true;
+  return scene.world.envoys.some((one) => behindUs + 1_000 * one.aheadMs >= byUs && mayHaveReported(one));
 }
 
 /** Whether the standby's copy of this primary has never been replaced by less. */
@@ -228,12 +248,12 @@ function judgeRunSources(evidence: Evidence, reading: Sourced, envoy: string | n
 }
 
 /** Whether the answer claims to have read a disk, or a copy, that has this run. */
-function hasSource(evidence: Evidence, taken: Acknowledged, { answer, request, fromUs }: Sourced): boolean {
+function hasSource(evidence: Evidence, taken: Acknowledged, { answer, request, fromUs, toUs }: Sourced): boolean {
   const { scene, weather } = evidence;
   const { server, atUs, isSynced } = taken;
   const source = answer.bolts.find(({ bolt }) => bolt === server.id);
   if (source?.source === "missing" || weather.hasTwin(server.id)) return false;
-  const isLost = source === undefined || scene.history.hasForgotten(server, atUs);
+  const isLost = source === undefined || [fromUs, toUs].some((one) => scene.history.hasForgotten(server, atUs, one));
   if (isLost && (request.bolt ?? null) === null) scene.excuse(wentWithDisk);
   if (isLost) return false;
   if (source.source === "live") return true;
@@ -243,15 +263,16 @@ function hasSource(evidence: Evidence, taken: Acknowledged, { answer, request, f
 
 function judgeReport(
   evidence: Evidence,
-  { server }: Sourced,
+  answers: Walk<Sourced>,
   choice: Choice,
   report: RunReport,
   hasOutcomes: boolean,
 ): void {
   const { scene, log } = evidence;
   const machine = log.machines.get(report.envoy);
+  const [{ server }] = answers;
   const fail = (text: string): void => scene.fail("P4", server, `shows a run of ${machine?.agent.hostname} ${text}`);
-  if (!fits(choice, report) || (machine && isNamed(evidence, choice.envoy, machine) === false))
+  if (!fits(choice, report) || (machine && isNamed(evidence, choice.envoy, machine, answers) === false))
     fail("that was not asked for");
   if (report.status !== statusBy(report)) fail("with a status that its counts do not have");
   if (machine === undefined || !log.hasAllRuns()) return;

@@ -101,3 +101,37 @@ test("SM-9: P5 finds a copy that is called young, a count below its list, and a 
   let first: AdminAnswer | undefined;
   expect(findings("envoys", (one) => (first ??= one), withDeadBolt)).toContain("the bolt that removed it");
 });
+
+test("SM-9: P4 finds that the runs of a hostname are not those of the machine that has replaced another", () => {
+  const replaced = [
+    ...withDeadBolt.slice(0, -5),
+    "  - {at: 41s, do: publish, on: b1, says: one}",
+    "  - {at: 42s, do: pin, on: b1, hostname: web1.b2.example.com, to: b1}",
+    "  - {at: 42s, do: take-out, on: b1, envoy: web1.b2.example.com, replace: true}",
+    "  - {at: 43s, do: enrol, on: b1, hostname: web1.b2.example.com}",
+    "  - {at: 50s, do: show-run, on: b1, machine: web1.b2.example.com}",
+    "settle: 30s",
+  ];
+  const refusal = { code: "ANSWERS_MISSING", message: "" } as const;
+  expect(findings("run", () => ({ type: "refused", refusal, row: null }), replaced)).toContain(
+    "P4 answers ANSWERS_MISS",
+  );
+});
+
+test("SM-9: P4 lets runs expire early only at a bolt whose clock is ahead like that of one of its machines", () => {
+  const withJumpAt = (bolt: string): string[] => [
+    ...lines.slice(0, 7),
+    "  - {at: 20s, do: make-token, on: b1, as: ahead, hostnames: ahead.b1.example.com}",
+    "  - {at: 21s, do: enrol-with, enrollment_token: ahead, hostname: ahead.b1.example.com, clock: 40d}",
+    `  - {at: 30s, fault: clock-jump, bolt: ${bolt}, by: 40d}`,
+    '  - {at: 31s, do: edit, envoys: "*"}',
+    "  - {at: 60s, do: read-runs, on: b1, of: b1}",
+    "settle: 10s",
+  ];
+  const withoutRunsOfB1 = (one: Of<"runs">): AdminAnswer => ({
+    ...one,
+    runs: one.runs.filter(({ boltName }) => boltName !== "b1"),
+  });
+  expect(findings("runs", withoutRunsOfB1, withJumpAt("b1"))).not.toContain("P4");
+  expect(findings("runs", withoutRunsOfB1, withJumpAt("b2"))).toContain("P4 a list of runs lacks");
+});
