@@ -19,7 +19,7 @@ export const sidesSevered = declareExcuse({
 
 export const removerUnknown = declareExcuse({
   name: "a removed bolt runs on, and does not believe its remover",
-  of: "the final state",
+  of: "the final state of that bolt and its machines, and the audit",
   page: "LIMITS.md",
   says: "A bolt does not believe its removal by a successor or a recovery key that it has not heard of, or by a bolt that it has as removed.",
   shownBy: ["peer NAME", "isolation"],
@@ -27,7 +27,7 @@ export const removerUnknown = declareExcuse({
 
 export const restoredToStandalone = declareExcuse({
   name: "a bolt is restored to when it was standalone",
-  of: "the final state",
+  of: "the final state of that bolt and its machines, and the audit",
   page: "BACKUP.md",
   says: "The server is in no spanner again, and may refuse the machines that it has got since.",
   shownBy: ["peer NAME"],

@@ -31,7 +31,15 @@ import { Fleets } from "./fleets.ts";
 import { loadFindings, stateFindings } from "./bounds.ts";
 import { Logs } from "./logs.ts";
 import { ownersOf, probesOf, scanFindings } from "./owners.ts";
-import { hasLostItsName, isStranded, knowsOnlyClones, Placements, waitsByRule, type HandOver } from "./placements.ts";
+import {
+  hasLostItsName,
+  isStranded,
+  knowsOnlyClones,
+  machinesApart,
+  Placements,
+  waitsByRule,
+  type HandOver,
+} from "./placements.ts";
 import { policyFindings } from "./policies.ts";
 import { Recoveries } from "./recoveries.ts";
 import { replayFindings } from "./replays.ts";
@@ -190,12 +198,18 @@ export class Checker {
 
   /**
    * The last check, after `quietUs` without scenario steps. `healthy` are the bolts without remaining faults, and
-   * `pending` names the operator's requests that never got an answer.
+   * `pending` names the operator's requests that never got an answer. The servers `apart` run, but a limit keeps them
+   * from the others: their rows and machines are not expected anywhere.
    */
-  finish(healthy: readonly SimProcess[], pending: readonly string[], quietUs = 0): readonly Violation[] {
+  finish(
+    healthy: readonly SimProcess[],
+    pending: readonly string[],
+    quietUs = 0,
+    apart: readonly SimProcess[] = [],
+  ): readonly Violation[] {
     const world = required(this.#world, "the checker is not attached to a world");
     this.check();
-    for (const process of healthy) this.#checkAcknowledged(process);
+    for (const process of healthy) this.#checkAcknowledged(process, apart);
     this.#checkSettled(healthy, pending);
     this.#compareOwners(healthy, probes);
     const mayLack = (holder: SimProcess, author: SimProcess): boolean => {
@@ -212,7 +226,7 @@ export class Checker {
       this.#compareSet(process, bolt.roster);
       this.#checkView(process, bolt.roster);
     }
-    if (healthy.length > 0) this.#checkAgents(world, healthy, quietUs);
+    if (healthy.length > 0) this.#checkAgents(world, healthy, quietUs, apart);
     for (const process of world.processes) {
       this.checkText(process, JSON.stringify(process.status()));
       const recording = world.recordings.linesOf(process.name);
@@ -239,17 +253,19 @@ export class Checker {
   }
 
   /** I1, I2, I8 and I17 for the agents, at the end. */
-  #checkAgents(world: SimWorld, healthy: readonly SimProcess[], quietUs: number): void {
+  #checkAgents(world: SimWorld, healthy: readonly SimProcess[], quietUs: number, apart: readonly SimProcess[]): void {
     const { envoys, loop, processes } = world;
+    const away = machinesApart(envoys, healthy, apart);
+    const near = envoys.filter((envoy) => !away.has(envoy));
     for (const envoy of envoys) {
       if (waitsByRule(envoy, envoys, healthy)) this.excuse(agentUnconfirmed);
       if (hasLostItsName(envoy, healthy)) this.excuse(hostnameTaken);
     }
-    const stranded = new Set(envoys.filter((envoy) => isStranded(envoy, healthy, this.#everFenced)));
+    const stranded = new Set(near.filter((envoy) => isStranded(envoy, healthy, this.#everFenced)));
     const unserved = (some: readonly SimEnvoy[]): Finding[] =>
       Placements.atEnd(some, healthy, loop.nowUs, quietUs, processes);
     if (unserved([...stranded]).length > 0) this.excuse(agentStranded);
-    const due = envoys.filter((envoy) => !stranded.has(envoy));
+    const due = near.filter((envoy) => !stranded.has(envoy));
     const lost = new Set(due.filter((envoy) => knowsOnlyClones(envoy, processes)));
     if (unserved([...lost]).length > 0) this.excuse(agentAtClone);
     for (const [oracle, text] of unserved(due.filter((envoy) => !lost.has(envoy)))) this.fail(oracle, "", text);
@@ -258,9 +274,14 @@ export class Checker {
     const counting = healthy.filter((process) => !isGone(process) && !isShutOut(process, healthy));
     const departed = healthy.filter((process) => !counting.includes(process));
     if (departed.length > 0 && Counts.atEnd(envoys, departed).length > 0) this.excuse(countedTwice);
-    const miscounts = Counts.atEnd(envoys, counting, (excuse) => this.excuse(excuse), new Set([...lost, ...stranded]));
+    const miscounts = Counts.atEnd(
+      envoys,
+      counting,
+      (excuse) => this.excuse(excuse),
+      new Set([...lost, ...stranded, ...away]),
+    );
     for (const [process, finding] of miscounts) this.#report(process, [finding]);
-    for (const [process, finding] of this.#placements.lostHandOvers(envoys, healthy, processes)) {
+    for (const [process, finding] of this.#placements.lostHandOvers(near, healthy, processes)) {
       if (this.#exempt.has(process)) this.excuse(orderUnheard);
       else this.#report(process, [finding]);
     }
@@ -340,7 +361,7 @@ export class Checker {
   }
 
   /** I2: acknowledged rows are held and count, or are listed as undone. */
-  #checkAcknowledged(process: SimProcess): void {
+  #checkAcknowledged(process: SimProcess, apart: readonly SimProcess[]): void {
     const bolt = process.bolt();
     if (bolt === null || process.status()?.phase !== "member") return;
     const { roster } = bolt;
@@ -351,7 +372,8 @@ export class Checker {
       const held = roster.get(row);
       const isListed = undone.has(row) || (admits !== null && view.orphans.has(admits));
       if (held === undefined) {
-        const holders = this.#holdersOf(row);
+        const holders = this.#holdersOf(row).filter((one) => !apart.includes(one));
+        if (holders.length === 0 && apart.includes(by)) continue;
         if ([by, ...holders].some((one) => isUndoneBy(roster, one, row))) this.excuse(undoneRowUnspread);
         else if (holders.length === 0 && this.#mayBeUnheard(by, row, atUs)) this.excuse(orderUnheard);
         else if (holders.length > 0 && holders.every((one) => areSevered(one, process))) this.excuse(sidesSevered);

@@ -178,6 +178,25 @@ export function isStranded(
   return members.some(({ id }) => wereFenced.has(id)) && !members.some(({ id }) => known.includes(id));
 }
 
+/**
+ * The machines whose fate may hang on the servers `apart`: those of no healthy bolt, those that a healthy bolt has on
+ * record as theirs, and all that share a key or a hostname with one of these.
+ */
+export function machinesApart(
+  envoys: readonly SimEnvoy[],
+  healthy: readonly SimProcess[],
+  apart: readonly SimProcess[],
+): ReadonlySet<SimEnvoy> {
+  if (apart.length === 0) return new Set();
+  const touched = envoys.filter((envoy) => {
+    const records = healthy.flatMap((process) => process.bolt()?.ledger.get(envoy.id)?.record ?? []);
+    const isSentAway = records.some((record) => apart.some(({ id }) => id === placementOf(record).owner));
+    return isSentAway || !healthy.some(({ id }) => id === envoy.placement()?.owner);
+  });
+  const names = new Set<string>(touched.flatMap(({ id, hostname }) => [id, hostname]));
+  return new Set(envoys.filter(({ id, hostname }) => names.has(id) || names.has(hostname)));
+}
+
 /** Whether the agent was told the address of a clone, and has the right address of no running member. */
 export function knowsOnlyClones({ saved }: SimEnvoy, all: readonly SimProcess[]): boolean {
   if (saved === null) return false;

@@ -30,7 +30,7 @@ import { boltNames, patternsOf } from "./load.ts";
 import { observe } from "./observe.ts";
 import { peersOf } from "./pairs.ts";
 import { refusalsOf, strictViolations, type RunRefusal } from "./refusals.ts";
-import { whyUnjudged } from "./unjudged.ts";
+import { serversApart, whyUnjudged } from "./unjudged.ts";
 import { ScenarioRun } from "./scenario-run.ts";
 
 /** Options of a run. */
@@ -68,7 +68,7 @@ export interface Verdict {
   readonly ok: boolean;
   readonly violations: readonly Violation[];
   readonly refusals: readonly RunRefusal[];
-  /** Why the oracles that judge the final state were skipped; absent when they ran. */
+  /** Why the oracles that judge the final state were skipped, for all servers or for some; absent when they ran. */
   readonly unjudged?: string;
   readonly events: number;
   readonly simulatedMs: number;
@@ -115,15 +115,19 @@ export function play(scenario: Scenario, options: PlayOptions): Verdict {
   if (options.isStrict === true)
     for (const text of strictViolations(scenario, refusals)) checker.fail("strict", "", text);
   const unjudged = whyUnjudged(run);
-  const healthy = unjudged === null ? world.processes.filter((process) => process.isUp() && !process.isPaused()) : [];
+  const running = unjudged === null ? world.processes.filter((process) => process.isUp() && !process.isPaused()) : [];
+  const apart = unjudged === null ? serversApart(run) : [];
+  const healthy = running.filter((process) => !apart.includes(process));
   for (const pair of run.pairs) pair.finish(healthy, scenario.settle);
-  checker.finish(healthy, run.pending(), scenario.settle);
+  checker.finish(healthy, run.pending(), scenario.settle, apart);
   // The audit lets the world run on. Its events are no part of the scenario, and so not of its fingerprint.
   const verdict = verdictOf(run, options, refusals, endUs);
   world.loop.probe = null;
-  if (options.skipsAudit !== true) run.model.audit(healthy, scenario.settle);
+  // Its judges take every server that runs for a part of the whole.
+  if (options.skipsAudit !== true) run.model.audit(apart.length === 0 ? healthy : [], scenario.settle);
   const violations = checker.violations();
-  return { ...verdict, ok: violations.length === 0, violations, ...(unjudged !== null && { unjudged }) };
+  const why = apart.length === 0 ? unjudged : `of ${apart.map(({ name }) => name).join(", ")}, apart from the spanner`;
+  return { ...verdict, ok: violations.length === 0, violations, ...(why !== null && { unjudged: why }) };
 }
 
 function verdictOf(run: ScenarioRun, options: PlayOptions, refusals: readonly RunRefusal[], endUs: number): Verdict {

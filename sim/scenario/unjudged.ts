@@ -1,9 +1,9 @@
 /**
- * Finds the runs that cannot be expected to settle by their end. The oracles of the final state are off for them.
+ * Finds the runs, and the servers of a run, that cannot be expected to settle by its end. The oracles of the final state
+ * are off for them.
  */
 import { isStandalone } from "../../src/core/roster/view.ts";
 import { keyUsedTwice, removerUnknown, restoredToStandalone } from "../check/admitted-limits.ts";
-import type { Excuse } from "../check/excuse.ts";
 import type { SimProcess } from "../world/process.ts";
 import { endOfFault } from "./bounds.ts";
 import type { ScenarioRun } from "./scenario-run.ts";
@@ -37,18 +37,28 @@ export function whyUnjudged({ scenario, world, checker }: ScenarioRun): string |
   const endless = lasting.find(({ at }) => at >= lastHealUs);
   if (endless !== undefined) return `the fault ${endless.fault} never ends`;
   if (lasting.length > 0 && scenario.settle < afterHealUs) return "after a heal, settle has to be at least 5m";
-  const excuse = whyApart(world.processes.filter((process) => process.isUp()));
-  if (excuse !== null) checker.excuse(excuse);
-  return excuse?.name ?? null;
+  const running = world.processes.filter((process) => process.isUp());
+  if (new Set(running.map(({ id }) => id)).size === running.length) return null;
+  // Two servers with one key keep overwriting each other's PROFILE, at every bolt.
+  checker.excuse(keyUsedTwice);
+  return keyUsedTwice.name;
 }
 
-/** The limit that keeps the running servers from agreeing until an operator stops one of them. */
-function whyApart(running: readonly SimProcess[]): Excuse | null {
-  // Two servers with one key keep overwriting each other's PROFILE.
-  if (new Set(running.map(({ id }) => id)).size < running.length) return keyUsedTwice;
+/**
+ * The running servers that a limit keeps from agreeing with the others until an operator stops them. With a removed
+ * bolt go all that still take it for a member. Those that are no members go too, since they may wait for one of these.
+ */
+export function serversApart({ world, checker }: ScenarioRun): SimProcess[] {
+  const running = world.processes.filter((process) => process.isUp());
   const members = running.filter((one) => one.outline()?.phase === "member");
-  if (members.some((one) => isRemovedByStranger(one, members))) return removerUnknown;
-  return running.some((one) => isStandaloneAgain(one, members)) ? restoredToStandalone : null;
+  const removed = members.filter((one) => isRemovedByStranger(one, members));
+  const standalone = running.filter((one) => isStandaloneAgain(one, members));
+  if (removed.length > 0) checker.excuse(removerUnknown);
+  if (standalone.length > 0) checker.excuse(restoredToStandalone);
+  if (removed.length + standalone.length === 0) return [];
+  const sidesWithRemoved = (server: SimProcess): boolean =>
+    removed.some(({ id }) => server.bolt()?.roster.view().byId.get(id)?.standing.status === "member");
+  return running.filter((one) => !members.includes(one) || standalone.includes(one) || sidesWithRemoved(one));
 }
 
 /** Whether a restored server has the database of a standalone one, while a spanner has it as a member. */

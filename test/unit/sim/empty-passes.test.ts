@@ -113,6 +113,28 @@ test.each([
   expect([report.ok, /no oracle judged the end: (.*)/u.exec(linesOf(report, ""))?.[1]]).toEqual([true, why]);
 });
 
+test("a bolt that was restored to when it was standalone leaves the other bolts and their machines judged", () => {
+  const lines = [
+    "name: apart",
+    "bolts: {count: 2, tier1: 5s, checkin: 10s, each: {b1: {standalone: true}}}",
+    "settle: 60s",
+    "steps:",
+    "  - {at: 5s, do: backup, bolt: b1, as: alone}",
+    "  - {at: 10s, do: grow, bolt: b1}",
+    "  - {at: 11s, do: found, on: b1}",
+    "  - {at: 12s, do: admit, bolts: b2, by: b1}",
+    '  - {at: 20s, do: enrol, on: [b1, b2], envoys: 1, hostname: "web{n}.{name}.example.com"}',
+    "  - {at: 40s, do: restore, bolt: b1, backup: alone, keep_config: false}",
+  ];
+  const { violations, unjudged } = playLines(lines, {
+    onCheck: (_, { world }) => {
+      for (const envoy of world.envoys) envoy.servedMs = null;
+    },
+  });
+  expect(unjudged).toBe("of b1, apart from the spanner");
+  expect(violations.map(({ text }) => text)).toEqual([expect.stringMatching(/^web1.b2.* has not been served/u)]);
+});
+
 test("verify fails while a bolt lacks a row", () => {
   const { run, refusals } = playLines([
     ...two,
