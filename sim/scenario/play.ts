@@ -9,6 +9,7 @@ import { ofMs, toMs } from "../../src/core/kernel/time.ts";
 import { noteTexts } from "../../src/core/rooms/context.ts";
 import { createEd25519 } from "../../src/adapters/crypto/ed25519.ts";
 import { createStandInSignatures } from "../../src/adapters/crypto/stand-in.ts";
+import { keyUsedTwice } from "../check/admitted-limits.ts";
 import { Checker } from "../check/checker.ts";
 import { PairCheck } from "../check/copies.ts";
 import type { Violation } from "../check/violation.ts";
@@ -116,17 +117,20 @@ export function play(scenario: Scenario, options: PlayOptions): Verdict {
     for (const text of strictViolations(scenario, refusals)) checker.fail("strict", "", text);
   const unjudged = whyUnjudged(run);
   const running = unjudged === null ? world.processes.filter((process) => process.isUp() && !process.isPaused()) : [];
-  const apart = unjudged === null ? serversApart(run) : [];
+  const hasClones = unjudged === keyUsedTwice.name;
+  const apart = unjudged === null || hasClones ? serversApart(run) : [];
   const healthy = running.filter((process) => !apart.includes(process));
   for (const pair of run.pairs) pair.finish(healthy, scenario.settle);
   checker.finish(healthy, run.pending(), scenario.settle, apart);
+  if (hasClones && apart.length === 0) checker.finishBesideClones(scenario.settle);
   // The audit lets the world run on. Its events are no part of the scenario, and so not of its fingerprint.
   const verdict = verdictOf(run, options, refusals, endUs);
   world.loop.probe = null;
   // Its judges take every server that runs for a part of the whole.
   if (options.skipsAudit !== true) run.model.audit(apart.length === 0 ? healthy : [], scenario.settle);
   const violations = checker.violations();
-  const why = apart.length === 0 ? unjudged : `of ${apart.map(({ name }) => name).join(", ")}, apart from the spanner`;
+  const names = apart.map(({ name }) => name).join(", ");
+  const why = unjudged ?? (names === "" ? null : `of ${names}, apart from the spanner`);
   return { ...verdict, ok: violations.length === 0, violations, ...(why !== null && { unjudged: why }) };
 }
 
