@@ -189,7 +189,7 @@ export function mayBePromised({ scene, weather }: Evidence, { hostnames }: Machi
       if (fromUs > span.toUs) return false;
       if (request.type === "reassign") return hostnames.has(request.envoy) && answer?.type !== "reassigned";
       const isMove = "request" in request && /^(?:start|rebalance)$/u.test(request.request.type);
-      return isMove && !weather.isClear({ fromUs, toUs: span.fromUs });
+      return isMove && !weather.isClear({ fromUs, toUs: span.toUs });
     })
   );
 }
