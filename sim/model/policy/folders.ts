@@ -104,7 +104,8 @@ export class Folders implements Judge {
   #lastFilledUs(server: SimProcess, except: SentRequest): number {
     const { history } = this.#scene;
     const wipes = history.rewinds.filter((one) => one.server === server && one.toUs === 0);
-    const isKept = (atUs: number): boolean => history.stillHas(server, atUs) || wipes.some((one) => one.atUs >= atUs);
+    const isKept = (atUs: number): boolean =>
+      !history.hasForgotten(server, atUs) || wipes.some((one) => one.atUs >= atUs);
     const filling = history.requests.filter((one) => {
       const isFilling = one.request.type === "config-pull" || one.request.type === "config-publish";
       const isOwn = one.to.id === server.id && one !== except && isKept(one.sentUs);
