@@ -136,13 +136,15 @@ expect: [{at: 4s, expect: {on: b1, evidence: false}}]
 `;
   const ended = await start(scenario, ["--grace", "0s", "-o", "json"], vigosim).ended;
   expect(violationsIn(ended)).toEqual([[], expect.arrayContaining(["bug: does not answer evidence"])]);
-  const { runs } = JSON.parse(out) as { runs: RunReport[] };
+  const { runs } = JSON.parse(ended.out) as { runs: RunReport[] };
   expect(readdirSync(join(runs[1]?.folder ?? "", "servers", "b2", "data"))).toContain("db");
 });
 
 test("what must never come about is watched while an expectation has its grace", async () => {
+  // A bolt that is paused before its first beacon never becomes stale.
   const scenario = `${pair}  - {at: 3s, fault: pause, bolt: b2, until: 3200ms}
 expect:
+  - {at: 2500ms, expect: {on: b1, sees: b2, not: [never heard]}}
   - {at: 3100ms, expect: {on: b1, sees: b2, marked: [stale]}}
   - {never: {on: b1, sees: b2, marked: [stale]}}
 `;
@@ -176,7 +178,7 @@ test("a bug in a carrier fails in the real world alone, whose logs are kept", as
   const ended = await start(removal, ["--grace", "5s", "-o", "json"], vigosim).ended;
   const failure: unknown = expect.arrayContaining(["expect: does not hold then: on b1, multicast works"]);
   expect([ended.code, violationsIn(ended)]).toEqual([1, [[], failure]]);
-  const { runs } = JSON.parse(out) as { runs: RunReport[] };
+  const { runs } = JSON.parse(ended.out) as { runs: RunReport[] };
   expect(existsSync(join(runs[1]?.folder ?? "", "servers", "b1", "vigosrv.log"))).toBe(true);
 });
 
