@@ -3,8 +3,8 @@
  * history when a test first needs them, so the repository holds no more programs.
  */
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import type { Programs } from "./spanner.ts";
 
 const root = join(import.meta.dirname, "..", "..");
@@ -22,10 +22,23 @@ export function lastRelease(): string {
   return git("rev-list", "--topo-order", "-1", ...releases, "--").slice(0, 7);
 }
 
-/** Built by its own scripts with its own packages, which are fetched only where today's differ. */
+/** Test files run side by side, so one builds a release while the others wait for its lock. */
 export function checkoutOf(commit: string): string {
   const folder = join(root, ".build", "released", commit);
-  if (existsSync(join(folder, ".build", ".stamp"))) return folder;
+  mkdirSync(dirname(folder), { recursive: true });
+  const lock = openSync(`${folder}.lock`, "w");
+  try {
+    // The lock belongs to the open file, so it outlasts `flock` and ends when the file is closed.
+    execFileSync("flock", ["3"], { stdio: ["ignore", "ignore", "pipe", lock] });
+    if (!existsSync(join(folder, ".build", ".stamp"))) build(commit, folder);
+  } finally {
+    closeSync(lock);
+  }
+  return folder;
+}
+
+/** Builds a release by its own scripts with its own packages, which are fetched only where today's differ. */
+function build(commit: string, folder: string): void {
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
   const run = (program: string, ...args: string[]): Buffer =>
@@ -37,7 +50,6 @@ export function checkoutOf(commit: string): string {
   const base = join(folder, "tsconfig.base.json");
   writeFileSync(base, readFileSync(base, "utf8").replace('"compilerOptions": {', '$& "noCheck": true,'));
   run(process.execPath, ".ci/ready.mjs");
-  return folder;
 }
 
 export function programsOf(commit: string): Programs & { readonly vigosim: string } {
