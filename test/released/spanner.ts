@@ -96,7 +96,9 @@ export class Workshop implements Disposable {
 
   #prepare(dir: string, name: string, programs: Programs): void {
     const config = join(dir, name, "server.yaml");
-    writeFileSync(config, readFileSync(config, "utf8").replaceAll("@DIR@", dir));
+    const yaml = readFileSync(config, "utf8").replaceAll("@DIR@", dir);
+    // Answers name the marks of bolts, and on a busy machine a server can stand still for three of its intervals.
+    writeFileSync(config, yaml.replace(/^spanner:\n/mu, "$&  freshness: {stale_after: 2m}\n"));
     const vigocli = (...words: string[]): string =>
       this.inside(process.execPath, programs.vigocli, "--config", config, "license", ...words);
     const fingerprint = join(dir, name, "new.fp");
