@@ -192,7 +192,7 @@ test("AD-28 a founder without db/ gives no backup, joins again, and ends if db/ 
   renameSync(join(east.dataDir, "db"), join(east.dataDir, "below"));
   mkdirSync(join(east.dataDir, "db"));
   await expect.poll(() => east.exitCode, patiently).toBe(1);
-  expect(east.log()).toContain("DATA_DIR_REPLACED");
+  await expect.poll(() => east.log(), patiently).toContain("DATA_DIR_REPLACED");
 });
 
 test("BK-6 a crashed server goes to another place and user, and lacks a license there", async () => {

@@ -38,7 +38,7 @@ test("with patterns that overlap a bolt serves on, or does not start if it has n
   await west.ready();
   expect((await cli(west, ["doctor"])).out).toMatch(/^patterns +failed .*Still in use: \*.west/mu);
   expect((await cli(west, ["spanner", "identity"])).out).toContain("*.west.example.com");
-  expect(west.log().match(/"level":"error".*NOT in use/gu)?.length).toBe(2);
+  await expect.poll(() => west.log().match(/"level":"error".*NOT in use/gu)?.length).toBe(2);
 
   setPatterns(west);
   expect((await vigocli(west, ["license", "update"])).err).toContain("is in force: 1000 nodes.");

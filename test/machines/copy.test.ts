@@ -245,7 +245,7 @@ test.skipIf(!canMount)(
     const logged = primary.log().length;
     await pair.fleet.start("one");
     await expectEqualCopy(pair);
-    expect(primary.log().slice(logged)).toContain("being seeded");
+    await expect.poll(() => primary.log().slice(logged)).toContain("being seeded");
   },
 );
 
@@ -285,10 +285,11 @@ test("SB-2 no key of one server is in a frame, or in any file of the other", rou
   }
   await pair.fleet.ready();
   await moreRuns(pair);
+  const sentBy = ({ folder }: TrialServer): Buffer => readFileSync(join(folder, "sent"));
+  for (const server of servers) await expect.poll(() => sentBy(server).includes("journal-head")).toBe(true);
   await pair.fleet.end();
   for (const server of servers) {
-    const sent = readFileSync(join(server.folder, "sent"));
-    expect(sent.includes("journal-head")).toBe(true);
+    const sent = sentBy(server);
     const { folder } = server === pair.primary ? pair.standby : pair.primary;
     const files = readdirSync(folder, { recursive: true, withFileTypes: true })
       .filter((entry) => entry.isFile() && entry.name !== ".reserve")

@@ -143,7 +143,8 @@ test("ST-9 a release that cannot read the database refuses to start, and leaves 
       .filter((path) => statSync(path).isFile())
       .map((path) => `${path} ${createHash("sha256").update(readFileSync(path)).digest("hex")}`);
   const stored = files();
-  await expect(restart(east, workshop.releasedPrograms())).rejects.toThrow("DATABASE_NEWER");
+  await expect(restart(east, workshop.releasedPrograms())).rejects.toThrow("east ended");
+  await expect.poll(() => east.log()).toContain("DATABASE_NEWER");
   expect(files()).toEqual(stored);
 });
 

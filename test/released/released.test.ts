@@ -167,8 +167,11 @@ test.each(["the release", "today"] as const)(
       expect(readFileSync(join(machine.root, managedFile), "utf8")).toContain(machine.hostname);
     }
     for (const server of [east, west]) {
-      const { runs } = expectAnswer(await server.ask("runs", {}), "runs");
-      expect(new Set(runs.map(({ hostname }) => hostname)).size).toBe(agents.length);
+      const machinesWithRuns = async (): Promise<number> => {
+        const { runs } = expectAnswer(await server.ask("runs", {}), "runs");
+        return new Set(runs.map(({ hostname }) => hostname)).size;
+      };
+      await expect.poll(machinesWithRuns).toBe(agents.length);
     }
   },
 );

@@ -96,9 +96,8 @@ test.skipIf(!canRunSystemd)("what a command left in the background outlives a re
   const begin = "test -e /run/begun || { touch /run/begun; setsid sleep 4242 & }; exec sleep 1000";
   const agent = a("file", { path: unitPath("agent"), content: unit(`/bin/sh -c '${begin}'`, `${killMode}\n`) });
   machine.apply([agent, a("service", { name: "agent", running: true })]);
-  await setTimeout(500);
   const left = (): string => machine.ask("sh", "-c", "pgrep -fx 'sleep 4242' || echo none");
-  expect(left()).not.toBe("none");
+  await expect.poll(left).not.toBe("none");
   machine.ask("systemctl", "restart", "agent");
   expect(left()).not.toBe("none");
 });
@@ -113,10 +112,9 @@ test.skipIf(!canRunSystemd)(
       a("service", { name: "rests", running: true }),
     ];
     expect(machine.apply(kept)[1]).toBe("changed: start");
-    await setTimeout(3_500);
-    const shown = machine.ask("systemctl", "show", "--property=ActiveState,SubState,Result", "rests");
-    expect(shown).toContain("SubState=auto-restart");
-    expect(shown).toContain("Result=success");
+    const shown = (): string => machine.ask("systemctl", "show", "--property=ActiveState,SubState,Result", "rests");
+    await expect.poll(shown).toContain("SubState=auto-restart");
+    expect(shown()).toContain("Result=success");
     expect(machine.apply(kept)).toEqual(["ok", "ok"]);
   },
 );
