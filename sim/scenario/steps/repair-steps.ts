@@ -67,7 +67,8 @@ function repairMember(server: SimProcess, status: StatusReport, activates: boole
   }
   const sending = status.pair?.sending;
   if (sending?.problem?.code === "COPY_DIVERGED") ask({ type: "peer-reseed", dryRun: false });
-  if (sending?.isSynchronous === true && !sending.isLinked) simulator.reload(server.name, undefined, { sync: "none" });
+  const isAway = sending?.isLinked === false || sending?.problem?.code === "COPY_REFUSED";
+  if (sending?.isSynchronous === true && isAway) simulator.reload(server.name, undefined, { sync: "none" });
 }
 
 /** A joiner that never got its answer may have founded a spanner since. */
