@@ -66,7 +66,7 @@ import { limitOf } from "../../protocol/tiny-limits.ts";
 import { followAuthors, initialAuthors, mayServe, resetAuthors, answerAuthors, withOwnLists } from "./authors.ts";
 import { exportVersion, notePull, onExportLoaded } from "./export.ts";
 import { onStandbyDue, onStandbyReply, standbyDeadline } from "./standby-files.ts";
-import { noteForgotten, savedBase, saveRestoredBase } from "./stacks-base.ts";
+import { noteForgotten, noteForgottenSince, savedBase, saveRestoredBase } from "./stacks-base.ts";
 import { serveLive, versionsBeforeFounding, withdrawnNumbers } from "./rollbacks.ts";
 
 type Outcomes = OutcomeHandlers<PolicyContinuations>;
@@ -193,6 +193,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
       stored: {
         pulled: ({ call, base, answer }) => {
           room.base = base;
+          noteForgottenSince(room, base, ctx);
           ctx.respond(call, answer);
         },
         "authors-reset": ({ call, held }) => {

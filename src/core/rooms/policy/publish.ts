@@ -45,7 +45,7 @@ import { filesOf } from "../../policy/file-source.ts";
 import type { FileOutcome } from "../../protocol/files.ts";
 import { required } from "../../kernel/assert.ts";
 import { advanceHeld, initialAuthors, learnSigning, mayServe, whyNotSigned, withOwnLists } from "./authors.ts";
-import { baseOf, firstBaseWrites, saveBase } from "./stacks-base.ts";
+import { baseOf, firstBaseWrites, noteForgottenSince, saveBase } from "./stacks-base.ts";
 import { answerPublished } from "./standby-files.ts";
 import { rivalsOf } from "./rivals.ts";
 import { findVersion } from "./versions.ts";
@@ -298,7 +298,10 @@ export function onPublished(
   const { tree, length, difference, unseen, behind } = pending;
   room.publishing.delete(call);
   room.held.set(tree, length);
-  if (pending.base !== null) saveBase(room, pending.base, ctx);
+  if (pending.base !== null) {
+    saveBase(room, pending.base, ctx);
+    noteForgottenSince(room, pending.base, ctx);
+  }
   const told = { ...version, tree, ...difference, unseen, ...(behind === null ? {} : { behind }) };
   const answer = { ...told, ...displacedField(pending.displaced), ...rollbackField(pending.rollback) };
   const unheard = unheardField(room, ctx.world);

@@ -89,6 +89,14 @@ export function noteForgotten(room: PolicyRoom, rows: readonly SignedRow[], ctx:
   saveBase(room, { ...base, restoredAt }, ctx);
 }
 
+/** For a new base. Forgotten versions may have come back while its pull or publish was being stored. */
+export function noteForgottenSince(room: PolicyRoom, { rows }: StacksBase, ctx: PolicyContext): void {
+  const { roster } = ctx.world;
+  const own = roster.view().policies.findLast(({ author }) => author === ctx.world.self);
+  const row = own === undefined || rows.includes(own.row) ? undefined : roster.get(own.row);
+  if (row !== undefined) noteForgotten(room, [row], ctx);
+}
+
 /** The newest version whose changes stacks/ lacks, and which a publish would undo; null when there is none. */
 export function publishedElsewhere(room: PolicyRoom, world: World): Elsewhere | null {
   const { base } = room;

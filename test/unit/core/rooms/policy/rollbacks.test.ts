@@ -227,6 +227,21 @@ test("PO-27 own versions that came after a backup are undone only by force", () 
   expect(publish(east, saying("next"))).toBe("published");
 });
 
+test("PO-27 a pull does not cover an own version that comes back while it is stored", () => {
+  const { bench, east, west } = spanner();
+  const backup = east.disk.image();
+  publish(east, saying("newer"));
+  east.crash();
+  east.disk.restore(backup);
+  east.boot();
+  bench.settle();
+  east.serve({ type: "bolt", bolt: west.id }, { type: "offer", rows: west.rows(), profiles: [] }, () => undefined);
+  const tree = policyDigest(encodePolicy(saying("bad")));
+  const report = { version: 2, tree, folder: "", written: [], removed: [], keptIn: null, dryRun: false };
+  expect(east.execute({ type: "config-pull", report, wantsLive: true })).toMatchObject({ isLive: true });
+  expect(publish(east, saying("bad", "edited"))).toMatch(/^STACKS_BEHIND: Version 3/u);
+});
+
 test("PO-27 a database that is taken back from a standby gets the base of the one before", () => {
   const { east } = spanner();
   const former = east.disk.saved();
