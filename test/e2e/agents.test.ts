@@ -185,7 +185,9 @@ test("TR-101 T12 two copies of one agent have one stream, and are shown until on
   const replaced = 'vigo_agent_refused_total{reason="replaced"}';
   await expect.poll(() => metricOf(east, replaced)).toBeGreaterThan(0);
   await agent.waitForLog("another agent uses this key");
-  expect(east.log()).toMatch(new RegExp(`${agent.status().envoy ?? "-"}.*"older":"127.*"newer":"127.*--new-key`, "u"));
+  await expect
+    .poll(() => east.log())
+    .toMatch(new RegExp(`${agent.status().envoy ?? "-"}.*"older":"127.*"newer":"127.*--new-key`, "u"));
   await streams(east, 1);
   const west = server("west");
   const mark = async (): Promise<unknown> =>

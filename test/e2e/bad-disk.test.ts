@@ -24,8 +24,9 @@ import {
   type TrialServer,
 } from "../../src/programs/trial/trial.ts";
 import { patienceMs } from "../support/patience.ts";
-import { cli, expectRefusalLine, expectRefused, programs } from "../support/run-program.ts";
+import { cli, expectRefusalLine, expectRefused } from "../support/run-program.ts";
 import { refusedOpening } from "../support/refused-opening.ts";
+import { refusedStart } from "../support/refused-start.ts";
 import { canMount, smallDisk } from "../support/temp-folder.ts";
 import { TrialFleet } from "../support/trial-fleet.ts";
 
@@ -58,18 +59,6 @@ function fill(disk: { readonly path: string }): void {
   } catch (caught) {
     if (!String(caught).includes("ENOSPC")) throw caught;
   }
-}
-
-/** Starts it, waits for its end, and gives what it said; the log is its own from then on. */
-async function refusedStart(server: TrialServer): Promise<{ readonly code: number | string; readonly err: string }> {
-  rmSync(server.logFile, { force: true });
-  server.start([], programs.vigosrv);
-  await eventually(
-    () => Promise.resolve(server.exitCode !== null && server.log() !== ""),
-    patienceMs,
-    () => `it neither ended nor spoke:\n${server.log()}`,
-  );
-  return { code: server.exitCode ?? "", err: server.log() };
 }
 
 /** Asks for invites until one is refused; how many were given out. */
@@ -148,7 +137,10 @@ test.skipIf(!canMount)("SV-33 T52 T53 disks that take writes again: the servers 
   await fleet.ready();
 
   expect([east.pid, west.pid]).toEqual(processes);
-  for (const { name, log } of [east, west].map((one) => ({ name: one.name, log: one.log() }))) {
+  for (const server of [east, west]) {
+    await expect.poll(() => server.log()).toContain("restarting with the state on it");
+    const { name } = server;
+    const log = server.log();
     // Once: none began anew on a disk that was still bad.
     expect([name, log.split("restarting with the state on it").length - 1]).toEqual([name, 1]);
     expect([name, log]).toEqual([name, expect.stringMatching(/"why":"[^"]+","msg":"the disk takes no more writes"/u)]);
@@ -204,17 +196,12 @@ async function servesOn(east: TrialServer, west: TrialServer): Promise<void> {
     "the disk failed: full; once it takes writes again, the server goes on",
   );
   expect(await east.client().get("/metrics")).toMatch(/^vigo_store_failures_total [1-9]/mu);
-  const beaconsOf = async (): Promise<number> => {
+  const isHeard = async (): Promise<boolean> => {
     const { status } = expectAnswer(await west.ask("status", {}), "status");
     const seen = status.bolts.find(({ name }) => name === "east");
-    expect(seen?.marks).not.toContain("stale");
-    return seen?.ageMs ?? Infinity;
+    return seen !== undefined && !seen.marks.includes("stale") && (seen.ageMs ?? Infinity) < 1_000;
   };
-  await eventually(
-    async () => (await beaconsOf()) < 1_000,
-    patienceMs,
-    () => "east is not heard any more",
-  );
+  await eventually(isHeard, patienceMs, () => "east is not heard any more");
 }
 
 test.skipIf(!canMount)("SV-13 T52 nothing starts on a full disk or a read-only one, or changes it", async () => {
@@ -223,13 +210,13 @@ test.skipIf(!canMount)("SV-13 T52 nothing starts on a full disk or a read-only o
   const disk = moveToDisk(east, "4m");
   fill(disk);
   const full = await refusedStart(east);
-  expectRefusalLine(full.err, "STORAGE_READONLY");
+  expectRefusalLine(full.log, "STORAGE_READONLY");
   expect([full.code, full.err.includes("disk is full")]).toEqual([1, true]);
   rmSync(join(disk.path, "filler"));
   const files = readdirSync(disk.path, { recursive: true }).sort();
   disk.remount("ro");
   const readOnly = await refusedStart(east);
-  expectRefusalLine(readOnly.err, "STORAGE_READONLY");
+  expectRefusalLine(readOnly.log, "STORAGE_READONLY");
   expect([readOnly.code, readOnly.err.includes("findmnt")]).toEqual([1, true]);
   expect(readdirSync(disk.path, { recursive: true }).sort()).toEqual(files);
   disk.remount("rw");
@@ -262,13 +249,13 @@ test("SY-5 T50 each secret that others could read is refused by its name, and wh
   // All at once: one refusal, one line that mends everything. And a link is never followed.
   for (const name of secrets) chmodSync(join(east.dataDir, name), 0o666);
   const all = await refusedStart(east);
-  expectRefusalLine(all.err, "SECRET_MODE");
+  expectRefusalLine(all.log, "SECRET_MODE");
   expect(all.code).toBe(1);
   execFileSync("sh", ["-c", /Next: (chmod .*)\n$/u.exec(all.err)?.[1] ?? ""]);
   const token = join(east.dataDir, "secrets", "admin.token");
   renameSync(token, `${east.dataDir}/token`);
   symlinkSync(`${east.dataDir}/token`, token);
-  expectRefusalLine((await refusedStart(east)).err, "SECRET_MODE");
+  expectRefusalLine((await refusedStart(east)).log, "SECRET_MODE");
   renameSync(`${east.dataDir}/token`, token);
   rmSync(east.logFile);
   await fleet.start();
@@ -294,11 +281,10 @@ test("T51 spoilt files: an identity from its copy, and what has no copy is refus
     const path = join(east.dataDir, name);
     const good = readFileSync(path);
     writeFileSync(path, "garbage");
-    const { err } = await refusedStart(east);
-    expectRefusalLine(err, code);
+    expectRefusalLine((await refusedStart(east)).log, code);
     expect(readFileSync(path, "utf8")).toBe("garbage");
     writeFileSync(path, good);
   }
   rmSync(join(east.dataDir, "secrets", ".master.key"));
-  expectRefusalLine((await refusedStart(east)).err, "MASTER_KEY_MISSING");
+  expectRefusalLine((await refusedStart(east)).log, "MASTER_KEY_MISSING");
 });

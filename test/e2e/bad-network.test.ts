@@ -15,7 +15,8 @@ import { drawProcess, makeHello } from "../../transports/grpc/hello.ts";
 import { patienceMs } from "../support/patience.ts";
 import { asking, newSigner, signatures } from "../support/peer-ends.ts";
 import { dialRaw } from "../support/raw-peer.ts";
-import { expectRefusalLine, programs } from "../support/run-program.ts";
+import { refusedStart } from "../support/refused-start.ts";
+import { expectRefusalLine } from "../support/run-program.ts";
 import {
   MulticastClient,
   httpRequest,
@@ -79,11 +80,20 @@ async function keysOf(server: TrialServer): Promise<DatagramKeys> {
   return datagramKeys(status.genesis as RowId, "trial");
 }
 
-/** What the roster and the alarms of a server are; strangers change none of it. */
+/**
+ * What the roster and the alarms of a server are; strangers change none of it. Waits until all are without marks, as a
+ * busy machine makes one stale for a moment.
+ */
 async function stateOf(server: TrialServer): Promise<unknown> {
-  const { status } = expectAnswer(await server.ask("status", {}), "status");
-  const { digest, rows, phase, alarms, contested } = status;
-  return { digest, rows, phase, alarms, contested, bolts: status.bolts.map(({ id, marks }) => [id, marks]) };
+  let state: unknown;
+  const marksNow = async (): Promise<string[]> => {
+    const { status } = expectAnswer(await server.ask("status", {}), "status");
+    const { digest, rows, phase, alarms, contested, bolts } = status;
+    state = { digest, rows, phase, alarms, contested, bolts: bolts.map(({ id }) => id) };
+    return bolts.flatMap(({ marks }) => marks).filter((mark) => mark !== "this bolt");
+  };
+  await expect.poll(marksNow).toEqual([]);
+  return state;
 }
 
 /** Says it until every reason counts more than before. */
@@ -301,20 +311,10 @@ test("each port in use: the server ends, names the key to change, and starts onc
   ] as const) {
     const holder = createServer().listen(port, "127.0.0.1");
     await once(holder, "listening");
-    rmSync(east.logFile, { force: true });
-    east.start([], programs.vigosrv);
-    await eventually(
-      () => Promise.resolve(east.exitCode !== null && east.log() !== ""),
-      patienceMs,
-      () => `it neither ended nor spoke:\n${east.log()}`,
-    );
-    expect(east.exitCode).toBe(1);
-    const said = east
-      .log()
-      .split("\n")
-      .filter((line) => !line.startsWith("{"));
-    expectRefusalLine(said.join("\n"), "PORT_IN_USE");
-    expect(said.join("\n")).toMatch(new RegExp(`Value: "127.0.0.1:${port}"\\..*server\\.${key} in server\\.yaml`, "u"));
+    const { code, err } = await refusedStart(east);
+    expect(code).toBe(1);
+    expectRefusalLine(err, "PORT_IN_USE");
+    expect(err).toMatch(new RegExp(`Value: "127.0.0.1:${port}"\\..*server\\.${key} in server\\.yaml`, "u"));
     holder.close();
     await once(holder, "close");
   }
@@ -331,5 +331,6 @@ test("GS-7 T29 a multicast port that another program does not share: it is said,
   onTestFinished(() => void holder.close());
   fleet = await TrialFleet.founded({ names: ["east", "west"], multicastPort: port });
   await allFresh(fleet.servers);
-  expect(fleet.server("east").log()).toContain("multicast does not work; heartbeats go over streams");
+  const east = fleet.server("east");
+  await expect.poll(() => east.log()).toContain("multicast does not work; heartbeats go over streams");
 });

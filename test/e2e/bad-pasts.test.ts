@@ -11,6 +11,7 @@ import { patienceMs } from "../support/patience.ts";
 import { cli, expectRefusalLine, programs } from "../support/run-program.ts";
 import { openDatabaseAt } from "../support/store-disks.ts";
 import { refusedOpening } from "../support/refused-opening.ts";
+import { refusedStart } from "../support/refused-start.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 import { TrialFleet } from "../support/trial-fleet.ts";
 
@@ -22,19 +23,6 @@ afterEach(async () => {
 });
 
 const tools = { signatures: createEd25519(), nowMs: Date.now() };
-
-/** Starts it, waits for its end, and gives what it said besides its log. */
-async function refusedStart(server: TrialServer): Promise<{ readonly code: number | string; readonly err: string }> {
-  rmSync(server.logFile, { force: true });
-  server.start([], programs.vigosrv);
-  await eventually(
-    () => Promise.resolve(server.exitCode !== null && server.log() !== ""),
-    patienceMs,
-    () => `it neither ended nor spoke:\n${server.log()}`,
-  );
-  const said = server.log().split("\n");
-  return { code: server.exitCode ?? "", err: said.filter((line) => !line.startsWith("{")).join("\n") };
-}
 
 /** A license for this server as its trial's authority, or another, issues it. */
 function licenseFor(server: TrialServer, over: Partial<IssueOptions> = {}): string {
@@ -114,12 +102,10 @@ test("BO-15 a server that once saw a later time says so, and an operator's word 
   expect((await cli(east, [...update, "--dry-run"])).code).toBe(0);
   expect(await stage()).toBe("blocked");
   expect((await cli(east, [...update, "--yes"])).code).toBe(0);
-  await eventually(
-    async () => (await stage()) === "within",
-    30_000,
-    () => east.log(),
-  );
-  expect(east.log()).toContain("clock-trusted");
+  await expect.poll(stage).toBe("within");
+  await expect.poll(() => east.log()).toContain("clock-trusted");
+  // Writes end in order, so the trusted time is on disk once a later write is answered.
+  expectAnswer(await east.ask("init", {}), "founded");
   await east.end("SIGKILL");
   await fleet.start();
   expect(await stage()).toBe("within");
@@ -132,25 +118,22 @@ test("an order to trust the clock that cannot be removed is told, and ends no se
   mkdirSync(join(east.dataDir, "clock-trusted"));
   await fleet.start();
   const told = (): number => east.log().split("cannot be removed, so it is ignored").length - 1;
-  expect(told()).toBe(1);
+  await expect.poll(told).toBe(1);
   expect((await cli(east, ["license", "update"])).code).toBe(0);
-  await eventually(
-    () => Promise.resolve(east.log().includes("reloaded")),
-    30_000,
-    () => east.log(),
-  );
+  await expect.poll(() => east.log()).toContain("reloaded");
   expect(told()).toBe(2);
 });
 
 test("a smaller license that was installed to follow is in force when the larger one has ended", async () => {
   fleet = await TrialFleet.prepare({ names: ["east"], multicast: "off" });
   const east = fleet.server("east");
-  const endsMs = Date.now() + 15_000;
-  onlyLicense(east, licenseFor(east, { nodes: "50", expires: `${Math.ceil((endsMs - tools.nowMs) / 1_000)}s` }));
+  onlyLicense(east, licenseFor(east, { nodes: "50", expires: "1d" }));
   writeFileSync(join(east.dataDir, "license", "next.lic"), licenseFor(east, { nodes: "40" }));
-  await fleet.start();
+  east.start([], atAnotherTime(0));
+  await east.ready();
   const nodes = async (): Promise<number> => expectAnswer(await east.ask("licence", {}), "licence").licence.nodes;
   expect(await nodes()).toBe(50);
+  east.signal("SIGUSR2");
   await eventually(
     async () => (await nodes()) === 40,
     patienceMs,
@@ -158,15 +141,16 @@ test("a smaller license that was installed to follow is in force when the larger
   );
 });
 
-/** A program that is vigosrv on a machine whose clock differs by so much. */
+const dayMs = 86_400_000;
+
+/** A program that is vigosrv on a machine whose clock differs by so much. Each SIGUSR2 lets two days pass. */
 function atAnotherTime(aheadMs: number): string {
   const wrapper = join(tempFolder(), "vigosrv.mjs");
-  const clock = `const now = Date.now; Date.now = () => now() + ${aheadMs};`;
+  const clock = `let aheadMs = ${aheadMs}; const now = Date.now; Date.now = () => now() + aheadMs;
+process.on("SIGUSR2", () => (aheadMs += ${2 * dayMs}));`;
   writeFileSync(wrapper, `${clock}\nawait import("${pathToFileURL(programs.vigosrv).href}");\n`);
   return wrapper;
 }
-
-const dayMs = 86_400_000;
 
 test("LI-7 T28 T56 an expired license, then a clock set back: the server starts and serves", async () => {
   fleet = await TrialFleet.founded({ names: ["east", "west"], multicast: "off" });

@@ -11,6 +11,7 @@ import {
 } from "../../src/programs/trial/trial.ts";
 import { managedFile, writeTrialStacks } from "../../src/programs/trial/trial-policy.ts";
 import { patienceMs } from "../support/patience.ts";
+import { refusedStart } from "../support/refused-start.ts";
 import { cli, expectRefusalLine } from "../support/run-program.ts";
 import { TrialAgent, metricOf, tokenOf } from "../support/trial-agent.ts";
 import { TrialFleet } from "../support/trial-fleet.ts";
@@ -52,14 +53,12 @@ test("GR-3 a standalone server keeps its key in a spanner, and server.yaml gets 
   expect(await phaseOf(east)).toBe("member");
   await east.end();
   edit(east, "mode: spanner", "mode: standalone");
-  await expect(fleet.start("east")).rejects.toThrow("east ended");
-  const refusal = lastLine(east);
+  const { err: refusal } = await refusedStart(east);
   expectRefusalLine(refusal, "SPANNER_CHANGED");
   expect(refusal).toContain('Value: "trial". Next: spanner.mode: spanner in server.yaml, or another data_dir');
   edit(east, "mode: standalone", "mode: spanner");
   edit(east, "spanner_id: trial", "spanner_id: other");
-  await expect(fleet.start("east")).rejects.toThrow("east ended");
-  expect(lastLine(east)).toContain("Next: spanner_id: trial in server.yaml");
+  expect((await refusedStart(east)).err).toContain("Next: spanner_id: trial in server.yaml");
 });
 
 test("GR-2 GR-5 PO-14 from one server to two: agents and policy come along, and go where they belong", async () => {
@@ -97,7 +96,7 @@ test("GR-2 GR-5 PO-14 from one server to two: agents and policy come along, and 
   await streams(west, 1);
   await streams(east, 1);
   await expect.poll(() => placements(agents)).toEqual([3, 2]);
-  expect(existsSync(join(agents[0]?.root ?? "", managedFile))).toBe(true);
+  await expect.poll(() => existsSync(join(agents[0]?.root ?? "", managedFile))).toBe(true);
   for (const agent of agents) expect(await agent.end()).toBe(0);
 });
 
@@ -114,8 +113,4 @@ async function streams(server: TrialServer, count: number): Promise<void> {
 /** The generation of each agent's placement. */
 function placements(agents: readonly TrialAgent[]): (number | undefined)[] {
   return agents.map((agent) => agent.status().placement?.generation);
-}
-
-function lastLine(server: TrialServer): string {
-  return `${server.log().trimEnd().split("\n").at(-1) ?? ""}\n`;
 }

@@ -3,8 +3,6 @@ import { afterEach, expect, test } from "vitest";
 import { spawn, spawnSync, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
-import { eventually } from "../../src/programs/trial/trial.ts";
-import { patienceMs } from "../support/patience.ts";
 import { TrialFleet } from "../support/trial-fleet.ts";
 
 const built = join(import.meta.dirname, "..", "..", ".build", "run");
@@ -61,14 +59,8 @@ test("a server whose log nobody reads goes on, and stops in order when it is tol
   const closed = once(server, "close");
   await once(server.stderr, "data");
   server.stderr.destroy();
-  const serves = async (): Promise<boolean> => {
-    const answer = await east
-      .client(10_000)
-      .get("/readyz")
-      .catch(() => "");
-    return answer.includes('"ready":true');
-  };
-  await eventually(serves, patienceMs, () => "it does not serve");
+  // Its first line may come before its token is on disk.
+  await expect.poll(() => east.client(10_000).get("/readyz")).toContain('"ready":true');
   // It has something to say about each of these.
   server.kill("SIGHUP");
   server.kill("SIGTERM");

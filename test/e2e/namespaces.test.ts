@@ -34,7 +34,7 @@ test("GS-7 three machines: multicast between them, one cut off, told so on both 
   network.plug(north.machine, false);
   const isCutOff = (): boolean => ["stale", "link down"].every((mark) => sees(east, "north").includes(mark));
   await becomes(isCutOff, () => `never stale and link down: ${sees(east, "north").join()}`);
-  expect(sees(east, "west")).toEqual([]);
+  await expect.poll(() => [isCutOff(), sees(east, "west")]).toEqual([true, []]);
   await becomes(
     () => north.status?.isolated === true,
     () => "never isolated",

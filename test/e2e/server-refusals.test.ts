@@ -9,6 +9,7 @@ import { connect } from "node:tls";
 import { AdminClient } from "../../src/programs/admin-api/client.ts";
 import { eventually, expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { patienceMs } from "../support/patience.ts";
+import { refusedStart } from "../support/refused-start.ts";
 import { expectRefusalLine, programs } from "../support/run-program.ts";
 import { TrialFleet, sharedFleet } from "../support/trial-fleet.ts";
 
@@ -28,28 +29,10 @@ async function prepared(): Promise<TrialServer> {
   return fleet.server("east");
 }
 
-/** Starts it and waits for its end; the exit code, and the log. */
-async function refusalOf(server: TrialServer): Promise<{ readonly code: number | string; readonly log: string }> {
-  server.start([], program);
-  const code = await new Promise<number | string>((resolve) => {
-    const look = setInterval(() => {
-      if (server.exitCode === null) return;
-      clearInterval(look);
-      resolve(server.exitCode);
-    }, 20);
-  });
-  await eventually(
-    () => Promise.resolve(server.log() !== ""),
-    patienceMs,
-    () => "it said nothing",
-  );
-  return { code, log: server.log() };
-}
-
 test("T43 a bad server.yaml: every problem with line and column, exit code 2", async () => {
   const server = await prepared();
   writeFileSync(server.configFile, "server:\n  grpc_listn: 5\nspanner: {mode: hub}\n");
-  const { code, log } = await refusalOf(server);
+  const { code, log } = await refusedStart(server);
   expect(code).toBe(2);
   expect(log).toContain("server.yaml:2:3 CONFIG_INVALID");
   expect(log).toContain("Did you mean grpc_listen?");
@@ -58,8 +41,7 @@ test("T43 a bad server.yaml: every problem with line and column, exit code 2", a
   expectRefusalLine(`${lines[2] ?? ""}\n`, "CONFIG_INVALID");
   expect(lines[2]).toMatch(/2 problems found\. Value: ".*server\.yaml"\. Next: correct the file, then vigocli config/u);
   rmSync(server.configFile);
-  rmSync(server.logFile);
-  const absent = await refusalOf(server);
+  const absent = await refusedStart(server);
   expect(absent.code).toBe(2);
   expectRefusalLine(`${absent.log.trimEnd().split("\n").at(-1) ?? ""}\n`, "CONFIG_MISSING");
 });
@@ -78,14 +60,14 @@ test.skipIf(process.geteuid?.() !== 0)(
         return false;
       }
     };
-    await eventually(isReady, 90_000, () => `the server does not start; exit code ${child.exitCode}`);
+    await eventually(isReady, patienceMs, () => `the server does not start; exit code ${child.exitCode}`);
   },
 );
 
 test("LI-6 spanner mode without a license, and with one for another machine", async () => {
   const server = await prepared();
   rmSync(join(server.dataDir, "license"), { recursive: true });
-  const { code, log } = await refusalOf(server);
+  const { code, log } = await refusedStart(server);
   expect(code).toBe(4);
   expect(log).toContain("LICENSE_REFUSED");
 });
@@ -97,7 +79,7 @@ test("a data directory in use", async () => {
   await fleet.start("east");
   const text = readFileSync(west.configFile, "utf8");
   writeFileSync(west.configFile, text.replace("data_dir: data", `data_dir: ${east.dataDir}`));
-  expect((await refusalOf(west)).log).toContain("DATA_DIR_BUSY");
+  expect((await refusedStart(west)).log).toContain("DATA_DIR_BUSY");
   expect(expectAnswer(await east.ask("identity", {}), "identity").name).toBe("east");
 });
 
@@ -253,7 +235,7 @@ test("an interface that is not there: the server says so and ends", async () => 
   const server = await prepared();
   const text = readFileSync(server.configFile, "utf8");
   writeFileSync(server.configFile, text.replace(/interface: [^\s,}]+/u, "interface: no-such-0"));
-  const { code, log } = await refusalOf(server);
+  const { code, log } = await refusedStart(server);
   expect(code).not.toBe(0);
   expect(log).toContain("INTERFACE_UNKNOWN");
 });

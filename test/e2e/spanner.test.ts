@@ -8,6 +8,7 @@ import { createEd25519 } from "../../src/adapters/crypto/ed25519.ts";
 import type { BoltReport } from "../../src/core/protocol/status.ts";
 import { eventually, expectAnswer, seeEachOther, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { patienceMs } from "../support/patience.ts";
+import { refusedStart } from "../support/refused-start.ts";
 import { programs } from "../support/run-program.ts";
 import { TrialFleet } from "../support/trial-fleet.ts";
 
@@ -68,7 +69,7 @@ test("SV-6 found, join, kill -9, stale, back with the same key, orderly stop", a
 
   const ended = north.end("SIGTERM");
   expect(await ended).toBe(0);
-  expect((await seen(east, "north")).marks).toContain("stopping");
+  await expect.poll(async () => (await seen(east, "north")).marks).toContain("stopping");
 });
 
 test("AD-2 one bundle used by two servers at once admits exactly one", async () => {
@@ -132,14 +133,9 @@ test("a server founded anew under the same name shows as foreign at the old memb
 test("a folder that cannot hold a recording is refused before any port is open", async () => {
   fleet = await TrialFleet.prepare({ names: ["east"] });
   const east = fleet.server("east");
-  east.start(["--record", "/dev/null/recording"], programs.vigosrv);
-  await eventually(
-    () => Promise.resolve(east.exitCode !== null),
-    patienceMs,
-    () => "it hangs",
-  );
-  expect(east.exitCode).toBe(1);
-  expect(east.log()).toContain("/dev/null/recording");
+  const { code, log } = await refusedStart(east, ["--record", "/dev/null/recording"]);
+  expect(code).toBe(1);
+  expect(log).toContain("/dev/null/recording");
 });
 
 test("HO-6 a recording of a real server replays without divergence and holds no secret", async () => {
