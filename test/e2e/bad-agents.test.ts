@@ -14,7 +14,8 @@ import { signAssignment, signReceipt } from "../../src/core/wire/statements.ts";
 import { AgentConnection } from "../../transports/grpc/agent-connection.ts";
 import { AgentPort } from "../support/agent-port.ts";
 import { newSigner } from "../support/peer-ends.ts";
-import { expectRefused } from "../support/run-program.ts";
+import { patienceMs } from "../support/patience.ts";
+import { expectRefused, type Ended } from "../support/run-program.ts";
 import { TrialAgent, tokenOf } from "../support/trial-agent.ts";
 import { sharedFleet } from "../support/trial-fleet.ts";
 
@@ -52,7 +53,7 @@ test("TR-19 T30 another agent's place, a replayed check-in, too much: nothing is
   const line = await AgentConnection.connect({
     door,
     tls: envoyTlsOf(key),
-    connectMs: 3_000,
+    connectMs: patienceMs,
     onPush: () => undefined,
     onDown: () => undefined,
   });
@@ -70,12 +71,12 @@ test("TR-19 T30 another agent's place, a replayed check-in, too much: nothing is
     fallback: 0,
     push: 0,
   } as const;
-  const replayed = await line.unary("CheckIn", encodeAgentRequest({ ...asked, receipt: place.receipt }), 5_000);
+  const replayed = await line.unary("CheckIn", encodeAgentRequest({ ...asked, receipt: place.receipt }), patienceMs);
   expect(replayed.ok ? decodeAgentReply(replayed.reply, signatures) : replayed).toMatchObject({
     type: "refused",
     refusal: { code: "STATEMENT_INVALID" },
   });
-  const bare = await line.unary("CheckIn", encodeAgentRequest({ ...asked, receipt: null }), 5_000);
+  const bare = await line.unary("CheckIn", encodeAgentRequest({ ...asked, receipt: null }), patienceMs);
   expect(bare.ok ? decodeAgentReply(bare.reply, signatures) : bare).toMatchObject({ type: "show" });
   const huge = await line.unary("ReportRun", new Uint8Array(70_000).fill(26), 5_000);
   expect(huge).toMatchObject({ ok: false });
@@ -106,12 +107,19 @@ test("EN-2 EN-4 T31 T32 tokens and names that let nobody in are refused with wha
   expectRefused(await enroll("web1.east.example.com", one, "--server", "not a server"), "BAD_USAGE", 2);
   // No later test needs it.
   await server("west").end("SIGKILL");
-  expectRefused(await enroll("web1.west.example.com", wide, "--timeout", "4s"), "OWNER_UNAVAILABLE", 5);
+  /** On a busy machine the time can be over before the first contact, and then the refusal has no reason. */
+  const givesUp = async (hostname: string, token: string): Promise<Ended> => {
+    for (let seconds = 3; ; seconds *= 2) {
+      const ended = await enroll(hostname, token, "--timeout", `${seconds}s`);
+      if (seconds > 40 || !/^NO_ANSWER: [^"]*(?:""[^"]*)?$/u.test(ended.err)) return ended;
+    }
+  };
+  expectRefused(await givesUp("web1.west.example.com", wide), "OWNER_UNAVAILABLE", 5);
   const read = decodeToken(wide, signatures);
   if (!read.ok) throw new Error("the token cannot be read");
   const strangers = read.value.endpoints.map((door) => ({ ...door, tlsPin: "ab".repeat(32) }));
   const forged = encodeToken({ ...read.value, endpoints: strangers });
-  const unmet = await enroll("web9.east.example.com", forged, "--timeout", "3s");
+  const unmet = await givesUp("web9.east.example.com", forged);
   expectRefused(unmet, "NO_ANSWER", 5);
   expect(unmet.err).toContain("shows another TLS key than the pinned one");
 });

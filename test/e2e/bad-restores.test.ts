@@ -2,7 +2,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import type { TrialServer } from "../../src/programs/trial/trial.ts";
+import { exitCodes } from "../../src/core/kernel/errors/exit-codes.ts";
+import { expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { cli, programs, runProgram, vigocli, type Ended } from "../support/run-program.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 import { tokenOf } from "../support/trial-agent.ts";
@@ -14,9 +15,16 @@ async function enroll(hostname: string, token: string): Promise<Ended & { readon
   return { root, ...(await runProgram("vigo", ["enroll", "--token", token, "--hostname", hostname, "--root", root])) };
 }
 
+/** Asks again while the bolt says to wait: it may begin to take its fleet back after it has served somebody. */
 async function checkIn({ root }: { readonly root: string }): Promise<string> {
-  const { code, out, err } = await runProgram("vigo", ["run", "--once", "--root", root]);
-  return code === 0 ? "served" : out + err;
+  let said = "";
+  const ask = async (): Promise<string> => {
+    const { code, out, err } = await runProgram("vigo", ["run", "--once", "--root", root]);
+    said = code === 0 ? "served" : out + err;
+    return code === exitCodes.timedOut ? said : "";
+  };
+  await expect.poll(ask).not.toContain("REMEMBERING");
+  return said;
 }
 
 /** Backs the server up, and returns what restores it and starts it again. */
@@ -49,7 +57,11 @@ test("EN-2 EN-7 PL-104 a restored bolt reopens no token and serves no removed ma
   expect((await cli(east, ["envoys", "replace", "web.west.example.com", "--yes"])).code).toBe(0);
   const successor = await enroll("web.west.example.com", single);
   expect(await checkIn(successor)).toBe("served");
-  await expect.poll(() => east.ask("envoys", { source: "local" })).toMatchObject({ envoys: [{}] });
+  // Until east hears of the successor, its copy has one row too: that of the old machine.
+  const [served] = expectAnswer(await west.ask("envoys", { source: "local" }), "envoys").envoys;
+  await expect
+    .poll(() => east.ask("envoys", { source: "local" }))
+    .toMatchObject({ envoys: [{ envoy: served?.envoy }] });
   expect(await restore()).toContain("stay so");
   await expect.poll(() => checkIn(successor)).toBe("served");
   expect(await checkIn(old)).toContain("ENVOY_REMOVED");

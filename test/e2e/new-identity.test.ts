@@ -78,6 +78,12 @@ test("SY-14 PL-26 a removed server gets a new key, is unadmitted and joins; a me
   expect(status.bolts.map(({ id, name }) => [name, id])).toContainEqual(["west", key]);
   // A machine that was off since its enrollment is in no fleet, so it waits for an operator.
   await agent.vigo("run", "--once");
+  // It waits at east, which west asks only over an open stream.
+  const links = async (): Promise<(boolean | null)[]> => {
+    const { bolts } = expectAnswer(await west.ask("status", {}), "status").status;
+    return bolts.filter(({ name }) => name === "east").map(({ linkUp }) => linkUp);
+  };
+  await expect.poll(links).toEqual([true]);
   expect((await cli(west, ["envoys", "admit", agent.hostname, "--yes"])).code).toBe(0);
   expect(await agent.vigo("run", "--once")).toMatchObject({ code: 0 });
   expect(agent.status()).toMatchObject({ owner: { bolt: await keyOf(east) }, placement: { fence: 1 } });
@@ -97,7 +103,7 @@ test("SY-14 one that left is renewed by the next start when a crash cut the comm
   await fleet.start("west");
   expect(await phaseOf(west)).toBe("unadmitted");
   expect(await keyOf(west)).not.toBe(old);
-  expect(west.log()).toContain("the replacement of this server's key was finished");
+  await expect.poll(() => west.log()).toContain("the replacement of this server's key was finished");
   expect(existsSync(join(west.dataDir, "retiring"))).toBe(false);
   expect(readFileSync(join(west.dataDir, "retired/1/db/vigo.db")).length).toBeGreaterThan(0);
 });

@@ -78,6 +78,10 @@ test("PL-26 a removed server that runs on tells its agents so, and the others ta
   expect(await cli(east, ["spanner", "bolt", "remove", "west", "--yes"])).toMatchObject({ code: 0 });
   await expect.poll(async () => (await servedBy(east)) + (await servedBy(north)), timeout).toBe(2);
   expect(agents.map((agent) => placeOf(agent)?.fence)).toEqual([1, 1]);
+  // Both may have gone to east before north heard of the removal.
+  await expect
+    .poll(async () => (await cli(north, ["spanner", "status", "-o", "name"])).out)
+    .toMatch(/^east\nnorth\n$/u);
   expect(await told(north, "takeover", { bolt: "west" })).toBe("BOLT_GONE");
   for (const agent of agents) expect(await agent.end()).toBe(0);
 });

@@ -81,11 +81,15 @@ async function driftsAndHeals(agent: TrialAgent, by: TrialServer): Promise<void>
     return stateOf(agent, by);
   };
   await expect.poll(breakIt).toMatch(/^converged (changed|diverged)$/u);
+  // The report of a run before the last break may come first.
+  await expect.poll(() => read(motdOf(agent))).toBe(whole);
   await expect.poll(() => stateOf(agent, by)).toBe("converged none");
-  expect(read(motdOf(agent))).toBe(whole);
-  // A folder in its place is not the agent's to remove.
-  rmSync(motdOf(agent));
-  mkdirSync(motdOf(agent));
+  // A folder in its place is not the agent's to remove. It may put the file back between the two steps.
+  const putFolder = (): string | undefined => {
+    rmSync(motdOf(agent), { force: true });
+    return mkdirSync(motdOf(agent), { recursive: true });
+  };
+  await expect.poll(putFolder).toBe(motdOf(agent));
   await expect.poll(() => stateOf(agent, by)).toMatch(/^failed /u);
   await agent.waitForLog('"resource":"file /etc/motd","why":"PATH_TAKEN');
   rmdirSync(motdOf(agent));
@@ -162,11 +166,7 @@ test("CL-17 EV-6 QU-2 one publishes, all serve it; machines heal, server or not"
   const published = await cli(east, ["config", "publish", "--yes", "--message", "first"]);
   expect([published.code, published.out]).toEqual([0, expect.stringContaining("motd: file /etc/motd")]);
   await everyoneServes(north, 1);
-  await eventually(
-    async () => [west, north].every((server) => Object.keys(liveFiles(server)).length === 2),
-    patienceMs,
-    () => "no .live yet",
-  );
+  for (const server of fleet.servers) await expect.poll(() => Object.keys(liveFiles(server))).toHaveLength(2);
   for (const server of [west, north]) expect(liveFiles(server)).toEqual(liveFiles(east));
   const agents = await machinesOf(["east", "west", "north"], east);
   const saying = (text: string): Promise<void> =>
@@ -179,11 +179,7 @@ test("CL-17 EV-6 QU-2 one publishes, all serve it; machines heal, server or not"
   write(west, "goodbye");
   expect((await cli(west, ["config", "publish", "--yes", "--force"])).code).toBe(0);
   await everyoneServes(east, 2);
-  await eventually(
-    async () => Object.values(liveFiles(north)).some((text) => text.includes("goodbye")),
-    patienceMs,
-    () => "the old .live",
-  );
+  await expect.poll(() => Object.values(liveFiles(north)).join()).toContain("goodbye");
   expect((await cli(north, ["config", "rollback", "1", "--yes"])).code).toBe(0);
   await everyoneServes(west, 3);
   await saying("hello");
@@ -226,11 +222,7 @@ test("PO-10 a server killed while it publishes serves the old policy or the new 
     const [after] = await versions(east);
     expect([before, (before ?? 0) + 1]).toContain(after);
     if (answered !== null && answered.answer === "published") expect(after).toBe((before ?? 0) + 1);
-    await eventually(
-      async () => Object.keys(liveFiles(east)).length === 2,
-      patienceMs,
-      () => "no .live",
-    );
+    await expect.poll(() => Object.keys(liveFiles(east))).toHaveLength(2);
   }
 });
 
