@@ -54,7 +54,8 @@ test("every page is for everyone on any screen, and names a command that gives t
     await open(page, path);
     const command = (await page.locator(".head .cli code").textContent()) ?? "";
     const [program, ...args] = command.split(" ");
-    expect([path, program, (await cli(east, args)).code]).toEqual([path, "vigocli", 0]);
+    // An answer is partial, with another exit code, while west stands still.
+    await expect.poll(async () => [path, program, (await cli(east, args)).code]).toEqual([path, "vigocli", 0]);
     for (const { width, colorScheme } of looks) {
       await page.setViewportSize({ width, height: 900 });
       await page.emulateMedia({ colorScheme });

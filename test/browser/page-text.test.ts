@@ -125,4 +125,6 @@ test("PG-3 T41 no name or sentence of a server that lies gets out of its place o
     await expect.poll(() => page.locator(".waiting").count()).toBe(0);
     await expectHarmless(page, troubles);
   }
+  // The page goes on asking, and a request under way when the browser closes would be an unhandled error.
+  await page.unrouteAll({ behavior: "ignoreErrors" });
 });

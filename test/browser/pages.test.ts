@@ -2,7 +2,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Page } from "playwright-core";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { faultsOf, sharedBrowser } from "../support/browser.ts";
 import { patienceMs } from "../support/patience.ts";
@@ -86,7 +86,9 @@ test("what happens on a machine is told by page, REST and vigocli of each bolt, 
   const expectEverywhere = async (counts: Record<string, number>): Promise<void> => {
     for (const { at, page } of pages) {
       await expect.poll(() => shownCounts(page)).toMatchObject(counts);
-      await expect.poll(async () => (await shownCounts(page)) as unknown).toEqual(await toldCounts(at));
+      // Both are read anew, since an envoy may go offline meanwhile.
+      const expectEqual = async (): Promise<void> => expect(await shownCounts(page)).toEqual(await toldCounts(at));
+      await vi.waitFor(expectEqual, { timeout: patienceMs });
     }
   };
   await expectEverywhere({ failed: 0, converged: 1 });
