@@ -9,6 +9,9 @@ import { Trace } from "./trace.ts";
 /** Handles one event with its scheduled payload. */
 export type EventHandler = (kind: number, bolt: number, peer: number, payload: unknown) => void;
 
+/** Far more events than the largest world has at one moment. */
+const momentEventsMax = 5_000_000;
+
 export class Loop {
   /** Simulated time in µs. */
   nowUs = 0;
@@ -19,6 +22,8 @@ export class Loop {
   #sequence = 0;
   #current = 0;
   #isHandling = false;
+  /** The number of the event that was scheduled last when the time last moved on. */
+  #sequenceAtMoment = 0;
 
   constructor(handle: EventHandler, keepRecords: number) {
     this.#handle = handle;
@@ -36,10 +41,16 @@ export class Loop {
     this.trace.add(this.nowUs, this.#current, this.#current, kind, bolt, peer, operand, 0);
   }
 
-  /** Handles the next event; false when none is left or the next lies after `untilUs`. */
+  /**
+   * Handles the next event; false when none is left or the next lies after `untilUs`. Throws when the events of one
+   * moment never end, which on a real machine is a program that spins.
+   */
   next(untilUs: number): boolean {
     const queue = this.#queue;
     if (queue.nextUs() > untilUs || !queue.pop()) return false;
+    if (queue.timeUs > this.nowUs) this.#sequenceAtMoment = this.#sequence;
+    else if (queue.sequence - this.#sequenceAtMoment > momentEventsMax)
+      throw new Error("The simulated time stands still: something is due again and again at one moment.");
     this.nowUs = queue.timeUs;
     this.#current = queue.sequence;
     this.trace.add(queue.timeUs, queue.sequence, queue.parent, queue.kind, queue.bolt, queue.peer, 0, 0);

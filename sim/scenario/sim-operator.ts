@@ -150,7 +150,7 @@ function repeatRenames(run: ScenarioRun): void {
     const last = renames.get(envoy);
     if (last === undefined || last.hostname === envoy.saved?.receipt.message.hostname) continue;
     const endpoints = run.world.processes.filter((one) => one.status()?.phase === "member").map(endpointOf);
-    enrollAgain(run, envoy, { hostname: last.hostname, token: last.token, endpoints });
+    if (endpoints.length > 0) enrollAgain(run, envoy, { hostname: last.hostname, token: last.token, endpoints });
   }
 }
 

@@ -13,6 +13,7 @@
  * from then on each contact also sends an adoption request to the next bolt of the fallback list. An owner that is back
  * serves the agent again within an interval, even from a new address, which the fallback bolts pass on.
  */
+import { required } from "../kernel/assert.ts";
 import { ofMs, toMs, type Micros } from "../kernel/time.ts";
 import { Random } from "../kernel/random.ts";
 import {
@@ -234,8 +235,7 @@ export class Agent implements AgentMachine {
   }
 
   #enroll({ endpoints, ...asked }: EnrollmentSettings, tries: number): AgentEffect[] {
-    const endpoint = endpoints[tries % endpoints.length];
-    if (endpoint === undefined) return [];
+    const endpoint = required(endpoints[tries % endpoints.length], "an agent is to enroll, and knows no bolt");
     this.#contact = { phase: "requesting", endpoint, isFallback: true };
     const request = { type: "enroll", ...asked, again: this.#mayBeEnrolled } as const;
     return [{ type: "send", endpoint, request, adoptionRequest: null }];
