@@ -149,9 +149,15 @@ function repeatRenames(run: ScenarioRun): void {
   for (const envoy of run.world.envoys) {
     const last = renames.get(envoy);
     if (last === undefined || last.hostname === envoy.saved?.receipt.message.hostname) continue;
-    const endpoints = run.world.processes.filter((one) => one.status()?.phase === "member").map(endpointOf);
+    const endpoints = run.world.processes
+      .filter((one) => one.status()?.phase === "member" || isStandaloneOwner(one, envoy))
+      .map(endpointOf);
     if (endpoints.length > 0) enrollAgain(run, envoy, { hostname: last.hostname, token: last.token, endpoints });
   }
+}
+
+function isStandaloneOwner(server: SimProcess, envoy: SimEnvoy): boolean {
+  return server.id === envoy.placement()?.owner && server.status()?.phase === "standalone";
 }
 
 /** Steps and expectations know the machine by a new name as soon as the agent has saved it. */
