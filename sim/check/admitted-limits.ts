@@ -25,6 +25,14 @@ export const removerUnknown = declareExcuse({
   shownBy: ["peer NAME", "isolation"],
 });
 
+export const cutUnknown = declareExcuse({
+  name: "a bolt that a removed one has admitted lacks the row of the cut",
+  of: "the final state of that bolt and its machines, and the audit",
+  page: "LIMITS.md",
+  says: "A bolt that a removed one has admitted does not learn that it is out while it lacks the row at which that removal cuts, as after a restore of the removed bolt.",
+  shownBy: ["peer NAME"],
+});
+
 export const restoredToStandalone = declareExcuse({
   name: "a bolt is restored to when it was standalone",
   of: "the final state of that bolt and its machines, and the audit",

@@ -3,7 +3,7 @@
  * are off for them.
  */
 import { isStandalone } from "../../src/core/roster/view.ts";
-import { keyUsedTwice, removerUnknown, restoredToStandalone } from "../check/admitted-limits.ts";
+import { cutUnknown, keyUsedTwice, removerUnknown, restoredToStandalone } from "../check/admitted-limits.ts";
 import type { SimProcess } from "../world/process.ts";
 import { endOfFault } from "./bounds.ts";
 import type { ScenarioRun } from "./scenario-run.ts";
@@ -51,9 +51,12 @@ export function whyUnjudged({ scenario, world, checker }: ScenarioRun): string |
 export function serversApart({ world, checker }: ScenarioRun): SimProcess[] {
   const running = world.processes.filter((process) => process.isUp());
   const members = running.filter((one) => one.outline()?.phase === "member");
-  const removed = members.filter((one) => isRemovedByStranger(one, members));
+  const unbelieving = members.filter((one) => isRemovedByStranger(one, members));
+  const cutOff = members.filter((one) => isBeyondUnknownCut(one, members));
+  const removed = [...unbelieving, ...cutOff];
   const standalone = running.filter((one) => isStandaloneAgain(one, members));
-  if (removed.length > 0) checker.excuse(removerUnknown);
+  if (unbelieving.length > 0) checker.excuse(removerUnknown);
+  if (cutOff.length > 0) checker.excuse(cutUnknown);
   if (standalone.length > 0) checker.excuse(restoredToStandalone);
   if (removed.length + standalone.length === 0) return [];
   const sidesWithRemoved = (server: SimProcess): boolean =>
@@ -79,5 +82,22 @@ function isRemovedByStranger(server: SimProcess, members: readonly SimProcess[])
     const row = cause === undefined || cause === null ? undefined : roster.get(cause)?.message;
     if (row?.body.kind !== "remove" || row.origin === own.recoveryKey) return false;
     return own.byId.get(row.origin)?.standing.status !== "member";
+  });
+}
+
+/** Whether a member has removed a sponsor of this server, does not list it, and cuts at a row that it lacks. */
+function isBeyondUnknownCut(server: SimProcess, members: readonly SimProcess[]): boolean {
+  const own = server.bolt()?.roster;
+  if (own === undefined || own.waitingCount() === 0) return false;
+  const sponsors = new Set([server.id]);
+  for (const id of sponsors) sponsors.add(own.view().byId.get(id)?.sponsor ?? id);
+  sponsors.delete(server.id);
+  return own.waitingRows().some(({ message: { id, body } }) => {
+    if (body.kind !== "remove" || !sponsors.has(body.target) || body.cut.every((row) => own.index.has(row)))
+      return false;
+    return members.some((other) => {
+      const view = other.bolt()?.roster.view();
+      return view?.counts(id) === true && !view.byId.has(server.id);
+    });
   });
 }
