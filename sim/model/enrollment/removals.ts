@@ -64,8 +64,8 @@ export class Removals {
     const { scene } = this.#facts;
     if (!removal.news.isKnownTo(by, Infinity)) {
       // It may have compared its removals during a stream that carried no heartbeat, and this one came later.
-      const isRestored = scene.history.rewinds.some(({ server, atUs }) => server === by && atUs > removal.order.sentUs);
-      if (isRestored && servesBlindly(by))
+      const restoredUs = scene.history.rewinds.findLast(({ server }) => server === by)?.atUs ?? -1;
+      if (restoredUs > removal.order.sentUs && servesBlindly(scene, by, restoredUs))
         scene.fail("P2", by, `serves ${envoy.hostname} without any news, and does not say so`);
       return scene.excuse(ignoranceOf([removal.news]));
     }
@@ -176,12 +176,23 @@ export class Removals {
   }
 }
 
-/** Whether a bolt has heard none of its living peers since its start, and no check warns of that. */
-function servesBlindly(server: SimProcess): boolean {
+/**
+ * Whether a bolt has heard none of its living peers since its start, and no check warns of that. It has not waited for
+ * a peer that has joined, or was called back from the dead, since the restore.
+ */
+function servesBlindly({ history }: Facts["scene"], server: SimProcess, restoredUs: number): boolean {
   const status = server.status();
+  const later = history.requests.filter(
+    (sent) => (sent.answeredUs ?? Infinity) > restoredUs && outcomeOf(sent) !== "refused",
+  );
+  const isNew = (peer: string): boolean =>
+    later.some(
+      ({ request, to }) =>
+        (request.type === "join" && to.id === peer) || (request.type === "return" && request.bolt === peer),
+    );
   const peers =
     status?.bolts.filter(
-      ({ id, marks }) => id !== server.id && !marks.includes("fenced") && !marks.includes("orphaned"),
+      ({ id, marks }) => id !== server.id && !marks.includes("fenced") && !marks.includes("orphaned") && !isNew(id),
     ) ?? [];
   const isAlone = peers.length > 0 && peers.every(({ ageMs, linkUp }) => ageMs === null && linkUp !== true);
   return isAlone && status?.removalsUnchecked !== true;
