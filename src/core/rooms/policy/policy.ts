@@ -386,6 +386,8 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
     const isServable = (tree: string): boolean =>
       room.held.has(tree) && !room.unservable.has(tree) && mayServe(room.authors, tree);
     const best = newestServable(accepted, isServable);
+    // This ends the history from before a founding, so it comes before the deleting.
+    saveServedPolicy(room, ctx);
     this.#deleteUnused(accepted, best, ctx);
     keepFiles(room, accepted, ctx);
     fetchFiles(room.files, accepted, ctx);
@@ -393,7 +395,6 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
     fetchMissing(room, accepted, ctx);
     publishFirst(room, ctx);
     restateIfDue(room, ctx);
-    saveServedPolicy(room, ctx);
     saveIndex(room, ctx);
   }
 
