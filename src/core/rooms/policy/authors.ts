@@ -23,7 +23,7 @@ import type { Policy } from "../../policy/policy.ts";
 import type { SavedState, Write } from "../../protocol/durable.ts";
 import { authorNeeded, planChanged, authorsOff, type SignatureReport } from "../../protocol/policy.ts";
 import type { CallId, World } from "../context.ts";
-import { keptPolicies, type PolicyVersion } from "./history.ts";
+import { acceptedOf, historyOf, keptPolicies, type PolicyVersion } from "./history.ts";
 import { whyNoWrites } from "../storage.ts";
 import * as refusals from "./refusals.ts";
 import type { AuthorsState, PolicyContext, PublishRequest, PolicyRoom } from "./state.ts";
@@ -104,7 +104,7 @@ export function answerAuthors({ held }: AuthorsState, call: CallId, ctx: PolicyC
 
 /** `authors reset`: an owner names the list that this bolt trusts from now on. Machines keep their own. */
 export function resetAuthors(
-  authors: AuthorsState,
+  room: PolicyRoom,
   call: CallId,
   { pin, dryRun }: { readonly pin: Pin; readonly dryRun: boolean },
   ctx: PolicyContext,
@@ -112,8 +112,13 @@ export function resetAuthors(
   const noWrites = whyNoWrites(ctx.world);
   if (noWrites !== null) return ctx.refuse(call, noWrites);
   const held = pinned(pin);
-  if (dryRun) return answerAuthors({ ...authors, held }, call, ctx);
-  ctx.store([standingWrite(held)], [], { type: "authors-reset", forCall: call, call, held });
+  if (!dryRun) return ctx.store([standingWrite(held)], [], { type: "authors-reset", forCall: call, call, held });
+  // After the reset the bolt follows the stored releases of that list, and one of them may turn authors off.
+  const authors = { ...room.authors, held };
+  const accepted = acceptedOf(ctx.world, historyOf(ctx.world, room.standaloneHistory));
+  const stored = accepted.filter(({ tree }) => room.held.has(tree));
+  advanceHeld(authors, stored);
+  answerAuthors(authors, call, ctx);
 }
 
 /** Whether a stored version may be served: a signed one if it has the held release, another while authors are off. */

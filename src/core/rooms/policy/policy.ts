@@ -140,7 +140,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
         "config-export": ({ version }, call) => exportVersion(room, call, version, ctx),
         "config-pull": (request, call) => notePull(room, call, request, ctx),
         authors: (_, call) => answerAuthors(room.authors, call, ctx),
-        "authors-reset": (request, call) => resetAuthors(room.authors, call, request, ctx),
+        "authors-reset": (request, call) => resetAuthors(room, call, request, ctx),
         "config-rollback": (request, call) => rollBack(room, call, request, ctx),
         "config-history": (_, call) => ctx.respond(call, historyAnswer(room, ctx.world)),
         "config-diff": ({ version }, call) => compare(room, call, version, ctx),
