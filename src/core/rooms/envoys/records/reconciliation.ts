@@ -82,7 +82,9 @@ export function continueReconciliation(room: EnvoysRoom, ctx: EnvoysContext): vo
   if (reconciliation.awaited.size > 0) return void (reconciliation.nextAt = after(now, config.tier1Us));
   if (reconciliation.restartAt <= now && (reconciliation.wasFenced || reconciliation.restarts)) {
     reconciliation.answered.clear();
-    reconciliation.restarts = false;
+    // This round replaces the one planned at the start, and may come too soon for a member that was restored too: that
+    // one has no receipts until its agents check in. So another round follows.
+    reconciliation.restarts = reconciliation.isForUnheard;
     reconciliation.isForUnheard = false;
     reconciliation.restartAt = after(now, config.tier2Us);
   }
