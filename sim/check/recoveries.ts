@@ -87,8 +87,9 @@ function knownToPeers(process: SimProcess, bolt: Bolt, former: Bolt, { processes
     const copy = isMember && peer.beaconAgeMs(id) !== null ? peer.bolt()?.replicaOf(id) : undefined;
     return copy?.version.incarnation === former.fleetRows?.version.incarnation ? copy?.tree : undefined;
   });
+  // The copies may lag, and still have a machine that had left the bolt before the restore.
   const isEverywhere = (row: FleetRow): boolean =>
-    trees.every((tree) => (tree?.get(row)?.placedBy ?? "nobody") !== "nobody");
+    [...trees, former.fleetRows?.tree].every((tree) => (tree?.get(row)?.placedBy ?? "nobody") !== "nobody");
   return [...(trees[0]?.rows() ?? [])].filter(isEverywhere);
 }
 
