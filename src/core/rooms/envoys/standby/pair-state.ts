@@ -103,11 +103,13 @@ export function pairReport({ informed, asking, conflicts }: PairState, world: Wo
     return { ...one, asking: one.bolt === null ? 0 : (asking.get(one.bolt)?.size ?? 0), copy };
   });
   const sending = world.copy?.sending ?? null;
+  // A reload with `none` ends the wait for the standby even if it is then refused, as for its patterns.
+  const isWaitEnded = (sending?.asynchronousSinceMs ?? null) !== null;
   return {
     standby: standby === null ? null : partner(standby, ofStandby),
     sending: sending && { ...sending, lagMs: lagMs(sending, world.clockMs) },
     primaries,
-    sync,
+    sync: isWaitEnded ? "none" : sync,
     informed: informed.size,
     conflicts,
   };
