@@ -39,13 +39,16 @@ export function answer(pending: PendingQuery, room: QueryRoom, ctx: QueryContext
 /** Marks the envoys whose key two machines use, and those that move (QU-13). */
 function withRemarks(given: AdminAnswer, world: World): AdminAnswer {
   const known = new Map(world.duplicates().map(({ envoy, addresses, seenMs }) => [envoy, { addresses, seenMs }]));
-  const marked = (report: EnvoyReport): EnvoyReport => {
+  const marked = (report: EnvoyReport, seenMs: number | null): EnvoyReport => {
     const duplicate = known.get(report.envoy);
-    const moving = world.moving.reportOf(report, report.bolt);
+    // A bolt that was asked may have seen the envoy arrive, while the notice and its fleet have not got here yet.
+    const hasArrived = report.reachability === "online" || seenMs !== null;
+    const moving = hasArrived ? undefined : world.moving.reportOf(report, report.bolt);
     return { ...report, ...(duplicate && { duplicate }), ...(moving && { moving }) };
   };
-  if (given.type === "envoys") return { ...given, envoys: given.envoys.map(marked) };
-  return given.type === "envoy" ? { ...given, envoy: marked(given.envoy) } : given;
+  if (given.type === "envoys")
+    return { ...given, envoys: given.envoys.map((one) => marked(one, given.lastSeen?.[one.envoy] ?? null)) };
+  return given.type === "envoy" ? { ...given, envoy: marked(given.envoy, given.seenMs) } : given;
 }
 
 function answerOf(pending: PendingQuery, answerSources: AnswerSources, world: World): AdminAnswer {
