@@ -16,6 +16,14 @@ export function ageText(ageMs: number | null): string {
   return `${Math.floor(age / unitMs)} ${unit}`;
 }
 
+/** `just now`, `20 s ago`, `4 min ago`, or `in 3 d` for a negative age. Seconds go in tens, so that a list is calm. */
+export function relativeText(ageMs: number): string {
+  const spanMs = Math.floor(Math.abs(ageMs) / 10_000) * 10_000;
+  if (spanMs === 0) return "just now";
+  const span = spanMs >= 60_000 && spanMs < 120_000 ? "1 min" : ageText(spanMs);
+  return ageMs < 0 ? `in ${span}` : `${span} ago`;
+}
+
 /** A clock's difference to ours, with its sign. */
 export function skewText(skewMs: number | null): string {
   if (skewMs === null) return "-";

@@ -4,6 +4,7 @@ import { fillPath, queryOf } from "../admin-api/verb-address.ts";
 import type { AnswerJson, VerbAnswer, VerbInput, VerbName } from "../admin-api/verbs.ts";
 import type { RefusedJson } from "../admin-api/verbs/refusal.ts";
 import { planHeader, type PageOrder, type PageSession } from "../admin-api/web/page-orders.ts";
+import { setClock } from "./clock.ts";
 import { printable } from "./printable.ts";
 
 /** The fields of a verb's input, with any values: many come from the page's URL, and the server checks them. */
@@ -106,6 +107,7 @@ export async function signOut(): Promise<void> {
 }
 
 async function answerIn<Answer>(response: Response): Promise<Answer> {
+  setClock(response.headers.get("date"));
   return accepted((await response.json()) as AnswerJson);
 }
 

@@ -244,6 +244,18 @@ export function countOf(count: number): string {
   return count.toLocaleString("en-US");
 }
 
+/** `1 envoy`, `1,234 envoys` */
+export function amountOf(count: number, word: string): string {
+  return `${countOf(count)} ${word}${count === 1 ? "" : "s"}`;
+}
+
+/** A hostname or a path. Where it does not fit on a line, it breaks before a dot or a slash. */
+export function Name({ children }: { children: string }): JSX.Element {
+  return (
+    <>{children.split(/(?<=\w)(?=[./])/u).flatMap((part, at) => (at === 0 ? [part] : [<wbr key={at} />, part]))}</>
+  );
+}
+
 /** `2026-12-20 14:32`, in UTC, with seconds where asked for; `–` for never. */
 export function momentText(ms: number, to: "minutes" | "seconds" = "minutes"): string {
   return ms === 0

@@ -8,6 +8,7 @@ import { Shortcuts, showShortcuts } from "./keys.tsx";
 import { live } from "./live.ts";
 import { State } from "./parts.tsx";
 import { session } from "./session.ts";
+import { areTimesExact, switchTimes } from "./when.tsx";
 
 const pages = [
   ["/", "Overview"],
@@ -157,6 +158,11 @@ function Account(): JSX.Element {
             </button>
           </li>
         ))}
+        <li>
+          <button type="button" class="plain" aria-pressed={areTimesExact.value} onClick={switchTimes}>
+            Exact times, in UTC {areTimesExact.value && <span aria-hidden="true">✓</span>}
+          </button>
+        </li>
         <li>
           <button type="button" class="plain" onClick={showShortcuts}>
             Keyboard shortcuts
