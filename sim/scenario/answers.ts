@@ -73,7 +73,7 @@ function reportDifferences(run: ScenarioRun, answers: readonly Given[]): string 
   return odd.length === 0 ? "equal" : "differ";
 }
 
-/** The answer as text, without `misplaced`, which follows from a roster that may still differ. */
+/** The answer as text, without what follows from a roster or a policy, which may still differ. */
 export function comparedText({
   envoys,
   vector,
@@ -81,5 +81,5 @@ export function comparedText({
   readonly envoys: readonly object[];
   readonly vector: string;
 }): string {
-  return JSON.stringify([vector, envoys.map((envoy) => ({ ...envoy, misplaced: false }))]);
+  return JSON.stringify([vector, envoys.map((envoy) => ({ ...envoy, misplaced: false, policyState: null }))]);
 }

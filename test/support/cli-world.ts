@@ -188,6 +188,7 @@ export function envoyReport(number: number, over: Partial<EnvoyReport> = {}): En
     status: "converged",
     drift: "none",
     reachability: "online",
+    policyState: "applied",
     misplaced: false,
     placedBy: "route",
     fence: 0,
@@ -210,6 +211,7 @@ export const envoyCounts = {
   status: { "no-data": 0, converged: 2, degraded: 0, failed: 1 },
   drift: { none: 3, changed: 0, diverged: 0 },
   reachability: { online: 2, offline: 1 },
+  policyState: { applied: 2, pending: 1, "no-policy": 0, unknown: 0 },
 };
 
 /** A run of that envoy. */

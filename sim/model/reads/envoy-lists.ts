@@ -1,5 +1,6 @@
 /** P4 and P5 for lists of envoys, their counts and single envoys. */
 import { isSamePlacement } from "../../../src/core/fleet-model/placement.ts";
+import { policyStates } from "../../../src/core/fleet-model/policy-state.ts";
 import { drifts, statuses } from "../../../src/core/fleet-model/run-codec.ts";
 import { compareText } from "../../../src/core/kernel/collections.ts";
 import type { BoltId, EnvoyId } from "../../../src/core/kernel/id.ts";
@@ -21,6 +22,7 @@ import {
   type Standing,
 } from "./fleet-truth.ts";
 import type { Machine } from "./machine-log.ts";
+import { judgePolicyState, policyStateBy } from "./policy-states.ts";
 import { groupBy, lastOf, readingsOf, walksOf, type Reading, type ReadingOf, type Walk } from "./readings.ts";
 import { judgeCopies, judgeSources, knownUpTo, type Sourced } from "./sources.ts";
 import type { Span } from "./weather.ts";
@@ -46,13 +48,16 @@ export interface View extends Span {
   readonly server: SimProcess;
   readonly known: ReadonlyMap<BoltId, number>;
   readonly names: ReadonlyMap<BoltId, string>;
+  /** The policy by which all of them were made; null for none, undefined if there were several. */
+  readonly policy: Reading["policy"];
 }
 
 export function viewOf(evidence: Evidence, readings: Walk<Sourced>): View {
   const known = knownUpTo(evidence, readings);
   const { server, toUs } = lastOf(readings);
   const names = new Map(readings.flatMap(({ answer }) => answer.bolts.map(({ bolt, name }) => [bolt, name] as const)));
-  return { server, known, names, fromUs: Math.min(readings[0].fromUs, ...known.values()), toUs };
+  const policy = readings.every((one) => one.policy === readings[0].policy) ? readings[0].policy : undefined;
+  return { server, known, names, policy, fromUs: Math.min(readings[0].fromUs, ...known.values()), toUs };
 }
 
 /** The standing of a machine since the moment up to which its bolt is known; null if the view lacks that bolt. */
@@ -61,6 +66,11 @@ export function standingIn(evidence: Evidence, machine: Machine, { known, toUs }
   const fromUs = bolt === undefined ? undefined : known.get(bolt);
   if (fromUs === undefined || mayBePromised(evidence, machine, { fromUs, toUs })) return null;
   return standingOf(evidence, machine, { fromUs, toUs });
+}
+
+function factsIn({ policy }: View, standing: Standing): Facts {
+  const { stay, run } = standing;
+  return { ...factsOf(standing), policyState: policyStateBy(policy, stay.hostname, run === null ? "" : run?.fingerprint) };
 }
 
 /** Whether no other bolt of the view can have a row of this machine. */
@@ -110,6 +120,7 @@ export function judgeEnvoyReadings(evidence: Evidence, readings: readonly Readin
     const { envoys, lastSeen, agents } = page.answer;
     for (const row of envoys)
       judgePresence(evidence, page, row, lastSeen?.[row.envoy] ?? null, agents?.has(row.envoy) === true);
+    for (const row of envoys) judgePolicyState(evidence.scene, page, row);
     judgeCopies(evidence, page, offset === null ? readPreference : { ...readPreference, source: "local" });
   }
   for (const walk of walksOf(pages, ({ answer }) => answer.next)) {
@@ -228,7 +239,7 @@ function judgeWalk(evidence: Evidence, walk: Walk<ReadingOf<"envoys", "envoys">>
     else if (times > 1) evidence.scene.excuse(shownTwice);
     const isAfterStart = (offset ?? 0) === 0 || (first !== undefined && compare(first, place) <= 0);
     const isBeforeEnd = last === null || (last !== undefined && compare(place, last) <= 0);
-    const isDue = isAfterStart && isBeforeEnd && fitsFilter(filter, factsOf(standing)) === true;
+    const isDue = isAfterStart && isBeforeEnd && fitsFilter(filter, factsIn(view, standing)) === true;
     if (times === 0 && isDue && !isOutranked(standing) && !mayBeRemoved(evidence, machine, view))
       fail(`lacks ${place.hostname}`);
   }
@@ -238,7 +249,7 @@ function judgeWalk(evidence: Evidence, walk: Walk<ReadingOf<"envoys", "envoys">>
     evidence,
     view,
   )((standing) => {
-    const fits = fitsFilter(filter, factsOf(standing));
+    const fits = fitsFilter(filter, factsIn(view, standing));
     const place = placeOf(standing);
     return fits && (first === undefined || (place === null ? undefined : compare(place, first) < 0));
   });
@@ -342,7 +353,7 @@ function judgeCounts(
 ): void {
   const bounds = boundsOf(evidence, view);
   const judge = (count: number, choice: Partial<EnvoyFilter>): void => {
-    const { least, most } = bounds((standing) => fitsFilter({ ...request.filter, ...choice }, factsOf(standing)));
+    const { least, most } = bounds((standing) => fitsFilter({ ...request.filter, ...choice }, factsIn(view, standing)));
     if (count < least || count > most)
       evidence.scene.fail("P5", view.server, `counts ${count} envoys where there are ${least} to ${most}`);
   };
@@ -350,8 +361,9 @@ function judgeCounts(
   for (const status of statuses) judge(answer.status[status], { status });
   for (const drift of drifts) judge(answer.drift[drift], { drift });
   for (const reachability of ["online", "offline"] as const) judge(answer.reachability[reachability], { reachability });
-  for (const field of ["status", "drift", "reachability"] as const) {
-    const chosen = Object.entries(answer[field]).filter(([value]) => (request.filter[field] ?? value) === value);
+  for (const policyState of policyStates) judge(answer.policyState[policyState], { policyState });
+  for (const field of ["status", "drift", "reachability", "policyState"] as const) {
+    const chosen = Object.entries(answer[field]).filter(([value]) => [request.filter[field] ?? value].flat().includes(value));
     if (chosen.reduce((sum, [, count]) => sum + count, 0) !== answer.total)
       evidence.scene.fail("P5", view.server, `counts by ${field} do not add up to the total`);
   }
@@ -377,6 +389,7 @@ function judgeShown(evidence: Evidence, reading: ReadingOf<"envoy-show", "envoy"
   judgeSources(evidence, "P5", reading);
   judgeCopies(evidence, reading, request.readPreference);
   judgePresence(evidence, reading, answer.envoy, answer.seenMs, answer.agent !== undefined);
+  judgePolicyState(evidence.scene, reading, answer.envoy);
   judgeRow(evidence, answer.envoy, viewOf(evidence, [reading]), true);
   if (answer.envoy.hostname !== text && !(text.length >= 10 && answer.envoy.envoy.startsWith(text)))
     evidence.scene.fail("P5", server, "shows another envoy than was asked for");

@@ -11,6 +11,7 @@ import { JournalJudge } from "./journals.ts";
 import { askLastQuestions } from "./last-questions.ts";
 import { judgeLastRuns } from "./last-runs.ts";
 import { MachineLog } from "./machine-log.ts";
+import { judgeStatusCounts } from "./policy-states.ts";
 import type { Reading } from "./readings.ts";
 import { judgeRefusals } from "./refusals.ts";
 import { judgeRemovedMachines } from "./removed-machines.ts";
@@ -63,6 +64,7 @@ export function readJudges(scene: Scene): Judge[] {
         else note?.(answer);
         return answer;
       });
+      if (isAtRest) judgeStatusCounts(scene, server, end);
     }
     judgeRefusals(evidence, readings);
     judgeRemovedMachines(evidence, readings);
@@ -103,6 +105,7 @@ function beginReading(
 ): (answer: AdminAnswer) => Reading {
   const fromUs = world.loop.nowUs;
   const before = membersOf(server);
+  const served = server.bolt()?.policy;
   const down = world.processes.filter((one) => !one.isUp()).map((one) => ({ one, epoch: one.epoch() }));
   const downSinceUs = new Map(down.map(({ one }) => [one.id, outages.downSinceUs(one) ?? fromUs]));
   return (answer) => {
@@ -116,6 +119,7 @@ function beginReading(
         const status = world.byId(id)?.status();
         return status?.phase === "member" && status.digest === server.status()?.digest;
       });
-    return { server, request, answer, fromUs, toUs: world.loop.nowUs, members, silent, downSinceUs, areAllThere };
+    const policy = served === server.bolt()?.policy ? served && served.policy : undefined;
+    return { server, request, answer, fromUs, toUs: world.loop.nowUs, members, silent, downSinceUs, areAllThere, policy };
   };
 }

@@ -42,6 +42,8 @@ export function askLastQuestions(scene: Scene, server: SimProcess, turn: number,
     return answers.flatMap((answer) => (answer?.type === "envoys" ? answer.envoys : []));
   };
   const rows = list(allEnvoys, turn % 7 < 3 ? "fanout" : "local");
+  const policyState = turn % 3 === 0 ? "applied" : (["pending", "no-policy"] as const);
+  list({ ...allEnvoys, policyState, status: turn % 4 === 0 ? ["converged", "degraded"] : null }, turn % 2 === 0 ? "fanout" : "local");
   list(allEnvoys, "local", turn % (rows.length + 1));
   ask({ type: "envoy-counts", bolt: null, filter: allEnvoys, at: null });
   const row = rows[turn % rows.length];

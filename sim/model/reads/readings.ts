@@ -1,6 +1,7 @@
 /** A reading is a question with its answer. A walk is the pages of a list, each after the one before. */
 import { append } from "../../../src/core/kernel/collections.ts";
 import type { BoltId } from "../../../src/core/kernel/id.ts";
+import type { Policy } from "../../../src/core/policy/policy.ts";
 import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Span } from "./weather.ts";
@@ -20,6 +21,8 @@ export interface Reading<Request = AdminRequest, Answer = AdminAnswer> extends S
   readonly downSinceUs: ReadonlyMap<BoltId, number>;
   /** Whether all those bolts ran, said that they are members, and had answered for the page before. */
   readonly areAllThere: boolean;
+  /** The policy that the server served all that time; null for none. Undefined if it changed. */
+  readonly policy?: Policy | null | undefined;
 }
 
 export type ReadingOf<Request extends AdminRequest["type"], Answer extends AdminAnswer["type"]> = Reading<

@@ -1,6 +1,7 @@
 /** The steps of scenario files that read lists, runs and journals, and those that put journals to the test. */
 import { z } from "zod";
 import { reachabilities } from "../../../src/core/fleet-model/fleet-row.ts";
+import { policyStates } from "../../../src/core/fleet-model/policy-state.ts";
 import { drifts, statuses } from "../../../src/core/fleet-model/run-codec.ts";
 import { roles } from "../../../src/core/protocol/access.ts";
 import type { AdminRequest } from "../../../src/core/protocol/admin.ts";
@@ -19,7 +20,11 @@ const of = text("Only this bolt, by any name, also an unknown one.");
 const filterFields = {
   of,
   hostname: text("Only hostnames that fit this pattern."),
-  status: z.enum(statuses).optional().describe("Only envoys with this status."),
+  status: z
+    .union([z.enum(statuses), z.array(z.enum(statuses)).min(1).max(4)])
+    .optional()
+    .describe("Only envoys with this status, or one of these."),
+  policy_state: z.enum(policyStates).optional().describe("Only envoys that are pending, for example."),
   drift: z.enum(drifts).optional().describe("Only envoys with this drift."),
   reachability: z.enum(reachabilities).optional().describe("Only envoys that are online, or offline."),
   misplaced: z.boolean().optional().describe("Only envoys that are misplaced, or are not."),
@@ -65,7 +70,8 @@ function choiceOf(
   simulator: Simulator,
 ): { bolt: string | null; filter: EnvoyFilter; at: string | null } {
   const { hostname = null, status = null, drift = null, reachability = null, misplaced = null, policy = null } = step;
-  const filter = { hostname, status, drift, reachability, misplaced, policyVersion: policy };
+  const policyState = step.policy_state ?? null;
+  const filter = { hostname, status, drift, reachability, policyState, misplaced, policyVersion: policy };
   return { bolt: step.of ?? null, filter, at: keptOr(step.vector, simulator.state(nothingKept).vector) };
 }
 

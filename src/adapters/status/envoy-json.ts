@@ -26,6 +26,10 @@ export const envoySchema = z
     status: runStatusSchema,
     drift: z.enum(["none", "changed", "diverged"]),
     reachability: z.enum(["online", "offline"]),
+    policyState: z
+      .enum(["applied", "pending", "no-policy", "unknown"])
+      .exactOptional()
+      .describe("Whether its last run had the catalog that the policy gives it. Older servers leave it out."),
     misplaced: z.boolean(),
     placedBy: placedBySchema,
     fence: z.number(),

@@ -62,6 +62,18 @@ export const aheadSchema = z
   .object({ machines: z.number(), hostnames: strings, version: z.number() })
   .describe("Machines of this bolt that keep a later version than it serves: the first, and the highest version.");
 
+const machinesSchema = z
+  .object({
+    total: z.number(),
+    applied: z.number(),
+    pending: z.number().describe("Their last run had another catalog than the policy gives them."),
+    noPolicy: z.number().describe("No line of the policy matches them."),
+    noPolicyHostnames: strings.describe("The first of those."),
+    here: z.object({ pending: z.number(), noPolicy: z.number() }).describe("Those that this bolt serves."),
+    uncounted: strings.describe("The bolts of whose machines this one has no copy."),
+  })
+  .describe("The machines of all bolts. Left out without a policy, and for moments after a large one is published.");
+
 const namedVersionSchema = z.object({ version: z.number(), row: z.string().nullable(), bolt: z.string() });
 
 export const policySchema = z
@@ -130,6 +142,7 @@ export const statusSchema = z
     undone: z.array(z.object({ row: z.string(), by: z.string(), says: z.string().describe("Both rows in words.") })),
     openInvites: z.number(),
     policy: policySchema.nullable().describe("Null before anything was published."),
+    machines: machinesSchema.exactOptional(),
     licence: licenseUseSchema,
     storeFailed: z
       .enum(["full", "read-only", "fsync", "stopped"])

@@ -1,6 +1,7 @@
 /** Envoys as table rows, with lines below the table for the sources of an answer. */
 import type { EnvoyJson, SourceJson } from "../status/envoy-json.ts";
 import { ageText, countText, shortId } from "../wording/amount-text.ts";
+import { policyRemarks } from "../wording/applied-text.ts";
 import type { Tone } from "./colors.ts";
 import type { Column, HeadingLine } from "./listing.ts";
 import { ageColumn } from "./moments.ts";
@@ -11,11 +12,11 @@ const notKnown = "?";
 const rowColumns: readonly Column<EnvoyJson>[] = [
   { name: "HOSTNAME", of: ({ hostname }) => hostname },
   { name: "BOLT", of: ({ boltName }) => boltName },
-  { name: "STATUS", of: ({ status }) => status, tone: ({ status }) => statusTone(status) },
+  { name: "STATUS", of: ({ status }) => status, tone: envoyTone },
   { name: "DRIFT", of: ({ drift }) => drift, tone: ({ drift }) => (drift === "none" ? undefined : "warning") },
   { name: "REACHABILITY", of: ({ reachability }) => reachability, tone: reachabilityTone },
   ageColumn("LAST RUN", ({ lastRunMs }) => (lastRunMs === 0 ? null : lastRunMs)),
-  { name: "REMARK", of: remarkOf },
+  { name: "REMARK", of: remarkOf, tone: (one) => (lacksPolicy(one) ? "warning" : undefined) },
   { name: "KEY", wide: true, of: ({ envoy }) => shortId(envoy) },
   { name: "POLICY", wide: true, of: ({ policyVersion }) => (policyVersion === 0 ? "-" : String(policyVersion)) },
   { name: "RUN", wide: true, of: ({ lastRun }) => (lastRun === 0 ? "-" : String(lastRun)) },
@@ -38,11 +39,13 @@ export function envoyColumns(
   return rowColumns.flatMap((column) => (column.name === "LAST RUN" ? [column, seen] : [column]));
 }
 
-function remarkOf({ misplaced, agent, duplicate, moving }: EnvoyJson): string {
+function remarkOf({ misplaced, agent, duplicate, moving, policyState }: EnvoyJson): string {
   const remarks = [
     ...(moving ? ["moving"] : misplaced ? ["misplaced"] : []),
     ...(agent?.isTooOld === true ? ["agent too old"] : []),
   ];
+  const ofPolicy = policyState === undefined ? null : policyRemarks[policyState];
+  if (ofPolicy !== null && moving === undefined) remarks.push(ofPolicy);
   if (duplicate !== undefined) remarks.push(`duplicate (${duplicate.addresses.join(" and ")})`);
   return remarks.length === 0 ? "-" : remarks.join(", ");
 }
@@ -60,6 +63,15 @@ export function whereText(
 /** How a status is painted. */
 export function statusTone(status: string): Tone | undefined {
   return status === "converged" ? "good" : status === "failed" ? "bad" : status === "degraded" ? "warning" : undefined;
+}
+
+function lacksPolicy({ policyState }: EnvoyJson): boolean {
+  return policyState !== undefined && policyState !== "applied";
+}
+
+/** A machine that has converged to another catalog than it should have is not painted as good. */
+function envoyTone(envoy: EnvoyJson): Tone | undefined {
+  return envoy.status === "converged" && lacksPolicy(envoy) ? undefined : statusTone(envoy.status);
 }
 
 function reachabilityTone({ reachability }: EnvoyJson): Tone | undefined {

@@ -14,7 +14,7 @@ import { Writer } from "../kernel/bytes.ts";
 import { shortDigest } from "../kernel/digest.ts";
 import { sorted } from "../kernel/collections.ts";
 import { encodeUtf8 } from "../kernel/utf8.ts";
-import { compareKeys, isMoved, isServedRow, type FleetKey, type FleetRow } from "./fleet-row.ts";
+import { compareKeys, isMoved, type FleetKey, type FleetRow } from "./fleet-row.ts";
 
 export const chunkRowsMax = 64;
 
@@ -30,12 +30,6 @@ export interface ChunkPart {
   readonly rows: readonly FleetRow[];
 }
 
-/** The rows of a chunk with the same status, drift and reachability: the first of them, and their number. */
-export interface StateCount {
-  readonly row: FleetRow;
-  readonly count: number;
-}
-
 const chunkDomain = encodeUtf8("vigo.fleet-chunk.1\0");
 const rootDomain = encodeUtf8("vigo.fleet-root.1\0");
 
@@ -48,7 +42,6 @@ export class Chunk {
   #digest: string | null = null;
   #moved: readonly FleetRow[] | null = null;
   #hostnames: string | null = null;
-  #states: readonly StateCount[] | null = null;
 
   constructor(rows: readonly FleetRow[]) {
     this.rows = rows;
@@ -75,28 +68,9 @@ export class Chunk {
     return this.#hostnames.includes(part);
   }
 
-  /** The counts of the served envoys by state; computed on first use. */
-  states(): readonly StateCount[] {
-    this.#states ??= countStates(this.rows.filter(isServedRow));
-    return this.#states;
-  }
-
   first(): FleetRow {
     return required(this.rows[0], "a chunk without rows");
   }
-}
-
-function countStates(rows: readonly FleetRow[]): readonly StateCount[] {
-  const states: { readonly row: FleetRow; count: number }[] = [];
-  for (const next of rows) {
-    const { status, drift, reachability } = next;
-    const same = states.find(
-      ({ row }) => row.status === status && row.drift === drift && row.reachability === reachability,
-    );
-    if (same === undefined) states.push({ row: next, count: 1 });
-    else same.count++;
-  }
-  return states;
 }
 
 /** Digest of a chunk with these rows. */

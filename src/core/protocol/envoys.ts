@@ -5,6 +5,7 @@
  */
 import type { FleetVersion } from "../fleet-model/fleet-history.ts";
 import type { FleetKey, FleetRow, Reachability } from "../fleet-model/fleet-row.ts";
+import type { PolicyState, PolicyStateCounts } from "../fleet-model/policy-state.ts";
 import type { Drift, EnvoyStatus } from "../fleet-model/run.ts";
 import type { PlacedBy } from "../fleet-model/record.ts";
 import type { Software } from "../fleet-model/agent.ts";
@@ -13,13 +14,22 @@ import type { Hostname } from "../pattern/hostname.ts";
 import type { Duplicate } from "./duplicates.ts";
 import type { MovingReport } from "./moving.ts";
 
+/** One word, or several of which any may match. */
+export type Words<Word extends string> = Word | readonly Word[];
+
+/** Whether a word is among those of a filter. */
+export function isAmong<Word extends string>(word: Word, words: Words<Word> | null): boolean {
+  return words === null || (typeof words === "string" ? words === word : words.includes(word));
+}
+
 /** A filter of envoys; null matches any value. */
 export interface EnvoyFilter {
   /** A hostname or a pattern. */
   readonly hostname: string | null;
-  readonly status: EnvoyStatus | null;
-  readonly drift: Drift | null;
-  readonly reachability: Reachability | null;
+  readonly status: Words<EnvoyStatus> | null;
+  readonly drift: Words<Drift> | null;
+  readonly reachability: Words<Reachability> | null;
+  readonly policyState: Words<PolicyState> | null;
   /** Whether the envoy is served by a different bolt than pins and patterns assign it to. */
   readonly misplaced: boolean | null;
   readonly policyVersion: number | null;
@@ -30,6 +40,7 @@ export const allEnvoys: EnvoyFilter = {
   status: null,
   drift: null,
   reachability: null,
+  policyState: null,
   misplaced: null,
   policyVersion: null,
 };
@@ -52,6 +63,8 @@ export interface EnvoyQuery {
   readonly limit: number;
   /** The version of its fleet; null: the current one. */
   readonly at: FleetVersion | null;
+  /** The digest of the caller's policy. A bolt that serves another leaves the filter on policy states to the caller. */
+  readonly policyDigest?: string | undefined;
 }
 
 export const envoyPageMax = 500;
@@ -80,6 +93,8 @@ export interface EnvoyReport {
   readonly status: EnvoyStatus;
   readonly drift: Drift;
   readonly reachability: Reachability;
+  /** By the policy of the bolt that answers. */
+  readonly policyState: PolicyState;
   readonly misplaced: boolean;
   readonly placedBy: PlacedBy;
   readonly fence: number;
@@ -155,7 +170,7 @@ export interface AnswerSources {
 }
 
 /**
- * Numbers of envoys. The counts by status ignore the filter on status, and likewise for drift and reachability, so that
+ * Numbers of envoys. The counts by status ignore the filter on status, and likewise for the other breakdowns, so that
  * they show what another choice would give.
  */
 export interface EnvoyCounts {
@@ -164,6 +179,7 @@ export interface EnvoyCounts {
   readonly status: Readonly<Record<EnvoyStatus, number>>;
   readonly drift: Readonly<Record<Drift, number>>;
   readonly reachability: Readonly<Record<Reachability, number>>;
+  readonly policyState: PolicyStateCounts;
 }
 
 export type EnvoysRequest =

@@ -105,6 +105,20 @@ export interface MachinesAhead {
   readonly version: number;
 }
 
+/** The machines of all bolts by this bolt's copies, and whether they have run what its policy gives them. */
+export interface MachineCounts {
+  readonly total: number;
+  readonly applied: number;
+  readonly pending: number;
+  readonly noPolicy: number;
+  /** The first of those that no line matches. */
+  readonly noPolicyHostnames: readonly string[];
+  /** Those that this bolt serves. */
+  readonly here: { readonly pending: number; readonly noPolicy: number };
+  /** The names of the bolts of whose fleet there is no copy here. */
+  readonly uncounted: readonly string[];
+}
+
 export interface StatusReport {
   readonly mode: "standalone" | "spanner";
   readonly phase: Phase;
@@ -128,6 +142,8 @@ export interface StatusReport {
   readonly openInvites: number;
   /** The served policy; null before the first one. */
   readonly policy: ServedPolicy | null;
+  /** Left out without a policy, and while the catalogs of a large one are worked out. */
+  readonly machines?: MachineCounts;
   /** The field is spelled as in the JSON output, which is this report unchanged. */
   readonly licence: Pick<LicenseReport, "nodes" | "expiresMs" | "counted" | "stage" | "why" | "blockedAtMs">;
   /** The reason why its disk accepts no writes; null while it does. */

@@ -5,6 +5,7 @@ export const envoyWords = {
   status: ["no-data", "converged", "degraded", "failed"],
   drift: ["none", "changed", "diverged"],
   reachability: ["online", "offline"],
+  policyState: ["applied", "pending", "no-policy", "unknown"],
   sort: ["hostname", "status", "drift", "reachability", "policy", "last-run"],
 } as const;
 

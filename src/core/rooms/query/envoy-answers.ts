@@ -1,6 +1,7 @@
 /** Builds the answer to a finished query about envoys: merges the parts of all bolts, and names the source of each. */
 import type { Software } from "../../fleet-model/agent.ts";
-import { isServedRow } from "../../fleet-model/fleet-row.ts";
+import { isServedRow, type FleetRow } from "../../fleet-model/fleet-row.ts";
+import type { PolicyStates } from "../../fleet-model/policy-state.ts";
 import { invariant } from "../../kernel/assert.ts";
 import { ofMs } from "../../kernel/time.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
@@ -20,19 +21,23 @@ import { boltPrefix, encodeEnvoyCursor, vectorText, versionText } from "./cursor
 import { isMisplaced } from "./envoy-scan.ts";
 import { compareByPlacement, mergePages, type SourcedRow } from "./merging.ts";
 import * as refusals from "./refusals.ts";
-import { countsOf } from "./row-tally.ts";
+import { policyStatesOf } from "./policy-states.ts";
+import { countsOf, fitsState } from "./row-tally.ts";
 import type { Part, PendingQuery, QueryCaller, QueryContext, QueryRoom } from "./state.ts";
 
 type AdminCaller = Extract<QueryCaller, { type: "admin" }>;
 
 /** Answers the operator or peer once its query has a part for every bolt. */
 export function answer(pending: PendingQuery, room: QueryRoom, ctx: QueryContext): void {
-  const { caller } = pending;
+  const { caller, request } = pending;
+  const filter = request.type === "envoy" ? null : request.type === "counts" ? request.filter : request.query.filter;
+  if (room.preparing !== null && filter !== null && filter.policyState !== null)
+    return ctx.refuse(caller.call, refusals.policyNotWorkedOut);
   if (caller.type !== "admin") return answerPeer(pending, ctx);
   const sources = sourcesOf(pending.parts, ctx.world);
   const complete = sources.every((source) => isAcceptable(source, caller, room, ctx.world));
   const answerSources = { complete, vector: vectorOf(sources), bolts: sources };
-  const given = answerOf(pending, answerSources, ctx.world);
+  const given = answerOf(pending, answerSources, policyStatesOf(room, ctx.world), ctx.world);
   ctx.respond(caller.call, caller.isAtVersions ? given : withRemarks(given, ctx.world));
 }
 
@@ -51,10 +56,10 @@ function withRemarks(given: AdminAnswer, world: World): AdminAnswer {
   return given.type === "envoy" ? { ...given, envoy: marked(given.envoy, given.seenMs) } : given;
 }
 
-function answerOf(pending: PendingQuery, answerSources: AnswerSources, world: World): AdminAnswer {
+function answerOf(pending: PendingQuery, answerSources: AnswerSources, states: PolicyStates, world: World): AdminAnswer {
   const { request, parts } = pending;
-  if (request.type === "page") return pageAnswer(pending, request.query, answerSources, world);
-  if (request.type === "envoy") return envoyAnswer(parts, request.text, answerSources, world);
+  if (request.type === "page") return pageAnswer(pending, request.query, answerSources, states, world);
+  if (request.type === "envoy") return envoyAnswer(parts, request.text, answerSources, states, world);
   invariant(request.type === "counts", "a step towards a page is no answer");
   return { type: "envoy-counts", ...countsOf(talliesOf(parts), request.filter), ...answerSources };
 }
@@ -66,12 +71,18 @@ export function talliesOf(parts: readonly Part[]): readonly ReadonlyMap<number, 
 
 function pageAnswer(
   { parts }: PendingQuery,
-  { sort, descending, limit }: EnvoyQuery,
+  { filter, sort, descending, limit }: EnvoyQuery,
   answerSources: AnswerSources,
+  states: PolicyStates,
   world: World,
 ): AdminAnswer {
   const pages = new Map(parts.map(({ source, page }) => [source.bolt, page] as const));
-  const { rows, next } = mergePages(pages, { sort, descending, limit: Math.min(limit, envoyPageMax) });
+  // An older bolt knows no filter with several words, and one with another policy leaves policy states to this one.
+  const isWanted = (row: FleetRow): boolean => {
+    const { status, drift, reachability } = row;
+    return fitsState({ status, drift, reachability, policyState: states.ofRow(row) }, filter);
+  };
+  const { rows, next } = mergePages(pages, { sort, descending, limit: Math.min(limit, envoyPageMax) }, isWanted);
   const silent = answerSources.bolts.filter(({ why }) => why !== null).map(({ bolt }) => boltPrefix(bolt));
   const agents = new Map(
     rows.flatMap(({ row: { envoy, hostname }, bolt }) => {
@@ -85,14 +96,14 @@ function pageAnswer(
     return seenMs === undefined ? [] : [[envoy, seenMs] as const];
   });
   const known = { ...(agents.size > 0 && { agents }), ...(seen.length > 0 && { lastSeen: Object.fromEntries(seen) }) };
-  return { type: "envoys", envoys: rows.map((one) => reportOf(one, world)), ...known, next: cursor, ...answerSources };
+  return { type: "envoys", envoys: rows.map((one) => reportOf(one, states, world)), ...known, next: cursor, ...answerSources };
 }
 
 /**
  * The answer for one envoy. If several bolts list the same key, the row with the highest placement counts. If the text
  * fits no key or several, the answer is a refusal.
  */
-function envoyAnswer(parts: readonly Part[], text: string, answerSources: AnswerSources, world: World): AdminAnswer {
+function envoyAnswer(parts: readonly Part[], text: string, answerSources: AnswerSources, states: PolicyStates, world: World): AdminAnswer {
   const best = new Map<string, SourcedRow & { readonly detail: EnvoyDetail }>();
   for (const { source, found } of parts) {
     for (const detail of found) {
@@ -107,7 +118,7 @@ function envoyAnswer(parts: readonly Part[], text: string, answerSources: Answer
   if (best.size > 1) return { type: "refused", refusal: refusals.envoyAmbiguous(text, best.size), row: null };
   const { token, seenMs, agent: software } = first.detail;
   const agent = software === undefined ? undefined : agentReport(software, first.row.hostname, world);
-  return { type: "envoy", envoy: reportOf(first, world), token, seenMs, agent, ...answerSources };
+  return { type: "envoy", envoy: reportOf(first, states, world), token, seenMs, agent, ...answerSources };
 }
 
 /** Reports an agent, and marks it as too old if this bolt's policy for the machine needs a newer one. */
@@ -152,7 +163,7 @@ function isAcceptable(source: EnvoySource, caller: AdminCaller, room: QueryRoom,
   return caller.maxAge === null ? !caller.isFanOut : age <= caller.maxAge;
 }
 
-function reportOf({ row, bolt }: SourcedRow, world: World): EnvoyReport {
+function reportOf({ row, bolt }: SourcedRow, states: PolicyStates, world: World): EnvoyReport {
   invariant(isServedRow(row), "a page lists an envoy that was taken out");
   const { envoy, hostname, status, drift, reachability, placedBy, fence, generation } = row;
   const { policyVersion, fingerprint, lastRun, lastRunMs } = row;
@@ -166,6 +177,7 @@ function reportOf({ row, bolt }: SourcedRow, world: World): EnvoyReport {
     status,
     drift,
     reachability,
+    policyState: states.ofRow(row),
     misplaced,
     placedBy,
     fence,

@@ -14,10 +14,12 @@ import {
   type FleetKey,
   type FleetRow,
 } from "../../fleet-model/fleet-row.ts";
+import { PolicyStates } from "../../fleet-model/policy-state.ts";
 import { misplaced } from "../../fleet-model/record.ts";
 import type { Chunk, FleetTree } from "../../fleet-model/fleet-tree.ts";
 import { drifts, statuses } from "../../fleet-model/run-codec.ts";
 import {
+  isAmong,
   takenOutMax,
   type EnvoyPage,
   type EnvoyFilter,
@@ -47,8 +49,9 @@ const seenBytes = 6;
 export interface RowMatcher {
   readonly matches: (row: FleetRow) => boolean;
   readonly cost: number;
-  /** Whether the filter depends only on status, drift and reachability. */
+  /** Whether the filter depends only on status, drift, reachability and policy state. */
   readonly isByState: boolean;
+  readonly states: PolicyStates;
   /** A cheap test, at a cost of 1 per row, that no row of the chunk can match. False means that some may. */
   readonly excludes: (chunk: Chunk) => boolean;
 }
@@ -86,25 +89,28 @@ export function isMisplaced(row: FleetRow, bolt: BoltId, routing: Routing): bool
 }
 
 /** Compiles a filter for the rows of that bolt. */
-export function rowMatcher(filter: EnvoyFilter, bolt: BoltId, routing: Routing): RowMatcher {
-  const { status, drift, reachability, policyVersion, misplaced: requiresMisplaced } = filter;
+export function rowMatcher(filter: EnvoyFilter, bolt: BoltId, routing: Routing, states: PolicyStates = PolicyStates.unknown): RowMatcher {
+  const { status, drift, reachability, policyState, policyVersion, misplaced: requiresMisplaced } = filter;
   const pattern = filter.hostname === null ? null : parsePattern(filter.hostname);
   const glob = pattern?.ok === true ? pattern.value : null;
   const matches = (row: FleetRow): boolean =>
     isServedRow(row) &&
-    (status === null || row.status === status) &&
-    (drift === null || row.drift === drift) &&
-    (reachability === null || row.reachability === reachability) &&
+    isAmong(row.status, status) &&
+    isAmong(row.drift, drift) &&
+    isAmong(row.reachability, reachability) &&
     (policyVersion === null || row.policyVersion === policyVersion) &&
     (glob === null || matchesPattern(glob, row.hostname)) &&
+    (policyState === null || isAmong(states.ofRow(row), policyState)) &&
     (requiresMisplaced === null || isMisplaced(row, bolt, routing) === requiresMisplaced);
   // The costs are relative to comparing the fields of one row. A glob that is split into literal `pieces` is cheaper to
   // match than any other, and routing a hostname to see whether it is misplaced costs most.
   const globCost = glob === null ? 0 : glob.pieces === null ? 8 : 2;
   const parts = glob === null ? [] : (glob.pieces ?? [glob.prefix, glob.suffix]).filter((part) => part !== "");
-  const excludes = (chunk: Chunk): boolean => parts.some((part) => !chunk.hasInHostname(part));
+  const excludes = (chunk: Chunk): boolean => parts.some((part) => !chunk.hasInHostname(part)) ||
+    (policyState !== null && !states.ofChunk(chunk).groups.some((group) => isAmong(group.policyState, policyState)));
   const isByState = glob === null && policyVersion === null && requiresMisplaced === null;
-  return { matches, excludes, isByState, cost: 1 + globCost + (requiresMisplaced === null ? 0 : 30) };
+  const cost = 1 + globCost + (policyState === null ? 0 : 4) + (requiresMisplaced === null ? 0 : 30);
+  return { matches, excludes, isByState, states, cost };
 }
 
 /**
@@ -132,6 +138,7 @@ export function continueScan(
   for (const { chunk, rows } of tree.chunksFrom(start, descending)) {
     if (rows.length <= left && matcher.excludes(chunk)) {
       left -= rows.length;
+      if (query.filter.policyState !== null) takenOut.push(...takenOutOf(chunk, takenOutMax - takenOut.length));
       at = rows.at(-1) ?? at;
       continue;
     }
@@ -153,6 +160,14 @@ export function continueScan(
   }
   if (sort !== "hostname") keepFirstPage(kept, query);
   return { progress: { at, kept, takenOut, isDone: true }, cost: budget - left };
+}
+
+/** The first rows of envoys that were taken out. Such a row has a higher placement than the envoy's last. */
+function takenOutOf(chunk: Chunk, most: number): readonly FleetRow[] {
+  return chunk
+    .moved()
+    .filter((row) => !isServedRow(row))
+    .slice(0, most);
 }
 
 /** Returns a test whether a row comes after the query's cursor. It must be given the rows in scan order. */

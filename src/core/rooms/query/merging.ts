@@ -36,9 +36,9 @@ interface Head extends SourcedRow {
 
 /**
  * Merges sorted pages by always taking the first of their next rows. A row is skipped if it repeats the one before, or
- * if another bolt has the envoy, or has removed it, with a higher placement.
+ * if another bolt has the envoy, or has removed it, with a higher placement. So is one that `isWanted` rules out.
  */
-export function mergePages(pages: ReadonlyMap<BoltId, EnvoyPage>, { sort, descending, limit }: PageOrder): Merged {
+export function mergePages(pages: ReadonlyMap<BoltId, EnvoyPage>, { sort, descending, limit }: PageOrder, isWanted: (row: FleetRow) => boolean = () => true): Merged {
   const headOf = (bolt: BoltId, rows: readonly FleetRow[], at: number): Head[] => {
     const row = rows[at];
     return row === undefined ? [] : [{ row, bolt, position: positionOf(row, sort), rows, at }];
@@ -59,7 +59,7 @@ export function mergePages(pages: ReadonlyMap<BoltId, EnvoyPage>, { sort, descen
       mark("a list met an envoy at two bolts");
       continue;
     }
-    if (isTakenOut(head.row, takenOut)) continue;
+    if (isTakenOut(head.row, takenOut) || !isWanted(head.row)) continue;
     const isBeyond = bound !== null && comparePositions(head.position, bound, descending) > 0;
     if (isBeyond) return { rows: merged.map(sourcedRow), next: bound };
     if (merged.length === limit) return { rows: merged.map(sourcedRow), next: last?.position ?? null };

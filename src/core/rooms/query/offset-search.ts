@@ -58,11 +58,13 @@ export function pageAt(query: EnvoyQuery, offset: number): EnvoyRequest {
   };
 }
 
+const byState: GroupOf = (row, _chunk, _place, policyState) => stateOf(row, policyState);
+
 /** What a request counts, and how it groups the rows. */
 export function groupingOf(
   request: Extract<EnvoyRequest, { type: "counts" | "offset" }>,
 ): Grouping & { readonly filter: EnvoyFilter } {
-  if (request.type === "counts") return { filter: withoutStates(request.filter), groupOf: stateOf, isByState: true };
+  if (request.type === "counts") return { filter: withoutStates(request.filter), groupOf: byState, isByState: true };
   const { query, from, below, width } = request;
   const { filter, sort } = query;
   if (sort === "hostname") return { filter, groupOf: (_row, chunk) => chunk, isByState: true };

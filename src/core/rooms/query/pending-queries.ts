@@ -26,6 +26,7 @@ import { whyMissing, type MemberReply, type Question } from "../gather.ts";
 import { answer, talliesOf } from "./envoy-answers.ts";
 import { rowMatcher, pageOf, continueScan, type RowMatcher } from "./envoy-scan.ts";
 import { groupingOf, nextStep, type Counted } from "./offset-search.ts";
+import { policyStatesOf } from "./policy-states.ts";
 import { continueTally, countsOf } from "./row-tally.ts";
 import { readFailures } from "./run-failures.ts";
 import { takenOverFrom } from "./taken-over.ts";
@@ -72,7 +73,7 @@ export function startQuery(
   const question: Question = {
     kind: "envoys",
     bolts,
-    request: (bolt) => requestOf(request, versions.get(bolt) ?? null),
+    request: (bolt) => requestOf(request, versions.get(bolt) ?? null, ctx.world),
   };
   // `gather` returns false if it cannot start the calls; it has then refused the caller.
   if (pending.isAsking && !ctx.gather(caller.call, question, { type: "parts", query: number })) return budget;
@@ -123,10 +124,12 @@ function livePart({ bolt, reply }: MemberReply, world: World): Part | null {
 
 const noPage = { rows: [], more: false };
 
-function requestOf(request: EnvoyRequest, at: FleetVersion | null): PeerRequest {
+function requestOf(request: EnvoyRequest, at: FleetVersion | null, { policy }: World): PeerRequest {
   if (request.type === "envoy") return { type: "envoy", envoy: request.text };
-  if (request.type === "page") return { type: "envoys", query: { ...request.query, at } };
-  throw new Bug("rows are counted where they are held");
+  if (request.type !== "page") throw new Bug("rows are counted where they are held");
+  const query = { ...request.query, at };
+  const isByPolicy = query.filter.policyState !== null && policy !== null;
+  return { type: "envoys", query: isByPolicy ? { ...query, policyDigest: policy.digest } : query };
 }
 
 function startScan(
@@ -199,7 +202,7 @@ function followStep(
     const tree = version === null ? null : scannedTree(room, bolt, version, counted?.moves ?? [], world);
     if (tree === null || counted === undefined) return [];
     const fleet = { bolt, takenOver: counted.takenOver };
-    return [{ tree, counts: counted.counts, matches: matcherOf(request.query.filter, fleet, world).matches }];
+    return [{ tree, counts: counted.counts, matches: matcherOf(room, request.query.filter, fleet, world).matches }];
   });
   const targets = [...pending.versions].map(([bolt, at]) => ({ bolt, at, isCalled: false, why: null }));
   return startQuery(room, pending.caller, nextStep(request, fleets), targets, ctx, budget);
@@ -258,7 +261,7 @@ function scanFleet(room: QueryRoom, pending: PendingQuery, scan: LocalScan, budg
   const fleet = { bolt: source.bolt, takenOver: scan.takenOver };
   if (pending.request.type !== "page") {
     const { filter, ...grouping } = groupingOf(pending.request);
-    const cost = continueTally(scan.tally, tree, matcherOf(filter, fleet, world), grouping, budget);
+    const cost = continueTally(scan.tally, tree, matcherOf(room, filter, fleet, world), grouping, budget);
     if (scan.tally.chunk === tree.chunks.length) {
       pending.scans.shift();
       pending.parts.push({
@@ -271,7 +274,7 @@ function scanFleet(room: QueryRoom, pending: PendingQuery, scan: LocalScan, budg
     return 1 + cost;
   }
   const { query } = pending.request;
-  const { progress, cost } = continueScan(scan.progress, tree, query, matcherOf(query.filter, fleet, world), budget);
+  const { progress, cost } = continueScan(scan.progress, tree, query, matcherOf(room, query.filter, fleet, world), budget);
   scan.progress = progress;
   if (!progress.isDone) return cost;
   pending.scans.shift();
@@ -287,11 +290,12 @@ function scanFleet(room: QueryRoom, pending: PendingQuery, scan: LocalScan, budg
 
 /** Matches the rows that fit the filter, without those of envoys that others have taken over. */
 function matcherOf(
+  room: QueryRoom,
   filter: EnvoyFilter,
   { bolt, takenOver }: { readonly bolt: BoltId; readonly takenOver: ReadonlyMap<EnvoyId, BoltId> },
   world: World,
 ): RowMatcher {
-  const matcher = rowMatcher(filter, bolt, world.roster.routing());
+  const matcher = rowMatcher(filter, bolt, world.roster.routing(), policyStatesOf(room, world));
   if (takenOver.size === 0) return matcher;
   return { ...matcher, isByState: false, matches: (row) => matcher.matches(row) && !takenOver.has(row.envoy) };
 }

@@ -54,6 +54,8 @@ export function onPullDue(room: QueryRoom, ctx: QueryContext): void {
   const { now, config } = ctx.world;
   if (room.nextPullAt === null || room.nextPullAt > now) return;
   room.nextPullAt = after(now, jittered(config.tier1Us, ctx));
+  // The status counts the own fleet as it was last read, and a server that sends no beacons does not read it otherwise.
+  if (ctx.world.policy !== null) room.ownFleet.upToDate(ctx.world);
   if (room.pull === null) pullFromNextPeer(room, [], ctx);
 }
 

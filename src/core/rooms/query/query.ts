@@ -24,12 +24,14 @@ import { answerChunks, answerFleet } from "./serving.ts";
 import type { QueryRoom, PeerBeacons, OwnFleet, QueryState, QueryContext, QueryContinuations } from "./state.ts";
 import { lastFleetsOf, onReplicasWritten, restoreReplicas } from "./stored-replicas.ts";
 import type { SavedFleetCopy } from "../../protocol/fleet.ts";
-import type { BoltReport } from "../../protocol/status.ts";
+import { continuePreparing, MachineCounter, startPreparing } from "./policy-states.ts";
+import type { BoltReport, MachineCounts } from "../../protocol/status.ts";
 import { answerFromCopy, askCopy, onCopiedName, onKeeperReply, readCopy } from "./copied-runs.ts";
 
 export class Query implements Room<QueryContinuations, QueryState> {
   readonly #room: QueryRoom;
   readonly #soonest = new NextDeadline();
+  readonly #counter = new MachineCounter();
 
   constructor(state: QueryState, beacons: PeerBeacons, ownFleet: OwnFleet) {
     const replicas = [...state.replicas].map(([author, { history, proof, confirmedAt }]) => {
@@ -40,6 +42,7 @@ export class Query implements Room<QueryContinuations, QueryState> {
       ownFleet,
       queries: new Map(clonePlain(state.queries)),
       nextQuery: state.nextQuery,
+      preparing: state.preparing,
       replicas: new Map(replicas),
       nextPullAt: state.nextPullAt,
       pull: clonePlain(state.pull),
@@ -55,6 +58,7 @@ export class Query implements Room<QueryContinuations, QueryState> {
     const none = {
       queries: new Map(),
       nextQuery: 1,
+      preparing: null,
       replicas: new Map(),
       rejectedVersions: new Map(),
       lastFleets: lastFleetsOf(saved),
@@ -74,6 +78,11 @@ export class Query implements Room<QueryContinuations, QueryState> {
     if (last === undefined) return report;
     const marks = ["stale", ...report.marks.filter((mark) => mark !== "never heard" && mark !== "stale")];
     return { ...report, marks, counters: last.counters, ageMs: this.rowsAgeMs(report.id, world) };
+  }
+
+  /** The machines of all bolts by their policy state, for the status. */
+  machines(world: World): MachineCounts | undefined {
+    return this.#counter.count(this.#room, world);
   }
 
   /** How many envoys each other bolt took over from each of these. Call it only while the bolt handles an input. */
@@ -107,11 +116,13 @@ export class Query implements Room<QueryContinuations, QueryState> {
     return {
       start: () => {
         restoreReplicas(room, world);
+        startPreparing(room, world);
         schedulePulls(room, hasFleet(world), ctx);
       },
       stored: { replicas: () => onReplicasWritten(room, ctx) },
       notStored: { replicas: () => onReplicasWritten(room, ctx) },
       due: () => {
+        continuePreparing(room, world);
         continueAll(room, ctx);
         onPullDue(room, ctx);
       },
@@ -140,6 +151,7 @@ export class Query implements Room<QueryContinuations, QueryState> {
         failures: (pending, call, replies) => answerFailures(call, pending, replies, ctx),
       },
       facts: {
+        policy: () => startPreparing(room, world),
         phase: () => schedulePulls(room, hasFleet(world), ctx),
         merged: () => reportFencedBolts(room, ctx),
         "own-row": () => reportFencedBolts(room, ctx),
@@ -180,6 +192,7 @@ export class Query implements Room<QueryContinuations, QueryState> {
   deadline(): Deadline | undefined {
     return this.#soonest
       .consider(hasScans(this.#room) ? (0 as Micros) : null, "look through fleets")
+      .consider(this.#room.preparing === null ? null : (0 as Micros), "work out policy states")
       .consider(this.#room.nextPullAt, "bring copies of fleets up to date")
       .take();
   }
@@ -191,6 +204,7 @@ export class Query implements Room<QueryContinuations, QueryState> {
       return [author, { history: history.image(), proof, confirmedAt }] as const;
     });
     const pulls = {
+      preparing: this.#room.preparing,
       nextPullAt,
       pull: clonePlain(pull),
       nextPull,

@@ -79,3 +79,9 @@ export function runUnknown({ envoy, number }: Pick<RunQuery, "envoy" | "number">
   const message = `No bolt that answered keeps such a run; ${silent.join(", ")} did not answer.`;
   return { code: "ANSWERS_MISSING", message, value, next: "vigocli spanner status" };
 }
+
+export const policyNotWorkedOut: Refusal = {
+  code: "BUSY",
+  message: "This server is still working out which machines have applied the new policy.",
+  retryAfterS: 2,
+};

@@ -7,7 +7,7 @@ import { ofMs, type Micros } from "../../kernel/time.ts";
 import { parsePattern } from "../../pattern/glob.ts";
 import { findBolt } from "../../roster/names.ts";
 import type { FleetVersion } from "../../fleet-model/fleet-history.ts";
-import { done, type Outcome } from "../../kernel/refusal.ts";
+import { done, refused, type Outcome } from "../../kernel/refusal.ts";
 import type { AdminRequest } from "../../protocol/admin.ts";
 import { allEnvoys, envoyPageMax, type ReadPreference, type EnvoyQuery } from "../../protocol/envoys.ts";
 import type { CallId, World } from "../context.ts";
@@ -34,7 +34,7 @@ export function listEnvoys(room: QueryRoom, call: CallId, request: ListRequest, 
   const isOtherOrder = cursor !== null && (cursor.sort !== sort || cursor.descending !== descending);
   if (request.cursor !== null && (cursor === null || isOtherOrder))
     return ctx.refuse(call, refusals.cursorInvalid(request.cursor));
-  const choice = choiceOf(request, world);
+  const choice = choiceOf(room, request, world);
   if (!choice.ok) return ctx.refuse(call, choice.refusal);
   const { only, versions } = choice.value;
   const limit = Math.min(Math.max(1, request.limit), envoyPageMax);
@@ -53,7 +53,7 @@ export function countEnvoys(
   { bolt, filter, at }: CountsRequest,
   ctx: QueryContext,
 ): void {
-  const choice = choiceOf({ bolt, filter, at }, ctx.world);
+  const choice = choiceOf(room, { bolt, filter, at }, ctx.world);
   if (!choice.ok) return ctx.refuse(call, choice.refusal);
   const { only, versions } = choice.value;
   const targets = targetsOf(room, heldRows, { only, versions, silent: new Set() }, ctx.world);
@@ -75,9 +75,11 @@ function withoutCall(target: Target): Target {
 
 /** The bolt and the versions that a request names. */
 function choiceOf(
+  { preparing }: QueryRoom,
   { bolt, filter, at }: Pick<ListRequest, "bolt" | "filter" | "at">,
   { roster }: World,
 ): Outcome<Pick<Choice, "only" | "versions">> {
+  if (preparing !== null && filter.policyState !== null) return refused(refusals.policyNotWorkedOut);
   const pattern = filter.hostname === null ? null : parsePattern(filter.hostname);
   if (pattern?.ok === false) return pattern;
   const only = bolt === null ? null : findBolt(roster.view(), bolt);
@@ -108,7 +110,14 @@ export function answerPart(room: QueryRoom, call: CallId, envoyRequest: EnvoyReq
   const { self } = ctx.world;
   if (self === null || !hasCapacity(room)) return ctx.refuse(call, refusals.busy);
   const at = envoyRequest.type === "page" ? envoyRequest.query.at : null;
-  startQuery(room, { type: "peer", call }, envoyRequest, [{ bolt: self, at, isCalled: false, why: null }], ctx);
+  const request = envoyRequest.type === "page" ? pageForPeer(room, envoyRequest.query, ctx.world) : envoyRequest;
+  startQuery(room, { type: "peer", call }, request, [{ bolt: self, at, isCalled: false, why: null }], ctx);
+}
+
+/** The caller's policy decides who is pending. A bolt that cannot judge by it sends the rows of every policy state. */
+function pageForPeer({ preparing }: QueryRoom, query: EnvoyQuery, { policy }: World): EnvoyRequest {
+  const canJudge = preparing === null && policy !== null && policy.digest === query.policyDigest;
+  return { type: "page", query: canJudge ? query : { ...query, filter: { ...query.filter, policyState: null } } };
 }
 
 function ask(

@@ -1,12 +1,13 @@
 /**
  * Counts the rows of one fleet in groups, within the work budget of a step (QU-4), and derives an answer's counts from
- * these tallies. A row's state combines its status, drift and reachability, so one pass serves all three.
+ * these tallies. A row's state combines its status, drift, reachability and policy state, so one pass serves all.
  */
 import { reachabilities, type FleetRow } from "../../fleet-model/fleet-row.ts";
 import type { FleetTree } from "../../fleet-model/fleet-tree.ts";
+import { policyStates, type PolicyState } from "../../fleet-model/policy-state.ts";
 import { drifts, statuses } from "../../fleet-model/run-codec.ts";
 import { required } from "../../kernel/assert.ts";
-import type { EnvoyCounts, EnvoyFilter } from "../../protocol/envoys.ts";
+import { isAmong, type EnvoyCounts, type EnvoyFilter } from "../../protocol/envoys.ts";
 import type { RowMatcher } from "./envoy-scan.ts";
 
 /** Progress through the chunks of a fleet, and the rows counted so far by their group. */
@@ -19,11 +20,11 @@ export interface Tally {
 const slots = 512;
 
 /** The group in which a row is counted, given its chunk and its place in it; null if it is not counted. */
-export type GroupOf = (row: FleetRow, chunk: number, place: number) => number | null;
+export type GroupOf = (row: FleetRow, chunk: number, place: number, policyState: PolicyState) => number | null;
 
 export interface Grouping {
   readonly groupOf: GroupOf;
-  /** Whether rows of one chunk with the same status, drift and reachability are in the same group. */
+  /** Whether rows of one chunk with the same state are in the same group. */
   readonly isByState: boolean;
 }
 
@@ -34,7 +35,7 @@ export interface Grouping {
 export function continueTally(
   tally: Tally,
   { chunks }: FleetTree,
-  { matches, excludes, cost, isByState }: RowMatcher,
+  { matches, excludes, cost, isByState, states }: RowMatcher,
   { groupOf, isByState: isGroupedByState }: Grouping,
   budget: number,
 ): number {
@@ -59,8 +60,8 @@ export function continueTally(
     groups[slot] = group;
     sizes[slot] = (sizes[slot] ?? 0) + size;
   };
-  const take = (row: FleetRow, place: number, times: number): void => {
-    const next = matches(row) ? groupOf(row, tally.chunk, place) : null;
+  const take = (row: FleetRow, place: number, policyState: PolicyState, times: number): void => {
+    const next = matches(row) ? groupOf(row, tally.chunk, place, policyState) : null;
     if (next === null) return;
     if (next !== group) {
       addRun();
@@ -81,43 +82,67 @@ export function continueTally(
       continue;
     }
     left -= rows.length * cost;
+    const { groups: alike, byPlace } = states.ofChunk(chunk);
+    const common = alike[0]?.policyState ?? "unknown";
     let place = 0;
     // If only the state matters, one sample row stands for all rows of the chunk that have its state.
-    if (isByState && isGroupedByState) for (const state of chunk.states()) take(state.row, 0, state.count);
-    else for (const row of rows) take(row, place++, 1);
+    if (isByState && isGroupedByState) for (const { row, policyState, count } of alike) take(row, 0, policyState, count);
+    else for (const row of rows) {
+ take(row, place, byPlace?.[place] ?? common, 1);
+ place++;
+}
   }
   addRun();
   for (let slot = 0; slot < slots; slot++) flushSlot(slot);
   return budget - left;
 }
 
-/** Packs status, drift and reachability into one group number. */
-export function stateOf({ status, drift, reachability }: Pick<FleetRow, "status" | "drift" | "reachability">): number {
+/** Packs a state into one group number. */
+export function stateOf(
+  { status, drift, reachability }: Pick<FleetRow, "status" | "drift" | "reachability">,
+  policyState: PolicyState,
+): number {
   // Compared one by one, which is much faster than `indexOf` for half a million rows.
   const ofStatus = status === "converged" ? 0 : status === "failed" ? 1 : status === "degraded" ? 2 : 3;
   const ofDrift = drift === "none" ? 0 : drift === "changed" ? 1 : 2;
-  return 8 * ofStatus + 2 * ofDrift + (reachability === "online" ? 0 : 1);
+  const ofPolicy = policyState === "applied" ? 0 : policyState === "pending" ? 1 : policyState === "no-policy" ? 2 : 3;
+  return 32 * ofPolicy + 8 * ofStatus + 2 * ofDrift + (reachability === "online" ? 0 : 1);
 }
 
-/** The filter without its conditions on status, drift and reachability. */
+const allStates = statuses.flatMap((status) =>
+  drifts.flatMap((drift) =>
+    reachabilities.flatMap((reachability) =>
+      policyStates.map((policyState) => ({ status, drift, reachability, policyState })),
+    ),
+  ),
+);
+
+/** Whether a state fits the filter's conditions on states. */
+export function fitsState(state: (typeof allStates)[number], filter: EnvoyFilter): boolean {
+  return (
+    isAmong(state.status, filter.status) &&
+    isAmong(state.drift, filter.drift) &&
+    isAmong(state.reachability, filter.reachability) &&
+    isAmong(state.policyState, filter.policyState)
+  );
+}
+
+/** The filter without its conditions on states. */
 export function withoutStates(filter: EnvoyFilter): EnvoyFilter {
-  return { ...filter, status: null, drift: null, reachability: null };
+  return { ...filter, status: null, drift: null, reachability: null, policyState: null };
 }
 
 /** The counts of an answer. The tallies must be grouped by `stateOf`, of rows that match `withoutStates(filter)`. */
 export function countsOf(tallies: readonly ReadonlyMap<number, number>[], filter: EnvoyFilter): EnvoyCounts {
+  const sums = new Map<number, number>();
+  for (const counts of tallies) for (const [group, size] of counts) sums.set(group, (sums.get(group) ?? 0) + size);
+  const found = allStates.flatMap((state) => {
+    const size = sums.get(stateOf(state, state.policyState));
+    return size === undefined ? [] : { state, size };
+  });
   const count = (choice: Partial<EnvoyFilter>): number => {
     const chosen = { ...filter, ...choice };
-    let sum = 0;
-    for (const status of chosen.status === null ? statuses : [chosen.status]) {
-      for (const drift of chosen.drift === null ? drifts : [chosen.drift]) {
-        for (const reachability of chosen.reachability === null ? reachabilities : [chosen.reachability]) {
-          const state = stateOf({ status, drift, reachability });
-          for (const counts of tallies) sum += counts.get(state) ?? 0;
-        }
-      }
-    }
-    return sum;
+    return found.reduce((sum, { state, size }) => sum + (fitsState(state, chosen) ? size : 0), 0);
   };
   return {
     total: count({}),
@@ -133,5 +158,11 @@ export function countsOf(tallies: readonly ReadonlyMap<number, number>[], filter
       diverged: count({ drift: "diverged" }),
     },
     reachability: { online: count({ reachability: "online" }), offline: count({ reachability: "offline" }) },
+    policyState: {
+      applied: count({ policyState: "applied" }),
+      pending: count({ policyState: "pending" }),
+      "no-policy": count({ policyState: "no-policy" }),
+      unknown: count({ policyState: "unknown" }),
+    },
   };
 }

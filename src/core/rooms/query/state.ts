@@ -31,6 +31,8 @@ export interface PeerBeacons {
 export interface OwnFleet {
   /** The rows, brought up to date. Call it only while the bolt handles an input. */
   upToDate(world: World): FleetHistory;
+  /** The rows as they were last brought up to date; null before. */
+  readonly last: FleetHistory | null;
   detailOf(envoy: EnvoyId, world: World): Omit<EnvoyDetail, "row">;
   /** Whether this bolt serves the envoy, or has enrolled it, by a lower placement than that. */
   servesBelow(envoy: EnvoyId, placement: Placement): boolean;
@@ -233,10 +235,17 @@ export interface Pull {
   transfer: Transfer | null;
 }
 
+/** How many catalogs and chunks of rows have been worked out for a new policy (policy-states.ts). */
+export interface Preparing {
+  readonly catalogs: number;
+  readonly chunks: number;
+}
+
 /** The room as plain state. */
 export interface QueryState {
   readonly queries: ReadonlyMap<number, PendingQuery>;
   readonly nextQuery: number;
+  readonly preparing: Preparing | null;
   readonly replicas: ReadonlyMap<BoltId, ReplicaImage>;
   readonly nextPullAt: Micros | null;
   readonly pull: Pull | null;
@@ -269,6 +278,8 @@ export interface QueryRoom {
   readonly ownFleet: OwnFleet;
   readonly queries: Map<number, PendingQuery>;
   nextQuery: number;
+  /** Null once the policy states of all envoys are known. */
+  preparing: Preparing | null;
   readonly replicas: Map<BoltId, Replica>;
   readonly lastFleets: LastFleets;
   /** The time of the next pull; null while this bolt is in no spanner. */

@@ -38,6 +38,7 @@ export interface ReplicaAges {
   /** Age of the rows of a bolt; null without any. */
   rowsAgeMs(bolt: BoltId, world: World): number | null;
   withLastKnown(report: Omit<BoltReport, "rowsAgeMs">, world: World): Omit<BoltReport, "rowsAgeMs">;
+  machines(world: World): StatusReport["machines"];
 }
 
 /** A few facts of a status report. They cost almost nothing, and only a step of the bolt changes them. */
@@ -72,6 +73,7 @@ export class Status implements Pick<Room<StatusContinuations, never>, "handlers"
     const genesis = isStandalone(view) ? null : view.genesis;
     const moving = world.moving.count();
     const duplicates = world.duplicates().slice(0, duplicateLimits.named);
+    const machines = replicas.machines(world);
     const isInGossip = isSpanner && gossipPhases.has(phase.phase);
     return {
       mode: world.config.mode,
@@ -101,6 +103,7 @@ export class Status implements Pick<Room<StatusContinuations, never>, "handlers"
       foreign: gossip.foreign(world),
       ...(duplicates.length === 0 ? {} : { duplicates }),
       ...(view.standbys.size === 0 ? {} : { standbys: Object.fromEntries(view.standbys) }),
+      ...(machines && { machines }),
       ...(moving === 0 ? {} : { moving }),
       ...(lostDatabase === null ? {} : { lostDatabase }),
     };
@@ -110,7 +113,11 @@ export class Status implements Pick<Room<StatusContinuations, never>, "handlers"
     const { world } = ctx;
     return {
       admin: {
-        status: (_, call) => ctx.respond(call, { type: "status", status: withAdopted(this.#view(), world) }),
+        status: (_, call) => {
+          // A report changes nothing, so it counts this bolt's machines as they were last read.
+          if (world.self !== null) world.fleetOf(world.self);
+          ctx.respond(call, { type: "status", status: withAdopted(this.#view(), world) });
+        },
         "bolt-show": ({ bolt }, call) => ctx.respond(call, answerOf(this.#bolt(bolt, world))),
         "route-explain": ({ hostname }, call) => ctx.respond(call, answerOf(routeReport(world, hostname))),
         pins: (_, call) => ctx.respond(call, { type: "pins", pins: pinReports(world) }),

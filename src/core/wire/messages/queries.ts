@@ -8,13 +8,15 @@ import {
   envoyPageMax,
   takenOutMax,
   type EnvoyDetail,
+  type EnvoyFilter,
   type EnvoyPosition,
   type EnvoyQuery,
   type PageAgents,
+  type Words,
 } from "../../protocol/envoys.ts";
 import { heldLimits, oldAgentsLimits, type HeldVersion, type Publication } from "../../protocol/policy.ts";
 import type { PeerRun, RunQuery } from "../../protocol/runs.ts";
-import { codec, group, inline, named, type Codec } from "../codec.ts";
+import { codec, group, inline, named, type Codec, type Context } from "../codec.ts";
 import { absentIfEmpty, between, count, flag, hex, list, nullable, oneOf, optional } from "../fields.ts";
 import * as wire from "../gen/spanner_pb.ts";
 import { boltId, envoyId, hostname, rowId, run } from "./parts.ts";
@@ -29,15 +31,54 @@ const envoyPosition: Codec<EnvoyPosition, wire.EnvoyPlace> = codec(wire.EnvoyPla
   envoy: envoyId,
 });
 
-export const envoyQuery: Codec<EnvoyQuery, wire.EnvoysAsk> = codec(wire.EnvoysAskSchema, {
-  filter: group({
-    hostname: nullable(envoyName),
-    status,
-    drift: nullable(oneOf(wire.Drift)),
-    reachability: nullable(oneOf(wire.Reachability)),
-    misplaced: nullable(flag),
-    policyVersion: nullable(count),
+/** The words of a filter. A single one travels in the field that older bolts read, and several in a list. */
+function words<Word extends string, Packed extends number>(word: Codec<Word, Packed, number>) {
+  const several = list(word, 8);
+  return {
+    one: (given: Words<Word> | null): Packed | undefined => (typeof given === "string" ? word.pack(given) : undefined),
+    many: (given: Words<Word> | null): Packed[] => (typeof given === "string" ? [] : several.pack(given ?? [])),
+    read: (one: number | undefined, many: readonly number[], context: Context): Words<Word> | null =>
+      many.length > 0 ? several.unpack(many, context) : nullable(word).unpack(one, context),
+  };
+}
+
+const statusWords = words(oneOf(wire.EnvoyStatus));
+const driftWords = words(oneOf(wire.Drift));
+const reachabilityWords = words(oneOf(wire.Reachability));
+const policyWords = words(oneOf(wire.PolicyState));
+
+const plainFilter = group({
+  hostname: nullable(envoyName),
+  misplaced: nullable(flag),
+  policyVersion: nullable(count),
+}).codec;
+
+type FilterField = "hostname" | "misplaced" | "policyVersion" | "status" | "drift" | "reachability";
+type FilterList = "statuses" | "drifts" | "reachabilities" | "policyStates";
+
+const filter: Codec<EnvoyFilter, Pick<wire.EnvoysAsk, FilterField | FilterList>, wire.EnvoysAsk> = {
+  pack: (value) => ({
+    ...plainFilter.pack(value),
+    status: statusWords.one(value.status),
+    statuses: statusWords.many(value.status),
+    drift: driftWords.one(value.drift),
+    drifts: driftWords.many(value.drift),
+    reachability: reachabilityWords.one(value.reachability),
+    reachabilities: reachabilityWords.many(value.reachability),
+    policyStates: policyWords.many([value.policyState ?? []].flat()),
   }),
+  unpack: (packed, context) => ({
+    ...plainFilter.unpack(packed, context),
+    status: statusWords.read(packed.status, packed.statuses, context),
+    drift: driftWords.read(packed.drift, packed.drifts, context),
+    reachability: reachabilityWords.read(packed.reachability, packed.reachabilities, context),
+    policyState: policyWords.read(undefined, packed.policyStates, context),
+  }),
+};
+
+export const envoyQuery: Codec<EnvoyQuery, wire.EnvoysAsk> = codec(wire.EnvoysAskSchema, {
+  filter: inline(filter),
+  policyDigest: optional(hex(32)),
   sort: oneOf(wire.EnvoySort),
   descending: named("falling", flag),
   after: nullable(envoyPosition),

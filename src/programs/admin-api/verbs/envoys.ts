@@ -18,12 +18,26 @@ const readPreference = {
   require: maybe(z.literal("fresh")).describe("Asks every bolt whose copy is stale."),
 };
 
+/** A filter with one word, or with several: between commas, or by repeating the parameter. */
+function anyOf<const Word extends string>(words: readonly Word[]) {
+  const word = z.enum(words);
+  const joined = z
+    .string()
+    .max(100)
+    .transform((text) => text.split(","))
+    .pipe(z.array(word));
+  const error = `This is one of ${words.join(", ")}, or several with commas.`;
+  const several = z.union([joined, z.array(word).min(1).max(16)]).transform((given) => [...new Set(given)]);
+  return maybe(z.union([word, several], { error })).describe("One word, or several with commas, of which any may match.");
+}
+
 const filters = {
   bolt: maybe(bolt).describe("Only the envoys of this bolt: its name, its key, or the beginning of either."),
   hostname: maybe(z.string().min(1).max(253)).describe("A hostname or a pattern."),
-  status: maybe(z.enum(envoyWords.status)),
-  drift: maybe(z.enum(envoyWords.drift)),
-  reachability: maybe(z.enum(envoyWords.reachability)),
+  status: anyOf(envoyWords.status),
+  drift: anyOf(envoyWords.drift),
+  reachability: anyOf(envoyWords.reachability),
+  policyState: anyOf(envoyWords.policyState),
   misplaced: maybe(yesNo).describe("Served by another bolt than routing gives it to."),
   policy: maybe(z.coerce.number().int().min(0)).describe("The version of the policy it ran last."),
 };
@@ -65,13 +79,17 @@ export const envoyVerbs = {
     route: "GET /envoys/counts",
     role: "viewer",
     about:
-      "How many envoys match, by this bolt's copies. The counts of status, drift and reachability ignore their own filter.",
+      "How many envoys match, by this bolt's copies. Each breakdown ignores its own filter.",
     input: countsInput,
     output: answer("envoy-counts", {
       total: z.number().describe("With all filters."),
       status: z.object({ "no-data": z.number(), converged: z.number(), degraded: z.number(), failed: z.number() }),
       drift: z.object({ none: z.number(), changed: z.number(), diverged: z.number() }),
       reachability: z.object({ online: z.number(), offline: z.number() }),
+      policyState: z
+        .object({ applied: z.number(), pending: z.number(), "no-policy": z.number(), unknown: z.number() })
+        .exactOptional()
+        .describe("Older servers leave it out."),
       ...fleetSources,
     }),
     request: (input) => ({ type: "envoy-counts", ...choiceOf(input) }),
@@ -95,11 +113,11 @@ export const envoyVerbs = {
 };
 
 function choiceOf(input: z.output<typeof countsInput>): Omit<Extract<AdminRequest, { type: "envoy-counts" }>, "type"> {
-  const { hostname, status, drift, reachability, policy: policyVersion } = input;
+  const { hostname, status, drift, reachability, policyState, policy: policyVersion } = input;
   const misplaced = input.misplaced === null ? null : input.misplaced === "true";
   return {
     bolt: input.bolt,
-    filter: { hostname, status, drift, reachability, policyVersion, misplaced },
+    filter: { hostname, status, drift, reachability, policyState, policyVersion, misplaced },
     at: input.at,
   };
 }

@@ -45,7 +45,7 @@ interface ListOptions extends SourceOptions, FilterOptions {
 
 export function addEnvoyCommands(root: Command, host: CliHost): void {
   const group = root.command("envoys").description("The machines of the fleet, whichever bolt serves them.");
-  withExample(group, "vigocli envoys list --status failed", "vigocli envoys show web-1.east.example.com");
+  withExample(group, "vigocli envoys list --failing", "vigocli envoys show web-1.east.example.com");
   group.addHelpText("after", "\nTo rename a machine: make a token for the new name, and there run vigo rename NAME.");
   addList(group, host);
   addCount(group, host);
@@ -82,7 +82,7 @@ function addList(group: Command, host: CliHost): void {
     command,
     "vigocli envoys list --hostname 'web*.east.example.com' --sort-by -last-run",
     "vigocli envoys list --source fanout --all -o jsonl",
-    "vigocli envoys list --misplaced -o name",
+    "vigocli envoys list --pending -o name",
   );
   attachList<ListOptions>(command, host, async (session, options) => {
     const listed = await showList(session, options);
@@ -210,6 +210,7 @@ function factsOf(session: Session, { envoy, voucher, seenMs, bolts }: Answer<"en
     ["last seen", seenMs === null ? notCached : when(seenMs)],
     ["last run", envoy.lastRun === 0 ? "-" : `${envoy.lastRun}, ${when(envoy.lastRunMs)}`],
     ["policy", envoy.policyVersion === 0 ? "-" : `${envoy.policyVersion}`],
+    ["applied", appliedTexts[envoy.policyState ?? "unknown"]],
     ["fingerprint", envoy.fingerprint],
     ...wideOnly(session, ["placement", `${envoy.fence}.${envoy.generation}, by ${envoy.placedBy}`]),
     ["token", voucher ?? notCached],
@@ -217,6 +218,13 @@ function factsOf(session: Session, { envoy, voucher, seenMs, bolts }: Answer<"en
     ...sourceLines(bolts),
   ];
 }
+
+const appliedTexts = {
+  applied: "yes",
+  pending: "pending: it has not run what the live policy gives it",
+  "no-policy": "no policy: no line matches its hostname, so it is left as it is",
+  unknown: "not known",
+} as const;
 
 function agentText({ version, level, isTooOld }: NonNullable<Answer<"envoys">["envoys"][number]["agent"]>): string {
   return `${version ?? "-"}, level ${level}${isTooOld === true ? ", too old for its policy" : ""}`;

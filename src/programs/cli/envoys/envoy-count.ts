@@ -1,4 +1,4 @@
-/** `envoys count`: how many envoys match, by status, drift and reachability. */
+/** `envoys count`: how many envoys match, by status, drift, reachability and policy state. */
 import type { Command } from "commander";
 import { countText } from "../../../adapters/wording/amount-text.ts";
 import { sourceLines } from "../../../adapters/terminal/envoy-listing.ts";
@@ -24,12 +24,13 @@ export function addCount(group: Command, host: CliHost): void {
   attachShow<FilterOptions>(command, host, async (session, options, [hostname]) => {
     const input = filterOf({ ...options, ...(hostname === undefined ? {} : { hostname }) });
     const counts = await session.ask("envoy-counts", input);
-    const { total, status, drift, reachability, bolts } = counts;
+    const { total, status, drift, reachability, policyState, bolts } = counts;
     const facts = [
       ["total", countText(total, "envoy")],
       ["status", lineOf(status)],
       ["drift", lineOf(drift)],
       ["reachability", lineOf(reachability)],
+      ["policy", policyState === undefined ? "not known to this server" : lineOf(policyState)],
       ...sourceLines(bolts),
     ] as const;
     session.showFacts(facts, counts, `${total}`);

@@ -1,5 +1,5 @@
 /** Selects envoys: the options that filter them, the inputs that those turn into, and fetching all that match. */
-import { Option, type Command } from "commander";
+import { InvalidArgumentError, Option, type Command } from "commander";
 import type { EnvoyJson } from "../../../adapters/status/envoy-json.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
 import { envoyWords } from "../../admin-api/words.ts";
@@ -10,9 +10,13 @@ import type { Answer, Session } from "../session.ts";
 export interface FilterOptions {
   readonly bolt?: string;
   readonly hostname?: string;
-  readonly status?: EnvoyJson["status"];
-  readonly drift?: EnvoyJson["drift"];
-  readonly reachability?: EnvoyJson["reachability"];
+  /** These three have a word, or several with commas. */
+  readonly status?: string;
+  readonly drift?: string;
+  readonly reachability?: string;
+  readonly failing?: true;
+  readonly pending?: true;
+  readonly noPolicy?: true;
   readonly misplaced: boolean;
   readonly policy?: string;
   readonly at?: string;
@@ -28,24 +32,45 @@ export function filterOptions(command: Command): Command {
 
 /** Adds the filters on the current state of an envoy. */
 export function conditionOptions(command: Command): Command {
+  const noPolicy = new Option("--no-policy", "only envoys that no line of the policy matches");
+  // Commander would take it for the opposite of --policy.
+  noPolicy.negate = false;
   return command
-    .addOption(new Option("--status <status>", "only envoys with this status").choices(envoyWords.status))
-    .addOption(new Option("--drift <drift>", "only envoys with this drift").choices(envoyWords.drift))
-    .addOption(
-      new Option("--reachability <word>", "only envoys with this reachability").choices(envoyWords.reachability),
-    )
+    .addOption(wordsOption("--status <status>", "status", envoyWords.status))
+    .option("--failing", "only envoys that are failed or degraded")
+    .option("--pending", "only envoys that have not run what the policy gives them")
+    .addOption(noPolicy)
+    .addOption(wordsOption("--drift <drift>", "drift", envoyWords.drift))
+    .addOption(wordsOption("--reachability <word>", "reachability", envoyWords.reachability))
     .option("--misplaced", "only envoys that belong to another bolt", false)
     .option("--policy <version>", "only envoys whose last run had this version of the policy");
 }
 
+/** An option whose words add up, whether it is repeated or has them with commas. */
+function wordsOption(flags: string, what: string, words: readonly string[]): Option {
+  const option = new Option(flags, `only envoys with this ${what}; several add up`).choices(words);
+  return option.argParser((text: string, before: string | undefined) => {
+    if (!text.split(",").every((word) => words.includes(word)))
+      throw new InvalidArgumentError(`Allowed choices are ${words.join(", ")}.`);
+    return joined(before, text) ?? text;
+  });
+}
+
+/** The words of these texts, each once; null without any. */
+function joined(...texts: readonly (string | undefined)[]): string | null {
+  const words = new Set(texts.flatMap((text) => text?.split(",") ?? []));
+  return words.size === 0 ? null : [...words].join(",");
+}
+
 export function filterOf(options: FilterOptions): VerbInput<"envoy-counts"> {
-  const { bolt, hostname, status, drift, reachability, misplaced, policy, at } = options;
+  const { bolt, hostname, status, failing, pending, noPolicy, drift, reachability, misplaced, policy, at } = options;
   return {
     bolt: bolt ?? null,
     hostname: hostname ?? null,
-    status: status ?? null,
+    status: joined(status, failing && "failed,degraded"),
     drift: drift ?? null,
     reachability: reachability ?? null,
+    policyState: joined(pending && "pending", noPolicy && "no-policy"),
     misplaced: misplaced ? "true" : null,
     policy: policy ?? null,
     at: at ?? null,

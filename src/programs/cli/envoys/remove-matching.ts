@@ -61,7 +61,7 @@ export async function removeMatching(session: Session, options: RemovalOptions):
     throw new Refused({ code: "BAD_USAGE", message: "No envoy is named and no filter is given.", next });
   }
   const seenBefore = momentOf(options.since, session.host.nowMs());
-  if (seenBefore !== null && options.reachability === "online") {
+  if (seenBefore !== null && options.reachability?.includes("online") === true) {
     throw badUsage("An envoy that is online is not silent.", "online", "--since without --reachability online");
   }
   // Without a terminal and without --yes, this refuses before any request is sent.

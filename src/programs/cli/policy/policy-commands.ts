@@ -9,6 +9,7 @@ import { attachList, attachShow, unanswered, withExample } from "../actions.ts";
 import type { CliHost } from "../host.ts";
 import type { Answer, Session } from "../session.ts";
 import { addPublishCommands } from "./publish-commands.ts";
+import { appliedJson, appliedLines, askApplied, type AppliedJson } from "./applied.ts";
 import { addPull } from "./pull-command.ts";
 import { changesOf } from "./publish-output.ts";
 import { lackText, refusedAbove } from "../../../adapters/status/trouble-text.ts";
@@ -23,7 +24,7 @@ import {
 export interface Outputs {
   readonly "config status": Answer<"config-status"> & {
     readonly refused: Answer<"config-history">["versions"];
-  };
+  } & AppliedJson;
   readonly "config history": Answer<"config-history">;
   readonly "config diff": Answer<"config-diff">;
 }
@@ -34,7 +35,7 @@ type Serving = Answer<"config-status">["bolts"][number];
 export function addPolicyCommands(group: Command, host: CliHost): void {
   addPublishCommands(group, host);
   addPull(group, host);
-  const status = group.command("status").description("The version of the policy that each bolt serves.");
+  const status = group.command("status").description("The version of the policy that each bolt serves, and on how many machines it is applied.");
   withExample(status, "vigocli config status --watch");
   attachList(status, host, (session) => showStatus(session));
   const history = group.command("history").description("The versions that were published; which is live, and by whom.");
@@ -51,6 +52,7 @@ export function addPolicyCommands(group: Command, host: CliHost): void {
 async function showStatus(session: Session): Promise<void> {
   const { live, ahead, complete, bolts: unsorted } = await session.ask("config-status", {});
   const { versions } = await session.ask("config-history", {});
+  const counts = live === null ? null : await askApplied(session);
   const refused = refusedAbove(versions, live?.version ?? 0);
   const bolts = unsorted.toSorted((a, b) => compareText(a.name, b.name) || compareText(a.bolt, b.bolt));
   const isSame = ({ serves }: Serving): boolean =>
@@ -72,9 +74,10 @@ async function showStatus(session: Session): Promise<void> {
     { name: "ROW", of: ({ serves }) => shortId(serves?.row ?? null), wide: true },
     { name: "SERVES", of: says, tone: (one) => (says(one) === "live" ? "good" : "warning") },
   ];
-  const json = (rows: readonly Serving[]): unknown => ({ live, refused, ahead, bolts: rows, complete });
+  const json = (rows: readonly Serving[]): unknown => ({ live, refused, ahead, ...appliedJson(counts), bolts: rows, complete });
   const heading: readonly HeadingLine[] = [
     ["live", live === null ? "nothing was published" : `version ${live.version}, tree ${shortId(live.tree)}`],
+    ...appliedLines(counts),
     ...versions.flatMap(({ lacks }): HeadingLine[] => (lacks === undefined ? [] : [["files", lackText(lacks)]])),
     ...rivalLines(versions),
     ...aheadLines(ahead, live?.version ?? null),

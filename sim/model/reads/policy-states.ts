@@ -1,0 +1,53 @@
+/**
+ * P4 for policy states. By the policy of the bolt that answers, a machine has "no policy" if no line matches it, is
+ * "applied" if its last run had the catalog of its line, and is "pending" otherwise.
+ */
+import type { PolicyState } from "../../../src/core/fleet-model/policy-state.ts";
+import { catalogOf } from "../../../src/core/policy/live.ts";
+import type { Policy } from "../../../src/core/policy/policy.ts";
+import type { Resource } from "../../../src/core/policy/resource.ts";
+import { allEnvoys, type EnvoyReport } from "../../../src/core/protocol/envoys.ts";
+import type { SimProcess } from "../../world/process.ts";
+import type { Audit, Scene } from "../judge.ts";
+import { resourcesFor } from "../policy/catalog-twin.ts";
+import type { Reading } from "./readings.ts";
+
+const fingerprints = new WeakMap<readonly Resource[], string>();
+
+/** `ran`: the fingerprint of its last run, empty without one. Undefined where the policy or that run is not sure. */
+export function policyStateBy(
+  policy: Policy | null | undefined,
+  hostname: string,
+  ran: string | undefined,
+): PolicyState | undefined {
+  if (policy === undefined) return undefined;
+  if (policy === null) return ran === undefined ? undefined : ran === "" ? "no-policy" : "unknown";
+  const wanted = resourcesFor(policy, hostname);
+  if (wanted === null) return "no-policy";
+  if (ran === undefined) return undefined;
+  const fingerprint = fingerprints.get(wanted) ?? catalogOf(wanted).fingerprint;
+  fingerprints.set(wanted, fingerprint);
+  return ran === fingerprint ? "applied" : "pending";
+}
+
+export function judgePolicyState(scene: Scene, { server, policy }: Reading<unknown, unknown>, row: EnvoyReport): void {
+  const state = policyStateBy(policy, row.hostname, row.fingerprint);
+  if (state !== undefined && state !== row.policyState)
+    scene.fail("P4", server, `shows ${row.hostname} as ${row.policyState}, and it is ${state}`);
+}
+
+/** At rest, the status has the numbers that a count has. */
+export function judgeStatusCounts(scene: Scene, server: SimProcess, audit: Audit): void {
+  const request = { type: "envoy-counts", bolt: null, filter: allEnvoys, at: null } as const;
+  const before = audit.ask(server, request);
+  const answer = audit.ask(server, { type: "status" });
+  const after = audit.ask(server, request);
+  if (before?.type !== "envoy-counts" || after?.type !== "envoy-counts" || answer?.type !== "status") return;
+  const { machines, policy, moving } = answer.status;
+  if (policy === null || moving !== undefined || before.vector !== after.vector) return;
+  const { applied, pending, "no-policy": noPolicy } = after.policyState;
+  if (machines?.applied !== applied || machines.pending !== pending || machines.noPolicy !== noPolicy)
+    scene.fail("P4", server, "has other numbers of pending machines in its status than it counts");
+  else if (machines.noPolicyHostnames.length !== Math.min(3, noPolicy))
+    scene.fail("P4", server, "does not name the machines without a policy");
+}

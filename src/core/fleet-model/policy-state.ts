@@ -1,0 +1,124 @@
+/**
+ * Whether a machine has run what the policy gives it. An envoy's row has its hostname and the fingerprint of the catalog
+ * that it ran last, and every bolt has the policy. So every bolt can tell, and nothing more has to be sent.
+ *
+ * Looking a hostname up in the policy takes about a microsecond, too long to repeat for half a million rows. Chunks and
+ * trees never change, so what was found in each is kept for as long as the policy is served.
+ */
+import { lineCatalog, type LivePolicy } from "../policy/live.ts";
+import type { PolicyLine } from "../policy/policy.ts";
+import { isServedRow, type FleetRow } from "./fleet-row.ts";
+import type { Chunk, FleetTree } from "./fleet-tree.ts";
+
+/**
+ * `applied`: its last run, whatever the result, had the catalog that it should have. `pending`: it had another, or there
+ * was none. `no-policy`: no line matches its hostname. `unknown`: the bolt that answers cannot tell.
+ */
+export const policyStates = ["applied", "pending", "no-policy", "unknown"] as const;
+export type PolicyState = (typeof policyStates)[number];
+
+export type PolicyStateCounts = Readonly<Record<PolicyState, number>>;
+
+/** The served rows of a chunk with the same status, drift, reachability and policy state: the first, and how many. */
+export interface StateCount {
+  readonly row: FleetRow;
+  readonly policyState: PolicyState;
+  readonly count: number;
+}
+
+export interface ChunkStates {
+  readonly groups: readonly StateCount[];
+  /** The policy state of each row; null if that of the first group holds for all. */
+  readonly byPlace: readonly PolicyState[] | null;
+}
+
+/** The policy states of the rows under one policy. */
+export class PolicyStates {
+  /** For a bolt that has not worked out its policy's catalogs yet. */
+  static readonly unknown: PolicyStates = new PolicyStates(() => "unknown");
+  /** A machine that has made a run had a policy, so a bolt without any has merely not received it. */
+  static readonly unpublished: PolicyStates = new PolicyStates((row) => (row.lastRun === 0 ? "no-policy" : "unknown"));
+
+  readonly ofRow: (row: FleetRow) => PolicyState;
+  readonly #chunks = new WeakMap<Chunk, ChunkStates>();
+  readonly #trees = new WeakMap<FleetTree, PolicyStateCounts>();
+
+  constructor(ofRow: (row: FleetRow) => PolicyState) {
+    this.ofRow = ofRow;
+  }
+
+  ofChunk(chunk: Chunk): ChunkStates {
+    const known = this.#chunks.get(chunk);
+    if (known !== undefined) return known;
+    const byPlace = chunk.rows.map(this.ofRow);
+    const groups: { readonly row: FleetRow; readonly policyState: PolicyState; count: number }[] = [];
+    for (const [place, row] of chunk.rows.entries()) {
+      if (!isServedRow(row)) continue;
+      const policyState = byPlace[place] ?? "unknown";
+      const same = groups.find((group) => group.policyState === policyState && isSameState(group.row, row));
+      if (same === undefined) groups.push({ row, policyState, count: 1 });
+      else same.count++;
+    }
+    const states = { groups, byPlace: byPlace.every((one) => one === groups[0]?.policyState) ? null : byPlace };
+    this.#chunks.set(chunk, states);
+    return states;
+  }
+
+  /** The numbers of the served envoys of a fleet. */
+  ofTree(tree: FleetTree): PolicyStateCounts {
+    const known = this.#trees.get(tree);
+    if (known !== undefined) return known;
+    const counts = { applied: 0, pending: 0, "no-policy": 0, unknown: 0 };
+    for (const chunk of tree.chunks)
+      for (const { policyState, count } of this.ofChunk(chunk).groups) counts[policyState] += count;
+    this.#trees.set(tree, counts);
+    return counts;
+  }
+}
+
+function isSameState(a: FleetRow, b: FleetRow): boolean {
+  return a.status === b.status && a.drift === b.drift && a.reachability === b.reachability;
+}
+
+/** The catalog of all lines with the same crates and variables. */
+export interface WantedCatalog {
+  /** The number of its resources, which is what its fingerprint costs. */
+  readonly resources: number;
+  /** Computed on first use. */
+  readonly fingerprint: () => string;
+}
+
+/** What a policy wants of all machines. */
+export interface Wanted {
+  readonly catalogs: readonly WantedCatalog[];
+  readonly states: PolicyStates;
+}
+
+const wantedByPolicy = new WeakMap<LivePolicy, Wanted>();
+
+/** The same object for each call with one policy. */
+export function wantedBy(live: LivePolicy): Wanted {
+  const known = wantedByPolicy.get(live);
+  if (known !== undefined) return known;
+  const sizes = new Map(live.policy.crates.map(({ name, resources }) => [name, resources.length]));
+  const byContent = new Map<string, WantedCatalog>();
+  const byLine = new Map<PolicyLine | undefined, WantedCatalog>();
+  for (const line of live.policy.lines) {
+    const content = JSON.stringify([line.crates, line.variables]);
+    let fingerprint: string | undefined;
+    const catalog = byContent.get(content) ?? {
+      resources: line.crates.reduce((sum, name) => sum + (sizes.get(name) ?? 0), 0),
+      fingerprint: () => (fingerprint ??= lineCatalog(live.policy, line).fingerprint),
+    };
+    byContent.set(content, catalog);
+    byLine.set(line, catalog);
+  }
+  const states = new PolicyStates(({ hostname, fingerprint }) => {
+    const catalog = byLine.get(live.lineFor(hostname));
+    if (catalog === undefined) return "no-policy";
+    return catalog.fingerprint() === fingerprint ? "applied" : "pending";
+  });
+  const wanted = { catalogs: [...byContent.values()], states };
+  wantedByPolicy.set(live, wanted);
+  return wanted;
+}

@@ -1,0 +1,120 @@
+/**
+ * Keeps the policy states of all envoys ready (QU-14), and counts them for the status. After a publish a bolt needs the
+ * fingerprint of every catalog, and has to look up every hostname. A small spanner does that at once. A large one takes
+ * many steps, between which check-ins are answered, and until the last of them every state is `unknown`.
+ */
+import { FleetTree } from "../../fleet-model/fleet-tree.ts";
+import { isServedRow, type FleetRow } from "../../fleet-model/fleet-row.ts";
+import { PolicyStates, wantedBy } from "../../fleet-model/policy-state.ts";
+import type { BoltId, EnvoyId } from "../../kernel/id.ts";
+import type { MachineCounts } from "../../protocol/status.ts";
+import { nameOf } from "../../roster/names.ts";
+import type { World } from "../context.ts";
+import { heldFleet } from "./replicas.ts";
+import { queryLimits, type QueryRoom } from "./state.ts";
+import { takenOverFrom } from "./taken-over.ts";
+
+/** What a resource of a catalog and a row take of the budget of a step. */
+const costs = { resource: 10, row: 4 } as const;
+/** The status names so many machines without a policy. */
+const namedMax = 3;
+
+export function policyStatesOf({ preparing }: QueryRoom, { policy }: World): PolicyStates {
+  if (policy === null) return PolicyStates.unpublished;
+  return preparing === null ? wantedBy(policy).states : PolicyStates.unknown;
+}
+
+/** Called at the start, and for each new policy. */
+export function startPreparing(room: QueryRoom, world: World): void {
+  room.preparing = { catalogs: 0, chunks: 0 };
+  continuePreparing(room, world);
+}
+
+/** Does the work of one step: first catalogs, then the chunks of all fleets. */
+export function continuePreparing(room: QueryRoom, world: World): void {
+  const { preparing } = room;
+  room.preparing = null;
+  if (preparing === null || world.policy === null) return;
+  const { catalogs, states } = wantedBy(world.policy);
+  const done = { ...preparing };
+  let left = queryLimits.budget;
+  for (const catalog of catalogs.slice(done.catalogs)) {
+    if (left <= 0) break;
+    catalog.fingerprint();
+    left -= costs.resource * (1 + catalog.resources);
+    done.catalogs++;
+  }
+  const chunks = world.roster.view().members.flatMap(({ id }) => heldFleet(room, id, world)?.tree.chunks ?? []);
+  for (const chunk of chunks.slice(done.chunks)) {
+    if (left <= 0) break;
+    states.ofChunk(chunk);
+    left -= costs.row * chunk.rows.length;
+    done.chunks++;
+  }
+  if (done.catalogs < catalogs.length || done.chunks < chunks.length) room.preparing = done;
+}
+
+type Fleets = ReadonlyMap<BoltId, FleetTree>;
+type Counted = Omit<MachineCounts, "uncounted">;
+
+/** Counts machines for the status, which is read far more often than fleets change. It holds no state of the bolt. */
+export class MachineCounter {
+  #last: { readonly from: readonly unknown[]; readonly counted: Counted } | null = null;
+
+  /** Undefined without a policy, and while its states are unknown. */
+  count(room: QueryRoom, world: World): MachineCounts | undefined {
+    const { self, policy, roster } = world;
+    if (self === null || policy === null || room.preparing !== null) return undefined;
+    const { members, fenced } = roster.view();
+    const fleets = new Map([[self, room.ownFleet.last?.tree ?? FleetTree.empty]]);
+    const uncounted: string[] = [];
+    for (const { id } of members) {
+      if (id === self) continue;
+      const tree = room.replicas.get(id)?.history.tree;
+      if (tree === undefined) uncounted.push(nameOf(world, id));
+      else fleets.set(id, tree);
+    }
+    const dead = [...fenced.keys()].filter((bolt) => bolt !== self);
+    const from = [policy, ...dead, ...fleets.keys(), ...fleets.values()];
+    if (this.#last?.from.length !== from.length || this.#last.from.some((one, at) => one !== from[at]))
+      this.#last = { from, counted: countMachines(fleets, self, dead, wantedBy(policy).states) };
+    return { ...this.#last.counted, uncounted };
+  }
+}
+
+function countMachines(fleets: Fleets, self: BoltId, dead: readonly BoltId[], states: PolicyStates): Counted {
+  const takenOver = dead.length === 0 ? undefined : takenOverFrom(dead, fleets);
+  const sums = { applied: 0, pending: 0, "no-policy": 0 };
+  const hostnames: string[] = [];
+  for (const [bolt, whole] of fleets) {
+    const tree = without(whole, takenOver?.get(bolt));
+    const counts = states.ofTree(tree);
+    for (const state of ["applied", "pending", "no-policy"] as const) sums[state] += counts[state];
+    if (counts["no-policy"] > 0) hostnames.push(...firstUnmatched(tree, states).map(({ hostname }) => hostname));
+  }
+  const { applied, pending, "no-policy": noPolicy } = sums;
+  const own = states.ofTree(fleets.get(self) ?? FleetTree.empty);
+  return {
+    total: applied + pending + noPolicy,
+    applied,
+    pending,
+    noPolicy,
+    noPolicyHostnames: hostnames.sort().slice(0, namedMax),
+    here: { pending: own.pending, noPolicy: own["no-policy"] },
+  };
+}
+
+function without(tree: FleetTree, envoys: ReadonlyMap<EnvoyId, BoltId> | undefined): FleetTree {
+  if (envoys === undefined || envoys.size === 0) return tree;
+  return tree.with([...tree.rows()].flatMap((before) => (envoys.has(before.envoy) ? { before, after: null } : [])));
+}
+
+function firstUnmatched({ chunks }: FleetTree, states: PolicyStates): readonly FleetRow[] {
+  const found: FleetRow[] = [];
+  for (const chunk of chunks) {
+    if (found.length >= namedMax) break;
+    if (states.ofChunk(chunk).groups.some(({ policyState }) => policyState === "no-policy"))
+      found.push(...chunk.rows.filter((row) => isServedRow(row) && states.ofRow(row) === "no-policy"));
+  }
+  return found.slice(0, namedMax);
+}
