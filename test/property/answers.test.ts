@@ -20,7 +20,8 @@ const questions: fc.Arbitrary<Partial<ListOrder>> = fc.record({
   limit: fc.integer({ min: 1, max: 130 }),
   filter: fc.record({
     hostname: fc.constantFrom(null, "*1*", "web*", "db7.b3.example.com"),
-    status: fc.constant(null),
+    status: fc.constantFrom(null, ["no-data", "failed"] as const),
+    policyState: fc.constantFrom(null, "no-policy"),
     drift: fc.constant(null),
     reachability: fc.constantFrom(null, "online", "offline"),
     misplaced: fc.constantFrom(null, false, true),

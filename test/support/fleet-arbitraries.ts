@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { fleetRow, reachabilities, type FleetKey, type FleetRow } from "../../src/core/fleet-model/fleet-row.ts";
 import { diffRows, type RowPatch } from "../../src/core/fleet-model/fleet-patch.ts";
 import type { FleetVersion } from "../../src/core/fleet-model/fleet-history.ts";
+import { policyStates } from "../../src/core/fleet-model/policy-state.ts";
 import { placedByAll } from "../../src/core/fleet-model/record.ts";
 import { drifts, statuses } from "../../src/core/fleet-model/run-codec.ts";
 import { toHex } from "../../src/core/kernel/hex.ts";
@@ -67,7 +68,8 @@ const groups = [
 export const envoyQuery: fc.Arbitrary<EnvoyQuery> = fc.record({
   filter: fc.record({
     hostname: fc.option(text),
-    status: fc.option(fc.constantFrom(...statuses)),
+    status: fc.option(fc.oneof(fc.constantFrom(...statuses), fc.subarray([...statuses], { minLength: 1 }))),
+    policyState: fc.option(fc.subarray([...policyStates], { minLength: 1 })),
     misplaced: fc.option(flag),
     drift: fc.option(fc.constantFrom(...drifts)),
     reachability: fc.option(fc.constantFrom(...reachabilities)),

@@ -70,7 +70,10 @@ export function standingIn(evidence: Evidence, machine: Machine, { known, toUs }
 
 function factsIn({ policy }: View, standing: Standing): Facts {
   const { stay, run } = standing;
-  return { ...factsOf(standing), policyState: policyStateBy(policy, stay.hostname, run === null ? "" : run?.fingerprint) };
+  return {
+    ...factsOf(standing),
+    policyState: policyStateBy(policy, stay.hostname, run === null ? "" : run?.fingerprint),
+  };
 }
 
 /** Whether no other bolt of the view can have a row of this machine. */
@@ -363,7 +366,9 @@ function judgeCounts(
   for (const reachability of ["online", "offline"] as const) judge(answer.reachability[reachability], { reachability });
   for (const policyState of policyStates) judge(answer.policyState[policyState], { policyState });
   for (const field of ["status", "drift", "reachability", "policyState"] as const) {
-    const chosen = Object.entries(answer[field]).filter(([value]) => [request.filter[field] ?? value].flat().includes(value));
+    const chosen = Object.entries(answer[field]).filter(([value]) =>
+      [request.filter[field] ?? value].flat().includes(value),
+    );
     if (chosen.reduce((sum, [, count]) => sum + count, 0) !== answer.total)
       evidence.scene.fail("P5", view.server, `counts by ${field} do not add up to the total`);
   }

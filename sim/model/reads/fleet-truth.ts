@@ -139,12 +139,25 @@ export type Facts = { readonly [Field in Exclude<keyof EnvoyFilter, "hostname">]
 
 export function factsOf({ stay, run, status, drift, reachability }: Standing): Facts {
   const policyVersion = run === null ? 0 : run?.policyVersion;
-  return { hostname: stay.hostname, status, drift, reachability, policyVersion, misplaced: undefined, policyState: undefined };
+  return {
+    hostname: stay.hostname,
+    status,
+    drift,
+    reachability,
+    policyVersion,
+    misplaced: undefined,
+    policyState: undefined,
+  };
 }
 
 export function fitsFilter(filter: EnvoyFilter, facts: Facts): boolean | undefined {
-  const verdicts = (["status", "drift", "reachability", "policyState", "policyVersion", "misplaced"] as const).map((field) =>
-    filter[field] === null ? true : facts[field] === undefined ? undefined : [filter[field]].flat().includes(facts[field]),
+  const verdicts = (["status", "drift", "reachability", "policyState", "policyVersion", "misplaced"] as const).map(
+    (field) =>
+      filter[field] === null
+        ? true
+        : facts[field] === undefined
+          ? undefined
+          : [filter[field]].flat().includes(facts[field]),
   );
   verdicts.push(filter.hostname === null || fitsPattern(filter.hostname, facts.hostname));
   return verdicts.includes(false) ? false : verdicts.includes(undefined) ? undefined : true;

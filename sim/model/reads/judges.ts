@@ -120,6 +120,17 @@ function beginReading(
         return status?.phase === "member" && status.digest === server.status()?.digest;
       });
     const policy = served === server.bolt()?.policy ? served && served.policy : undefined;
-    return { server, request, answer, fromUs, toUs: world.loop.nowUs, members, silent, downSinceUs, areAllThere, policy };
+    return {
+      server,
+      request,
+      answer,
+      fromUs,
+      toUs: world.loop.nowUs,
+      members,
+      silent,
+      downSinceUs,
+      areAllThere,
+      policy,
+    };
   };
 }

@@ -43,7 +43,10 @@ export function askLastQuestions(scene: Scene, server: SimProcess, turn: number,
   };
   const rows = list(allEnvoys, turn % 7 < 3 ? "fanout" : "local");
   const policyState = turn % 3 === 0 ? "applied" : (["pending", "no-policy"] as const);
-  list({ ...allEnvoys, policyState, status: turn % 4 === 0 ? ["converged", "degraded"] : null }, turn % 2 === 0 ? "fanout" : "local");
+  list(
+    { ...allEnvoys, policyState, status: turn % 4 === 0 ? ["converged", "degraded"] : null },
+    turn % 2 === 0 ? "fanout" : "local",
+  );
   list(allEnvoys, "local", turn % (rows.length + 1));
   ask({ type: "envoy-counts", bolt: null, filter: allEnvoys, at: null });
   const row = rows[turn % rows.length];

@@ -9,6 +9,12 @@ import { ageColumn } from "./moments.ts";
 /** For an unknown agent version: its bolt did not answer, or is too old to report it. */
 const notKnown = "?";
 
+const remarkColumn: Column<EnvoyJson> = {
+  name: "REMARK",
+  of: (envoy) => remarkOf(envoy, false),
+  tone: (envoy) => (lacksPolicy(envoy) ? "warning" : undefined),
+};
+
 const rowColumns: readonly Column<EnvoyJson>[] = [
   { name: "HOSTNAME", of: ({ hostname }) => hostname },
   { name: "BOLT", of: ({ boltName }) => boltName },
@@ -16,7 +22,7 @@ const rowColumns: readonly Column<EnvoyJson>[] = [
   { name: "DRIFT", of: ({ drift }) => drift, tone: ({ drift }) => (drift === "none" ? undefined : "warning") },
   { name: "REACHABILITY", of: ({ reachability }) => reachability, tone: reachabilityTone },
   ageColumn("LAST RUN", ({ lastRunMs }) => (lastRunMs === 0 ? null : lastRunMs)),
-  { name: "REMARK", of: remarkOf, tone: (one) => (lacksPolicy(one) ? "warning" : undefined) },
+  remarkColumn,
   { name: "KEY", wide: true, of: ({ envoy }) => shortId(envoy) },
   { name: "POLICY", wide: true, of: ({ policyVersion }) => (policyVersion === 0 ? "-" : String(policyVersion)) },
   { name: "RUN", wide: true, of: ({ lastRun }) => (lastRun === 0 ? "-" : String(lastRun)) },
@@ -36,18 +42,20 @@ export function envoyColumns(
 ): readonly Column<EnvoyJson>[] {
   const seen = ageColumn<EnvoyJson>("LAST SEEN", ({ envoy }) => lastSeen[envoy] ?? null, notKnown);
   if (!isForPeople) return [...rowColumns, { ...seen, wide: true }];
-  return rowColumns.flatMap((column) => (column.name === "LAST RUN" ? [column, seen] : [column]));
+  const remark = { ...remarkColumn, of: (envoy: EnvoyJson) => remarkOf(envoy, true) };
+  return rowColumns.flatMap((column) => (column === remarkColumn ? [seen, remark] : [column]));
 }
 
-function remarkOf({ misplaced, agent, duplicate, moving, policyState }: EnvoyJson): string {
+/** For scripts, the policy state adds no blank, which would shift the later columns. */
+function remarkOf({ misplaced, agent, duplicate, moving, policyState }: EnvoyJson, isForPeople: boolean): string {
   const remarks = [
     ...(moving ? ["moving"] : misplaced ? ["misplaced"] : []),
     ...(agent?.isTooOld === true ? ["agent too old"] : []),
   ];
-  const ofPolicy = policyState === undefined ? null : policyRemarks[policyState];
-  if (ofPolicy !== null && moving === undefined) remarks.push(ofPolicy);
   if (duplicate !== undefined) remarks.push(`duplicate (${duplicate.addresses.join(" and ")})`);
-  return remarks.length === 0 ? "-" : remarks.join(", ");
+  const ofPolicy = policyState === undefined || moving !== undefined ? null : policyRemarks[policyState];
+  const parts = [remarks.join(", "), isForPeople ? ofPolicy : ofPolicy?.replaceAll(" ", "-")];
+  return parts.filter(Boolean).join(isForPeople ? ", " : ",") || "-";
 }
 
 /** The bolt of an envoy, or the two that it is between. */

@@ -56,7 +56,12 @@ function withRemarks(given: AdminAnswer, world: World): AdminAnswer {
   return given.type === "envoy" ? { ...given, envoy: marked(given.envoy, given.seenMs) } : given;
 }
 
-function answerOf(pending: PendingQuery, answerSources: AnswerSources, states: PolicyStates, world: World): AdminAnswer {
+function answerOf(
+  pending: PendingQuery,
+  answerSources: AnswerSources,
+  states: PolicyStates,
+  world: World,
+): AdminAnswer {
   const { request, parts } = pending;
   if (request.type === "page") return pageAnswer(pending, request.query, answerSources, states, world);
   if (request.type === "envoy") return envoyAnswer(parts, request.text, answerSources, states, world);
@@ -96,14 +101,26 @@ function pageAnswer(
     return seenMs === undefined ? [] : [[envoy, seenMs] as const];
   });
   const known = { ...(agents.size > 0 && { agents }), ...(seen.length > 0 && { lastSeen: Object.fromEntries(seen) }) };
-  return { type: "envoys", envoys: rows.map((one) => reportOf(one, states, world)), ...known, next: cursor, ...answerSources };
+  return {
+    type: "envoys",
+    envoys: rows.map((one) => reportOf(one, states, world)),
+    ...known,
+    next: cursor,
+    ...answerSources,
+  };
 }
 
 /**
  * The answer for one envoy. If several bolts list the same key, the row with the highest placement counts. If the text
  * fits no key or several, the answer is a refusal.
  */
-function envoyAnswer(parts: readonly Part[], text: string, answerSources: AnswerSources, states: PolicyStates, world: World): AdminAnswer {
+function envoyAnswer(
+  parts: readonly Part[],
+  text: string,
+  answerSources: AnswerSources,
+  states: PolicyStates,
+  world: World,
+): AdminAnswer {
   const best = new Map<string, SourcedRow & { readonly detail: EnvoyDetail }>();
   for (const { source, found } of parts) {
     for (const detail of found) {

@@ -89,7 +89,12 @@ export function isMisplaced(row: FleetRow, bolt: BoltId, routing: Routing): bool
 }
 
 /** Compiles a filter for the rows of that bolt. */
-export function rowMatcher(filter: EnvoyFilter, bolt: BoltId, routing: Routing, states: PolicyStates = PolicyStates.unknown): RowMatcher {
+export function rowMatcher(
+  filter: EnvoyFilter,
+  bolt: BoltId,
+  routing: Routing,
+  states: PolicyStates = PolicyStates.unknown,
+): RowMatcher {
   const { status, drift, reachability, policyState, policyVersion, misplaced: requiresMisplaced } = filter;
   const pattern = filter.hostname === null ? null : parsePattern(filter.hostname);
   const glob = pattern?.ok === true ? pattern.value : null;
@@ -106,7 +111,8 @@ export function rowMatcher(filter: EnvoyFilter, bolt: BoltId, routing: Routing, 
   // match than any other, and routing a hostname to see whether it is misplaced costs most.
   const globCost = glob === null ? 0 : glob.pieces === null ? 8 : 2;
   const parts = glob === null ? [] : (glob.pieces ?? [glob.prefix, glob.suffix]).filter((part) => part !== "");
-  const excludes = (chunk: Chunk): boolean => parts.some((part) => !chunk.hasInHostname(part)) ||
+  const excludes = (chunk: Chunk): boolean =>
+    parts.some((part) => !chunk.hasInHostname(part)) ||
     (policyState !== null && !states.ofChunk(chunk).groups.some((group) => isAmong(group.policyState, policyState)));
   const isByState = glob === null && policyVersion === null && requiresMisplaced === null;
   const cost = 1 + globCost + (policyState === null ? 0 : 4) + (requiresMisplaced === null ? 0 : 30);

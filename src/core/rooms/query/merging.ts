@@ -38,7 +38,11 @@ interface Head extends SourcedRow {
  * Merges sorted pages by always taking the first of their next rows. A row is skipped if it repeats the one before, or
  * if another bolt has the envoy, or has removed it, with a higher placement. So is one that `isWanted` rules out.
  */
-export function mergePages(pages: ReadonlyMap<BoltId, EnvoyPage>, { sort, descending, limit }: PageOrder, isWanted: (row: FleetRow) => boolean = () => true): Merged {
+export function mergePages(
+  pages: ReadonlyMap<BoltId, EnvoyPage>,
+  { sort, descending, limit }: PageOrder,
+  isWanted: (row: FleetRow) => boolean = () => true,
+): Merged {
   const headOf = (bolt: BoltId, rows: readonly FleetRow[], at: number): Head[] => {
     const row = rows[at];
     return row === undefined ? [] : [{ row, bolt, position: positionOf(row, sort), rows, at }];

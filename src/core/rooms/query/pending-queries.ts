@@ -274,7 +274,13 @@ function scanFleet(room: QueryRoom, pending: PendingQuery, scan: LocalScan, budg
     return 1 + cost;
   }
   const { query } = pending.request;
-  const { progress, cost } = continueScan(scan.progress, tree, query, matcherOf(room, query.filter, fleet, world), budget);
+  const { progress, cost } = continueScan(
+    scan.progress,
+    tree,
+    query,
+    matcherOf(room, query.filter, fleet, world),
+    budget,
+  );
   scan.progress = progress;
   if (!progress.isDone) return cost;
   pending.scans.shift();

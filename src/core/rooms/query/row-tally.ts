@@ -86,11 +86,13 @@ export function continueTally(
     const common = alike[0]?.policyState ?? "unknown";
     let place = 0;
     // If only the state matters, one sample row stands for all rows of the chunk that have its state.
-    if (isByState && isGroupedByState) for (const { row, policyState, count } of alike) take(row, 0, policyState, count);
-    else for (const row of rows) {
- take(row, place, byPlace?.[place] ?? common, 1);
- place++;
-}
+    if (isByState && isGroupedByState)
+      for (const { row, policyState, count } of alike) take(row, 0, policyState, count);
+    else
+      for (const row of rows) {
+        take(row, place, byPlace?.[place] ?? common, 1);
+        place++;
+      }
   }
   addRun();
   for (let slot = 0; slot < slots; slot++) flushSlot(slot);

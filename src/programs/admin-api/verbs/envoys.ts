@@ -28,7 +28,9 @@ function anyOf<const Word extends string>(words: readonly Word[]) {
     .pipe(z.array(word));
   const error = `This is one of ${words.join(", ")}, or several with commas.`;
   const several = z.union([joined, z.array(word).min(1).max(16)]).transform((given) => [...new Set(given)]);
-  return maybe(z.union([word, several], { error })).describe("One word, or several with commas, of which any may match.");
+  return maybe(z.union([word, several], { error })).describe(
+    "One word, or several with commas, of which any may match.",
+  );
 }
 
 const filters = {
@@ -78,8 +80,7 @@ export const envoyVerbs = {
   "envoy-counts": verb({
     route: "GET /envoys/counts",
     role: "viewer",
-    about:
-      "How many envoys match, by this bolt's copies. Each breakdown ignores its own filter.",
+    about: "How many envoys match, by this bolt's copies. Each breakdown ignores its own filter.",
     input: countsInput,
     output: answer("envoy-counts", {
       total: z.number().describe("With all filters."),

@@ -35,7 +35,10 @@ export function appliedLines(counts: Counts): readonly HeadingLine[] {
     ...(policyState["no-policy"] > 0 ? ["--no-policy"] : []),
   ];
   return [
-    ["fleet", `${appliedText(policyState)}${filters.length === 0 ? "" : ` (vigocli envoys list ${filters.join(" ")})`}`],
+    [
+      "fleet",
+      `${appliedText(policyState)}${filters.length === 0 ? "" : ` (vigocli envoys list ${filters.join(" ")})`}`,
+    ],
     ...(failing === 0 ? [] : [["failing", `${failing} (vigocli envoys list --failing)`] as const]),
     ...sourceLines(bolts),
   ];

@@ -35,7 +35,9 @@ type Serving = Answer<"config-status">["bolts"][number];
 export function addPolicyCommands(group: Command, host: CliHost): void {
   addPublishCommands(group, host);
   addPull(group, host);
-  const status = group.command("status").description("The version of the policy that each bolt serves, and on how many machines it is applied.");
+  const status = group
+    .command("status")
+    .description("The version of the policy that each bolt serves, and on how many machines it is applied.");
   withExample(status, "vigocli config status --watch");
   attachList(status, host, (session) => showStatus(session));
   const history = group.command("history").description("The versions that were published; which is live, and by whom.");
@@ -74,7 +76,14 @@ async function showStatus(session: Session): Promise<void> {
     { name: "ROW", of: ({ serves }) => shortId(serves?.row ?? null), wide: true },
     { name: "SERVES", of: says, tone: (one) => (says(one) === "live" ? "good" : "warning") },
   ];
-  const json = (rows: readonly Serving[]): unknown => ({ live, refused, ahead, ...appliedJson(counts), bolts: rows, complete });
+  const json = (rows: readonly Serving[]): unknown => ({
+    live,
+    refused,
+    ahead,
+    ...appliedJson(counts),
+    bolts: rows,
+    complete,
+  });
   const heading: readonly HeadingLine[] = [
     ["live", live === null ? "nothing was published" : `version ${live.version}, tree ${shortId(live.tree)}`],
     ...appliedLines(counts),

@@ -65,9 +65,10 @@ test("envoys count shows the total and each axis, and sends the filters of a lis
     "status: 0 no-data, 2 converged, 0 degraded, 1 failed",
     "drift: 3 none, 0 changed, 0 diverged",
     "reachability: 2 online, 1 offline",
+    "policy: 2 applied, 1 pending, 0 no-policy, 0 unknown",
     "",
   ]);
-  const none = { bolt: null, drift: null, reachability: null, at: null };
+  const none = { bolt: null, drift: null, reachability: null, policyState: null, at: null };
   const input = { ...none, hostname: "web-*", status: "failed", misplaced: "true", policy: "3" };
   expect(asked).toEqual([{ verb: "envoy-counts", input }]);
   expect(JSON.parse((await runAt("envoys count -o json", () => counts())).out)).toMatchObject(envoyCounts);
@@ -211,6 +212,7 @@ test("what is typed is what is asked; the bolt puts envoys in order", async () =
         status: "failed",
         drift: null,
         reachability: null,
+        policyState: null,
         misplaced: "true",
         policy: "3",
         sort: "last-run",

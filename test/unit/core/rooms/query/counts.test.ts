@@ -24,6 +24,7 @@ const words = {
   status: ["no-data", "converged", "degraded", "failed"],
   drift: ["none", "changed", "diverged"],
   reachability: ["online", "offline"],
+  policyState: ["applied", "pending", "no-policy", "unknown"],
 } as const;
 
 function countsOf(
@@ -46,7 +47,12 @@ function listed(verdict: Verdict, on: string, filter: Partial<EnvoyFilter>): Omi
   const axis = (name: keyof typeof words): Record<string, number> =>
     Object.fromEntries(words[name].map((word) => [word, of({ [name]: word })]));
   const { complete, vector, bolts } = listOf(verdict, on, { readPreference: local });
-  const axes = { status: axis("status"), drift: axis("drift"), reachability: axis("reachability") };
+  const axes = {
+    status: axis("status"),
+    drift: axis("drift"),
+    reachability: axis("reachability"),
+    policyState: axis("policyState"),
+  };
   return { total: of({}), ...axes, complete, vector, bolts } as Omit<Counts, "type">;
 }
 
@@ -70,7 +76,7 @@ test("counts are those of the lists that each choice in an axis would give, at e
   const verdict = mixed();
   const filters: Partial<EnvoyFilter>[] = [
     {},
-    { status: "failed" },
+    { status: ["failed", "degraded"] },
     { status: "converged", drift: "changed" },
     { hostname: "app*", reachability: "online" },
     { misplaced: false, policyVersion: 1 },
