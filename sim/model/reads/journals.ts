@@ -385,6 +385,15 @@ export class JournalJudge {
   }
 }
 
+/** The orders that a search for another verb finds too, by the manual of the audit log. */
+const alsoFound: Readonly<Record<string, readonly string[]>> = {
+  drain: ["takeover"],
+  remove: ["remove-signed"],
+  push: ["envoys-push", "bolt-push"],
+  publish: ["config-publish"],
+  rollback: ["config-rollback"],
+};
+
 function fitsRequest(
   { kind, verb, actor, result, sinceMs, beforeMs }: JournalListRequest,
   entry: JournalEntry,
@@ -395,7 +404,7 @@ function fitsRequest(
     isInTime &&
     isOfActor &&
     (kind ?? entry.kind) === entry.kind &&
-    (verb ?? entry.verb) === entry.verb &&
+    (verb === null || verb === entry.verb || (alsoFound[verb] ?? []).includes(entry.verb)) &&
     (result ?? entry.result) === entry.result
   );
 }

@@ -17,14 +17,15 @@ interface Found {
 }
 
 export function loadJournal(connection: Connection, query: JournalQuery): JournalPage {
-  const { isForward, after, sinceMs, beforeMs, containing, limit } = query;
+  const { isForward, after, sinceMs, beforeMs, containing, anyOf = [], limit } = query;
   const end = Number.MAX_SAFE_INTEGER;
+  const hasOne = anyOf.map(() => "instr(lower(text), ?) > 0").join(" OR ") || "1";
   const sql = `SELECT seq, wall_ms AS wallMs, substr(text, 1, ${journalLimits.text}) AS text, hash FROM journal
     WHERE seq > ? AND seq < ? AND wall_ms >= ? AND wall_ms < ? ${"AND instr(text, ?) > 0 ".repeat(containing.length)}
-    ORDER BY seq ${isForward ? "ASC" : "DESC"} LIMIT ?`;
+    AND (${hasOne}) ORDER BY seq ${isForward ? "ASC" : "DESC"} LIMIT ?`;
   const range = isForward ? [after ?? 0, end] : [0, after ?? end];
   const most = Math.min(limit, journalLimits.page) + 1;
-  const found = connection.prepare(sql).all(...range, sinceMs ?? 0, beforeMs ?? end, ...containing, most);
+  const found = connection.prepare(sql).all(...range, sinceMs ?? 0, beforeMs ?? end, ...containing, ...anyOf, most);
   return journalPage((found as Found[]).map(recordOf), query);
 }
 

@@ -18,13 +18,13 @@ export function journalPage(fitting: readonly JournalRecord[], { limit }: Journa
 }
 
 export function selectJournal(all: Iterable<JournalRecord>, query: JournalQuery): JournalPage {
-  const { after, sinceMs, beforeMs, containing } = query;
+  const { after, sinceMs, beforeMs, containing, anyOf = [] } = query;
   const sign = query.isForward ? 1 : -1;
   const fitting = [...all].filter(({ seq, wallMs, text }) => {
     const isInTime = wallMs >= (sinceMs ?? 0) && wallMs < (beforeMs ?? Infinity);
-    return (
-      isInTime && (after === null || sign * (seq - after) > 0) && containing.every((piece) => text.includes(piece))
-    );
+    const hasOne = anyOf.length === 0 || anyOf.some((piece) => text.toLowerCase().includes(piece));
+    const hasAll = containing.every((piece) => text.includes(piece));
+    return isInTime && (after === null || sign * (seq - after) > 0) && hasAll && hasOne;
   });
   return journalPage(
     fitting.sort((a, b) => sign * (a.seq - b.seq)),

@@ -5,6 +5,7 @@
 import type { BoltId } from "../kernel/id.ts";
 import type { Actor } from "./access.ts";
 import type { EnvoySource } from "./envoys.ts";
+import type { EnvoyMatch, SoughtEnvoy } from "./journal-search.ts";
 
 export const journalLimits = {
   /** Entries that a bolt keeps; each further one deletes the oldest. */
@@ -86,6 +87,8 @@ export interface JournalQuery {
   readonly beforeMs: number | null;
   /** Pieces that the text has to contain. */
   readonly containing: readonly string[];
+  /** Pieces in lower case, one of which the text has to contain, in any case. Earlier releases ignore them. */
+  readonly anyOf?: readonly string[] | undefined;
   readonly limit: number;
 }
 
@@ -129,6 +132,9 @@ export interface JournalListRequest extends Pick<JournalQuery, "isForward" | "si
   readonly verb: string | null;
   readonly result: string | null;
   readonly cursor: string | null;
+  /** Only entries about this machine, or about this bolt. A page may then be short although more follow. */
+  readonly envoy?: SoughtEnvoy | undefined;
+  readonly about?: string | undefined;
 }
 
 export type JournalRequest =
@@ -142,6 +148,10 @@ export interface EntryReport extends JournalEntry {
   readonly boltName: string;
   readonly viaName: string | null;
   readonly aboutName: string | null;
+  /** The bolts whose keys stand in its input or detail; absent without any. */
+  readonly names?: readonly { readonly key: string; readonly name: string }[];
+  /** Set in a search for a machine. */
+  readonly matchedBy?: EnvoyMatch;
   readonly hash: string;
   readonly text: string;
 }

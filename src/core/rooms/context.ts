@@ -271,6 +271,7 @@ export const noteTexts = {
   "recovery-replaced": "recovery-replaced",
   "envoy-unconfirmed": "envoy-unconfirmed",
   "envoy-of-former-bolt": "envoy-of-former-bolt",
+  "envoy-renamed": "envoy-renamed",
   "move-refused": "move-refused",
   jump: "jump",
   "policy-live": "policy-live",

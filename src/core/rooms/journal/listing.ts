@@ -5,7 +5,7 @@
 import { compareText } from "../../kernel/collections.ts";
 import { parseBoltId, type BoltId } from "../../kernel/id.ts";
 import type { EnvoySource } from "../../protocol/envoys.ts";
-import { entryOf, fieldText } from "../../protocol/journal-chain.ts";
+import { entryOf } from "../../protocol/journal-chain.ts";
 import type {
   EntryReport,
   JournalEntry,
@@ -16,13 +16,17 @@ import type {
 } from "../../protocol/journal.ts";
 import type { CallId, World } from "../context.ts";
 import { whyMissing, type MemberReply } from "../gather.ts";
+import { piecesFor, sought, withKeyOfSubject } from "./search.ts";
 import { askForPages, boltName, chosenBolts, keepsNoJournal, type JournalContext, type Listing } from "./state.ts";
 
 /** The page of one bolt, and how many of its records are in the answer. */
 type Part = Extract<JournalPeerReply, { type: "journal" }> & { readonly bolt: BoltId; taken: number };
 
-export function listEntries(call: CallId, request: JournalListRequest, ctx: JournalContext): void {
-  const { cursor, isForward, sinceMs, beforeMs, limit } = request;
+export function listEntries(call: CallId, given: JournalListRequest, ctx: JournalContext): void {
+  const resolved = withKeyOfSubject(given, ctx.world);
+  if (!resolved.ok) return ctx.refuse(call, resolved.refusal);
+  const request = resolved.value;
+  const { cursor, isForward, sinceMs, beforeMs } = request;
   const positions = cursor === null ? new Map<string, number>() : decodeCursor(cursor, isForward);
   if (positions === null) {
     const message = "This cursor is not valid for this order of entries.";
@@ -31,13 +35,9 @@ export function listEntries(call: CallId, request: JournalListRequest, ctx: Jour
   }
   const bolts = chosenBolts(request.bolt, ctx.world);
   if (!bolts.ok) return ctx.refuse(call, bolts.refusal);
-  const containing = (["kind", "verb", "result", "actor"] as const).flatMap((field) => {
-    const value = request[field];
-    return value === null ? [] : [fieldText(field === "actor" ? "name" : field, value)];
-  });
   const queryFor = (bolt: BoltId): JournalQuery => {
     const after = positions.get(prefixOf(bolt)) ?? null;
-    return { type: "journal", isForward, after, sinceMs, beforeMs, containing, limit };
+    return { type: "journal", isForward, after, sinceMs, beforeMs, ...piecesFor(bolt, request) };
   };
   askForPages(call, { bolts: bolts.value, request: queryFor }, { type: "list", request, positions }, ctx);
 }
@@ -78,7 +78,8 @@ function hasMore({ records, taken, more }: Part): boolean {
 /**
  * Merges the pages by time. Stops when the page of a bolt with more entries runs out: its next entry may come first.
  */
-function merge(parts: readonly Part[], { isForward, limit }: JournalListRequest, world: World): EntryReport[] {
+function merge(parts: readonly Part[], request: JournalListRequest, world: World): EntryReport[] {
+  const { isForward, limit } = request;
   const entries: EntryReport[] = [];
   const rank = ({ wallMs }: JournalRecord): number => (isForward ? wallMs : -wallMs);
   while (entries.length < limit) {
@@ -90,7 +91,8 @@ function merge(parts: readonly Part[], { isForward, limit }: JournalListRequest,
     }
     if (first === null) break;
     first.part.taken++;
-    entries.push(reportOf(first.record, first.part.bolt, world));
+    const entry = sought(reportOf(first.record, first.part.bolt, world), request, world);
+    if (entry !== null) entries.push(entry);
   }
   return entries;
 }

@@ -1,6 +1,7 @@
 /** The messages by which bolts read and witness each other's journals, and the actor of a relayed order. */
 import { roles, type Actor, type Role } from "../../protocol/access.ts";
 import { isMoment } from "../../protocol/journal-chain.ts";
+import { searchLimits } from "../../protocol/journal-search.ts";
 import {
   journalLimits,
   type JournalBreak,
@@ -9,7 +10,20 @@ import {
   type Testimony,
 } from "../../protocol/journal.ts";
 import { codec, named, type Codec, type MessageCodec } from "../codec.ts";
-import { checked, clamped, flag, hex, list, nullable, oneOf, same, text, uint32, uint64 } from "../fields.ts";
+import {
+  absentIfEmpty,
+  checked,
+  clamped,
+  flag,
+  hex,
+  list,
+  nullable,
+  oneOf,
+  same,
+  text,
+  uint32,
+  uint64,
+} from "../fields.ts";
 import * as wire from "../gen/spanner_pb.ts";
 import { boltId } from "./parts.ts";
 import type { Reply, Request } from "./peer-parts.ts";
@@ -43,6 +57,7 @@ export const query: Codec<Request<"journal">, wire.JournalQuery> = codec(wire.Jo
   sinceMs: bound,
   beforeMs: bound,
   containing: list(text(1_024), 8),
+  anyOf: absentIfEmpty(list(text(1_024), searchLimits.pieces), []),
   limit: clamped(uint32, 0, journalLimits.page),
 });
 

@@ -2,6 +2,7 @@
 import { z } from "zod";
 import { strings, type Json } from "../../../adapters/status/json.ts";
 import type { AdminRequest } from "../../../core/protocol/admin.ts";
+import { envoyMatches } from "../../../core/protocol/journal-search.ts";
 import { journalLimits } from "../../../core/protocol/journal.ts";
 import { actorSchema } from "../access/access-json.ts";
 import { answer, verb, type CoreAnswer } from "../verb.ts";
@@ -28,6 +29,11 @@ export const entrySchema = z
     about: z.string().nullable().describe("The bolt that an event is about."),
     aboutName: z.string().nullable(),
     detail: z.string(),
+    names: z
+      .array(z.object({ key: z.string(), name: z.string() }))
+      .exactOptional()
+      .describe("The bolts and machines whose keys stand in `input` or `detail`, by their present names."),
+    matchedBy: z.enum(envoyMatches).exactOptional().describe("In a search for a machine: how the entry concerns it."),
     previous: z.string(),
     hash: z.string().describe("SHA-256 of `text`."),
     text: z.string().describe("The entry as it is stored."),

@@ -14,6 +14,7 @@ import { required } from "../../../kernel/assert.ts";
 import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
 import type { Refusal } from "../../../kernel/refusal.ts";
 import { parseHostname } from "../../../pattern/hostname.ts";
+import { renameText } from "../../../protocol/journal-search.ts";
 import { nameOf } from "../../../roster/names.ts";
 import type { CallId, CallOutcome, Fact, World } from "../../context.ts";
 import { whyNoWrites } from "../../storage.ts";
@@ -99,13 +100,11 @@ function grantName(room: EnvoysRoom, call: CallId, rename: Rename, type: Enrollm
   if (refusal !== null) return ctx.respond(call, refusedReply(type, refusal));
   const { envoy, hostname, token, last: base } = rename;
   const self = required(ctx.world.self, "the owner of a hostname has no key");
-  const record = renamedRecord(
-    room.ledger.get(envoy)?.record,
-    { envoy, hostname, base },
-    enrollmentTokenId(token),
-    self,
-  );
+  const former = room.ledger.get(envoy)?.record;
+  const record = renamedRecord(former, { envoy, hostname, base }, enrollmentTokenId(token), self);
   writeRecord(room, record, true, { type, call }, ctx);
+  if (type === "enrolled" && former !== undefined)
+    ctx.note({ what: "envoy-renamed", detail: renameText(envoy, former.hostname, hostname) });
   logUse(room, token, record, ctx.world);
 }
 
@@ -129,6 +128,7 @@ export function onRelayedRename(
   if (!isSame || mustWait(room, envoy)) return refuse(refusals.busy);
   const state = { type: "moved", to, agent: "underway" } as const;
   writeRecord(room, { ...record, hostname, state }, true, { type: "enrolled", call }, ctx);
+  ctx.note({ what: "envoy-renamed", detail: renameText(envoy, record.hostname, hostname) });
 }
 
 /** Frees the old hostnames of envoys that left this bolt, and were renamed at another one. */

@@ -1,0 +1,116 @@
+/**
+ * Decides which entries a listing shows. Each bolt is asked for the entries whose text has certain pieces. That finds
+ * too many, and a bolt of an earlier release ignores `anyOf`, so the asking bolt looks at each entry once more.
+ */
+import { isKeyBeginning } from "../../fleet-model/record.ts";
+import { parseBoltId, type BoltId } from "../../kernel/id.ts";
+import { done, type Outcome } from "../../kernel/refusal.ts";
+import { matches, parsePattern } from "../../pattern/glob.ts";
+import { fieldText } from "../../protocol/journal-chain.ts";
+import { isFoundBy, verbsOf, type EnvoyMatch, type SoughtEnvoy } from "../../protocol/journal-search.ts";
+import { journalLimits, type EntryReport, type JournalListRequest, type JournalQuery } from "../../protocol/journal.ts";
+import { findBolt } from "../../roster/names.ts";
+import type { World } from "../context.ts";
+import { boltName, chosenBolts } from "./state.ts";
+
+/** The inputs of orders that name machines, and those that name bolts. */
+const envoyInputs = ["envoy", "key", "hostname", "names", "on"];
+const boltInputs = ["bolt", "from", "to", "leaver"];
+/** Orders that are about the bolt which writes them down, unless they name another. */
+const aboutWriter = /^(?:drain|activate$|return$|bolt-push$|rebalance|init$|join$|leave$|promote$|re(?:load|seed)$)/u;
+/** How the journal ends a value that it has cut. */
+const cutEnd = " characters)";
+const keyDigits = 10;
+
+/** The request with the key of the bolt that it is `about`. */
+export function withKeyOfSubject(request: JournalListRequest, world: World): Outcome<JournalListRequest> {
+  if (request.about === undefined) return done(request);
+  const found = chosenBolts(request.about, world);
+  return found.ok ? done({ ...request, about: found.value[0] }) : found;
+}
+
+/** What to ask one bolt for. */
+export function piecesFor(
+  bolt: BoltId,
+  request: JournalListRequest,
+): Pick<JournalQuery, "containing" | "anyOf" | "limit"> {
+  const { kind, verb, result, actor, envoy, about } = request;
+  const verbs = verb === null ? [] : verbsOf(verb).map((one) => fieldText("verb", one));
+  const containing = [
+    ...(kind === null ? [] : [fieldText("kind", kind)]),
+    ...(verbs.length === 1 ? verbs : []),
+    ...(result === null ? [] : [fieldText("result", result)]),
+    ...(actor === null ? [] : [fieldText("name", actor)]),
+  ];
+  if (verbs.length <= 1 && envoy === undefined && about === undefined) return { containing, limit: request.limit };
+  const search = { containing, limit: journalLimits.page };
+  if (verbs.length > 1) return { ...search, anyOf: verbs };
+  if (envoy !== undefined) return { ...search, anyOf: envoyPieces(envoy) };
+  if (about === undefined || about === bolt) return search;
+  return { ...search, anyOf: [about, ...boltInputs.map((name) => `["${name}",`)] };
+}
+
+function envoyPieces({ hostname, key, earlier }: SoughtEnvoy): string[] {
+  const names = [hostname, key?.slice(0, keyDigits), ...earlier.map((one) => one.hostname)];
+  return [...names.flatMap((name) => name ?? []), '["pattern",', fieldText("verb", "bolt-push"), cutEnd];
+}
+
+/** The entry as the listing shows it, with the names of the bolts whose keys it has; null if it is not sought. */
+export function sought(entry: EntryReport, request: JournalListRequest, world: World): EntryReport | null {
+  const { verb, envoy, about } = request;
+  // Nobody can tell what a damaged entry was, so every search that comes upon it shows it.
+  if (entry.verb === "entry-damaged") return entry;
+  if (verb !== null && !isFoundBy(verb, entry)) return null;
+  if (about !== undefined && !boltsOf(entry, world).includes(about)) return null;
+  const matchedBy = envoy === undefined ? undefined : matchOf(entry, envoy, world);
+  if (matchedBy === null) return null;
+  const { byId } = world.roster.view();
+  const bolts = keysIn(entry).filter((key) => byId.has(key));
+  const names = bolts.map((key) => ({ key, name: boltName(world, key) }));
+  return { ...entry, ...(names.length === 0 ? {} : { names }), ...(matchedBy === undefined ? {} : { matchedBy }) };
+}
+
+function keysIn({ input, detail }: EntryReport): BoltId[] {
+  const words = [...input.map(([, value]) => value), detail].join(" ").match(/\b[\da-f]{64}\b/gu);
+  return [...new Set(words)].flatMap((word) => parseBoltId(word) ?? []);
+}
+
+function valuesOf({ input }: EntryReport, names: readonly string[]): string[] {
+  return input.flatMap(([name, value]) => (names.includes(name) ? value.toLowerCase().split(",") : []));
+}
+
+/** The keys of the bolts that an entry is about, among other keys that it has. */
+function boltsOf(entry: EntryReport, world: World): readonly string[] {
+  const view = world.roster.view();
+  const named = valuesOf(entry, boltInputs).flatMap((text) => {
+    const found = findBolt(view, text);
+    const own = text === boltName(world, entry.bolt) ? [entry.bolt] : [];
+    // A name may have passed from a former member to its replacement.
+    const namesakes = view.admitted.filter(({ name }) => name === text).map(({ id }) => id);
+    return [...(found.ok ? [found.value.id] : []), ...own, ...namesakes];
+  });
+  const isOwn =
+    entry.kind === "event"
+      ? entry.about === null
+      : aboutWriter.test(entry.verb.replace(/^peer-/u, "")) && valuesOf(entry, ["bolt"]).length === 0;
+  return [...named, ...keysIn(entry), ...(entry.about === null ? [] : [entry.about]), ...(isOwn ? [entry.bolt] : [])];
+}
+
+function matchOf(entry: EntryReport, envoy: SoughtEnvoy, world: World): EnvoyMatch | null {
+  const { hostname, key, bolt } = envoy;
+  const patterns = entry.input.flatMap(([name, value]) => (name === "pattern" ? [value.toLowerCase()] : []));
+  const values = valuesOf(entry, envoyInputs);
+  const words = [...values, ...patterns, ...(entry.detail.match(/[\da-z-]+(?:\.[\da-z-]+)*/gu) ?? [])];
+  if (hostname !== null && words.some((word) => word === hostname || (key === null && word.startsWith(`${hostname}.`))))
+    return "name";
+  if (key !== null && words.some((word) => word === key || (isKeyBeginning(word) && key.startsWith(word))))
+    return "key";
+  const earlier = envoy.earlier.filter(({ untilMs }) => entry.wallMs <= untilMs);
+  if (earlier.some((one) => words.includes(one.hostname))) return "earlier name";
+  // The pattern of a token says who may enroll, and does nothing to the machines that match it.
+  const pattern = entry.verb === "envoys-push" ? parsePattern(patterns[0] ?? "") : null;
+  const nameThen = earlier[0]?.hostname ?? hostname;
+  if (pattern?.ok === true && nameThen !== null && matches(pattern.value, nameThen)) return "pattern";
+  if (entry.verb === "bolt-push" && bolt !== null && boltsOf(entry, world).includes(bolt)) return "bolt";
+  return entry.verb === "envoys-push" && values.some((value) => value.endsWith(cutEnd)) ? "cut list" : null;
+}
