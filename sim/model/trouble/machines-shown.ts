@@ -81,10 +81,15 @@ export class MachinesShown {
     );
   }
 
-  /** The checks warn of the machines of all bolts but dead ones. */
+  /**
+   * The checks warn of the machines of all bolts but dead ones: when one fails, and when more than one in twenty are
+   * offline, or five or more that are most of one bolt's.
+   */
   #judgeChecks(look: Look): void {
     const living = look.status.bolts.filter(({ marks }) => !(marks.includes("fenced") && marks.includes("stale")));
-    if (living.some(({ counters }) => counters.offline > 0)) expectCheck(look, "fleet", "machines are offline");
+    const sumOf = (counter: keyof Counters): number => living.reduce((sum, one) => sum + one.counters[counter], 0);
+    const hasDarkSite = living.some(({ counters: { offline, envoys } }) => offline >= 5 && 2 * offline > envoys);
+    if (20 * sumOf("offline") > sumOf("envoys") || hasDarkSite) expectCheck(look, "fleet", "machines are offline");
     else expectNoCheck(look, "fleet");
     if (living.some(({ counters }) => counters.failed + counters.degraded > 0))
       expectCheck(look, "convergence", "machines are failing");

@@ -20,6 +20,7 @@ import { expectCheck, expectNoCheck, type Look } from "./look.ts";
 import { MachinesShown } from "./machines-shown.ts";
 import { PairShown } from "./pair-shown.ts";
 import { Surroundings } from "./surroundings.ts";
+import { TokensShown } from "./tokens-shown.ts";
 import { TwinsShown } from "./twins-shown.ts";
 import { judgeAnswer } from "./views-shown.ts";
 
@@ -38,6 +39,7 @@ export class TroubleSeen implements Judge {
   readonly #disks = new DisksShown();
   readonly #pair = new PairShown();
   readonly #twins = new TwinsShown();
+  readonly #tokens = new TokensShown();
   readonly #machines: MachinesShown | null;
   #checks = 0;
 
@@ -54,6 +56,7 @@ export class TroubleSeen implements Judge {
 
   onRequest(sent: SentRequest): void {
     const { request } = sent;
+    this.#tokens.onRequest(sent);
     if (orderIn(request)?.dryRun === false) this.#around.onOrder();
     if (request.type === "reconfigure" && !request.dryRun)
       this.#around.onReload(sent, 1_000 * request.settings.tier1Ms);
@@ -61,6 +64,7 @@ export class TroubleSeen implements Judge {
 
   onAnswer(sent: SentRequest, answer: AdminAnswer): void {
     if (orderIn(sent.request)?.dryRun === false) this.#around.onOrder();
+    this.#tokens.onAnswer(sent, answer);
     if (judgedAnswers.has(answer.type)) this.#judgeAnswer(sent.to, sent.request, answer, sent.sentUs);
   }
 
@@ -124,6 +128,7 @@ export class TroubleSeen implements Judge {
     this.#pair.judge(look, world);
     this.#machines?.judge(look);
     this.#twins.judge(look);
+    this.#tokens.judge(look, world.envoys.length);
     this.#judgeLicense(look);
     this.#judgeClones(look);
     this.#judgeAlarms(look);

@@ -1,6 +1,7 @@
 /** The judges of P1, P10 and upgrades report a server that does not tell the truth. */
 import { expect, test } from "vitest";
 import type { ScenarioRun } from "../../../../sim/scenario/scenario-run.ts";
+import type { CheckFacts } from "../../../../src/adapters/checks/checks.ts";
 import type { AdminAnswer } from "../../../../src/core/protocol/admin.ts";
 import type { BoltReport, StatusReport } from "../../../../src/core/protocol/status.ts";
 import { playLines } from "../../../support/play-lines.ts";
@@ -43,6 +44,14 @@ const showing =
 
 const showingBolts = (change: (bolt: BoltReport) => Partial<BoltReport>): ((run: ScenarioRun) => void) =>
   showing((status) => ({ ...status, bolts: status.bolts.map((bolt) => ({ ...bolt, ...change(bolt) })) }));
+
+const checking =
+  (facts: CheckFacts) =>
+  (run: ScenarioRun): void => {
+    const server = run.bolt("b1");
+    const real = server.checkFacts.bind(server);
+    server.checkFacts = () => ({ ...real(), ...facts });
+  };
 
 const move = "at: 20s, do: reassign, on: b2, envoy: web1.b1.example.com, from: b1, to: b2";
 
@@ -91,6 +100,20 @@ test.each<[string, string[], (run: ScenarioRun) => void]>([
     "a write has failed, and the check disk is ok",
     ["at: 20s, fault: disk-full, bolt: b1, until: 60s", "at: 21s, do: publish, on: b1, says: one"],
     showing((status) => ({ ...status, storeFailed: null })),
+  ],
+  [
+    "machines are offline, and the check fleet is ok",
+    ["at: 20s, fault: agent-crash, envoys: web1.b1.example.com"],
+    checking({ offlineShare: 0.5 }),
+  ],
+  [
+    "the token for db* ends soon, and the check enrollment tokens is ok",
+    [
+      'at: 20s, do: make-token, on: b1, as: db, hostnames: "db*", uses: 9, ttl: 30d',
+      "at: 30s, fault: clock-jump, bolt: b1, by: 25d",
+      "at: 30s, fault: clock-jump, bolt: b2, by: 25d",
+    ],
+    checking({ enrollmentTokens: [] }),
   ],
   [
     "says complete: true",

@@ -1,0 +1,70 @@
+/**
+ * P10 for enrollment tokens: a bolt warns before the end of one that it made for several machines and for more than a
+ * week, until that is revoked or replaced, and of no other.
+ */
+import { enrollmentTokenId } from "../../../src/core/fleet-model/statement.ts";
+import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
+import { outcomeOf, type SentRequest } from "../history.ts";
+import { expectCheck, expectNoCheck, type Look } from "./look.ts";
+
+const check = "enrollment tokens";
+const dayMs = 86_400_000;
+const slackMs = 60_000;
+
+interface Lasting {
+  readonly sent: SentRequest;
+  readonly pattern: string;
+  readonly count: number;
+  readonly noticeMs: number;
+}
+
+export class TokensShown {
+  readonly #lasting: Lasting[] = [];
+  /** The beginnings of ids that somebody has tried to revoke. */
+  readonly #doubted: string[] = [];
+  /** The ids whose revocation their maker has confirmed. */
+  readonly #revoked = new Set<string>();
+
+  onRequest(sent: SentRequest): void {
+    const { request } = sent;
+    if (request.type === "token-revoke" && !request.dryRun) this.#doubted.push(request.token.toLowerCase());
+    if (request.type !== "token-create" || request.dryRun) return;
+    const { pattern, count, ttlMs } = request;
+    if (count > 1 && ttlMs > 7 * dayMs)
+      this.#lasting.push({ sent, pattern, count, noticeMs: Math.min(14 * dayMs, ttlMs / 4) });
+  }
+
+  onAnswer({ to }: SentRequest, answer: AdminAnswer): void {
+    if (answer.type === "token-revoked" && !answer.dryRun && answer.token.issuer === to.id)
+      this.#revoked.add(answer.token.id);
+  }
+
+  /** `machines` is the number of machines in the world, so a token for more cannot be spent. */
+  judge(look: Look, machines: number): void {
+    const { server, status, around } = look;
+    const own = this.#lasting.filter(({ sent }) => sent.to.id === server.id && outcomeOf(sent) !== "refused");
+    if (own.length === 0) return expectNoCheck(look, check);
+    const nowMs = server.license()?.nowMs;
+    if (nowMs === undefined || around.mayHaveTwoHistories()) return;
+    const known = own.flatMap(({ sent: { answer }, pattern, count, noticeMs }) => {
+      if (answer?.type !== "token-created" || answer.token === null) return [];
+      const id = enrollmentTokenId(answer.token);
+      const { expiresMs, genesis } = answer.token.message;
+      const isDoubted = this.#doubted.some((text) => id.startsWith(text));
+      const isUsable = genesis === status.genesis && count > machines && !isDoubted;
+      return [{ id, pattern, noticeMs, leftMs: expiresMs - nowMs, isUsable }];
+    });
+    // An order without an answer may have made a token that warns, or one that replaces another.
+    if (known.length < own.length) return;
+    const laterThan = (token: (typeof known)[number]): typeof known =>
+      known.filter(({ pattern, leftMs }) => pattern === token.pattern && leftMs > token.leftMs);
+    const ending = known.filter(({ leftMs, noticeMs }) => leftMs > -slackMs && leftMs < noticeMs + slackMs);
+    const open = ending.filter((one) => !this.#revoked.has(one.id) && !laterThan(one).some(({ isUsable }) => isUsable));
+    const due = open.find(
+      (one) =>
+        one.isUsable && one.leftMs > slackMs && one.leftMs < one.noticeMs - slackMs && laterThan(one).length === 0,
+    );
+    if (due !== undefined) expectCheck(look, check, `the token for ${due.pattern} ends soon`);
+    else if (open.length === 0) expectNoCheck(look, check);
+  }
+}
