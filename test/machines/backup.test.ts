@@ -20,6 +20,7 @@ import { LoadAgent } from "../../sim/real/bench/load-agent.ts";
 import { eachOf } from "../../sim/real/bench/setup.ts";
 import { collect } from "../../src/adapters/backup/collect.ts";
 import { Passphrase } from "../../src/adapters/backup/encryption.ts";
+import { loadLastBackups } from "../../src/adapters/backup/last-backups.ts";
 import { createEd25519 } from "../../src/adapters/crypto/ed25519.ts";
 import { inspectSecrets } from "../../src/adapters/os/secrets.ts";
 import { decodeToken } from "../../src/core/wire/token-text.ts";
@@ -139,6 +140,25 @@ test("BK-7 data gives way only with --replace, and an interrupted restore is rep
   expect(readFileSync(join(east.dataDir, "stacks/files/motd"), "utf8")).toBe("from east");
 });
 
+test("a timer's backups are kept by number, and the server knows how each ended, running or stopped", async () => {
+  const west = server("west");
+  const check = async (): Promise<string> => /^backup +(.*)$/mu.exec((await cli(west, ["doctor"])).out)?.[1] ?? "";
+  const create = (): Promise<unknown> => done("create nightly --keep 1", west.configFile);
+  expect(await check()).toMatch(/^ok +regular backups are not set up; no good backup is known/u);
+  expectRefused(await backup("create nightly --keep 1", west.configFile), "FILE_MISSING");
+  expect(await check()).toMatch(/^warning .* failed: FILE_MISSING/u);
+  mkdirSync(pathOf("nightly"));
+  await west.end();
+  await create();
+  const first = readdirSync(pathOf("nightly")).map((name) => pathOf(`nightly/${name}`));
+  west.start([], programs.vigosrv);
+  await west.ready();
+  expect(await check()).toMatch(/^ok +the last good backup is of/u);
+  expect(await create()).toMatchObject({ deleted: first });
+  expect(readdirSync(pathOf("nightly"))).toEqual([expect.stringMatching(/^west-\d{8}T\d{6}Z-\w{12}\.backup$/u)]);
+  expect(await west.client().get("/metrics")).toMatch(/^vigo_backup_last_success_seconds [1-9]/mu);
+});
+
 /** Changes a letter of the newest policy in the file, as a disk might. */
 function rot({ dataDir }: TrialServer): void {
   const path = join(dataDir, "db/vigo.db");
@@ -166,6 +186,7 @@ test("a damaged database gives no backup, running or stopped, and doctor names t
   expect(await databaseCheck(east)).toMatch(advice);
   await east.end();
   expectRefused(await backup("create bad --quiet"), "DATABASE_DAMAGED", 1);
+  expect(loadLastBackups(east.dataDir).failed?.why).toMatch(/^DATABASE_DAMAGED/u);
   expect(await databaseCheck(east)).toMatch(advice);
   expect(readdirSync(server("west").folder).filter((name) => /bad|vigo-backup/u.test(name))).toEqual([]);
 

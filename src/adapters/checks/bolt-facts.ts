@@ -12,6 +12,7 @@ export function boltFacts(bolt: Bolt, store: TimedStore): CheckFacts {
     ...bolt.checkFacts(),
     policyLines: bolt.policy?.policy.lines,
     offline: bolt.served.lastOffline(offlineNamed),
+    enrollmentTokens: bolt.lastingTokens(),
     commitWaitMs: store.waitMs(),
   };
 }

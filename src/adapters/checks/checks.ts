@@ -11,34 +11,28 @@ import { duplicateAdvice, duplicateText } from "../wording/duplicate-text.ts";
 import { ok, type Finding } from "../status/finding.ts";
 import { timeAdvice, timeWarning } from "../wording/license-time.ts";
 import { spannerFindings, standaloneFindings, type SpannerFacts } from "./spanner-checks.ts";
-import type { BoltJson, StatusJson } from "../status/status-json.ts";
-import {
-  diskText,
-  isDead,
-  lackText,
-  refusedAbove,
-  shortNameWarning,
-  type VersionState,
-} from "../status/trouble-text.ts";
+import type { StatusJson } from "../status/status-json.ts";
+import { diskText, lackText, refusedAbove, shortNameWarning, type VersionState } from "../status/trouble-text.ts";
 import { slipFindings, type SlipFacts } from "./slip-checks.ts";
 import { pairFindings } from "./pair-checks.ts";
 import { versionFindings } from "./version-checks.ts";
 import { removalFindings } from "./removal-checks.ts";
+import { backupFindings, type BackupState } from "./backup-checks.ts";
+import { fleetFindings, type FleetFacts } from "./fleet-checks.ts";
+import { tokenFindings, type TokenFacts } from "./token-checks.ts";
 
 /** Facts that a status does not contain. A check whose facts are missing reports less, or nothing. */
-export interface CheckFacts extends SpannerFacts, SlipFacts, DatabaseFacts {
+export interface CheckFacts extends SpannerFacts, SlipFacts, DatabaseFacts, FleetFacts, TokenFacts {
   readonly dataDir?: string | undefined;
   readonly versions?: readonly VersionState[] | undefined;
   readonly time?: Parameters<typeof timeWarning>[0] | undefined;
   /** The names of the bolts whose journals were found broken. */
   readonly brokenJournals?: readonly string[];
-  /** Hostnames of this bolt's envoys that went offline most recently. */
-  readonly offline?: readonly string[];
+  readonly backups?: BackupState;
   /** How long the oldest commit has waited for the disk. */
   readonly commitWaitMs?: number;
 }
 
-const boltsNamed = 5;
 /** Agents and other bolts wait no longer than this for an answer. */
 const commitWaitMaxMs = 10_000;
 
@@ -64,6 +58,8 @@ export function runChecks(status: StatusJson, facts: CheckFacts): Finding[] {
     ...pairFindings(status, facts),
     ...fleetFindings(status, facts),
     ...journalFindings(facts),
+    ...backupFindings(facts.backups),
+    ...tokenFindings(facts, facts.time?.nowMs),
   ];
 }
 
@@ -172,46 +168,4 @@ function phaseFinding({ name, mode, phase, phaseWhy, pair }: StatusJson): Findin
 function nameFindings({ bolts }: StatusJson): Finding[] {
   const warning = shortNameWarning(bolts.find(({ marks }) => marks.includes("this bolt"))?.addresses.grpc);
   return warning === null ? [] : [{ check: "hostname", result: "warning", title: "Short hostname", ...warning }];
-}
-
-/** Checks the envoys of all bolts, by the bolts' last heartbeats. A dead bolt's envoys count again once adopted. */
-function fleetFindings({ bolts }: StatusJson, facts: CheckFacts): Finding[] {
-  const living = bolts.filter((bolt) => !isDead(bolt));
-  return sumOf(living, "envoys") === 0 ? [] : [offlineFinding(living, facts), convergenceFinding(living)];
-}
-
-function offlineFinding(bolts: readonly BoltJson[], { offline = [] }: CheckFacts): Finding {
-  const all = countText(sumOf(bolts, "envoys"), "envoy");
-  const count = sumOf(bolts, "offline");
-  if (count === 0) return ok("fleet", `${all}, none known to be offline`);
-  const names = offline.length === 0 ? "" : `; last here: ${offline.join(", ")}`;
-  const says = `${count} of ${all} offline (${placesOf(bolts, "offline")})${names}`;
-  const next = "vigocli envoys list --reachability offline";
-  return { check: "fleet", result: "warning", title: "Envoys are offline", says, next, count };
-}
-
-/** This is separate from the offline check, which in a large fleet always warns of some machine. */
-function convergenceFinding(bolts: readonly BoltJson[]): Finding {
-  const check = "convergence";
-  const all = countText(sumOf(bolts, "envoys"), "envoy");
-  const states = (["failed", "degraded"] as const).filter((state) => sumOf(bolts, state) > 0);
-  if (states.length === 0) return ok(check, `${sumOf(bolts, "converged")} of ${all} converged`);
-  const count = sumOf(bolts, "failed") + sumOf(bolts, "degraded");
-  const parts = states.map((state) => `${sumOf(bolts, state)} ${state} (${placesOf(bolts, state)})`);
-  const says = `${count} of ${all} could not apply the policy: ${parts.join(", ")}`;
-  return { check, result: "warning", title: "Envoys are failing", says, next: "vigocli runs failures", count };
-}
-
-type Counter = keyof BoltJson["counters"];
-
-function sumOf(bolts: readonly BoltJson[], counter: Counter): number {
-  return bolts.reduce((sum, { counters }) => sum + counters[counter], 0);
-}
-
-/** Where the counted envoys are, such as "2 at east, 1 at west"; for many bolts only the number of bolts. */
-function placesOf(bolts: readonly BoltJson[], counter: Counter): string {
-  const places = bolts.flatMap(({ name, counters }) =>
-    counters[counter] > 0 ? [`${counters[counter]} at ${name}`] : [],
-  );
-  return places.length > boltsNamed ? `at ${places.length} bolts` : places.join(", ");
 }

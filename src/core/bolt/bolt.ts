@@ -224,6 +224,10 @@ export class Bolt implements Machine<BoltImage> {
     return this.#rooms.checkFacts(this.#world);
   }
 
+  lastingTokens(): ReturnType<Rooms["envoys"]["lastingTokens"]> {
+    return this.#rooms.envoys.lastingTokens(this.#world);
+  }
+
   counters(): Counters {
     return this.#rooms.envoys.counters();
   }

@@ -1,4 +1,5 @@
 /** The parts of a running server that verbs use. src/programs/server provides them. */
+import type { BackupReport } from "../../adapters/backup/last-backups.ts";
 import type { FileReader, FolderChanges } from "../../adapters/config/stacks-pull.ts";
 import type { SignatureScheme } from "../../core/driver/keys.ts";
 import type { Outcome, Refusal } from "../../core/kernel/refusal.ts";
@@ -49,4 +50,6 @@ export interface WebParts {
 export interface ServerParts extends RequestTools {
   readonly tokens: AccessTokens;
   readonly web: WebParts;
+  /** Gets how a backup ended; may throw `Refused`. */
+  readonly onBackup?: (report: BackupReport) => void;
 }

@@ -10,6 +10,7 @@ import { refusedJson } from "./refusal-json.ts";
 import { answersOf, type Verb } from "./verb.ts";
 import { accessVerbs } from "./verbs/access.ts";
 import { authorVerbs } from "./verbs/authors.ts";
+import { backupVerbs } from "./verbs/backup.ts";
 import { enrollmentVerbs } from "./verbs/enrollment.ts";
 import { envoyVerbs } from "./verbs/envoys.ts";
 import { journalVerbs } from "./verbs/journal.ts";
@@ -41,6 +42,7 @@ const declared = {
   ...licenseVerbs,
   ...journalVerbs,
   ...accessVerbs,
+  ...backupVerbs,
 };
 type Declared = typeof declared;
 

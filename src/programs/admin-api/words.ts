@@ -10,6 +10,9 @@ export const envoyWords = {
 
 export const tokenLifetime = { min: "1s", max: "3650d", usual: "90d" } as const;
 
+/** An answer has this header if the token of its request ends soon. It gives the seconds that are left. */
+export const tokenEndHeader = "vigo-token-ends-in";
+
 /** A name is shorter than the text of any token, so a token pasted in its place is never stored as a name. */
 export const tokenName = {
   form: /^[A-Za-z0-9][\w.@-]{0,62}$/u,

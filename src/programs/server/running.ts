@@ -86,6 +86,7 @@ export class RunningServer {
   readonly #stopped: Promise<void>;
   #onStopped: () => void = () => undefined;
   #admin: AdminServer | null = null;
+  #tokens: AccessTokens | null = null;
   #webPort = 0;
   readonly #timer = new WakeTimer(() => this.#driver.onDue());
   #wallTimer: NodeJS.Timeout | null = null;
@@ -124,6 +125,7 @@ export class RunningServer {
     });
     this.monitor = monitorOf(this.#bolt, store, net.links, ctx, {
       damage: () => this.#damage,
+      tokens: () => this.#tokens,
       log: options.log,
       onEvent: (verb, detail) => recordEvent(this, verb, detail),
     });
@@ -285,11 +287,12 @@ export class RunningServer {
     const { config, tls, adminToken } = ctx;
     const { apiListen, webListen } = config;
     const server = signerOf(signatures, ctx.identity.key).id;
+    this.#tokens = new AccessTokens({ dataDir: config.dataDir, server, adminToken, nowMs: () => this.wallMs() });
     const opening = openAdminServer({
       host: hostOf(apiListen),
       port: apiListen.port,
       tls: { cert: tls.certPem, key: tls.keyPem },
-      tokens: new AccessTokens({ dataDir: config.dataDir, server, adminToken, nowMs: () => this.wallMs() }),
+      tokens: this.#tokens,
       ask: async (user, request, order) => withFindings(await this.ask(user, request, order), this.monitor),
       join: (frame, source) => this.#join(frame, source),
       ready: () => this.#ready(),
@@ -308,6 +311,7 @@ export class RunningServer {
       version: softwareVersion,
       signatures,
       backup: () => this.#backup(),
+      onBackup: (report) => this.monitor.onBackup(report),
       readStacks: () => readOwnStacks(config.dataDir),
       policyFiles: policyFilesOf(config.dataDir),
     });

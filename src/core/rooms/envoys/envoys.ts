@@ -12,6 +12,7 @@ import { clonePlain } from "../../kernel/collections.ts";
 import { NextDeadline, type Deadline, type Micros } from "../../kernel/time.ts";
 import type { BoltId, EnvoyId } from "../../kernel/id.ts";
 import type { Counters } from "../../protocol/fleet.ts";
+import type { IssuedEnrollmentToken } from "../../protocol/enrollment-tokens.ts";
 import type { SavedState } from "../../protocol/durable.ts";
 import type { CallId, Ahead, World } from "../context.ts";
 import { aheadOf, tellHeldVersions } from "./check-in/ahead.ts";
@@ -26,6 +27,7 @@ import { applyDrain, continueDrain } from "./moves/drain.ts";
 import { endpointsOf } from "./check-in/endpoints.ts";
 import * as tokens from "./enrollment/enrollment-tokens.ts";
 import { enrollAgent } from "./enrollment/enrollment.ts";
+import { lastingTokens } from "./enrollment/lasting-tokens.ts";
 import { markFallbackStale, onFallbackSigned, savedFallback } from "./check-in/fallback-list.ts";
 import * as handOver from "./moves/hand-over.ts";
 import { copyHandlers, copiesQuestionFor, replyHandlers, requestHandlers } from "./handlers.ts";
@@ -175,6 +177,11 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     // A crash between the end of a drain and the next PROFILE leaves a profile that still says "draining".
     if (drain !== null || ctx.world.service === "draining") applyDrain(this.#room, drain, ctx);
     if (rebalance !== null) moving.applyRebalance(this.#room, rebalance, ctx);
+  }
+
+  /** The enrollment tokens whose end a health check announces. */
+  lastingTokens(world: World): IssuedEnrollmentToken[] {
+    return lastingTokens(this.#room, world);
   }
 
   /** Numbers for beacons; the same object until one changes. */
