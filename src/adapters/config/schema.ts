@@ -3,7 +3,8 @@
  * order of the keys is the order of the documentation.
  */
 import { z } from "zod";
-import { duration } from "../yaml/amounts.ts";
+import { usualOfflinePercent } from "../checks/fleet-checks.ts";
+import { duration, percent } from "../yaml/amounts.ts";
 import { rowLimits } from "../../core/roster/row.ts";
 import {
   filePath,
@@ -90,6 +91,16 @@ const spanner = z.strictObject({
   fallback_admin: z.enum(["local", "fanout"]).default("local").describe("Answer from the cache, or ask every bolt."),
 });
 
+const checks = z.strictObject({
+  offline_share: percent()
+    .prefault(`${usualOfflinePercent}%`)
+    .describe("The check fleet warns when more of the envoys are offline; 0% warns of each one."),
+  backup_age: z
+    .union([z.literal("off"), duration({ min: "1s", max: "3650d" })])
+    .optional()
+    .describe("The check backup warns when the last good one is older, or off; unless given, 36h once a timer is on."),
+});
+
 /** The whole file. */
 export const serverFile = z.strictObject({
   server: server.prefault({}),
@@ -117,6 +128,7 @@ export const serverFile = z.strictObject({
       retention: duration({ min: "1m", max: "3650d" }).prefault("720h").describe("How long runs are kept."),
     })
     .prefault({}),
+  checks: checks.prefault({}).describe("When doctor, the pages and the alerts warn."),
   log: z
     .strictObject({
       level: z.enum(["trace", "debug", "info", "warn", "error", "fatal"]).default("info"),

@@ -62,6 +62,12 @@ export interface ServerConfig {
   readonly checkinUs: Micros;
   readonly databaseDriver: "sqlite";
   readonly retentionUs: Micros;
+  readonly checks: {
+    /** From 0 to 1. */
+    readonly offlineShare: number;
+    /** Null when it is not given. */
+    readonly backupAgeUs: Micros | "off" | null;
+  };
   readonly logLevel: "trace" | "debug" | "info" | "warn" | "error" | "fatal";
   readonly logFormat: "pretty" | "json";
 }
@@ -225,6 +231,7 @@ function resolve(file: ServerFile, path: string | null, hostname: string, machin
     checkinUs: file.checkin.interval,
     databaseDriver: file.database.driver,
     retentionUs: file.database.retention,
+    checks: { offlineShare: file.checks.offline_share, backupAgeUs: file.checks.backup_age ?? null },
     logLevel: file.log.level,
     logFormat: file.log.format,
   };

@@ -15,6 +15,7 @@ import { routes } from "./gen/routes.ts";
 import { connectLocally, userHeader } from "./http/local-socket.ts";
 import type { AnswerJson, VerbAnswer, VerbInput, VerbName } from "./verbs.ts";
 import type { RefusedJson } from "./verbs/refusal.ts";
+import { tokenEndHeader } from "./words.ts";
 
 /** The trusted server: a pin (SHA-256 of the public key, hex), or a CA in PEM. */
 export type Trust = { readonly pin: string } | { readonly caPem: string };
@@ -36,7 +37,9 @@ export interface SocketTarget {
 }
 
 export type Target = TlsTarget | SocketTarget;
-export type ClientOptions = Target & { readonly timeoutMs: number };
+/** Called for each answer that says that the token ends soon. */
+export type OnTokenEnding = (leftMs: number) => void;
+export type ClientOptions = Target & { readonly timeoutMs: number; readonly onTokenEnding?: OnTokenEnding | undefined };
 
 interface Connection {
   /** For messages. */
@@ -132,6 +135,8 @@ export class AdminClient {
         reject(isOutcomeKnown ? unreachable(server, error, deadline.aborted) : answerLost(server, deadline.aborted));
       };
       const sent = request(url, { method, headers, createConnection: () => socket, signal: deadline }, (response) => {
+        const leftS = Number(response.headers[tokenEndHeader]);
+        if (Number.isFinite(leftS)) this.#options.onTokenEnding?.(1_000 * leftS);
         take(response).then(resolve, lost);
       });
       sent.on("error", lost);

@@ -7,7 +7,7 @@ import { setTimeout } from "node:timers/promises";
 import { connectByName } from "../../adapters/os/first-connection.ts";
 import { workingFolder } from "../../adapters/os/working-folder.ts";
 import type { AnswerJson, VerbInput, VerbName } from "../admin-api/verbs.ts";
-import { AdminClient, type Target } from "../admin-api/client.ts";
+import { AdminClient, type OnTokenEnding, type Target } from "../admin-api/client.ts";
 
 const interrupted = new AbortController();
 
@@ -23,8 +23,8 @@ export const processHost: CliHost = {
   homeFolder: homedir(),
   hostname: hostname(),
   nowMs: () => Date.now(),
-  connect: (target, timeoutMs) => {
-    const client = new AdminClient({ ...target, timeoutMs });
+  connect: (target, timeoutMs, onTokenEnding) => {
+    const client = new AdminClient({ ...target, timeoutMs, onTokenEnding });
     return (verb, input) => client.ask(verb, input);
   },
   dial,
@@ -71,7 +71,7 @@ export interface CliHost {
   /** As the operating system gives it. */
   readonly hostname: string;
   readonly nowMs: () => number;
-  readonly connect: (target: Target, timeoutMs: number) => Ask;
+  readonly connect: (target: Target, timeoutMs: number, onTokenEnding?: OnTokenEnding) => Ask;
   /** Whether a connection to the address succeeds. */
   readonly dial: (host: string, port: number, timeoutMs: number) => Promise<boolean>;
   readonly confirm: (question: string) => Promise<boolean>;

@@ -13,12 +13,13 @@ import {
 } from "../../adapters/terminal/output-formats.ts";
 import { select, type HeadingLine, type Listing } from "../../adapters/terminal/listing.ts";
 import { textWithoutAges } from "../../adapters/terminal/redraw.ts";
+import { ageText } from "../../adapters/wording/amount-text.ts";
 import { parseDuration } from "../../adapters/yaml/units.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { sanitizeForTerminal } from "../../core/kernel/text.ts";
 import { toMs } from "../../core/kernel/time.ts";
 import type { AnswerJson, VerbAnswer, VerbInput, VerbName } from "../admin-api/verbs.ts";
-import { ClientRefused } from "../admin-api/client.ts";
+import { ClientRefused, type Target } from "../admin-api/client.ts";
 import type { Ask, CliHost } from "./host.ts";
 import { chosenServer, targetOf } from "./target.ts";
 import { routes } from "../admin-api/gen/routes.ts";
@@ -68,6 +69,7 @@ export class Session {
   readonly hasTimeout: boolean;
   #ask: Ask | undefined;
   #sink: Sink | null = null;
+  #hasNotedTokenEnd = false;
 
   constructor(host: CliHost, command: Command) {
     this.host = host;
@@ -84,8 +86,19 @@ export class Session {
 
   /** Sends a request to the server; a refusal in the answer is thrown. */
   async ask<Name extends VerbName>(verb: Name, input: VerbInput<Name>): Promise<Answer<Name>> {
-    this.#ask ??= this.host.connect(targetOf(this.options, this.host), this.timeoutMs);
+    this.#ask ??= this.connect(targetOf(this.options, this.host));
     return fieldsOf(verb, await this.#ask(verb, input));
+  }
+
+  /** A way to ask this server. If the token ends soon, a note says so once. */
+  connect(target: Target): Ask {
+    return this.host.connect(target, this.timeoutMs, (leftMs) => {
+      // With these formats a refusal is JSON on stderr, which a program may read as a whole.
+      if (this.#hasNotedTokenEnd || this.format === "json" || this.format === "jsonl") return;
+      this.#hasNotedTokenEnd = true;
+      const next = "have an owner run vigocli auth token rotate NAME, then vigocli login HOST --token-file FILE";
+      this.note(`Warning: your token ends in ${ageText(leftMs)}. Next: ${next}`);
+    });
   }
 
   /** Redirects the output for --watch, and drops notes; null: back to stdout. */

@@ -8,6 +8,8 @@ import { monotonicUs, wallMs } from "../../adapters/os/clock.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import type { Bolt } from "../../core/bolt/bolt.ts";
 import { hasInheritedPatterns } from "../../core/rooms/membership/claim.ts";
+import type { AccessTokens } from "../admin-api/access/access-tokens.ts";
+import { datedTokens } from "../admin-api/access/token-ends.ts";
 import { Monitor, type MonitorOptions } from "./monitor.ts";
 import { softwareVersion } from "../../core/kernel/software-version.ts";
 import type { PeerLinks } from "./peer-links.ts";
@@ -20,12 +22,17 @@ import type { AdminAnswer } from "../../core/protocol/admin.ts";
 const catchUpMs = 3_000;
 const catchUpStepMs = 100;
 
+interface ServerHooks extends Pick<MonitorOptions, "log" | "onEvent"> {
+  readonly damage: () => Refusal | null;
+  readonly tokens: () => AccessTokens | null;
+}
+
 export function monitorOf(
   bolt: Bolt,
   store: TimedStore,
   links: PeerLinks,
   { config, tls, database }: ServerContext,
-  { damage, ...outlets }: Pick<MonitorOptions, "log" | "onEvent"> & { readonly damage: () => Refusal | null },
+  { damage, tokens, ...outlets }: ServerHooks,
 ): Monitor {
   return new Monitor({
     ...outlets,
@@ -36,6 +43,7 @@ export function monitorOf(
       ...links.facts(status, performance.now()),
       ...boltFacts(bolt, store),
       damage: damage(),
+      accessTokens: datedTokens(tokens()?.list() ?? []),
       hasDamagedRuns: database.stats().hasDamagedRuns,
       accept: config.acceptPolicyOf === "all" ? null : config.acceptPolicyOf,
     }),

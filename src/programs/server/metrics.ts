@@ -9,6 +9,7 @@ import type { AgentsStats } from "../../../transports/grpc/agents.ts";
 import { results, type Finding } from "../../adapters/status/finding.ts";
 import type { Monitor } from "./monitor.ts";
 import { addPairGauges } from "./pair-metrics.ts";
+import { addUpkeepGauges } from "./upkeep-metrics.ts";
 
 // Labels are spelled out here or in the status types, so that a rename in the program cannot change them.
 type AgentRefusals = ReadonlyMap<"no-key" | "bad-key" | "malformed" | "busy" | "attempts" | "replaced", number>;
@@ -42,7 +43,7 @@ export interface MetricsSource {
   signatures(): SignatureCounts;
   /** The number of open browser pages that get live updates. */
   livePages(): number;
-  readonly monitor: Pick<Monitor, "certificateEnds">;
+  readonly monitor: Pick<Monitor, "certificateEnds" | "lastFacts">;
 }
 
 export class Metrics {
@@ -77,6 +78,7 @@ export class Metrics {
     this.#addFleet(registers);
     this.#addLicense(registers);
     this.#addChecks(registers);
+    addUpkeepGauges(registers, () => this.#source?.monitor.lastFacts() ?? {});
     this.#addAgentGauges(registers);
     addPairGauges(registers, () => this.#status?.pair);
   }

@@ -2,7 +2,10 @@
  * Runs the health checks of a running server: every few seconds, and for each status and scrape. Each list of findings
  * is logged before it is returned, so log, status and metrics agree.
  */
-import { statSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { loadLastBackups, saveLastBackups, withReport, type BackupReport } from "../../adapters/backup/last-backups.ts";
+import type { BackupState, LastBackups } from "../../adapters/checks/backup-checks.ts";
 import {
   claimsOf,
   loadLastSeen,
@@ -20,10 +23,11 @@ import { failedBy, reloadCommand, type Finding } from "../../adapters/status/fin
 import type { StatusJson } from "../../adapters/status/status-json.ts";
 import { isDead } from "../../adapters/status/trouble-text.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
+import { toMs } from "../../core/kernel/time.ts";
 import { FindingLog, type OnEvent } from "./finding-log.ts";
 
 export interface MonitorOptions {
-  readonly config: Pick<ServerConfig, "dataDir" | "tls" | "patterns">;
+  readonly config: Pick<ServerConfig, "file" | "dataDir" | "tls" | "patterns" | "checks">;
   readonly tls: Certificates;
   readonly log: Log;
   readonly onEvent?: OnEvent;
@@ -35,6 +39,9 @@ export interface MonitorOptions {
 }
 
 export type Checked = Required<Pick<StatusJson, "findings" | "reloads">>;
+
+/** Beside server.yaml. The backup timer of the package does nothing without it. */
+const passphraseName = "backup.pass";
 
 export class Monitor {
   readonly #options: MonitorOptions;
@@ -51,6 +58,9 @@ export class Monitor {
   #werePatternsRefused = false;
   #reloads: Checked["reloads"] = { count: 0, refusal: null };
   #isChanging = false;
+  #thresholds: ServerConfig["checks"];
+  #backups: LastBackups;
+  #facts: CheckFacts = {};
 
   constructor(options: MonitorOptions) {
     this.#options = options;
@@ -58,6 +68,8 @@ export class Monitor {
     this.#log = new FindingLog(options.log, options.onEvent, this.#seen.unended);
     this.#tls = options.tls;
     this.#patterns = options.config.patterns;
+    this.#thresholds = options.config.checks;
+    this.#backups = loadLastBackups(options.config.dataDir);
   }
 
   /** Runs all checks, logs what has changed since the last call, and returns the findings. */
@@ -65,9 +77,17 @@ export class Monitor {
     const { config, clockMs, facts } = this.#options;
     const nowMs = clockMs();
     const patterns = this.#patternFindings(status);
+    this.#facts = {
+      ...facts(status),
+      nowMs,
+      dataDir: config.dataDir,
+      drains: this.#seen.drains,
+      offlineShare: this.#thresholds.offlineShare,
+      backups: this.#backupState(nowMs),
+    };
     const findings = [
       ...this.#tlsFindings(nowMs),
-      ...runChecks(status, { ...facts(status), nowMs, dataDir: config.dataDir, drains: this.#seen.drains }),
+      ...runChecks(status, this.#facts),
       ...patterns,
       ...this.#reloadFindings(patterns.length > 0),
     ];
@@ -75,6 +95,18 @@ export class Monitor {
     this.#log.follow(findings, performance.now(), isAllHeard);
     this.remember(status);
     return { findings, reloads: this.#reloads };
+  }
+
+  /** The facts behind the last findings, so that metrics agree with them. */
+  lastFacts(): CheckFacts {
+    return this.#facts;
+  }
+
+  /** Throws `Refused` if the disk does not take the report, which then counts until the server stops. */
+  onBackup(report: BackupReport): void {
+    const { config, clockMs } = this.#options;
+    this.#backups = withReport(this.#backups, report, clockMs());
+    saveLastBackups(config.dataDir, this.#backups);
   }
 
   /** Why the patterns of server.yaml cannot be claimed now; null when they can be, or already are. */
@@ -111,11 +143,19 @@ export class Monitor {
     }
   }
 
-  /** `patterns` is null when server.yaml could not be read. */
-  onReloaded(patterns: readonly string[] | null, refusal: Refusal | null): void {
-    this.#patterns = patterns ?? this.#patterns;
+  /** `read` is null when server.yaml could not be read. */
+  onReloaded(read: Pick<ServerConfig, "patterns" | "checks"> | null, refusal: Refusal | null): void {
+    this.#patterns = read?.patterns ?? this.#patterns;
+    if (read !== null && refusal === null) this.#thresholds = read.checks;
     this.#overlap = null;
     this.#reloads = { count: this.#reloads.count + 1, refusal };
+  }
+
+  #backupState(nowMs: number): BackupState {
+    const { file } = this.#options.config;
+    const age = this.#thresholds.backupAgeUs;
+    const hasPassphrase = file !== null && existsSync(join(dirname(file), passphraseName));
+    return { ...this.#backups, nowMs, ageMaxMs: typeof age === "number" ? toMs(age) : age, hasPassphrase };
   }
 
   /** Keys take milliseconds to read, so the files are judged when one has changed, and once a minute. */

@@ -88,7 +88,7 @@ export async function reload(
     // The certificate changes last, because peers and agents learn its pin from the accepted settings.
     running.setTls(tls);
     log.info("reloaded");
-    monitor.onReloaded(config.patterns, null);
+    monitor.onReloaded(config, null);
     return { config, tls, license: activeLicenseOf(inForce.value, isAwaited) };
   };
   return orUnchanged(
@@ -97,7 +97,7 @@ export async function reload(
     () => monitor.whileChanging(change),
     (refusal) => {
       if (!hasReachedBolt) recordRefusedReload(running, refusal);
-      monitor.onReloaded(config.patterns, refusal);
+      monitor.onReloaded(config, refusal);
     },
   );
 }

@@ -6,6 +6,8 @@ import type { Caller } from "./caller.ts";
 import { localAddress, userHeader, userName } from "../http/local-socket.ts";
 import { callerOfPage, type WebHosts } from "../web/web-routes.ts";
 import type { WebSessions } from "../web/web-sessions.ts";
+import { tokenEndHeader } from "../words.ts";
+import { soonEndingMs } from "./token-ends.ts";
 import { WrongTokens } from "./wrong-tokens.ts";
 
 /** The credentials that a route accepts. */
@@ -49,6 +51,8 @@ export class Guard {
     const text = /^Bearer +(\S+)$/iu.exec(authorization)?.[1];
     const caller = text === undefined ? null : tokens.use(text, request.ip);
     if (caller === null) await this.holdBack(request, reply);
+    const leftMs = caller === null ? null : soonEndingMs(tokens, caller);
+    if (leftMs !== null) void reply.header(tokenEndHeader, String(Math.floor(leftMs / 1_000)));
     return caller;
   }
 

@@ -85,4 +85,5 @@ export const routes = {
   "web-link": {"method":"POST","path":"/web/links","role":"viewer","answers":["web-link"],"onlyReads":false},
   "web-sessions": {"method":"GET","path":"/web/sessions","role":"owner","answers":["web-sessions"],"onlyReads":true},
   "web-sessions-end": {"method":"POST","path":"/web/sessions/end","role":"owner","answers":["web-sessions-ended"],"onlyReads":false},
+  "backup-report": {"method":"POST","path":"/backup/report","role":"owner","answers":["backup-reported"],"onlyReads":false},
 } as const;

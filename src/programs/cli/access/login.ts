@@ -74,12 +74,12 @@ function tokenIn(file: string, host: CliHost): string {
 /** Tries the targets in turn. If none answers, rejects with the error of the first. */
 async function firstAnswering(
   targets: readonly TlsTarget[],
-  { host, timeoutMs }: Session,
+  session: Session,
 ): Promise<{ readonly target: TlsTarget; readonly name: string; readonly key: string | null }> {
   let failure: unknown;
   for (const target of targets) {
     try {
-      const answer = await host.connect(target, timeoutMs)("identity", {});
+      const answer = await session.connect(target)("identity", {});
       // The token is valid, although its role may not ask for the identity.
       if (answer.answer === "refused" && answer.refusal.code === "FORBIDDEN") return { target, name: "", key: null };
       const { name, key } = fieldsOf("identity", answer);

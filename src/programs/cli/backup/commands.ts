@@ -2,12 +2,13 @@
 import type { Command } from "commander";
 import { attach, attachMutation, withExample, type DryRunFields } from "../actions.ts";
 import type { CliHost } from "../host.ts";
-import type { BackupJson, PassphraseOptions } from "./backup-file.ts";
+import type { PassphraseOptions } from "./backup-file.ts";
+import type { CreatedJson, CreateOptions } from "./create.ts";
 import type { RestoreOptions } from "./destination.ts";
 import type { RestoredJson, VerifiedJson } from "./restore.ts";
 
 export interface Outputs {
-  readonly "backup create": BackupJson;
+  readonly "backup create": CreatedJson;
   readonly "backup verify": VerifiedJson;
   readonly "backup restore": DryRunFields & RestoredJson;
 }
@@ -25,8 +26,8 @@ export function addBackupCommands(root: Command, host: CliHost): void {
     "create",
     "Writes database, policy, keys, tokens, licenses and server.yaml of one server into a new, encrypted file.",
     "--passphrase-file /root/backup.pass",
-  );
-  attach<PassphraseOptions>(create, host, async (session, options, [file = ""]) =>
+  ).option("--keep <n>", "for timers: <file> is a folder, in which the newest n backups of this server are kept");
+  attach<CreateOptions>(create, host, async (session, options, [file = ""]) =>
     (await import("./create.ts")).createBackup(session, file, options),
   );
 

@@ -1,15 +1,18 @@
 /** `backup create`: fetches a server's archive and encrypts it here, so that no server learns the passphrase. */
 import { randomUUID } from "node:crypto";
-import { existsSync, lstatSync, mkdirSync, renameSync } from "node:fs";
+import { existsSync, lstatSync, mkdirSync, renameSync, statSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
-import { dirname, join, resolve } from "node:path";
-import type { Archive } from "../../../adapters/backup/archive.ts";
+import { basename, dirname, join, resolve } from "node:path";
+import type { Archive, Manifest } from "../../../adapters/backup/archive.ts";
 import { collect } from "../../../adapters/backup/collect.ts";
 import { withWaysBack } from "../../../adapters/backup/database-health.ts";
+import type { Passphrase } from "../../../adapters/backup/encryption.ts";
 import { requireRestored } from "../../../adapters/backup/swap.ts";
 import { unpack } from "../../../adapters/backup/unpack.ts";
 import { secretFileMode, secretFolderMode, syncFolder } from "../../../adapters/os/files.ts";
 import { asRefusal, Refused } from "../../../adapters/os/refused.ts";
+import { countText } from "../../../adapters/wording/amount-text.ts";
+import type { Refusal } from "../../../core/kernel/refusal.ts";
 import { AdminClient } from "../../admin-api/client.ts";
 import { localConfig } from "../server/local-server.ts";
 import { badUsage, refusalIn, type Session } from "../session.ts";
@@ -21,43 +24,110 @@ import {
   reportOf,
   takeDataDir,
   withScratch,
+  type BackupJson,
   type PassphraseOptions,
 } from "./backup-file.ts";
+import { reportBackup } from "./report.ts";
 import { checkUnpackedBackup, temporaryFolder } from "./restore.ts";
+import { deleteOld, keptName } from "./retention.ts";
 
 /** The timeout for the whole download, unless --timeout is given. */
 const patienceMs = 3_600_000;
 
-/**
- * Writes the backup under a temporary name, and renames it only after reading it back and checking a trial unpacking.
- */
-export async function createBackup(session: Session, file: string, options: PassphraseOptions): Promise<void> {
+export interface CreateOptions extends PassphraseOptions {
+  readonly keep?: string;
+}
+
+export interface CreatedJson extends BackupJson {
+  /** With --keep: the old backups that were deleted. */
+  readonly deleted?: readonly string[];
+}
+
+/** Where a backup goes. Without a name it is one of a series, and `keptName` names it. */
+interface Place {
+  readonly folder: string;
+  readonly name: string | null;
+}
+
+interface Written extends ReturnType<typeof reportOf> {
+  readonly manifest: Manifest;
+  /** Why the backup could not be checked; null if it is known to be good. */
+  readonly unchecked: Refusal | null;
+}
+
+const keepMax = 9_999;
+
+export async function createBackup(session: Session, file: string, options: CreateOptions): Promise<void> {
   if (file === "-") throw badUsage("A backup is read back, so it goes to a file.", file, "vigocli backup create FILE");
   const path = resolve(session.host.workingFolder, file);
-  const folder = existingFile(session, dirname(path));
+  if (options.keep === undefined) await createOne(session, path, options);
+  else await createInSeries(session, path, options, options.keep);
+}
+
+/** A wrong path or passphrase is a slip that its maker sees, so the server does not hear of it. */
+async function createOne(session: Session, path: string, options: PassphraseOptions): Promise<void> {
+  const place = { folder: existingFile(session, dirname(path)), name: basename(path) };
   requireFree(path);
   const passphrase = await readPassphrase(session, options, true);
-  const partial = join(folder, `.vigo-backup-${randomUUID()}`);
-  const { facts, json } = await withScratch(partial, async () => {
-    await writeFile(partial, passphrase.encrypt(archiveOf(session)), { flag: "wx", mode: secretFileMode, flush: true });
-    const written = await openBackup(partial, passphrase);
-    const report = reportOf(session, path, written.manifest, await written.read());
-    await requireRestorable(session, await openBackup(partial, passphrase), report);
-    requireFree(path);
-    renameSync(partial, path);
-    syncFolder(folder);
-    return report;
-  });
+  const { facts, json } = await reported(session, false, () => writeBackup(session, place, passphrase));
   session.showFacts(facts, json, path);
   session.note("Keep the backup and its passphrase away from the server. Without the passphrase it cannot be opened.");
 }
 
-/** Does what `verify` does. A backup that cannot be checked here is kept: it may be sound, and the only one. */
+/** Nobody watches a timer, so the server hears of every failure. Old backups give way only to a good one. */
+async function createInSeries(session: Session, path: string, options: PassphraseOptions, keep: string): Promise<void> {
+  const { facts, json, deleted } = await reported(session, true, async () => {
+    if (!/^[1-9]\d*$/u.test(keep) || Number(keep) > keepMax)
+      throw badUsage(`--keep is a whole number from 1 to ${keepMax}.`, keep, "--keep 14");
+    const folder = existingFile(session, path);
+    if (!statSync(folder).isDirectory()) throw badUsage("With --keep, backups go into a folder.", path, "name one");
+    const written = await writeBackup(session, { folder, name: null }, await readPassphrase(session, options, true));
+    const name = basename(written.json.file);
+    const old = written.unchecked === null ? deleteOld(folder, name, written.manifest, Number(keep)) : [];
+    return { ...written, deleted: old };
+  });
+  const created: CreatedJson = { ...json, deleted };
+  session.showFacts([...facts, ["deleted", countText(deleted.length, "old backup")]], created, json.file);
+}
+
+async function reported<T extends Written>(session: Session, isRegular: boolean, work: () => Promise<T>): Promise<T> {
+  const written = await work().catch(async (caught: unknown) => {
+    const refusal = refusalIn(caught);
+    // BUSY: another backup is under way, and reports for itself.
+    if (refusal.code !== "BUSY") await reportBackup(session, refusal, isRegular);
+    throw caught;
+  });
+  await reportBackup(session, written.unchecked, isRegular);
+  return written;
+}
+
+/**
+ * Writes the backup under a temporary name, and renames it only after reading it back and checking a trial unpacking.
+ */
+function writeBackup(session: Session, { folder, name }: Place, passphrase: Passphrase): Promise<Written> {
+  const partial = join(folder, `.vigo-backup-${randomUUID()}`);
+  return withScratch(partial, async () => {
+    await writeFile(partial, passphrase.encrypt(archiveOf(session)), { flag: "wx", mode: secretFileMode, flush: true });
+    const { manifest, read } = await openBackup(partial, passphrase);
+    const path = join(folder, name ?? keptName(folder, basename(partial), manifest));
+    const report = reportOf(session, path, manifest, await read());
+    const unchecked = await requireRestorable(session, await openBackup(partial, passphrase), report);
+    requireFree(path);
+    renameSync(partial, path);
+    syncFolder(folder);
+    return { ...report, manifest, unchecked };
+  });
+}
+
+/**
+ * Does what `verify` does. A backup that cannot be checked here is kept: it may be sound, and the only one. Returns why
+ * it could not be checked, or null.
+ */
 async function requireRestorable(
   session: Session,
   archive: Archive,
   report: ReturnType<typeof reportOf>,
-): Promise<void> {
+): Promise<Refusal | null> {
   const folder = temporaryFolder();
   try {
     await withScratch(folder, async () => {
@@ -65,11 +135,13 @@ async function requireRestorable(
       await unpack(archive, folder);
       await checkUnpackedBackup(session, folder, report);
     });
+    return null;
   } catch (caught) {
     const { code, message } = refusalIn(caught);
     if (code === "BACKUP_DAMAGED") throw damageAtServer(session, caught);
     const remedy = code === "BACKUP_NEWER" ? "of the server's version" : "with room in TMPDIR";
     session.complain(`Warning: this backup was not checked. ${message} Next: vigocli backup verify, ${remedy}`);
+    return { code, message: `It was kept, but could not be checked. ${message}` };
   }
 }
 

@@ -44,6 +44,19 @@ test("failed and degraded envoys are a warning, at a server alone and at whichev
   );
 });
 
+test("offline envoys warn above their share of the fleet, or when a site is dark, and are counted either way", () => {
+  const fleetOf = (bolts: BoltReport[], facts = {}): Finding | undefined =>
+    runChecks(statusReport({ bolts }), facts).find(({ check }) => check === "fleet");
+  const resultOf = (...bolts: BoltReport[]): string | undefined => fleetOf(bolts)?.result;
+  expect(fleetOf([here({ offline: 100 })])).toMatchObject({ result: "ok", count: 100 });
+  expect([250, 251].map((offline) => resultOf(here({ offline })))).toEqual(["ok", "warning"]);
+  expect(resultOf(here({ envoys: 2, offline: 1 }))).toBe("warning");
+  expect([5, 6].map((offline) => resultOf(here({}), there({ offline })))).toEqual(["ok", "warning"]);
+  expect(resultOf(here({}), there({ envoys: 4, offline: 4 }))).toBe("ok");
+  expect(fleetOf([here({ offline: 1 })], { offlineShare: 0 })?.result).toBe("warning");
+  expect(fleetOf([here({ offline: 5_000 })], { offlineShare: 1 })?.result).toBe("ok");
+});
+
 test.each(["failed", "degraded"])("the pages lead from the warning to the envoys that are %s", (state) => {
   const status = statusReport({ bolts: [here({}), there({ [state]: 1 })] });
   const notices = noticesOf({ ...status, findings: runChecks(status, {}) });
@@ -64,13 +77,13 @@ test.each([
   ["offline", "fleet"],
 ])("envoys that are %s on and off for hours make few events, and the last one is true", (state, check) => {
   const { events, see } = journal();
-  for (let step = 0; step < 1_080; step++) see(step * 10_000, { [state]: [0, 1, 40, 3_000][step % 4] });
+  for (let step = 0; step < 1_080; step++) see(step * 10_000, { [state]: [0, 300, 700, 3_000][step % 4] });
   // Three hours: three at once and six more, each of beginnings, doublings and ends.
   expect(events.length).toBeLessThanOrEqual(28);
   expect(events.at(-1)).toMatch(/^check-warning/u);
   for (let minute = 180; minute <= 210; minute++) see(minute * minuteMs, {});
   expect(events.at(-1)).toMatch(`check-ok ${check} is ok again, and has been for`);
-  see(211 * minuteMs, { [state]: 1 });
+  see(211 * minuteMs, { [state]: 300 });
   expect(events.at(-1)).toMatch(/^check-warning/u);
 });
 

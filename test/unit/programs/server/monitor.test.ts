@@ -1,5 +1,5 @@
 /** The checks of a running server, and that log, metrics, status, doctor and the overview say the same of them. */
-import { writeFileSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { createEd25519 } from "../../../../src/adapters/crypto/ed25519.ts";
@@ -237,6 +237,42 @@ test("refused patterns stay an error until claimed, and are found while the serv
   expect((await validate()).code).toBe(0);
   expect(problems(beside({ patterns: [] }))).toEqual(like(/no longer do/u));
   expect(problems({ bolts: [{ ...own, patterns: ["db*.west.example.com"] }] })).toEqual([]);
+});
+
+test("backups warn once they are set up: when there is none, when the last is old, and when it failed", async () => {
+  const { problems, monitor, clock, folder, start } = await server();
+  const after = (hours: number): string[] => ((clock.ms += hours * 3_600_000), problems({}, start()));
+  monitor.onBackup({ failure: "BACKUP_FAILED: No room.", isRegular: false });
+  expect(problems()).toEqual(like(/^backup warning: no good backup is known; the one of 2026.* No room/u));
+  expect(after(37)).toEqual([]);
+  rmSync(join(folder, "backups.json"));
+  writeFileSync(join(folder, "backup.pass"), "");
+  expect(after(0)).toEqual(like(/^backup warning: no good backup is known.* systemctl start vigosrv-backup/u));
+  monitor.onBackup({ failure: null, isRegular: true });
+  // The timer does nothing without its passphrase, and that must not end the check.
+  rmSync(join(folder, "backup.pass"));
+  expect(after(36)).toEqual([]);
+  expect(after(1)).toEqual(like(/^backup warning: the last good backup is of 2026-03-03T13.* every 36 h/u));
+  monitor.onBackup({ failure: null, isRegular: true });
+  expect(after(-37)).toEqual(like(/^backup warning: the last good/u));
+});
+
+test("a reload applies the thresholds of server.yaml, unless it is refused", async () => {
+  const { problems, monitor, folder } = await server();
+  const file = join(folder, "server.yaml");
+  const text = readFileSync(file, "utf8");
+  const reloaded = (checks: string, isRefused = false): string[] => {
+    writeFileSync(file, `${text}checks: {${checks}}\n`);
+    monitor.onReloaded(readConfig(file), isRefused ? { code: "RELOAD_REFUSED", message: "No." } : null);
+    return problems(beside({ counters: { ...noEnvoys, envoys: 88, offline: 2 } })).map(
+      (one) => one.split(" ")[0] ?? "",
+    );
+  };
+  expect(reloaded("")).toEqual([]);
+  expect(reloaded("offline_share: 0%", true)).toEqual(["reload"]);
+  expect(reloaded("offline_share: 1.5%, backup_age: 8d")).toEqual(["fleet", "backup"]);
+  monitor.onBackup({ failure: "BACKUP_FAILED: No room.", isRegular: true });
+  expect(reloaded("backup_age: off")).toEqual([]);
 });
 
 test("the failed disk of a peer, and an accepted name that two members have, are findings", async () => {

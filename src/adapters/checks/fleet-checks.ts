@@ -1,0 +1,66 @@
+/** The health checks that count the envoys of all bolts: those that are offline, and those that fail their policy. */
+import { ok, type Finding } from "../status/finding.ts";
+import type { BoltJson, StatusJson } from "../status/status-json.ts";
+import { isDead } from "../status/trouble-text.ts";
+import { countText } from "../wording/amount-text.ts";
+
+export interface FleetFacts {
+  /** Hostnames of this bolt's envoys that went offline most recently. */
+  readonly offline?: readonly string[];
+  /** `checks.offline_share`, from 0 to 1. */
+  readonly offlineShare?: number;
+}
+
+/** In percent. In a large fleet some machines are always off. */
+export const usualOfflinePercent = 5;
+/** A small site that has gone dark hides in the share of the fleet. With fewer machines off, it may be chance. */
+const darkSite = { share: 0.5, offlineMin: 5 };
+const boltsNamed = 5;
+
+/** Checks the envoys of all bolts, by the bolts' last heartbeats. A dead bolt's envoys count again once adopted. */
+export function fleetFindings({ bolts }: StatusJson, facts: FleetFacts): Finding[] {
+  const living = bolts.filter((bolt) => !isDead(bolt));
+  return sumOf(living, "envoys") === 0 ? [] : [offlineFinding(living, facts), convergenceFinding(living)];
+}
+
+function offlineFinding(bolts: readonly BoltJson[], facts: FleetFacts): Finding {
+  const { offline = [], offlineShare = usualOfflinePercent / 100 } = facts;
+  const all = countText(sumOf(bolts, "envoys"), "envoy");
+  const count = sumOf(bolts, "offline");
+  if (count === 0) return ok("fleet", `${all}, none known to be offline`);
+  const names = offline.length === 0 ? "" : `; last here: ${offline.join(", ")}`;
+  const says = `${count} of ${all} offline (${placesOf(bolts, "offline")})${names}`;
+  const isDark = ({ counters }: BoltJson): boolean =>
+    counters.offline >= darkSite.offlineMin &&
+    counters.offline / counters.envoys > Math.max(darkSite.share, offlineShare);
+  if (count / sumOf(bolts, "envoys") <= offlineShare && !bolts.some(isDark))
+    return { ...ok("fleet", `${says}; that is within checks.offline_share`), count };
+  const next = "vigocli envoys list --reachability offline";
+  return { check: "fleet", result: "warning", title: "Envoys are offline", says, next, count };
+}
+
+/** Unlike a machine that is off, a single one that fails needs a person. */
+function convergenceFinding(bolts: readonly BoltJson[]): Finding {
+  const check = "convergence";
+  const all = countText(sumOf(bolts, "envoys"), "envoy");
+  const states = (["failed", "degraded"] as const).filter((state) => sumOf(bolts, state) > 0);
+  if (states.length === 0) return ok(check, `${sumOf(bolts, "converged")} of ${all} converged`);
+  const count = sumOf(bolts, "failed") + sumOf(bolts, "degraded");
+  const parts = states.map((state) => `${sumOf(bolts, state)} ${state} (${placesOf(bolts, state)})`);
+  const says = `${count} of ${all} could not apply the policy: ${parts.join(", ")}`;
+  return { check, result: "warning", title: "Envoys are failing", says, next: "vigocli runs failures", count };
+}
+
+type Counter = keyof BoltJson["counters"];
+
+function sumOf(bolts: readonly BoltJson[], counter: Counter): number {
+  return bolts.reduce((sum, { counters }) => sum + counters[counter], 0);
+}
+
+/** Where the counted envoys are, such as "2 at east, 1 at west"; for many bolts only the number of bolts. */
+function placesOf(bolts: readonly BoltJson[], counter: Counter): string {
+  const places = bolts.flatMap(({ name, counters }) =>
+    counters[counter] > 0 ? [`${counters[counter]} at ${name}`] : [],
+  );
+  return places.length > boltsNamed ? `at ${places.length} bolts` : places.join(", ");
+}

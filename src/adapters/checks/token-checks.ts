@@ -1,0 +1,84 @@
+/**
+ * The health checks of tokens that end. The notice grows with a token's life, so that one which is rotated every week
+ * does not warn all the time. Each server checks the tokens that it has made.
+ */
+import { wallText } from "../../core/kernel/time.ts";
+import type { IssuedEnrollmentToken } from "../../core/protocol/enrollment-tokens.ts";
+import { ok, type Finding } from "../status/finding.ts";
+import { shortId } from "../wording/amount-text.ts";
+
+/** An access token that has an end and is not revoked. It may have ended. */
+export interface DatedToken {
+  readonly name: string;
+  readonly madeMs: number;
+  readonly expiresMs: number;
+  readonly lastUsedMs: number | null;
+}
+
+export interface TokenFacts {
+  readonly accessTokens?: readonly DatedToken[];
+  /** The enrollment tokens that machines may depend on; `lastingTokens` of the core says which those are. */
+  readonly enrollmentTokens?: readonly IssuedEnrollmentToken[];
+}
+
+type Life = Pick<DatedToken, "madeMs" | "expiresMs">;
+
+const hourMs = 3_600_000;
+const dayMs = 24 * hourMs;
+const noticeMinMs = 2 * hourMs;
+export const noticeMaxMs = 14 * dayMs;
+const tokensNamed = 3;
+
+/** How long before its end a token is said to end soon: a quarter of its life, within bounds. */
+export function noticeMs({ madeMs, expiresMs }: Life): number {
+  return Math.min(noticeMaxMs, Math.max(noticeMinMs, (expiresMs - madeMs) / 4));
+}
+
+/** `nowMs` is the time by which tokens end, which does not go back with the clock. */
+export function tokenFindings({ accessTokens = [], enrollmentTokens = [] }: TokenFacts, nowMs = 0): Finding[] {
+  return [...accessFindings(accessTokens, nowMs), ...enrollmentFindings(enrollmentTokens, nowMs)];
+}
+
+function accessFindings(tokens: readonly DatedToken[], nowMs: number): Finding[] {
+  const check = "access tokens";
+  const sorted = tokens.toSorted((a, b) => a.expiresMs - b.expiresMs);
+  const textOf = ({ name, expiresMs }: DatedToken): string =>
+    `${name} ${expiresMs > nowMs ? "ends" : "ended"} at ${wallText(expiresMs)}`;
+  const due = sorted.filter((token) => needsRotating(token, nowMs));
+  const [first] = due;
+  if (first === undefined) {
+    const soonest = sorted.find(({ expiresMs }) => expiresMs > nowMs);
+    return soonest === undefined ? [] : [ok(check, `next, ${textOf(soonest)}`)];
+  }
+  const title = first.expiresMs > nowMs ? "An access token ends soon" : "An access token has ended";
+  const next = `vigocli auth token rotate ${first.name} --grace 1h; or vigocli auth token revoke ${first.name}`;
+  return [{ check, result: "warning", title, says: listText(due.map(textOf)), next, count: due.length }];
+}
+
+/**
+ * A token for less than an hour is for one job. One that was in use until its end has locked somebody out, so its
+ * warning lasts as long again, unless it was made for a day or less.
+ */
+function needsRotating(token: DatedToken, nowMs: number): boolean {
+  const { madeMs, expiresMs, lastUsedMs } = token;
+  const notice = noticeMs(token);
+  if (expiresMs > nowMs) return expiresMs - madeMs >= hourMs && expiresMs - nowMs <= notice;
+  const wasInUse = lastUsedMs !== null && expiresMs - lastUsedMs <= notice;
+  return expiresMs - madeMs > dayMs && wasInUse && nowMs - expiresMs <= notice;
+}
+
+function enrollmentFindings(tokens: readonly IssuedEnrollmentToken[], nowMs: number): Finding[] {
+  const due = tokens
+    .filter((token) => token.expiresMs - nowMs <= noticeMs(token))
+    .sort((a, b) => a.expiresMs - b.expiresMs);
+  if (due.length === 0) return [];
+  const title = "An enrollment token ends soon";
+  const says = listText(due.map((one) => `${shortId(one.id)} for ${one.pattern} ends at ${wallText(one.expiresMs)}`));
+  const next = "vigocli envoys token create here, for the same pattern; or vigocli envoys token revoke ID";
+  return [{ check: "enrollment tokens", result: "warning", title, says, next, count: due.length }];
+}
+
+function listText(texts: readonly string[]): string {
+  const more = texts.length > tokensNamed ? `, and ${texts.length - tokensNamed} more` : "";
+  return `${texts.slice(0, tokensNamed).join(", ")}${more}`;
+}

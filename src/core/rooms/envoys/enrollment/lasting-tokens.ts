@@ -1,0 +1,28 @@
+/**
+ * Finds the enrollment tokens whose end an operator should hear of: those that may lie in an image or a provisioning
+ * script, where nobody looks at them until a new machine is refused. A token for one machine or for a few days is made
+ * for an occasion, and is meant to end.
+ */
+import type { IssuedEnrollmentToken } from "../../../protocol/enrollment-tokens.ts";
+import type { World } from "../../context.ts";
+import { forgottenUses } from "../removals/token-uses.ts";
+import type { EnvoysRoom } from "../state.ts";
+import { isRevoked, openTokens } from "./enrollment-tokens.ts";
+
+const occasionMaxMs = 7 * 86_400_000;
+
+/**
+ * This bolt's valid tokens for several machines and for more than a week. Of those for one pattern it gives only the
+ * last to end, which replaces the others. Uses at other bolts are not known here, so a token that is spent there stays.
+ */
+export function lastingTokens(room: EnvoysRoom, world: World): IssuedEnrollmentToken[] {
+  const byPattern = new Map<string, IssuedEnrollmentToken>();
+  for (const token of openTokens(room, world).toReversed()) {
+    const { id, pattern, count, madeMs, expiresMs } = token;
+    if (count === 1 || expiresMs - madeMs <= occasionMaxMs) continue;
+    if (expiresMs <= (byPattern.get(pattern)?.expiresMs ?? 0)) continue;
+    const isSpent = room.ledger.usesOf(id) + forgottenUses(room, id, world) >= count;
+    if (!isSpent && !token.isRevoked && !isRevoked(room, id, world)) byPattern.set(pattern, token);
+  }
+  return [...byPattern.values()];
+}
