@@ -25,7 +25,6 @@ import { localSocketPath } from "../admin-api/http/local-socket.ts";
 import { openAdminServer, type AdminServer } from "../admin-api/server.ts";
 import type { WebOptions } from "../admin-api/web/web-routes.ts";
 import { WebSessions } from "../admin-api/web/web-sessions.ts";
-import { adminTokenPath } from "../../adapters/os/admin-token.ts";
 import type { TlsMaterial } from "../../adapters/crypto/tls.ts";
 import { copiesPortOf } from "./copies-port.ts";
 import { WakeTimer } from "./wake-timer.ts";
@@ -330,9 +329,7 @@ export class RunningServer {
   }
 
   #serverFacts(): ReturnType<WebOptions["server"]> {
-    const { config } = this.#options.ctx;
-    const spannerId = config.mode === "spanner" ? config.spannerId : null;
-    return { name: config.name, spannerId, tlsPin: this.#tlsPin, tokenFile: adminTokenPath(config.dataDir) };
+    return { name: this.#options.ctx.config.name, tlsPin: this.#tlsPin };
   }
 
   #join(frame: Uint8Array, source: string): Promise<Uint8Array> {
