@@ -1,6 +1,7 @@
 /** `spanner rebalance`: every bolt hands over the envoys that routing would place elsewhere. */
 import type { Command } from "commander";
 import { countText } from "../../../adapters/wording/amount-text.ts";
+import { isNoRebalance, noRebalanceText } from "../../../adapters/wording/rebalance-text.ts";
 import type { Column, HeadingLine, Listing } from "../../../adapters/terminal/listing.ts";
 import { nameOf } from "../../../adapters/status/trouble-text.ts";
 import { drainLimits } from "../../../core/protocol/moves.ts";
@@ -50,6 +51,7 @@ export function addRebalance(spanner: Command, host: CliHost): void {
   );
   withExample(command, "vigocli spanner rebalance --dry-run", "vigocli spanner rebalance --rate 20/s --watch");
   attachLongRunning<RebalanceOptions>(command, host, async (session, { rate, wait, stop, dryRun }) => {
+    const before = stop ? await session.ask("rebalance-status", {}) : null;
     const answer = await (stop
       ? session.ask("rebalance-stop", { dryRun })
       : session.ask("rebalance", { rate, dryRun }));
@@ -59,7 +61,8 @@ export function addRebalance(spanner: Command, host: CliHost): void {
     if (!dryRun && !stop && (wait || session.options.watch)) return follow(session);
     showReport(session, listingOf(answer, status, dryRunFields(dryRun, would)));
     if (dryRun) session.note(dryRunNote(would));
-    else session.note(stop ? "The rebalance is stopped." : orderedText(answer));
+    if (before !== null && isNoRebalance(before)) session.note(noRebalanceText);
+    else if (!dryRun) session.note(before === null ? orderedText(answer) : stoppedText(before));
     requireComplete(answer);
   });
   const statusCommand = spanner
@@ -71,6 +74,11 @@ export function addRebalance(spanner: Command, host: CliHost): void {
     showReport(session, listingOf(answer, await askStatus(session)));
     requireComplete(answer);
   });
+}
+
+function stoppedText(before: Rebalance): string {
+  const hasRun = before.bolts.some(({ report }) => report?.state === "rebalancing");
+  return hasRun ? "The rebalance is stopped." : "No rebalance was under way at the bolts that answered.";
 }
 
 function orderedText(answer: Rebalance): string {

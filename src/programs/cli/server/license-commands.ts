@@ -319,7 +319,7 @@ async function showCount(session: Session): Promise<void> {
     nameOf: ({ name }) => name,
     json: (bolts) => ({ ...license, bolts }),
     heading: [
-      ["license", `${id ?? "built in"}: ${nodes} nodes${until}`],
+      ["license", `${id ?? "built in"}: ${countText(nodes, "node")}${until}`],
       ["counts", mode === "local" ? "own envoys (license.mode: local)" : "all bolts (license.mode: aggregate)"],
       ["sum", `${counted} of ${nodes}`],
       ...(expected === 0 ? [] : [["expected", expectedText(expected)] as const]),

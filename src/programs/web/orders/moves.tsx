@@ -5,6 +5,7 @@
 import type { JSX } from "preact";
 import type { ErrorCode } from "../../../core/kernel/errors/catalog.ts";
 import { countText } from "../../../adapters/wording/amount-text.ts";
+import { isNoRebalance, noRebalanceText } from "../../../adapters/wording/rebalance-text.ts";
 import { drainLimits } from "../../../core/protocol/moves.ts";
 import type { VerbAnswer } from "../../admin-api/verbs.ts";
 import { ask } from "../ask.ts";
@@ -123,20 +124,34 @@ const rebalance: Order<"rebalance"> = {
   done: () => <RebalanceProgress />,
 };
 
-const stop: Order<"rebalance-stop"> = {
-  verb: "rebalance-stop",
-  label: "Stop rebalance",
-  input: () => ({}),
-  command: () => "vigocli spanner rebalance --stop",
-  preview: (answer) => `No more moves will start, and ${countText(leftOf(answer), "envoy")} will stay misplaced.`,
-  done: () => "The rebalance is stopped. Envoys that have moved stay there.",
-};
+function stop(): Order<"rebalance-stop"> {
+  // The dry run tells how things would be after the order, so the state before it is asked for first.
+  let isIdle = false;
+  return {
+    verb: "rebalance-stop",
+    label: "Stop rebalance",
+    input: async () => {
+      isIdle = isNoRebalance(await ask("rebalance-status", {}));
+      return {};
+    },
+    command: () => "vigocli spanner rebalance --stop",
+    preview: (answer) =>
+      !isIdle && `No more moves will start, and ${countText(leftOf(answer), "envoy")} will stay misplaced.`,
+    objection: () => (isIdle ? noRebalanceText : null),
+    done: (answer) => (
+      <>
+        <p>No more moves start. Envoys that have moved stay there.</p>
+        <Silent names={answer.bolts.filter(({ missing }) => missing !== null).map(({ name }) => name)} />
+      </>
+    ),
+  };
+}
 
 export function RebalanceActions({ isAlone }: { isAlone: boolean }): JSX.Element {
   return (
     <>
       <Action order={{ ...rebalance, off: isAlone ? "No other bolt" : null }} />
-      {!isAlone && <Action order={stop} />}
+      {!isAlone && <Action order={stop()} />}
     </>
   );
 }

@@ -147,6 +147,22 @@ test("a rebalance that finds nobody to move says so, and one that does is under 
   expect((await runAt("spanner rebalance", order(1))).err).toContain("It is under way");
 });
 
+test("a rebalance is called stopped only if one ran", async () => {
+  const stop = async (before: "active" | "rebalancing"): Promise<string> => {
+    const answers: Answers = (verb) => {
+      const state = verb === "rebalance-status" ? before : "active";
+      const report = { bolt: west, state, left: 0, underway: 0, plan: [], stragglers: [] } as const;
+      const bolts = [{ bolt: west, name: "west-1", report, missing: null }];
+      return verb === "status" ? statusAnswer() : json({ type: "rebalance", bolts, complete: true });
+    };
+    return (await runAt("spanner rebalance --stop", answers)).err;
+  };
+  expect([await stop("active"), await stop("rebalancing")]).toEqual([
+    "No rebalance is under way.\n",
+    "The rebalance is stopped.\n",
+  ]);
+});
+
 test("pins are set, shown with what they mean now, and taken away", async () => {
   const pin = {
     hostname,
