@@ -16,7 +16,7 @@ export function webOptions(nowMs?: () => number): WebOptions {
     url: () => "https://east:8443",
     sessions: new WebSessions("ea57".repeat(16), nowMs),
     fingerprint: () => "ab".repeat(32),
-    server: () => ({ name: "east-1", spannerId: null, tlsPin: "ab", tokenFile: "/srv/vigo/secrets/admin.token" }),
+    server: () => ({ name: "east-1", tlsPin: "ab" }),
   };
 }
 

@@ -1,20 +1,24 @@
 /** The page `/sign-in`, which identifies the server and takes a token. A link of `vigocli web` has a code after #. */
 import type { JSX, TargetedSubmitEvent } from "preact";
 import { useEffect, useState } from "preact/hooks";
+import type { SessionEnd, SignInFacts } from "../admin-api/web/page-orders.ts";
 import { RefusedByServer, signIn } from "./ask.ts";
 import { now } from "./live.ts";
 import { Cli, State } from "./parts.tsx";
 import { printable } from "./printable.ts";
 
-interface Server {
-  readonly name: string;
-  readonly spannerId: string | null;
-  readonly tlsPin: string;
-  readonly tokenFile: string;
-}
+const endTexts: Readonly<Record<SessionEnd, string>> = {
+  idle: "no page was open for 15 minutes.",
+  old: "a session lasts 12 hours at most.",
+  expired: "your token has expired. An owner can rotate it.",
+  revoked: "your token was revoked or rotated.",
+  ended: "an owner ended your session.",
+  crowded: "too many browsers were signed in, and this one was idle the longest.",
+  unknown: "the server does not know your session any more, as after a restart.",
+};
 
 export function SignIn(): JSX.Element {
-  const [server, setServer] = useState<Server | null>(null);
+  const [server, setServer] = useState<SignInFacts | null>(null);
   const [wrong, setWrong] = useState<string | null>(null);
   const [isBusy, setBusy] = useState(false);
   /** The time of the next try, by the clock `now`; 0: at once. */
@@ -35,7 +39,9 @@ export function SignIn(): JSX.Element {
   };
   useEffect(() => {
     document.title = "Sign in · Vigo Spanner";
-    void fetch("/api/v1/web/server").then(async (response) => setServer(printable((await response.json()) as Server)));
+    void fetch("/api/v1/web/server").then(async (response) =>
+      setServer(printable((await response.json()) as SignInFacts)),
+    );
     const code = location.hash.slice(1);
     if (code === "") return;
     // The code works once, and must not stay in the browser's history.
@@ -50,10 +56,9 @@ export function SignIn(): JSX.Element {
   return (
     <main class="sign">
       <h1>Vigo Spanner</h1>
-      {server !== null && (
-        <p class="basis">
-          <b>{server.name}</b>
-          {server.spannerId === null ? "" : `, a bolt in ${server.spannerId}`}
+      {server !== null && server.signedOut !== null && (
+        <p role="status">
+          <State shape="warn">You were signed out:</State> {endTexts[server.signedOut]}
         </p>
       )}
       <form onSubmit={submit}>
@@ -77,13 +82,14 @@ function refusalOf({ message, next }: RefusedByServer): string {
   return next === undefined ? message : `${message} Next: ${next}.`;
 }
 
-function Identity({ server: { tlsPin, tokenFile } }: { server: Server }): JSX.Element {
+function Identity({ server: { tlsPin } }: { server: SignInFacts }): JSX.Element {
   return (
     <details>
       <summary class="muted">Where is the token, and is this the right server?</summary>
       <p class="muted">
-        An owner creates tokens on the page Access. The admin token is in <code>{tokenFile}</code> on the server. The
-        certificate's pin must be the one that <code>vigocli spanner identity</code> prints there: <code>{tlsPin}</code>
+        An owner creates tokens on the page Access. The admin token is in <code>secrets/admin.token</code> of the
+        server's data directory. The certificate's pin must be the one that <code>vigocli spanner identity</code> prints
+        there: <code>{tlsPin}</code>
       </p>
     </details>
   );

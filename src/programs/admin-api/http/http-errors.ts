@@ -4,6 +4,7 @@ import { STATUS_CODES } from "node:http";
 import type { Socket } from "node:net";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
 import { refusedJson } from "../refusal-json.ts";
+import { sendRefusal } from "./refusal-page.ts";
 
 /** The next step in refusals of requests. */
 export const apiDescription = "every request is described at /api/v1/openapi.json";
@@ -37,7 +38,7 @@ const sentences: Readonly<Record<string, string>> = {
 /** Answers with fastify's own refusals; unexpected errors go to `onBroken` and not to the client. */
 export function sendError(error: unknown, reply: FastifyReply, onBroken: (error: unknown) => void): FastifyReply {
   const { statusCode: status = 500, code = "" } = error as { readonly statusCode?: number; readonly code?: string };
-  if (status < 500) return reply.status(status).send(refusedJson(unreadable(code)));
+  if (status < 500) return sendRefusal(reply, status, unreadable(code));
   onBroken(error);
   return reply.status(status).send(refusedJson(broken));
 }

@@ -6,6 +6,7 @@ import { ConnectionSlots, endsOf } from "../../../adapters/os/connection-slots.t
 import { withMomentTexts } from "../../../adapters/terminal/moments.ts";
 import { refusedJson } from "../refusal-json.ts";
 import { headerKiBMax, nothingHere, sendError, sendUnreadable, challenge } from "./http-errors.ts";
+import { sendRefusal } from "./refusal-page.ts";
 import { InputRefused, validateInput } from "../verb-schema.ts";
 
 export interface TlsPair {
@@ -66,7 +67,7 @@ export function createApp(options: {
     if (reply.statusCode === 401) void reply.header("www-authenticate", challenge);
     done();
   });
-  app.setNotFoundHandler((_request, reply) => void reply.status(404).send(refusedJson(nothingHere)));
+  app.setNotFoundHandler((_request, reply) => void sendRefusal(reply, 404, nothingHere));
   return app as unknown as FastifyInstance;
 }
 

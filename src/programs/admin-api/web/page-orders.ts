@@ -53,7 +53,19 @@ export interface PageSession {
   readonly name: string;
   readonly role: Role;
   readonly credential: string;
+  /** When the token of the session expires; null: never. */
+  readonly expiresMs: number | null;
   readonly orders: Readonly<Record<PageOrder, { readonly path: string; readonly role: Role }>>;
   /** The command that installs the agent from this server, up to the token. */
   readonly install: string;
+}
+
+/** Why a session ended. `unknown`: the server has no memory of it, as after a restart. */
+export type SessionEnd = "idle" | "old" | "expired" | "revoked" | "ended" | "crowded" | "unknown";
+
+/** What the sign-in page learns. `signedOut` is null unless the browser has the cookie of a session that ended. */
+export interface SignInFacts {
+  readonly name: string;
+  readonly tlsPin: string;
+  readonly signedOut: SessionEnd | null;
 }

@@ -16,18 +16,14 @@ import { verbs } from "../verbs.ts";
 import type { WebParts } from "../server-parts.ts";
 import type { Caller } from "../access/caller.ts";
 import { nothingHere } from "../http/http-errors.ts";
+import { sendRefusal } from "../http/refusal-page.ts";
 import type { WebFile, WebFiles } from "../web-files.ts";
 import { webSessionLimits, type WebSessions } from "./web-sessions.ts";
-import { isPageOrder, type PageSession } from "./page-orders.ts";
+import { isPageOrder, type PageSession, type SignInFacts } from "./page-orders.ts";
 
 export interface WebOptions extends WebParts {
-  /** What the sign-in page says of this server. */
-  readonly server: () => {
-    readonly name: string;
-    readonly spannerId: string | null;
-    readonly tlsPin: string;
-    readonly tokenFile: string;
-  };
+  /** What the sign-in page says of this server. Strangers read it too. */
+  readonly server: () => Omit<SignInFacts, "signedOut">;
 }
 
 interface Routes extends WebOptions {
@@ -113,19 +109,25 @@ export function callerOfPage(request: FastifyRequest, sessions: WebSessions, hos
 }
 
 export function addWebRoutes(app: FastifyInstance, routes: Routes): void {
-  const { files, hosts } = routes;
+  const { files, hosts, sessions } = routes;
   for (const path of pages) {
     app.get(path, { schema: hidden }, (request, reply) => {
-      if (!hosts.isOwn(request.host)) return reply.status(403).send(refusedJson(hostRefusal(request.host)));
+      if (!hosts.isOwn(request.host)) return sendRefusal(reply, 403, hostRefusal(request.host));
       return sendFile(request, reply.headers(pageHeaders).header("cache-control", "no-cache"), files.page);
     });
   }
+  addSlashes(app);
   app.get<{ Params: { name: string } }>("/assets/:name", { schema: hidden }, (request, reply) => {
     const file = files.assets.get(request.params.name);
     if (file === undefined) return reply.callNotFound();
     return sendFile(request, reply.headers(pageHeaders).header("cache-control", "max-age=31536000, immutable"), file);
   });
-  app.get("/api/v1/web/server", { schema: hidden }, (_request, reply) => reply.send(routes.server()));
+  app.get("/api/v1/web/server", { schema: hidden }, (request, reply) => {
+    if (!hosts.isOwn(request.host)) return sendRefusal(reply, 403, hostRefusal(request.host));
+    const secret = secretIn(request, sessions);
+    const facts: SignInFacts = { ...routes.server(), signedOut: secret === null ? null : sessions.whyEnded(secret) };
+    return reply.send(facts);
+  });
   addSessionRoutes(app, routes);
 }
 
@@ -133,11 +135,19 @@ export function addWebRoutes(app: FastifyInstance, routes: Routes): void {
 export function addSigns(app: FastifyInstance, { place, url }: Pick<WebOptions, "place" | "url">): void {
   for (const path of pages) {
     app.get(path, { schema: hidden }, (request, reply) => {
-      if (place.at === "off") return reply.status(404).send(refusedJson(place.why));
+      if (place.at === "off") return sendRefusal(reply, 404, place.why);
       const elsewhere = url();
       const refusal: Refusal = { code: "PAGES_ELSEWHERE", message: `The pages of this server are at ${elsewhere}.` };
       return reply.status(307).header("location", `${elsewhere}${request.url}`).send(refusedJson(refusal));
     });
+  }
+  addSlashes(app);
+}
+
+/** The address of a page with a slash at its end leads to the page. */
+function addSlashes(app: FastifyInstance): void {
+  for (const path of pages.filter((one) => one !== "/")) {
+    app.get(`${path}/`, { schema: hidden }, ({ url }, reply) => reply.redirect(url.replace(/\/(?=\?|$)/u, ""), 308));
   }
 }
 
@@ -179,14 +189,16 @@ function addSessionRoutes(app: FastifyInstance, { sessions, hosts, tokens, recor
     const { actor } = sessions.use(secret, request.ip) ?? caller;
     const by = `by ${isCode ? "a link of " : ""}${caller.actor.credential}`;
     await record({ verb: "sign-in", actor, input: [] }, by);
-    const longestS = webSessionLimits.longestMs / 1_000;
-    void reply.header("set-cookie", `${sessions.cookieName}=${secret}; ${cookieTraits}; Max-Age=${longestS}`);
+    // The cookie outlasts its session, so that the sign-in page can say why that ended.
+    const keptS = (2 * webSessionLimits.longestMs) / 1_000;
+    void reply.header("set-cookie", `${sessions.cookieName}=${secret}; ${cookieTraits}; Max-Age=${keptS}`);
     return reply.send({ answer: "signed-in" });
   });
   app.get(path, { schema: hidden }, (request, reply) => {
     const caller = callerOfPage(request, sessions, hosts);
     if (caller === null) return reply.status(401).send(refusedJson(tokenWrong));
-    const session: PageSession = { ...caller.actor, orders: orderRoutes, install: install() };
+    const { actor, expiresMs } = caller;
+    const session: PageSession = { ...actor, expiresMs, orders: orderRoutes, install: install() };
     return reply.send({ answer: "signed-in", ...session });
   });
   app.delete(path, { schema: hidden }, async (request, reply) => {
@@ -237,7 +249,8 @@ function foreignPage(headers: IncomingHttpHeaders): Refusal {
 
 function hostRefusal(host: string): Refusal {
   const message = "This server's certificate does not cover this name.";
-  return { code: "HOST_REFUSED", message, value: host, next: "add the name to server.tls_sans in server.yaml" };
+  const next = "open the address that vigocli web prints, or add the name to server.tls_sans in server.yaml";
+  return { code: "HOST_REFUSED", message, value: host, next };
 }
 
 const tokenWrong: Refusal = { code: "UNAUTHORISED", message: "This token is not valid at this server." };

@@ -8,15 +8,18 @@
 import { randomBytes } from "node:crypto";
 import { hashOf, type Caller } from "../access/caller.ts";
 import type { WebSessionJson } from "../access/access-json.ts";
+import type { SessionEnd } from "./page-orders.ts";
 
 export const webSessionLimits = {
   idleMs: 15 * 60_000,
   longestMs: 12 * 3_600_000,
-  /** Open at once; see `makeRoom`. */
+  /** Open at once; see `surplusOf`. */
   open: 100,
   codeMs: 60_000,
   /** Codes that wait to be used. */
   codes: 16,
+  /** Sessions of which the server remembers why they ended. */
+  ended: 1_000,
 } as const;
 
 /** A session or a code: it has the rights of whoever asked for it, as long as those last. */
@@ -39,6 +42,8 @@ export class WebSessions {
   readonly #now: () => number;
   readonly #sessions = new Map<string, OpenSession>();
   readonly #codes = new Map<string, Grant>();
+  /** Oldest first. */
+  readonly #ended = new Map<string, SessionEnd>();
 
   /** `key` is the server's public key, and `now` a monotonic clock in ms. */
   constructor(key: string, now: () => number = () => performance.now()) {
@@ -53,7 +58,7 @@ export class WebSessions {
   /** Begins a session; returns its secret, for the cookie. */
   begin(by: Caller, source: string, browser: string): string {
     this.#forget();
-    makeRoom(this.#sessions, webSessionLimits.open);
+    for (const hash of surplusOf(this.#sessions, webSessionLimits.open)) this.#close(hash, "crowded");
     const secret = randomBytes(32).toString("base64url");
     const nowMs = this.#now();
     const id = randomBytes(5).toString("hex");
@@ -84,7 +89,14 @@ export class WebSessions {
 
   /** Ends one by its id, or all. */
   end(id: string | null): void {
-    for (const [hash, session] of this.#sessions) if (id === null || session.id === id) this.#sessions.delete(hash);
+    for (const [hash, session] of this.#sessions) if (id === null || session.id === id) this.#close(hash, "ended");
+  }
+
+  /** Why the session of this secret has ended; null while it is open. */
+  whyEnded(secret: string): SessionEnd | null {
+    this.#forget();
+    const hash = hashOf(secret);
+    return this.#sessions.has(hash) ? null : (this.#ended.get(hash) ?? "unknown");
   }
 
   list(): readonly WebSessionJson[] {
@@ -99,7 +111,7 @@ export class WebSessions {
   /** A code that begins one session, within a minute. */
   makeCode(by: Caller): string {
     this.#forget();
-    makeRoom(this.#codes, webSessionLimits.codes);
+    for (const hash of surplusOf(this.#codes, webSessionLimits.codes)) this.#codes.delete(hash);
     const code = randomBytes(24).toString("base64url");
     this.#codes.set(hashOf(code), { by, usedMs: this.#now() });
     return code;
@@ -118,23 +130,36 @@ export class WebSessions {
     return nowMs - usedMs < webSessionLimits.idleMs && nowMs - beganMs < webSessionLimits.longestMs && by.isValid();
   }
 
+  #close(hash: string, why: SessionEnd): void {
+    this.#sessions.delete(hash);
+    this.#ended.set(hash, why);
+    const [oldest] = this.#ended.keys();
+    if (oldest !== undefined && this.#ended.size > webSessionLimits.ended) this.#ended.delete(oldest);
+  }
+
   /** Deletes the sessions that have ended and the codes that have expired. */
   #forget(): void {
-    for (const [hash, session] of this.#sessions) if (!this.#isOpen(session)) this.#sessions.delete(hash);
+    for (const [hash, session] of this.#sessions) if (!this.#isOpen(session)) this.#close(hash, endOf(session));
     for (const [hash, { usedMs }] of this.#codes)
       if (this.#now() - usedMs >= webSessionLimits.codeMs) this.#codes.delete(hash);
   }
 }
 
+/** Why a session that is not open any more has ended. The token comes first, since it will not sign in again. */
+function endOf({ by, beganMs, usedMs }: OpenSession): SessionEnd {
+  if (!by.isValid()) return by.expiresMs !== null && by.expiresMs <= Date.now() ? "expired" : "revoked";
+  return usedMs + webSessionLimits.idleMs < beganMs + webSessionLimits.longestMs ? "idle" : "old";
+}
+
 /**
- * Drops one entry if the map is full: the least recently used one of the user who has most. So a viewer cannot sign an
+ * The entry to drop if the map is full: the least recently used one of the user who has most. So a viewer cannot sign an
  * owner out by signing in many times.
  */
-function makeRoom(grants: Map<string, Grant>, max: number): void {
-  if (grants.size < max) return;
+function surplusOf(grants: ReadonlyMap<string, Grant>, max: number): readonly string[] {
+  if (grants.size < max) return [];
   const counts = new Map<string, number>();
   const countOf = ({ by }: Grant): number => counts.get(by.actor.name) ?? 0;
   for (const grant of grants.values()) counts.set(grant.by.actor.name, countOf(grant) + 1);
   const [first] = [...grants].sort(([, a], [, b]) => countOf(b) - countOf(a) || a.usedMs - b.usedMs);
-  if (first !== undefined) grants.delete(first[0]);
+  return first === undefined ? [] : [first[0]];
 }

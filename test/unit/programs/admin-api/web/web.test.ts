@@ -11,7 +11,7 @@ test("AM-14 T39 a session reads, founds nothing, and its cookie alone opens noth
   const signedIn = await ask("POST", "/api/v1/web/session", own, { token });
   expect(signedIn.status).toBe(200);
   expect(signedIn.headers["set-cookie"]?.[0]).toMatch(
-    /^__Host-vigo-ea57ea57ea57=[\w-]{43}; Path=\/; Secure; HttpOnly; SameSite=Strict; Max-Age=43200$/u,
+    /^__Host-vigo-ea57ea57ea57=[\w-]{43}; Path=\/; Secure; HttpOnly; SameSite=Strict; Max-Age=86400$/u,
   );
   const cookie = cookieIn(signedIn);
   expect((await ask("GET", "/api/v1/spanner/status", { ...own, cookie })).status).toBe(200);
@@ -170,4 +170,51 @@ test("AM-23 no answer of the API is kept by a browser or a proxy; files of the p
     }
   }
   expect((await ask("GET", "/assets/app-1.js")).headers["cache-control"]).toContain("immutable");
+});
+
+test("a browser that goes astray gets a page, and a program JSON", async () => {
+  const { ask } = await serveWeb();
+  const accept = "text/html,application/xhtml+xml,*/*;q=0.8";
+  const astray = [
+    ["/nowhere", {}, 404, "Go to the overview"],
+    ["/envoys/%zz", {}, 400, "Go to the overview"],
+    ["/", { host: "<b>.example.com" }, 403, "HOST_REFUSED &#60;b&#62;.example.com"],
+  ] as const;
+  for (const [path, headers, status, text] of astray) {
+    const page = await ask("GET", path, { ...headers, accept });
+    expect([page.status, page.headers["content-type"]]).toEqual([status, "text/html; charset=utf-8"]);
+    expect(page.body).toContain(text);
+    expect(JSON.parse((await ask("GET", path, headers)).body)).toMatchObject({ answer: "refused" });
+  }
+  expect(JSON.parse((await ask("GET", "/api/v1/none", { accept })).body)).toMatchObject({ answer: "refused" });
+  const slashed = await Promise.all(["/spanner/", "/envoys/?q=a/", "/envoys/web1/"].map((path) => ask("GET", path)));
+  expect(slashed.map(({ headers }) => headers.location)).toEqual(["/spanner", "/envoys?q=a/", "/envoys/web1"]);
+});
+
+test("AM-15 a stranger learns the server's name and pin, and only the holder of a cookie why it ended", async () => {
+  const { ask } = await serveWeb();
+  const facts = async (headers: Record<string, string>): Promise<unknown> =>
+    JSON.parse((await ask("GET", "/api/v1/web/server", headers)).body);
+  const cookie = cookieIn(await ask("POST", "/api/v1/web/session", own, { token }));
+  await ask("POST", "/api/v1/web/sessions/end", { authorization: `Bearer ${token}` }, {});
+  expect(await facts({})).toEqual({ name: "east-1", tlsPin: "ab", signedOut: null });
+  expect(await facts({ cookie })).toMatchObject({ signedOut: "ended" });
+  expect(await facts({ host: "evil.example.com" })).toMatchObject({ refusal: { code: "HOST_REFUSED" } });
+});
+
+test("the end of a session has its reason", () => {
+  let nowMs = 0;
+  let isValid = true;
+  const sessions = new WebSessions("ea57", () => nowMs);
+  const by = accessTokens(token).local(null);
+  const begin = (changes: object = {}): string => sessions.begin({ ...by, ...changes }, "a", "");
+  const busy = begin();
+  const ending = [begin(), begin({ isValid: () => isValid }), begin({ isValid: () => isValid, expiresMs: 1 })];
+  expect(sessions.whyEnded(busy)).toBeNull();
+  isValid = false;
+  for (; nowMs < webSessionLimits.longestMs; nowMs += webSessionLimits.idleMs - 1) sessions.use(busy, "a");
+  const first = begin();
+  for (let at = 0; at < webSessionLimits.open; at++) begin();
+  const reasons = [busy, ...ending, first, "never given"].map((secret) => sessions.whyEnded(secret));
+  expect(reasons).toEqual(["old", "idle", "revoked", "expired", "crowded", "unknown"]);
 });
