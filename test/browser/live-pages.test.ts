@@ -116,6 +116,7 @@ test("a page that stays open while its server restarts leads to signing in, and 
   await page.getByText("No connection to 127.0.0.1").first().waitFor();
   east.start([], programs.vigosrv);
   await east.ready();
+  await page.getByText("as after a restart").waitFor();
   await page.getByLabel("Token for east").fill(readFileSync(`${east.dataDir}/secrets/admin.token`, "utf8"));
   await page.keyboard.press("Enter");
   await page.getByText("No runs match.").waitFor();

@@ -1,10 +1,11 @@
 /** A list of envoys that is much longer than the window. */
+import { readFileSync } from "node:fs";
 import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
 import { expectAnswer } from "../../src/programs/trial/trial.ts";
 import { sharedBrowser } from "../support/browser.ts";
 import { fillStore, type Filled } from "../support/filled-store.ts";
-import { programs } from "../support/run-program.ts";
+import { cli, programs } from "../support/run-program.ts";
 import { sharedFleet } from "../support/trial-fleet.ts";
 
 const server = sharedFleet({ names: ["east"] });
@@ -19,16 +20,26 @@ function wrongPlaces(page: Page, hostnames: readonly string[]): Promise<string[]
   }).map((row) => row.ariaRowIndex)`);
 }
 
-test("wherever a long list is scrolled to, and after a filter, the window is full of the right rows", async () => {
+/** The first column of the file that the page saves, without its heading. */
+async function exported(page: Page): Promise<string[]> {
+  const saved = page.waitForEvent("download");
+  await page.getByRole("button", { name: "Export CSV" }).click();
+  const lines = readFileSync(await (await saved).path(), "utf8")
+    .trim()
+    .split("\r\n");
+  return lines.slice(1).map((line) => line.split('"')[1] ?? "");
+}
+
+test("a long list has the right rows wherever it is scrolled to, and in a filter, an export and a selection", async () => {
   const east = server("east");
   const { status } = expectAnswer(await east.ask("status", {}), "status");
   await east.end();
   const filled = { dataDir: east.dataDir, genesis: status.genesis, bolt: status.bolts[0]?.id, name: "east" };
-  await fillStore(filled as Filled, 480, Date.now());
+  await fillStore(filled as Filled, 520, Date.now());
   east.start([], programs.vigosrv);
   await east.ready();
-  const all = expectAnswer(await east.ask("envoys", { limit: 500 }), "envoys").envoys.map(({ hostname }) => hostname);
-  expect(all).toHaveLength(480);
+  const all = (await cli(east, ["envoys", "list", "--all", "-o", "name"])).out.trim().split("\n");
+  expect(all).toHaveLength(520);
   const { page } = await browser.signedIn(east);
   await page.goto(`${east.url}/envoys`);
   await page.locator(".roster tbody th a").first().waitFor();
@@ -44,4 +55,16 @@ test("wherever a long list is scrolled to, and after a filter, the window is ful
   const fitting = all.filter((hostname) => hostname.includes("web-1"));
   await expect.poll(() => page.locator(".roster tbody th a").first().textContent()).toBe(fitting[0]);
   await expect.poll(() => wrongPlaces(page, fitting)).toEqual([]);
+  expect(await exported(page)).toEqual(fitting);
+  await page.getByRole("checkbox", { name: `Select ${fitting[1]}` }).check();
+  await page.getByLabel("Filter by hostname").fill("web-1, web-2");
+  await page.getByText("No hostname can match this search.").waitFor();
+  expect([await page.locator(".roster").count(), await page.getByText("Retrying").count()]).toEqual([0, 0]);
+  await page.getByRole("link", { name: "Clear all filters" }).click();
+  await page.getByText("520 envoys", { exact: true }).waitFor();
+  expect(await exported(page)).toEqual(all);
+  await page.getByRole("checkbox", { name: `Select ${all[0]}` }).check();
+  await page.getByRole("group", { name: "Selected envoys" }).getByRole("button", { name: "Apply policy" }).click();
+  await page.getByText("Will ask 2 envoys").waitFor();
+  await page.getByText(`vigocli envoys push ${fitting[1]} ${all[0]}`).waitFor();
 });

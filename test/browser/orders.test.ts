@@ -65,6 +65,7 @@ async function publish(content: string): Promise<void> {
 test("a bolt and a machine are added by the lines that the page shows once", async () => {
   await ann.visit("/enrollment");
   await ann.begin("Add a bolt");
+  await ann.sees("A member is root on every machine");
   await ann.confirm("On the new server");
   const [, code = "", , , ...command] = (await shownOnce()).split(" ");
   expect(await cli(server("north"), command, code)).toMatchObject({ code: 0 });
@@ -162,7 +163,9 @@ test("a drain is planned, paused, resumed, followed by another admin, and undone
   await ann.order("Activate", "It accepts envoys again");
   await expectSaid("spanner rebalance-status", /north +west +1/u);
   await ann.visit("/spanner");
-  await ann.order("Stop rebalance", "The rebalance is stopped");
+  await ann.begin("Stop rebalance");
+  await ann.sees("No rebalance is under way.");
+  await ann.close();
   await ann.order("Rebalance", "0 misplaced envoys");
   await expectServedBy("west");
 });
@@ -270,6 +273,8 @@ test("OR-5 a bolt dies in an order, is failed over, and returns; another is remo
   await mend();
   await ann.visit("/audit");
   await ann.sees("west did not respond");
+  await ann.visit("/spanner");
+  await ann.order("Stop rebalance", "No more moves start.");
   await ann.visit(await pageOf("west"));
   await expectSaid("spanner bolt drain west --dead --dry-run", "would");
   await ann.order("Fail over", "west is fenced", { name: "west" });

@@ -87,7 +87,6 @@ const told = new Set([
   "winnerPattern",
   "loserPattern",
   "from",
-  "tokenFile",
   "fingerprint",
   "trigger",
   "grpc",

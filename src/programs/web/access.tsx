@@ -13,6 +13,7 @@ import { Age, Facts, Head, momentText, State } from "./parts.tsx";
 import { session } from "./session.ts";
 import { status } from "./shell.tsx";
 import { Section, Table, type Column } from "./table.tsx";
+import { When } from "./when.tsx";
 
 type Token = VerbAnswer<"auth-token-list">["tokens"][number];
 type Browser = VerbAnswer<"web-sessions">["sessions"][number];
@@ -63,8 +64,8 @@ const tokenColumns: readonly Column<Token>[] = [
     ),
   ],
   ["State", ({ state }) => <State shape={state === "active" ? "good" : "none"}>{state}</State>, "word"],
-  ["Expires (UTC)", ({ expiresMs }) => (expiresMs === null ? "never" : momentText(expiresMs)), "mid"],
-  ["Last used (UTC)", ({ lastUsedMs }) => momentText(lastUsedMs ?? 0), "mid"],
+  ["Expires", ({ expiresMs }) => <When ms={expiresMs} none="never" />, "mid"],
+  ["Last used", ({ lastUsedMs }) => <When ms={lastUsedMs} />, "mid"],
   ["From", ({ lastUsedFrom }) => lastUsedFrom ?? "–", "mid"],
   ["Created by", ({ createdBy }) => createdBy ?? "–", "mid"],
   [

@@ -26,6 +26,11 @@ export class RefusedByServer extends Error {
     this.next = refusal.next;
     this.retryAfterS = refusal.retryAfterS;
   }
+
+  /** The question itself is wrong, so asking again is of no use. */
+  get isFinal(): boolean {
+    return this.code === "REQUEST_INVALID" || this.code === "PATTERN_INVALID" || this.code === "CURSOR_INVALID";
+  }
 }
 
 /** Answers a question by its path and query, without an HTTP request. */

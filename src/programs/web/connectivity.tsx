@@ -1,6 +1,6 @@
 /** Shows which bolt reaches which, to tell a failed bolt from a failed network. It asks all bolts, so not often. */
 import type { JSX } from "preact";
-import { ageText } from "../../adapters/wording/amount-text.ts";
+import { ageText, countText } from "../../adapters/wording/amount-text.ts";
 import { boltState } from "../../adapters/status/bolt-state.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { ask } from "./ask.ts";
@@ -26,7 +26,8 @@ export function Connectivity(): JSX.Element {
         {current !== null && (
           <span class="muted">
             Time since last heartbeat. Checked <Age ageMs={0} atMs={views.atMs.value} /> ago,{" "}
-            {current.views.filter(({ sight }) => sight !== null).length} of {current.views.length} bolts responded.
+            {current.views.filter(({ sight }) => sight !== null).length} of {countText(current.views.length, "bolt")}{" "}
+            responded.
           </span>
         )}
         <Trouble about={views} />

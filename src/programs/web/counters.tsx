@@ -50,7 +50,7 @@ const axes = [
 export function Axes({ counts, at }: { counts: Counts; at: string }): JSX.Element {
   const chosen = view.value;
   return (
-    <section class="axes" aria-label="Envoys by state">
+    <section class={at === location.pathname ? "axes brief" : "axes"} aria-label="Envoys by state">
       {axes.map(([title, axis, values]) => {
         const known: Readonly<Record<string, number>> = counts[axis];
         const parts = values.map((value) => ({ value, shape: shapes[value] ?? "good", count: known[value] ?? 0 }));
@@ -79,7 +79,13 @@ function Axis({ title, axis, parts, at, chosen }: AxisProps): JSX.Element {
           const isChosen = chosen.get(axis) === value && at === location.pathname;
           const to = linkOf(at, chosen, axis, isChosen ? null : value);
           return (
-            <a key={value} href={to} aria-current={isChosen || undefined} onClick={follow}>
+            <a
+              key={value}
+              href={to}
+              class={count === 0 || !(value in shapes) ? "calm" : ""}
+              aria-current={isChosen || undefined}
+              onClick={follow}
+            >
               <State shape={shape}>{value.replace("-", " ")}</State>
               <b>{countOf(count)}</b>
             </a>

@@ -8,10 +8,11 @@ import { live } from "./live.ts";
 import { Action } from "./orders/action.tsx";
 import { addBolt, addMachine } from "./orders/enrollment-orders.tsx";
 import type { Order } from "./orders/use-order.ts";
-import { Head, momentText, State } from "./parts.tsx";
+import { Head, Name, State } from "./parts.tsx";
 import { apart, elsewhere, status } from "./shell.tsx";
 import { Section, Silent, Table, type Column } from "./table.tsx";
 import { follow, view } from "./view.ts";
+import { When } from "./when.tsx";
 
 type Invite = VerbAnswer<"invite-list">["invites"][number];
 type Token = VerbAnswer<"token-list">["vouchers"][number];
@@ -70,7 +71,7 @@ export function Enrollment(): JSX.Element {
             <Table
               rows={envoys}
               columns={[
-                ["Hostname", (one) => one.hostname],
+                ["Hostname", (one) => <Name>{one.hostname}</Name>],
                 ["Expected at", (one) => one.boltName],
                 ["Why", ({ why }) => (why === "unconfirmed" ? "waits for vigocli envoys admit" : why)],
               ]}
@@ -85,7 +86,7 @@ export function Enrollment(): JSX.Element {
 }
 
 const stateOf = (word: string): JSX.Element => <State shape={word === "open" ? "good" : "none"}>{word}</State>;
-const expires: Column<Invite | Token> = ["Expires (UTC)", ({ expiresMs }) => momentText(expiresMs), "mid"];
+const expires: Column<Invite | Token> = ["Expires", ({ expiresMs }) => <When ms={expiresMs} />, "mid"];
 const createdBy: Column<Invite | Token> = ["Created by", (one) => one.createdBy ?? "unknown", "mid"];
 const id: Column<Invite | Token> = ["ID", (one) => <code>{shortId(one.id)}</code>, "mid"];
 
@@ -100,7 +101,7 @@ const inviteColumns: readonly Column<Invite>[] = [
 ];
 
 const tokenColumns: readonly Column<Token>[] = [
-  ["Hostnames", ({ pattern }) => pattern],
+  ["Hostnames", ({ pattern }) => <Name>{pattern}</Name>],
   id,
   ["State", ({ isRevoked }) => stateOf(isRevoked ? "revoked" : "open"), "word"],
   ["Used", ({ used, count }) => `${used ?? "–"} of ${count}`, "mid"],

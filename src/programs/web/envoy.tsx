@@ -7,10 +7,11 @@ import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { ask } from "./ask.ts";
 import { commandFor } from "./command.ts";
 import { live, type Live } from "./live.ts";
-import { Age, Cli, Facts, Head, Headings, Loading, Mix, Part, State, Trouble, Waiting, momentText } from "./parts.tsx";
+import { Age, Cli, Facts, Head, Headings, Loading, Mix, Name, Part, State, Trouble, Waiting } from "./parts.tsx";
 import { duplicateText, newKeyCommand } from "../../adapters/wording/duplicate-text.ts";
 import { EnvoyActions } from "./orders/envoy-orders.tsx";
 import { EnvoyState } from "./counters.tsx";
+import { When } from "./when.tsx";
 
 const historyRows = 20;
 
@@ -75,7 +76,10 @@ function Title({ of, about }: { of: Envoy; about: Live<Envoy> }): JSX.Element {
       title={
         <>
           <span>
-            <a href="/envoys">Envoys</a> / <span class="whole">{hostname}</span>
+            <a href="/envoys">Envoys</a> /{" "}
+            <span class="whole">
+              <Name>{hostname}</Name>
+            </span>
           </span>{" "}
           <EnvoyState of={status} />
         </>
@@ -83,7 +87,12 @@ function Title({ of, about }: { of: Envoy; about: Live<Envoy> }): JSX.Element {
       basis={
         <>
           Managed by <a href={`/spanner/bolts/${bolt}`}>{boltName}</a>, {reachability}
-          {of.seenMs === null ? "" : `, last seen ${momentText(of.seenMs)} UTC`}.{" "}
+          {of.seenMs !== null && (
+            <>
+              , last seen <When ms={of.seenMs} />
+            </>
+          )}
+          .{" "}
           {!isLive && typeof source?.ageMs === "number" && (
             <b>
               As it was <Age ageMs={source.ageMs} atMs={about.atMs.value} /> ago.
@@ -136,7 +145,7 @@ function RunReport({ run }: { run: Run }): JSX.Element {
       <header>
         <h2>Run {number}</h2>
         <span class="muted">
-          {momentText(startedMs)} UTC, {(tookMs / 1_000).toFixed(1)} s, policy {policyVersion}, triggered by {trigger}
+          <When ms={startedMs} />, {(tookMs / 1_000).toFixed(1)} s, policy {policyVersion}, triggered by {trigger}
         </span>
       </header>
       <div class="run">
@@ -192,13 +201,13 @@ function History(props: { runs: Live<VerbAnswer<"runs">>; at: number; keeper: st
         <p class="muted">No runs are kept.</p>
       ) : (
         <table class="runs">
-          <Headings of={{ "Started (UTC)": "", Outcome: "", Policy: "num" }} />
+          <Headings of={{ Started: "", Outcome: "", Policy: "num" }} />
           <tbody>
             {current.runs.map(({ number, startedMs, status, policyVersion }) => (
               <tr key={number} class={number === at ? "at" : ""}>
                 <th scope="row">
                   <a href={`?run=${number}`} aria-current={number === at || undefined}>
-                    {momentText(startedMs, "seconds")}
+                    <When ms={startedMs} to="seconds" />
                   </a>
                 </th>
                 <td>

@@ -2,7 +2,7 @@
 import type { JSX } from "preact";
 import { Basis } from "./basis.tsx";
 import { NoEnvoys } from "./overview.tsx";
-import { Head, countOf } from "./parts.tsx";
+import { Head, amountOf } from "./parts.tsx";
 import { listCommand } from "./roster-filter.tsx";
 import { Roster } from "./roster.tsx";
 import { status } from "./shell.tsx";
@@ -21,7 +21,7 @@ export function Envoys(): JSX.Element {
         basis={
           current !== null && (
             <>
-              {countOf(envoys ?? 0)} envoys, as seen by {current.name}. <Basis status={current} />
+              {amountOf(envoys ?? 0, "envoy")}, as seen by {current.name}. <Basis status={current} />
             </>
           )
         }

@@ -8,6 +8,7 @@ import { ask } from "./ask.ts";
 import { boltPath } from "./attention.ts";
 import { live, type Live } from "./live.ts";
 import { Age, Cli, Facts, Head, Headings, Part, State, Trouble, Waiting, countOf, momentText } from "./parts.tsx";
+import { When } from "./when.tsx";
 
 type License = VerbAnswer<"licence">["licence"];
 
@@ -45,7 +46,7 @@ function seatsText({ nodes, counted, expected, stage }: License): string {
 function Terms({ of }: { of: License }): JSX.Element {
   const { id, nodes, counted, expected, mode, expiresMs, blockedAtMs } = of;
   const time = timeWarning(of);
-  const nextStage = [["No new envoys from (UTC)", momentText(blockedAtMs ?? 0)]] as const;
+  const nextStage = [["No new envoys from", `${momentText(blockedAtMs ?? 0)} UTC`]] as const;
   return (
     <>
       <Facts
@@ -55,7 +56,7 @@ function Terms({ of }: { of: License }): JSX.Element {
           ...(blockedAtMs === null ? [] : nextStage),
           ["Counts", mode === "local" ? "envoys of this bolt" : "envoys of all bolts"],
           ["License", id ?? "built in"],
-          ["Valid until (UTC)", expiresMs === null ? "no end" : momentText(expiresMs)],
+          ["Expires", <When ms={expiresMs} none="never" />],
         ]}
       />
       {time !== null && (

@@ -148,10 +148,14 @@ export function Trouble({ about }: { about: Omit<Live<unknown>, "leave"> }): JSX
         </>
       )}{" "}
       {about.value.value !== null && `Data as of ${clockText(about.atMs.value)} UTC. `}
-      Retrying in {waitS} s.{" "}
-      <button type="button" class="plain" onClick={about.again}>
-        Retry now
-      </button>
+      {refusal?.isFinal !== true && (
+        <>
+          Retrying in {waitS} s.{" "}
+          <button type="button" class="plain" onClick={about.again}>
+            Retry now
+          </button>
+        </>
+      )}
     </span>
   );
 }

@@ -3,12 +3,13 @@
  * equivalent vigocli command, and into the search bar above the rows.
  */
 import type { JSX, TargetedEvent } from "preact";
-import type { Query } from "./ask.ts";
+import type { Query, RefusedByServer } from "./ask.ts";
 import { optionText } from "./command.ts";
 import { linkOf } from "./counters.tsx";
 import { PushShown } from "./orders/envoy-orders.tsx";
-import { Blank, countOf } from "./parts.tsx";
+import { Blank, amountOf } from "./parts.tsx";
 import { printable } from "./printable.ts";
+import { Export } from "./roster-export.tsx";
 import { follow, show } from "./view.ts";
 
 /** The same envoys in a terminal. */
@@ -71,8 +72,9 @@ export function Search(props: { total: number | null; chosen: URLSearchParams; b
         </a>
       ))}
       <span class="shown" role="status">
-        {total !== null && `${countOf(total)} ${total === 1 ? "envoy" : "envoys"}`}
+        {total !== null && amountOf(total, "envoy")}
       </span>
+      {total !== null && <Export filter={filterOf(chosen, bolt)} total={total} />}
       {total !== null && (
         <PushShown filter={filterOf(chosen, bolt)} total={total} listCommand={listCommand(chosen, bolt)} />
       )}
@@ -80,10 +82,19 @@ export function Search(props: { total: number | null; chosen: URLSearchParams; b
   );
 }
 
-export function Empty({ chosen }: { chosen: URLSearchParams }): JSX.Element {
+/** Stands in for the rows when there are none, or when the server refuses the filters. */
+export function Empty({ chosen, refusal }: { chosen: URLSearchParams; refusal: RefusedByServer | null }): JSX.Element {
   const isFiltered = chosen.has("q") || filters.some((name) => chosen.has(name));
+  const isBadSearch = refusal?.code === "PATTERN_INVALID";
+  const none = isFiltered ? "No envoys match." : "No envoys.";
   return (
-    <Blank title={isFiltered ? "No envoys match." : "No envoys."}>
+    <Blank title={isBadSearch ? "No hostname can match this search." : (refusal?.message ?? none)}>
+      {isBadSearch && (
+        <p>
+          Search for one name at a time. Names have letters, digits, dots and hyphens; <code>*</code> stands for any
+          text, and <code>?</code> for one character.
+        </p>
+      )}
       {isFiltered && (
         <p>
           <a href={location.pathname} onClick={follow}>

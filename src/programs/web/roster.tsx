@@ -8,13 +8,14 @@ import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { EnvoyJson } from "../../adapters/status/envoy-json.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { ask, type Query } from "./ask.ts";
-import { Axes, EnvoyState, linkOf } from "./counters.tsx";
+import { Axes } from "./counters.tsx";
 import { useLive, type Live } from "./live.ts";
 import { order, type Ordered } from "./order.ts";
-import { Age, Trouble, Waiting, countOf, momentText } from "./parts.tsx";
-import { status as boltStatus } from "./shell.tsx";
-import { follow, view } from "./view.ts";
+import { Trouble, Waiting, amountOf, countOf } from "./parts.tsx";
+import { view } from "./view.ts";
 import { Empty, filterOf, Search } from "./roster-filter.tsx";
+import { Columns, Row } from "./roster-rows.tsx";
+import { Selection } from "./roster-selection.tsx";
 
 /** With `bolt`, only the envoys of that bolt are listed. */
 export function Roster({ bolt, label }: { bolt: string | null; label: string }): JSX.Element {
@@ -28,7 +29,9 @@ export function Roster({ bolt, label }: { bolt: string | null; label: string }):
   const sort = chosen.get("sort") ?? "hostname";
   // A live answer is asked for when it is first read. The rows are read before the counts, so that they come first.
   const { seen, about } = useSeen(filter, sort, place);
-  const current = (last.current = counts.value.value ?? last.current);
+  // What was loaded for other filters must not pass for the answer to filters that the server refuses.
+  const refusal = counts.value.value === null ? (counts.trouble.value?.refusal ?? null) : null;
+  const current = (last.current = refusal === null ? (counts.value.value ?? last.current) : null);
   const total = current?.total ?? null;
   useScrolled(body, total ?? 0, setPlace);
   // After a change of filter or order, scroll back up to the first row.
@@ -41,11 +44,11 @@ export function Roster({ bolt, label }: { bolt: string | null; label: string }):
       {current !== null && <Axes counts={current} at={location.pathname} />}
       <section class="part">
         <Search total={total} chosen={chosen} bolt={bolt} />
-        <Trouble about={counts.trouble.value === null ? about : counts} />
-        {total === null || (about.value.value === null && seen.size === 0) ? (
+        {refusal === null && <Trouble about={counts.trouble.value === null ? about : counts} />}
+        {refusal !== null || total === 0 ? (
+          <Empty chosen={chosen} refusal={refusal} />
+        ) : total === null || (about.value.value === null && seen.size === 0) ? (
           <Waiting columns={5} />
-        ) : total === 0 ? (
-          <Empty chosen={chosen} />
         ) : (
           <Rows
             seen={seen}
@@ -58,6 +61,7 @@ export function Roster({ bolt, label }: { bolt: string | null; label: string }):
             withBolt={bolt === null}
           />
         )}
+        <Selection loaded={() => envoysOf(seen)} />
       </section>
     </>
   );
@@ -101,11 +105,11 @@ function Rows({ seen, about, body, place, total, label, withBolt, chosen }: Rows
     <>
       {moved > 0 && (
         <button type="button" class="news" onClick={about.again}>
-          {moved === 1 ? "1 row" : `${moved} rows`} updated. Sort again
+          {amountOf(moved, "row")} updated. Sort again
         </button>
       )}
       <table class="roster" aria-label={label} aria-rowcount={total + 1}>
-        <Columns chosen={chosen} withBolt={withBolt} />
+        <Columns chosen={chosen} withBolt={withBolt} all={total <= firstRows ? envoysOf(seen).slice(0, total) : null} />
         <tbody ref={body}>
           <Space height={first * place.rowHeight} />
           {places.map((at) => {
@@ -127,6 +131,11 @@ type OrderedEnvoys = Ordered<Envoys, Live<Envoys>["trouble"]["value"]>;
  * first appear, so an envoy keeps its element within one list, and a list with other filters reuses the elements.
  */
 type Seen = ReadonlyMap<number, { readonly envoy: EnvoyJson; readonly key: number }>;
+
+function envoysOf(seen: Seen): readonly EnvoyJson[] {
+  return [...seen.values()].map(({ envoy }) => envoy);
+}
+
 /** The range of rows that is rendered, and the height of one row in pixels. */
 interface Place {
   readonly first: number;
@@ -209,123 +218,5 @@ function Space({ height }: { height: number }): JSX.Element {
     <tr class="space" aria-hidden="true">
       <td style={{ height: `${height}px` }} />
     </tr>
-  );
-}
-
-/** For each column: its sort key, its title, the classes of its heading, and the classes of its `col`. */
-const columns = [
-  ["hostname", "Hostname", "", "c-name"],
-  ["status", "Status", "mid", "c-state mid"],
-  ["drift", "Drift", "mid", "c-state mid"],
-  ["reachability", "Reachability", "mid", "c-state mid"],
-  ["last-run", "Last run (UTC)", "", "c-time"],
-  ["policy", "Policy", "num mid", "c-num mid"],
-] as const;
-
-/**
- * The order after a click on a heading; `-` means descending. The first click sorts hostnames from A, and other columns
- * with the worst state or the newest first. A second click reverses that.
- */
-function nextSort(field: string, sort: string): string {
-  const [first, second] = field === "hostname" ? [field, `-${field}`] : [`-${field}`, field];
-  return sort === first ? second : first;
-}
-
-function Columns({ chosen, withBolt }: { chosen: URLSearchParams; withBolt: boolean }): JSX.Element {
-  const sort = chosen.get("sort") ?? "hostname";
-  return (
-    <>
-      <colgroup>
-        {columns.map(([field, , , kind]) => (
-          <col key={field} class={kind} />
-        ))}
-        <col class="wide" />
-      </colgroup>
-      <thead>
-        <tr>
-          {columns.map(([field, title, kind]) => {
-            const direction = sort === field ? "ascending" : sort === `-${field}` ? "descending" : undefined;
-            return (
-              <th key={field} scope="col" class={kind} aria-sort={direction}>
-                <a href={linkOf(location.pathname, chosen, "sort", nextSort(field, sort))} onClick={follow}>
-                  {title}
-                </a>
-              </th>
-            );
-          })}
-          <th scope="col" class="wide gap">
-            {withBolt ? "Bolt" : "Notes"}
-          </th>
-        </tr>
-      </thead>
-    </>
-  );
-}
-
-/** `envoy` is undefined until its row has been loaded. */
-function Row(props: { place: number; envoy: EnvoyJson | undefined; withBolt: boolean }): JSX.Element {
-  const { place, envoy, withBolt } = props;
-  if (envoy === undefined) {
-    return (
-      <tr aria-rowindex={place + 2} aria-busy="true">
-        <th scope="row">…</th>
-      </tr>
-    );
-  }
-  const { hostname, status, drift, reachability, lastRunMs, policyVersion, bolt } = envoy;
-  const keeper = boltStatus.value.value?.bolts.find(({ id }) => id === bolt);
-  const isOld = keeper?.marks.includes("stale") === true && keeper.ageMs !== null;
-  // A narrow screen has room for only one state.
-  const worst = reachability === "offline" ? reachability : status === "converged" && drift !== "none" ? drift : status;
-  return (
-    <tr aria-rowindex={place + 2} class={isOld ? "old" : ""}>
-      <th scope="row">
-        <a href={`/envoys/${envoy.envoy}`} title={hostname}>
-          {hostname}
-        </a>
-        <small class="narrow">
-          <EnvoyState of={worst} />
-        </small>
-      </th>
-      <td class="mid">
-        <EnvoyState of={status} />
-      </td>
-      <td class="mid">
-        <EnvoyState of={drift} />
-      </td>
-      <td class="mid">
-        {isOld ? (
-          <>
-            {reachability} <Age ageMs={keeper.ageMs ?? 0} atMs={boltStatus.atMs.value} /> ago
-          </>
-        ) : (
-          <EnvoyState of={reachability} />
-        )}
-      </td>
-      <td>{momentText(lastRunMs)}</td>
-      <td class="num mid">{policyVersion === 0 ? "–" : policyVersion}</td>
-      <td class="wide gap">
-        <Notes of={envoy} withBolt={withBolt} />
-      </td>
-    </tr>
-  );
-}
-
-const placedTexts: Readonly<Record<EnvoyJson["placedBy"], string>> = {
-  route: "",
-  operator: "placed by an operator",
-  drain: "placed by a drain",
-};
-
-/** The bolt, where it is not that of the page, and why the envoy is there when its hostname is not the reason. */
-function Notes({ of, withBolt }: { of: EnvoyJson; withBolt: boolean }): JSX.Element {
-  const { bolt, boltName, misplaced, placedBy, moving } = of;
-  const why = moving ? `moving from ${moving.fromName}` : misplaced ? "misplaced" : placedTexts[placedBy];
-  return (
-    <>
-      {withBolt && <a href={`/spanner/bolts/${bolt}`}>{boltName}</a>}
-      {withBolt && why !== "" && ", "}
-      {why}
-    </>
   );
 }

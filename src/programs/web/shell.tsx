@@ -4,33 +4,20 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import type { StatusJson } from "../../adapters/status/status-json.ts";
 import { ask, signOut } from "./ask.ts";
 import { keepChoice, readChoice } from "./choices.ts";
+import { serverNowMs } from "./clock.ts";
+import { commandFor } from "./command.ts";
 import { Shortcuts, showShortcuts } from "./keys.tsx";
 import { live } from "./live.ts";
 import { State } from "./parts.tsx";
 import { session } from "./session.ts";
-import { areTimesExact, switchTimes } from "./when.tsx";
-
-const pages = [
-  ["/", "Overview"],
-  ["/spanner", "Bolts"],
-  ["/envoys", "Envoys"],
-  ["/runs", "Runs"],
-  ["/policy", "Policy"],
-  ["/enrollment", "Enrollment"],
-  ["/license", "License"],
-  ["/access", "Access"],
-  ["/audit", "Audit"],
-] as const;
+import { Tabs } from "./tabs.tsx";
+import { areTimesExact, switchTimes, When } from "./when.tsx";
 
 /** The status of this bolt, which nearly every page needs; asked once for all of them. */
 export const status = live(async () => (await ask("status", {})).status);
 
 export function Shell({ children }: { children: ComponentChildren }): JSX.Element {
   const current = status.value.value;
-  useEffect(() => document.querySelector(".pages a[aria-current]")?.scrollIntoView({ block: "nearest" }), []);
-  const at = pages.filter(
-    ([path]) => path === location.pathname || (path !== "/" && location.pathname.startsWith(path)),
-  );
   return (
     <>
       <a class="skip" href="#main">
@@ -40,19 +27,14 @@ export function Shell({ children }: { children: ComponentChildren }): JSX.Elemen
         <a class="brand" href="/">
           Vigo Spanner
         </a>
-        <nav class="pages" aria-label="Pages">
-          {pages.map(([path, name]) => (
-            <a key={path} href={path} aria-current={at.at(-1)?.[0] === path ? "page" : undefined}>
-              {name}
-            </a>
-          ))}
-        </nav>
+        <Tabs />
         <div class="side">
           <Servers status={current} />
           <Account />
         </div>
       </header>
       {current !== null && <Banners status={current} />}
+      <TokenBanner />
       <main id="main">{children}</main>
       <Shortcuts />
     </>
@@ -175,6 +157,24 @@ function Account(): JSX.Element {
         </li>
       </ul>
     </Menu>
+  );
+}
+
+/** A page warns so long before the token of its session expires. */
+const tokenWarningMs = 7 * 86_400_000;
+
+function TokenBanner(): JSX.Element | null {
+  const { name = "", expiresMs = null } = session.value.value ?? {};
+  if (expiresMs === null || expiresMs - serverNowMs() > tokenWarningMs) return null;
+  return (
+    <div class="banner" role="status">
+      <State shape="warn">
+        Your token expires <When ms={expiresMs} />
+      </State>
+      <span>
+        That signs you out. An owner renews it with <code>{commandFor("vigocli auth token rotate", name)}</code>
+      </span>
+    </div>
   );
 }
 

@@ -32,7 +32,8 @@ export const addMachine: Order<"token-create"> = {
       value("pattern"),
     ),
   preview: (_answer, value) =>
-    `A token will let ${countText(Number(value("count")), "machine")} enroll as ${value("pattern")}.`,
+    `A token will let ${countText(Number(value("count")), "machine")} enroll as ${value("pattern")}. ` +
+    "Whoever has it gets the policy of any free hostname that it matches, with its secrets.",
   done: ({ token, voucher }) => (
     <>
       <ShownOnce text={`${session.value.value?.install ?? ""} ${quoted(token ?? "")}`}>
@@ -94,10 +95,19 @@ export const addBolt: Order<"invite"> = {
   input: (value) => ({ ttl: value("ttl") }),
   command: (value) => `vigocli spanner bolt invite${optionText("ttl", value("ttl"))}`,
   preview: () => (
-    <p>
-      An invite will let <b>one server of whoever has it</b> join the spanner and read its policy. A restart of this
-      server voids it. To bind it to one key, use the command with <code>--for</code>.
-    </p>
+    <>
+      <p>
+        An invite will let <b>one server of whoever has it</b> join the spanner.
+      </p>
+      <p>
+        <State shape="warn">A member is root on every machine,</State> unless authors sign the policy: it can publish to
+        any envoy or take it over. In any case it reads all runs and the policy with its secrets, and can remove envoys
+        and admit, drain, fence and remove bolts.
+      </p>
+      <p>
+        A restart of this server voids the invite. To bind it to one key, use the command with <code>--for</code>.
+      </p>
+    </>
   ),
   done: ({ code, invite }) => (
     <>

@@ -2,6 +2,7 @@
 import type { JSX } from "preact";
 import { countText } from "../../../adapters/wording/amount-text.ts";
 import type { EnvoyJson } from "../../../adapters/status/envoy-json.ts";
+import { quoted } from "../../../core/kernel/text.ts";
 import { pushLimits } from "../../../core/protocol/push.ts";
 import type { VerbAnswer } from "../../admin-api/verbs.ts";
 import { ask, type Query } from "../ask.ts";
@@ -84,6 +85,12 @@ export function PushShown({
     command: () => `${listCommand} -o name | xargs vigocli envoys push`,
   };
   return <Action order={byNames} />;
+}
+
+export function PushSelected({ envoys, off }: { envoys: readonly EnvoyJson[]; off: string | null }): JSX.Element {
+  const input = (): { names: string[] } => ({ names: envoys.map(({ envoy }) => envoy) });
+  const command = (): string => `vigocli envoys push ${envoys.map(({ hostname }) => quoted(hostname)).join(" ")}`;
+  return <Action order={{ ...pushing, verb: "envoys-push", off, input, command }} />;
 }
 
 export function EnvoyActions({ of }: { of: EnvoyJson }): JSX.Element {

@@ -1,0 +1,61 @@
+/**
+ * Selecting rows in the list of envoys, and the bar with the orders for them. The selection outlasts scrolling and
+ * changes of the filter, so it can be gathered from several searches.
+ */
+import { signal } from "@preact/signals";
+import type { JSX } from "preact";
+import type { EnvoyJson } from "../../adapters/status/envoy-json.ts";
+import { pushLimits } from "../../core/protocol/push.ts";
+import { EnvoyActions, PushSelected } from "./orders/envoy-orders.tsx";
+import { amountOf } from "./parts.tsx";
+
+/** By key. */
+const selected = signal<ReadonlyMap<string, EnvoyJson>>(new Map());
+
+function select(envoys: readonly EnvoyJson[], isOn: boolean): void {
+  const next = new Map(selected.value);
+  for (const one of envoys) {
+    if (isOn) next.set(one.envoy, one);
+    else next.delete(one.envoy);
+  }
+  selected.value = next;
+}
+
+/** The checkbox of one row, or in the heading that of all rows. Its label fills the cell, for fingers. */
+export function Checkbox({ of, label }: { of: readonly EnvoyJson[]; label: string }): JSX.Element {
+  const count = of.filter(({ envoy }) => selected.value.has(envoy)).length;
+  return (
+    <label>
+      <input
+        type="checkbox"
+        aria-label={label}
+        checked={count > 0 && count === of.length}
+        indeterminate={count > 0 && count < of.length}
+        onChange={({ currentTarget }) => select(of, currentTarget.checked)}
+      />
+    </label>
+  );
+}
+
+/** `loaded` has newer rows than the selection, which keeps each envoy as it was when it was selected. */
+export function Selection({ loaded }: { loaded: () => readonly EnvoyJson[] }): JSX.Element | null {
+  const envoys = [...selected.value.values()];
+  const [first] = envoys;
+  if (first === undefined) return null;
+  const isTooMany = envoys.length > pushLimits.names;
+  return (
+    <div class="selection" role="group" aria-label="Selected envoys">
+      <p>
+        <b>{envoys.length === 1 ? first.hostname : amountOf(envoys.length, "envoy")}</b> selected{" "}
+        <button type="button" class="plain" onClick={() => select(envoys, false)}>
+          Clear
+        </button>
+      </p>
+      {envoys.length === 1 ? (
+        <EnvoyActions of={loaded().find(({ envoy }) => envoy === first.envoy) ?? first} />
+      ) : (
+        <PushSelected envoys={envoys} off={isTooMany ? `Select at most ${pushLimits.names}` : null} />
+      )}
+    </div>
+  );
+}
