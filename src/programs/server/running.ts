@@ -25,7 +25,6 @@ import { localSocketPath } from "../admin-api/http/local-socket.ts";
 import { openAdminServer, type AdminServer } from "../admin-api/server.ts";
 import type { WebOptions } from "../admin-api/web/web-routes.ts";
 import { WebSessions } from "../admin-api/web/web-sessions.ts";
-import { adminTokenPath } from "../../adapters/os/admin-token.ts";
 import type { TlsMaterial } from "../../adapters/crypto/tls.ts";
 import { copiesPortOf } from "./copies-port.ts";
 import { WakeTimer } from "./wake-timer.ts";
@@ -86,6 +85,7 @@ export class RunningServer {
   readonly #stopped: Promise<void>;
   #onStopped: () => void = () => undefined;
   #admin: AdminServer | null = null;
+  #tokens: AccessTokens | null = null;
   #webPort = 0;
   readonly #timer = new WakeTimer(() => this.#driver.onDue());
   #wallTimer: NodeJS.Timeout | null = null;
@@ -124,6 +124,7 @@ export class RunningServer {
     });
     this.monitor = monitorOf(this.#bolt, store, net.links, ctx, {
       damage: () => this.#damage,
+      tokens: () => this.#tokens,
       log: options.log,
       onEvent: (verb, detail) => recordEvent(this, verb, detail),
     });
@@ -285,11 +286,12 @@ export class RunningServer {
     const { config, tls, adminToken } = ctx;
     const { apiListen, webListen } = config;
     const server = signerOf(signatures, ctx.identity.key).id;
+    this.#tokens = new AccessTokens({ dataDir: config.dataDir, server, adminToken, nowMs: () => this.wallMs() });
     const opening = openAdminServer({
       host: hostOf(apiListen),
       port: apiListen.port,
       tls: { cert: tls.certPem, key: tls.keyPem },
-      tokens: new AccessTokens({ dataDir: config.dataDir, server, adminToken, nowMs: () => this.wallMs() }),
+      tokens: this.#tokens,
       ask: async (user, request, order) => withFindings(await this.ask(user, request, order), this.monitor),
       join: (frame, source) => this.#join(frame, source),
       ready: () => this.#ready(),
@@ -308,6 +310,7 @@ export class RunningServer {
       version: softwareVersion,
       signatures,
       backup: () => this.#backup(),
+      onBackup: (report) => this.monitor.onBackup(report),
       readStacks: () => readOwnStacks(config.dataDir),
       policyFiles: policyFilesOf(config.dataDir),
     });
@@ -330,9 +333,7 @@ export class RunningServer {
   }
 
   #serverFacts(): ReturnType<WebOptions["server"]> {
-    const { config } = this.#options.ctx;
-    const spannerId = config.mode === "spanner" ? config.spannerId : null;
-    return { name: config.name, spannerId, tlsPin: this.#tlsPin, tokenFile: adminTokenPath(config.dataDir) };
+    return { name: this.#options.ctx.config.name, tlsPin: this.#tlsPin };
   }
 
   #join(frame: Uint8Array, source: string): Promise<Uint8Array> {
