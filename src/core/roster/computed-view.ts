@@ -215,7 +215,8 @@ export class ComputedView implements RosterView {
 
   /**
    * The rows that have lost their effect, each with the row that caused it: ADMITs whose invite was already used, rows
-   * beyond the cut of a removed bolt or of a replaced recovery key, and rows of keys whose admission was undone.
+   * beyond the cut of a removed bolt or of a replaced recovery key, and rows of keys whose admission was undone or that
+   * lost their place as the recovery key.
    */
   #findUndone(): readonly UndoneRow[] {
     const undone: UndoneRow[] = [...this.#walk.supersededAdmits].map(([row, by]) => ({ row, by }));
@@ -231,6 +232,10 @@ export class ComputedView implements RosterView {
       for (const { message } of this.#index.ofAuthor(key))
         if (by !== null && !this.counts(message.id)) undone.push({ row: message.id, by });
     }
+    for (const [key, by] of this.#voidRecoveryKeys()) {
+      for (const { message } of this.#index.ofAuthor(key))
+        if (message.body.kind === "remove") undone.push({ row: message.id, by });
+    }
     for (const orphan of this.orphans.values()) {
       const by = this.#orphanedBy(orphan);
       if (by === null) continue;
@@ -238,6 +243,26 @@ export class ComputedView implements RosterView {
         if (reportedKinds.has(message.body.kind)) undone.push({ row: message.id, by });
     }
     return undone;
+  }
+
+  /**
+   * The keys that a RECOVERY row without effect names, each with the reason: the REMOVE that cuts that row off, else the
+   * replacement that won, else the row itself.
+   */
+  #voidRecoveryKeys(): ReadonlyMap<BoltId, RowId> {
+    const reasons = new Map<BoltId, RowId>();
+    const formerKeys = new Set(this.recoveryKeys.keys());
+    for (const former of formerKeys) {
+      for (const { message } of this.#index.replacementsOf(former)) {
+        const { id, origin, body } = message;
+        if (body.kind !== "recovery" || formerKeys.has(body.key)) continue;
+        if (this.byId.has(body.key) || this.orphans.has(body.key)) continue;
+        const cut = excludingRemove(id, this.#walk.admitted.get(origin)?.removes ?? [], this.#index)?.message.id;
+        reasons.set(body.key, reasons.get(former) ?? cut ?? this.recoveryKeys.get(former)?.replacedBy ?? id);
+        formerKeys.add(body.key);
+      }
+    }
+    return reasons;
   }
 
   /** The row that undid the orphan's admission or, failing that, the admission of its nearest orphaned sponsor. */
