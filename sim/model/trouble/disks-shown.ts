@@ -1,5 +1,6 @@
 /** P10 for disks that fail or hang, and for lost databases. */
 import type { Effect, Input } from "../../../src/core/bolt/machine.ts";
+import type { BoltReport } from "../../../src/core/protocol/status.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { SimWorld } from "../../world/world.ts";
 import { expectCheck, expectNoCheck, type Look } from "./look.ts";
@@ -12,15 +13,21 @@ interface Disk {
   failedUs: number | null;
   /** Since when a commit has waited for a disk that is slower than `hungUs`, and what the disk had settled then. */
   waiting: { readonly sinceUs: number; readonly settled: number } | null;
+  /** Since when its host has said that the disk hangs, or else since when it has not. */
+  hangsUs: number | null;
+  soundUs: number | null;
 }
 
 export class DisksShown {
   readonly #disks: Disk[] = [];
 
   onInput(server: SimProcess, input: Input, effects: readonly Effect[], nowUs: number): void {
-    if (input.type === "start") this.#disks[server.index] = { failedUs: null, waiting: null };
+    if (input.type === "start")
+      this.#disks[server.index] = { failedUs: null, waiting: null, hangsUs: null, soundUs: nowUs };
     const disk = this.#disks[server.index];
     if (disk === undefined) return;
+    if (input.type === "disk")
+      [disk.hangsUs, disk.soundUs] = input.report.states.includes("hung") ? [nowUs, null] : [null, nowUs];
     if (input.type === "store-failed") disk.failedUs ??= nowUs;
     if (input.type === "stored" || input.type === "store-failed") disk.waiting = null;
     const isHanging = server.disk.slowUs > hungUs && disk.failedUs === null;
@@ -46,6 +53,7 @@ export class DisksShown {
       if (isKnown)
         look.expect(marks.includes("disk failed"), () => `does not show that the disk of ${name} has failed`);
     }
+    for (const bolt of status.bolts) if (bolt.id !== server.id) this.#judgeHang(look, world, bolt);
     if (status.lostDatabase !== undefined) {
       expectCheck(look, "database", "its database is lost", "failed");
       look.expect(
@@ -53,5 +61,19 @@ export class DisksShown {
         () => "calls a database lost that is not",
       );
     } else if (status.phase !== "member" && status.phase !== "standalone") expectCheck(look, "phase", status.phase);
+  }
+
+  /** A linked bolt learns of a disk that hangs, and of its recovery. */
+  #judgeHang(look: Look, world: SimWorld, { id, name, linkUp }: BoltReport): void {
+    const { server, around } = look;
+    const check = `disk of ${name}`;
+    if (linkUp !== true || !around.hasHad("disk-slow", "pause")) return expectNoCheck(look, check);
+    const peer = around.withKey(id).length > 1 ? undefined : world.byId(id);
+    if (peer === undefined || around.fellowOf(server, id) === null) return;
+    const { hangsUs = null, soundUs = null } = this.#disks[peer.index] ?? {};
+    const isKnown = (sinceUs: number | null): boolean =>
+      sinceUs !== null && Math.min(around.nowUs - sinceUs, around.steadyUs()) > 2_000_000 + around.delayUs;
+    if (isKnown(hangsUs)) expectCheck(look, check, `the disk of ${name} hangs`, "failed");
+    else if (isKnown(soundUs)) expectNoCheck(look, check);
   }
 }

@@ -22,6 +22,7 @@ import { kill, pause, whileSuspended, type CommandLine, type Ended, type LogLine
 import { serverYaml, type ServerSettings } from "./server-settings.ts";
 import { SmallDisk } from "./small-disk.ts";
 import { changedClock, clockVariable, trueClock, type ClockChange } from "./wall-clock.ts";
+import { forgetLosses } from "../../../src/adapters/backup/losses.ts";
 
 /** The folders of a data directory that faults replace. */
 export type DiskPart = "db" | "copies";
@@ -231,6 +232,8 @@ export class RealServer {
   putBack(part: DiskPart, image: string | null): void {
     if (image === null) rmSync(join(this.dataDir, part), { recursive: true, force: true });
     else this.withRoom(() => copyFolder(image, this.dataDir, part));
+    // This stands for an ordered restore, which leaves no record of later writes.
+    if (part === "db") forgetLosses(this.dataDir);
   }
 
   /** Resolves once the process that was started last answers, or has ended. */

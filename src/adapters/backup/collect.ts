@@ -10,6 +10,7 @@ import { findUser } from "../os/group-members.ts";
 import { NotPlain, openPlainFile } from "../os/plain-file.ts";
 import { Refused, storageRefusal, systemCode } from "../os/refused.ts";
 import { parts, tlsNames, writeArchive, type Entry, type Manifest } from "./archive.ts";
+import { lossFiles } from "./losses.ts";
 
 const configBytes = 1_048_576;
 /** The paths in `db/` that are backed up; the rest there is temporary. */
@@ -63,7 +64,7 @@ function* tlsEntries({ tls }: ServerConfig): Generator<Entry, void> {
 function* entriesAt(root: string, part: string, below: string): Generator<Entry, void> {
   const source = join(root, below);
   const path = join(part, below);
-  if (part === "db" && !ofDatabase.test(path)) return;
+  if ((part === "db" && !ofDatabase.test(path)) || lossFiles.includes(path)) return;
   try {
     const status = below === "" ? statSync(source) : lstatSync(source);
     const mode = status.mode & 0o7777;

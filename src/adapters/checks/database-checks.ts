@@ -1,14 +1,10 @@
-/**
- * The health checks of a server's database. They report only problems, never "ok", because nothing reads the whole file
- * regularly.
- */
-import type { Refusal } from "../../core/kernel/refusal.ts";
+/** The health checks of a server's database. Only problems get a finding. */
 import { failedBy, type Finding } from "../status/finding.ts";
 import type { StatusJson } from "../status/status-json.ts";
+import { lossText, recordsText, type DiskFacts } from "./disk-facts.ts";
 
 export interface DatabaseFacts {
-  /** What the last backup found wrong with the file; the server goes on from its memory. */
-  readonly damage?: Refusal | null;
+  readonly disk?: DiskFacts;
   /** Whether an answer had to leave out a damaged run since the server started. */
   readonly hasDamagedRuns?: boolean;
 }
@@ -18,14 +14,38 @@ const damagedRuns: Finding = {
   result: "warning",
   title: "A stored run is damaged",
   says: "a run is damaged on the disk, and is left out of all answers",
-  next: "dmesg | tail, for the disk; vigocli backup create, which checks the rest of the database",
+  next: "dmesg | tail, for the disk; vigocli database check, which reads the rest of the database",
 };
 
+const restoreOrAccept =
+  "stop vigosrv, then vigocli backup restore FILE --replace; or, to go on with what is left, vigocli database accept-loss";
+
 export function databaseFindings({ lostDatabase }: StatusJson, facts: DatabaseFacts): Finding[] {
-  const { damage = null, hasDamagedRuns = false } = facts;
+  const { disk, hasDamagedRuns = false } = facts;
   const findings: Finding[] = [];
   if (lostDatabase !== undefined) findings.push(failedBy("database", lostDatabase, "The database is lost"));
-  else if (damage !== null) findings.push(failedBy("database", damage, "The database is damaged"));
+  else if (disk !== undefined) findings.push(...damageFindings(disk));
+  if (disk !== undefined && disk.lostWrites !== null) findings.push(lossFinding(disk.lostWrites));
   if (hasDamagedRuns) findings.push(damagedRuns);
   return findings;
+}
+
+function damageFindings({ own, damage, healsItself, damagedRecords }: DiskFacts): Finding[] {
+  const check = "database";
+  if (healsItself) return [];
+  if (damage !== null) return [failedBy(check, damage, "The database is damaged")];
+  if (damagedRecords > 0) {
+    const next = `dmesg | tail, for the disk; ${restoreOrAccept}`;
+    return [{ check, result: "failed", title: "Stored records are damaged", says: recordsText(damagedRecords), next }];
+  }
+  if (own.unread === null) return [];
+  const says = `could not be read from the disk, so damage would go unnoticed: ${own.unread}`;
+  const next = "mend that, then vigocli database check";
+  return [{ check, result: "warning", title: "The database is not checked", says, next }];
+}
+
+function lossFinding(loss: NonNullable<DiskFacts["lostWrites"]>): Finding {
+  const says = `${lossText(loss)}: publishes, removals, revocations and runs may be missing`;
+  const title = "Acknowledged writes are lost";
+  return { check: "acknowledged writes", result: "failed", title, says, next: restoreOrAccept };
 }

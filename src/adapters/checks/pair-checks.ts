@@ -10,10 +10,12 @@ import type { PairJson, PartnerJson, PrimaryJson, SendingJson } from "../status/
 import { awaitsFirstCopy, boltIn, keptText, seatsFor, unpairedTexts } from "../status/pair-text.ts";
 import type { SpannerFacts } from "./spanner-checks.ts";
 import type { StatusJson } from "../status/status-json.ts";
+import type { DatabaseFacts } from "./database-checks.ts";
+import { copyFault, type CopyState } from "./disk-facts.ts";
 
 const lagMaxMs = 60_000;
 
-export function pairFindings(status: StatusJson, facts: SpannerFacts): Finding[] {
+export function pairFindings(status: StatusJson, facts: SpannerFacts & DatabaseFacts): Finding[] {
   const { pair, self } = status;
   // A server without its database knows no partner, and the advice for a new pair would mislead.
   if (pair === undefined || status.lostDatabase !== undefined) return [];
@@ -24,7 +26,9 @@ export function pairFindings(status: StatusJson, facts: SpannerFacts): Finding[]
     ...(sending !== null && (standby?.state === "paired" || sending.isSynchronous) ? [sentFinding(sending)] : []),
     ...primaries.flatMap((primary) => [
       linkFinding("primary", primary, status, facts),
-      ...(primary.state === "paired" || awaitsFirstCopy(status, primary) ? primaryFindings(primary, status) : []),
+      ...(primary.state === "paired" || awaitsFirstCopy(status, primary)
+        ? primaryFindings(primary, status, facts)
+        : []),
     ]),
     ...pair.conflicts.map(conflictFinding),
   ];
@@ -102,10 +106,11 @@ function sentFinding({ problem, stalledSinceMs, state, lagMs, behindSinceMs }: S
  * On a standby: the state of its copy of this primary, and whether its license has `room` for the envoys that would be
  * `coming` in a takeover.
  */
-function primaryFindings(primary: PrimaryJson, status: StatusJson): Finding[] {
+function primaryFindings(primary: PrimaryJson, status: StatusJson, { disk }: DatabaseFacts): Finding[] {
   const { room, coming } = seatsFor(status, primary);
   const roles = roleFindings(primary.bolt, status);
-  const found = [keptFinding(primary), ...roles];
+  const onDisk = disk?.copies.find((copy) => copy.primary === primary.bolt);
+  const found = [keptFinding(primary, onDisk), ...roles];
   if (coming <= room || roles.length > 0) return found;
   const after = "after a takeover all would be served, but no new machine could enroll";
   const says = `it has room for ${room}, and ${primary.name} has ${coming}: ${after}`;
@@ -114,10 +119,20 @@ function primaryFindings(primary: PrimaryJson, status: StatusJson): Finding[] {
 }
 
 /** On a standby: whether it holds a whole copy of this primary's database. */
-function keptFinding(primary: PrimaryJson): Finding {
+function keptFinding(primary: PrimaryJson, onDisk: CopyState | undefined): Finding {
   const check = `copy of ${primary.name}`;
   const { problem = null, whole = null } = primary.copy ?? {};
   if (problem !== null) return failedBy(check, problem, `The ${check} has stopped`);
+  const fault = onDisk === undefined ? null : copyFault(onDisk);
+  if (fault !== null) {
+    const next = `dmesg | tail, for the disk here; while ${primary.name} runs, there: vigocli peer reseed`;
+    return { check, result: "failed", title: `The ${check} is damaged`, says: fault, next };
+  }
+  const unread = onDisk?.unread ?? null;
+  if (unread !== null) {
+    const says = `could not be read from the disk: ${unread}`;
+    return warning(check, `The ${check} is not checked`, says, "mend that, then vigocli database check");
+  }
   if (whole !== null) return ok(check, "whole");
   return warning(check, `There is no whole ${check}`, keptText(primary), `vigocli peer status on ${primary.name}`);
 }

@@ -17,6 +17,7 @@ import { hasRoomFor, makeFolder, secretFolderMode, syncFolder } from "../os/file
 import { Refused, storageRefusal } from "../os/refused.ts";
 import { reserveBytesFor } from "../os/reserve.ts";
 import { openSqliteStore, type SqliteOptions, type SqliteStore } from "./store.ts";
+import { loadTally } from "./tally.ts";
 
 export interface CopiesOptions extends SqliteOptions {
   /** Made with the first seed. */
@@ -25,6 +26,13 @@ export interface CopiesOptions extends SqliteOptions {
   readonly databaseFile: string;
   /** The file system is asked unless this is given. */
   readonly hasRoomFor?: typeof hasRoomFor;
+}
+
+export interface KeptCopy {
+  readonly primary: BoltId;
+  readonly store: SqliteStore;
+  /** The acknowledged commits that it lacked when it was opened; 0 once its primary has sent more. */
+  readonly lostCommits: number;
 }
 
 export class SqliteCopies {
@@ -40,9 +48,16 @@ export class SqliteCopies {
     if (this.#isClosed) return queueMicrotask(() => done({ type: "failed", why: "the server stops" }));
     const { folder, self, databaseFile } = this.#options;
     const path = bolt === self ? `${databaseFile}.restored` : join(folder, `${bolt}.db`);
-    const copy = this.#copies.get(bolt) ?? new Copy(path, this.#options);
+    const copy = this.#copies.get(bolt) ?? new Copy(path, this.#options, bolt === self ? null : `${path}.acknowledged`);
     this.#copies.set(bolt, copy);
     void copy.inTurn(operation).then(done);
+  }
+
+  /** The complete copies of other servers that are open. */
+  kept(): KeptCopy[] {
+    return [...this.#copies].flatMap(([primary, { store, lostCommits }]) =>
+      store === null || primary === this.#options.self ? [] : [{ primary, store, lostCommits }],
+    );
   }
 
   async close(): Promise<void> {
@@ -73,6 +88,9 @@ export function adoptRestored(databaseFile: string): boolean {
 const full: CopyOutcome = { type: "failed", why: "full" };
 
 class Copy {
+  lostCommits = 0;
+  /** See tally.ts; null for a database that is being taken back. */
+  readonly #tallyFile: string | null;
   readonly #path: string;
   readonly #seedPath: string;
   readonly #options: CopiesOptions;
@@ -81,10 +99,15 @@ class Copy {
   /** The size at which the last seed ran out of room. */
   #unfitBytes = 0;
 
-  constructor(path: string, options: CopiesOptions) {
+  constructor(path: string, options: CopiesOptions, tallyFile: string | null) {
+    this.#tallyFile = tallyFile;
     this.#path = path;
     this.#seedPath = `${path}.seed`;
     this.#options = options;
+  }
+
+  get store(): SqliteStore | null {
+    return this.#open.copy;
   }
 
   /** Performs the operation after all earlier ones have ended. Never rejects: an error becomes a failed outcome. */
@@ -150,12 +173,21 @@ class Copy {
   async #reopen(): Promise<CopyOutcome> {
     await this.#perform({ type: "close" });
     try {
-      if (existsSync(this.#path)) this.#open.copy = await openSqliteStore(this.#path, this.#options);
+      if (existsSync(this.#path)) this.#open.copy = await this.#openCopy();
     } catch (caught) {
       if (!(caught instanceof Refused) || caught.refusal.code !== "DATABASE_DAMAGED") throw caught;
       setAside(this.#path, "damaged");
     }
     return { type: "opened", saved: this.#open.copy?.saved ?? null, bytes: this.#bytes() };
+  }
+
+  async #openCopy(): Promise<SqliteStore> {
+    const file = this.#tallyFile;
+    if (file === null) return openSqliteStore(this.#path, this.#options);
+    const tally = loadTally(file);
+    const store = await openSqliteStore(this.#path, { ...this.#options, tally: { file, isOwn: false } });
+    this.lostCommits = Math.max(0, (tally?.count ?? 0) - store.count);
+    return store;
   }
 
   /** Makes the finished seed the copy. */
@@ -171,6 +203,8 @@ class Copy {
       removeDatabase(`${this.#path}.previous`);
       linkSync(this.#path, `${this.#path}.previous`);
     }
+    // The seed may be at a lower position, as that of a restored primary.
+    if (this.#tallyFile !== null) rmSync(this.#tallyFile, { force: true });
     syncFolder(dirname(this.#path));
     renameSync(this.#seedPath, this.#path);
     syncFolder(dirname(this.#path));
@@ -180,8 +214,7 @@ class Copy {
     const { store, stats } = this.#opened(to);
     const failure = await new Promise((done) => store.commit(writes, done));
     if (failure !== null) throw new Error(stats().why ?? "a write failed");
-    // SQLite goes on writing into a file that was deleted.
-    if (to === "copy" && !existsSync(this.#path)) throw new Error("the copy was deleted");
+    if (to === "copy") this.lostCommits = 0;
   }
 
   #opened(which: "copy" | "seed"): SqliteStore {
@@ -191,8 +224,10 @@ class Copy {
   }
 
   async #close(which: "copy" | "seed"): Promise<void> {
+    const isMixed = which === "copy" && (await this.#open.copy?.isMixed()) === true;
     await this.#open[which]?.close();
     this.#open[which] = null;
+    if (isMixed) setAside(this.#path, "damaged");
   }
 
   async #dropSeed(): Promise<void> {

@@ -40,10 +40,12 @@ import {
   settingColumns,
 } from "./records.ts";
 import { faultIn, layoutOf, withSmallCache } from "./open.ts";
-import { freezeFile } from "./live-copy.ts";
+import { freezeFile, type Freezing } from "./live-copy.ts";
 import { loadRuns } from "./runs.ts";
 import { queries, statements } from "./schema.ts";
 import { readSettings } from "./settings.ts";
+import { faultTexts, FileGuard, type FileFault, type FileState } from "./file-guard.ts";
+import { Tally, type TallyOptions } from "./tally.ts";
 
 type Name = keyof typeof statements;
 
@@ -51,16 +53,20 @@ export class Database {
   readonly #connection: Connection;
   readonly #path: string;
   readonly #prepared: Readonly<Record<Name, Statement>>;
+  readonly #tally: Tally;
+  readonly #guard: FileGuard;
   #log: LogWriter | null = null;
   #failed: CommitFailure | null = null;
 
   /** Takes over a connection that `openDatabase` gave. */
-  constructor(connection: Connection, path: string) {
+  constructor(connection: Connection, path: string, tally?: TallyOptions) {
     this.#connection = connection;
     this.#path = path;
     const names = Object.keys(statements) as Name[];
     const prepared = names.map((name) => [name, connection.prepare(statements[name])] as const);
     this.#prepared = Object.fromEntries(prepared) as Readonly<Record<Name, Statement>>;
+    this.#tally = new Tally(connection, tally);
+    this.#guard = new FileGuard(path, () => this.#tally.count);
   }
 
   /** Everything a start loads. Throws `DamagedRecord` at the first record whose checksum is wrong. */
@@ -84,18 +90,30 @@ export class Database {
 
   /** Commits all batches in one transaction, or none; null: they are on the disk. */
   commit(batches: readonly (readonly PlainWrite[])[]): CommitFailure | null {
+    this.#failOn(this.#guard.look());
     if (this.#failed !== null) return this.#failed;
     try {
+      const counting = this.#tally.writesFor(batches);
       this.#connection.exec("BEGIN IMMEDIATE");
-      for (const batch of batches) for (const write of batch) this.#put(write);
+      for (const batch of [...batches, counting]) for (const write of batch) this.#put(write);
       this.#log?.forget();
       this.#connection.exec("COMMIT");
+      this.#tally.onCommitted(batches, counting);
     } catch (caught) {
       const why = caught instanceof Error ? caught.message : String(caught);
       this.#failed = { failure: storeFailureOf(caught, this.#path), why };
       this.#rollBack();
     }
+    this.#failOn(this.#guard.afterWriting());
     return this.#failed;
+  }
+
+  /** The state of the files. The server asks every few seconds, so this is also when the tally is synced. */
+  look(): FileState {
+    this.#tally.sync();
+    const state = this.#guard.state();
+    this.#failOn(state.fault);
+    return state;
   }
 
   /**
@@ -103,6 +121,8 @@ export class Database {
    * and checkpoints the whole WAL, because a failed sync may have damaged it.
    */
   checkRecovery(): string | null {
+    const lasting = this.#guard.look();
+    if (lasting !== null && lasting !== "log-deleted") return faultTexts[lasting];
     try {
       this.#rollBack();
       this.#connection.exec("BEGIN IMMEDIATE");
@@ -117,12 +137,17 @@ export class Database {
     } catch (caught) {
       this.#rollBack();
       return caught instanceof Error ? caught.message : String(caught);
+    } finally {
+      this.#guard.afterWriting();
     }
   }
 
   /** Freezes the file for a copy, or thaws it (live-copy.ts). Returns why that failed; null when it worked. */
-  freeze(isFrozen: boolean): string | null {
-    return this.#failed?.why ?? freezeFile(this.#connection, isFrozen);
+  freeze(freezing: Freezing): string | null {
+    this.#failOn(this.#guard.look());
+    const why = this.#failed?.why ?? freezeFile(this.#connection, freezing);
+    this.#guard.afterWriting();
+    return why;
   }
 
   /** The newest evidence about one bolt or all, oldest first. */
@@ -163,6 +188,12 @@ export class Database {
   /** Checkpoints the WAL and closes the file. */
   close(): void {
     this.#connection.close();
+    this.#tally.close();
+  }
+
+  /** Writes into a file that is gone may be lost, like those after a failed sync. */
+  #failOn(fault: FileFault | null): void {
+    if (fault !== null) this.#failed ??= { failure: "fsync", why: faultTexts[fault] };
   }
 
   #put(write: PlainWrite): void {

@@ -14,6 +14,10 @@ import type {
 } from "../../core/protocol/durable.ts";
 import type { LogQuery, ScanQuery } from "../../core/protocol/copy.ts";
 import type { JournalQuery } from "../../core/protocol/journal.ts";
+import type { FileState } from "./file-guard.ts";
+import type { Freezing } from "./live-copy.ts";
+import type { ReadThrough } from "./read-through.ts";
+import type { TallyOptions } from "./tally.ts";
 
 /** One write in columns. Ids are bytes. */
 export type PlainWrite =
@@ -141,6 +145,16 @@ export interface WorkerOptions {
   readonly busyMs: number;
   /** The thread reads all that a start would, and ends; it answers only with a refusal. */
   readonly isCheck?: boolean;
+  /** The thread checks every record, answers `read` or with a refusal, and ends. */
+  readonly reading?: ReadingOptions;
+  readonly tally?: TallyOptions | undefined;
+}
+
+export interface ReadingOptions {
+  /** The thread runs at a low priority. */
+  readonly isPaced: boolean;
+  /** Shared memory; 1 ends the reading early. */
+  readonly stop: Int32Array;
 }
 
 export type StoreRequest =
@@ -154,11 +168,14 @@ export type StoreRequest =
   /** Whether the database could be opened again now. */
   | { readonly type: "check-recovery" }
   /** Stops or resumes the writing of the main file, for a copy of it. */
-  | { readonly type: "freeze"; readonly isFrozen: boolean }
+  | { readonly type: "freeze"; readonly freezing: Freezing }
+  | { readonly type: "look" }
   | { readonly type: "close" };
 
 export type StoreResponse =
-  | { readonly type: "opened"; readonly contents: StoredRecords }
+  | { readonly type: "opened"; readonly contents: StoredRecords; readonly count: number }
+  | ({ readonly type: "read" } & ReadThrough)
+  | { readonly type: "looked"; readonly state: FileState }
   | { readonly type: "refused"; readonly refusal: Refusal }
   /** The next `batches` commits went to the disk in one transaction, or failed together. */
   | { readonly type: "committed"; readonly batches: number; readonly failed: CommitFailure | null }

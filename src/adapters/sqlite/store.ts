@@ -17,9 +17,12 @@ import { scanPage } from "./scan.ts";
 import type { Verifier } from "../../core/wire/signatures.ts";
 import { hasBuiltIn } from "./binding.ts";
 import { openRefusal } from "./failure.ts";
-import type { StoreResponse, StoredRecords, CommitFailure, StoreRequest, WorkerOptions } from "./messages.ts";
-import { LiveCopy } from "./live-copy.ts";
+import type { StoreResponse, CommitFailure, StoreRequest, WorkerOptions } from "./messages.ts";
+import { LiveCopy, type Freezing } from "./live-copy.ts";
 import { pageOf, plainOf, savedOf } from "./records.ts";
+import { DiskReader, type Reading, type ReadingParts } from "./disk-reading.ts";
+import type { FileState } from "./file-guard.ts";
+import type { TallyOptions } from "./tally.ts";
 
 export interface SqliteOptions {
   /** Checks the proofs in rows of kinds that were unknown when they were stored. */
@@ -30,6 +33,8 @@ export interface SqliteOptions {
   readonly onCommitted?: (tookMs: number, failure: StoreFailure | null) => void;
   /** Starts the thread that owns the database; sources that are not compiled need a loader. */
   readonly startThread?: (url: URL, start: WorkerOptions) => Worker;
+  /** Where the count of acknowledged commits is kept (tally.ts); nowhere by default. */
+  readonly tally?: TallyOptions;
 }
 
 /** Counts since the store was opened. */
@@ -53,6 +58,16 @@ export interface SqliteStore {
   readonly store: StorePort;
   /** The state at the opening. */
   readonly saved: SavedState;
+  /** Its count (tally.ts) at the opening. */
+  readonly count: number;
+  /** The state of its files; null once it is closed. */
+  readonly look: () => Promise<FileState | null>;
+  /** Reads all of it from the disk while commits go on. */
+  readonly read: (isPaced: boolean) => Promise<Reading>;
+  /** Whether another file has taken its place, to which the next opening would apply the log. */
+  readonly isMixed: () => Promise<boolean>;
+  /** How long the oldest commit has waited. */
+  readonly waitMs: () => number;
   /** Finishes the waiting requests, then closes the file. Always the same promise. */
   readonly close: () => Promise<void>;
   /** Copies the database into a new file while commits go on. */
@@ -70,18 +85,27 @@ const busyMsDefault = 2_000;
  * STORAGE_FAILED.
  */
 export async function openSqliteStore(path: string, options: SqliteOptions): Promise<SqliteStore> {
-  const start: WorkerOptions = { path, busyMs: options.busyMs ?? busyMsDefault };
+  const start: WorkerOptions = { path, busyMs: options.busyMs ?? busyMsDefault, tally: options.tally };
   const startThread = options.startThread ?? startCompiled;
   const thread = startThread(threadUrl(), start);
-  const contents = await opening(thread);
+  const { contents, count } = await opening(thread);
   const store = new ThreadStore(thread, options);
-  const copy = new LiveCopy(path, (isFrozen) => store.freeze(isFrozen));
+  const copy = new LiveCopy(path, (freezing) => store.freeze(freezing));
+  const look = (): Promise<FileState | null> => store.look();
+  const inspect: ReadingParts["inspect"] = (file, reading) =>
+    lastResponse(startThread(threadUrl(), { path: file, busyMs: 0, reading }));
+  const reader = new DiskReader({ path, copy, look, inspect });
   let closing: Promise<void> | undefined;
   try {
     return {
       store,
       saved: savedOf(contents, options.verifier),
-      close: () => (closing ??= store.close().then(() => copy.close())),
+      count,
+      look,
+      read: (isPaced) => reader.read(isPaced),
+      isMixed: () => reader.isMixed(),
+      waitMs: () => store.waitMs(),
+      close: () => (closing ??= Promise.all([store.close(), reader.close()]).then(() => copy.close())),
       copyTo: (target) => copy.to(target),
       stats: () => store.stats(),
       checkRecovery: () => store.checkRecovery(),
@@ -96,16 +120,18 @@ export async function openSqliteStore(path: string, options: SqliteOptions): Pro
  * Why a start would refuse this file; null when it would not. Nobody else may have the file open. All reading happens
  * in a worker thread.
  */
-export function inspectDatabase(path: string): Promise<Refusal | null> {
+export async function inspectDatabase(path: string): Promise<Refusal | null> {
+  const response = await lastResponse(startCompiled(threadUrl(), { path, busyMs: 0, isCheck: true }));
+  return response?.type === "refused" ? response.refusal : null;
+}
+
+/** Waits for the end of a thread that answers at most once. */
+function lastResponse(thread: Worker): Promise<StoreResponse | null> {
   return new Promise((resolve, reject) => {
-    let refusal: Refusal | null = null;
-    const thread = startCompiled(threadUrl(), { path, busyMs: 0, isCheck: true });
-    thread.once(
-      "message",
-      (response: StoreResponse) => (refusal = response.type === "refused" ? response.refusal : null),
-    );
+    let last: StoreResponse | null = null;
+    thread.once("message", (response: StoreResponse) => (last = response));
     thread.once("error", reject);
-    thread.once("exit", () => resolve(refusal));
+    thread.once("exit", () => resolve(last));
   });
 }
 
@@ -125,12 +151,12 @@ function threadUrl(): URL {
 }
 
 /** The first response of the thread. After a refusal the thread has ended, and the file is closed. */
-function opening(thread: Worker): Promise<StoredRecords> {
+function opening(thread: Worker): Promise<Extract<StoreResponse, { type: "opened" }>> {
   return new Promise((resolve, reject) => {
     let refusal: Refusal | undefined;
     thread.once("message", (response: StoreResponse) => {
       if (response.type === "refused") refusal = response.refusal;
-      else if (response.type === "opened") resolve(response.contents);
+      else if (response.type === "opened") resolve(response);
     });
     // No effect once the promise is resolved.
     thread.once("error", reject);
@@ -147,6 +173,7 @@ type Entry =
       readonly done: (failure: StoreFailure | null) => void;
     }
   | { readonly type: "load"; readonly query: LoadQuery; readonly done: (page: LoadPage) => void }
+  | { readonly type: "look"; readonly done: (state: FileState | null) => void }
   | { readonly type: "freeze"; readonly done: (why: string | null) => void }
   | { readonly type: "check-recovery"; readonly done: (why: string | null) => void };
 
@@ -197,8 +224,17 @@ class ThreadStore implements StorePort {
     return new Promise((done) => this.#request({ type: "check-recovery" }, { type: "check-recovery", done }));
   }
 
-  freeze(isFrozen: boolean): Promise<string | null> {
-    return new Promise((done) => this.#request({ type: "freeze", isFrozen }, { type: "freeze", done }));
+  look(): Promise<FileState | null> {
+    return new Promise((done) => this.#request({ type: "look" }, { type: "look", done }));
+  }
+
+  waitMs(): number {
+    const oldest = this.#pending.find((entry) => entry.type === "commit");
+    return oldest === undefined ? 0 : performance.now() - oldest.sentMs;
+  }
+
+  freeze(freezing: Freezing): Promise<string | null> {
+    return new Promise((done) => this.#request({ type: "freeze", freezing }, { type: "freeze", done }));
   }
 
   close(): Promise<void> {
@@ -250,7 +286,12 @@ class ThreadStore implements StorePort {
         const entry = this.#next();
         return entry.type === response.type ? entry.done(response.why) : undefined;
       }
+      case "looked": {
+        const entry = this.#next();
+        return entry.type === "look" ? entry.done(response.state) : undefined;
+      }
       case "opened":
+      case "read":
       case "refused":
         return;
       default:
@@ -270,7 +311,7 @@ class ThreadStore implements StorePort {
     return required(this.#pending.shift(), "the store thread answered without a request");
   }
 
-  /** Gives a request its outcome. A freeze or a check of recovery gets here only when the store has stopped. */
+  /** Gives a request its outcome. A look, a freeze or a check of recovery gets here only when the store has stopped. */
   #settle(entry: Entry, failure: StoreFailure | null, page: LoadPage | null): void {
     if (entry.type === "commit" && failure === null) {
       this.#batches++;
@@ -278,6 +319,7 @@ class ThreadStore implements StorePort {
     }
     try {
       if (entry.type === "load") return entry.done(page ?? emptyPage(entry.query));
+      if (entry.type === "look") return entry.done(null);
       if (entry.type === "freeze") return entry.done("it was closed");
       // The thread has ended, so only opening a new store can show whether the disk has recovered.
       if (entry.type === "check-recovery") return entry.done(null);

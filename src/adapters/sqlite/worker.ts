@@ -3,6 +3,7 @@
  * that wait when a transaction starts go into it, up to a bound; a query or the end of the store closes the group, so
  * responses keep the order of the requests.
  */
+import { getPriority, setPriority } from "node:os";
 import { parentPort, receiveMessageOnPort, workerData } from "node:worker_threads";
 import { assertNever, required } from "../../core/kernel/assert.ts";
 import { loadBinding } from "./binding.ts";
@@ -10,22 +11,30 @@ import { Database } from "./database.ts";
 import { openRefusal } from "./failure.ts";
 import type { StoreResponse, PlainWrite, StoreRequest, WorkerOptions } from "./messages.ts";
 import { openDatabase } from "./open.ts";
+import { readThrough } from "./read-through.ts";
 import { buffersOf } from "./settings.ts";
 
 /** A transaction takes no more than this, so that its batches do not wait long for each other. */
 const groupWritesMax = 4_096;
+const pacedPriority = 15;
 
 const port = required(parentPort, "the store worker runs outside a worker thread");
 
-async function run({ path, busyMs, isCheck }: WorkerOptions): Promise<void> {
+async function run({ path, busyMs, isCheck, reading, tally }: WorkerOptions): Promise<void> {
+  // Only Linux gives each thread a priority of its own.
+  if (reading?.isPaced === true && process.platform === "linux") setPriority(Math.max(getPriority(), pacedPriority));
   const opened = openDatabase(await loadBinding(), path, busyMs);
   if (!opened.ok) return send({ type: "refused", refusal: opened.refusal });
   let database: Database;
   try {
-    database = new Database(opened.value, path);
+    if (reading !== undefined) {
+      send({ type: "read", ...readThrough(opened.value, () => Atomics.load(reading.stop, 0) === 1) });
+      return opened.value.close();
+    }
+    database = new Database(opened.value, path, tally);
     const contents = database.contents();
     if (isCheck === true) return database.close();
-    send({ type: "opened", contents }, buffersOf(contents));
+    send({ type: "opened", contents, count: database.look().count }, buffersOf(contents));
   } catch (caught) {
     opened.value.close();
     return send({ type: "refused", refusal: openRefusal(caught, path) });
@@ -71,7 +80,10 @@ function serve(database: Database, first: StoreRequest): void {
         send({ type: "check-recovery", why: database.checkRecovery() });
         break;
       case "freeze":
-        send({ type: "freeze", why: database.freeze(request.isFrozen) });
+        send({ type: "freeze", why: database.freeze(request.freezing) });
+        break;
+      case "look":
+        send({ type: "looked", state: database.look() });
         break;
       case "close":
         database.close();

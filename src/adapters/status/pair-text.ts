@@ -34,7 +34,12 @@ export function primaryLines(status: StatusJson, primary: PrimaryJson): readonly
   const asked: Line = ["asked here", `${primary.asking} of its machines since the link went down`];
   const { room, coming } = seatsFor(status, primary);
   const license: Line = ["license", `room for ${countText(room, "machine")}, ${coming} to come`];
-  return [first, ...(primary.asking === 0 ? [] : [asked]), ["its copy", keptText(primary)], license];
+  // Only the check knows what the disk has done to a copy that has not stopped.
+  const failed = status.findings?.find(
+    ({ check, result }) => check === `copy of ${primary.name}` && result === "failed",
+  );
+  const kept = failed !== undefined && primary.copy?.problem === null ? failed.says : keptText(primary);
+  return [first, ...(primary.asking === 0 ? [] : [asked]), ["its copy", kept], license];
 }
 
 /** The seats that this server's own license has left, and the machines that a promotion would bring. */

@@ -9,16 +9,27 @@ import type { Log } from "../../adapters/os/log.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import type { CopiesPort, StandbyContact } from "../../core/driver/ports.ts";
 import { fromHex, toHex } from "../../core/kernel/hex.ts";
-import { boltIdOf } from "../../core/kernel/id.ts";
+import { boltIdOf, type BoltId } from "../../core/kernel/id.ts";
+import { copiedTables } from "../../core/protocol/copy.ts";
 import type { ServerContext } from "./server-context.ts";
 
 const fileBytesMax = 65_536;
 
-export function copiesPortOf({ config, copies }: ServerContext, log: Log, restart: () => void): CopiesPort {
+/** `onScan` is called when a primary begins to read its whole copy, as for `peer check`. */
+export function copiesPortOf(
+  { config, copies }: ServerContext,
+  log: Log,
+  restart: () => void,
+  onScan: (primary: BoltId) => void,
+): CopiesPort {
   const path = join(config.dataDir, "bolt", "standby.json");
   let written: string | undefined;
   return {
-    perform: (bolt, operation, done) => copies.perform(bolt, operation, done),
+    perform: (bolt, operation, done) => {
+      const query = operation.type === "load" ? operation.query : null;
+      if (query?.type === "scan" && query.table === copiedTables[0]) onScan(bolt);
+      copies.perform(bolt, operation, done);
+    },
     restart,
     contact: () => {
       try {

@@ -3,17 +3,28 @@ import type { StoreFailure } from "../../core/protocol/durable.ts";
 import type { StatusReport } from "../../core/protocol/status.ts";
 import type { Log } from "../../adapters/os/log.ts";
 import type { Driver } from "../../core/driver/driver.ts";
+import type { DiskCheckFacts } from "../../adapters/checks/disk-checks.ts";
+import { isHung } from "../../adapters/checks/disk-facts.ts";
+import { ageText } from "../../adapters/wording/amount-text.ts";
 
 export interface Readiness {
   readonly ready: boolean;
   readonly why: string;
 }
 
-/** `failure` is the failure of the disk; null while it takes writes. */
+/**
+ * `failure` is the failure of the disk; null while it takes writes. Damage and lost writes are for the checks to show:
+ * such a server can still serve.
+ */
 export function readinessOf(
   failure: StoreFailure | null,
   { mode, rows, lostDatabase }: Pick<StatusReport, "mode" | "rows" | "lostDatabase">,
+  { commitWaitMs = 0, disk }: DiskCheckFacts = {},
 ): Readiness {
+  const fault = disk?.own.fault ?? null;
+  if (fault !== null) return { ready: false, why: `the database takes no writes: ${fault}` };
+  if (isHung(commitWaitMs))
+    return { ready: false, why: `the disk hangs: a write has waited for ${ageText(commitWaitMs)}` };
   if (failure !== null)
     return { ready: false, why: `the disk failed: ${failure}; once it takes writes again, the server goes on` };
   if (lostDatabase !== undefined) return { ready: false, why: lostDatabase.message };

@@ -18,7 +18,6 @@ import { readinessOf, whenStarted, type Readiness } from "./readiness.ts";
 import type { Recorder } from "../../core/driver/recorder.ts";
 import type { SignatureCounts } from "../../adapters/crypto/ed25519.ts";
 import type { BoundedVerifier } from "../../adapters/crypto/bounded-verifier.ts";
-import type { Refusal } from "../../core/kernel/refusal.ts";
 import { ofMs } from "../../core/kernel/time.ts";
 import { AccessTokens } from "../admin-api/access/access-tokens.ts";
 import { localSocketPath } from "../admin-api/http/local-socket.ts";
@@ -54,6 +53,10 @@ import { readOwnStacks } from "./stacks.ts";
 import { awaitFreePatterns, isUseless, monitorOf, withFindings } from "./bolt-checks.ts";
 import type { Checked, Monitor } from "./monitor.ts";
 import { policyFilesOf } from "./policy-files.ts";
+import { diskReportOf } from "../../adapters/checks/disk-facts.ts";
+import { copiedTables } from "../../core/protocol/copy.ts";
+import type { DiskFigures } from "./disk-metrics.ts";
+import { DiskWatch } from "./disk-watch.ts";
 
 const joinTimeout = ofMs(20_000);
 const wallEveryMs = 10_000;
@@ -90,8 +93,8 @@ export class RunningServer {
   readonly #timer = new WakeTimer(() => this.#driver.onDue());
   #wallTimer: NodeJS.Timeout | null = null;
   #isStopping = false;
-  /** The damage that the last backup found in the database; the health checks report it. */
-  #damage: Refusal | null = null;
+  readonly #store: TimedStore;
+  readonly #disk: DiskWatch;
   #tlsPin: string;
   readonly #notes: NoteLog;
   readonly #live: LiveFolder;
@@ -114,6 +117,8 @@ export class RunningServer {
     this.#codec = new Codec(options.verifier, ctx.config.spannerId, options.verifier.strangers);
     this.#bolt = Bolt.create(boot, monotonicUs());
     const store = new TimedStore(ctx.database.store, monotonicUs);
+    this.#store = store;
+    this.#disk = new DiskWatch(ctx, options.log, () => this.#reportDisk());
     this.#driver = new Driver({
       machine: this.#bolt,
       ports: this.#ports(net.port, store),
@@ -123,7 +128,7 @@ export class RunningServer {
       observer: recorder,
     });
     this.monitor = monitorOf(this.#bolt, store, net.links, ctx, {
-      damage: () => this.#damage,
+      disk: this.#disk,
       tokens: () => this.#tokens,
       log: options.log,
       onEvent: (verb, detail) => recordEvent(this, verb, detail),
@@ -159,8 +164,8 @@ export class RunningServer {
     running.#begin(boot);
     if (running.#driver.isStarted() && isUseless(running.#bolt, running.monitor)) await running.#claimOrStop();
     running.#startTimer = whenStarted(running.#driver, log, () => {
-      running.#checkTimer = setInterval(() => running.status(), checkEveryMs);
-      running.status();
+      running.#checkTimer = setInterval(() => running.#check(), checkEveryMs);
+      running.#check();
       running.#live.follow(running.#bolt.policy);
       log.info("ready", { mode: config.mode, grpc: net.grpcPort, api: running.apiPort, version: softwareVersion });
     });
@@ -180,6 +185,10 @@ export class RunningServer {
     const status = this.#bolt.view(monotonicUs());
     this.#mark.follow(this.#bolt.roster);
     return { ...status, ...this.monitor.check(status) };
+  }
+
+  diskFigures(): DiskFigures {
+    return { disk: this.#disk.facts(), commitWaitMs: this.#store.waitMs() };
   }
 
   /** The bolt's wall time, which never goes back with the clock (BO-3). */
@@ -225,6 +234,9 @@ export class RunningServer {
   }
 
   async ask(user: string, request: AdminRequest, order?: Order): Promise<AdminAnswer> {
+    // A comparison with the copy reads through caches, so its first request also has the disk read.
+    if (request.type === "peer-check" && request.from?.table === copiedTables[0] && this.replication !== null)
+      void this.#disk.readNow(this.#options.ctx.database);
     const answer = await new Promise<AdminAnswer>((resolve) => this.#driver.onAdmin(user, request, resolve, order));
     // The mark is saved before the caller learns that this server has founded, joined or left a spanner.
     this.#mark.follow(this.#bolt.roster);
@@ -253,6 +265,16 @@ export class RunningServer {
     this.#timer.set(undefined);
     if (this.#wallTimer !== null) clearInterval(this.#wallTimer);
     await Promise.all([this.#admin?.close(), this.#net.close(), this.#live.settled()]);
+  }
+
+  #check(): void {
+    this.#disk.look();
+    this.#reportDisk();
+    this.status();
+  }
+
+  #reportDisk(): void {
+    if (!this.#isStopping) this.#driver.onDisk(diskReportOf(this.#store.waitMs(), this.#disk.facts()));
   }
 
   #begin(boot: Boot): void {
@@ -310,6 +332,7 @@ export class RunningServer {
       version: softwareVersion,
       signatures,
       backup: () => this.#backup(),
+      disk: this.#disk,
       onBackup: (report) => this.monitor.onBackup(report),
       readStacks: () => readOwnStacks(config.dataDir),
       policyFiles: policyFilesOf(config.dataDir),
@@ -329,7 +352,7 @@ export class RunningServer {
 
   #backup(): ReturnType<typeof backupOf> {
     const whyEmpty = this.replication?.whyNotStarted() ?? this.status().lostDatabase ?? null;
-    return backupOf({ ...this.#options.ctx, onChecked: (damage) => (this.#damage = damage) }, whyEmpty);
+    return backupOf({ ...this.#options.ctx, onChecked: (damage) => this.#disk.onBackup(damage) }, whyEmpty);
   }
 
   #serverFacts(): ReturnType<WebOptions["server"]> {
@@ -353,7 +376,7 @@ export class RunningServer {
     if (this.#isStopping) return { ready: false, why: "stopping" };
     if (this.#checkTimer === undefined)
       return { ready: false, why: this.replication?.whyNotStarted()?.message ?? "starting" };
-    return readinessOf(this.#options.ctx.database.stats().failure, this.#bolt.view(monotonicUs()));
+    return readinessOf(this.#options.ctx.database.stats().failure, this.#bolt.view(monotonicUs()), this.diskFigures());
   }
 
   #ports(net: NetPort, store: TimedStore): HostPorts {
@@ -362,7 +385,12 @@ export class RunningServer {
       clock: { now: monotonicUs, wallMs },
       store,
       files: ctx.files,
-      copies: copiesPortOf(ctx, log, () => onRestored?.()),
+      copies: copiesPortOf(
+        ctx,
+        log,
+        () => onRestored?.(),
+        (primary) => this.#disk.readCopy(primary),
+      ),
       net,
       randomBytes: (lengthBytes) => new Uint8Array(randomBytes(lengthBytes)),
       wake: (at) => this.#timer.set(at),

@@ -10,7 +10,7 @@ import type { SignatureScheme } from "../../core/driver/keys.ts";
 import type { LicenseInForce } from "../../core/rooms/license/license-checks.ts";
 import { machineFingerprint, type MachineFingerprint } from "../../core/rooms/license/machine.ts";
 import { toHex } from "../../core/kernel/hex.ts";
-import { boltIdOf } from "../../core/kernel/id.ts";
+import { boltIdOf, type BoltId } from "../../core/kernel/id.ts";
 import type { StoreFailure } from "../../core/protocol/durable.ts";
 import { openSqliteStore, type SqliteStore } from "../../adapters/sqlite/store.ts";
 import { wallMs } from "../../adapters/os/clock.ts";
@@ -34,6 +34,8 @@ import { openTls, type TlsMaterial } from "../../adapters/crypto/tls.ts";
 import { dataDirRefusal } from "./data-dir-owner.ts";
 import { readFormerState, withFormerState } from "./former-database.ts";
 import { FileStore } from "./file-store.ts";
+import { forgetLosses, judgeStart, tallyFile, type Losses } from "../../adapters/backup/losses.ts";
+import { loadTally } from "../../adapters/sqlite/tally.ts";
 
 /** The files, keys and settings of a running server. */
 export interface ServerContext {
@@ -49,6 +51,8 @@ export interface ServerContext {
   /** The spanner that this key belonged to before this start, by `bolt/member.json`; null without such a record. */
   readonly mark: MemberMark | null;
   readonly database: SqliteStore;
+  /** What the disk was known to have lost at this start. */
+  readonly losses: Losses;
   readonly files: FileStore;
   readonly copies: SqliteCopies;
   /** The root-only token of local admins. */
@@ -110,6 +114,8 @@ async function openLocked(options: OpenServerOptions, lock: DataDirLock): Promis
   // A database that was taken back from the standby replaces the old one here. The old one is read first, because it
   // knows which version of the policy the stacks/ folder holds.
   const former = await readFormerState(databaseFile, signatures);
+  // The standby's copy may lack the last moments, and is still the best that there is.
+  if (existsSync(`${databaseFile}.restored`)) forgetLosses(dataDir);
   if (adoptRestored(databaseFile))
     log.warn("the database was taken back from the standby; any older one is vigo.db.previous");
   const self = boltIdOf(identity.key.publicKey);
@@ -123,10 +129,14 @@ async function openLocked(options: OpenServerOptions, lock: DataDirLock): Promis
     reportCommit(tookMs, failure);
   };
   const files = new FileStore(dataDir);
-  const opened = await openSqliteStore(databaseFile, { verifier: signatures, onCommitted }).catch((caught: unknown) => {
-    throw caught instanceof Refused ? new Refused(withWaysBack(caught.refusal, config)) : caught;
-  });
-  const database = withFormerState(opened, former);
+  const tally = { file: tallyFile(dataDir), isOwn: true };
+  const opened = await openSqliteStore(databaseFile, { verifier: signatures, onCommitted, tally }).catch(
+    (caught: unknown) => {
+      throw caught instanceof Refused ? new Refused(withWaysBack(caught.refusal, config)) : caught;
+    },
+  );
+  const { saved, losses } = await judgeOrClose(opened, config, self);
+  const database = withFormerState({ ...opened, saved }, former);
   const copies = new SqliteCopies({ folder: join(dataDir, "copies"), self, databaseFile, verifier: signatures });
   const close = async (): Promise<void> => {
     await copies.close();
@@ -139,13 +149,24 @@ async function openLocked(options: OpenServerOptions, lock: DataDirLock): Promis
     if (failure === null || (failure === "full" && !hasRoom(reserve))) return false;
     return (await database.checkRecovery()) === null;
   };
-  const refusal = dataDirRefusal(config, self, database.saved);
-  if (refusal !== null) {
-    await database.close();
-    throw new Refused(refusal);
-  }
   const licensed = { license, licenseFile, isLicenseAwaited, machine };
-  return { config, tls, ...licensed, identity, mark, database, files, copies, adminToken, hasRecovered, close };
+  return { config, tls, ...licensed, identity, mark, database, losses, files, copies, adminToken, hasRecovered, close };
+}
+
+/** Checks that the database is this server's, and has all that was acknowledged. Closes it before it throws. */
+async function judgeOrClose(
+  database: SqliteStore,
+  config: ServerConfig,
+  self: BoltId,
+): Promise<ReturnType<typeof judgeStart>> {
+  try {
+    const refusal = dataDirRefusal(config, self, database.saved);
+    if (refusal !== null) throw new Refused(refusal);
+    return judgeStart(config.dataDir, database, loadTally(tallyFile(config.dataDir)), wallMs());
+  } catch (caught) {
+    await database.close();
+    throw caught;
+  }
 }
 
 /** Space that is set aside for a full disk (T52); a server without it runs all the same. */

@@ -8,6 +8,7 @@
 import type { BoltId } from "../../kernel/id.ts";
 import { done, refused, type Outcome, type Refusal } from "../../kernel/refusal.ts";
 import { ofMs } from "../../kernel/time.ts";
+import { whyStuck } from "../../protocol/disk.ts";
 import type { Promote } from "../../protocol/pair.ts";
 import { findBolt, nameOf, ownName } from "../../roster/names.ts";
 import { pairingOf } from "../../roster/pairs.ts";
@@ -88,10 +89,11 @@ function whyAlive(
   world: World,
 ): Refusal | null {
   const name = nameOf(world, target);
-  const next = `for a planned change: vigocli peer switchover ${name}; else stop it first`;
+  const { disk = [], isDiskFailed = false } = neighbors.diskOf(target);
+  const stuck = whyStuck(name, disk, isDiskFailed);
   const alive = (what: string, againS: number | null): Refusal => ({
-    ...refusals.notDead(`The primary ${name}`, what, againS),
-    next,
+    ...refusals.notDead(`The primary ${name}`, stuck === null ? what : `${what}, although ${stuck.why}`, againS),
+    next: stuck?.next ?? `for a planned change: vigocli peer switchover ${name}; else stop it first`,
   });
   if (replies.some(({ bolt, reply }) => bolt === target && reply !== null)) return alive("it answers", null);
   // A stream to a machine that lost power ends within seconds, so the caller is told to retry.

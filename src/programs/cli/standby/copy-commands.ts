@@ -13,6 +13,11 @@ import {
 } from "../actions.ts";
 import type { CliHost } from "../host.ts";
 import type { Answer, Session } from "../session.ts";
+import { boltIn } from "../../../adapters/status/pair-text.ts";
+import type { Refusal } from "../../../core/kernel/refusal.ts";
+import { askStatus } from "../members/status.ts";
+import { readingTimeoutMs } from "../server/database-commands.ts";
+import { pauseMs } from "./pair-session.ts";
 
 export interface Outputs {
   readonly "peer check": Pick<Answer<"peer-check">, "position" | "tables"> & { readonly isEqual: boolean };
@@ -50,12 +55,14 @@ async function checkCopy(session: Session): Promise<void> {
   }
   const rows = [...tables.values()];
   const differing = rows.filter(({ isEqual }) => !isEqual).map(({ table }) => table);
+  const damaged = await damagedOnDisk(session);
   const json = (shown: readonly Table[]): Outputs["peer check"] => ({
-    isEqual: differing.length === 0,
+    isEqual: differing.length === 0 && damaged === null,
     position,
     tables: shown,
   });
   session.show({ rows, columns, nameOf: ({ table }) => table, json });
+  if (damaged !== null) throw new Refused(damaged);
   if (differing.length === 0) return session.note(`The copy equals the database, at position ${position}.`);
   throw new Refused({
     code: "COPY_DIFFERS",
@@ -63,6 +70,34 @@ async function checkCopy(session: Session): Promise<void> {
     value: differing.join(", "),
     next: "vigocli doctor on both servers; if the primary is sound: vigocli peer reseed",
   });
+}
+
+/**
+ * A comparison makes both servers read their files from the disk. This waits for that, and gives the refusal for what
+ * they have found. Servers of earlier releases report nothing.
+ */
+async function damagedOnDisk(session: Session): Promise<Refusal | null> {
+  const { host } = session;
+  const untilMs = host.nowMs() + (session.hasTimeout ? session.timeoutMs : readingTimeoutMs);
+  for (;;) {
+    const status = await askStatus(session);
+    const standby = status.pair?.standby ?? null;
+    const own = boltIn(status, status.self)?.disk ?? [];
+    const theirs = boltIn(status, standby?.bolt ?? null)?.disk ?? [];
+    const both = [...own, ...theirs];
+    if (both.includes("reading")) {
+      if (!both.includes("hung") && host.nowMs() < untilMs && (await host.pause(pauseMs))) continue;
+      const message = `The disk of ${own.includes("reading") ? status.name : standby?.name} has not been read yet.`;
+      return { code: "COPY_NOT_READY", message, next: "vigocli doctor on both servers" };
+    }
+    if (own.includes("damaged") || own.includes("deleted")) {
+      const message = `The database on the disk of ${status.name} is damaged.`;
+      return { code: "DATABASE_DAMAGED", message, next: "vigocli doctor; do not reseed, since the copy may be sound" };
+    }
+    if (!theirs.includes("copy-damaged")) return null;
+    const message = `The copy on the disk of ${standby?.name} is damaged.`;
+    return { code: "COPY_DIFFERS", message, next: `vigocli doctor on ${standby?.name}; vigocli peer reseed` };
+  }
 }
 
 async function reseedCopy(session: Session, { dryRun }: MutationOptions): Promise<void> {

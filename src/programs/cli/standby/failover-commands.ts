@@ -26,6 +26,7 @@ import { askPair, awaitBriefly, inPairWords, pauseMs, triesMax, type PairStatus 
 import { badUsage, refusalIn, type Answer, type Session } from "../session.ts";
 import { rateOf } from "../option-values.ts";
 import type { PrimaryJson } from "../../../adapters/status/pair-json.ts";
+import { whyStuck } from "../../../core/protocol/disk.ts";
 
 export interface Outputs {
   readonly "server promote": Mutation<"promote", "target" | "row"> & { readonly primary: PrimaryJson | null };
@@ -137,6 +138,7 @@ async function switchOver(session: Session, { rate, dryRun }: MoveOptions, [text
   const to = status.standbys?.[bolt];
   if (to === undefined)
     throw new Refused({ code: "NOT_STANDBY", message: `Nobody stands by for ${name}.`, next: "vigocli peer status" });
+  requireDisks(status, bolt, to);
   const { left } = (await session.ask("drain", { bolt, to, rate, dryRun })).report;
   const moves = `${countText(left, "machine")} from ${name} to ${nameOf(status, to)}`;
   const ask = async (): Promise<readonly MovesJson[]> => [(await session.ask("drain-status", { bolt })).report];
@@ -148,6 +150,21 @@ async function switchOver(session: Session, { rate, dryRun }: MoveOptions, [text
     json: { bolt },
     name,
   });
+}
+
+/** Each hand-over is written at both servers, so it would wait for a disk that hangs, or fail with one that has. */
+function requireDisks(status: PairStatus, primary: string, standby: string): void {
+  for (const { id, name, marks, disk = [] } of status.bolts.filter((one) => one.id === primary || one.id === standby)) {
+    const stuck = whyStuck(
+      name,
+      disk,
+      id === status.self ? status.storeFailed !== null : marks.includes("disk failed"),
+    );
+    if (stuck === null) continue;
+    const message = `No machine can be handed over, because ${stuck.why}; nothing was changed.`;
+    const next = id === primary ? stuck.next : `vigocli doctor on ${name}`;
+    throw new Refused({ code: "STORAGE_READONLY", message, next });
+  }
 }
 
 /**

@@ -31,6 +31,7 @@ import { askPair, awaitBriefly, inPairWords } from "./pair-session.ts";
 import { badUsage, refusalIn, type Session } from "../session.ts";
 import { openSecretOutput } from "../access/secret-output.ts";
 import type { PairJson } from "../../../adapters/status/pair-json.ts";
+import { isAboutDisk } from "../../../adapters/checks/disk-checks.ts";
 
 export interface Outputs {
   readonly "peer status": PairJson & { readonly name: string; readonly problems: readonly Finding[] };
@@ -64,7 +65,12 @@ function addStatus(peer: Command, host: CliHost): void {
     if (lostDatabase !== undefined) throw new Refused(lostDatabase);
     // The checks are run here only to learn which findings concern the pair. The server's own result is preferred.
     const own = pairFindings(status, {}).map((one) => status.findings?.find(({ check }) => check === one.check) ?? one);
-    const problems = problemsOf(own);
+    const partners = [pair.standby ?? [], pair.primaries].flat().map((partner) => partner.name);
+    const failed = status.bolts.filter((bolt) => partners.includes(bolt.name) && bolt.marks.includes("disk failed"));
+    const ofDisks = (status.findings ?? []).filter(
+      ({ check }) => isAboutDisk(check, partners) || failed.some((bolt) => check === `peer ${bolt.name}`),
+    );
+    const problems = problemsOf([...own, ...ofDisks]);
     const lines = problems.flatMap(({ result, title = "", says, next }) => [
       [result, `${title}: ${says}`] as const,
       ["next", next] as const,

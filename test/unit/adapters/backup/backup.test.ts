@@ -54,8 +54,8 @@ test("BK-2 a frozen file stands still under commits that would be checkpointed, 
   const connection = (await loadBinding())(path);
   onTestFinished(() => connection.close());
   connection.exec("PRAGMA journal_mode = WAL; CREATE TABLE t (b BLOB)");
-  const sizes = [true, false].map((isFrozen) => {
-    freezeFile(connection, isFrozen);
+  const sizes = (["with-log", "thawed"] as const).map((freezing) => {
+    freezeFile(connection, freezing);
     connection.exec("INSERT INTO t VALUES (zeroblob(5000000))");
     return statSync(path).size;
   });

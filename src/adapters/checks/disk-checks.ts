@@ -1,0 +1,96 @@
+/** The health checks of this server's disk, and of the disks that linked bolts report on. */
+import { quoted } from "../../core/kernel/text.ts";
+import { diskTroubles, type DiskTrouble } from "../../core/protocol/disk.ts";
+import { ok, type Finding } from "../status/finding.ts";
+import type { BoltJson, StatusJson } from "../status/status-json.ts";
+import { diskText } from "../status/trouble-text.ts";
+import type { DatabaseFacts } from "./database-checks.ts";
+import { commitWaitMaxMs, isHung, spaceResult } from "./disk-facts.ts";
+
+export interface DiskCheckFacts extends DatabaseFacts {
+  readonly dataDir?: string | undefined;
+  /** How long the oldest commit has waited for the disk. */
+  readonly commitWaitMs?: number;
+}
+
+const hungDisk: Finding = {
+  check: "disk",
+  result: "failed",
+  title: "The disk hangs",
+  says: `a write has waited for more than ${commitWaitMaxMs / 1_000} seconds; orders and runs wait with it`,
+  next: "dmesg | tail; iostat -x 1; if it does not recover, kill -KILL vigosrv and let another server take over",
+};
+
+function placeOf({ dataDir }: DiskCheckFacts): string {
+  return dataDir === undefined ? "DATA_DIR" : quoted(dataDir);
+}
+
+/** A failed disk refuses every change until it recovers; reads go on. */
+export function diskFinding({ storeFailed }: StatusJson, facts: DiskCheckFacts): Finding {
+  const { commitWaitMs = 0, disk } = facts;
+  if (disk !== undefined && disk.own.fault !== null) {
+    const says = `takes no writes for the database: ${disk.own.fault}`;
+    const next = disk.healsItself
+      ? "wait a minute: vigosrv goes on by itself, and loses nothing"
+      : "see the check database";
+    return { check: "disk", result: "failed", title: "The database was changed under the server", says, next };
+  }
+  if (storeFailed === null) return isHung(commitWaitMs, disk) ? hungDisk : ok("disk", "takes writes");
+  const look = {
+    full: `df -h ${placeOf(facts)}; make room, a tenth of the disk or 128 MiB`,
+    "read-only": `findmnt -T ${placeOf(facts)}; mount it writable`,
+    fsync: "dmesg | tail; mend or replace the disk",
+    stopped: "look at the log of vigosrv",
+  }[storeFailed];
+  const says = `is ${diskText(storeFailed)}`;
+  const next = `${look}; vigosrv then goes on by itself`;
+  return { check: "disk", result: "failed", title: "The disk has failed", says, next };
+}
+
+/** Free space here, and the disks of other bolts. Only problems get a finding. */
+export function diskTroubleFindings({ bolts, self }: StatusJson, facts: DiskCheckFacts): Finding[] {
+  return [...spaceFindings(facts), ...bolts.flatMap((bolt) => (bolt.id === self ? [] : peerDiskFindings(bolt)))];
+}
+
+function spaceFindings(facts: DiskCheckFacts): Finding[] {
+  const space = facts.disk?.space ?? null;
+  const result = spaceResult(space);
+  if (space === null || result === "ok") return [];
+  const title = result === "failed" ? "The disk is nearly full" : "The disk is filling up";
+  const usedPercent = Math.ceil(100 * (1 - space.freeBytes / space.sizeBytes));
+  const says = `${usedPercent}% of the disk is used; once it is full, orders and runs are refused`;
+  return [{ check: "disk space", result, title, says, next: `df -h ${placeOf(facts)}; make room` }];
+}
+
+/** For each trouble: the title, and what it means. */
+function troubleTexts(name: string): Readonly<Record<DiskTrouble, readonly [title: string, says: string]>> {
+  return {
+    hung: [
+      `The disk of ${name} hangs`,
+      `a write at ${name} has waited for more than ${commitWaitMaxMs / 1_000} seconds`,
+    ],
+    deleted: [`The database of ${name} is gone`, `the database of ${name} was deleted or replaced while it ran`],
+    damaged: [`The database of ${name} is damaged`, `${name} has found its database damaged on its disk`],
+    "lost-writes": [`${name} has lost writes`, `the database of ${name} lacks writes that it had acknowledged`],
+    "copy-damaged": [`The copy at ${name} is damaged`, `the copy of this server on the disk of ${name} is damaged`],
+    "low-space": [`The disk of ${name} is filling up`, `the disk of ${name} has little free space`],
+  };
+}
+
+export function peerDiskFindings({ id, name, disk }: BoltJson): Finding[] {
+  if (disk === undefined) return [];
+  const troubles = diskTroubles.filter((trouble) => disk.includes(trouble));
+  const [worst] = troubles;
+  if (worst === undefined) return [];
+  const texts = troubleTexts(name);
+  const says = troubles.map((trouble) => texts[trouble][1]).join("; ");
+  const next = `vigocli doctor on ${name}${worst === "copy-damaged" ? "; vigocli peer reseed makes a new copy" : ""}`;
+  const result = worst === "low-space" ? "warning" : "failed";
+  return [{ check: `disk of ${name}`, result, title: texts[worst][0], says, next, bolt: id }];
+}
+
+/** Whether a check is about the disk or the database of the server itself, or of a bolt with one of these names. */
+export function isAboutDisk(check: string, names: readonly string[]): boolean {
+  const own = ["disk", "disk space", "database", "acknowledged writes"];
+  return own.includes(check) || names.some((name) => check === `disk of ${name}`);
+}
