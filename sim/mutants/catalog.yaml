@@ -591,6 +591,18 @@ subtle:
     in: src/core/rooms/policy/withdrawn-check.ts
     replace: check.left.pop();
     with: check.left = [];
+  hung-disk-not-told:
+    bug: A bolt does not tell its linked peers that its disk hangs.
+    about: trouble
+    in: src/core/rooms/gossip/disk-reports.ts
+    replace: if (link !== null) tellDisk(room, id, link, ctx);
+    with: if (link !== null && report.states.length === 0) tellDisk(room, id, link, ctx);
+  disk-recovery-not-taken:
+    bug: A bolt goes on showing that a peer's disk hangs after it has recovered.
+    about: trouble
+    in: src/core/rooms/gossip/links.ts
+    replace: if (disk !== undefined) link.disk = disk;
+    with: if (disk !== undefined && disk.length > 0) link.disk = disk;
   dry-token-ignores-disk:
     bug: While the bolt takes no writes, a dry run of token create succeeds and the order that follows is refused.
     in: src/core/rooms/envoys/enrollment/enrollment-tokens.ts

@@ -11,6 +11,7 @@ import type { StatusReport } from "../../src/core/protocol/status.ts";
 import { Bug } from "../../src/core/kernel/assert.ts";
 import type { BoltId } from "../../src/core/kernel/id.ts";
 import { toMs, type Micros } from "../../src/core/kernel/time.ts";
+import { diskReportOf } from "../../src/adapters/checks/disk-facts.ts";
 import { boltFacts, TimedStore } from "../../src/adapters/checks/bolt-facts.ts";
 import type { CheckFacts } from "../../src/adapters/checks/checks.ts";
 import { recoveryEveryMs, recoveryRestMs } from "../../src/adapters/store/recovery-pace.ts";
@@ -340,6 +341,7 @@ export class SimProcess implements Endpoint {
   #readWallLater(epoch: number): void {
     this.#later(wallEveryUs, events.wall, epoch, (driver) => {
       driver.onWall();
+      driver.onDisk(diskReportOf(this.#timedStore?.waitMs() ?? 0));
       this.#readWallLater(epoch);
     });
   }

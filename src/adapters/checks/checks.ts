@@ -3,16 +3,16 @@
  * that only its process knows, and sends it with the status. Servers of earlier releases send none, so the client makes
  * it from the status alone. A new check is a line in `runChecks`.
  */
-import { quoted } from "../../core/kernel/text.ts";
 import { wallText } from "../../core/kernel/time.ts";
 import { countText } from "../wording/amount-text.ts";
-import { databaseFindings, type DatabaseFacts } from "./database-checks.ts";
+import { databaseFindings } from "./database-checks.ts";
+import { diskFinding, diskTroubleFindings, type DiskCheckFacts } from "./disk-checks.ts";
 import { duplicateAdvice, duplicateText } from "../wording/duplicate-text.ts";
 import { ok, type Finding } from "../status/finding.ts";
 import { timeAdvice, timeWarning } from "../wording/license-time.ts";
 import { spannerFindings, standaloneFindings, type SpannerFacts } from "./spanner-checks.ts";
 import type { StatusJson } from "../status/status-json.ts";
-import { diskText, lackText, refusedAbove, shortNameWarning, type VersionState } from "../status/trouble-text.ts";
+import { lackText, refusedAbove, shortNameWarning, type VersionState } from "../status/trouble-text.ts";
 import { slipFindings, type SlipFacts } from "./slip-checks.ts";
 import { pairFindings } from "./pair-checks.ts";
 import { versionFindings } from "./version-checks.ts";
@@ -22,19 +22,13 @@ import { fleetFindings, type FleetFacts } from "./fleet-checks.ts";
 import { tokenFindings, type TokenFacts } from "./token-checks.ts";
 
 /** Facts that a status does not contain. A check whose facts are missing reports less, or nothing. */
-export interface CheckFacts extends SpannerFacts, SlipFacts, DatabaseFacts, FleetFacts, TokenFacts {
-  readonly dataDir?: string | undefined;
+export interface CheckFacts extends SpannerFacts, SlipFacts, DiskCheckFacts, FleetFacts, TokenFacts {
   readonly versions?: readonly VersionState[] | undefined;
   readonly time?: Parameters<typeof timeWarning>[0] | undefined;
   /** The names of the bolts whose journals were found broken. */
   readonly brokenJournals?: readonly string[];
   readonly backups?: BackupState;
-  /** How long the oldest commit has waited for the disk. */
-  readonly commitWaitMs?: number;
 }
-
-/** Agents and other bolts wait no longer than this for an answer. */
-const commitWaitMaxMs = 10_000;
 
 export function findingsOf(status: StatusJson): readonly Finding[] {
   return status.findings ?? runChecks(status, {});
@@ -45,6 +39,7 @@ export function runChecks(status: StatusJson, facts: CheckFacts): Finding[] {
     licenseFinding(status.licence),
     diskFinding(status, facts),
     ...databaseFindings(status, facts),
+    ...diskTroubleFindings(status, facts),
     ...(facts.versions === undefined ? [] : [policyFinding(facts.versions)]),
     ...versionFindings(status),
     ...slipFindings(status, facts),
@@ -77,29 +72,6 @@ function licenseFinding({ stage, why, counted, nodes, expiresMs, blockedAtMs }: 
   }[stage];
   const next = "vigocli license explain; vigocli license install FILE && vigocli license update";
   return { check, result: stage === "blocked" ? "failed" : "warning", title, says: `${stage}: ${why}`, next };
-}
-
-const hungDisk: Finding = {
-  check: "disk",
-  result: "failed",
-  title: "The disk hangs",
-  says: `a write has waited for more than ${commitWaitMaxMs / 1_000} seconds; orders and runs wait with it`,
-  next: "dmesg | tail; iostat -x 1; if it does not recover, stop vigosrv and let another server take over",
-};
-
-/** A failed disk refuses every change until it recovers; reads go on. */
-function diskFinding({ storeFailed }: StatusJson, { dataDir, commitWaitMs = 0 }: CheckFacts): Finding {
-  if (storeFailed === null) return commitWaitMs > commitWaitMaxMs ? hungDisk : ok("disk", "takes writes");
-  const place = dataDir === undefined ? "DATA_DIR" : quoted(dataDir);
-  const look = {
-    full: `df -h ${place}; make room, a tenth of the disk or 128 MiB`,
-    "read-only": `findmnt -T ${place}; mount it writable`,
-    fsync: "dmesg | tail; mend or replace the disk",
-    stopped: "look at the log of vigosrv",
-  }[storeFailed];
-  const says = `is ${diskText(storeFailed)}`;
-  const next = `${look}; vigosrv then goes on by itself`;
-  return { check: "disk", result: "failed", title: "The disk has failed", says, next };
 }
 
 /**
@@ -147,7 +119,7 @@ function unconfirmedFindings({ unconfirmed }: StatusJson): Finding[] {
 function journalFindings({ brokenJournals = [] }: CheckFacts): Finding[] {
   const says = "is not as it was written: a backup was restored, or somebody changed the database";
   const next =
-    "vigocli audit verify; after a restore, run it with --since and a time after the restore to end this warning";
+    "vigocli audit verify; after a restore or lost writes, run it with --since and a later time to end this warning";
   return brokenJournals.map((name) => {
     return { check: `journal of ${name}`, result: "warning", title: `The journal of ${name} is broken`, says, next };
   });

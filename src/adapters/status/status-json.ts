@@ -4,6 +4,7 @@ import { duplicateSchema } from "./envoy-json.ts";
 import { refusalSchema, strings, type Json } from "./json.ts";
 import { pairSchema } from "./pair-json.ts";
 import { allPhases, beaconSources } from "../../core/protocol/status.ts";
+import { diskStates } from "../../core/protocol/disk.ts";
 
 const phase = z.enum(allPhases);
 
@@ -54,6 +55,9 @@ const boltSchema = z
     addresses: addressesSchema,
     digest: z.string().nullable().describe("The roster digest in its newest beacon, 32 hex digits."),
     incarnation: z.number().nullable(),
+    disk: strings
+      .exactOptional()
+      .describe(`What it reports of its disk, while it is linked: ${diskStates.join(", ")}. Left out for nothing.`),
   })
   .meta({ id: "Bolt" });
 export type BoltJson = Json<typeof boltSchema>;

@@ -250,6 +250,8 @@ export class Bolt implements Machine<BoltImage> {
         return this.#rooms.onDue();
       case "copy":
         return followCopy(input.status, this.#world, this.#journal);
+      case "disk":
+        return this.#rooms.gossip.onDisk(input.report, this.#rooms.contexts.gossip);
       case "link":
         return this.#link(input.peer, input.up, input.why);
       case "message":

@@ -70,6 +70,11 @@ const unwritten: ReadonlySet<Note["what"]> = new Set([
   "store-failed",
 ]);
 
+/** The settings for a start whose journal goes on behind this number. The entries up to it show as a gap. */
+export function withJournalAt(settings: ReadonlyMap<string, string>, seq: number): ReadonlyMap<string, string> {
+  return new Map(settings).set(headSetting, `${seq} ${JournalWriter.initial(settings).head.hash}`);
+}
+
 export class JournalWriter {
   readonly #state: JournalWriterImage;
   readonly #world: World;

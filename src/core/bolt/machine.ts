@@ -11,6 +11,7 @@ import type { Order } from "../protocol/journal.ts";
 import type { SignedRow } from "../roster/row.ts";
 import type { AdminAnswer, AdminRequest } from "../protocol/admin.ts";
 import type { CopyStatus } from "../protocol/copy.ts";
+import type { DiskReport } from "../protocol/disk.ts";
 import type { PeerSettings } from "../protocol/pair.ts";
 import type { Beacon } from "../protocol/fleet.ts";
 import type { PeerReply, PeerRequest, PeerNotification } from "../protocol/peer.ts";
@@ -57,6 +58,7 @@ export type Input =
   | { readonly type: "wall"; readonly wallMs: number; readonly isTrusted?: true }
   | { readonly type: "due" }
   | { readonly type: "copy"; readonly status: CopyStatus }
+  | { readonly type: "disk"; readonly report: DiskReport }
   | { readonly type: "link"; readonly peer: BoltId; readonly up: boolean; readonly why: string }
   /**
    * `from` is the bolt at the other end of the stream, or null for a datagram. `heldMs` is how long the sender had the

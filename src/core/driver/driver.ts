@@ -13,6 +13,7 @@ import { earliest, ofMs, type Micros } from "../kernel/time.ts";
 import type { Refusal } from "../kernel/refusal.ts";
 import type { Boot, Caller, Effect, Input, Keyring, Machine } from "../bolt/machine.ts";
 import type { LoadPage, StoreFailure } from "../protocol/durable.ts";
+import { soundDisk, type DiskReport } from "../protocol/disk.ts";
 import type { Order } from "../protocol/journal.ts";
 import type { AgentReply, AgentRequest } from "../fleet-model/agent.ts";
 import type { AdminAnswer, AdminRequest } from "../protocol/admin.ts";
@@ -63,6 +64,7 @@ export class Driver {
   #nextCall = 1;
   #isFeeding = false;
   #keyringVersion = -1;
+  #diskText = JSON.stringify(soundDisk);
   /** Copies the database to or from another server. Null unless server.yaml has, or once had, `peers`. */
   #replication: Replication | null = null;
 
@@ -104,6 +106,14 @@ export class Driver {
   /** Reads the wall clock; the host calls this periodically. `isTrusted` means that an operator confirms the time. */
   onWall(isTrusted = false): void {
     this.#feed({ type: "wall", wallMs: this.#wall.read(this.#parts.ports.clock), ...(isTrusted && { isTrusted }) });
+  }
+
+  /** The host passes on what it knows of its disk, as often as it likes. The machine gets only the changes. */
+  onDisk(report: DiskReport): void {
+    const text = JSON.stringify(report);
+    if (text === this.#diskText || !this.isStarted()) return;
+    this.#diskText = text;
+    this.#feed({ type: "disk", report });
   }
 
   onLink(peer: BoltId, up: boolean, why: string): void {

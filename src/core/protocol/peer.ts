@@ -29,6 +29,7 @@ import type { FilePart, FilePartRequest } from "./files.ts";
 import type { DuplicateNotice } from "./duplicates.ts";
 import type { MoveNotice } from "./moving.ts";
 import type { RemovalPeerReply, RemovalPeerRequest } from "./removals.ts";
+import type { DiskState } from "./disk.ts";
 
 /** The location of an envoy in the records of one bolt. */
 export interface EnvoyLocation {
@@ -60,7 +61,12 @@ export type PeerNotification =
   /** Sent by multicast only, one datagram for each part. The receiver gets it once, when all parts have arrived. */
   | { readonly type: "profile"; readonly profile: SignedProfile; readonly part: number }
   /** Whether the sender receives multicast from the receiver, which then need not send unicast. */
-  | { readonly type: "hearing"; readonly multicast: boolean; readonly isDiskFailed?: true };
+  | {
+      readonly type: "hearing";
+      readonly multicast: boolean;
+      readonly isDiskFailed?: true;
+      readonly disk?: readonly DiskState[];
+    };
 
 /** The request of a joining bolt; its key and the token key both sign `joinClaimBytes` of it. */
 export interface JoinClaim {

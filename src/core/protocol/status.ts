@@ -6,6 +6,7 @@ import type { RefusalCode } from "../kernel/refusal.ts";
 import type { LicenseReport } from "./license.ts";
 import type { BoltId, RowId } from "../kernel/id.ts";
 import type { Micros } from "../kernel/time.ts";
+import type { DiskState } from "./disk.ts";
 import type { StoreFailure } from "./durable.ts";
 import type { Alarm, Contest } from "../roster/view.ts";
 import type { Counters } from "./fleet.ts";
@@ -72,6 +73,8 @@ export interface BoltReport {
   /** The roster digest in its newest beacon, 32 hex digits. */
   readonly digest: string | null;
   readonly incarnation: number | null;
+  /** What it reports of its disk; left out if that is nothing, or if no stream to it is open. */
+  readonly disk?: readonly DiskState[];
 }
 
 /** An acknowledged statement that a later row undid. */

@@ -1,4 +1,5 @@
 /** The parts of a running server that verbs use. src/programs/server provides them. */
+import type { DiskFacts } from "../../adapters/checks/disk-facts.ts";
 import type { BackupReport } from "../../adapters/backup/last-backups.ts";
 import type { FileReader, FolderChanges } from "../../adapters/config/stacks-pull.ts";
 import type { SignatureScheme } from "../../core/driver/keys.ts";
@@ -46,10 +47,20 @@ export interface WebParts {
   readonly fingerprint: () => string | null;
 }
 
+export interface DiskParts {
+  facts(): DiskFacts;
+  /** Resolves when the database and all copies have been read from the disk. */
+  readAll(): Promise<void>;
+  /** Returns what is accepted. Throws `Refused` of storage. */
+  acceptLoss(dryRun: boolean): Pick<DiskFacts, "lostWrites" | "damagedRecords">;
+}
+
 /** What a verb may use when the server answers it without the bolt. */
 export interface ServerParts extends RequestTools {
   readonly tokens: AccessTokens;
   readonly web: WebParts;
+  /** A simulated server has none. */
+  readonly disk?: DiskParts;
   /** Gets how a backup ended; may throw `Refused`. */
   readonly onBackup?: (report: BackupReport) => void;
 }

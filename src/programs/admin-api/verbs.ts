@@ -10,6 +10,7 @@ import { refusedJson } from "./refusal-json.ts";
 import { answersOf, type Verb } from "./verb.ts";
 import { accessVerbs } from "./verbs/access.ts";
 import { authorVerbs } from "./verbs/authors.ts";
+import { databaseVerbs } from "./verbs/database.ts";
 import { backupVerbs } from "./verbs/backup.ts";
 import { enrollmentVerbs } from "./verbs/enrollment.ts";
 import { envoyVerbs } from "./verbs/envoys.ts";
@@ -31,6 +32,7 @@ const declared = {
   ...memberVerbs,
   ...recoveryVerbs,
   ...standbyVerbs,
+  ...databaseVerbs,
   ...enrollmentVerbs,
   ...envoyVerbs,
   ...runVerbs,

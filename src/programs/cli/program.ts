@@ -33,6 +33,7 @@ import { addPinCommands, addRouteCommands } from "./placement/placement-commands
 import { addPeerCommands } from "./standby/peer-commands.ts";
 import { addRebalance } from "./placement/rebalance-command.ts";
 import { addRunCommands } from "./runs/run-commands.ts";
+import { addDatabaseCommands } from "./server/database-commands.ts";
 import { addStatus } from "./members/status.ts";
 import { addWebCommands } from "./access/web-commands.ts";
 import type { CliHost } from "./host.ts";
@@ -85,6 +86,7 @@ export function buildProgram(host: CliHost, typed: readonly string[] = []): Comm
   addAuthorsCommands(root, host);
   addLicenseCommands(root, host);
   addBackupCommands(root, host);
+  addDatabaseCommands(root, host);
   addDoctor(root, host);
   addAuthCommands(root, host);
   addLogin(root, host);

@@ -15,7 +15,7 @@ import { softwareVersion } from "../../core/kernel/software-version.ts";
 import type { PeerLinks } from "./peer-links.ts";
 import type { ServerContext } from "./server-context.ts";
 import type { BoltId } from "../../core/kernel/id.ts";
-import type { Refusal } from "../../core/kernel/refusal.ts";
+import type { DiskWatch } from "./disk-watch.ts";
 import type { AdminAnswer } from "../../core/protocol/admin.ts";
 
 /** How long the peers get to report that the other bolt has given the pattern up. */
@@ -23,7 +23,7 @@ const catchUpMs = 3_000;
 const catchUpStepMs = 100;
 
 interface ServerHooks extends Pick<MonitorOptions, "log" | "onEvent"> {
-  readonly damage: () => Refusal | null;
+  readonly disk: DiskWatch;
   readonly tokens: () => AccessTokens | null;
 }
 
@@ -32,7 +32,7 @@ export function monitorOf(
   store: TimedStore,
   links: PeerLinks,
   { config, tls, database }: ServerContext,
-  { damage, tokens, ...outlets }: ServerHooks,
+  { disk, tokens, ...outlets }: ServerHooks,
 ): Monitor {
   return new Monitor({
     ...outlets,
@@ -42,7 +42,7 @@ export function monitorOf(
     facts: (status) => ({
       ...links.facts(status, performance.now()),
       ...boltFacts(bolt, store),
-      damage: damage(),
+      disk: disk.facts(),
       accessTokens: datedTokens(tokens()?.list() ?? []),
       hasDamagedRuns: database.stats().hasDamagedRuns,
       accept: config.acceptPolicyOf === "all" ? null : config.acceptPolicyOf,

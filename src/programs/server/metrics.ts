@@ -7,6 +7,7 @@ import type { BoltJson, StatusJson } from "../../adapters/status/status-json.ts"
 import { softwareVersion } from "../../core/kernel/software-version.ts";
 import type { AgentsStats } from "../../../transports/grpc/agents.ts";
 import { results, type Finding } from "../../adapters/status/finding.ts";
+import { addDiskGauges, type DiskFigures } from "./disk-metrics.ts";
 import type { Monitor } from "./monitor.ts";
 import { addPairGauges } from "./pair-metrics.ts";
 import { addUpkeepGauges } from "./upkeep-metrics.ts";
@@ -43,6 +44,7 @@ export interface MetricsSource {
   signatures(): SignatureCounts;
   /** The number of open browser pages that get live updates. */
   livePages(): number;
+  diskFigures(): DiskFigures | undefined;
   readonly monitor: Pick<Monitor, "certificateEnds" | "lastFacts">;
 }
 
@@ -80,6 +82,11 @@ export class Metrics {
     this.#addChecks(registers);
     addUpkeepGauges(registers, () => this.#source?.monitor.lastFacts() ?? {});
     this.#addAgentGauges(registers);
+    addDiskGauges(
+      registers,
+      () => this.#source?.diskFigures(),
+      () => this.#status,
+    );
     addPairGauges(registers, () => this.#status?.pair);
   }
 

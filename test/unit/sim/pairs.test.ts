@@ -117,3 +117,20 @@ test("SM-9 I15 does not hold a primary to a sync: one that it could not read whi
   ]);
   expect(violations).toEqual([]);
 });
+
+test("promote tells how to take over from a primary whose disk hangs, also in bytes", () => {
+  const lines = [
+    "name: hung\nbolts: {count: 2, tier1: 5s, each: {b1: {peers: {standby: b2}}}}\nsteps:",
+    "- {at: 0s, do: found, on: b1}\n- {at: 1s, do: admit, bolts: b2, by: b1}",
+    "- {at: 11s, fault: disk-slow, bolt: b1, by: 60s, until: 13s}\n- {at: 12s, do: invite, on: b1, as: late}",
+  ];
+  const loaded = loadScenario(lines.join("\n"), "hung.yaml");
+  if (!loaded.ok) throw new Error("the scenario is not valid");
+  const run = playUntil(loaded.scenario, { ...options, inBytes: true }, 35_000_000);
+  const answers: unknown[] = [];
+  run.world.ask(run.bolt("b2"), { type: "promote", bolt: null, withoutCopy: false, dryRun: true }, (one) =>
+    answers.push(one),
+  );
+  run.world.run(45_000_000);
+  expect(JSON.stringify(answers)).toMatch(/NOT_DEAD.*the disk of b1 hangs.*kill -KILL vigosrv on b1/u);
+});

@@ -45,7 +45,7 @@ export const commandErrors = {
   JOURNAL_BROKEN: [
     "failed",
     "A journal was changed after it was written, by a restore or by somebody with access to the database.",
-    "after a restore, vigocli audit verify --since a later time; otherwise treat that server as broken into",
+    "after a restore or lost writes, vigocli audit verify --since a later time; otherwise treat that server as broken into",
   ],
   LOGIN_CORRUPT: ["failed", "The file of a saved login is damaged.", "remove it, then vigocli login"],
   NOT_FOUND: ["notFound", "The server has nothing at this address.", "see /api/v1/openapi.json"],

@@ -54,6 +54,7 @@ import {
   type GossipState,
   type GossipContext,
   type HighWaterMark,
+  type Link,
   type GossipContinuations,
 } from "./state.ts";
 import {
@@ -65,6 +66,8 @@ import {
   sendBeaconSoon,
 } from "./own-beacons.ts";
 import { hasPeers } from "../../roster/pairs.ts";
+import type { DiskReport } from "../../protocol/disk.ts";
+import { onDiskReport } from "./disk-reports.ts";
 
 /** A received message; `from` is the bolt at the other end of a stream. */
 export interface ReceivedMessage {
@@ -220,6 +223,14 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
   }
 
   /** How long the bolt has been silent; null for a key without a seat. */
+  diskOf(bolt: BoltId): Pick<Link, "disk" | "isDiskFailed"> {
+    return this.#room.state.peers.get(bolt)?.link ?? {};
+  }
+
+  onDisk(report: DiskReport, ctx: GossipContext): void {
+    onDiskReport(this.#room, report, ctx);
+  }
+
   silenceOf(bolt: BoltId, world: World): Silence | null {
     const peer = this.#room.state.peers.get(bolt);
     if (peer === undefined) return null;

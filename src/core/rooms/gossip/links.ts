@@ -29,6 +29,7 @@ import {
   type PendingExchange,
 } from "./state.ts";
 import type { PeerNotification } from "../../protocol/peer.ts";
+import { tellDisk } from "./disk-reports.ts";
 
 /** A stream has opened or closed. Closing it discards what both sides reported on it. */
 export function onLink(room: GossipRoom, id: BoltId, up: boolean, ctx: GossipContext): void {
@@ -41,6 +42,7 @@ export function onLink(room: GossipRoom, id: BoltId, up: boolean, ctx: GossipCon
 export function onPeerLinked(room: GossipRoom, id: BoltId, peer: Peer, ctx: GossipContext): void {
   peer.link = { saidHearing: null, hearsUs: false };
   reportHearing(id, peer, ctx);
+  tellDisk(room, id, peer.link, ctx);
   // The peer may have restarted from an old disk, and its first multicast beacon may have come before the stream. So it
   // is also sent the last beacon of its previous incarnation.
   for (const beacon of [peer.lastLife, peer.newest]) {
@@ -57,12 +59,13 @@ export function onPeerLinked(room: GossipRoom, id: BoltId, peer: Peer, ctx: Goss
 export function onHearingReport(
   room: GossipRoom,
   id: BoltId,
-  { multicast: hears, isDiskFailed }: Extract<PeerNotification, { type: "hearing" }>,
+  { multicast: hears, isDiskFailed, disk }: Extract<PeerNotification, { type: "hearing" }>,
   ctx: GossipContext,
 ): void {
   const link = room.state.peers.get(id)?.link;
   if (link === undefined || link === null) return;
   if (isDiskFailed === true) link.isDiskFailed = true;
+  if (disk !== undefined) link.disk = disk;
   if (link.hearsUs === hears) return;
   link.hearsUs = hears;
   if (!hears) sendBeaconSoon(room, ctx);

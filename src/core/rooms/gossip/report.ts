@@ -16,6 +16,7 @@ import { isDuplicate } from "./received-beacons.ts";
 import { hearsByMulticast } from "./links.ts";
 import type { GossipRoom, Peer } from "./state.ts";
 import { hasPeers } from "../../roster/pairs.ts";
+import { soundDisk, statesFor } from "../../protocol/disk.ts";
 
 /** The report of a bolt without the age of its rows, which the query room knows. */
 export type PeerReport = Omit<BoltReport, "rowsAgeMs">;
@@ -27,10 +28,15 @@ export function reportsOf(room: GossipRoom, world: World): readonly PeerReport[]
   const reports: PeerReport[] = [];
   for (const member of view.admitted) {
     const peer = room.state.peers.get(member.id);
-    if (member.id === world.self && isSeated(view, member.id)) reports.push(ownReport(room, member, disputed, world));
-    else if (peer !== undefined) reports.push(peerReport(member, peer, disputed, world));
+    if (member.id === world.self && isSeated(view, member.id))
+      reports.push(withDisk(ownReport(room, member, disputed, world), statesFor(room.state.disk ?? soundDisk, null)));
+    else if (peer !== undefined) reports.push(withDisk(peerReport(member, peer, disputed, world), peer.link?.disk));
   }
   return reports;
+}
+
+function withDisk(report: PeerReport, disk: PeerReport["disk"]): PeerReport {
+  return disk === undefined || disk.length === 0 ? report : { ...report, disk };
 }
 
 /** Whether there are peers and none of them is fresh. */

@@ -5,6 +5,7 @@
  */
 import type { BoltId, RowId } from "../../kernel/id.ts";
 import { ofMs, type Micros } from "../../kernel/time.ts";
+import type { DiskReport, DiskState } from "../../protocol/disk.ts";
 import type { SavedState } from "../../protocol/durable.ts";
 import type { OfferPage, ReconcileRequest, ReconcileReply } from "../../roster/exchange.ts";
 import type { SignedRow } from "../../roster/row.ts";
@@ -89,6 +90,9 @@ export interface Link {
   /** Whether this bolt, and whether the peer, has reported a failed disk. Both last until a restart ends the stream. */
   saidDiskFailed?: true;
   isDiskFailed?: true;
+  /** The states of its disk that this bolt, and that the peer, has last reported (disk-reports.ts). */
+  saidDisk?: readonly DiskState[];
+  disk?: readonly DiskState[];
 }
 
 /** The query for a newer beacon of one peer (freshness.ts); a round is identified by when it began. */
@@ -224,6 +228,8 @@ export interface Presenter {
 export interface GossipState {
   phase: "created" | "running" | "stopping";
   readonly sender: BeaconSender;
+  /** What the host has last reported of this bolt's disk; absent before its first trouble. */
+  disk?: DiskReport;
   readonly peers: Map<BoltId, Peer>;
   /** High-water marks of keys without a seat. */
   readonly marks: Map<BoltId, HighWaterMark>;

@@ -47,7 +47,12 @@ import { followPeers, whyNotStandalone } from "./pairing.ts";
 import { onPrimaryProbed, onPromote } from "./promote.ts";
 
 /** The default for a bolt without a gossip room. */
-const noNeighbors: Neighbors = { hasHeard: () => true, incarnationOf: () => null, silenceOf: () => null };
+const noNeighbors: Neighbors = {
+  hasHeard: () => true,
+  incarnationOf: () => null,
+  silenceOf: () => null,
+  diskOf: () => ({}),
+};
 
 export class Membership implements Room<MembershipContinuations, MembershipState> {
   readonly #room: MembershipRoom;

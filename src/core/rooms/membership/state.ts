@@ -23,6 +23,7 @@ import type { SignedProfile } from "../../roster/profile.ts";
 import type { CallId, RoomContext, World } from "../context.ts";
 import type { RecoveryReplacement } from "../../protocol/recovery.ts";
 import type { Promote } from "../../protocol/pair.ts";
+import type { DiskState } from "../../protocol/disk.ts";
 
 /** Bounds of the state; beyond them the answer is BUSY, or the oldest entry is forgotten. */
 export const membershipLimits = {
@@ -297,6 +298,8 @@ export interface Neighbors {
   incarnationOf(bolt: BoltId): number | null;
   /** How long this process has heard nothing of the bolt; null for a key that is not a member. */
   silenceOf(bolt: BoltId, world: World): Silence | null;
+  /** What the bolt has said of its disk on the open stream. */
+  diskOf(bolt: BoltId): { readonly disk?: readonly DiskState[]; readonly isDiskFailed?: true };
 }
 
 /** The state and the neighbors, as the files of this room share them. */

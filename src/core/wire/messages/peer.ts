@@ -20,6 +20,7 @@ import * as queries from "./queries.ts";
 import * as removals from "./removals.ts";
 import * as roster from "./roster.ts";
 import * as status from "./status.ts";
+import { diskStates } from "../../protocol/disk.ts";
 
 const requests: Codec<PeerRequest, wire.Request["request"]> = union("a request", {
   reconcile: roster.reconcile,
@@ -147,22 +148,25 @@ const notifications: Codec<Exclude<PeerNotification, { type: "profile" }>, wire.
   hearing: only("multicast", flag),
 });
 
-/** The `isDiskFailed` of a `hearing` travels beside the oneof. */
+/** What a `hearing` says of the disk travels beside the oneof. */
 export const notification: Codec<Body<Frame, "notification">, wire.Say> = {
   pack: ({ message, heldMs }) => {
     if (message.type === "profile") throw new Bug("profiles go on streams by exchange");
-    return {
+    const states = message.type === "hearing" ? message.disk : undefined;
+    const say: wire.Say = {
       $typeName: wire.SaySchema.typeName,
       say: notifications.pack(message),
       heldMs: durationMs.pack(heldMs),
       diskFailed: message.type === "hearing" && message.isDiskFailed === true,
     };
+    if (states !== undefined) say.disk = { $typeName: wire.DiskStatesSchema.typeName, states: [...states] };
+    return say;
   },
-  unpack: ({ say, heldMs, diskFailed }, context) => {
-    const bare = notifications.unpack(say, context);
-    return {
-      message: bare.type === "hearing" && diskFailed ? { ...bare, isDiskFailed: true } : bare,
-      heldMs: durationMs.unpack(heldMs, context),
-    };
+  unpack: ({ say, heldMs, diskFailed, disk }, context) => {
+    let message = notifications.unpack(say, context);
+    if (message.type === "hearing" && diskFailed) message = { ...message, isDiskFailed: true };
+    if (message.type === "hearing" && disk !== undefined)
+      message = { ...message, disk: diskStates.filter((state) => disk.states.includes(state)) };
+    return { message, heldMs: durationMs.unpack(heldMs, context) };
   },
 };

@@ -25,6 +25,8 @@ export const routes = {
   "takeover": {"method":"POST","path":"/spanner/bolts/{bolt}/takeover","role":"owner","answers":["fenced"],"onlyReads":false},
   "promote": {"method":"POST","path":"/peer/promote","role":"owner","answers":["promoted"],"onlyReads":false},
   "return": {"method":"POST","path":"/spanner/bolts/{bolt}/return","role":"owner","answers":["returned"],"onlyReads":false},
+  "database-check": {"method":"GET","path":"/database/check","role":"operator","answers":["database-checked"],"onlyReads":true},
+  "database-accept-loss": {"method":"POST","path":"/database/accept-loss","role":"owner","answers":["loss-accepted"],"onlyReads":false},
   "token-create": {"method":"POST","path":"/envoys/tokens","role":"enroller","answers":["voucher"],"onlyReads":false},
   "token-list": {"method":"GET","path":"/envoys/tokens","role":"enroller","answers":["vouchers"],"onlyReads":true},
   "token-revoke": {"method":"POST","path":"/envoys/tokens/{token}/revoke","role":"enroller","answers":["voucher-revoked"],"onlyReads":false},

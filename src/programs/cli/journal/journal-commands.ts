@@ -177,7 +177,7 @@ async function verifyJournals(session: Session, { bolt, since }: FilterOptions):
       code: "JOURNAL_BROKEN",
       message: "A journal is not as it was written: a backup was restored, or somebody changed the database.",
       value: named("broken").join(", "),
-      next: "after a restore, vigocli audit verify --since a later time; otherwise treat that server as broken into",
+      next: "after a restore or lost writes, vigocli audit verify --since a later time; otherwise treat that server as broken into",
     });
   }
   if (named("missing").length > 0) throw unanswered(named("missing"));

@@ -59,6 +59,8 @@ const answers: Answers = (verb, input) => {
       return { answer: "envoy-admitted", envoy: "ab".repeat(32), hostname, dryRun: true };
     case "promote":
       return json({ type: "promoted", target: west, row: null, dryRun: true });
+    case "database-accept-loss":
+      return { answer: "loss-accepted", lostWrites: { foundMs: 1, commits: 2 }, damagedRecords: 0, dryRun: true };
     case "peer-reseed":
       return json({ type: "peer-reseeding", position: 7, replaces: 9, dryRun: true });
     case "verify":
@@ -192,6 +194,7 @@ const lines: Readonly<Record<string, readonly [line: string, would: string]>> = 
   "peer switchover": ["peer switchover", "hand 2 machines from west-1 to east-1"],
   "peer return": ["peer return", "let west-1 take machines again, .*"],
   "peer reseed": ["peer reseed", "send the standby a new copy, and keep the old one .*"],
+  "database accept-loss": ["database accept-loss", "go on without what is lost, .*"],
   "peer remove": ["peer remove west-1", "remove west-1 for good"],
   "server promote": ["server promote", "take over from west-1"],
   "spanner pin": ["spanner pin web-1.east.example.com --to west-1", "pin web-1.east.example.com to west-1"],

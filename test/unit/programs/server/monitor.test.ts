@@ -79,6 +79,7 @@ test("doctor, status, log, metrics and the overview have the same problems", asy
     drops: () => new Map(),
     agentAnswers: () => ({}),
     livePages: () => 0,
+    diskFigures: () => undefined,
     agents: () => ({ streams: 0, waiting: 0, refused: new Map() }),
     signatures: () => ({ fast: 0, slow: 0, deferred: 0 }),
   });

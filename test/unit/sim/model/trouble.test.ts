@@ -102,6 +102,16 @@ test.each<[string, string[], (run: ScenarioRun) => void]>([
     showing((status) => ({ ...status, storeFailed: null })),
   ],
   [
+    "the disk of b2 hangs, and the check disk of b2 is ok",
+    [
+      "at: 11s, fault: disk-slow, bolt: b2, by: 40s, until: 13s",
+      "at: 12s, do: invite, on: b2, as: late",
+      "at: 45s, do: doctor, on: b1",
+    ],
+    showingBolts(() => ({ disk: [] })),
+  ],
+  ["nothing is wrong, and the check disk of b2 says", [], showingBolts(() => ({ disk: ["hung"] }))],
+  [
     "machines are offline, and the check fleet is ok",
     ["at: 20s, fault: agent-crash, envoys: web1.b1.example.com"],
     checking({ offlineShare: 0.5 }),
