@@ -3,7 +3,13 @@
  * time to list them, the bytes of their changes, and the time to check rows against the root of their tree.
  */
 import { required } from "../../src/core/kernel/assert.ts";
-import { Malformed } from "../../src/core/kernel/bytes.ts";
+import { ownSoftware } from "../../src/core/fleet-model/agent.ts";
+import { decodeEntries, encodeEntries } from "../../src/core/fleet-model/agent-table-codec.ts";
+import { entryKeyOf, noAgents, withEntries, type AgentTable } from "../../src/core/fleet-model/agent-table.ts";
+import { wantedBy } from "../../src/core/fleet-model/policy-state.ts";
+import { LivePolicy } from "../../src/core/policy/live.ts";
+import { policyContaining } from "../scenario/publish.ts";
+import { Malformed, readOrThrow } from "../../src/core/kernel/bytes.ts";
 import { sha256Hex } from "../../src/core/kernel/digest.ts";
 import type { BoltId, EnvoyId } from "../../src/core/kernel/id.ts";
 import { encodeUtf8 } from "../../src/core/kernel/utf8.ts";
@@ -31,6 +37,9 @@ import { medianOf, medianTimer, quantileOf, repeated, timed, type Report } from 
 const bolts = 100;
 const rowsOfBolt = 5_000;
 const routing = Roster.create().routing();
+/** Every row of the benchmark has applied this policy. */
+const live = LivePolicy.restore({ version: 7, digest: "", row: null, bytes: policyContaining("bench") });
+const { states } = wantedBy(live);
 /** The interval of the exchanges between bolts. */
 const roundS = 30;
 
@@ -39,17 +48,30 @@ type Fleets = ReadonlyMap<BoltId, FleetTree>;
 export function benchAnswers(report: Report, { pages, runs }: { pages: number; runs: number }): void {
   const beforeBytes = process.memoryUsage.rss();
   const fleets = new Map<BoltId, FleetTree>();
+  const tables: AgentTable[] = [];
   for (let bolt = 0; bolt < bolts; bolt++) {
     const rows = repeated(rowsOfBolt, (number) => rowOf(bolt * rowsOfBolt + number, 1));
     fleets.set(keyOf(`bolt ${bolt}`) as BoltId, FleetTree.of(rows));
+    tables.push(tableOf(rows));
   }
   report("fleet_500k_rows_mb", (process.memoryUsage.rss() - beforeBytes) / 1_000_000, "MB");
+  report(
+    "fleet_500k_agents",
+    tables.reduce((sum, { byKey }) => sum + byKey.length, 0),
+    "entries",
+  );
+  report(
+    "policy_states_500k_ms",
+    timed(() => fleets.forEach((tree) => states.ofTree(tree))),
+    "ms",
+  );
   const reportTime = medianTimer(report, runs);
   const pageMs = (filter: EnvoyFilter): number[] =>
     repeated(pages, () => timed(() => makePage(fleets, { ...firstPage, filter })));
   report("list_first_page_ms_p99", quantileOf(pageMs(allEnvoys), 0.99), "ms");
   // A filter that matches nothing scans all rows.
   report("list_rare_page_ms_p99", quantileOf(pageMs({ ...allEnvoys, status: "failed" }), 0.99), "ms");
+  report("list_pending_page_ms_p99", quantileOf(pageMs({ ...allEnvoys, policyState: "pending" }), 0.99), "ms");
   reportTime("list_counts_ms", () => countByState(fleets));
   reportTime("list_offset_ms", () => makeMiddlePage(fleets, "hostname"));
   reportTime("list_offset_by_run_ms", () => makeMiddlePage(fleets, "last-run"));
@@ -57,8 +79,9 @@ export function benchAnswers(report: Report, { pages, runs }: { pages: number; r
   report("delta_bytes_1pct_30k", delta.asked + delta.given, "B");
   // Of the 10,000 rows of each other bolt, ten change between two exchanges.
   const round = exchangeBytes(bolts - 1, 10_000, 10);
-  report("fleet_bytes_per_s_1m_1pct_5min", round.given / roundS, "B/s");
-  report("fleet_questions_per_s_1m_1pct_5min", round.asked / roundS, "B/s");
+  const ofTables = tableBytes(bolts - 1);
+  report("fleet_bytes_per_s_1m_1pct_5min", (round.given + ofTables.given) / roundS, "B/s");
+  report("fleet_questions_per_s_1m_1pct_5min", (round.asked + ofTables.asked) / roundS, "B/s");
   reportTime("fleet_rows_10k_ms", checkOfRows(10_000));
   report("fleet_root_1pct_30k_ms", rootMs(30_000, runs), "ms");
 }
@@ -75,7 +98,7 @@ const firstPage: EnvoyQuery = {
 function makePage(fleets: Fleets, query: EnvoyQuery): void {
   const parts = new Map<BoltId, EnvoyPage>();
   for (const [bolt, tree] of fleets) {
-    const matcher = rowMatcher(query.filter, bolt, routing);
+    const matcher = rowMatcher(query.filter, bolt, routing, states);
     parts.set(bolt, pageOf(continueScan(scanStart, tree, query, matcher, Infinity).progress, query));
   }
   JSON.stringify(mergePages(parts, query).rows);
@@ -85,7 +108,7 @@ function makePage(fleets: Fleets, query: EnvoyQuery): void {
 function countRows(fleets: Fleets, request: Parameters<typeof groupingOf>[0]): readonly Counted[] {
   const { filter, ...grouping } = groupingOf(request);
   return [...fleets].map(([bolt, tree]) => {
-    const matcher = rowMatcher(filter, bolt, routing);
+    const matcher = rowMatcher(filter, bolt, routing, states);
     const tally = { chunk: 0, counts: new Map<number, number>() };
     continueTally(tally, tree, matcher, grouping, Infinity);
     return { tree, counts: tally.counts, matches: matcher.matches };
@@ -134,6 +157,28 @@ function exchangeBytes(
   };
 }
 
+/** The agent table of these rows, as it comes from another bolt. */
+function tableOf(rows: readonly FleetRow[]): AgentTable {
+  const entries = rows.map(({ envoy, lastRunMs: seenMs }, at) => {
+    return { key: entryKeyOf(envoy), serial: at + 1, agent: ownSoftware, seenMs, withinMs: 900_000 };
+  });
+  return withEntries(noAgents, readOrThrow(decodeEntries(encodeEntries(entries))), rows.length);
+}
+
+/** The bytes by which a bolt finds that the agent tables of these changed fleets are the same. */
+function tableBytes(fleets: number): { readonly asked: number; readonly given: number } {
+  const requests = repeated(fleets, (at) => ({
+    author: keyOf(`bolt ${at}`) as BoltId,
+    incarnation: 1_000_000,
+    above: 20_000,
+  }));
+  const parts = requests.map(({ above }) => ({ above, serial: above, version: 2, entries: [] }));
+  return {
+    asked: encodeFrame({ type: "request", request: { type: "agent-tables", requests } }).length,
+    given: encodeFrame({ type: "reply", reply: { type: "agent-tables", parts } }).length,
+  };
+}
+
 function fleetVersion(version: number): FleetVersion {
   return { incarnation: 1_000_000, version };
 }
@@ -170,9 +215,10 @@ function rootMs(size: number, runs: number): number {
 }
 
 function rowOf(number: number, lastRun: number): FleetRow {
+  const hostname = `web${number}.example.com` as Hostname;
   return fleetRow({
     envoy: keyOf(`envoy ${number}`) as EnvoyId,
-    hostname: `web${number}.example.com` as Hostname,
+    hostname,
     fence: 0,
     generation: 1,
     placedBy: "route",
@@ -180,7 +226,7 @@ function rowOf(number: number, lastRun: number): FleetRow {
     drift: "none",
     reachability: "online",
     policyVersion: 7,
-    fingerprint: "ab".repeat(16),
+    fingerprint: live.fingerprintFor(hostname),
     lastRun,
     lastRunMs: 1_800_000_000_000 + number,
   });

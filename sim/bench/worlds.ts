@@ -62,6 +62,18 @@ export function benchGossip(report: Report, { minutes }: { minutes: number }): v
   const boltSeconds = minutes * 60 * bolts;
   report("idle_sent_100_bolts", (long.sentBytes - short.sentBytes) / boltSeconds, "B/s");
   report("idle_received_100_bolts", (long.receivedBytes - short.receivedBytes) / boltSeconds, "B/s");
+  report("idle_8_bolts_800", idleBytes(minutes), "B/s");
+}
+
+/** What each of eight idle bolts with 800 agents receives from the others, by multicast and on streams. */
+function idleBytes(minutes: number): number {
+  const settleMin = 20;
+  const enrollment = `{at: 60s, do: enrol, on: [${boltNames(8).join(", ")}], envoys: 100, hostname: "web{n}.{name}.example.com"}`;
+  const { world } = playThrough(spanner(8, `${settleMin}m`, [enrollment]), { inBytes: true }).run;
+  const received = (): number => world.multicast.receivedBytes + world.streamTraffic.bytes;
+  const before = received();
+  world.run(world.loop.nowUs + minutes * 60 * secondUs);
+  return (received() - before) / (minutes * 60 * 8);
 }
 
 /** A scenario in which b1 founds a spanner and admits all others. Further steps and expectations are YAML. */

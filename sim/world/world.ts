@@ -63,6 +63,7 @@ export class SimWorld {
   readonly conditions: LinkConditions;
   readonly multicast: Multicast;
   readonly streams: Streams;
+  readonly streamTraffic: { bytes: number } = { bytes: 0 };
   readonly recordings = new Recordings();
   readonly processes: SimProcess[] = [];
   readonly envoys: SimEnvoy[] = [];
@@ -108,7 +109,10 @@ export class SimWorld {
     this.conditions = new LinkConditions(options.latencyUs.min, options.latencyUs.max);
     this.multicast = new Multicast(this.loop, this.random, this.conditions, options.inBytes);
     const { loop, random, conditions } = this;
-    this.streams = new Streams({ loop, random, conditions, inBytes: options.inBytes }, this.#directory());
+    this.streams = new Streams(
+      { loop, random, conditions, inBytes: options.inBytes, traffic: this.streamTraffic },
+      this.#directory(),
+    );
     this.#processContext = this.#makeContext();
     this.#envoyContext = {
       loop,

@@ -172,6 +172,7 @@ test("WI-5 requests and replies of agents come back from their bytes, and from a
   const replies: AgentReply[] = [
     { type: "enrolled", assignment, fallback },
     { type: "enrolled", assignment, fallback: null },
+    { type: "enrolled", assignment, fallback: null, noPolicy: true },
     { type: "same", ...quiet },
     {
       type: "policy",

@@ -173,6 +173,10 @@ const request: fc.Arbitrary<PeerRequest> = fc.oneof(
   }),
   fc.record({ type: as("runs"), query: runsAsk }),
   fc.record({ type: as("chunks"), request: fc.record({ author: boltId, version: stand, selection: chunksAsked }) }),
+  fc.record({
+    type: as("agent-tables"),
+    requests: few(fc.record({ author: boltId, incarnation: small, above: small })),
+  }),
   fc.record({ type: as("take-out"), request: takeOut }),
   fc.record({ type: as("enrollment-tokens"), id: hexOf(3) }),
   fc.record({ type: as("enrollment-token-uses"), ids: few(hexOf(32)) }),
@@ -244,6 +248,10 @@ const reply: fc.Arbitrary<PeerReply> = fc.oneof(
   }),
   fc.record({ type: as("fleet"), parts: few(fleetPart) }),
   fc.record({ type: as("chunks"), part: chunksGiven }),
+  fc.record({
+    type: as("agent-tables"),
+    parts: few(fc.record({ above: small, serial: small, version: fc.option(small), entries: fc.constant([]) })),
+  }),
   fc.record({ type: as("runs"), runs: few(toldRun), more: flag }),
 );
 const frame: fc.Arbitrary<Frame> = fc.oneof(

@@ -23,8 +23,9 @@ import {
 } from "./fleet-truth.ts";
 import type { Machine } from "./machine-log.ts";
 import { judgePolicyState, policyStateBy } from "./policy-states.ts";
+import { judgePresence } from "./presence.ts";
 import { groupBy, lastOf, readingsOf, walksOf, type Reading, type ReadingOf, type Walk } from "./readings.ts";
-import { judgeCopies, judgeSources, knownUpTo, type Sourced } from "./sources.ts";
+import { judgeAfterOrders, judgeCopies, judgeSources, knownUpTo, type Sourced } from "./sources.ts";
 import type { Span } from "./weather.ts";
 
 const shownTwice = declareExcuse({
@@ -120,9 +121,14 @@ export function judgeEnvoyReadings(evidence: Evidence, readings: readonly Readin
   for (const page of pages) {
     const { readPreference, offset } = page.request;
     judgeSources(evidence, "P5", page);
-    const { envoys, lastSeen, agents } = page.answer;
+    const { envoys, lastSeen, roughlySeen = [], agents } = page.answer;
+    const known = knownUpTo(evidence, [page]);
     for (const row of envoys)
-      judgePresence(evidence, page, row, lastSeen?.[row.envoy] ?? null, agents?.has(row.envoy) === true);
+      judgePresence(evidence, page, known, row, {
+        seenMs: lastSeen?.[row.envoy] ?? null,
+        isRough: roughlySeen.includes(row.envoy),
+        agent: agents?.get(row.envoy),
+      });
     for (const row of envoys) judgePolicyState(evidence.scene, page, row);
     judgeCopies(evidence, page, offset === null ? readPreference : { ...readPreference, source: "local" });
   }
@@ -132,6 +138,7 @@ export function judgeEnvoyReadings(evidence: Evidence, readings: readonly Readin
   }
   for (const reading of counts) {
     judgeSources(evidence, "P5", reading);
+    judgeAfterOrders(evidence, reading);
     const view = viewAt([reading]);
     for (const page of pages) if (page.fromUs === reading.fromUs) judgeAgreement(evidence, reading, page);
     if (view !== null) judgeCounts(evidence, reading, view);
@@ -162,30 +169,6 @@ function judgeAtVector({ scene, log, weather }: Evidence, origin: Sourced, walk:
     };
     if (answer.envoys?.some(isLater)) fail("has a later run");
   }
-}
-
-/** A bolt that answers itself knows when a machine last checked in, and what agent it has. */
-function judgePresence(
-  evidence: Evidence,
-  reading: Sourced,
-  row: EnvoyReport,
-  seenMs: number | null,
-  hasAgent: boolean,
-): void {
-  const { scene, log, weather } = evidence;
-  const machine = log.machines.get(row.envoy);
-  const isLive = reading.answer.bolts.some(({ bolt, source }) => bolt === row.bolt && source === "live");
-  const standing =
-    machine && isLive && (reading.request.at ?? null) === null ? standingOf(evidence, machine, reading) : null;
-  if (standing?.reachability !== "online" || standing.stay.server.id !== row.bolt || row.moving !== undefined) return;
-  const { server, intervalUs } = standing.stay;
-  if (!hasAgent || seenMs === null)
-    return scene.fail("P4", reading.server, `knows nothing of the agent of ${row.hostname}`);
-  const isInTime =
-    seenMs >= server.clock.wallMs(reading.fromUs - 2.1 * intervalUs) - 10 &&
-    seenMs <= server.clock.wallMs(reading.toUs) + 10;
-  if (!isInTime && !weather.had(/clock/u))
-    scene.fail("P4", reading.server, `is wrong about when ${row.hostname} was last seen`);
 }
 
 interface Place {
@@ -393,7 +376,15 @@ function judgeShown(evidence: Evidence, reading: ReadingOf<"envoy-show", "envoy"
   const text = request.envoy.toLowerCase();
   judgeSources(evidence, "P5", reading);
   judgeCopies(evidence, reading, request.readPreference);
-  judgePresence(evidence, reading, answer.envoy, answer.seenMs, answer.agent !== undefined);
+  judgePresence(evidence, reading, knownUpTo(evidence, [reading]), answer.envoy, {
+    ...answer,
+    isRough: answer.isRoughlySeen === true,
+    agent: answer.agent,
+  });
+  const { source, maxAgeMs } = request.readPreference;
+  const isOfCopy = answer.bolts.some((one) => one.bolt === answer.envoy.bolt && one.source !== "live");
+  if (source === null && maxAgeMs === null && isOfCopy && reading.areAllThere && evidence.weather.isCalm(reading))
+    evidence.scene.fail("P5", server, "shows one envoy from a copy, although its bolt would answer");
   judgePolicyState(evidence.scene, reading, answer.envoy);
   judgeRow(evidence, answer.envoy, viewOf(evidence, [reading]), true);
   if (answer.envoy.hostname !== text && !(text.length >= 10 && answer.envoy.envoy.startsWith(text)))

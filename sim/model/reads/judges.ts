@@ -16,6 +16,7 @@ import type { Reading } from "./readings.ts";
 import { judgeRefusals } from "./refusals.ts";
 import { judgeRemovedMachines } from "./removed-machines.ts";
 import { judgeRunReadings } from "./run-lists.ts";
+import { judgeEnrolled, judgeUnmatched } from "./unmatched.ts";
 import { Outages, Weather } from "./weather.ts";
 
 const questions = /^(?:envoys|envoy-counts|envoy-show|runs|run-show|run-failures|journal-list|journal-verify)$/u;
@@ -69,6 +70,7 @@ export function readJudges(scene: Scene): Judge[] {
     judgeRefusals(evidence, readings);
     judgeRemovedMachines(evidence, readings);
     judgeEnvoyReadings(evidence, readings);
+    judgeUnmatched(evidence);
     judgeLastRuns(evidence);
     judgeRunReadings(evidence, readings);
     journals.judge(evidence, readings);
@@ -77,7 +79,10 @@ export function readJudges(scene: Scene): Judge[] {
   return [
     {
       onRun: (envoy, run) => log.onRun(envoy, run, world.loop.nowUs),
-      onBoltReply: (envoy, by, request, reply) => log.onBoltReply(envoy, by, request, reply, world.loop.nowUs),
+      onBoltReply: (envoy, by, request, reply) => {
+        log.onBoltReply(envoy, by, request, reply, world.loop.nowUs);
+        if (reply.type === "enrolled") judgeEnrolled(scene, by, reply);
+      },
       onRequest(sent) {
         if (questions.test(sent.request.type)) open.set(sent, begin(sent.to, sent.request));
       },

@@ -1,5 +1,10 @@
 /** What really happened to each machine: the runs that it made, which bolt served it when, and which runs they took. */
-import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
+import {
+  isSameSoftware,
+  type AgentReply,
+  type AgentRequest,
+  type Software,
+} from "../../../src/core/fleet-model/agent.ts";
 import { isSamePlacement, type Placement } from "../../../src/core/fleet-model/placement.ts";
 import type { AppliedRun, Run } from "../../../src/core/fleet-model/run.ts";
 import type { EnvoyId } from "../../../src/core/kernel/id.ts";
@@ -43,6 +48,8 @@ export interface Machine {
   readonly stays: Stay[];
   readonly made: AppliedRun[];
   readonly acknowledged: Acknowledged[];
+  /** The software in its check-ins, each time that it changed. */
+  readonly reported: { readonly software: Software | undefined; readonly atUs: number }[];
   /** When a bolt last enrolled it. */
   enrolledUs: number;
   isCloned: boolean;
@@ -84,6 +91,9 @@ export class MachineLog {
     noteLife(machine, agent, nowUs);
     if (request.type === "check-in" && (reply.type === "same" || reply.type === "policy")) {
       noteServed(machine, server, request, 1_000 * reply.nextMs, nowUs);
+      const { software } = request;
+      if (!isSameSoftware(machine.reported.at(-1)?.software, software))
+        machine.reported.push({ software, atUs: nowUs });
     } else if (request.type === "report" && reply.type === "noted" && reply.last === request.run.number) {
       const isSynced = server.config.peers?.sync === "one";
       machine.acknowledged.push({ run: request.run, server, placement: request.held, atUs: nowUs, isSynced });
@@ -103,6 +113,7 @@ export class MachineLog {
       stays: [],
       made: [],
       acknowledged: [],
+      reported: [],
       enrolledUs: 0,
       isCloned: false,
       restarts: [],

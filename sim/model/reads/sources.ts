@@ -46,6 +46,7 @@ export function judgeCopies({ scene, weather }: Evidence, reading: Sourced, want
   const agesMs = answer.bolts.flatMap(({ source, ageMs }) => (source === "cache" ? (ageMs ?? 0) : []));
   const oldestMs = Math.max(-1, ...agesMs);
   judgeAges({ scene, weather }, reading);
+  if (request.type === "envoys") judgeAfterOrders({ scene, weather }, reading);
   const { staleAfterUs } = server.config;
   const staleMs = Math.max(staleAfterUs ?? 0, 3 * weather.heartbeatUs) / 1_000;
   const mostMs = Math.min(
@@ -74,13 +75,45 @@ function judgeAges({ scene, weather }: Pick<Evidence, "scene" | "weather">, read
   }
 }
 
+/** The orders of the last two minutes are shown at once; a little is left for the time that an order takes. */
+const shownForUs = 100_000_000;
+
+/** Whether the bolt that answers has lately carried out an order about the machines of this one, and all is well. */
+function wasOrdered({ scene, weather }: Pick<Evidence, "scene" | "weather">, reading: Sourced, bolt: BoltId): boolean {
+  const { server, request, fromUs, toUs, areAllThere } = reading;
+  if (request.type === "envoy-show" || (request.at ?? null) !== null || !areAllThere) return false;
+  // More changes than one message has are left to the regular exchange.
+  if (scene.world.byId(bolt)?.config.tiny?.includes("fleet-page") === true) return false;
+  return scene.history.requests.some(({ to, request: order, answer, sentUs, answeredUs }) => {
+    const isLately = to === server && sentUs > fromUs - shownForUs && (answeredUs ?? Infinity) < fromUs;
+    if (!isLately || answer === null || !("dryRun" in answer) || answer.dryRun) return false;
+    const isAbout =
+      (answer.type === "taken-out" && answer.bolt === bolt && answer.missing.length === 0) ||
+      (answer.type === "published" && answer.isNew && answer.row !== null) ||
+      (answer.type === "pushed" && order.type === "push" && order.bolt === bolt);
+    return isAbout && scene.world.byId(bolt)?.status()?.phase === "member" && weather.isCalm({ fromUs: sentUs, toUs });
+  });
+}
+
+/** After an order, the copy of a bolt that it concerns is no older than the question. */
+export function judgeAfterOrders(evidence: Pick<Evidence, "scene" | "weather">, reading: Sourced): void {
+  const { server, answer, fromUs, toUs } = reading;
+  for (const { bolt, name, source, ageMs } of answer.bolts) {
+    if (source === "cache" && 1_000 * ((ageMs ?? 0) - 2) > 1.1 * (toUs - fromUs) && wasOrdered(evidence, reading, bolt))
+      evidence.scene.fail("P5", server, `answers from an old copy of ${name} after an order`);
+  }
+}
+
 /** For each bolt that all these answers have rows of, the moment up to which they claim to know it. */
-export function knownUpTo({ weather }: Evidence, readings: readonly Sourced[]): ReadonlyMap<BoltId, number> {
+export function knownUpTo(evidence: Evidence, readings: readonly Sourced[]): ReadonlyMap<BoltId, number> {
+  const { weather } = evidence;
   const known = new Map<BoltId, number>();
   for (const { bolt } of readings[0]?.answer.bolts ?? []) {
-    const moments = readings.map(({ answer, fromUs, toUs }) => {
+    const moments = readings.map((reading) => {
+      const { answer, fromUs, toUs } = reading;
       const { source = "missing", ageMs = null } = answer.bolts.find((one) => one.bolt === bolt) ?? {};
       if (source !== "cache") return source === "live" ? fromUs : NaN;
+      if (wasOrdered(evidence, reading, bolt)) return fromUs;
       // A copy is as old as its heartbeat, whose age a bolt can tell only if no clock and no queue deceives it.
       const isAgeTrue = !weather.had(/clock|pause|delay|reorder|replay|wipe|lose-disk|^old-image/u, {
         fromUs: 0,

@@ -38,6 +38,11 @@ export const envoySchema = z
     fingerprint: z.string(),
     lastRun: z.number(),
     lastRunMs: z.number(),
+    offlineSinceMs: z
+      .number()
+      .nullable()
+      .exactOptional()
+      .describe("Its last check-in; null if that is not known. Left out while it is online, and at a vector."),
     duplicate: duplicateSchema.exactOptional().describe("Left out unless two machines use its key."),
     moving: z
       .object({
@@ -47,7 +52,7 @@ export const envoySchema = z
       })
       .exactOptional()
       .describe("Left out unless the envoy is on its way to `bolt`."),
-    agent: agentSchema.nullable(),
+    agent: agentSchema.nullable().describe("As it last reported itself; null if that is not known."),
   })
   .meta({ id: "Envoy" });
 export type EnvoyJson = Json<typeof envoySchema>;
@@ -57,7 +62,11 @@ export const envoyPageSchema = z.object({
   lastSeen: z
     .record(z.string(), z.number())
     .exactOptional()
-    .describe("By key, the last check-in in ms since 1970, of the envoys whose own bolt was asked."),
+    .describe("By key, the last check-in in ms since 1970, where it is known."),
+  roughlySeen: z
+    .array(z.string())
+    .exactOptional()
+    .describe("The keys of the envoys that checked in at their time in `lastSeen` or later, as a copy knows it."),
   next: z.string().nullable().describe("The cursor of the next page; null after the last."),
 });
 

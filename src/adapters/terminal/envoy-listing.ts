@@ -6,7 +6,7 @@ import type { Tone } from "./colors.ts";
 import type { Column, HeadingLine } from "./listing.ts";
 import { ageColumn } from "./moments.ts";
 
-/** For an unknown agent version: its bolt did not answer, or is too old to report it. */
+/** For an unknown agent version: its bolt has not told it. */
 const notKnown = "?";
 
 const remarkColumn: Column<EnvoyJson> = {
@@ -38,9 +38,14 @@ const rowColumns: readonly Column<EnvoyJson>[] = [
  */
 export function envoyColumns(
   lastSeen: Readonly<Record<string, number>>,
+  roughlySeen: ReadonlySet<string>,
   isForPeople: boolean,
 ): readonly Column<EnvoyJson>[] {
-  const seen = ageColumn<EnvoyJson>("LAST SEEN", ({ envoy }) => lastSeen[envoy] ?? null, notKnown);
+  const exact = ageColumn<EnvoyJson>("LAST SEEN", ({ envoy }) => lastSeen[envoy] ?? null, notKnown);
+  const seen: Column<EnvoyJson> = {
+    ...exact,
+    brief: (row, nowMs) => `${roughlySeen.has(row.envoy) ? "<" : ""}${exact.brief?.(row, nowMs) ?? exact.of(row)}`,
+  };
   if (!isForPeople) return [...rowColumns, { ...seen, wide: true }];
   const remark = { ...remarkColumn, of: (envoy: EnvoyJson) => remarkOf(envoy, true) };
   return rowColumns.flatMap((column) => (column === remarkColumn ? [seen, remark] : [column]));

@@ -20,3 +20,15 @@ export function appliedText({ applied, pending, "no-policy": noPolicy, unknown }
   ];
   return `applied on ${applied} of ${all}${others.length === 0 ? "" : `; ${others.join(", ")}`}`;
 }
+
+/** The warning of a publish or a rollback that leaves machines without a line. */
+export function unmatchedText(unmatched: {
+  readonly count: number;
+  readonly losing: number;
+  readonly hostnames: readonly string[];
+}): string {
+  const { count, losing, hostnames } = unmatched;
+  const names = [...hostnames, ...(count > hostnames.length ? ["..."] : [])].join(", ");
+  const before = losing === 0 ? "" : `; ${losing} had a line before`;
+  return `no line matches ${countText(count, "machine")} (${names}), so no policy is applied there${before}`;
+}

@@ -9,6 +9,7 @@ import { Random, type RandomState } from "../kernel/random.ts";
 import type { Refusal } from "../kernel/refusal.ts";
 import type { Micros } from "../kernel/time.ts";
 import type { AdminAnswer } from "../protocol/admin.ts";
+import { affectedBolts } from "../protocol/affected-bolts.ts";
 import type { Draft, BoltQuery, Write } from "../protocol/durable.ts";
 import type { Beacon } from "../protocol/fleet.ts";
 import type { PeerNotification, PeerReply, PeerRequest } from "../protocol/peer.ts";
@@ -81,6 +82,7 @@ export class BoltRoomContext implements RoomContext<Required<Continuations>> {
       ask: (gathering, bolt, request, timeout) => {
         const call = pending.call({ room: name, gathering, bolt });
         outbox.effect({ type: "call", call, to: { bolt }, request: journal.withActor(request, gathering), timeout });
+        this.#noteOrder(request, bolt);
       },
       followUp: (continuation, ...rest) =>
         handlerOf(this.handlers.followUp, continuation)?.(continuation, ...rest) ?? false,
@@ -122,6 +124,7 @@ export class BoltRoomContext implements RoomContext<Required<Continuations>> {
     const call = this.#pending.call(this.#operation(continuation));
     const sent = request.type === "join-order" ? request : this.#journal.withActor(request, continuation?.forCall);
     this.#outbox.effect({ type: "call", call, to, request: sent, timeout });
+    if ("bolt" in to && request.type !== "join-order") this.#noteOrder(request, to.bolt);
   }
 
   push(to: EnvoyId, timeout: Micros, continuation: Tagged | null, dryRun?: number): void {
@@ -190,6 +193,11 @@ export class BoltRoomContext implements RoomContext<Required<Continuations>> {
 
   note(note: Note): void {
     this.#journal.note(note);
+  }
+
+  #noteOrder(request: PeerRequest, called: BoltId): void {
+    const bolts = affectedBolts(request, called);
+    if (bolts.length > 0) this.#outbox.fact({ type: "ordered", bolts });
   }
 
   #operation(continuation: Tagged | null): Operation | null {

@@ -85,7 +85,7 @@ export function initialStates(saved: SavedState, files: readonly string[]): Room
     gossip: Gossip.initial(saved.highWater, saved.settings),
     envoys: Envoys.initial(saved),
     policy: PolicyPublishing.initial(saved, files),
-    query: Query.initial(saved.fleetCopies),
+    query: Query.initial(saved.fleetCopies, saved.settings),
     license: Licensing.initial(saved.settings),
     upgrades: new Map(),
     journal: Journal.initial(saved.settings),

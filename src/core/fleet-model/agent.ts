@@ -88,7 +88,13 @@ export type ContactRequest = Exclude<AgentRequest, { type: "file-part" | "dry-ru
 export type CheckIn = Extract<AgentRequest, { type: "check-in" }>;
 
 export type AgentReply =
-  | { readonly type: "enrolled"; readonly assignment: SignedAssignment; readonly fallback: SignedFallback | null }
+  | {
+      readonly type: "enrolled";
+      readonly assignment: SignedAssignment;
+      readonly fallback: SignedFallback | null;
+      /** No line of the live policy matches the hostname. */
+      readonly noPolicy?: true;
+    }
   /** Served; the agent has the current catalog. */
   | ({ readonly type: "same" } & ServedReply)
   /** Served, with a new catalog. */

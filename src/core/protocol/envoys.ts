@@ -103,6 +103,8 @@ export interface EnvoyReport {
   readonly fingerprint: string;
   readonly lastRun: number;
   readonly lastRunMs: number;
+  /** The last check-in of an envoy that is offline; null if that is not known. Not in answers at a vector. */
+  readonly offlineSinceMs?: number | null;
   /** Set when two machines use its key, except in answers at a vector (at the fleet versions of an earlier answer). */
   readonly duplicate?: Duplicate;
   /** Set while the envoy is being handed over to `bolt`. */
@@ -110,8 +112,8 @@ export interface EnvoyReport {
 }
 
 /**
- * The software of the agents in a page, where known. Only the bolt that serves an envoy knows it, and only its current
- * value: it is not in the rows, in replicas, or in answers at a vector.
+ * The software of the agents in a page, where known. It is not in the rows, and only its current value is kept, so
+ * answers at a vector do not have it.
  */
 export type PageAgents = ReadonlyMap<EnvoyId, Software>;
 
@@ -124,7 +126,7 @@ export interface EnvoyPage {
   readonly more: boolean;
   /** Absent when no agent is known. */
   readonly agents?: PageAgents | undefined;
-  /** The wall time of each envoy's last check-in. Like `agents`, only the serving bolt knows it. */
+  /** The wall time of each envoy's last check-in. */
   readonly seen?: ReadonlyMap<EnvoyId, number> | undefined;
   /** The rows of envoys that were taken out of the fleet and lie in the range that this page has scanned. */
   readonly takenOut?: readonly FleetRow[] | undefined;
@@ -136,13 +138,15 @@ export interface AgentReport extends Software {
   readonly isTooOld?: boolean;
 }
 
-/** An envoy with the details that only its bolt knows. */
+/** An envoy with the details that are not in its row. */
 export interface EnvoyDetail {
   readonly row: FleetRow;
-  /** Id of the token it enrolled with; null when it came another way. */
+  /** Id of the token it enrolled with; null when it came another way, or if its bolt was not asked. */
   readonly token: string | null;
-  /** The last check-in by the bolt's wall clock; null: none since its start. */
+  /** The last check-in by the bolt's wall clock; null: not known. */
   readonly seenMs: number | null;
+  /** The last check-in was at `seenMs` or later. Only a copy says so. */
+  readonly isRoughlySeen?: true;
   /** The software of its agent; absent while unknown. */
   readonly agent?: Software | undefined;
 }
@@ -215,6 +219,8 @@ export type EnvoysAnswer =
       readonly agents?: ReadonlyMap<EnvoyId, AgentReport> | undefined;
       /** By key; absent when none is known. */
       readonly lastSeen?: Readonly<Record<string, number>>;
+      /** The envoys that were last seen at the time in `lastSeen` or later; absent without any. */
+      readonly roughlySeen?: readonly EnvoyId[];
       /** The cursor of the next page; null after the last. */
       readonly next: string | null;
     } & AnswerSources)

@@ -7,6 +7,7 @@
  * asks for the digests of all chunks, and then for the chunks that it lacks. The result is checked against the root
  * digest in a beacon that the author signed, so any peer can relay a fleet (FT-6).
  */
+import type { AgentEntry } from "../fleet-model/agent-table.ts";
 import type { Delta, FleetVersion } from "../fleet-model/fleet-history.ts";
 import type { RowPatch } from "../fleet-model/fleet-patch.ts";
 import type { FleetKey, FleetRow } from "../fleet-model/fleet-row.ts";
@@ -58,6 +59,22 @@ export interface ChunksRequest {
 export type ChunksPart =
   | { readonly type: "digests"; readonly size: number; readonly count: number; readonly digests: readonly string[] }
   | { readonly type: "chunks"; readonly chunks: readonly (readonly FleetRow[])[] };
+
+/** A request for the entries of a bolt's agent table above a serial. Serials are counted in one incarnation. */
+export interface TableRequest {
+  readonly author: BoltId;
+  readonly incarnation: number;
+  readonly above: number;
+}
+
+/** The entries above one serial and up to another. A part without entries and version means that none is held. */
+export interface TablePart {
+  readonly above: number;
+  readonly serial: number;
+  /** The version of the fleet up to which the table is then complete; null if more entries follow. */
+  readonly version: number | null;
+  readonly entries: readonly AgentEntry[];
+}
 
 export const fleetLimits = {
   /** Fleets in one request: every bolt of the spanner. */

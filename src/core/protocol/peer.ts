@@ -16,7 +16,16 @@ import type { SignedProfile } from "../roster/profile.ts";
 import type { Addresses, SignedRow } from "../roster/row.ts";
 import type { Actor } from "./access.ts";
 import type { UpgradeAnswer, UpgradeCall } from "./upgrades.ts";
-import type { Beacon, ChunksPart, ChunksRequest, FleetPart, FleetRequest, SignedBeacon } from "./fleet.ts";
+import type {
+  Beacon,
+  ChunksPart,
+  ChunksRequest,
+  FleetPart,
+  FleetRequest,
+  SignedBeacon,
+  TablePart,
+  TableRequest,
+} from "./fleet.ts";
 import type { EnvoyPage, EnvoyDetail, EnvoyQuery } from "./envoys.ts";
 import type { JournalPeerReply, JournalPeerRequest } from "./journal.ts";
 import type { MoveRequest, MoveReport, TakeOut } from "./moves.ts";
@@ -179,6 +188,8 @@ type BareRequest =
   /** Requests the changes of these fleets, as known to the called bolt. */
   | { readonly type: "fleet"; readonly requests: readonly FleetRequest[] }
   | { readonly type: "chunks"; readonly request: ChunksRequest }
+  /** Requests the changes of these agent tables. Older bolts refuse it. */
+  | { readonly type: "agent-tables"; readonly requests: readonly TableRequest[] }
   /** Requests a page of the runs stored at the called bolt. */
   | { readonly type: "runs"; readonly query: RunQuery };
 
@@ -251,6 +262,8 @@ export type PeerReply =
   /** The first of the requested fleets, as many as fit. */
   | { readonly type: "fleet"; readonly parts: readonly FleetPart[] }
   | { readonly type: "chunks"; readonly part: ChunksPart }
+  /** The first of the requested tables, as many as fit. */
+  | { readonly type: "agent-tables"; readonly parts: readonly TablePart[] }
   /** `copyUpToMs` is set if the runs come from a standby's copy, which is complete up to that time. */
   | { readonly type: "runs"; readonly runs: readonly PeerRun[]; readonly more: boolean; readonly copyUpToMs?: number }
   | {

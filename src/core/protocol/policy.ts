@@ -104,6 +104,13 @@ export interface LeftBehind {
   readonly unknown: readonly string[];
 }
 
+/** The machines that no line of a version matches. `losing` of them have a line in the live one, and are named first. */
+export interface UnmatchedMachines {
+  readonly count: number;
+  readonly losing: number;
+  readonly hostnames: readonly Hostname[];
+}
+
 /** What a publish removes from the policy of machines. */
 export interface LeavingReport extends Leaving {
   /** Names of bolts whose machines are not counted: they did not answer, and no copy of their fleet is held. */
@@ -237,6 +244,7 @@ export type PolicyAnswer =
       readonly displaced?: readonly number[];
       /** What the publish removes from machines' policies; absent if nothing. */
       readonly leaving?: LeavingReport;
+      readonly unmatched?: UnmatchedMachines;
       readonly rollback?: Rollback;
       /** Set only in a dry run. */
       readonly preview?: Preview;

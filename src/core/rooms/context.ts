@@ -230,6 +230,8 @@ export type Fact =
   | { readonly type: "arrived"; readonly envoy: FleetKey; readonly placement: Placement }
   /** An envoy has left this bolt or reached it by a hand-over. */
   | { readonly type: "moved" }
+  /** An order or an envoy was passed on, which may change the fleets of these bolts. */
+  | { readonly type: "ordered"; readonly bolts: readonly BoltId[] }
   /** A stream with this member has opened. */
   | { readonly type: "linked"; readonly bolt: BoltId }
   /** A complete copy is kept here, and no stream to its primary is open. Repeated when either may have changed. */

@@ -294,7 +294,7 @@ async function answerQuestion(address: string, options: Guarded, caller: Caller)
     const answer = await answerVerb(question.value.name, question.value.input, options, caller);
     if (answer.answer !== "envoys") return answer;
     // With `lastSeen`, every check-in would be a change to send.
-    const { lastSeen: _, ...steady } = answer;
+    const { lastSeen: _seen, roughlySeen: _rough, ...steady } = answer;
     return steady;
   } catch (caught) {
     options.onBroken(caught);

@@ -29,6 +29,8 @@ export interface EnrollOptions extends Pick<AgentOptions, "openConnections"> {
   readonly isReenrollment: boolean;
   /** Called once with each reason why the agent is not enrolled yet. */
   readonly onDelay: (why: string) => void;
+  /** Called if the agent got its place, and no line of the policy matches its hostname. */
+  readonly onNoPolicy?: (hostname: string) => void;
 }
 
 export type AskOptions = Omit<EnrollOptions, "isReenrollment">;
@@ -86,6 +88,7 @@ export function askForPlace(options: AskOptions, enrollment: EnrollmentSettings)
       onFailed: (caught) => settle(() => reject(caught)),
       onStep: (reply) => {
         const saved = agent.process.saved();
+        if (saved !== null && reply?.type === "enrolled" && reply.noPolicy === true) options.onNoPolicy?.(asked);
         if (saved !== null) return settle(() => resolve(saved));
         const given = reply?.type === "enrolled" ? reply.assignment.message.hostname : asked;
         if (given !== asked) return settle(() => reject(otherHostname(given, state)));

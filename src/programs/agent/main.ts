@@ -153,7 +153,12 @@ async function askOptionsOf(options: EnrollFlags, name: string | undefined): Pro
     if (process.stderr.isTTY !== true) return;
     process.stderr.write(`${sanitizeForTerminal(why.replace(/\.$/u, ""), 300)}; trying for up to ${options.timeout}\n`);
   };
-  return { state, log, openConnections, hostname, token, server, timeoutMs, onDelay, authors };
+  return { state, log, openConnections, hostname, token, server, timeoutMs, onDelay, onNoPolicy, authors };
+}
+
+function onNoPolicy(hostname: string): void {
+  const next = "Add a line for it to envoys.vgo and publish, or check the name.";
+  process.stderr.write(`Warning: no line of the policy matches ${hostname}, so nothing is applied to it. ${next}\n`);
 }
 
 async function renameHere(hostname: string | undefined, options: EnrollFlags): Promise<ExitCode> {

@@ -7,6 +7,7 @@
  * (PL-15). The bolt stops serving only when it is out of the spanner (PL-26).
  */
 import type { ContactRequest } from "../../fleet-model/agent.ts";
+import { savedOwnTable } from "../../fleet-model/agent-table-codec.ts";
 import { assertNever } from "../../kernel/assert.ts";
 import { clonePlain } from "../../kernel/collections.ts";
 import { NextDeadline, type Deadline, type Micros } from "../../kernel/time.ts";
@@ -159,7 +160,11 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       reconciliation: noReconciliation,
       fallback: savedFallback(saved.settings),
       tokens: tokens.savedEnrollmentTokens(saved.settings),
-      ownFleet: { history: null, dirty: new Set(entries.map(({ record }) => record.envoy)) },
+      ownFleet: {
+        history: null,
+        dirty: new Set(entries.map(({ record }) => record.envoy)),
+        agents: savedOwnTable(saved.settings),
+      },
     };
   }
 

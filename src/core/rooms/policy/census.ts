@@ -11,11 +11,12 @@ import { isServedRow } from "../../fleet-model/fleet-row.ts";
 import type { BoltId } from "../../kernel/id.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
 import { leavingOf } from "../../policy/leaving.ts";
+import { LineTable } from "../../policy/line-table.ts";
 import type { LivePolicy } from "../../policy/live.ts";
 import { composedLevel, type Policy } from "../../policy/policy.ts";
 import { allEnvoys, envoyPageMax, type EnvoyPosition } from "../../protocol/envoys.ts";
 import type { PeerRequest } from "../../protocol/peer.ts";
-import type { LeavingReport } from "../../protocol/policy.ts";
+import type { LeavingReport, UnmatchedMachines } from "../../protocol/policy.ts";
 import { nameOf } from "../../roster/names.ts";
 import type { CallId, World } from "../context.ts";
 import type { MemberReply } from "../gather.ts";
@@ -83,16 +84,7 @@ export function leavingReport(
   next: Policy,
   world: World,
 ): { readonly leaving?: LeavingReport } {
-  const machines = new Map<Hostname, boolean>(census.machines);
-  const uncounted: BoltId[] = [];
-  for (const { id } of world.roster.view().members) {
-    if (census.answered.has(id)) continue;
-    const fleet = world.fleetOf(id);
-    if (fleet === null) uncounted.push(id);
-    for (const { rows } of fleet?.chunks ?? [])
-      for (const row of rows)
-        if (isServedRow(row) && !census.machines.has(row.hostname)) machines.set(row.hostname, true);
-  }
+  const { machines, uncounted } = machinesOf(census, world);
   // Rows of a fleet do not show the level of an agent, so the above assumes a new one. This bolt knows its own old
   // ones.
   for (let from = 0; ;) {
@@ -105,4 +97,39 @@ export function leavingReport(
   const { stays, jobs } = leavingOf(live, next, machines);
   if (stays.count + jobs.count + uncounted.length === 0) return {};
   return { leaving: { stays, jobs, uncounted: uncounted.map((id) => nameOf(world, id)).toSorted() } };
+}
+
+/** The machines of the bolts that answered and of the copies of all others, and the bolts without either. */
+function machinesOf(
+  census: Census | undefined,
+  world: World,
+): { readonly machines: Map<Hostname, boolean>; readonly uncounted: readonly BoltId[] } {
+  const machines = new Map<Hostname, boolean>(census?.machines);
+  const uncounted: BoltId[] = [];
+  for (const { id } of world.roster.view().members) {
+    if (census?.answered.has(id) === true) continue;
+    const fleet = world.fleetOf(id);
+    if (fleet === null) uncounted.push(id);
+    for (const { rows } of fleet?.chunks ?? [])
+      for (const row of rows) if (isServedRow(row) && !machines.has(row.hostname)) machines.set(row.hostname, true);
+  }
+  return { machines, uncounted };
+}
+
+/** A publish names so many machines without a line. */
+const unmatchedNamed = 5;
+
+/** Reports the machines that no line of a policy matches, first those that lose their line; absent without any. */
+export function unmatchedReport(
+  census: Census | undefined,
+  next: Policy,
+  world: World,
+): { readonly unmatched?: UnmatchedMachines } {
+  if (next.lines.some(({ match }) => match === "*")) return {};
+  const lines = new LineTable(next.lines);
+  const all = [...machinesOf(census, world).machines.keys()].filter((name) => lines.find(name) === undefined).sort();
+  if (all.length === 0) return {};
+  const losing = all.filter((name) => world.policy?.lineFor(name) !== undefined);
+  const first = new Set([...losing.slice(0, unmatchedNamed), ...all.slice(0, unmatchedNamed)]);
+  return { unmatched: { count: all.length, losing: losing.length, hostnames: [...first].slice(0, unmatchedNamed) } };
 }

@@ -10,6 +10,7 @@ import type {
   DryRunTarget,
   Elsewhere,
   LeavingReport,
+  UnmatchedMachines,
   LeftBehind,
   OldAgentsPage,
   Published,
@@ -40,7 +41,7 @@ export interface PolicyFetch {
 export interface PendingPublish {
   readonly tree: string;
   readonly length: number;
-  readonly difference: PolicyDifference & { readonly leaving?: LeavingReport };
+  readonly difference: PolicyDifference & { readonly leaving?: LeavingReport; readonly unmatched?: UnmatchedMachines };
   /** The number of the newest version, if its bytes or files have not reached this bolt yet. */
   readonly unseen: number | null;
   /** The bolts and machines whose software is too old to read this policy; null if none were asked. */

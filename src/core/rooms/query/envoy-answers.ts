@@ -3,6 +3,7 @@ import type { Software } from "../../fleet-model/agent.ts";
 import { isServedRow, type FleetRow } from "../../fleet-model/fleet-row.ts";
 import type { PolicyStates } from "../../fleet-model/policy-state.ts";
 import { invariant } from "../../kernel/assert.ts";
+import type { EnvoyId } from "../../kernel/id.ts";
 import { ofMs } from "../../kernel/time.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
 import type { AdminAnswer } from "../../protocol/admin.ts";
@@ -11,6 +12,7 @@ import {
   type AgentReport,
   type AnswerSources,
   type EnvoyDetail,
+  type EnvoyPage,
   type EnvoyQuery,
   type EnvoyReport,
   type EnvoySource,
@@ -22,6 +24,7 @@ import { isMisplaced } from "./envoy-scan.ts";
 import { compareByPlacement, mergePages, type SourcedRow } from "./merging.ts";
 import * as refusals from "./refusals.ts";
 import { policyStatesOf } from "./policy-states.ts";
+import { detailOf } from "./presence.ts";
 import { countsOf, fitsState } from "./row-tally.ts";
 import type { Part, PendingQuery, QueryCaller, QueryContext, QueryRoom } from "./state.ts";
 
@@ -37,7 +40,7 @@ export function answer(pending: PendingQuery, room: QueryRoom, ctx: QueryContext
   const sources = sourcesOf(pending.parts, ctx.world);
   const complete = sources.every((source) => isAcceptable(source, caller, room, ctx.world));
   const answerSources = { complete, vector: vectorOf(sources), bolts: sources };
-  const given = answerOf(pending, answerSources, policyStatesOf(room, ctx.world), ctx.world);
+  const given = answerOf(room, pending, answerSources, ctx.world);
   ctx.respond(caller.call, caller.isAtVersions ? given : withRemarks(given, ctx.world));
 }
 
@@ -56,14 +59,10 @@ function withRemarks(given: AdminAnswer, world: World): AdminAnswer {
   return given.type === "envoy" ? { ...given, envoy: marked(given.envoy, given.seenMs) } : given;
 }
 
-function answerOf(
-  pending: PendingQuery,
-  answerSources: AnswerSources,
-  states: PolicyStates,
-  world: World,
-): AdminAnswer {
+function answerOf(room: QueryRoom, pending: PendingQuery, answerSources: AnswerSources, world: World): AdminAnswer {
   const { request, parts } = pending;
-  if (request.type === "page") return pageAnswer(pending, request.query, answerSources, states, world);
+  const states = policyStatesOf(room, world);
+  if (request.type === "page") return pageAnswer(room, pending, request.query, answerSources, states, world);
   if (request.type === "envoy") return envoyAnswer(parts, request.text, answerSources, states, world);
   invariant(request.type === "counts", "a step towards a page is no answer");
   return { type: "envoy-counts", ...countsOf(talliesOf(parts), request.filter), ...answerSources };
@@ -75,7 +74,8 @@ export function talliesOf(parts: readonly Part[]): readonly ReadonlyMap<number, 
 }
 
 function pageAnswer(
-  { parts }: PendingQuery,
+  room: QueryRoom,
+  { caller, parts }: PendingQuery,
   { filter, sort, descending, limit }: EnvoyQuery,
   answerSources: AnswerSources,
   states: PolicyStates,
@@ -89,25 +89,38 @@ function pageAnswer(
   };
   const { rows, next } = mergePages(pages, { sort, descending, limit: Math.min(limit, envoyPageMax) }, isWanted);
   const silent = answerSources.bolts.filter(({ why }) => why !== null).map(({ bolt }) => boltPrefix(bolt));
-  const agents = new Map(
-    rows.flatMap(({ row: { envoy, hostname }, bolt }) => {
-      const agent = pages.get(bolt)?.agents?.get(envoy);
-      return agent === undefined ? [] : [[envoy, agentReport(agent, hostname, world)] as const];
-    }),
-  );
   const cursor = next === null ? null : encodeEnvoyCursor({ sort, descending, position: next, silent });
-  const seen = rows.flatMap(({ row: { envoy }, bolt }) => {
-    const seenMs = pages.get(bolt)?.seen?.get(envoy);
-    return seenMs === undefined ? [] : [[envoy, seenMs] as const];
+  const agents = new Map<EnvoyId, AgentReport>();
+  const lastSeen: Record<string, number> = {};
+  const roughlySeen: EnvoyId[] = [];
+  const called = new Set(
+    answerSources.bolts.flatMap(({ bolt, source }) => (source === "live" && bolt !== world.self ? bolt : [])),
+  );
+  const envoys = rows.map((one) => {
+    const { row, bolt } = one;
+    if (caller.type !== "admin" || caller.isAtVersions) return reportOf(one, states, world);
+    const known = called.has(bolt) ? toldOf(row, pages.get(bolt)) : detailOf(room, bolt, row, world);
+    if (known.agent !== undefined) agents.set(row.envoy, agentReport(known.agent, row.hostname, world));
+    if (known.seenMs !== null) lastSeen[row.envoy] = Math.round(known.seenMs);
+    if (known.isRoughlySeen === true) roughlySeen.push(row.envoy);
+    return withOfflineSince(reportOf(one, states, world), known);
   });
-  const known = { ...(agents.size > 0 && { agents }), ...(seen.length > 0 && { lastSeen: Object.fromEntries(seen) }) };
-  return {
-    type: "envoys",
-    envoys: rows.map((one) => reportOf(one, states, world)),
-    ...known,
-    next: cursor,
-    ...answerSources,
+  const known = {
+    ...(agents.size > 0 && { agents }),
+    ...(Object.keys(lastSeen).length > 0 && { lastSeen }),
+    ...(roughlySeen.length > 0 && { roughlySeen }),
   };
+  return { type: "envoys", envoys, ...known, next: cursor, ...answerSources };
+}
+
+/** What the page of a bolt that was called says of an envoy. */
+function toldOf({ envoy }: FleetRow, page: EnvoyPage | undefined): Omit<EnvoyDetail, "row"> {
+  return { token: null, agent: page?.agents?.get(envoy), seenMs: page?.seen?.get(envoy) ?? null };
+}
+
+function withOfflineSince(report: EnvoyReport, { seenMs, isRoughlySeen }: Omit<EnvoyDetail, "row">): EnvoyReport {
+  if (report.reachability === "online") return report;
+  return { ...report, offlineSinceMs: isRoughlySeen === true || seenMs === null ? null : Math.round(seenMs) };
 }
 
 /**
@@ -133,9 +146,10 @@ function envoyAnswer(
   const silent = answerSources.bolts.filter(({ source }) => source !== "live").map(({ name }) => name);
   if (first === undefined) return { type: "refused", refusal: refusals.envoyUnknown(text, silent), row: null };
   if (best.size > 1) return { type: "refused", refusal: refusals.envoyAmbiguous(text, best.size), row: null };
-  const { token, seenMs, agent: software } = first.detail;
+  const { token, seenMs, isRoughlySeen, agent: software } = first.detail;
   const agent = software === undefined ? undefined : agentReport(software, first.row.hostname, world);
-  return { type: "envoy", envoy: reportOf(first, states, world), token, seenMs, agent, ...answerSources };
+  const envoy = withOfflineSince(reportOf(first, states, world), first.detail);
+  return { type: "envoy", envoy, token, seenMs, ...(isRoughlySeen && { isRoughlySeen }), agent, ...answerSources };
 }
 
 /** Reports an agent, and marks it as too old if this bolt's policy for the machine needs a newer one. */

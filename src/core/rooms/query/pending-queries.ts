@@ -7,18 +7,11 @@
  *   no scan left, no call open --> answered, or for a page at an offset the query of the next step
  */
 import type { FleetVersion } from "../../fleet-model/fleet-history.ts";
-import { isServedRow, type FleetRow } from "../../fleet-model/fleet-row.ts";
+import { isServedRow } from "../../fleet-model/fleet-row.ts";
 import type { FleetTree, RowChange } from "../../fleet-model/fleet-tree.ts";
-import type { Software } from "../../fleet-model/agent.ts";
 import { Bug } from "../../kernel/assert.ts";
 import type { BoltId, EnvoyId } from "../../kernel/id.ts";
-import {
-  allEnvoys,
-  type EnvoyDetail,
-  type EnvoyFilter,
-  type EnvoyPage,
-  type EnvoySource,
-} from "../../protocol/envoys.ts";
+import { allEnvoys, type EnvoyDetail, type EnvoyFilter, type EnvoySource } from "../../protocol/envoys.ts";
 import type { PeerRequest } from "../../protocol/peer.ts";
 import { nameOf } from "../../roster/names.ts";
 import type { World } from "../context.ts";
@@ -27,6 +20,7 @@ import { answer, talliesOf } from "./envoy-answers.ts";
 import { rowMatcher, pageOf, continueScan, type RowMatcher } from "./envoy-scan.ts";
 import { groupingOf, nextStep, type Counted } from "./offset-search.ts";
 import { policyStatesOf } from "./policy-states.ts";
+import { detailOf, presenceOf } from "./presence.ts";
 import { continueTally, countsOf } from "./row-tally.ts";
 import { readFailures } from "./run-failures.ts";
 import { takenOverFrom } from "./taken-over.ts";
@@ -178,12 +172,17 @@ function continueQuery(
 
 /**
  * A copy cannot show that an envoy is unknown, for it may be older than the envoy. So when no part has it, the bolts
- * whose copies were read are asked themselves. Null if there is no need.
+ * whose copies were read are asked themselves. So is the bolt in whose copy it was found, unless copies will do. Null
+ * if there is no need.
  */
-function targetsToAsk({ request, parts }: PendingQuery, { self, links }: World): Target[] | null {
-  const isUnasked = ({ source }: Part): boolean => source.source === "cache" && source.why === null;
-  if (request.type !== "envoy" || parts.some(({ found }) => found.length > 0) || !parts.some(isUnasked)) return null;
-  return parts.map(({ source: { bolt, why } }) => {
+function targetsToAsk({ caller, request, parts }: PendingQuery, { self, links }: World): Target[] | null {
+  if (request.type !== "envoy") return null;
+  const owners = parts.filter(({ found }) => found.length > 0);
+  const wanted = owners.length === 0 ? parts : caller.type === "admin" && caller.asksOwner ? owners : [];
+  if (!wanted.some(({ source }) => source.source === "cache" && source.why === null)) return null;
+  return parts.map((part) => {
+    const { bolt, why, source } = part.source;
+    if (source === "cache" && !wanted.includes(part)) return { bolt, at: null, isCalled: false, why };
     const isCalled = bolt !== self && why === null && links.has(bolt);
     return { bolt, at: null, isCalled, why: isCalled || bolt === self ? null : (why ?? "unreachable") };
   });
@@ -285,10 +284,10 @@ function scanFleet(room: QueryRoom, pending: PendingQuery, scan: LocalScan, budg
   if (!progress.isDone) return cost;
   pending.scans.shift();
   const page = pageOf(progress, query);
-  const isCurrent = source.bolt === world.self && (pending.versions.get(source.bolt) ?? null) === null;
+  const isForPeer = pending.caller.type === "peer" && (pending.versions.get(source.bolt) ?? null) === null;
   pending.parts.push({
     source,
-    page: isCurrent ? { ...page, ...presenceOf(page.rows, room, world) } : page,
+    page: isForPeer ? { ...page, ...presenceOf(room, source.bolt, page.rows, world) } : page,
     found: [],
   });
   return 1 + cost;
@@ -304,22 +303,6 @@ function matcherOf(
   const matcher = rowMatcher(filter, bolt, world.roster.routing(), policyStatesOf(room, world));
   if (takenOver.size === 0) return matcher;
   return { ...matcher, isByState: false, matches: (row) => matcher.matches(row) && !takenOver.has(row.envoy) };
-}
-
-/** The agent versions and last-seen times of these envoys, which only the bolt that serves them knows. */
-function presenceOf(
-  rows: readonly FleetRow[],
-  { ownFleet }: QueryRoom,
-  world: World,
-): Pick<EnvoyPage, "agents" | "seen"> {
-  const agents = new Map<EnvoyId, Software>();
-  const seen = new Map<EnvoyId, number>();
-  for (const { envoy } of rows) {
-    const { agent, seenMs } = ownFleet.detailOf(envoy, world);
-    if (agent !== undefined) agents.set(envoy, agent);
-    if (seenMs !== null && seenMs > 0) seen.set(envoy, Math.round(seenMs));
-  }
-  return { agents: agents.size === 0 ? undefined : agents, seen: seen.size === 0 ? undefined : seen };
 }
 
 /**
@@ -349,8 +332,5 @@ function findEnvoys(
   const text = pending.request.type === "envoy" ? pending.request.text : "";
   const takenOver = takenOverEnvoys(room, pending, bolt, world);
   const rows = findRows(tree, text).filter((row) => isServedRow(row) && !takenOver.has(row.envoy));
-  return rows.map((row) => {
-    const known = bolt === world.self ? room.ownFleet.detailOf(row.envoy, world) : { token: null, seenMs: null };
-    return { row, ...known };
-  });
+  return rows.map((row) => ({ row, ...detailOf(room, bolt, row, world) }));
 }

@@ -1,5 +1,5 @@
 /**
- * Keeps the policy states of all envoys ready (QU-14), and counts them for the status. After a publish a bolt needs the
+ * Keeps the policy states of all envoys ready (QU-111), and counts them for the status. After a publish a bolt needs the
  * fingerprint of every catalog, and has to look up every hostname. A small spanner does that at once. A large one takes
  * many steps, between which check-ins are answered, and until the last of them every state is `unknown`.
  */

@@ -28,6 +28,8 @@ import {
   beaconVersion,
   versionZero,
 } from "./replicas.ts";
+import { pullTables } from "./agent-tables.ts";
+import { storeTables } from "./stored-agent-tables.ts";
 import { storeReplicas } from "./stored-replicas.ts";
 import type { QueryRoom, OutdatedReplica, Pull, QueryContext } from "./state.ts";
 
@@ -55,7 +57,8 @@ export function onPullDue(room: QueryRoom, ctx: QueryContext): void {
   if (room.nextPullAt === null || room.nextPullAt > now) return;
   room.nextPullAt = after(now, jittered(config.tier1Us, ctx));
   // The status counts the own fleet as it was last read, and a server that sends no beacons does not read it otherwise.
-  if (ctx.world.policy !== null) room.ownFleet.upToDate(ctx.world);
+  room.ownFleet.upToDate(ctx.world);
+  storeTables(room, false, ctx);
   if (room.pull === null) pullFromNextPeer(room, [], ctx);
 }
 
@@ -78,13 +81,14 @@ function pullFromNextPeer(room: QueryRoom, askedPeers: readonly BoltId[], ctx: Q
   storeReplicas(room, ctx);
   const { silent, answered } = room.lastFleets;
   const sought = answered.length < witnessesMax ? silent : [];
-  if (behind.length + sought.length === 0 || askedPeers.length >= peersMax) return;
+  if (behind.length + sought.length === 0 || askedPeers.length >= peersMax)
+    return pullTables(room, askedPeers.at(-1), ctx);
   const mayAsk = (bolt: BoltId): boolean =>
     links.has(bolt) && !askedPeers.includes(bolt) && (behind.length > 0 || !answered.includes(bolt));
   const authors = behind.filter(mayAsk);
   const members = ctx.world.roster.view().members.map(({ id }) => id);
   const peer = ctx.random.pick(authors.length > 0 ? authors : members.filter(mayAsk));
-  if (peer === undefined) return;
+  if (peer === undefined) return pullTables(room, askedPeers.at(-1), ctx);
   const wanted = answered.includes(peer) ? behind : [...behind, ...sought];
   const requests = wanted.slice(0, requestsMax).map((author) => fleetRequestFor(room, author, ctx));
   const pull: Pull = {
@@ -179,7 +183,7 @@ function keepPage(
 }
 
 /** Applies patches to the replica's rows. A patch without a row is skipped; the check of the root hash then fails. */
-function patchedRows(room: QueryRoom, { author, held }: FleetRequest, patches: readonly RowPatch[]): FleetRow[] {
+export function patchedRows(room: QueryRoom, { author, held }: FleetRequest, patches: readonly RowPatch[]): FleetRow[] {
   const tree = held === null || patches.length === 0 ? null : room.replicas.get(author)?.history.treeAt(held);
   return tree ? patches.map((patch) => applyPatch(tree, patch)).filter((row) => row !== null) : [];
 }
@@ -213,7 +217,12 @@ function onPart(room: QueryRoom, pull: Pull, request: FleetRequest, part: FleetP
  * Reports what received rows say about this bolt's envoys: that another bolt serves them, as after a restore from an
  * old disk (PL-18), or that they were renamed.
  */
-function reportServedElsewhere(room: QueryRoom, owner: BoltId, rows: readonly FleetRow[], ctx: QueryContext): void {
+export function reportServedElsewhere(
+  room: QueryRoom,
+  owner: BoltId,
+  rows: readonly FleetRow[],
+  ctx: QueryContext,
+): void {
   const isOurs = ({ envoy, fence, generation }: FleetRow): boolean =>
     isMoved({ fence, generation }) && room.ownFleet.servesBelow(envoy, { fence, generation, owner });
   if (rows.some(isOurs)) ctx.offer({ type: "served-elsewhere" });
@@ -297,7 +306,9 @@ function askChunks(room: QueryRoom, pull: Pull, ctx: QueryContext): void {
     return rows === undefined ? (held.get(digest) ?? []) : new Chunk(rows);
   });
   const tree = FleetTree.ofChunks(chunks);
-  if (tree !== null && replaceReplica(room, author, version, tree, proof, ctx.world)) {
+  // A refresh may have overtaken the transfer.
+  const isNewer = compareFleetVersions(version, room.replicas.get(author)?.history.version ?? versionZero) > 0;
+  if (tree !== null && isNewer && replaceReplica(room, author, version, tree, proof, ctx.world)) {
     reportServedElsewhere(room, author, [...transfer.chunks.values()].flat(), ctx);
   }
   fetchNextOutdated(room, pull, ctx);

@@ -14,16 +14,27 @@ import type { Room, Handlers, RequestHandlers } from "../room.ts";
 import type { Fact, World } from "../context.ts";
 import { findRows, reportFencedBolts, startRecovery, heldFleets, rowsAge } from "./replicas.ts";
 import { continueAll, hasScans, onParts } from "./pending-queries.ts";
-import { answerPart, countEnvoys, listEnvoys, showEnvoy, showFailures } from "./requests.ts";
+import { answerPart, showFailures } from "./requests.ts";
 import { onPulled, onPullDue, schedulePulls } from "./pulling.ts";
 import { answerRuns, listRuns, showRun, loadRuns, withHostnames } from "./runs.ts";
 import { answerFailures, takeFailures } from "./run-failures.ts";
 import { countByBolt, takenOverFrom } from "./taken-over.ts";
 import * as refusals from "./refusals.ts";
 import { answerChunks, answerFleet } from "./serving.ts";
-import type { QueryRoom, PeerBeacons, OwnFleet, QueryState, QueryContext, QueryContinuations } from "./state.ts";
+import type {
+  AgentTables,
+  QueryRoom,
+  PeerBeacons,
+  OwnFleet,
+  QueryState,
+  QueryContext,
+  QueryContinuations,
+} from "./state.ts";
 import { lastFleetsOf, onReplicasWritten, restoreReplicas } from "./stored-replicas.ts";
 import type { SavedFleetCopy } from "../../protocol/fleet.ts";
+import { answerTables, onTablesPulled } from "./agent-tables.ts";
+import { onRefreshed, readAfterRefresh, refresh, watch, watchedMax } from "./refreshing.ts";
+import { savedTables, storeTables } from "./stored-agent-tables.ts";
 import { continuePreparing, MachineCounter, startPreparing } from "./policy-states.ts";
 import type { BoltReport, MachineCounts } from "../../protocol/status.ts";
 import { answerFromCopy, askCopy, onCopiedName, onKeeperReply, readCopy } from "./copied-runs.ts";
@@ -43,6 +54,8 @@ export class Query implements Room<QueryContinuations, QueryState> {
       queries: new Map(clonePlain(state.queries)),
       nextQuery: state.nextQuery,
       preparing: state.preparing,
+      ...copyOfTables(state.agentTables),
+      refreshing: clonePlain(state.refreshing),
       replicas: new Map(replicas),
       nextPullAt: state.nextPullAt,
       pull: clonePlain(state.pull),
@@ -54,11 +67,19 @@ export class Query implements Room<QueryContinuations, QueryState> {
     };
   }
 
-  static initial(saved: readonly SavedFleetCopy[] = []): QueryState {
+  static initial(saved: readonly SavedFleetCopy[] = [], settings: ReadonlyMap<string, string> = new Map()): QueryState {
     const none = {
       queries: new Map(),
       nextQuery: 1,
       preparing: null,
+      agentTables: {
+        tables: savedTables(settings),
+        tablePull: null,
+        oldBolts: new Map(),
+        tableRounds: new Map(),
+        storedTables: { at: null, serials: 0 },
+      },
+      refreshing: { watched: new Map(), hasOpenOrder: false, awaited: new Set<BoltId>(), waiting: [], next: [] },
       replicas: new Map(),
       rejectedVersions: new Map(),
       lastFleets: lastFleetsOf(saved),
@@ -78,6 +99,14 @@ export class Query implements Room<QueryContinuations, QueryState> {
     if (last === undefined) return report;
     const marks = ["stale", ...report.marks.filter((mark) => mark !== "never heard" && mark !== "stale")];
     return { ...report, marks, counters: last.counters, ageMs: this.rowsAgeMs(report.id, world) };
+  }
+
+  /** Gives a bolt the counts of the beacon that a refresh has fetched, while that is its newest. */
+  withRefreshed<Report extends Pick<BoltReport, "id" | "counters">>(report: Report): Report {
+    const proof = this.#room.replicas.get(report.id)?.proof.message;
+    const heard = this.#room.beacons.newestOf(report.id)?.message;
+    const isNewer = proof !== undefined && proof.incarnation === heard?.incarnation && proof.number > heard.number;
+    return isNewer ? { ...report, counters: proof.counters } : report;
   }
 
   /** The machines of all bolts by their policy state, for the status. */
@@ -119,6 +148,7 @@ export class Query implements Room<QueryContinuations, QueryState> {
         startPreparing(room, world);
         schedulePulls(room, hasFleet(world), ctx);
       },
+      stop: () => storeTables(room, true, ctx),
       stored: { replicas: () => onReplicasWritten(room, ctx) },
       notStored: { replicas: () => onReplicasWritten(room, ctx) },
       due: () => {
@@ -128,6 +158,8 @@ export class Query implements Room<QueryContinuations, QueryState> {
       },
       ...this.#requestHandlers(ctx),
       replied: {
+        tables: (_, outcome) => onTablesPulled(room, outcome, ctx),
+        refresh: ({ bolt, step }, outcome) => onRefreshed(room, bolt, step, outcome, ctx),
         "copied-runs": ({ call, bolt }, outcome) => onKeeperReply(call, bolt, outcome, ctx),
         pull: ({ pull }, outcome) => {
           onPulled(room, outcome, pull, ctx);
@@ -151,6 +183,19 @@ export class Query implements Room<QueryContinuations, QueryState> {
         failures: (pending, call, replies) => answerFailures(call, pending, replies, ctx),
       },
       facts: {
+        ordered: ({ bolts }) => {
+          watch(room, bolts, world);
+          room.refreshing.hasOpenOrder = true;
+        },
+        // An order gets its entry when it is done. The status waits for no refresh, so it needs this one.
+        journaled: () => {
+          if (room.refreshing.hasOpenOrder) refresh(room, ctx);
+          room.refreshing.hasOpenOrder = false;
+        },
+        published: ({ call, outcome }) => {
+          if (call !== null && outcome.ok && world.links.size <= watchedMax)
+            watch(room, [...world.links].sort(), world);
+        },
         policy: () => startPreparing(room, world),
         phase: () => schedulePulls(room, hasFleet(world), ctx),
         merged: () => reportFencedBolts(room, ctx),
@@ -172,9 +217,9 @@ export class Query implements Room<QueryContinuations, QueryState> {
         runs: (request, call) => listRuns(room, call, request, ctx),
         "run-failures": (_, call) => showFailures(room, call, ctx),
         "run-show": (request, call) => showRun(room, call, request, ctx),
-        envoys: (request, call) => listEnvoys(room, call, request, ctx),
-        "envoy-counts": (request, call) => countEnvoys(room, call, request, ctx),
-        "envoy-show": (request, call) => showEnvoy(room, call, request, ctx),
+        envoys: (request, call) => readAfterRefresh(room, { call, request }, ctx),
+        "envoy-counts": (request, call) => readAfterRefresh(room, { call, request }, ctx),
+        "envoy-show": (request, call) => readAfterRefresh(room, { call, request }, ctx),
       },
       member: {
         envoys: ({ query }, call) => answerPart(room, call, { type: "page", query }, ctx),
@@ -184,6 +229,7 @@ export class Query implements Room<QueryContinuations, QueryState> {
             ? loadRuns(room, query, { type: "peer-runs", call }, ctx)
             : readCopy({ call, bolt: query.copyOf, query, isForPeer: true }, ctx),
         fleet: ({ requests }, call) => answerFleet(room, call, requests, ctx),
+        "agent-tables": ({ requests }, call) => answerTables(room, call, requests, ctx),
         chunks: ({ request }, call) => answerChunks(room, call, request, ctx),
       },
     };
@@ -205,6 +251,8 @@ export class Query implements Room<QueryContinuations, QueryState> {
     });
     const pulls = {
       preparing: this.#room.preparing,
+      agentTables: copyOfTables(this.#room),
+      refreshing: clonePlain(this.#room.refreshing),
       nextPullAt,
       pull: clonePlain(pull),
       nextPull,
@@ -229,6 +277,17 @@ function hasHigherPlacement(
     const row = history.tree.get(envoy);
     return row !== undefined && comparePlacements({ ...row, owner }, placement) > 0;
   });
+}
+
+/** Tables are immutable, so only the maps are copied. */
+function copyOfTables({ tables, tablePull, oldBolts, tableRounds, storedTables }: AgentTables): AgentTables {
+  return {
+    tables: new Map(tables),
+    tablePull,
+    oldBolts: new Map(oldBolts),
+    tableRounds: new Map(tableRounds),
+    storedTables,
+  };
 }
 
 /** An orphaned or leaving bolt still serves its envoys. */

@@ -175,7 +175,7 @@ function isOtherMember(author: BoltId, { roster, self }: World): boolean {
 }
 
 /** Confirms a replica that already has the rows of this beacon, under any version. False if rows must be fetched. */
-function confirmUnchanged(room: QueryRoom, author: BoltId, beacon: SignedBeacon, world: World): boolean {
+export function confirmUnchanged(room: QueryRoom, author: BoltId, beacon: SignedBeacon, world: World): boolean {
   const { root } = beacon.message.fleet;
   const replica = room.replicas.get(author);
   const version = beaconVersion(beacon);
@@ -256,15 +256,18 @@ export function replaceReplica(
 }
 
 /**
- * Stores the proof, and records when the replica was last known to be right: at the time of the author's newest beacon.
- * If the proof is an earlier beacon, the rows may really be older than that. If no beacon of the author has come, the
- * time in the proof is used, and the replica is marked as unconfirmed.
+ * Stores the proof, and records when the replica was last known to be right: at the time of the author's newest beacon,
+ * or as much earlier as the proof was written. If no beacon of the author has come, the time in the proof is used, and
+ * the replica is marked as unconfirmed.
  */
 function confirm(room: QueryRoom, author: BoltId, proof: SignedBeacon, world: World): void {
   const replica = required(room.replicas.get(author), "the copy of a fleet is missing");
   replica.proof = proof;
   const age = room.beacons.ageOf(author, world.now);
-  replica.confirmedAt = age === null ? momentOf(proof.message.wallMs, world) : micros(world.now - age);
+  const newest = room.beacons.newestOf(author)?.message ?? proof.message;
+  const earlierMs = newest.fleet.root === proof.message.fleet.root ? 0 : newest.wallMs - proof.message.wallMs;
+  replica.confirmedAt =
+    age === null ? momentOf(proof.message.wallMs, world) : micros(world.now - age - ofMs(Math.max(0, earlierMs)));
   if (age === null) room.lastFleets.unconfirmed.add(author);
   else room.lastFleets.unconfirmed.delete(author);
 }

@@ -9,21 +9,45 @@ import { findBolt } from "../../roster/names.ts";
 import type { FleetVersion } from "../../fleet-model/fleet-history.ts";
 import { done, refused, type Outcome } from "../../kernel/refusal.ts";
 import type { AdminRequest } from "../../protocol/admin.ts";
-import { allEnvoys, envoyPageMax, type ReadPreference, type EnvoyQuery } from "../../protocol/envoys.ts";
+import {
+  allEnvoys,
+  envoyPageMax,
+  type ReadPreference,
+  type EnvoyQuery,
+  type EnvoysRequest,
+} from "../../protocol/envoys.ts";
 import type { CallId, World } from "../context.ts";
 import { rowsAge } from "./replicas.ts";
 import { hasCapacity, startQuery, type Target } from "./pending-queries.ts";
 import { boltPrefix, decodeEnvoyCursor, parseVector, skippedReason } from "./cursors.ts";
 import { pageAt } from "./offset-search.ts";
 import * as refusals from "./refusals.ts";
-import type { QueryCaller, QueryRoom, QueryContext, EnvoyRequest } from "./state.ts";
+import type { QueryCaller, QueryRoom, QueryContext, EnvoyRequest, WaitingRead } from "./state.ts";
 
 type ListRequest = Extract<AdminRequest, { type: "envoys" }>;
 type CountsRequest = Extract<AdminRequest, { type: "envoy-counts" }>;
 type ShowRequest = Extract<AdminRequest, { type: "envoy-show" }>;
 
+export function readEnvoys(room: QueryRoom, { call, request }: WaitingRead, ctx: QueryContext): void {
+  if (request.type === "envoys") listEnvoys(room, call, request, ctx);
+  else if (request.type === "envoy-counts") countEnvoys(room, call, request, ctx);
+  else showEnvoy(room, call, request, ctx);
+}
+
+/** Whether a question is answered from the current replicas, without calling their bolts. */
+export function readsReplicas(request: EnvoysRequest, world: World): boolean {
+  if (request.type === "envoy-counts") return request.at === null;
+  const { readPreference } = request;
+  if (request.type === "envoy-show") return !isFanOut(readPreference, world) && !asksOwner(readPreference);
+  return request.at === null && (request.offset !== null || !isFanOut(readPreference, world));
+}
+
+function asksOwner({ source, maxAgeMs }: ReadPreference): boolean {
+  return source === null && maxAgeMs === null;
+}
+
 /** Starts the query for a page of envoys. A page at an offset is always made from the rows held here. */
-export function listEnvoys(room: QueryRoom, call: CallId, request: ListRequest, ctx: QueryContext): void {
+function listEnvoys(room: QueryRoom, call: CallId, request: ListRequest, ctx: QueryContext): void {
   const { world } = ctx;
   const { filter, sort, descending, offset } = request;
   if (offset !== null && (request.cursor !== null || request.readPreference.source === "fanout"))
@@ -47,12 +71,7 @@ export function listEnvoys(room: QueryRoom, call: CallId, request: ListRequest, 
 }
 
 /** Counts envoys of the fleets held here, of any age. */
-export function countEnvoys(
-  room: QueryRoom,
-  call: CallId,
-  { bolt, filter, at }: CountsRequest,
-  ctx: QueryContext,
-): void {
+function countEnvoys(room: QueryRoom, call: CallId, { bolt, filter, at }: CountsRequest, ctx: QueryContext): void {
   const choice = choiceOf(room, { bolt, filter, at }, ctx.world);
   if (!choice.ok) return ctx.refuse(call, choice.refusal);
   const { only, versions } = choice.value;
@@ -89,12 +108,7 @@ function choiceOf(
   return done({ only: only?.value.id ?? null, versions: vector?.value ?? null });
 }
 
-export function showEnvoy(
-  room: QueryRoom,
-  call: CallId,
-  { envoy, readPreference }: ShowRequest,
-  ctx: QueryContext,
-): void {
+function showEnvoy(room: QueryRoom, call: CallId, { envoy, readPreference }: ShowRequest, ctx: QueryContext): void {
   const targets = targetsOf(room, readPreference, { only: null, versions: null, silent: new Set() }, ctx.world);
   ask(
     room,
@@ -139,6 +153,7 @@ function callerOf(call: CallId, readPreference: ReadPreference, isAtVersions: bo
     maxAge,
     fresh: readPreference.fresh,
     isFanOut: isFanOut(readPreference, world),
+    asksOwner: asksOwner(readPreference),
     isAtVersions,
   };
 }

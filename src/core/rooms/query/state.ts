@@ -2,6 +2,7 @@
  * The state of the query room, the types that its files share, and its limits. A fleet is the list of one bolt's
  * envoys, with one row for each; a replica is this bolt's copy of another bolt's fleet.
  */
+import type { AgentTable } from "../../fleet-model/agent-table.ts";
 import type { Delta, FleetHistory, HistoryImage, FleetVersion } from "../../fleet-model/fleet-history.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
 import type { FleetRow } from "../../fleet-model/fleet-row.ts";
@@ -9,8 +10,15 @@ import type { RunPosition } from "../../fleet-model/run.ts";
 import type { Placement } from "../../fleet-model/placement.ts";
 import type { BoltId, EnvoyId } from "../../kernel/id.ts";
 import type { Micros } from "../../kernel/time.ts";
-import type { FleetRequest, SavedFleetCopy, SignedBeacon } from "../../protocol/fleet.ts";
-import type { EnvoyPage, EnvoyDetail, EnvoyFilter, EnvoyQuery, EnvoySource } from "../../protocol/envoys.ts";
+import type { FleetRequest, SavedFleetCopy, SignedBeacon, TableRequest } from "../../protocol/fleet.ts";
+import type {
+  EnvoyPage,
+  EnvoyDetail,
+  EnvoyFilter,
+  EnvoyQuery,
+  EnvoySource,
+  EnvoysRequest,
+} from "../../protocol/envoys.ts";
 import type { FailingResource, RunQuery, PeerRun } from "../../protocol/runs.ts";
 import type { CallId, RoomContext, World } from "../context.ts";
 import type { ScanProgress } from "./envoy-scan.ts";
@@ -33,6 +41,7 @@ export interface OwnFleet {
   upToDate(world: World): FleetHistory;
   /** The rows as they were last brought up to date; null before. */
   readonly last: FleetHistory | null;
+  readonly agents: AgentTable;
   detailOf(envoy: EnvoyId, world: World): Omit<EnvoyDetail, "row">;
   /** Whether this bolt serves the envoy, or has enrolled it, by a lower placement than that. */
   servesBelow(envoy: EnvoyId, placement: Placement): boolean;
@@ -53,6 +62,8 @@ export type QueryCaller =
       readonly fresh: boolean;
       /** The operator wants every bolt to be called, instead of reading the replicas. */
       readonly isFanOut: boolean;
+      /** The operator has not said which copies will do, so the owner of a single envoy is called. */
+      readonly asksOwner: boolean;
       /** The request names versions: replicas with these are as good as live answers. */
       readonly isAtVersions: boolean;
     }
@@ -235,6 +246,58 @@ export interface Pull {
   transfer: Transfer | null;
 }
 
+/** The copy of another bolt's agent table. */
+export interface HeldTable {
+  readonly incarnation: number;
+  /** The version of the fleet up to which it is complete; null while it may lack entries. */
+  readonly version: number | null;
+  readonly table: AgentTable;
+}
+
+/** An open call for agent tables. `asked` are the peers of this interval, and `calls` those made to this one. */
+export interface TablePull {
+  readonly peer: BoltId;
+  readonly asked: readonly BoltId[];
+  readonly requests: readonly TableRequest[];
+  readonly calls: number;
+}
+
+/** The agent tables of other bolts (agent-tables.ts). */
+export interface AgentTables {
+  readonly tables: Map<BoltId, HeldTable>;
+  tablePull: TablePull | null;
+  /** The incarnations of bolts that do not know the request for tables. */
+  readonly oldBolts: Map<BoltId, number>;
+  /** For how many intervals the table of a bolt was asked for in vain, at that version of its fleet. */
+  readonly tableRounds: Map<BoltId, { readonly version: number; readonly rounds: number }>;
+  /** When the tables were last written, and the sum of their serials then. */
+  storedTables: { readonly at: Micros | null; readonly serials: number };
+}
+
+export interface WaitingRead {
+  readonly call: CallId;
+  readonly request: EnvoysRequest;
+}
+
+/** What a refresh has asked a bolt for. */
+export type RefreshStep =
+  | { readonly type: "beacon" }
+  | { readonly type: "changes"; readonly proof: SignedBeacon; readonly request: FleetRequest }
+  | { readonly type: "table"; readonly request: TableRequest };
+
+/** The refreshing of replicas after orders (refreshing.ts). */
+export interface Refreshing {
+  /** Until when each bolt is watched. */
+  readonly watched: Map<BoltId, Micros>;
+  /** An order has gone to another bolt, and its entry in the journal is not written yet. */
+  hasOpenOrder: boolean;
+  /** The bolts that the refresh under way is not done with, and the questions that wait for it. */
+  readonly awaited: Set<BoltId>;
+  waiting: WaitingRead[];
+  /** The questions that wait for the one after it. */
+  readonly next: WaitingRead[];
+}
+
 /** How many catalogs and chunks of rows have been worked out for a new policy (policy-states.ts). */
 export interface Preparing {
   readonly catalogs: number;
@@ -246,6 +309,8 @@ export interface QueryState {
   readonly queries: ReadonlyMap<number, PendingQuery>;
   readonly nextQuery: number;
   readonly preparing: Preparing | null;
+  readonly agentTables: AgentTables;
+  readonly refreshing: Refreshing;
   readonly replicas: ReadonlyMap<BoltId, ReplicaImage>;
   readonly nextPullAt: Micros | null;
   readonly pull: Pull | null;
@@ -261,6 +326,8 @@ export interface QueryContinuations {
   readonly store: { readonly type: "replicas" };
   readonly call:
     | { readonly type: "pull"; readonly pull: number }
+    | { readonly type: "tables" }
+    | { readonly type: "refresh"; readonly bolt: BoltId; readonly step: RefreshStep }
     | { readonly type: "copied-runs"; readonly call: CallId; readonly bolt: BoltId };
   readonly load:
     | (CopiedRuns & { readonly type: "copied-name" })
@@ -273,11 +340,12 @@ export interface QueryContinuations {
 export type QueryContext = RoomContext<QueryContinuations>;
 
 /** The state as the files of the room use it. */
-export interface QueryRoom {
+export interface QueryRoom extends AgentTables {
   readonly beacons: PeerBeacons;
   readonly ownFleet: OwnFleet;
   readonly queries: Map<number, PendingQuery>;
   nextQuery: number;
+  readonly refreshing: Refreshing;
   /** Null once the policy states of all envoys are known. */
   preparing: Preparing | null;
   readonly replicas: Map<BoltId, Replica>;

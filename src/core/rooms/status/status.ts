@@ -38,6 +38,7 @@ export interface ReplicaAges {
   /** Age of the rows of a bolt; null without any. */
   rowsAgeMs(bolt: BoltId, world: World): number | null;
   withLastKnown(report: Omit<BoltReport, "rowsAgeMs">, world: World): Omit<BoltReport, "rowsAgeMs">;
+  withRefreshed(report: Omit<BoltReport, "rowsAgeMs">): Omit<BoltReport, "rowsAgeMs">;
   machines(world: World): StatusReport["machines"];
 }
 
@@ -91,7 +92,9 @@ export class Status implements Pick<Room<StatusContinuations, never>, "handlers"
       bolts: gossip
         .reports(world)
         .map((report) =>
-          extended(replicas.withLastKnown(report, world), { rowsAgeMs: replicas.rowsAgeMs(report.id, world) }),
+          extended(replicas.withRefreshed(replicas.withLastKnown(report, world)), {
+            rowsAgeMs: replicas.rowsAgeMs(report.id, world),
+          }),
         ),
       contested: world.roster.routing().contests(),
       alarms: view.alarms,

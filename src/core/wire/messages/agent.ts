@@ -138,6 +138,7 @@ const fallback = field.nullable(part.statement(checkFallback));
 const enrolled: Codec<Reply<"enrolled">, wire.Enrolled> = codec(wire.EnrolledSchema, {
   assignment: part.assignment,
   fallback,
+  noPolicy: field.trueOrAbsent,
 });
 
 const weekMs = 7 * 24 * 3_600_000;

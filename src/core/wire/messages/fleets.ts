@@ -1,5 +1,6 @@
 /** The messages by which a bolt keeps its copies of other bolts' fleets current: by changes, or chunk by chunk. */
 import { create } from "@bufbuild/protobuf";
+import { decodeEntries, encodeEntries } from "../../fleet-model/agent-table-codec.ts";
 import type { FleetVersion } from "../../fleet-model/fleet-history.ts";
 import { decodePatches, encodePatches } from "../../fleet-model/fleet-patch.ts";
 import type { FleetKey } from "../../fleet-model/fleet-row.ts";
@@ -12,6 +13,8 @@ import {
   type ChunksRequest,
   type FleetPart,
   type FleetRequest,
+  type TablePart,
+  type TableRequest,
 } from "../../protocol/fleet.ts";
 import { codec, inline, named, type Body, type Codec, type MessageCodec } from "../codec.ts";
 import { count, list, nullable, oneOf, uint32 } from "../fields.ts";
@@ -122,3 +125,24 @@ export const chunksPart: Codec<ChunksPart, wire.ChunksReply> = {
       ? { type: "chunks", chunks: chunks.unpack(packed.chunks, context) }
       : { type: "digests", ...digests.unpack(packed.digests, context) },
 };
+
+const tableRequest: Codec<TableRequest, wire.TablesAsk_Want> = codec(wire.TablesAsk_WantSchema, {
+  author: boltId,
+  incarnation: count,
+  above: count,
+});
+
+export const tables: Codec<Request<"agent-tables">, wire.TablesAsk> = codec(wire.TablesAskSchema, {
+  requests: named("wants", list(tableRequest, fleetLimits.requests)),
+});
+
+const tablePart: Codec<TablePart, wire.TablesReply_Part> = codec(wire.TablesReply_PartSchema, {
+  above: count,
+  serial: count,
+  version: nullable(count),
+  entries: { pack: encodeEntries, unpack: (packed: Uint8Array) => readOrThrow(decodeEntries(packed)) },
+});
+
+export const tablesReply: Codec<Reply<"agent-tables">, wire.TablesReply> = codec(wire.TablesReplySchema, {
+  parts: list(tablePart, fleetLimits.requests),
+});

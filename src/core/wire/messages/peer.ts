@@ -64,6 +64,7 @@ const requests: Codec<PeerRequest, wire.Request["request"]> = union("a request",
 
   fleet: fleets.fleet,
   chunks: only("request", fleets.chunksRequest),
+  "agent-tables": named("agentTables", fleets.tables),
 
   envoys: only("query", queries.envoyQuery),
   envoy: only("envoy", envoyName),
@@ -126,6 +127,7 @@ export const replies: Codec<PeerReply, wire.Reply["reply"]> = union("a reply", {
 
   fleet: fleets.fleetReply,
   chunks: only("part", fleets.chunksPart),
+  "agent-tables": named("agentTables", fleets.tablesReply),
 
   envoys: queries.envoysReply,
   envoy: queries.envoyReply,

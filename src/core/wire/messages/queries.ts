@@ -150,7 +150,7 @@ export const envoysReply: Codec<Reply<"envoys">, wire.EnvoysReply> = {
   },
 };
 
-const envoyDetail: Codec<EnvoyDetail, wire.EnvoyFound> = codec(wire.EnvoyFoundSchema, {
+const envoyDetail: Codec<Omit<EnvoyDetail, "isRoughlySeen">, wire.EnvoyFound> = codec(wire.EnvoyFoundSchema, {
   row: fleetRow,
   token: named("voucher", nullable(idPrefix)),
   seenMs: nullable(count),

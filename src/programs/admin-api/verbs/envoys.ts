@@ -99,12 +99,16 @@ export const envoyVerbs = {
   "envoy-show": verb({
     route: "GET /envoys/{envoy}",
     role: "viewer",
-    about: "One envoy, wherever it is served.",
+    about: "One envoy, wherever it is served. Its bolt is asked, unless `source` or `maxAge` allows a copy.",
     input: z.strictObject({ envoy, ...readPreference }),
     output: answer("envoy", {
       envoy: envoySchema,
-      voucher: z.string().nullable().describe("The id of the token it enrolled with; null if it came another way."),
-      seenMs: z.number().nullable().describe("When its bolt last heard it; null if not since that bolt's start."),
+      voucher: z
+        .string()
+        .nullable()
+        .describe("The id of the token it enrolled with; null if it came another way, or its bolt is not live."),
+      seenMs: z.number().nullable().describe("When its bolt last heard it; null if that is not known."),
+      isRoughlySeen: z.boolean().exactOptional().describe("It was heard at `seenMs` or later, as a copy knows it."),
       ...fleetSources,
     }),
     request: (input) => ({ type: "envoy-show", envoy: input.envoy, readPreference: readPreferenceOf(input) }),

@@ -170,6 +170,14 @@ export const publishedSchema = answer("published", {
     })
     .exactOptional()
     .describe("What leaves the policy of machines; left out if nothing does."),
+  unmatched: z
+    .object({
+      count: z.number(),
+      losing: z.number().describe("Those that the version before has a line for."),
+      hostnames: strings.describe("The first, beginning with those."),
+    })
+    .exactOptional()
+    .describe("The machines that no line of this version matches; left out without any."),
   behind: behindSchema
     .exactOptional()
     .describe("The bolts and machines that are too old to read the policy, and keep the one before."),

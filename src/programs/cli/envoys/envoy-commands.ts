@@ -2,6 +2,7 @@
  * The group `envoys` with `list`, `show` and `expected`, which cover all bolts; and `spanner bolt envoys` for one bolt.
  */
 import { Option, type Command } from "commander";
+import type { SourceJson } from "../../../adapters/status/envoy-json.ts";
 import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
 import { countLine, envoyColumns, sourceLines, whereText } from "../../../adapters/terminal/envoy-listing.ts";
 import type { Column, HeadingLine } from "../../../adapters/terminal/listing.ts";
@@ -115,42 +116,48 @@ function sourceOptions(command: Command): Command {
 /** Prints one page of envoys, or every page with --all. If the part of a bolt is missing, it throws after printing. */
 async function showList(session: Session, options: ListOptions): Promise<Listed> {
   const first = await askPage(session, options, options.cursor ?? null);
-  const envoys = [...first.envoys];
-  const lastSeen = { ...first.lastSeen };
+  const pages = [first];
   let { next } = first;
-  let pages = 1;
-  const missing = new Set(missingIn(first));
-  while (options.all && next !== null && pages++ < pagesMax) {
+  while (options.all && next !== null && pages.length < pagesMax) {
     const page = await askPage(session, options, next);
-    envoys.push(...page.envoys);
-    Object.assign(lastSeen, page.lastSeen);
-    for (const name of missingIn(page)) missing.add(name);
+    pages.push(page);
     next = page.next;
   }
-  const { vector, bolts } = first;
+  const envoys = pages.flatMap((page) => page.envoys);
+  const lastSeen = Object.fromEntries(pages.flatMap((page) => Object.entries(page.lastSeen ?? {})));
+  const roughlySeen = pages.flatMap((page) => page.roughlySeen ?? []);
+  const missing = new Set(pages.flatMap(missingIn));
+  const bolts = worstSources(pages);
   const complete = missing.size === 0;
   session.show({
     rows: envoys,
-    columns: envoyColumns(lastSeen, session.format === "table" && session.options.headers),
+    columns: envoyColumns(lastSeen, new Set(roughlySeen), session.format === "table" && session.options.headers),
     nameOf: ({ hostname }) => hostname,
-    json: (rows) => ({ envoys: rows, next, complete, vector, bolts }),
+    json: (rows) => ({ envoys: rows, next, complete, vector: first.vector, bolts, lastSeen, roughlySeen }),
     isSorted: true,
     footing: [["shown", countLine(envoys.length, next === null)], ...sourceLines(bolts)],
   });
-  // The bolt that was asked may answer for other bolts from its cached copies of their envoys, which lack some fields.
-  // `why` is null if it used the copy by choice, and not because the other bolt failed to answer.
-  const isFromCopies = bolts.some(({ source, why }) => source === "cache" && why === null);
-  if (session.format === "wide" && isFromCopies && options.at === undefined) {
-    session.note("AGENT and LEVEL are known to each envoy's own bolt alone; --source fanout asks them all.");
-  }
-  const isUnseen = envoys.some(({ envoy, reachability }) => reachability === "offline" && !(envoy in lastSeen));
-  if (session.format === "table" && session.options.headers && isFromCopies && isUnseen)
-    session.note("LAST SEEN is known to each envoy's own bolt alone; --source fanout asks them all.");
+  // `why` is null if a copy was used by choice, and not because its bolt failed to answer.
+  const unasked = new Set(bolts.flatMap(({ bolt, source, why }) => (source === "cache" && why === null ? bolt : [])));
+  const isUntold = envoys.some(({ envoy, bolt, moving }) => unasked.has(bolt) && !(envoy in lastSeen) && !moving);
+  if (session.isTable && session.options.headers && isUntold && options.at === undefined)
+    session.note("A ? has not been told to this bolt, as by an older one; --source fanout asks them all.");
   if (envoys.some(({ duplicate }) => duplicate !== undefined))
     session.note(`A duplicate is one key on two machines. Next, ${duplicateAdvice}`);
   if (next !== null) session.note("There are more: --all, or --cursor with the `next` of -o json.");
   if (!complete) throw unanswered([...missing]);
   return { envoys, next };
+}
+
+/** For each bolt the worst source that any page had: a list is live only if all its pages were. */
+function worstSources(pages: readonly Answer<"envoys">[]): readonly SourceJson[] {
+  const weight = ({ source, ageMs }: SourceJson): number => (source === "live" ? -1 : (ageMs ?? Infinity));
+  const worst = new Map<string, SourceJson>();
+  for (const source of pages.flatMap(({ bolts }) => bolts)) {
+    const before = worst.get(source.bolt);
+    if (before === undefined || weight(source) > weight(before)) worst.set(source.bolt, source);
+  }
+  return [...worst.values()];
 }
 
 function askPage(session: Session, options: ListOptions, cursor: string | null): Promise<Answer<"envoys">> {
@@ -188,12 +195,14 @@ function addShow(group: Command, host: CliHost): void {
   });
 }
 
-function factsOf(session: Session, { envoy, voucher, seenMs, bolts }: Answer<"envoy-show">): readonly HeadingLine[] {
+function factsOf(
+  session: Session,
+  { envoy, voucher, seenMs, isRoughlySeen, bolts }: Answer<"envoy-show">,
+): readonly HeadingLine[] {
   const when = (ms: number | null): string =>
     ms === null || ms === 0 ? "-" : session.options.headers ? momentText(ms, session.host.nowMs()) : wallText(ms);
-  const isCopy = bolts.some(({ bolt, source, why }) => bolt === envoy.bolt && source === "cache" && why === null);
-  // Other bolts cache only a part of each envoy; the remaining fields are known to its own bolt alone.
-  const notCached = isCopy ? "told with --source fanout" : "-";
+  const source = bolts.find(({ bolt }) => bolt === envoy.bolt);
+  const unknown = source?.source === "cache" && source.why === null ? "told with --source fanout" : "not known";
   return [
     ["hostname", envoy.hostname],
     ["key", envoy.envoy],
@@ -207,14 +216,14 @@ function factsOf(session: Session, { envoy, voucher, seenMs, bolts }: Answer<"en
     ["status", envoy.status],
     ["drift", envoy.drift],
     ["reachability", envoy.reachability],
-    ["last seen", seenMs === null ? notCached : when(seenMs)],
+    ["last seen", seenMs === null ? unknown : `${when(seenMs)}${isRoughlySeen === true ? " or later" : ""}`],
     ["last run", envoy.lastRun === 0 ? "-" : `${envoy.lastRun}, ${when(envoy.lastRunMs)}`],
     ["policy", envoy.policyVersion === 0 ? "-" : `${envoy.policyVersion}`],
     ["applied", appliedTexts[envoy.policyState ?? "unknown"]],
     ["fingerprint", envoy.fingerprint],
     ...wideOnly(session, ["placement", `${envoy.fence}.${envoy.generation}, by ${envoy.placedBy}`]),
-    ["token", voucher ?? notCached],
-    ["agent", envoy.agent ? agentText(envoy.agent) : isCopy ? notCached : "-"],
+    ["token", voucher ?? (source?.source === "cache" ? unknown : "-")],
+    ["agent", envoy.agent ? agentText(envoy.agent) : unknown],
     ...sourceLines(bolts),
   ];
 }

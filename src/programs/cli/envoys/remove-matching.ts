@@ -98,8 +98,10 @@ async function matching(
 async function silentSince(session: Session, name: string): Promise<number | null> {
   const input = { envoy: name, source: "fanout", maxAge: null, require: null } as const;
   try {
-    const { envoy, seenMs } = await session.ask("envoy-show", input);
-    return envoy.reachability === "offline" ? seenMs : null;
+    const { envoy, seenMs, bolts } = await session.ask("envoy-show", input);
+    // The machine may have come back since a copy was made.
+    const isCopy = bolts.some(({ bolt, source }) => bolt === envoy.bolt && source === "cache");
+    return envoy.reachability === "offline" && !isCopy ? seenMs : null;
   } catch (caught) {
     if (caught instanceof Refused) return null;
     throw caught;

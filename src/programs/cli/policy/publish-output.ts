@@ -9,6 +9,7 @@
  * stacks/ is the folder that a policy is written in. The "live" version is the one that machines get, and a "tree" is
  * the digest of a policy.
  */
+import { unmatchedText } from "../../../adapters/wording/applied-text.ts";
 import type { Command } from "commander";
 import type { FileReader } from "../../../adapters/config/stacks-pull.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
@@ -215,7 +216,7 @@ export function showPublished(
   facts: readonly HeadingLine[] = [],
   signatures?: Signatures,
 ): void {
-  const { version, row, tree, isNew, unseen, behind, displaced, leaving, changes, more } = published;
+  const { version, row, tree, isNew, unseen, behind, displaced, leaving, unmatched, changes, more } = published;
   showOutcome(session, {
     isDryRun: published.dryRun,
     would: isNew ? `publish version ${version}` : `publish nothing: version ${version} says the same and is live`,
@@ -230,6 +231,7 @@ export function showPublished(
       ...unheardOf(published),
       ...displacedOf(published),
       ...rollbackOf(published),
+      ...(unmatched === undefined ? [] : [["warning", unmatchedText(unmatched)] as const]),
       ...warningsOf(published),
       ...facts,
       ...(signatures === undefined ? [] : signedOf(signatures)),
@@ -246,6 +248,7 @@ export function showPublished(
       changes,
       more,
       ...(leaving === undefined ? {} : { leaving }),
+      ...(unmatched === undefined ? {} : { unmatched }),
       ...(published.warnings === undefined ? {} : { warnings: published.warnings }),
       ...(published.on === undefined ? {} : { on: published.on }),
       ...(published.preview === undefined ? {} : { preview: published.preview }),

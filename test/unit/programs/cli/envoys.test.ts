@@ -109,9 +109,29 @@ test("envoys are rows with status, drift, reachability and where they are served
   const names = await runAt("envoys list -o name", () => envoys());
   expect(names.out).toBe("web-1.east.example.com\nweb-2.east.example.com\n");
   const json = JSON.parse((await runAt("envoys list -o json", () => envoys())).out) as Record<string, unknown>;
-  expect(Object.keys(json)).toEqual(["envoys", "next", "complete", "vector", "bolts"]);
+  expect(Object.keys(json)).toEqual(["envoys", "next", "complete", "vector", "bolts", "lastSeen", "roughlySeen"]);
   const lines = (await runAt("envoys list -o jsonl", () => envoys())).out.trim().split("\n");
   expect(lines.map((line) => (JSON.parse(line) as EnvoyReport).hostname)).toHaveLength(2);
+});
+
+test("a list remarks who lacks the policy, and the words of its filters add up", async () => {
+  const list = [envoyReport(1, { policyState: "pending" }), envoyReport(2, { policyState: "no-policy" })];
+  const { envoy } = envoyReport(1);
+  const answers = listing({ envoys: list, lastSeen: { [envoy]: Date.UTC(2026, 2, 1, 21) }, roughlySeen: [envoy] });
+  const words = "--status no-data --status converged --failing --pending --no-policy --policy 3";
+  const { out, asked } = await runAt(`envoys list ${words}`, answers);
+  expect(out).toMatch(/<3 h +pending\n.* \? +no policy\n/u);
+  const input = { status: "no-data,converged,failed,degraded", policyState: "pending,no-policy", policy: "3" };
+  expect(asked).toMatchObject([{ input }]);
+  expect((await runAt("envoys list -o wide", answers)).out).toContain(" no-policy ");
+  expect((await runAt("envoys list --status failed,broken", answers)).code).toBe(2);
+});
+
+test("a list of several pages is live only where all of them were", async () => {
+  const copy = { ...live, source: "cache", ageMs: 900, why: "late" } as const;
+  const pages = [envoys({ next: "01", bolts: [live] }), envoys({ bolts: [copy] })];
+  const { out } = await runAt("envoys list --all -o json", () => pages.shift() ?? envoys());
+  expect(JSON.parse(out)).toMatchObject({ bolts: [{ source: "cache", why: "late" }] });
 });
 
 test("the wide list shows what each agent runs, and what is not known", async () => {

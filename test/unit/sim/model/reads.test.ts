@@ -1,5 +1,6 @@
 /** The judges of lists, runs and journals notice answers that were falsified on their way to the operator (SM-9). */
 import { expect, test } from "vitest";
+import type { Hostname } from "../../../../src/core/pattern/hostname.ts";
 import type { AdminAnswer } from "../../../../src/core/protocol/admin.ts";
 import { playLines } from "../../../support/play-lines.ts";
 
@@ -52,6 +53,27 @@ test("SM-9: P4 finds a wrong status, a lost run, a changed run and hidden failur
   expect(findings("runs", (one) => ({ ...one, runs: one.runs.slice(1) }))).toContain("P4 a list of runs lacks");
   expect(findings("run", (one) => ({ ...one, run: { ...one.run, tookMs: 7 } }))).toContain("otherwise than it was");
   expect(findings("run-failures", (one) => ({ ...one, failures: [], failing: 0 }))).toContain("0 envoys fail");
+});
+
+test("SM-9: P4 and P5 find a wrong policy state, an unknown agent, a false warning and an old copy after an order", () => {
+  const lagging = (one: Of<"envoys">): AdminAnswer => {
+    const envoys = one.envoys.map((row) => ({ ...row, policyState: "pending" as const }));
+    return { ...one, envoys, agents: undefined };
+  };
+  expect(findings("envoys", lagging)).toMatch(/^(?=.*as pending, and it is applied)(?=.*knows nothing of the agent)/su);
+  const unmatched = { count: 1, losing: 0, hostnames: ["web1.b1.example.com" as Hostname] };
+  expect(findings("published", (one) => ({ ...one, unmatched }))).toContain("a machine that has a line");
+  const later = [
+    ...lines.slice(0, 6),
+    "  - {at: 130s, do: publish, on: b1, says: one}",
+    "  - {at: 135s, do: count-envoys, on: b1}",
+    "settle: 5s",
+  ];
+  const aged = (one: Of<"envoy-counts">): AdminAnswer => ({
+    ...one,
+    bolts: one.bolts.map((bolt) => ({ ...bolt, ageMs: 3_000 })),
+  });
+  expect(findings("envoy-counts", aged, later)).toContain("from an old copy of b2 after an order");
 });
 
 test("SM-9: P9 finds a skipped entry, a false alarm, and an answer that the journal does not have", () => {

@@ -107,7 +107,10 @@ export function enrolledReply(
 ): AgentReply | PeerReply {
   if (type === "peer-enrolled") return { type: "enrolled", assignment };
   // The agent has no other list, so one that is being replaced is better than none: its owner may be gone at once.
-  return { type: "enrolled", assignment, fallback: fallbackAbove(room, 0, ctx) ?? room.fallback.list };
+  const reply = { type: "enrolled", assignment, fallback: fallbackAbove(room, 0, ctx) ?? room.fallback.list } as const;
+  const { policy } = ctx.world;
+  const hasLine = policy === null || policy.lineFor(assignment.message.hostname) !== undefined;
+  return hasLine ? reply : { ...reply, noPolicy: true };
 }
 
 /** Whether the key has a record here that is no removal, or any record of it is being stored. */

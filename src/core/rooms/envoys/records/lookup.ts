@@ -2,6 +2,7 @@
  * Finds where an envoy is, from the records of all members: the highest placement is true. `OwnRows` shows this bolt's
  * own envoys to other rooms.
  */
+import { entryOf, type AgentTable } from "../../../fleet-model/agent-table.ts";
 import type { FleetHistory } from "../../../fleet-model/fleet-history.ts";
 import { fleetRow, isServedRow, type FleetKey, type FleetRow } from "../../../fleet-model/fleet-row.ts";
 import { isEnrolling, misplaced, placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
@@ -149,7 +150,17 @@ export class OwnRows {
   /** The current rows. Applies noted changes, so it may be called only while the bolt handles an input. */
   upToDate(world: World): FleetHistory {
     const { incarnation, now } = world;
-    return this.#room.ownFleet.upToDate({ incarnation, now, rowOf: (envoy) => rowOf(this.#room, envoy, world) });
+    return this.#room.ownFleet.upToDate({
+      incarnation,
+      now,
+      rowOf: (envoy) => rowOf(this.#room, envoy, world),
+      factsOf: (envoy) => this.#room.served.factsOf(envoy, now, world.wallMs, world.config.checkinUs),
+    });
+  }
+
+  /** The agent table, as of the last `upToDate`. */
+  get agents(): AgentTable {
+    return this.#room.ownFleet.agents();
   }
 
   /** The rows as last read, for checkers; null before. */
@@ -165,9 +176,13 @@ export class OwnRows {
   /** Details of a served envoy that are not in its row. */
   detailOf(envoy: EnvoyId, { now, wallMs }: World): Omit<EnvoyDetail, "row"> {
     const { ledger, served } = this.#room;
-    const seenMs = served.presenceOf(envoy, now, wallMs)?.seenMs ?? 0;
+    const entry = entryOf(this.agents, envoy);
+    const own = served.get(envoy);
+    // For an envoy that is offline, every bolt gives the very time that the table has.
+    const isAsTold = own?.isOffline === true && entry?.withinMs === 0;
+    const seenMs = isAsTold ? entry.seenMs : (served.presenceOf(envoy, now, wallMs)?.seenMs ?? 0);
     const token = ledger.get(envoy)?.record.token ?? null;
-    return { token, seenMs: seenMs === 0 ? null : seenMs, agent: served.get(envoy)?.software };
+    return { token, seenMs: seenMs === 0 ? null : seenMs, agent: own?.software ?? entry?.agent };
   }
 
   /** Whether this bolt serves the envoy, or has enrolled it, by a lower placement than this one. */

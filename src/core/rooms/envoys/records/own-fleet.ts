@@ -1,7 +1,18 @@
 /**
  * This bolt's own fleet as other bolts see it: a row for each served envoy. Changes are noted as they come and applied
- * when the fleet is read, so that many of them make one version. Also counts the served envoys by status.
+ * when the fleet is read, so that many of them make one version. Its agent table changes with it. Also counts the
+ * served envoys by status.
  */
+import {
+  entryKeyOf,
+  entryOf,
+  isStillTrue,
+  keepingOnly,
+  withEntries,
+  type AgentEntry,
+  type AgentFacts,
+  type AgentTable,
+} from "../../../fleet-model/agent-table.ts";
 import { FleetHistory, type HistoryImage } from "../../../fleet-model/fleet-history.ts";
 import type { FleetRow } from "../../../fleet-model/fleet-row.ts";
 import { FleetTree, type RowChange } from "../../../fleet-model/fleet-tree.ts";
@@ -16,6 +27,7 @@ export interface OwnFleetState {
   readonly history: HistoryImage | null;
   /** Envoys whose row may have changed since. */
   readonly dirty: ReadonlySet<EnvoyId>;
+  readonly agents: AgentTable;
 }
 
 /** The sources that the fleet is updated from. */
@@ -24,14 +36,18 @@ export interface OwnFleetSource {
   readonly now: Micros;
   /** The current row of an envoy; null when it is not served. */
   readonly rowOf: (envoy: EnvoyId) => FleetRow | null;
+  /** Undefined when the envoy is not served. */
+  readonly factsOf: (envoy: EnvoyId) => AgentFacts | undefined;
 }
 
 export class OwnFleet {
   #history: FleetHistory | null;
   readonly #dirty: Set<EnvoyId>;
   readonly #rows = new Map<EnvoyId, FleetRow>();
+  #agents: AgentTable;
 
   constructor(image: OwnFleetState) {
+    this.#agents = image.agents;
     this.#history = image.history === null ? null : new FleetHistory(image.history);
     this.#dirty = new Set(image.dirty);
     for (const row of this.#history?.tree.rows() ?? []) this.#rows.set(row.envoy, row);
@@ -45,6 +61,8 @@ export class OwnFleet {
   /** The current fleet. Applies the noted changes, so it may be called only while the room handles an input. */
   upToDate(source: OwnFleetSource): FleetHistory {
     const { incarnation, now } = source;
+    const { serial } = this.#agents;
+    if (this.#dirty.size > 0) this.#followAgents(source);
     const changes = this.#takeChanges(source);
     const history = this.#history;
     if (history === null) {
@@ -53,7 +71,8 @@ export class OwnFleet {
       return this.#history;
     }
     const { version } = history;
-    if (changes.length > 0) history.advance({ incarnation, version: version.version + 1 }, changes, now);
+    if (changes.length > 0 || this.#agents.serial > serial)
+      history.advance({ incarnation, version: version.version + 1 }, changes, now);
     else if (version.incarnation !== incarnation) history.advance({ incarnation, version: version.version }, [], now);
     return history;
   }
@@ -64,7 +83,34 @@ export class OwnFleet {
   }
 
   image(): OwnFleetState {
-    return { history: this.#history?.image() ?? null, dirty: new Set(this.#dirty) };
+    return { history: this.#history?.image() ?? null, dirty: new Set(this.#dirty), agents: this.#agents };
+  }
+
+  /** The agent table as of the last reading of the fleet. */
+  agents(): AgentTable {
+    return this.#agents;
+  }
+
+  /** An agent that has not checked in since the start keeps the software that the table has from the disk. */
+  #followAgents({ factsOf }: OwnFleetSource): void {
+    const entries: AgentEntry[] = [];
+    const gone = new Set<string>();
+    let { serial } = this.#agents;
+    for (const envoy of this.#dirty) {
+      const before = entryOf(this.#agents, envoy);
+      const facts = factsOf(envoy);
+      if (facts === undefined) {
+        if (before !== undefined) gone.add(before.key);
+        continue;
+      }
+      const { agent = before?.agent, seenMs, withinMs } = facts;
+      const entry = { key: entryKeyOf(envoy), serial: serial + 1, agent, seenMs, withinMs };
+      if (before !== undefined && isStillTrue(before, entry)) continue;
+      entries.push(entry);
+      serial++;
+    }
+    const kept = gone.size === 0 ? this.#agents : keepingOnly(this.#agents, (key) => !gone.has(key));
+    this.#agents = withEntries(kept, entries, serial);
   }
 
   #takeChanges({ rowOf }: OwnFleetSource): readonly RowChange[] {

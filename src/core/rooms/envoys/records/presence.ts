@@ -6,6 +6,7 @@
  *   reachable --silent for 2.5 of its own cadence, while this bolt could hear--> offline --check-in--> reachable
  *   reachable --its stream is lost, and no check-in follows in the span for coming back--> offline
  */
+import type { AgentFacts } from "../../../fleet-model/agent-table.ts";
 import type { EnvoyRecord } from "../../../fleet-model/record.ts";
 import type { Health, Presence } from "../../../fleet-model/run.ts";
 import { isSameSoftware, softwareKey, type Software } from "../../../fleet-model/agent.ts";
@@ -92,7 +93,7 @@ export class ServedEnvoys {
   readonly old: OldAgents = new OldAgents();
   readonly #changed: (envoy: EnvoyId) => void;
 
-  /** `changed` is called for each envoy whose health or reachability changes. */
+  /** `changed` is called for each envoy whose health, reachability or `factsOf` changes. */
   constructor(
     { envoys, dirty, batchAt, listensSince, lost, keptPushes }: ServedEnvoysState,
     ledger: Pick<Ledger, "get">,
@@ -194,6 +195,7 @@ export class ServedEnvoys {
     if (entry === undefined) return undefined;
     const nowMs = wholeMs(now);
     const intervalMs = wholeMs(interval);
+    const patience = patienceOf(entry, intervalMs);
     const gap = nowMs - entry.seenAt;
     if (entry.seenAt !== never && gap * 2 >= intervalMs) {
       // The cadence is a moving average. Each gap has a quarter of the weight, and is capped so that an outage adds
@@ -204,6 +206,7 @@ export class ServedEnvoys {
     // A longer interval holds from this answer on.
     if (entry.cadence < intervalMs) entry.cadence = intervalMs;
     entry.seenAt = nowMs;
+    if (patienceOf(entry, intervalMs) !== patience) this.#changed(envoy);
     if (entry.isOffline) this.#change(entry, () => (entry.isOffline = false));
     if (entry.dueAt === never) this.#watch(entry);
     if (!entry.isDirty) this.#markDirty(entry, now);
@@ -217,6 +220,7 @@ export class ServedEnvoys {
       this.#served.delete(envoy);
       this.#served.set(envoy, entry);
       this.old.note(entry);
+      this.#changed(envoy);
     }
     return entry;
   }
@@ -286,6 +290,14 @@ export class ServedEnvoys {
   /** The `presence` to store for this envoy now. */
   presenceOf(envoy: EnvoyId, now: Micros, wallMs: number): Presence | undefined {
     return this.#served.get(envoy)?.presence(now, wallMs);
+  }
+
+  /** What other bolts are told of the envoy's agent. */
+  factsOf(envoy: EnvoyId, now: Micros, wallMs: number, interval: Micros): AgentFacts | undefined {
+    const entry = this.#served.get(envoy);
+    if (entry === undefined) return undefined;
+    const seenMs = Math.round(entry.presence(now, wallMs).seenMs);
+    return { agent: entry.software, seenMs, withinMs: entry.isOffline ? 0 : patienceOf(entry, wholeMs(interval)) };
   }
 
   /** Marks envoys as offline that have been silent for too long. */
@@ -383,6 +395,11 @@ export class ServedEnvoys {
     this.#counts.add(entry, 1);
     this.#changed(entry.envoy);
   }
+}
+
+/** The silence after which an envoy is offline, rounded up to whole intervals so that it seldom changes; 0 if unheard. */
+function patienceOf({ seenAt, cadence }: ServedEnvoyEntry, intervalMs: number): number {
+  return seenAt === never ? 0 : Math.ceil((cadence * timeout) / intervalMs) * intervalMs;
 }
 
 function wholeMs(time: Micros): number {

@@ -1,0 +1,118 @@
+/**
+ * The bytes of entries of an agent table, between bolts and on disk: about 18 for each. A program (a distinct
+ * `Software`) is spelled out where it first occurs, and named by its number afterwards.
+ */
+import { decoding, Malformed, Reader, Writer } from "../kernel/bytes.ts";
+import { fromHex, toHex } from "../kernel/hex.ts";
+import { parseSoftware, softwareKey, versionBytesMax, type Software } from "./agent.ts";
+import { entryKeyBytes, noAgents, withEntries, type AgentEntry, type AgentTable } from "./agent-table.ts";
+
+/** More than any pin has. */
+const authorsBytesMax = 256;
+/** More than an entry takes without its program. */
+const entryBytes = 32;
+
+/** The first of the entries, as many as fit into so many bytes, and the bytes that they take at most. */
+export function entriesWithin(
+  entries: readonly AgentEntry[],
+  bytesMax: number,
+): { readonly entries: readonly AgentEntry[]; readonly bytes: number } {
+  const programs = new Set<string>();
+  let bytes = 0;
+  for (const [at, { agent }] of entries.entries()) {
+    const program = agent === undefined ? "" : softwareKey(agent);
+    const size = entryBytes + (programs.has(program) ? 0 : program.length + 8);
+    if (bytes + size > bytesMax) return { entries: entries.slice(0, at), bytes };
+    programs.add(program);
+    bytes += size;
+  }
+  return { entries, bytes };
+}
+
+/** The entries have to be in rising order of their serials. */
+export function encodeEntries(entries: readonly AgentEntry[]): Uint8Array {
+  const writer = new Writer();
+  const programs = new Map<string, number>();
+  let last = 0;
+  for (const { key, serial, agent, seenMs, withinMs } of entries) {
+    const step = serial - last;
+    last = serial;
+    writer.fixed(fromHex(key)).varint(step).varint(seenMs).varint(withinMs);
+    const known = agent === undefined ? 0 : programs.get(softwareKey(agent));
+    writer.varint(known ?? programs.size + 1);
+    if (agent === undefined || known !== undefined) continue;
+    programs.set(softwareKey(agent), programs.size + 1);
+    const { level, version, authors = "" } = agent;
+    writer.varint(level).text(version ?? "");
+    writer.text(authors);
+  }
+  return writer.finish();
+}
+
+/** Decodes untrusted bytes. The serials of the result rise. */
+export function decodeEntries(bytes: Uint8Array): AgentEntry[] | Malformed {
+  return decoding(() => {
+    const reader = new Reader(bytes);
+    const programs: (Software | undefined)[] = [undefined];
+    const entries: AgentEntry[] = [];
+    for (let serial = 0; reader.left() > 0;) {
+      const key = toHex(reader.fixed(entryKeyBytes));
+      const step = reader.varint();
+      serial += step;
+      if (step === 0 || !Number.isSafeInteger(serial)) throw new Malformed("a serial out of order");
+      const seenMs = reader.varint();
+      const withinMs = reader.varint();
+      const program = reader.varint();
+      if (program > programs.length) throw new Malformed("a program that was not spelled out");
+      if (program === programs.length)
+        programs.push(parseSoftware(reader.varint(), reader.text(versionBytesMax), reader.text(authorsBytesMax)));
+      entries.push({ key, serial, agent: programs[program], seenMs, withinMs });
+    }
+    return entries;
+  });
+}
+
+/** The setting with the tables that outlive a restart. */
+export const agentTablesSetting = "agent-tables";
+/** Some 750 entries. */
+const storedBytesMax = 24_000;
+/** Stands for this bolt in that setting. */
+export const ownTable = "own";
+
+export interface StoredTable {
+  /** The key of a bolt, or `ownTable`. */
+  readonly author: string;
+  readonly incarnation: number;
+  readonly table: AgentTable;
+}
+
+/** The text of the setting: as much of these tables as fits, and first the agents that do not check in. */
+export function storedTablesText(tables: readonly StoredTable[]): string {
+  const lines: string[] = [];
+  let left = storedBytesMax;
+  for (const { author, incarnation, table } of tables) {
+    if (left <= entryBytes + author.length) break;
+    const silent = table.byKey.filter(({ withinMs }) => withinMs === 0);
+    const ordered = silent.concat(table.byKey.filter(({ withinMs }) => withinMs > 0));
+    const { entries, bytes } = entriesWithin(ordered, (left -= author.length));
+    const numbered = entries.map((entry, at) => ({ ...entry, serial: at + 1 }));
+    lines.push(`${author} ${incarnation} ${toHex(encodeEntries(numbered))}`);
+    left -= bytes;
+  }
+  return lines.join("\n");
+}
+
+/** The stored tables. One that cannot be read is left out: bolts and agents tell it again. */
+export function storedTables(settings: ReadonlyMap<string, string>): readonly StoredTable[] {
+  return (settings.get(agentTablesSetting) ?? "").split("\n").flatMap((line) => {
+    const [, author, incarnation, hex = ""] = /^(\w+) (\d+) ([0-9a-f]+)$/u.exec(line) ?? [];
+    const entries = hex.length % 2 === 0 ? decodeEntries(fromHex(hex)) : [];
+    if (author === undefined || entries instanceof Malformed) return [];
+    const table = withEntries(noAgents, entries, entries.at(-1)?.serial ?? 0);
+    return { author, incarnation: Number(incarnation), table };
+  });
+}
+
+export function savedOwnTable(settings: ReadonlyMap<string, string>): AgentTable {
+  return storedTables(settings).find(({ author }) => author === ownTable)?.table ?? noAgents;
+}
