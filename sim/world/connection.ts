@@ -219,7 +219,7 @@ export class Connection {
     const to = from === 0 ? 1 : 0;
     this.#network.loop.probe?.network?.onFrame(this.ends[from].endpoint.index, this.ends[to].endpoint.index, message);
     if (!this.isOpen) return;
-    if (this.#network.inBytes) this.#network.traffic.bytes += bytesOf(message.packet).length;
+    if (this.#network.inBytes) this.#network.traffic.bytes += sizeOf(message);
     const { blocked } = this.ends[to];
     if (!this.#isCut(to) && blocked.length === 0) return this.#carry(to, message, 0);
     if (blocked.length < blockedMax) blocked.push(message);
@@ -281,6 +281,7 @@ function endOf(endpoint: Endpoint): End {
 /** Timeout of connection attempts, µs. */
 export const connectTimeoutUs: Micros = micros(3_000_000);
 
-function bytesOf(packet: Message["packet"]): Uint8Array {
-  return "bytes" in packet && typeof packet.bytes !== "function" ? packet.bytes : packet.bytes();
+function sizeOf({ type, packet }: Message): number {
+  if (type !== "reply") return packet.bytes().length;
+  return "message" in packet ? 0 : packet.bytes.length;
 }

@@ -331,6 +331,7 @@ export class SimWorld {
       random: this.random,
       conditions: this.conditions,
       inBytes: this.#options.inBytes,
+      traffic: this.streamTraffic,
     };
     answerJoin(network, from, this.#byHost.get(host), call);
   }

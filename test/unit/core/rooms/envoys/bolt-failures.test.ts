@@ -1,5 +1,6 @@
 /** Envoys of bolts that die in the middle of an order, and what such a bolt learns when it is back. */
 import { expect, test } from "vitest";
+import { noAgents } from "../../../../../src/core/fleet-model/agent-table.ts";
 import { Ledger, type LedgerEntry } from "../../../../../src/core/rooms/envoys/records/ledger.ts";
 import { OwnRows } from "../../../../../src/core/rooms/envoys/records/lookup.ts";
 import { OwnFleet } from "../../../../../src/core/rooms/envoys/records/own-fleet.ts";
@@ -109,7 +110,8 @@ test("a fenced bolt that lives does not tell of all whom it ever took out", () =
   const dirty = new Set(entries.map(({ record }) => record.envoy));
   const rows = new OwnRows({
     ledger: new Ledger(entries),
-    ownFleet: new OwnFleet({ history: null, dirty }),
+    ownFleet: new OwnFleet({ history: null, dirty, agents: noAgents }),
+    served: { factsOf: () => undefined },
   } as never);
   const view = { fenced: new Map([[self, []]]), admitted: [], members: [] };
   const world = { self, incarnation: 1, now: 0, roster: { view: () => view }, locationsFrom: () => [] } as never;
