@@ -256,7 +256,7 @@ function scanFleet(room: QueryRoom, pending: PendingQuery, scan: LocalScan, budg
     });
     return 1 + tree.size / 4;
   }
-  scan.takenOver ??= takenOverEnvoys(room, pending, source.bolt, world);
+  scan.takenOver ??= takenOverEnvoys(room, withVersionsRead(room, pending, world), source.bolt, world);
   const fleet = { bolt: source.bolt, takenOver: scan.takenOver };
   if (pending.request.type !== "page") {
     const { filter, ...grouping } = groupingOf(pending.request);
@@ -291,6 +291,18 @@ function scanFleet(room: QueryRoom, pending: PendingQuery, scan: LocalScan, budg
     found: [],
   });
   return 1 + cost;
+}
+
+/**
+ * The query at the versions of the parts that it has. A fleet may have taken an envoy over since its part was made, as
+ * while a dead bolt was waited for. That envoy has to stay in the dead bolt's part, or it would be in none.
+ */
+function withVersionsRead(room: QueryRoom, pending: PendingQuery, world: World): PendingQuery {
+  if (world.roster.view().fenced.size === 0) return pending;
+  const versions = new Map(pending.versions);
+  for (const { bolt, version } of pending.parts.map(({ source }) => source))
+    if (version !== null && heldFleet(room, bolt, world)?.has(version) === true) versions.set(bolt, version);
+  return { ...pending, versions };
 }
 
 /** Matches the rows that fit the filter, without those of envoys that others have taken over. */

@@ -178,8 +178,8 @@ export class OwnRows {
     const { ledger, served } = this.#room;
     const entry = entryOf(this.agents, envoy);
     const own = served.get(envoy);
-    // For an envoy that is offline, every bolt gives the very time that the table has.
-    const isAsTold = own?.isOffline === true && entry?.withinMs === 0;
+    // For an envoy that does not check in, every bolt gives the very time that the table has.
+    const isAsTold = entry?.withinMs === 0 && (own?.isOffline === true || own?.software === undefined);
     const seenMs = isAsTold ? entry.seenMs : (served.presenceOf(envoy, now, wallMs)?.seenMs ?? 0);
     const token = ledger.get(envoy)?.record.token ?? null;
     return { token, seenMs: seenMs === 0 ? null : seenMs, agent: own?.software ?? entry?.agent };

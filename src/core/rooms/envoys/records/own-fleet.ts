@@ -91,7 +91,7 @@ export class OwnFleet {
     return this.#agents;
   }
 
-  /** An agent that has not checked in since the start keeps the software that the table has from the disk. */
+  /** An agent that has not checked in since the start keeps what the table has of it from the disk. */
   #followAgents({ factsOf }: OwnFleetSource): void {
     const entries: AgentEntry[] = [];
     const gone = new Set<string>();
@@ -103,7 +103,8 @@ export class OwnFleet {
         if (before !== undefined) gone.add(before.key);
         continue;
       }
-      const { agent = before?.agent, seenMs, withinMs } = facts;
+      const { agent = before?.agent, withinMs } = facts;
+      const seenMs = facts.agent === undefined ? Math.max(facts.seenMs, before?.seenMs ?? 0) : facts.seenMs;
       const entry = { key: entryKeyOf(envoy), serial: serial + 1, agent, seenMs, withinMs };
       if (before !== undefined && isStillTrue(before, entry)) continue;
       entries.push(entry);

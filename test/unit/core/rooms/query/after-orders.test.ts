@@ -7,7 +7,7 @@ import { readOrThrow } from "../../../../../src/core/kernel/bytes.ts";
 import type { AdminAnswer } from "../../../../../src/core/protocol/admin.ts";
 import { allEnvoys, type EnvoyFilter } from "../../../../../src/core/protocol/envoys.ts";
 import { playLines } from "../../../../support/play-lines.ts";
-import { advance, askSim, fanOut, listOf, listOrder, local } from "../../../../support/sim-fleet.ts";
+import { advance, askSim, fanOut, listOf, local } from "../../../../support/sim-fleet.ts";
 
 function spanner(): Verdict {
   return playLines([
@@ -73,9 +73,9 @@ test("QU-111 a bolt that has not got the new policy yet leaves none of its pendi
   const verdict = spanner();
   const { world } = verdict.run;
   const request = { type: "config-publish", policy: policyContaining("two"), comment: "", dryRun: false } as const;
-  const lists: AdminAnswer[] = [];
-  const list = listOrder({ filter: { ...allEnvoys, policyState: "pending" } });
-  world.ask(verdict.run.bolt("b1"), request, () => world.ask(verdict.run.bolt("b1"), list, (one) => lists.push(one)));
-  advance(verdict, 5);
-  expect(lists).toMatchObject([{ complete: true, envoys: { length: 4 } }]);
+  const versionAt = (name: string): number | undefined => verdict.run.bolt(name).status()?.policy?.version;
+  world.ask(verdict.run.bolt("b1"), request, () => undefined);
+  while (versionAt("b1") === 1) world.run(world.loop.nowUs + 50);
+  expect(versionAt("b2")).toBe(1);
+  expect(hostsOf(verdict, { policyState: "pending" }, fanOut)).toHaveLength(4);
 });

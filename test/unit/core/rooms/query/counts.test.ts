@@ -68,7 +68,8 @@ function mixed(...steps: readonly string[]): Verdict {
   report(verdict, "web1.b1.example.com", "b1", runOf(7, { counts }));
   report(verdict, "app1.b2.example.com", "b2", runOf(7, { counts, error: "it stopped" }));
   for (const number of [7, 8]) report(verdict, "app2.b2.example.com", "b2", runOf(number));
-  advance(verdict, 20);
+  // For two minutes after the move each question would refresh the copies, and so have other ages.
+  advance(verdict, 70);
   return verdict;
 }
 
