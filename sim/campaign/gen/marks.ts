@@ -8,6 +8,7 @@ export const marks: readonly string[] = [
   "a bolt served without having compared its removals",
   "a comparison of member lists found a row that a bolt lacks",
   "a copy had writes that its primary lacks",
+  "a copy of a fleet was refreshed after an order",
   "a cut undid removals of machines",
   "a dry run was sent to its bolt again",
   "a fenced bolt published over the fix",

@@ -89,13 +89,11 @@ export class Status implements Pick<Room<StatusContinuations, never>, "handlers"
       rows: world.roster.size(),
       isolated: isInGossip && gossip.isolated(world),
       multicastWorks: isInGossip ? gossip.multicastWorks(world) : null,
-      bolts: gossip
-        .reports(world)
-        .map((report) =>
-          extended(replicas.withRefreshed(replicas.withLastKnown(report, world)), {
-            rowsAgeMs: replicas.rowsAgeMs(report.id, world),
-          }),
-        ),
+      bolts: gossip.reports(world).map((report) =>
+        extended(replicas.withRefreshed(replicas.withLastKnown(report, world)), {
+          rowsAgeMs: replicas.rowsAgeMs(report.id, world),
+        }),
+      ),
       contested: world.roster.routing().contests(),
       alarms: view.alarms,
       undone: undoneReports(world),
