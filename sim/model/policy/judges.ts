@@ -4,6 +4,7 @@ import { agentStartsJudge } from "./agent-starts.ts";
 import { Ahead } from "./ahead.ts";
 import { Answers } from "./answers.ts";
 import { Errands } from "./errands.ts";
+import { Explanations } from "./explanations.ts";
 import { Folders } from "./folders.ts";
 import { Interruptions } from "./interruptions.ts";
 import { LastWord } from "./last-word.ts";
@@ -15,6 +16,6 @@ import { Signatures } from "./signatures.ts";
 export function policyJudges(scene: Scene): Judge[] {
   const publications = new Publications(scene);
   const ahead = new Ahead(scene, publications);
-  const kinds = [LastWord, Machines, Pushes, Interruptions, Answers, Folders, Signatures, Errands];
+  const kinds = [LastWord, Machines, Pushes, Interruptions, Answers, Explanations, Folders, Signatures, Errands];
   return [publications, ahead, agentStartsJudge(scene), ...kinds.map((Kind) => new Kind(scene, publications, ahead))];
 }

@@ -1,12 +1,13 @@
 /** The old and new text of each changed line, crate and resource, for a diff. Secrets are hidden in both. */
-import { hasSecrets } from "./codec.ts";
-import { allChanges, type PolicyChange } from "./difference.ts";
+import { decodeUtf8 } from "../kernel/utf8.ts";
+import { allChanges, changesMax, type PolicyChange } from "./difference.ts";
 import { filesOf } from "./file-source.ts";
-import { fillAll, namesIn, unescapeBraces } from "./fill.ts";
+import { unescapeBraces } from "./fill.ts";
 import type { Policy, Variables } from "./policy.ts";
-import { hidePrivateKeys, namesOfKeysIn } from "./private-keys.ts";
+import { hidePrivateKeys, holdsPrivateKey } from "./private-keys.ts";
 import { resourceId, type FileResource, type Resource } from "./resource.ts";
-import { hiddenText, maskOf, secretsOf } from "./secrets.ts";
+import { secrecyOf, type Secrecy } from "./secrecy.ts";
+import { hiddenText } from "./secrets.ts";
 import { isNotationName, notationName, shownValue } from "./variable-value.ts";
 
 /** A text is empty if the part does not exist on that side. For a file it is the digest, a space and the size. */
@@ -20,53 +21,80 @@ export interface ChangedText extends PolicyChange {
   readonly isPrivate?: boolean;
 }
 
-const unbounded = { changes: Infinity, characters: Infinity };
+/** The most changes, and the most characters of all their texts together. */
+type Bounds = Readonly<Record<"changes" | "characters", number>>;
 
-/**
- * The changes from `before` to `after`, each with its old and new text. `bounds` limits the number of changes and the
- * characters of all texts together; a change that does not fit any more gets a placeholder.
- */
-export function changedTexts(
+const unbounded: Bounds = { changes: Infinity, characters: Infinity };
+/** The bounds of an answer. */
+export const previewBounds: Bounds = { changes: changesMax, characters: 1_048_576 };
+
+/** The changes from `before` to `after`, each with its old and new text. */
+export function changedTexts(before: Policy | null, after: Policy, bounds: Bounds = unbounded): ChangedText[] {
+  const both = before === null ? [after] : [before, after];
+  const secrecy = secrecyOf(both);
+  return shownTexts(rawTexts(before, after, secrecy, bounds.changes), both, secrecy, bounds);
+}
+
+/** All changes; the `first` ones have their texts, which still have to pass `shownTexts`. */
+export function rawTexts(
   before: Policy | null,
   after: Policy,
-  bounds: Readonly<Record<"changes" | "characters", number>> = unbounded,
+  { isSecret }: Secrecy,
+  first: number = changesMax,
 ): ChangedText[] {
-  const both = before === null ? [after] : [before, after];
-  const { isSecret, mask } = secrecyOf(both);
-  const closed = privateFiles(both);
   const old = partsOf(before);
   const next = partsOf(after);
+  return allChanges(before, after).map((change, at) => {
+    if (at >= first) return { ...change, before: "", after: "" };
+    const key = `${change.of} ${change.name}`;
+    const was = old.get(key) ?? [];
+    const is = next.get(key) ?? [];
+    const known = new Map(was.flatMap(({ variables = [] }) => variables));
+    const shown = ([name, value]: Variables[number], all: ReadonlyMap<string, string>): string =>
+      isSecret(name)
+        ? `${name}: ${hiddenText}${(known.get(name) ?? value) === value ? "" : ", another value"}\n`
+        : field(name, shownValue(value, all.get(notationName(name))));
+    const textOf = (parts: readonly Part[]): string =>
+      parts
+        .map(({ text, variables = [] }) => {
+          const all = new Map(variables);
+          return text() + variables.map((one) => (isNotationName(one[0]) ? "" : shown(one, all))).join("");
+        })
+        .join("");
+    return { ...change, before: textOf(was), after: textOf(is) };
+  });
+}
+
+/** Hides what is secret in changes between these policies. A change that does not fit any more gets a placeholder. */
+export function shownTexts(
+  changes: readonly ChangedText[],
+  policies: readonly Policy[],
+  { mask }: Secrecy,
+  bounds: Bounds,
+): ChangedText[] {
+  const closed = privateFiles(policies);
   let left = bounds.characters;
-  return allChanges(before, after)
-    .slice(0, bounds.changes)
-    .map((change) => {
-      const key = `${change.of} ${change.name}`;
-      const was = old.get(key) ?? [];
-      const is = next.get(key) ?? [];
-      const known = new Map(was.flatMap(({ variables = [] }) => variables));
-      const shown = ([name, value]: Variables[number], all: ReadonlyMap<string, string>): string =>
-        isSecret(name)
-          ? `${name}: ${hiddenText}${(known.get(name) ?? value) === value ? "" : ", another value"}\n`
-          : field(name, shownValue(value, all.get(notationName(name))));
-      const textOf = (parts: readonly Part[]): string =>
-        parts
-          .map(({ text, variables = [] }) => {
-            const all = new Map(variables);
-            return text() + variables.map((one) => (isNotationName(one[0]) ? "" : shown(one, all))).join("");
-          })
-          .join("");
-      const texts = { before: textOf(was), after: textOf(is) };
-      if (change.of === "file") return { ...change, ...texts, isPrivate: closed.has(change.name) };
-      const size = texts.before.length + texts.after.length;
-      // The id of a `line` resource contains its text, which may be a key.
-      const named = { ...change, name: hidePrivateKeys(change.name) };
-      if (size > left) return { ...named, before: "", after: "(too much to show)\n" };
-      left -= size;
-      const from = mask(texts.before);
-      const to = mask(texts.after);
-      const isHidden = from === to && texts.before !== texts.after;
-      return { ...named, before: from, after: isHidden ? `${to}(what is hidden here has changed)\n` : to };
-    });
+  return changes.slice(0, bounds.changes).map((change) => {
+    const { before, after } = change;
+    if (change.of === "file") return { ...change, isPrivate: closed.has(change.name) };
+    const size = before.length + after.length;
+    // The id of a `line` resource contains its text, which may be a key.
+    const named = { ...change, name: hidePrivateKeys(change.name) };
+    if (size > left) return { ...named, before: "", after: "(too much to show)\n" };
+    left -= size;
+    const from = mask(before);
+    const to = mask(after);
+    const isHidden = from === to && before !== after;
+    return { ...named, before: from, after: isHidden ? `${to}(what is hidden here has changed)\n` : to };
+  });
+}
+
+/** The content of a file; only its size and digest if it is not given, is binary, or has a key. `side`: "DIGEST SIZE". */
+export function fileText(side: string, bytes: Uint8Array | null): string {
+  const [digest = "", size = ""] = side.split(" ");
+  const measures = `${size} bytes, SHA-256 ${digest.slice(0, 10)}`;
+  if (bytes !== null && holdsPrivateKey(bytes)) return `${measures}, with a private key\n`;
+  return (bytes === null || bytes.includes(0) ? undefined : decodeUtf8(bytes)) ?? `${measures}\n`;
 }
 
 /** The paths of source files that are templates, or whose mode does not let others read (last digit below 4). */
@@ -107,56 +135,22 @@ function renderingText({ notations }: FileResource): string {
   return "exact: quotes, the order of keys and numbers count as written, so the file may come out differently\n";
 }
 
-/** The fields that the id of a resource already shows. */
-const inId: ReadonlySet<string> = new Set(["kind", "path", "name"]);
+/** The fields that the id of a resource already shows, and those that nobody wrote. */
+const unshown: ReadonlySet<string> = new Set(["kind", "path", "name", "notations", "values"]);
 
-function resourceText(resource: Resource): string {
+export function resourceText(resource: Resource): string {
   const { source, template, content } = resource.kind === "file" ? resource : {};
   const rendered = template === undefined ? {} : { template: true, content: unescapeBraces(content ?? "") };
-  const fields = Object.entries({ ...resource, source: source?.path, notations: "", ...rendered }).map(
-    ([name, value]) => {
-      const text = Array.isArray(value) ? value.join("\n") : String(value ?? "");
-      return inId.has(name) || text === "" ? "" : field(name.replace(/[A-Z]/gu, "_$&").toLowerCase(), text);
-    },
-  );
+  const fields = Object.entries({ ...resource, source: source?.path, ...rendered }).map(([name, value]) => {
+    const text = Array.isArray(value) ? value.join("\n") : String(value ?? "");
+    return unshown.has(name) || text === "" ? "" : field(name.replace(/[A-Z]/gu, "_$&").toLowerCase(), text);
+  });
   return fields.sort().join("");
 }
 
 /** Lines of a value are indented, so that none can pass for a field. */
-function field(name: string, value: string): string {
+export function field(name: string, value: string): string {
   if (!value.includes("\n")) return `${name}: ${value}\n`;
   const lines = value.replace(/\n$/u, "").split("\n");
   return `${name}: ${value.endsWith("\n") ? "|" : "|-"}\n${lines.map((line) => `  ${line}\n`).join("")}`;
-}
-
-/**
- * Finds what a diff must hide. `isSecret` tests the name of a variable, and `mask` hides secret values and private keys
- * in a text. A policy marks a secret only where a resource uses it, so in a policy with secrets every unused variable
- * counts as secret too. So does a variable that stands in the place of a private key.
- */
-function secrecyOf(policies: readonly Policy[]): {
-  readonly isSecret: (name: string) => boolean;
-  readonly mask: (text: string) => string;
-} {
-  const names = new Set<string>();
-  const values = [] as string[];
-  for (const { lines, crates } of policies.filter(hasSecrets)) {
-    const resources = crates.flatMap((crate) => crate.resources);
-    const marked = new Set(resources.flatMap(secretsOf).flatMap(namesIn));
-    const used = new Set<string>();
-    fillAll(resources, (text) => {
-      for (const name of namesIn(text)) used.add(name);
-      return text;
-    });
-    for (const [name, value] of [...lines, ...crates].flatMap(({ variables }) => variables)) {
-      if (marked.has(name)) values.push(value);
-      if (marked.has(name) || !used.has(name)) names.add(name);
-    }
-  }
-  for (const one of policies.flatMap(({ crates }) => crates).flatMap(({ resources }) => resources)) {
-    const text = one.kind === "file" ? unescapeBraces(one.content) : one.kind === "line" ? one.line : "";
-    for (const name of namesOfKeysIn(text)) names.add(name);
-  }
-  const hideValues = maskOf(values);
-  return { isSecret: (name) => names.has(name), mask: (text) => hideValues(hidePrivateKeys(text)) };
 }

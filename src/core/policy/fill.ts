@@ -34,6 +34,16 @@ export function namesIn(text: string): string[] {
   return [...names];
 }
 
+/** The names in all texts of plain data, such as resources. */
+export function namesUsedBy(value: unknown): ReadonlySet<string> {
+  const used = new Set<string>();
+  fillAll(value, (text) => {
+    for (const name of namesIn(text)) used.add(name);
+    return text;
+  });
+  return used;
+}
+
 /** Plain data, such as a resource, with every text filled. */
 export function fillAll<T>(value: T, fill: (text: string) => string): T {
   if (typeof value === "string") return fill(value) as T;

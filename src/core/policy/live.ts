@@ -122,6 +122,11 @@ export class LivePolicy {
     return this.#table.find(hostname);
   }
 
+  /** The first lines that match a hostname in vain, because an earlier one does; if none does, the closest ones. */
+  otherLinesFor(hostname: Hostname, count: number): readonly PolicyLine[] {
+    return this.#table.others(hostname, count);
+  }
+
   /** The level that a line needs for the size of its catalog alone: older agents have lower limits. */
   #levelBySize(line: PolicyLine): number {
     const { policy } = this;

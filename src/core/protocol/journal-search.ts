@@ -32,6 +32,7 @@ export const verbGroups: ReadonlyMap<string, readonly string[]> = new Map([
   ["config-publish", publishes],
   ["rollback", rollbacks],
   ["config-rollback", rollbacks],
+  ["policy", [...publishes, "config-rollback", "authors-init"]],
   ["push", pushes],
   ["force-push", pushes],
 ]);
@@ -43,8 +44,8 @@ export function verbsOf(word: string): readonly string[] {
 /** Whether a search for this word finds the entry. With authors, publishes and rollbacks are both `config-release`. */
 export function isFoundBy(word: string, { verb, input }: JournalEntry): boolean {
   const verbs = verbsOf(word);
-  if (verb !== "config-release" || word === verb) return verbs.includes(verb);
-  return verbs === (input.some(([name]) => name === "rollback") ? rollbacks : publishes);
+  const otherKind = input.some(([name]) => name === "rollback") ? publishes : rollbacks;
+  return verbs.includes(verb) && !(verb === "config-release" && verbs === otherKind);
 }
 
 /** The detail of the event `envoy-renamed`. It is on disk, and `renameIn` reads it. */

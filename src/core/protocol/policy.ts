@@ -10,6 +10,7 @@ import type { DryRunReport } from "../fleet-model/dry-run.ts";
 import type { BoltId, EnvoyId, RowId } from "../kernel/id.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import type { PolicyDifference } from "../policy/difference.ts";
+import type { Explanation } from "../policy/explanation.ts";
 import type { Leaving } from "../policy/leaving.ts";
 import type { MachinesAhead, ServedPolicy } from "./status.ts";
 import type { Signing } from "../policy/signing.ts";
@@ -152,6 +153,15 @@ export interface DryRunTarget {
   readonly bolt: BoltId;
 }
 
+/** A machine that a question about the policy names. Only its hostname counts; the rest is repeated in the answer. */
+export interface NamedMachine {
+  readonly hostname: Hostname;
+  /** Null unless a bolt has it on record. */
+  readonly envoy: EnvoyId | null;
+  /** `expected`: its agent has not checked in at its bolt. `unknown`: a bolt that may have it did not answer. */
+  readonly state: "enrolled" | "expected" | "removed" | "not enrolled" | "unknown";
+}
+
 /** A part of the catalog of a dry run, on its way to the bolt of the machine. */
 export interface DryRunPage extends Omit<DryRunTarget, "bolt"> {
   readonly job: number;
@@ -199,8 +209,10 @@ export type PolicyRequest =
   | { readonly type: "config-pull"; readonly report: PullReport; readonly wantsLive: boolean }
   | { readonly type: "authors" }
   | { readonly type: "authors-reset"; readonly pin: Pin; readonly dryRun: boolean }
-  /** What a version changed; `version` as for a rollback. */
-  | { readonly type: "config-diff"; readonly version: string }
+  /** What a version changed, or changed for one machine; `version` as for a rollback. */
+  | { readonly type: "config-diff"; readonly version: string; readonly machine?: NamedMachine | undefined }
+  /** What the served policy gives a machine, and why. */
+  | { readonly type: "config-explain"; readonly machine: NamedMachine }
   /** The policies that all bolts serve. */
   | { readonly type: "config-status" };
 
@@ -249,7 +261,19 @@ export type PolicyAnswer =
       readonly type: "policy-changes";
       readonly version: VersionReport;
       readonly before: number | null;
+      /** One for each of `changes`. For a file they have its content, or else its size. */
+      readonly texts: readonly ChangedText[];
+      /** With the patterns of its line in the two versions; null where no line matches. */
+      readonly machine?: NamedMachine & Readonly<Record<"lineBefore" | "lineAfter", string | null>>;
     } & PolicyDifference)
+  /** `version` is null while nothing is served. `unseen` is a later version that has not reached this bolt yet. */
+  | ({
+      readonly type: "policy-explained";
+      readonly machine: NamedMachine;
+      readonly version: number | null;
+      readonly unseen: number | null;
+      readonly isMatched: boolean;
+    } & Explanation)
   | {
       readonly type: "policy-status";
       /** The live policy as known here; null before the first one. */

@@ -1,25 +1,28 @@
-/** The page `/audit?actor=&verb=&since=`: the audit log, which shows who gave which order. */
+/** The page `/audit?actor=&verb=&envoy=&about=&since=`: the audit log, which shows who gave which order. */
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { countText, shortId } from "../../adapters/wording/amount-text.ts";
+import { eventWords, orderWords } from "../admin-api/questions/journal-words.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { ask } from "./ask.ts";
+import { serverNowMs } from "./clock.ts";
 import { optionText } from "./command.ts";
 import { linkOf } from "./counters.tsx";
-import { boltName } from "./orders/moves.tsx";
-import { Head, momentText, State, Waiting } from "./parts.tsx";
+import { resultOf, What, type Entry } from "./journal-entry.tsx";
+import { MachineField } from "./machine-field.tsx";
+import { Head, State, Waiting } from "./parts.tsx";
 import { printable } from "./printable.ts";
+import { status } from "./shell.tsx";
 import { Table, type Column } from "./table.tsx";
 import { follow, show, view } from "./view.ts";
 import { useLive } from "./live.ts";
+import { When } from "./when.tsx";
 
-type Entry = VerbAnswer<"audit-log">["entries"][number];
-
-const filters = [
-  ["actor", "Who", "any name"],
-  ["verb", "Order", "such as drain"],
-  ["since", "Since", "such as 1h or 7d"],
-] as const;
+const filters = ["actor", "verb", "envoy", "about", "since"] as const;
+const verbChoices = {
+  Orders: orderWords.map((word) => [word, word] as const),
+  Events: eventWords.map((word) => [word, word] as const),
+};
 const unitsMs: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 
 const chosen = (name: string): string | null => view.value.get(name)?.trim() || null;
@@ -27,10 +30,12 @@ const chosen = (name: string): string | null => view.value.get(name)?.trim() || 
 export function Audit(): JSX.Element {
   const since = chosen("since");
   const sinceMs = useMemo(() => momentOf(since), [since]);
-  const query = { actor: chosen("actor"), verb: chosen("verb"), cursor: chosen("cursor"), sinceMs };
+  const subjects = { envoy: chosen("envoy"), about: chosen("about") };
+  const query = { actor: chosen("actor"), verb: chosen("verb"), ...subjects, cursor: chosen("cursor"), sinceMs };
   const log = useLive(() => ask("audit-log", query), JSON.stringify(query));
   const current = log.value.value;
-  const options = filters.map(([name]) => optionText(name, printable(chosen(name))));
+  const options = filters.map((name) => optionText(name, printable(chosen(name))));
+  const bolts = status.value.value?.bolts ?? [];
   const page = (cursor: string | null, text: string): JSX.Element => (
     <a class="button" href={linkOf("/audit", view.value, "cursor", cursor)} onClick={follow}>
       {text}
@@ -44,20 +49,19 @@ export function Audit(): JSX.Element {
         cli={`vigocli audit log${options.join("")}`}
         about={log}
       />
-      <div class="filters" role="search">
-        {filters.map(([name, label, example]) => (
-          <label key={name}>
-            {label}
-            <input
-              value={view.value.get(name) ?? ""}
-              placeholder={example}
-              maxLength={128}
-              onInput={({ currentTarget }) => choose(name, currentTarget.value)}
-            />
-          </label>
-        ))}
+      <div class="filters fields" role="search">
+        <Typed name="actor" label="Who" example="any name" />
+        <Choice name="verb" label="Order or event" groups={verbChoices} />
+        <MachineField />
+        <Choice name="about" label="Bolt" groups={{ Bolts: bolts.map(({ id, name }) => [id, name]) }} />
+        <Typed name="since" label="Since" example="such as 1h or 7d" />
         {since !== null && sinceMs === null && <State shape="warn">Not filtered by time: write 30m, 1h or 7d.</State>}
       </div>
+      {current?.notes?.map((note) => (
+        <p key={note} class="muted">
+          {note}
+        </p>
+      ))}
       {current === null ? (
         <Waiting columns={4} about={log} />
       ) : (
@@ -71,9 +75,52 @@ export function Audit(): JSX.Element {
   );
 }
 
+function Typed({ name, label, example }: { name: string; label: string; example: string }): JSX.Element {
+  return (
+    <label>
+      {label}
+      <input
+        value={view.value.get(name) ?? ""}
+        placeholder={example}
+        maxLength={128}
+        onInput={({ currentTarget }) => choose(name, currentTarget.value)}
+      />
+    </label>
+  );
+}
+
+/** A value of the URL that is in no group is offered too, so that the field never says "any" over a filtered list. */
+function Choice(props: {
+  name: string;
+  label: string;
+  groups: Readonly<Record<string, readonly (readonly [value: string, text: string])[]>>;
+}): JSX.Element {
+  const { name, label, groups } = props;
+  const value = printable(chosen(name) ?? "");
+  const isListed = value === "" || Object.values(groups).some((group) => group.some(([one]) => one === value));
+  return (
+    <label>
+      {label}
+      <select value={value} onChange={({ currentTarget }) => choose(name, currentTarget.value)}>
+        <option value="">any</option>
+        {!isListed && <option value={value}>{value.slice(0, 30)}</option>}
+        {Object.entries(groups).map(([title, group]) => (
+          <optgroup key={title} label={title}>
+            {group.map(([one, text]) => (
+              <option key={one} value={one}>
+                {text}
+              </option>
+            ))}
+          </optgroup>
+        ))}
+      </select>
+    </label>
+  );
+}
+
 function momentOf(since: string | null): number | null {
   const [, count, unit = ""] = /^(\d{1,6})([smhd])$/u.exec(since ?? "") ?? [];
-  return count === undefined ? null : Math.max(0, Date.now() - Number(count) * (unitsMs[unit] ?? 0));
+  return count === undefined ? null : Math.max(0, serverNowMs() - Number(count) * (unitsMs[unit] ?? 0));
 }
 
 function choose(name: string, text: string): void {
@@ -94,10 +141,10 @@ function Basis({ of: { bolts, withoutJournal } }: { of: VerbAnswer<"audit-log"> 
 
 const columns: readonly Column<Entry>[] = [
   [
-    "Time (UTC)",
+    "Time",
     ({ wallMs, actor }) => (
       <>
-        <time>{momentText(wallMs, "seconds")}</time>
+        <When ms={wallMs} to="seconds" />
         <small class="narrow">{actor?.name}</small>
       </>
     ),
@@ -116,27 +163,15 @@ const columns: readonly Column<Entry>[] = [
   ],
   ["From", ({ actor }) => actor?.address ?? "–", "mid name"],
   ["On", ({ boltName: on, viaName }) => (viaName === null ? on : `${on} via ${viaName}`), "mid name"],
-  ["Order or event", (entry) => <What of={entry} />],
+  [
+    "Order or event",
+    (entry) => (
+      <>
+        <What of={entry} />
+        <small class="narrow">{resultOf(entry)}</small>
+      </>
+    ),
+  ],
   ["Result", resultOf, "mid word"],
   ["Row", ({ row }) => row !== null && <code title={row}>{shortId(row)}</code>, "mid word"],
 ];
-
-function resultOf({ result }: Entry): JSX.Element | null {
-  if (result === null) return null;
-  return <State shape={result === "done" ? "good" : result === "partial" ? "warn" : "fail"}>{result}</State>;
-}
-
-function What({ of }: { of: Entry }): JSX.Element {
-  const input = Object.entries(of.input).map(([name, text]) => `${printable(name)}: ${withShortKeys(text)}`);
-  return (
-    <>
-      <b>{of.verb}</b> {of.aboutName} {input.join(", ")} <span class="muted">{withShortKeys(of.detail)}</span>
-      <small class="narrow">{resultOf(of)}</small>
-    </>
-  );
-}
-
-/** Replaces each key or digest in a text by the name of its bolt, or else by its first digits. */
-function withShortKeys(text: string): string {
-  return text.replace(/[\da-f]{64}/gu, (key) => (boltName(key) === key ? shortId(key) : boltName(key)));
-}

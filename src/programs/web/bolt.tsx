@@ -6,6 +6,7 @@ import { commandFor } from "./command.ts";
 import { Age, Blank, Facts, Head, Loading, State } from "./parts.tsx";
 import { Roster } from "./roster.tsx";
 import { status } from "./shell.tsx";
+import { BoltOrders, DrainedBy } from "./subject-orders.tsx";
 import { Drain } from "./drain.tsx";
 import { BoltActions } from "./orders/bolt-orders.tsx";
 
@@ -20,6 +21,11 @@ export function Bolt({ id, isDrain }: { id: string; isDrain: boolean }): JSX.Ele
   if (bolt.id !== id) location.replace(`/spanner/bolts/${bolt.id}${location.search}`);
   const { words, shape } = boltState(bolt);
   const isSelf = bolt.marks.includes("this bolt");
+  const isFenced = bolt.marks.includes("fenced");
+  const drainer = [
+    isFenced ? "Declared dead by" : "Drained by",
+    <DrainedBy id={bolt.id} isFenced={isFenced} />,
+  ] as const;
   return (
     <>
       <Head
@@ -48,6 +54,7 @@ export function Bolt({ id, isDrain }: { id: string; isDrain: boolean }): JSX.Ele
       />
       <Facts
         of={[
+          ...(isFenced || bolt.marks.includes("draining") ? [drainer] : []),
           ["Hostname patterns", bolt.patterns.length === 0 ? "none" : bolt.patterns.join(", ")],
           ["Public key", <code title={bolt.id}>{bolt.id.slice(0, 10)}</code>],
           ["Connection", isSelf ? "–" : `${bolt.heardBy}, link ${bolt.linkUp === true ? "up" : "down"}`],
@@ -56,6 +63,7 @@ export function Bolt({ id, isDrain }: { id: string; isDrain: boolean }): JSX.Ele
           ["Version", bolt.version ?? "–"],
         ]}
       />
+      <BoltOrders id={bolt.id} name={bolt.name} />
       <Roster bolt={bolt.id} label={`Envoys of ${bolt.name}`} />
     </>
   );

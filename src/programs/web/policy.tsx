@@ -1,33 +1,42 @@
-/** The page `/policy?version=47`: the version that each bolt serves, the history, and what a version changed. */
+/**
+ * The page `/policy?version=47&envoy=web3`: the version that each bolt serves, the history, what a version changed, and
+ * what one machine gets.
+ */
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { countText } from "../../adapters/wording/amount-text.ts";
+import { publisherText, unknownPublisherText } from "../../adapters/wording/explanation-text.ts";
+import { appliedText } from "../../adapters/wording/applied-text.ts";
 import type { Shape } from "../../adapters/status/bolt-state.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { ask } from "./ask.ts";
 import { boltPath } from "./attention.ts";
 import { commandFor, optionText } from "./command.ts";
-import { live, type Live } from "./live.ts";
-import { Blank, Cli, Facts, Head, Headings, Part, State, Trouble, Waiting, momentText } from "./parts.tsx";
+import { linkOf } from "./counters.tsx";
+import { EnvoyPolicy } from "./envoy-policy.tsx";
+import { live, useLive, type Live } from "./live.ts";
+import { chosenMachine, MachineField } from "./machine-field.tsx";
+import { Blank, Cli, Facts, Head, Headings, Part, State, Trouble, Waiting } from "./parts.tsx";
 import { printable } from "./printable.ts";
 import { Action } from "./orders/action.tsx";
 import type { Order } from "./orders/use-order.ts";
+import { ChangeTable, VersionChanges } from "./version-changes.tsx";
+import { view } from "./view.ts";
+import { When } from "./when.tsx";
 
 /** Asks all bolts, so not often. */
 const statusEveryMs = 10_000;
-/** What a version changed does not change. */
-const changesEveryMs = 60_000;
 
 type Serving = VerbAnswer<"config-status">;
 type Version = VerbAnswer<"config-history">["versions"][number];
-type Changes = VerbAnswer<"config-diff">;
 
 export function Policy(): JSX.Element {
   const serving = useMemo(() => live(() => ask("config-status", {}), statusEveryMs), []);
   const history = useMemo(() => live(() => ask("config-history", {})), []);
   const current = serving.value.value;
   const versions = history.value.value?.versions ?? null;
-  const chosen = printable(new URLSearchParams(location.search).get("version")) ?? chosenIn(versions ?? []);
+  const chosen = printable(view.value.get("version")) ?? chosenIn(versions ?? []);
+  const envoy = chosenMachine();
   const shown = versions?.find((one) => nameOf(one, versions) === chosen);
   return (
     <>
@@ -43,7 +52,12 @@ export function Policy(): JSX.Element {
       ) : (
         <div class="columns">
           <div>
-            {chosen !== null && <Chosen version={chosen} />}
+            <div class="filters fields" role="search">
+              <MachineField />
+              <span class="muted">What it gets, and what a version changed for it.</span>
+            </div>
+            {envoy !== null && <EnvoyPolicy hostname={envoy} />}
+            {chosen !== null && <VersionChanges version={chosen} envoy={envoy} />}
             <History history={history} chosen={chosen} />
           </div>
           <ByBolt serving={serving} />
@@ -74,7 +88,22 @@ function Basis({ serving: { live: current, bolts } }: { serving: Serving }): JSX
     <>
       Version {current.version} is current on {count} of {countText(bolts.length, "bolt")}.{" "}
       {behind.length > 0 && <b>Not on {namesOf(behind)}. </b>}
-      {silent.length > 0 && <b>{namesOf(silent)} did not respond.</b>}
+      {silent.length > 0 && <b>{namesOf(silent)} did not respond. </b>}
+      <Applied />
+    </>
+  );
+}
+
+/** On how many machines the current version is applied, with links to those that lack it. */
+function Applied(): JSX.Element | null {
+  const counts = useLive(() => ask("envoy-counts", {}), "").value.value;
+  if (counts?.policyState === undefined) return null;
+  const { policyState, complete } = counts;
+  return (
+    <>
+      It is {appliedText(policyState)}. {!complete && <b>The machines of some bolts are missing or out of date. </b>}
+      {policyState.pending > 0 && <a href="/envoys?policyState=pending">Which machines lag?</a>}{" "}
+      {policyState["no-policy"] > 0 && <a href="/envoys?policyState=no-policy">Which have no policy?</a>}
     </>
   );
 }
@@ -126,25 +155,6 @@ function ByBolt({ serving }: { serving: Live<Serving> }): JSX.Element {
   );
 }
 
-function Chosen({ version }: { version: string }): JSX.Element {
-  const changes = useMemo(() => live(() => ask("config-diff", { version }), changesEveryMs), [version]);
-  const current = changes.value.value;
-  const note =
-    current !== null &&
-    (current.before === null ? "the first: everything is new" : `changes since version ${current.before}`);
-  return (
-    <Part title={`Version ${current?.version.version ?? version}`} note={note}>
-      <Trouble about={changes} />
-      {current !== null ? (
-        <ChangeTable of={current} />
-      ) : (
-        <Waiting columns={["Change", "Crate, line or file"]} about={changes} />
-      )}
-      <Cli>{commandFor("vigocli config diff", version)}</Cli>
-    </Part>
-  );
-}
-
 const pushChoices = [
   ["now", "now"],
   ["later", "at their next check-in"],
@@ -188,7 +198,7 @@ function RollbackPreview({ of }: { of: VerbAnswer<"config-rollback"> }): JSX.Ele
         <b>It will be published to all machines as version {of.version}.</b>
       </p>
       {of.unseen !== null && <State shape="warn">Version {of.unseen} has not arrived here, and is not compared.</State>}
-      <ChangeTable of={of} />
+      <ChangeTable changes={of.changes} more={of.more} />
       {of.preview?.texts
         .filter(({ what, before, after }) => what !== "removed" && before !== after)
         .map(({ name, before, after }) => (
@@ -211,50 +221,6 @@ function RollbackPreview({ of }: { of: VerbAnswer<"config-rollback"> }): JSX.Ele
   );
 }
 
-/**
- * The differences between two versions. Changed resources are listed below their configcrate. A "line" is one of the
- * policy's rules that say which machines get which configcrates.
- */
-function ChangeTable({ of: { changes, more } }: { of: Pick<Changes, "changes" | "more"> }): JSX.Element {
-  if (changes.length === 0) return <p>No line, crate or resource differs.</p>;
-  const groups = changes.filter((change) => change.of !== "resource");
-  const partsOf = (crate: string): Changes["changes"] =>
-    changes.filter((change) => change.of === "resource" && change.name.startsWith(`${crate}: `));
-  return (
-    <>
-      <table class="outcomes">
-        <Headings of={{ Change: "", "Crate or line": "" }} />
-        <tbody>
-          {groups.map(({ what, of, name }) => (
-            <tr key={`${of} ${name}`}>
-              <td>{what}</td>
-              <td class="text">
-                {of === "line" && name === "order" ? (
-                  "the order of the lines"
-                ) : (
-                  <>
-                    {of} <b>{name}</b>
-                  </>
-                )}
-                {of === "crate" && (
-                  <ul>
-                    {partsOf(name).map((part) => (
-                      <li key={part.name} class="muted">
-                        {part.what} {part.name.slice(name.length + 2)}
-                      </li>
-                    ))}
-                  </ul>
-                )}
-              </td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
-      {more > 0 && <p class="muted">{countText(more, "change")} more.</p>}
-    </>
-  );
-}
-
 function History(props: { history: Live<VerbAnswer<"config-history">>; chosen: string | null }): JSX.Element {
   const { history, chosen } = props;
   const current = history.value.value;
@@ -262,10 +228,10 @@ function History(props: { history: Live<VerbAnswer<"config-history">>; chosen: s
     <Part title="History" note={current !== null && current.older > 0 && `${current.older} older versions not listed`}>
       <Trouble about={history} />
       {current === null ? (
-        <Waiting columns={["Version", "Published (UTC)", "By", "Message"]} about={history} />
+        <Waiting columns={["Version", "Published", "By", "Message"]} about={history} />
       ) : (
         <table>
-          <Headings of={{ Version: "", "Published (UTC)": "mid", By: "mid", Message: "" }} />
+          <Headings of={{ Version: "", Published: "mid", By: "mid", Message: "" }} />
           <tbody>
             {current.versions.toReversed().map((version) => (
               <HistoryRow key={version.row ?? version.version} of={version} all={current.versions} chosen={chosen} />
@@ -273,26 +239,31 @@ function History(props: { history: Live<VerbAnswer<"config-history">>; chosen: s
           </tbody>
         </table>
       )}
+      {current?.versions.some(({ by }) => by === null) === true && <p class="muted">{unknownPublisherText}</p>}
     </Part>
   );
 }
 
 function HistoryRow(props: { of: Version; all: readonly Version[]; chosen: string | null }): JSX.Element {
-  const { version, wallMs, authorName, comment, isLive, refusedFor } = props.of;
+  const { version, wallMs, comment, isLive, refusedFor } = props.of;
   const name = nameOf(props.of, props.all);
   const isChosen = name === props.chosen;
   return (
     <tr class={isChosen ? "at" : ""}>
       <th scope="row">
-        <a href={`?version=${name}`} aria-current={isChosen || undefined}>
+        <a href={linkOf("/policy", view.value, "version", name)} aria-current={isChosen || undefined}>
           {version}
         </a>{" "}
         {isLive && <span class="tag">current</span>}
       </th>
-      <td class="mid">{momentText(wallMs)}</td>
-      <td class="mid">{authorName ?? "this server"}</td>
+      <td class="mid">
+        <When ms={wallMs} />
+      </td>
+      <td class="mid">{publisherText(props.of)}</td>
       <td class="text">
-        <small class="narrow muted">{momentText(wallMs)}</small>
+        <small class="narrow muted">
+          <When ms={wallMs} />, by {publisherText(props.of)}
+        </small>
         {comment}
         {refusedFor !== null && (
           <p>

@@ -1,14 +1,22 @@
 /**
- * `config diff`: loads the bytes of a version and those of the version served before it, and compares them by name.
+ * `config diff`: compares a version with the one served before it, as a whole or for one machine. The answer has each
+ * change by name, and its old and new text without secrets.
  *
- *   asked --> its bytes --there is one before it--> the bytes of that --> answered
- *                \-- none was served before: everything in it is new ---------^
+ *   asked --> its bytes --> those of the version before it, if any --> the changed files, one by one --> answered
  */
 import { Malformed } from "../../kernel/bytes.ts";
+import { done, refused, type Outcome } from "../../kernel/refusal.ts";
+import { fileText, previewBounds, rawTexts, shownTexts, type ChangedText } from "../../policy/changed-texts.ts";
 import { decodePolicy } from "../../policy/codec.ts";
-import { policyDifference } from "../../policy/difference.ts";
+import { changesMax } from "../../policy/difference.ts";
+import { filesOf } from "../../policy/file-source.ts";
+import { machineChanges } from "../../policy/machine-changes.ts";
 import { policyLimits, type Policy } from "../../policy/policy.ts";
-import type { LoadPage } from "../../protocol/durable.ts";
+import { resourceLimits } from "../../policy/resource-limits.ts";
+import type { FileSource } from "../../policy/resource.ts";
+import { secrecyOf } from "../../policy/secrecy.ts";
+import type { FileOutcome } from "../../protocol/files.ts";
+import type { PolicyRequest } from "../../protocol/policy.ts";
 import type { CallId } from "../context.ts";
 import { acceptedOf, historyOf, type PolicyVersion } from "./history.ts";
 import { refuse } from "./publish.ts";
@@ -16,10 +24,17 @@ import * as refusals from "./refusals.ts";
 import type { Comparison, PolicyContext, PolicyRoom } from "./state.ts";
 import { findVersion, versionReports } from "./versions.ts";
 
-/** Answers with the changes of a version. `text` is its number, or the beginning of the id of its row. */
-export function compare(room: PolicyRoom, call: CallId, text: string, ctx: PolicyContext): void {
+/** The most bytes of source files that one answer shows. */
+const filesBytesMax = 1_048_576;
+
+export function compare(
+  room: PolicyRoom,
+  call: CallId,
+  request: Extract<PolicyRequest, { type: "config-diff" }>,
+  ctx: PolicyContext,
+): void {
   const history = historyOf(ctx.world, room.standaloneHistory);
-  const found = findVersion(history, text);
+  const found = findVersion(history, request.version);
   if (!found.ok) return refuse(call, found.refusal, ctx);
   const version = found.value;
   const earlier = new Set(history.slice(0, history.indexOf(version)));
@@ -30,28 +45,98 @@ export function compare(room: PolicyRoom, call: CallId, text: string, ctx: Polic
   // A spanner keeps all its rows, but a standalone server drops old versions: its first one may have had a predecessor.
   const isCut = version.row === null && earlier.size === 0 && version.version > 1;
   if (isCut) return refuse(call, refusals.versionGone(version.version - 1), ctx);
-  load({ call, version, before, bytes: null }, version, ctx);
-}
-
-export function onComparedLoaded(room: PolicyRoom, page: LoadPage, comparison: Comparison, ctx: PolicyContext): void {
-  const { call, version, before } = comparison;
-  const loaded = page.type === "policy" ? page.bytes : null;
-  const isFirst = comparison.bytes === null;
-  if (loaded === null)
-    return refuse(call, refusals.versionGone((isFirst ? version : (before ?? version)).version), ctx);
-  if (isFirst && before !== null) return load({ ...comparison, bytes: loaded }, before, ctx);
-  const after = decodePolicy(comparison.bytes ?? loaded);
-  const old: Policy | Malformed | null = isFirst ? null : decodePolicy(loaded);
-  if (after instanceof Malformed) return refuse(call, refusals.versionUnreadable(version.version, after.message), ctx);
-  if (old instanceof Malformed) {
-    return refuse(call, refusals.versionUnreadable(before?.version ?? 0, old.message), ctx);
-  }
-  const [report] = versionReports(room, ctx.world, [version]);
-  if (report === undefined) return;
-  const against = before?.version ?? null;
-  ctx.respond(call, { type: "policy-changes", version: report, before: against, ...policyDifference(old, after) });
+  load({ call, version, before, machine: request.machine, policies: [], unread: null, read: [] }, version, ctx);
 }
 
 function load(comparison: Comparison, { tree: digest }: PolicyVersion, ctx: PolicyContext): void {
-  ctx.load({ type: "policy", digest, from: 0, limit: policyLimits.bytes }, { type: "compare", ...comparison });
+  ctx.load({ type: "policy", digest, from: 0, limit: policyLimits.bytes }, { type: "compare", comparison });
+}
+
+export function onComparedLoaded(
+  room: PolicyRoom,
+  bytes: Uint8Array | null,
+  waiting: Comparison,
+  ctx: PolicyContext,
+): void {
+  const { call, version, before, policies } = waiting;
+  const isFirst = policies.length === 0;
+  if (bytes === null) return refuse(call, refusals.versionGone((isFirst ? version : (before ?? version)).version), ctx);
+  const comparison = { ...waiting, policies: [...policies, bytes] };
+  if (isFirst && before !== null) load(comparison, before, ctx);
+  else answerOrRead(room, comparison, ctx);
+}
+
+/** Takes the first of the unread files. One that cannot be read is shown by its size. */
+export function onComparedFile(room: PolicyRoom, outcome: FileOutcome, waiting: Comparison, ctx: PolicyContext): void {
+  const [file, ...unread] = waiting.unread ?? [];
+  const bytes = outcome.type === "done" ? outcome.bytes : undefined;
+  const read = file === undefined || bytes === undefined ? [] : [{ digest: file.digest, bytes }];
+  const comparison = { ...waiting, unread, read: [...waiting.read, ...read] };
+  if (!readsNext(comparison, ctx)) answerOrRead(room, comparison, ctx);
+}
+
+function readsNext(comparison: Comparison, ctx: PolicyContext): boolean {
+  const file = comparison.unread?.[0];
+  if (file !== undefined) ctx.file({ type: "read-source", file }, { type: "file", step: "diffed", comparison });
+  return file !== undefined;
+}
+
+/** Runs again after files were read: a continuation holds only bytes, which recordings encrypt, and no secret text. */
+function answerOrRead(room: PolicyRoom, comparison: Comparison, ctx: PolicyContext): void {
+  const { call, version, before, machine } = comparison;
+  const read = decoded(comparison);
+  if (!read.ok) return refuse(call, read.refusal, ctx);
+  const [after, old = null] = read.value;
+  const [report] = versionReports(room, ctx.world, [version]);
+  if (after === undefined || report === undefined) return;
+  // What was an open value then may be a secret today.
+  const live = ctx.world.policy;
+  const secrecy = secrecyOf(live === null ? read.value : [...read.value, live.policy]);
+  const own = machine && machineChanges(old, after, machine.hostname, secrecy);
+  const all = own?.texts ?? rawTexts(old, after, secrecy);
+  const texts = shownTexts(all, read.value, secrecy, previewBounds);
+  if (comparison.unread === null && readsNext({ ...comparison, unread: filesToShow(texts, read.value) }, ctx)) return;
+  const bytesOf = new Map(comparison.read.map(({ digest, bytes }) => [digest, bytes]));
+  const contentOf = (side: string): string => side && secrecy.mask(fileText(side, bytesOf.get(digestIn(side)) ?? null));
+  ctx.respond(call, {
+    type: "policy-changes",
+    version: report,
+    before: before?.version ?? null,
+    changes: texts.map(({ what, of, name }) => ({ what, of, name })),
+    more: Math.max(0, all.length - changesMax),
+    texts: texts.map((one) =>
+      one.of === "file" ? { ...one, before: contentOf(one.before), after: contentOf(one.after) } : one,
+    ),
+    ...(machine && own && { machine: { ...machine, lineBefore: own.lineBefore, lineAfter: own.lineAfter } }),
+  });
+}
+
+/** The version, and the one before it if there is one. */
+function decoded({ version, before, policies }: Comparison): Outcome<readonly Policy[]> {
+  const read: Policy[] = [];
+  for (const bytes of policies) {
+    const policy = decodePolicy(bytes);
+    const of = read.length === 0 ? version : (before ?? version);
+    if (policy instanceof Malformed) return refused(refusals.versionUnreadable(of.version, policy.message));
+    read.push(policy);
+  }
+  return done(read);
+}
+
+function digestIn(side: string): string {
+  return side.split(" ")[0] ?? "";
+}
+
+/** The files whose lines may be shown. Both sides of a change are read, or neither. */
+function filesToShow(texts: readonly ChangedText[], policies: readonly Policy[]): FileSource[] {
+  const byDigest = new Map(policies.flatMap(filesOf).map((file) => [file.digest, file]));
+  let left = filesBytesMax;
+  return texts.flatMap(({ of, what, before, after, isPrivate }) => {
+    if (of !== "file" || what === "removed" || isPrivate === true) return [];
+    const files = [before, after].flatMap((side) => byDigest.get(digestIn(side)) ?? []);
+    const size = files.reduce((sum, file) => sum + file.size, 0);
+    if (size > left || files.some((file) => file.size > resourceLimits.contentBytes)) return [];
+    left -= size;
+    return files;
+  });
 }

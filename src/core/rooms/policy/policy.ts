@@ -24,7 +24,8 @@ import type { CallId, Fact, World } from "../context.ts";
 import type { Room, Handlers, OutcomeHandlers } from "../room.ts";
 import { failedWrite } from "../storage.ts";
 import { takeCensusPage } from "./census.ts";
-import { compare, onComparedLoaded } from "./compare.ts";
+import { compare, onComparedFile, onComparedLoaded } from "./compare.ts";
+import { explanationAnswer } from "./explain.ts";
 import { givePublished, onVersionLoaded } from "./dry-run-catalog.ts";
 import * as jobs from "./dry-run-jobs.ts";
 import { publishFirst, noteReplaced, onCopiedPolicy, onPage, fetchMissing, saveServedPolicy } from "./fetch.ts";
@@ -143,7 +144,8 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
         "authors-reset": (request, call) => resetAuthors(room, call, request, ctx),
         "config-rollback": (request, call) => rollBack(room, call, request, ctx),
         "config-history": (_, call) => ctx.respond(call, historyAnswer(room, ctx.world)),
-        "config-diff": ({ version }, call) => compare(room, call, version, ctx),
+        "config-diff": (request, call) => compare(room, call, request, ctx),
+        "config-explain": ({ machine }, call) => ctx.respond(call, explanationAnswer(room, machine, ctx.world)),
       },
       strangerRefusal: refusals.notKept,
       member: {
@@ -187,7 +189,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
         rollback: (request, page) => onRollbackLoaded(room, page, request, ctx),
         withdrawn: ({ call }, page) => onChecking(room, call, page, ctx),
         export: (asked, page) => onExportLoaded(policyPage(page).bytes, asked, ctx),
-        compare: (comparison, page) => onComparedLoaded(room, policyPage(page), comparison, ctx),
+        compare: ({ comparison }, page) => onComparedLoaded(room, policyPage(page).bytes, comparison, ctx),
         "dry-run-version": (asked, page) => onVersionLoaded(room, policyPage(page).bytes, asked, ctx),
       },
       stored: {
@@ -304,6 +306,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
   #onFileDone(outcome: FileOutcome, continuation: FileContinuation, ctx: PolicyContext): void {
     const { files } = this.#room;
     if (continuation.step === "compared") return onChecking(this.#room, continuation.call, outcome, ctx);
+    if (continuation.step === "diffed") return onComparedFile(this.#room, outcome, continuation.comparison, ctx);
     if (continuation.step === "imported") onImported(this.#room, continuation.call, outcome, ctx);
     if (continuation.step === "written") onPartWritten(files, outcome, ctx);
     if (continuation.step === "read") onPartRead(files, outcome, continuation, ctx);

@@ -3,8 +3,7 @@
  * operator confirmed, or that would undo other versions (PO-25 to PO-27, PO-30).
  */
 import type { Refusal } from "../../kernel/refusal.ts";
-import { changedTexts } from "../../policy/changed-texts.ts";
-import { changesMax } from "../../policy/difference.ts";
+import { changedTexts, previewBounds } from "../../policy/changed-texts.ts";
 import { filesOf } from "../../policy/file-source.ts";
 import type { Policy } from "../../policy/policy.ts";
 import { planChanged, stacksBehind, type Elsewhere, type Preview } from "../../protocol/policy.ts";
@@ -14,8 +13,6 @@ import { publishedElsewhere } from "./stacks-base.ts";
 import type { PolicyRoom, PublishRequest } from "./state.ts";
 import { countingVersions } from "./versions.ts";
 import { returningOf } from "./withdrawn-check.ts";
-
-const bounds = { changes: changesMax, characters: 1_048_576 };
 
 export function previewOf(
   room: PolicyRoom,
@@ -28,7 +25,7 @@ export function previewOf(
   return {
     after: world.policy?.digest ?? "",
     // An author's vigocli compares the texts itself.
-    texts: request.sent === undefined ? changedTexts(world.policy?.policy ?? null, policy, bounds) : [],
+    texts: request.sent === undefined ? changedTexts(world.policy?.policy ?? null, policy, previewBounds) : [],
     elsewhere: isLive ? null : undoneBy(room, request, world),
     lacking: [...digests].filter((digest) => !room.files.held.has(digest)),
   };

@@ -11,6 +11,7 @@ import type {
   Elsewhere,
   LeavingReport,
   LeftBehind,
+  NamedMachine,
   OldAgentsPage,
   Published,
   PolicyAnswer,
@@ -166,6 +167,7 @@ export interface FilesState {
 export type FileContinuation = { readonly type: "file" } & (
   | { readonly step: "written" | "removed" }
   | { readonly step: "imported" | "compared"; readonly call: CallId }
+  | { readonly step: "diffed"; readonly comparison: Comparison }
   | ({ readonly step: "read" } & FileRead)
 );
 
@@ -278,7 +280,7 @@ export interface PolicyContinuations {
         readonly version: PolicyVersion;
         readonly options: PublishOptions;
       }
-    | ({ readonly type: "compare" } & Comparison)
+    | { readonly type: "compare"; readonly comparison: Comparison }
     | {
         readonly type: "dry-run-version";
         readonly call: CallId;
@@ -313,8 +315,13 @@ export interface Comparison {
   readonly version: PolicyVersion;
   /** The version that was served before it; null for the first. */
   readonly before: PolicyVersion | null;
-  /** The bytes of the version itself, once they are loaded. */
-  readonly bytes: Uint8Array | null;
+  /** Set if only the changes for this machine are wanted. */
+  readonly machine: NamedMachine | undefined;
+  /** The bytes loaded so far: first of the version, then of the one before it. */
+  readonly policies: readonly Uint8Array[];
+  /** The changed files that are still to be read; null until the policies have been compared. */
+  readonly unread: readonly FileSource[] | null;
+  readonly read: readonly { readonly digest: string; readonly bytes: Uint8Array }[];
 }
 
 /** The state as the files of the room use it. */

@@ -63,6 +63,7 @@ export const routes = {
   "config-rollback": {"method":"POST","path":"/config/rollback","role":"publisher","answers":["published"],"onlyReads":false},
   "config-history": {"method":"GET","path":"/config/history","role":"viewer","answers":["policy-history"],"onlyReads":true},
   "config-diff": {"method":"GET","path":"/config/history/{version}","role":"publisher","answers":["policy-changes"],"onlyReads":true},
+  "config-explain": {"method":"GET","path":"/config/envoys/{envoy}","role":"viewer","answers":["policy-explained"],"onlyReads":true},
   "config-status": {"method":"GET","path":"/config/status","role":"viewer","answers":["policy-status"],"onlyReads":true},
   "config-export": {"method":"POST","path":"/config/export","role":"publisher","answers":["policy-export"],"onlyReads":false},
   "config-file": {"method":"GET","path":"/config/files/{digest}","role":"publisher","answers":["policy-file"],"onlyReads":true},

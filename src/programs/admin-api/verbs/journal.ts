@@ -1,12 +1,15 @@
 /** The verbs that read the journals of all bolts: the orders that were given, and the events that bolts noticed. */
 import { z } from "zod";
 import { strings, type Json } from "../../../adapters/status/json.ts";
+import { done, type Outcome } from "../../../core/kernel/refusal.ts";
 import type { AdminRequest } from "../../../core/protocol/admin.ts";
 import { envoyMatches } from "../../../core/protocol/journal-search.ts";
 import { journalLimits } from "../../../core/protocol/journal.ts";
 import { actorSchema } from "../access/access-json.ts";
+import { soughtEnvoy } from "../questions/sought-envoy.ts";
+import type { RequestTools } from "../server-parts.ts";
 import { answer, verb, type CoreAnswer } from "../verb.ts";
-import { bolt, cursor, maybe, moment, sourceJson, sources } from "./fields.ts";
+import { bolt, cursor, envoy, maybe, moment, sourceJson, sources } from "./fields.ts";
 
 const kind = z.enum(["order", "event"]);
 
@@ -68,15 +71,19 @@ const entriesSchema = answer("journal", {
   follow: z.string(),
   ...sources,
   withoutJournal: strings,
+  ordersHidden: z.boolean().exactOptional().describe("Set when the caller's role may not read orders."),
+  notes: strings.exactOptional().describe("Sentences about what the search leaves out, or why it found nothing."),
 });
 export type EntriesJson = Json<typeof entriesSchema>;
 
 const word = maybe(z.string().min(1).max(128));
 
 const eventsInput = z.strictObject({
-  bolt: maybe(bolt),
+  bolt: maybe(bolt).describe("Only the journal of this bolt."),
+  about: maybe(bolt).describe("Only what was done to this bolt or noticed about it, in any journal."),
+  envoy: maybe(envoy).describe("Only what concerns this machine: its hostname, short name, earlier name or key."),
   kind: maybe(kind).describe("What was ordered, or what bolts noticed."),
-  verb: word.describe("Only this verb or event, such as drain."),
+  verb: word.describe("Only this verb or event. Some find several: drain finds takeover too."),
   sinceMs: maybe(moment).describe("At this moment or later, in ms since 1970."),
   beforeMs: maybe(moment).describe("Before this moment."),
   order: z.enum(["newest", "oldest"]).default("newest").describe("Which entries come first."),
@@ -96,7 +103,7 @@ export const journalVerbs = {
     about: "What all bolts noticed; for owners, orders too.",
     input: eventsInput,
     output: entriesSchema,
-    request: (input) => listRequest({ ...input, actor: null, result: null }),
+    request: (input, tools) => listRequest({ ...input, actor: null, result: null }, tools),
     from: "journal-entries",
     json: entriesJson,
   }),
@@ -128,8 +135,12 @@ export const journalVerbs = {
   }),
 };
 
-function listRequest({ order, ...filter }: z.output<typeof auditInput>): AdminRequest {
-  return { type: "journal-list", ...filter, isForward: order === "oldest" };
+async function listRequest(input: z.output<typeof auditInput>, { ask }: RequestTools): Promise<Outcome<AdminRequest>> {
+  const { order, envoy: machine, about, ...filter } = input;
+  const sought = machine === null ? done(undefined) : await soughtEnvoy(machine, ask);
+  if (!sought.ok) return sought;
+  const subjects = { envoy: sought.value, about: about ?? undefined };
+  return done({ type: "journal-list", ...filter, ...subjects, isForward: order === "oldest" });
 }
 
 function entriesJson(page: CoreAnswer<"journal-entries">): Omit<EntriesJson, "answer"> {

@@ -11,6 +11,8 @@ import { authorNeeded, nothingPublished, versionNotHere, type DryRunTarget } fro
 import { validPolicy } from "../../../core/rooms/policy/policy-cache.ts";
 import { versionUnreadable } from "../../../core/rooms/policy/refusals.ts";
 import { rowLimits } from "../../../core/roster/row.ts";
+import { lineDiffs } from "../questions/line-diffs.ts";
+import { findMachine } from "../questions/named-machine.ts";
 import type { RequestTools } from "../server-parts.ts";
 import { answer, serverVerb, verb } from "../verb.ts";
 import { hexOfBytes } from "../words.ts";
@@ -44,6 +46,11 @@ const versionSchema = z
     row: z.string().nullable().describe("Null on a standalone server."),
     author: z.string().nullable(),
     authorName: z.string().nullable(),
+    by: z
+      .string()
+      .nullable()
+      .exactOptional()
+      .describe("The person who published it; null if no journal that can be read has the order."),
     version: z.number(),
     tree: z.string(),
     comment: z.string(),
@@ -175,6 +182,44 @@ export const publishedSchema = answer("published", {
     .describe("The bolts and machines that are too old to read the policy, and keep the one before."),
 });
 
+const machineSchema = z.object({
+  hostname: z.string(),
+  envoy: z.string().nullable().describe("Its key; null unless a bolt has it on record."),
+  state: z
+    .enum(["enrolled", "expected", "removed", "not enrolled", "unknown"])
+    .describe("`expected`: it has not checked in at its bolt. `unknown`: a bolt that may have it did not answer."),
+});
+
+const diffSchema = changeSchema.extend({
+  lines: strings.describe("Each begins with +, - or a space. @ stands for equal lines, and \\ begins a remark."),
+  more: z.number().describe("How many lines are left out at the end."),
+});
+
+const lineSchema = z.object({
+  number: z.number().describe("Its place among the entries of envoys.d and then envoys.vgo, from 1."),
+  match: z.string(),
+});
+
+const explainedSchema = answer("policy-explained", {
+  machine: machineSchema,
+  version: z.number().nullable().describe("The version that this bolt serves; null without one."),
+  unseen: z.number().nullable().describe("A later version that is not here yet."),
+  isMatched: z.boolean().describe("Whether a line of the policy is for this machine."),
+  line: lineSchema.nullable().describe("The first line that matches."),
+  otherLines: z.array(lineSchema).describe("Later lines that match too; if none matches, those that come closest."),
+  crates: z.array(
+    z.object({
+      name: z.string(),
+      resources: z.number(),
+      variables: z.array(z.object({ name: z.string(), value: z.string(), from: z.enum(["line", "crate"]) })),
+    }),
+  ),
+  more: z.number().describe("How many variables are left out."),
+  hidden: z.string().exactOptional().describe("What the caller's role may not read, as a sentence."),
+});
+
+const anyMachine = z.string().min(1).max(253).describe("A hostname, enrolled or not, or an envoy's short name or key.");
+
 export const digest = z.string().regex(/^[0-9a-f]{64}$/u, "A digest has 64 hex digits.");
 export const message = z
   .string()
@@ -262,15 +307,35 @@ export const policyVerbs = {
   "config-diff": verb({
     route: "GET /config/history/{version}",
     role: "publisher",
-    about: "What a version changed, by name.",
-    input: z.strictObject({ version }),
+    about: "What a version changed, in lines: as a whole, or for one machine.",
+    input: z.strictObject({ version, envoy: anyMachine.optional() }),
     output: answer("policy-changes", {
       version: versionSchema,
       before: z.number().nullable().describe("The version that it was compared with; null for the first one."),
       changes: z.array(changeSchema),
       more: z.number(),
+      diffs: z.array(diffSchema).exactOptional().describe("The lines of each change, without secrets."),
+      machine: machineSchema
+        .extend({ lineBefore: z.string().nullable(), lineAfter: z.string().nullable() })
+        .exactOptional()
+        .describe("With `envoy`: the machine, and the pattern of its line in each version."),
     }),
-    request: (input) => ({ type: "config-diff", ...input }),
+    request: async ({ version: named, envoy }, { ask }) => {
+      const found = envoy === undefined ? done(null) : await findMachine(envoy, ask);
+      return found.ok ? { type: "config-diff", version: named, machine: found.value?.machine } : found;
+    },
+    json: ({ texts, ...changes }) => ({ ...changes, diffs: lineDiffs(texts) }),
+  }),
+  "config-explain": verb({
+    route: "GET /config/envoys/{envoy}",
+    role: "viewer",
+    about: "Which crates a machine gets, and why. Names are for operators, values for publishers.",
+    input: z.strictObject({ envoy: anyMachine }),
+    output: explainedSchema,
+    request: async ({ envoy }, { ask }) => {
+      const found = await findMachine(envoy, ask);
+      return found.ok ? { type: "config-explain", machine: found.value.machine } : found;
+    },
   }),
   "config-status": verb({
     route: "GET /config/status",

@@ -3,13 +3,13 @@ import { Option, type Command } from "commander";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { jsonLine } from "../../../adapters/terminal/output-formats.ts";
 import { refusalText } from "../../../adapters/terminal/refusal-text.ts";
+import { eventWords, orderWords, whyNoResult, whyNoVerb } from "../../admin-api/questions/journal-words.ts";
 import type { EntryJson } from "../../admin-api/verbs/journal.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
 import { attach, attachList, attachLongRunning, isTemporary, missingIn, unanswered, withExample } from "../actions.ts";
 import type { CliHost } from "../host.ts";
 import { csvHeader, csvLine, entryColumns, verdictColumns, widened } from "./journal-listing.ts";
 import { badUsage, refusalIn, type Answer, type Session } from "../session.ts";
-import { requireKnownWords } from "./journal-words.ts";
 import type { Column } from "../../../adapters/terminal/listing.ts";
 import { momentOf } from "../option-values.ts";
 
@@ -25,6 +25,8 @@ type ListVerb = "events" | "audit-log";
 
 interface FilterOptions {
   readonly bolt?: string;
+  readonly about?: string;
+  readonly envoy?: string;
   readonly kind?: EntryJson["kind"];
   readonly verb?: string;
   readonly actor?: string;
@@ -53,7 +55,12 @@ export function addJournalCommands(root: Command, host: CliHost): void {
   const audit = root.command("audit").description("Who ordered what, by the journals of all bolts.");
   withExample(audit, "vigocli audit log --verb drain", "vigocli audit verify");
   const log = audit.command("log").description("Orders, refusals and events, the newest first; --watch follows them.");
-  withExample(log, "vigocli audit log --actor alice --since 24h", "vigocli audit log --result FORBIDDEN -o wide");
+  withExample(
+    log,
+    "vigocli audit log --actor alice --since 24h",
+    "vigocli audit log --envoy db1",
+    "vigocli audit log --result FORBIDDEN -o wide",
+  );
   addList(log, "audit-log", host);
   const verify = audit
     .command("verify")
@@ -72,11 +79,28 @@ export function addJournalCommands(root: Command, host: CliHost): void {
   attach(exported, host, exportEntries);
 }
 
+/** The words that --verb takes, for the help. */
+function verbsHelp(): string {
+  const wrapped = (words: readonly string[]): string => `  ${words.join(", ").replace(/(.{60,}?) /gu, "$1\n  ")}`;
+  return `\nOrders for --verb:\n${wrapped(orderWords)}\n\nEvents for --verb:\n${wrapped(eventWords)}`;
+}
+
+/** Keeps a typo from looking like "nobody did that". Only for an empty list, since a newer server may know more words. */
+function requireKnownWords({ verb, result }: FilterOptions): void {
+  const unknownVerb = verb === undefined ? null : whyNoVerb(verb);
+  if (unknownVerb !== null) throw badUsage(unknownVerb, verb ?? "", "vigocli audit log --help, which lists them");
+  const unknownResult = result === undefined ? null : whyNoResult(result);
+  if (unknownResult !== null) throw badUsage(unknownResult, result ?? "", "--result FORBIDDEN, for example");
+}
+
 function filterOptions(command: Command, verb: ListVerb): Command {
   command
+    .addHelpText("after", verbsHelp)
+    .option("--envoy <envoy>", "what concerns this machine, by hostname, short name, earlier name or key")
+    .option("--about <bolt>", "what was done to this bolt or noticed about it, in any journal")
     .option("--bolt <bolt>", "the journal of this bolt alone")
     .addOption(new Option("--kind <kind>", "what was ordered, or what bolts noticed").choices(["order", "event"]))
-    .option("--verb <verb>", "this verb or event alone, such as drain or policy-live")
+    .option("--verb <verb>", "this verb or event alone, such as drain; all are listed below")
     .option("--since <when>", "then or later: 2026-03-01T12:00:00Z, or 1h for an hour ago")
     .option("--before <when>", "earlier than that");
   if (verb === "events") return command;
@@ -101,9 +125,10 @@ function addList(command: Command, verb: ListVerb, host: CliHost): void {
     // An empty list may come from a misspelled --verb or --result, which is then refused.
     if (first.entries.length === 0) requireKnownWords(filter);
     noteOlderBolts(session, first);
+    for (const note of first.notes ?? []) session.note(note);
     if (session.options.watch) return follow(session, verb, read, first);
     showEntries(session, entryColumns(verb === "events", verb === "events"), first, true);
-    if (first.entries.length === 0) session.note("No entry fits.");
+    if (first.entries.length === 0) session.note(first.ordersHidden === true ? "No event fits." : "No entry fits.");
     if (first.next !== null) session.note("There are more: a higher --limit, or --cursor with the `next` of -o json.");
     if (!first.complete) throw unanswered(missingIn(first));
   });
@@ -196,6 +221,7 @@ async function exportEntries(
   const read = readerOf(session, "audit-log", filter);
   let page = await read({ order: "oldest", limit: pageMax });
   if (page.entries.length === 0) requireKnownWords(filter);
+  for (const note of page.notes ?? []) session.note(note);
   if (format === "csv" && session.options.headers) session.host.out(csvHeader);
   for (;;) {
     session.host.out(page.entries.map(format === "csv" ? csvLine : jsonLine).join(""));

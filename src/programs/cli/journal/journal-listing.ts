@@ -1,5 +1,6 @@
 /** Entries of journals and the verdicts on them, as tables and as CSV. */
 import { shortId } from "../../../adapters/wording/amount-text.ts";
+import { matchText, withNames } from "../../../adapters/wording/entry-text.ts";
 import type { Column } from "../../../adapters/terminal/listing.ts";
 import { ageColumn } from "../../../adapters/terminal/moments.ts";
 import { escapeUnsafe } from "../../../core/kernel/text.ts";
@@ -14,8 +15,10 @@ function inputText({ input }: EntryJson): string {
 }
 
 function detailText(entry: EntryJson): string {
-  const parts = [entry.aboutName ?? "", inputText(entry), entry.detail].filter((part) => part !== "");
-  return parts.join(": ").replace(/\b[\da-f]{64}\b/gu, (id) => shortId(id));
+  const parts = [entry.aboutName ?? "", inputText(entry), entry.detail, matchText(entry.matchedBy)].filter(
+    (part) => part !== "",
+  );
+  return withNames(parts.join(": "), entry.names);
 }
 
 function whoText({ kind, actor, viaName }: EntryJson): string {

@@ -13,6 +13,7 @@ import { configSources, localConfig, requireLocalServer } from "../server/local-
 import type { CliHost } from "../host.ts";
 import type { Session } from "../session.ts";
 import { addPolicyCommands } from "./policy-commands.ts";
+import { licenseFindings } from "./license-problem.ts";
 import { patternProblems } from "./pattern-problems.ts";
 
 export interface Outputs {
@@ -20,7 +21,7 @@ export interface Outputs {
     readonly file: string;
     readonly files: readonly string[];
     readonly valid: boolean;
-    /** What may be a mistake in the policy, each with its place. Left out when there is nothing. */
+    /** What may be a mistake in the policy, or keeps the server from starting, each with its place. Left out when there is nothing. */
     readonly warnings?: readonly string[];
     readonly problems: readonly {
       /** Stable upper-case code, the same for all problems of one kind of file. */
@@ -105,7 +106,9 @@ async function validateServerConfig(
       ? "valid: there is no file, so every default holds"
       : `valid${isIgnored ? ", but others could have written it, so it counts only when --config names it" : ""}`;
   const problems = [...answer.slips, ...(await patternProblems(session, answer.config, sources))];
-  return { shown, says, problems, stacks: join(session.options.dataDir ?? answer.config.dataDir, "stacks") };
+  const stacks = join(session.options.dataDir ?? answer.config.dataDir, "stacks");
+  const license = licenseFindings(session, answer.config, sources);
+  return { shown, says, problems: [...problems, ...license.problems], warnings: license.warnings, stacks };
 }
 
 /** Whether vigosrv and vigocli would use the file that they find here. */

@@ -1,14 +1,23 @@
-/** `config status`, `history` and `diff`: the policy of the fleet. */
+/** `config status`, `history` and `diff`: the versions of the fleet's policy. */
 import type { Command } from "commander";
 import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
 import type { Column, HeadingLine } from "../../../adapters/terminal/listing.ts";
 import { compareText } from "../../../core/kernel/collections.ts";
 import { wallText } from "../../../core/kernel/time.ts";
 import { ageColumn } from "../../../adapters/terminal/moments.ts";
+import {
+  linesText,
+  machineStateText,
+  noChangeText,
+  publisherText,
+  unknownPublisherText,
+} from "../../../adapters/wording/explanation-text.ts";
 import { attachList, attachShow, unanswered, withExample } from "../actions.ts";
 import type { CliHost } from "../host.ts";
 import type { Answer, Session } from "../session.ts";
 import { addPublishCommands } from "./publish-commands.ts";
+import { addExplain } from "./explain-command.ts";
+import { linesShown } from "./policy-diff.ts";
 import { appliedJson, appliedLines, askApplied, type AppliedJson } from "./applied.ts";
 import { addPull } from "./pull-command.ts";
 import { changesOf } from "./publish-output.ts";
@@ -45,10 +54,14 @@ export function addPolicyCommands(group: Command, host: CliHost): void {
   attachList(history, host, (session) => showHistory(session));
   const diff = group
     .command("diff")
-    .description("What a version changed: lines, crates and resources, against the version before it.")
-    .argument("<version>", "its number, or the beginning of its row");
-  withExample(diff, "vigocli config diff 3");
-  attachShow(diff, host, (session, _options, [version = ""]) => showChanges(session, version));
+    .description("What a version changed against the version before it, by name and in lines.")
+    .argument("<version>", "its number, or the beginning of its row")
+    .option("--envoy <envoy>", "only what it changed for this machine, with the machine's own values");
+  withExample(diff, "vigocli config diff 3", "vigocli config diff 7 --envoy web3");
+  attachShow<{ envoy?: string }>(diff, host, (session, { envoy }, [version = ""]) =>
+    showChanges(session, version, envoy),
+  );
+  addExplain(group, host);
 }
 
 async function showStatus(session: Session): Promise<void> {
@@ -140,7 +153,7 @@ async function showHistory(session: Session): Promise<void> {
   const columns: readonly Column<Version>[] = [
     { name: "VERSION", of: ({ version }) => String(version), sortKey: ({ version }) => version },
     ageColumn("PUBLISHED", ({ wallMs }) => wallMs),
-    { name: "BY", of: ({ authorName }) => authorName ?? "this server" },
+    { name: "BY", of: ({ authorName }) => authorName ?? "this server", brief: publisherText },
     { name: "TREE", of: ({ tree }) => shortId(tree) },
     { name: "ROW", of: ({ row }) => shortId(row), wide: true },
     {
@@ -150,6 +163,7 @@ async function showHistory(session: Session): Promise<void> {
         isLive ? "good" : refusedFor !== null || isRival === true ? "warning" : undefined,
     },
     ...(versions.some(({ signatures }) => signatures !== undefined) ? [signedBy] : []),
+    { name: "PERSON", of: ({ by }) => by ?? "", wide: true },
     { name: "MESSAGE", of: ({ comment }) => comment },
   ];
   const cut: readonly HeadingLine[] = older === 0 ? [] : [["older", `${countText(older, "version")} not shown`]];
@@ -161,16 +175,28 @@ async function showHistory(session: Session): Promise<void> {
     json: (rows) => ({ versions: rows, older }),
     heading,
   });
+  if (session.isTable && versions.some(({ by }) => by === null)) session.note(unknownPublisherText);
 }
 
-async function showChanges(session: Session, text: string): Promise<void> {
-  const { version, before, changes, more } = await session.ask("config-diff", { version: text });
+async function showChanges(session: Session, text: string, envoy: string | undefined): Promise<void> {
+  const answer = await session.ask("config-diff", envoy === undefined ? { version: text } : { version: text, envoy });
+  const { version, before, changes, more, diffs = [], machine } = answer;
+  const ofMachine: readonly HeadingLine[] =
+    machine === undefined
+      ? []
+      : [
+          ["machine", `${machine.hostname}: ${machineStateText(machine.state)}`],
+          ["line", linesText(machine)],
+        ];
   const facts: readonly HeadingLine[] = [
     ["version", String(version.version)],
     ["compared with", before === null ? "nothing: it is the first" : `version ${before}`],
-    ["published", `${wallText(version.wallMs)} by ${version.authorName ?? "this server"}`],
+    ["published", `${wallText(version.wallMs)} by ${publisherText(version)}`],
     ["message", version.comment],
+    ...ofMachine,
     ...changesOf({ unseen: null, changes, more }),
   ];
-  session.showFacts(facts, { version, before, changes, more }, String(version.version));
+  const withLines = diffs.filter((one) => one.lines.length + one.more > 0);
+  session.showFacts(facts, answer, String(version.version), withLines.map(linesShown).join(""));
+  if (changes.length === 0) session.note(noChangeText(machine?.hostname));
 }

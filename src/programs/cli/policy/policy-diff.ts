@@ -1,12 +1,12 @@
-/** The diff of a publish, which an operator reads before confirming it. */
-import { isUtf8 } from "node:buffer";
+/** Diffs in the terminal: that of a publish, which an operator reads before confirming it, and that of a version. */
 import type { FileReader } from "../../../adapters/config/stacks-pull.ts";
-import { shortId } from "../../../adapters/wording/amount-text.ts";
+import { countText } from "../../../adapters/wording/amount-text.ts";
 import { sha256Hex } from "../../../core/kernel/digest.ts";
 import { escapeUnsafe } from "../../../core/kernel/text.ts";
-import type { ChangedText } from "../../../core/policy/changed-texts.ts";
-import { hidePrivateKeys, holdsPrivateKey } from "../../../core/policy/private-keys.ts";
+import { fileText, type ChangedText } from "../../../core/policy/changed-texts.ts";
+import { hidePrivateKeys } from "../../../core/policy/private-keys.ts";
 import { resourceLimits } from "../../../core/policy/resource-limits.ts";
+import type { LineDiff } from "../../admin-api/questions/line-diffs.ts";
 import { bytesOfHex } from "../../admin-api/words.ts";
 import type { Session } from "../session.ts";
 
@@ -32,26 +32,29 @@ export async function diffText(changes: readonly ChangedText[], readFile: FileRe
     const { what, of, name } = change;
     // An older server leaves private keys in its texts.
     const shown = async (side: string): Promise<string> =>
-      of === "file" && side !== "" ? fileText(change, side, readFile) : hidePrivateKeys(side);
+      of === "file" && side !== "" ? contentOf(change, side, readFile) : hidePrivateKeys(side);
     // A removed text is only named and not shown: it may be a password that this change moves into a secret.
     const [before, after] = what === "removed" ? ["", ""] : [await shown(change.before), await shown(change.after)];
     const patch = structuredPatch("", "", before, after, "", "", { context: 2, maxEditLength: editsMax });
     const whole = (sign: string, side: string): string[] => (side.match(/[^\n]+/gu) ?? []).map((line) => sign + line);
-    const lines = patch?.hunks.flatMap((hunk, at) => (at === 0 ? hunk.lines : [" ...", ...hunk.lines]));
-    text += `  ${escapeUnsafe(`${what} ${of} ${name}`)}\n`;
-    for (const line of lines ?? [...whole("-", before), ...whole("+", after)])
-      text += `    ${line.charAt(0)} ${escapeUnsafe(line.slice(1).replaceAll("\t", "\\t"))}\n`;
+    const lines = patch?.hunks.flatMap((hunk, at) => (at === 0 ? hunk.lines : ["@", ...hunk.lines]));
+    text += linesShown({ what, of, name, lines: lines ?? [...whole("-", before), ...whole("+", after)], more: 0 });
   }
   return text;
 }
 
-/** The content of a file, or only its size and digest if it is private, large or binary. `named` is "DIGEST SIZE". */
-async function fileText({ name: path, isPrivate }: ChangedText, named: string, readFile: FileReader): Promise<string> {
+/** One change with its lines, each of which begins with its sign. */
+export function linesShown({ what, of, name, lines, more }: LineDiff): string {
+  const lineText = (line: string): string =>
+    line === "@" ? "      ...\n" : `    ${line.charAt(0)} ${escapeUnsafe(line.slice(1).replaceAll("\t", "\\t"))}\n`;
+  const rest =
+    more === 0 ? "" : `      (${countText(more, "line")} more; vigocli config pull VERSION --stacks DIR has all)\n`;
+  return `  ${escapeUnsafe(`${what} ${of} ${name}`)}\n${lines.map(lineText).join("")}${rest}`;
+}
+
+/** A file is read unless it is private or large. `named` is "DIGEST SIZE". */
+async function contentOf({ name: path, isPrivate }: ChangedText, named: string, readFile: FileReader): Promise<string> {
   const [digest = "", size = ""] = named.split(" ");
   const isShown = isPrivate !== true && Number(size) <= resourceLimits.contentBytes;
-  const bytes = isShown ? await readFile({ path, digest }) : null;
-  const measures = `${size} bytes, SHA-256 ${shortId(digest)}`;
-  if (bytes !== null && holdsPrivateKey(bytes)) return `${measures}, with a private key\n`;
-  if (bytes === null || bytes.includes(0) || !isUtf8(bytes)) return `${measures}\n`;
-  return Buffer.from(bytes).toString("utf8");
+  return fileText(named, isShown ? await readFile({ path, digest }) : null);
 }

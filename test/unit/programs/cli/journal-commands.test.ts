@@ -46,7 +46,7 @@ test("later entries stand under the header of the first ones", async () => {
 
 test.each([
   ["audit log --verb drainn", 2, "Did you mean drain?"],
-  ["audit export --verb publish", 2, "Did you mean config-publish?"],
+  ["audit export --verb pull", 2, "Did you mean config-pull?"],
   ["audit log --result forbidden", 2, "in capitals"],
   ["events --verb started", 0, "No entry fits"],
 ])("%s, which finds nothing", async (line, code, says) => {

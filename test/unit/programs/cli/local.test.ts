@@ -11,6 +11,7 @@ import { machineFingerprint } from "../../../../src/core/rooms/license/machine.t
 import { authorityText } from "../../../../src/core/rooms/license/authority.ts";
 import { gatherFingerprint } from "../../../../src/adapters/license/fingerprint.ts";
 import { pinOf } from "../../../../src/adapters/crypto/pin.ts";
+import { lockDataDir } from "../../../../src/adapters/os/lockfile.ts";
 import { boltReport, east, json, run, statusAnswer, type Answers } from "../../../support/cli-world.ts";
 import { authorityKey, signedFile } from "../../../support/licenses.ts";
 import { commandsOf } from "../../../support/command-tree.ts";
@@ -189,6 +190,18 @@ test("config validate shows every problem with its line and ends with 2, a good 
   writeFileSync(join(folder, "server.yaml"), "server: {hostname: east-1.example.com}\n");
   const good = await run("config validate", undefined, { workingFolder: folder });
   expect([good.code, good.err]).toEqual([0, ""]);
+});
+
+test("config validate says that spanner mode needs a license, and fails where a restart would stop a server", async () => {
+  const workingFolder = tempFolder();
+  const spanner = "spanner: {mode: spanner, spanner_id: trial, name: east}";
+  writeFileSync(join(workingFolder, "server.yaml"), `server: {data_dir: ., hostname: east.example.com}\n${spanner}\n`);
+  const validate = () => run("config validate server.yaml", undefined, { workingFolder });
+  const says = expect.stringMatching(/server.yaml:2:\d+ .*will not start.*license/u);
+  expect(await validate()).toMatchObject({ code: 0, err: says });
+  const lock = lockDataDir(workingFolder);
+  expect(await validate()).toMatchObject({ code: 2, err: says });
+  lock.release();
 });
 
 type Versions = Extract<AdminAnswer, { type: "policy-history" }>["versions"];

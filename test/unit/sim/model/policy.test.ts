@@ -1,6 +1,7 @@
 /** The judges of policies and pushes are shown wrong answers and wrong machines (SM-9). */
 import { expect, test } from "vitest";
 import { changesBetween } from "../../../../sim/model/policy/changes-twin.ts";
+import { whyChangesWrong, whyExplainedWrongly } from "../../../../sim/model/policy/explanations.ts";
 import { policyContaining } from "../../../../sim/scenario/publish.ts";
 import { filesOfEdition, policyOf } from "../../../../sim/scenario/sample-crates.ts";
 import type { ScenarioRun } from "../../../../sim/scenario/scenario-run.ts";
@@ -11,7 +12,9 @@ import type { AgentReply, AgentRequest } from "../../../../src/core/fleet-model/
 import { required } from "../../../../src/core/kernel/assert.ts";
 import type { RowId } from "../../../../src/core/kernel/id.ts";
 import type { Hostname } from "../../../../src/core/pattern/hostname.ts";
-import { catalogOf, policyDigest } from "../../../../src/core/policy/live.ts";
+import { explain } from "../../../../src/core/policy/explanation.ts";
+import { catalogOf, LivePolicy, policyDigest } from "../../../../src/core/policy/live.ts";
+import type { Policy } from "../../../../src/core/policy/policy.ts";
 import type { AdminAnswer, AdminRequest } from "../../../../src/core/protocol/admin.ts";
 import { playLines } from "../../../support/play-lines.ts";
 
@@ -152,4 +155,21 @@ test("the changes between two policies name lines, crates and resources", () => 
     "changed crate web",
     "removed resource web: line /etc/hosts: 127.0.0.1 web",
   ]);
+});
+
+test("SM-9 what a machine gets, and what a version changed for it, are held to its first line", () => {
+  const policyWith = (port: number): Policy => {
+    const lines = [{ match: "web*", crates: ["web"], port } as const, { match: "*", crates: ["db"] } as const];
+    return policyOf({ says: "x", lines, without: [], edition: 0 });
+  };
+  const policy = policyWith(81);
+  const machine = { hostname, envoy: null, state: "unknown" } as const;
+  const told = { type: "policy-explained", machine, version: 1, unseen: null, isMatched: true } as const;
+  const explained = { ...told, ...explain(new LivePolicy(policy, 1, ""), hostname) };
+  expect(whyExplainedWrongly(explained, policy, hostname)).toBeNull();
+  expect(whyExplainedWrongly(explained, policyWith(82), hostname)).toContain("another value of port");
+  expect(whyExplainedWrongly(explained, policy, "db1")).toContain("names another line");
+  const nothing = { changes: [], more: 0, texts: [] };
+  expect(whyChangesWrong(nothing, policy, policyWith(82), "db1")).toBeNull();
+  expect(whyChangesWrong(nothing, policy, policyWith(82), hostname)).toContain("lists other changes");
 });

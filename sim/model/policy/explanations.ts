@@ -1,0 +1,117 @@
+/** P2 for what a bolt says about one machine: which crates it gets and why, and what a version changed for it. */
+import { sha256Hex } from "../../../src/core/kernel/digest.ts";
+import { filesOf } from "../../../src/core/policy/file-source.ts";
+import type { Policy } from "../../../src/core/policy/policy.ts";
+import { resourceId } from "../../../src/core/policy/resource.ts";
+import type { Hostname } from "../../../src/core/pattern/hostname.ts";
+import type { PolicyAnswer } from "../../../src/core/protocol/policy.ts";
+import { sampleSecret } from "../../scenario/sample-crates.ts";
+import { stateOf } from "../../world/machine.ts";
+import type { Audit, Judge, Scene } from "../judge.ts";
+import { isMatch, resourcesFor } from "./catalog-twin.ts";
+import type { Publications } from "./publications.ts";
+
+type AnswerOf<Type> = Extract<PolicyAnswer, { type: Type }>;
+
+/** At the end of a run, one member is asked about one machine, or about a hostname that nobody has. */
+export class Explanations implements Judge {
+  readonly #scene: Scene;
+  readonly #publications: Publications;
+
+  constructor(scene: Scene, publications: Publications) {
+    this.#scene = scene;
+    this.#publications = publications;
+  }
+
+  audit(audit: Audit): void {
+    const { envoys, loop } = this.#scene.world;
+    const publications = this.#publications;
+    const turn = loop.trace.count();
+    const server = audit.members[turn % audit.members.length];
+    const served = server?.status()?.policy ?? null;
+    const content = publications.contentOf(served?.tree ?? null);
+    if (server === undefined || served === null || content === null) return;
+    const fail = (text: string | null): void => (text === null ? undefined : this.#scene.fail("P2", server, text));
+    // The names of simulated machines are valid hostnames.
+    const hostname = (envoys[turn % (envoys.length + 1)]?.hostname ?? "stranger.example.org").toLowerCase() as Hostname;
+    const machine = { hostname, envoy: null, state: "unknown" } as const;
+    const explained = audit.ask(server, { type: "config-explain", machine });
+    if (explained?.type !== "policy-explained") return fail("does not say what a machine gets");
+    if (server.status()?.policy?.tree === served.tree) fail(whyExplainedWrongly(explained, content, hostname));
+    const changes = audit.ask(server, { type: "config-diff", version: served.row ?? `${served.version}`, machine });
+    if (changes?.type !== "policy-changes" || changes.version.tree !== served.tree || !publications.areAllKnown())
+      return;
+    const { before } = changes;
+    const olds =
+      before === null ? [null] : [...publications.treesNumbered(before)].map((one) => publications.contentOf(one));
+    if (before !== null && olds.includes(null)) return;
+    const faults = olds.map((old) => whyChangesWrong(changes, old, content, hostname));
+    if (!faults.includes(null)) fail(faults[0] ?? null);
+  }
+}
+
+export function whyExplainedWrongly(
+  answer: AnswerOf<"policy-explained">,
+  policy: Policy,
+  hostname: string,
+): string | null {
+  const wrongly = (text: string): string => `its explanation for ${hostname} ${text}`;
+  if (JSON.stringify(answer).includes(sampleSecret)) return wrongly("shows a secret");
+  const [first, ...later] = policy.lines.flatMap(({ match }, at) => (isMatch(match, hostname) ? at + 1 : []));
+  if (answer.line?.number !== first || answer.isMatched !== (first !== undefined)) return wrongly("names another line");
+  const line = policy.lines[(first ?? 0) - 1];
+  if (answer.crates.map(({ name }) => name).join() !== (line?.crates ?? []).join()) return wrongly("has other crates");
+  if (line === undefined) return null;
+  if (answer.otherLines.map(({ number }) => number).join() !== later.slice(0, 5).join())
+    return wrongly("is wrong about the later lines that match");
+  for (const { name: crateName, variables } of answer.crates) {
+    for (const [name, fallback] of policy.crates.find((one) => one.name === crateName)?.variables ?? []) {
+      const own = line.variables.find(([one]) => one === name)?.[1];
+      const told = variables.find((one) => one.name === name);
+      if (told?.from !== (own === undefined ? "crate" : "line")) return wrongly(`has ${name} from elsewhere`);
+      if (![own ?? fallback, "(secret)"].includes(told.value)) return wrongly(`has another value of ${name}`);
+    }
+  }
+  return null;
+}
+
+export function whyChangesWrong(
+  answer: Pick<AnswerOf<"policy-changes">, "changes" | "more" | "texts">,
+  before: Policy | null,
+  after: Policy,
+  hostname: string,
+): string | null {
+  const wrongly = (text: string): string => `its diff for ${hostname} ${text}`;
+  if (JSON.stringify(answer).includes(sampleSecret)) return wrongly("shows a secret");
+  const old = partsFor(before, hostname);
+  const next = partsFor(after, hostname);
+  const truly = [...new Set([...old.keys(), ...next.keys()])].flatMap((name) => {
+    if (old.get(name) === next.get(name)) return [];
+    return `${!old.has(name) ? "added" : next.has(name) ? "changed" : "removed"} ${name}`;
+  });
+  const listed = answer.changes.flatMap(({ what, of, name }) =>
+    name === "order" ? [] : `${what} ${of === "line" ? of : `${of} ${name}`}`,
+  );
+  if (answer.more === 0 && listed.sort().join() !== truly.sort().join()) return wrongly("lists other changes");
+  for (const { what, of, name, after: text } of answer.texts) {
+    if (what === "removed") continue;
+    const digest = filesOf(after).find(({ path }) => of === "file" && path === name)?.digest;
+    if (digest !== undefined && sha256Hex(text) !== digest && !text.includes(`SHA-256 ${digest.slice(0, 10)}`))
+      return wrongly(`has another content of ${name}`);
+    const resource = resourcesFor(after, hostname)?.find((one) => of === "resource" && resourceId(one) === name);
+    const lines = resource?.kind === "file" ? resource.content.replaceAll("{{{{", "{{").split("\n") : [];
+    if (!text.includes("(secret)") && !lines.every((line) => text.includes(line)))
+      return wrongly(`lacks a line of ${name}`);
+  }
+  return null;
+}
+
+function partsFor(policy: Policy | null, hostname: string): ReadonlyMap<string, string> {
+  const line = policy?.lines.find(({ match }) => isMatch(match, hostname));
+  const parts = new Map(line === undefined ? [] : [["line", `${line.match} ${line.crates.join()}`]]);
+  for (const one of (policy && resourcesFor(policy, hostname)) ?? []) {
+    parts.set(`resource ${resourceId(one)}`, stateOf(one));
+    if (one.kind === "file" && one.source !== undefined) parts.set(`file ${one.source.path}`, one.source.digest);
+  }
+  return parts;
+}

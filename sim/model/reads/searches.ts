@@ -1,0 +1,100 @@
+/** P9 for searches: the entries about one machine or one bolt are those of the whole log that concern it. */
+import type { Hostname } from "../../../src/core/pattern/hostname.ts";
+import type { EntryReport, JournalListRequest } from "../../../src/core/protocol/journal.ts";
+import type { SimProcess } from "../../world/process.ts";
+import type { Audit, Judge, Scene } from "../judge.ts";
+import { isMatch } from "../policy/catalog-twin.ts";
+
+/** Longer logs and larger spanners are not judged. */
+const pagesMax = 4;
+const serversMax = 12;
+
+export type Subject =
+  { readonly hostname: string; readonly key: string } | { readonly bolt: string; readonly name: string };
+
+/** At the end of a run, one member is asked for the whole log, and then searches it. */
+export function searchJudge(scene: Scene): Judge {
+  return {
+    audit(audit) {
+      const { envoys, processes, loop } = scene.world;
+      const turn = loop.trace.count();
+      const server = audit.members[turn % audit.members.length];
+      if (server === undefined || processes.length > serversMax) return;
+      const whole = readAll(audit, server, {});
+      if (whole === null) return;
+      const judge = (subject: Subject, search: Partial<JournalListRequest>): void => {
+        const found = readAll(audit, server, search);
+        if (found === null) return;
+        const read = whole.entries.filter(({ bolt }) => whole.live.includes(bolt) && found.live.includes(bolt));
+        const wrong = whySearchWrong(subject, read, found.entries);
+        if (wrong !== null) scene.fail("P9", server, wrong);
+      };
+      const envoy = envoys.find((one) => whole.entries.some(({ text }) => text.includes(one.hostname))) ?? envoys[0];
+      if (envoy !== undefined) {
+        // The names of simulated machines are valid hostnames.
+        const subject = { hostname: envoy.hostname.toLowerCase() as Hostname, key: envoy.id };
+        judge(subject, { envoy: { ...subject, bolt: null, earlier: [] } });
+      }
+      const other = processes[turn % processes.length];
+      if (other !== undefined) judge({ bolt: other.id, name: other.name }, { about: other.id });
+    },
+  };
+}
+
+/** All pages, and the bolts that answered for each of them; null if the search is refused, or too long. */
+function readAll(
+  audit: Audit,
+  server: SimProcess,
+  search: Partial<JournalListRequest>,
+): { readonly entries: readonly EntryReport[]; readonly live: readonly string[] } | null {
+  const any = { bolt: null, kind: null, actor: null, verb: null, result: null, sinceMs: null, beforeMs: null };
+  const entries: EntryReport[] = [];
+  let live: readonly string[] | undefined;
+  let cursor: string | null = null;
+  for (let pages = 0; pages < pagesMax; pages++) {
+    const page = audit.ask(server, { type: "journal-list", ...any, isForward: true, limit: 200, cursor, ...search });
+    if (page?.type !== "journal-entries") return null;
+    entries.push(...page.entries);
+    live = page.bolts.flatMap(({ bolt, source }) => (source === "live" && live?.includes(bolt) !== false ? bolt : []));
+    if (page.next === null) return { entries, live };
+    cursor = page.next;
+  }
+  return null;
+}
+
+/** `whole` has all entries from before the search. */
+export function whySearchWrong(
+  subject: Subject,
+  whole: readonly EntryReport[],
+  found: readonly EntryReport[],
+): string | null {
+  const name = "bolt" in subject ? subject.name : subject.hostname;
+  const missed = whole.find((one) => concerns(one, subject) && !found.some(({ hash }) => hash === one.hash));
+  if (missed !== undefined)
+    return `a search for ${name} misses ${missed.verb}, entry ${missed.seq} of ${missed.boltName}`;
+  const odd = found.find((one) => one.verb !== "entry-damaged" && !mayConcern(one, subject));
+  return odd === undefined ? null : `a search for ${name} has ${odd.verb}, which is about another`;
+}
+
+function concerns(entry: EntryReport, subject: Subject): boolean {
+  const { kind, verb, input, detail, about, bolt, via } = entry;
+  const words = [...input.map(([, value]) => value), detail].join(" ").split(/[ ,]/u);
+  if ("bolt" in subject) {
+    const isOwn = kind === "event" ? about === null : via !== null && /^(?:drain|activate|bolt-push)/u.test(verb);
+    return (
+      about === subject.bolt ||
+      words.includes(subject.bolt) ||
+      (bolt === subject.bolt && isOwn && verb !== "entry-damaged")
+    );
+  }
+  const isPushed =
+    verb === "envoys-push" && input.some(([field, text]) => field === "pattern" && isMatch(text, subject.hostname));
+  return isPushed || words.includes(subject.hostname) || words.includes(subject.key);
+}
+
+function mayConcern(entry: EntryReport, subject: Subject): boolean {
+  const text = entry.text.toLowerCase();
+  if ("bolt" in subject)
+    return entry.bolt === subject.bolt || text.includes(subject.bolt) || text.includes(`"${subject.name}"`);
+  return concerns(entry, subject) || text.includes(subject.hostname) || text.includes(subject.key.slice(0, 10));
+}

@@ -1,0 +1,103 @@
+/**
+ * What one machine gets differently from two policies: its line, its resources with its own values filled in, and their
+ * source files. Secrets are hidden. A template is given with the values that it uses, since only agents render it.
+ */
+import { append } from "../kernel/collections.ts";
+import type { Hostname } from "../pattern/hostname.ts";
+import { field, resourceText, type ChangedText } from "./changed-texts.ts";
+import { encodeCatalog } from "./codec.ts";
+import type { PolicyChange } from "./difference.ts";
+import { sourcesIn } from "./file-source.ts";
+import { unescapeBraces } from "./fill.ts";
+import { LineTable } from "./line-table.ts";
+import { catalogFingerprint, fillResource } from "./live.ts";
+import { mergeResources } from "./merge.ts";
+import { sortResources } from "./order.ts";
+import type { Policy, PolicyLine } from "./policy.ts";
+import { resourceId, type Resource } from "./resource.ts";
+import type { Secrecy } from "./secrecy.ts";
+import { hiddenText } from "./secrets.ts";
+import { shownValue } from "./variable-value.ts";
+
+/** One thing that a machine gets. It has changed exactly when `identity` has; `text` is without secrets. */
+interface Part extends Pick<PolicyChange, "of" | "name"> {
+  readonly identity: string;
+  readonly text: string;
+  /** Differs when something has changed that `text` hides. */
+  readonly hidden?: string;
+}
+
+export interface MachineChanges {
+  /** The patterns of its line in the two policies; null where no line matches. */
+  readonly lineBefore: string | null;
+  readonly lineAfter: string | null;
+  /** Not yet masked or bounded: see `shownTexts`. */
+  readonly texts: readonly ChangedText[];
+}
+
+export function machineChanges(
+  before: Policy | null,
+  after: Policy,
+  hostname: Hostname,
+  secrecy: Secrecy,
+): MachineChanges {
+  const oldLine = new LineTable(before?.lines ?? []).find(hostname);
+  const newLine = new LineTable(after.lines).find(hostname);
+  const old = before === null || oldLine === undefined ? new Map<string, Part>() : partsOf(before, oldLine, secrecy);
+  const next = newLine === undefined ? new Map<string, Part>() : partsOf(after, newLine, secrecy);
+  const texts = [...new Set([...next.keys(), ...old.keys()])].flatMap((key) => changeOf(old.get(key), next.get(key)));
+  const kept = (one: typeof old, other: typeof old): string =>
+    [...one].flatMap(([key, { of, name }]) => (of === "resource" && other.has(key) ? `${name}\n` : [])).join("");
+  const order = { before: kept(old, next), after: kept(next, old) };
+  if (order.before !== order.after) texts.push({ what: "changed", of: "resource", name: "order", ...order });
+  return { lineBefore: oldLine?.match ?? null, lineAfter: newLine?.match ?? null, texts };
+}
+
+function changeOf(was: Part | undefined, is: Part | undefined): ChangedText[] {
+  const part = is ?? was;
+  if (part === undefined || was?.identity === is?.identity) return [];
+  const what = was === undefined ? "added" : is === undefined ? "removed" : "changed";
+  const remark = what === "changed" && was?.hidden !== is?.hidden ? "(a secret here has changed)\n" : "";
+  return [{ what, of: part.of, name: part.name, before: was?.text ?? "", after: `${is?.text ?? ""}${remark}` }];
+}
+
+/** The line, the resources in the order of a run, and the files. */
+function partsOf({ crates }: Policy, line: PolicyLine, { isSecret, mask }: Secrecy): Map<string, Part> {
+  const byName = new Map(crates.map((crate) => [crate.name, crate]));
+  const declared = line.crates
+    .flatMap((name) => byName.get(name) ?? [])
+    .flatMap(({ variables, resources }) => {
+      const values = new Map([...variables, ...line.variables]);
+      const open = new Map([...values].map(([name, value]) => [name, isSecret(name) ? hiddenText : value]));
+      return resources.map((one) => ({ real: fillResource(one, values), shown: fillResource(one, open) }));
+    });
+  const byId = new Map<string, Resource[]>();
+  for (const { real, shown } of declared) append(byId, resourceId(real), shown);
+  const sorted = sortResources(declared.map(({ real }) => real));
+  const resources = sorted.ok ? sorted.resources : [];
+  const text = field("match", line.match) + field("crates", line.crates.join(", "));
+  const parts = new Map<string, Part>([["line", { of: "line", name: line.match, identity: text, text }]]);
+  for (const real of resources) {
+    const id = resourceId(real);
+    const [shown] = mergeResources(byId.get(id) ?? []);
+    if (shown === undefined) continue;
+    const identity = catalogFingerprint(encodeCatalog([real]));
+    const hidden = "secrets" in real ? JSON.stringify(real.secrets) : undefined;
+    const part = { of: "resource", name: mask(resourceId(shown)), identity, text: filledText(shown) } as const;
+    parts.set(`resource ${id}`, hidden === undefined ? part : { ...part, hidden });
+  }
+  for (const { path, digest, size } of sourcesIn(resources))
+    parts.set(`file ${path}`, { of: "file", name: path, identity: digest, text: `${digest} ${size}` });
+  return parts;
+}
+
+function filledText(resource: Resource): string {
+  if (resource.kind !== "file" || resource.template === undefined) return unescapeBraces(resourceText(resource));
+  const { template, values = [], notations } = resource;
+  const used = template.flatMap((name, at) =>
+    name.startsWith("envoy.")
+      ? []
+      : field(`{{ ${name} }}`, unescapeBraces(shownValue(values[at] ?? "", notations?.[at]))),
+  );
+  return resourceText(resource) + (notations === undefined ? "" : field("rendering", "exact")) + used.join("");
+}

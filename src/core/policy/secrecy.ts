@@ -1,0 +1,37 @@
+/** Finds what an answer that quotes policies must hide: the values of secrets, and private keys. */
+import { hasSecrets } from "./codec.ts";
+import { namesIn, namesUsedBy, unescapeBraces } from "./fill.ts";
+import type { Policy } from "./policy.ts";
+import { hidePrivateKeys, namesOfKeysIn } from "./private-keys.ts";
+import { maskOf, secretsOf } from "./secrets.ts";
+
+export interface Secrecy {
+  /** Tests the name of a variable. */
+  readonly isSecret: (name: string) => boolean;
+  /** Hides secret values and private keys in a text. */
+  readonly mask: (text: string) => string;
+}
+
+/**
+ * A policy marks a secret only where a resource uses it, so in a policy with secrets every unused variable counts as
+ * secret too. So does a variable that stands in the place of a private key.
+ */
+export function secrecyOf(policies: readonly Policy[]): Secrecy {
+  const names = new Set<string>();
+  const values = [] as string[];
+  for (const { lines, crates } of policies.filter(hasSecrets)) {
+    const resources = crates.flatMap((crate) => crate.resources);
+    const marked = new Set(resources.flatMap(secretsOf).flatMap(namesIn));
+    const used = namesUsedBy(resources);
+    for (const [name, value] of [...lines, ...crates].flatMap(({ variables }) => variables)) {
+      if (marked.has(name)) values.push(value);
+      if (marked.has(name) || !used.has(name)) names.add(name);
+    }
+  }
+  for (const one of policies.flatMap(({ crates }) => crates).flatMap(({ resources }) => resources)) {
+    const text = one.kind === "file" ? unescapeBraces(one.content) : one.kind === "line" ? one.line : "";
+    for (const name of namesOfKeysIn(text)) names.add(name);
+  }
+  const hideValues = maskOf(values);
+  return { isSecret: (name) => names.has(name), mask: (text) => hideValues(hidePrivateKeys(text)) };
+}

@@ -1,0 +1,91 @@
+/**
+ * Finds the person who published a version, for the field `by`. A version names only its bolt. The journal of that bolt
+ * has the order, also if it runs an earlier release, and other bolts keep its entries when it is gone.
+ */
+import { journalLimits, type EntryReport } from "../../../core/protocol/journal.ts";
+import { inTurns } from "../access/makers.ts";
+import type { AskBolt } from "../server-parts.ts";
+import type { VerbAnswer } from "../verbs.ts";
+
+type Version = VerbAnswer<"config-history">["versions"][number];
+
+/** A search that finds nothing is repeated after a pause, which doubles from the first of these to the second. */
+const pausesMs = { first: 2_000, longest: 300_000 } as const;
+const pagesMax = 20;
+const rememberedMax = 10_000;
+
+/** Caches the names, because pages ask for the history every second and each search reads a whole journal. */
+export class Publishers {
+  readonly #ask: AskBolt;
+  readonly #known = new Map<string, { readonly by: string | null; readonly pauseMs: number; readonly atMs: number }>();
+
+  constructor(ask: AskBolt) {
+    this.#ask = ask;
+  }
+
+  /** The versions with `by`, which is null where no journal that can be read says it. */
+  async addTo(versions: readonly Version[]): Promise<Version[]> {
+    if (this.#known.size > rememberedMax) this.#known.clear();
+    const due = versions.filter((one) => {
+      const known = this.#known.get(idOf(one));
+      return known === undefined || (known.by === null && performance.now() >= known.atMs + known.pauseMs);
+    });
+    const authors = [...new Set(due.map(({ author }) => author))];
+    await inTurns(authors, (bolt) =>
+      this.#search(
+        bolt,
+        due.filter(({ author }) => author === bolt),
+      ),
+    );
+    return versions.map((one) => ({ ...one, by: this.#known.get(idOf(one))?.by ?? null }));
+  }
+
+  /** Reads the orders of one bolt from the newest on, until it has those of these versions. */
+  async #search(bolt: string | null, versions: readonly Version[]): Promise<void> {
+    const filter = {
+      bolt,
+      kind: "order",
+      verb: "policy",
+      result: "done",
+      actor: null,
+      sinceMs: null,
+      beforeMs: null,
+    } as const;
+    const entries: EntryReport[] = [];
+    const orderOf = (version: Version): EntryReport | undefined => entries.find((one) => isOrderOf(version, one));
+    let cursor: string | null = null;
+    for (let pages = 0; pages < pagesMax; pages++) {
+      const page = await this.#ask("journal", {
+        type: "journal-list",
+        ...filter,
+        isForward: false,
+        limit: journalLimits.page,
+        cursor,
+      });
+      if (page.type !== "journal-entries") break;
+      entries.push(...page.entries);
+      cursor = page.next;
+      if (cursor === null || versions.every((one) => orderOf(one) !== undefined)) break;
+    }
+    for (const version of versions) {
+      const last = this.#known.get(idOf(version))?.pauseMs;
+      const pauseMs = last === undefined ? pausesMs.first : Math.min(2 * last, pausesMs.longest);
+      this.#known.set(idOf(version), { by: orderOf(version)?.actor?.name ?? null, pauseMs, atMs: performance.now() });
+    }
+  }
+}
+
+function idOf({ row, version, wallMs }: Version): string {
+  return row ?? `${version} ${wallMs}`;
+}
+
+/**
+ * A publish of the live policy again names its row too, but has no detail. A standalone server writes no row, and when
+ * it founds a spanner or gets a standby, its last version becomes the first row without another order.
+ */
+function isOrderOf({ row, tree, wallMs }: Version, entry: EntryReport): boolean {
+  if (!entry.detail.endsWith(tree)) return false;
+  return entry.row === null
+    ? entry.wallMs <= wallMs && (row !== null || entry.wallMs === Math.floor(wallMs))
+    : entry.row === row;
+}

@@ -1,0 +1,41 @@
+/** Answers the questions for which one request to the bolt is not enough: those about the journals and the history. */
+import type { AdminAnswer, AdminRequest } from "../../../core/protocol/admin.ts";
+import type { AskBolt } from "../server-parts.ts";
+import { unfilteredJson, type AnswerJson } from "../verbs.ts";
+import { JournalPages, searchNotes } from "./journal-pages.ts";
+import { Publishers } from "./publishers.ts";
+
+const types = ["journal-list", "config-history", "config-diff"] as const;
+type Question = Extract<AdminRequest, { type: (typeof types)[number] }>;
+
+export function isQuestion(request: AdminRequest): request is Question {
+  return types.some((type) => type === request.type);
+}
+
+export class Questions {
+  readonly #ask: AskBolt;
+  readonly #pages: JournalPages;
+  readonly #publishers: Publishers;
+
+  constructor(ask: AskBolt) {
+    this.#ask = ask;
+    this.#pages = new JournalPages(ask);
+    this.#publishers = new Publishers(ask);
+  }
+
+  async answer(user: string, request: Question): Promise<AnswerJson> {
+    if (request.type !== "journal-list") return this.#withPublishers(await this.#ask(user, request));
+    const page = await this.#pages.read(request, user);
+    const json = unfilteredJson(page);
+    const notes = page.type === "journal-entries" ? searchNotes(request, page) : [];
+    return json.answer === "journal" && notes.length > 0 ? { ...json, notes } : json;
+  }
+
+  async #withPublishers(answer: AdminAnswer): Promise<AnswerJson> {
+    const json = unfilteredJson(answer);
+    if (json.answer === "policy-history") return { ...json, versions: await this.#publishers.addTo(json.versions) };
+    if (json.answer !== "policy-changes") return json;
+    const [version = json.version] = await this.#publishers.addTo([json.version]);
+    return { ...json, version };
+  }
+}

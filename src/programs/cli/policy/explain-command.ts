@@ -1,0 +1,65 @@
+/** `config explain`: which crates a machine gets, and why. */
+import type { Command } from "commander";
+import type { Column, HeadingLine } from "../../../adapters/terminal/listing.ts";
+import { countText } from "../../../adapters/wording/amount-text.ts";
+import { machineStateText, unseenText, whyNoPolicy } from "../../../adapters/wording/explanation-text.ts";
+import { attachShow, withExample } from "../actions.ts";
+import type { CliHost } from "../host.ts";
+import type { Answer, Session } from "../session.ts";
+
+export interface Outputs {
+  readonly "config explain": Explained;
+}
+
+type Explained = Answer<"config-explain">;
+type Variable = Explained["crates"][number]["variables"][number] & { readonly crate: string };
+
+const columns: readonly Column<Variable>[] = [
+  { name: "CRATE", of: ({ crate }) => crate },
+  { name: "VARIABLE", of: ({ name }) => name },
+  { name: "FROM", of: ({ from }) => from },
+  { name: "VALUE", of: ({ value }) => value.replaceAll("\n", "\\n") },
+];
+
+export function addExplain(group: Command, host: CliHost): void {
+  const command = group
+    .command("explain")
+    .description("Which crates a machine gets and why: the line that matches, and where each variable comes from.")
+    .argument("<envoy>", "its hostname, short name or key; a hostname need not be enrolled");
+  withExample(command, "vigocli config explain web3.example.com");
+  attachShow(command, host, (session, _options, [envoy = ""]) => showExplanation(session, envoy));
+}
+
+async function showExplanation(session: Session, envoy: string): Promise<void> {
+  const explained = await session.ask("config-explain", { envoy });
+  const { machine, crates, more } = explained;
+  const heading = factsOf(explained);
+  if (!session.isTable || !session.options.headers) return session.showFacts(heading, explained, machine.hostname);
+  session.show({
+    rows: crates.flatMap(({ name: crate, variables }) => variables.map((one) => ({ ...one, crate }))),
+    columns,
+    nameOf: ({ name }) => name,
+    json: () => explained,
+    heading,
+    footing: more === 0 ? [] : [["more", `${countText(more, "variable")} not shown`]],
+  });
+}
+
+function factsOf(explained: Explained): readonly HeadingLine[] {
+  const { machine, version, unseen, isMatched, line, otherLines, crates, hidden } = explained;
+  const lineText = ({ match, number }: NonNullable<typeof line>): string => `${match} (entry ${number})`;
+  const others = isMatched ? "also matches, too late" : "comes close";
+  const why = whyNoPolicy(explained);
+  const next = version === null ? "vigocli config publish" : "add a line for it to stacks/envoys.vgo, and publish";
+  return [
+    ["machine", `${machine.hostname}: ${machineStateText(machine.state)}`],
+    ["version", version === null ? "-" : String(version)],
+    ...(unseen === null ? [] : [["unseen", unseenText(unseen)] as const]),
+    ["line", why ?? (line === null ? "one matches" : lineText(line))],
+    ...otherLines.map((one) => [others, lineText(one)] as const),
+    ...crates.map(({ name, resources }) => ["crate", `${name}, ${countText(resources, "resource")}`] as const),
+    ...(line !== null && crates.length === 0 ? [["crate", "none: its line names no crate"] as const] : []),
+    ...(hidden === undefined ? [] : [["hidden", hidden] as const]),
+    ...(why === null ? [] : [["next", next] as const]),
+  ];
+}

@@ -1,0 +1,29 @@
+/** The field by which a page is narrowed to one machine, in the parameter `envoy` of its URL. */
+import type { JSX } from "preact";
+import { printable } from "./printable.ts";
+import { show, view } from "./view.ts";
+
+export function chosenMachine(): string | null {
+  return printable(view.value.get("envoy")?.trim() || null);
+}
+
+/** It takes effect with Enter or when it is left: each beginning of a hostname would be a question to all bolts. */
+export function MachineField(): JSX.Element {
+  const choose = (text: string): void => {
+    const others = [...view.value].filter(([name]) => name !== "envoy" && name !== "cursor");
+    show(new URLSearchParams(text === "" ? others : [...others, ["envoy", text]]));
+  };
+  return (
+    <label>
+      Machine
+      <input
+        defaultValue={view.value.get("envoy") ?? ""}
+        placeholder="hostname, then Enter"
+        maxLength={253}
+        spellcheck={false}
+        autocapitalize="off"
+        onChange={({ currentTarget }) => choose(currentTarget.value.trim())}
+      />
+    </label>
+  );
+}

@@ -1,0 +1,108 @@
+/** Searches of the audit log by machine, by bolt and by verb: the verbs and vigocli in front of two bolts. */
+import { expect, test } from "vitest";
+import type { Actor } from "../../../../../src/core/protocol/access.ts";
+import { renameText } from "../../../../../src/core/protocol/journal-search.ts";
+import type { OrderInput } from "../../../../../src/core/protocol/journal.ts";
+import { checkIn, hostOf } from "../../../../support/bench-agents.ts";
+import { BenchApi } from "../../../../support/bench-api.ts";
+import { Bench } from "../../../../support/bench.ts";
+import { envoyOf } from "../../../../support/toy-signatures.ts";
+
+const actor: Actor = { name: "old", role: "owner", address: "local", credential: "socket" };
+
+/** West serves db1 and db10; all is asked at east. */
+function spanner() {
+  const bench = new Bench("east", "west");
+  const east = bench.bolt("east");
+  const west = bench.bolt("west");
+  bench.link();
+  bench.run(1_000);
+  for (const name of ["db1", "db10"]) checkIn(west, name);
+  const api = new BenchApi(bench, east);
+  const write = (verb: string, input: OrderInput): void => {
+    east.execute({ type: "journal-record", draft: { kind: "order", verb, actor, input, result: "done" } });
+    bench.run(10);
+  };
+  /** The orders that were given at east, the oldest first. */
+  const found = async (filter: object): Promise<string[]> => {
+    const { entries } = await api.ask("audit-log", { kind: "order", order: "oldest", bolt: "east", ...filter });
+    return entries.map((one) => [one.actor?.name, one.verb, one.matchedBy ?? []].flat().join(" "));
+  };
+  return { bench, east, west, api, write, found };
+}
+
+test("what was done to a machine is found by its name, its key, a pattern, its bolt and its earlier name", async () => {
+  const { bench, west, api, write, found } = spanner();
+  write("pin", [["hostname", hostOf("pg1")]]);
+  const detail = renameText(envoyOf("db1"), hostOf("pg1"), hostOf("db1"));
+  west.execute({ type: "journal-record", draft: { kind: "event", verb: "envoy-renamed", detail } });
+  bench.run(10);
+  write("unpin", [["hostname", hostOf("pg1")]]);
+  await api.ask("envoys-push", { names: [envoyOf("db1")] }, "ann");
+  await api.ask("envoys-push", { names: [hostOf("db10")] }, "other");
+  await api.ask("envoys-push", { pattern: "db?.example.com" }, "bob");
+  await api.ask("envoys-push", { pattern: "web*" }, "other");
+  await api.ask("bolt-push", { bolt: "we" }, "carol");
+  await api.ask("pin", { hostname: "DB1.example.com", to: "east" }, "dan");
+  const all = [
+    "old pin earlier name",
+    "ann envoys-push key",
+    "bob envoys-push pattern",
+    "carol bolt-push bolt",
+    "dan pin name",
+  ];
+  for (const envoy of [hostOf("db1"), "db1", envoyOf("db1").slice(0, 10), hostOf("pg1")])
+    expect(await found({ envoy })).toEqual(all);
+  const { out, err } = await api.cli("audit log --envoy db1");
+  expect(out).toContain(`names=db1.example.com (${envoyOf("db1").slice(0, 10)})`);
+  expect(err).toContain("was called pg1.example.com before");
+  await api.ask("envoy-remove", { envoy: envoyOf("db1") }, "eve");
+  expect(await found({ envoy: hostOf("db1"), verb: "envoy-remove" })).toEqual([expect.stringMatching(/^eve /u)]);
+  expect((await api.cli("audit log --envoy nobody")).err).toContain("knows an envoy nobody");
+});
+
+test("a page of a search is filled from behind many entries that only seem to fit", async () => {
+  const { write, found } = spanner();
+  write("pin", [["hostname", hostOf("db1")]]);
+  for (let count = 0; count < 300; count++) write("envoys-push", [["pattern", "web*"]]);
+  expect(await found({ envoy: "db1", order: "newest", limit: 1 })).toEqual(["old pin name"]);
+});
+
+test("what was done to a bolt is found in every journal, and drain finds a takeover", async () => {
+  const { bench, west, api, found } = spanner();
+  await api.ask("drain", { bolt: west.id }, "ann");
+  await api.ask("bolt-push", { bolt: "east" }, "other");
+  west.crash();
+  bench.run(200_000);
+  await api.ask("takeover", { bolt: "west" }, "bob");
+  expect(await found({ about: "west" })).toEqual(["ann drain", "bob takeover"]);
+  expect(await found({ verb: "drain" })).toEqual(["ann drain", "bob takeover"]);
+  expect((await api.cli("audit log --about west")).out).toContain(`bolt=west (${west.id.slice(0, 10)})`);
+  expect((await api.cli("audit log --about north")).err).toContain("BOLT_UNKNOWN");
+});
+
+test("a command's name finds its orders, also with authors, and other words are explained", async () => {
+  const { api, write, found } = spanner();
+  for (const verb of ["config-publish", "config-rollback", "envoys-push", "bolt-push"]) write(verb, []);
+  write("config-release", [["rollback", '{"to":1}']]);
+  expect(await found({ verb: "rollback" })).toEqual(["old config-rollback", "old config-release"]);
+  expect(await found({ verb: "publish" })).toEqual(["old config-publish"]);
+  expect(await found({ verb: "push" })).toEqual(["old envoys-push", "old bolt-push"]);
+  expect((await api.ask("audit-log", { verb: "drian" })).notes).toEqual([
+    expect.stringContaining("Did you mean drain?"),
+  ]);
+  expect((await api.cli("events --verb pinned")).err).toContain("goes only to the server's log");
+  expect((await api.cli("audit log --help")).out).toMatch(/Orders for --verb:\n +activate,/u);
+});
+
+test("AC-2 hidden orders are said to be hidden, and a search confirms no guess at a hidden detail", async () => {
+  const { east, api } = spanner();
+  await api.ask("drain", { bolt: "west" });
+  east.execute({ type: "journal-record", draft: { kind: "event", verb: "policy-refused", detail: "it has hunter2" } });
+  expect((await api.cli("events --verb drain", "operator")).err).toMatch(/Orders are hidden.*\nNo event fits/u);
+  expect(await api.ask("events", { envoy: "hunter2" }, "vic", "viewer")).toMatchObject({
+    entries: [],
+    ordersHidden: true,
+  });
+  expect((await api.ask("events", { envoy: "hunter2" })).entries).toHaveLength(1);
+});
