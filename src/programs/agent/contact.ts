@@ -1,24 +1,27 @@
 /**
  * Records for `vigo status` whether an agent is served by its bolt, and if not, since when and why. The record is saved
- * only when it changes, so an idle agent writes nothing.
+ * only when it changes, so an idle agent writes nothing. The reason is what the owner said, or why it gave no answer:
+ * other bolts know only that the machine is not theirs.
  */
 import { codedLine } from "../../core/kernel/refusal.ts";
-import type { AgentReply } from "../../core/fleet-model/agent.ts";
+import { envoyTakenOut, type AgentReply } from "../../core/fleet-model/agent.ts";
 import { wallMs } from "../../adapters/os/clock.ts";
 import type { Connections } from "./running-agent.ts";
 import type { BoltRequest } from "./agent-process.ts";
 import type { Contact, StateDir } from "./state-dir.ts";
 import { newKeyCommand } from "../../adapters/wording/duplicate-text.ts";
 
-/** The same connections, with a callback for requests without an answer. */
+/** The same connections, with callbacks for requests without an answer, and for those with one. */
 export function observeConnections(
   connections: Connections,
   onNoAnswer: (request: BoltRequest, why: string) => void,
+  onAnswered?: (request: BoltRequest) => void,
 ): Connections {
   return {
     send: async (request) => {
       const response = await connections.send(request);
-      if (!response.ok) onNoAnswer(request, response.detail);
+      if (response.ok) onAnswered?.(request);
+      else onNoAnswer(request, response.detail);
       return response;
     },
     watch: (everyMs) => connections.watch?.(everyMs),
@@ -34,6 +37,8 @@ export class ContactRecorder {
   /** Counts `wait` replies in a row. One or two mean nothing; after more the agent counts as not served. */
   #waits = 0;
   #wasServed = false;
+  /** Whether the next reply is that of another bolt than the owner. */
+  #isFromOther = false;
 
   constructor(state: StateDir) {
     this.#state = state;
@@ -45,7 +50,15 @@ export class ContactRecorder {
     if (isToOwner) this.#save(why);
   }
 
+  /** Comes before `onReply`. Files, dry runs and upgrades have their own methods, and their replies do not come here. */
+  onAnswered({ method, isToOwner }: BoltRequest): void {
+    if (isToOwner || method === "CheckIn") this.#isFromOther = !isToOwner;
+  }
+
   onReply(reply: AgentReply): void {
+    // Any bolt may know that the machine was removed, or may adopt it.
+    const isNews = reply.type === "placed" || ("refusal" in reply && reply.refusal.code === envoyTakenOut);
+    if (this.#isFromOther && !isNews) return;
     this.#waits = reply.type === "wait" ? this.#waits + 1 : 0;
     if (reply.type === "same" || reply.type === "policy") this.#onServed();
     else if (reply.type === "placed") this.#onPlaced(reply.assignment.message.hostname);
@@ -73,7 +86,9 @@ export class ContactRecorder {
 
   #save(trouble: string | null): void {
     if (this.#contact !== null && this.#contact.trouble === trouble) return;
-    const contact = (this.#contact = { sinceMs: wallMs(), trouble });
+    const last = this.#contact;
+    const isStillUnserved = trouble !== null && last !== null && last.trouble !== null;
+    const contact = (this.#contact = { sinceMs: isStillUnserved ? last.sinceMs : wallMs(), trouble });
     this.#state.unsaved.save("whether a bolt serves it", () => this.#state.saveContact(contact));
   }
 }

@@ -70,8 +70,10 @@ async function runUntilStopped(options: RunOptions, atStart: Machine, log: Log):
     state: options.state,
     log,
     openConnections: (callbacks) =>
-      observeConnections(dryRuns.connect(options.openConnections, callbacks), (request, why) =>
-        contact.onNoAnswer(request, why),
+      observeConnections(
+        dryRuns.connect(options.openConnections, callbacks),
+        (request, why) => contact.onNoAnswer(request, why),
+        (request) => contact.onAnswered(request),
       ),
     enrollment: null,
     gate,

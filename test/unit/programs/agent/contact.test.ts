@@ -46,6 +46,26 @@ test("status says since when the agent is served, or why not, and whether it run
   expect(said()).toMatch(/^agent: +does not run\n/mu);
 });
 
+test("status keeps what the owner answered, whatever other bolts say, and the first moment", () => {
+  const state = new StateDir(join(tempFolder(), "state"), () => undefined);
+  state.lock()();
+  state.saveContact({ sinceMs: 1_000, trouble: "east:1530 does not answer" });
+  const notes = new ContactRecorder(state);
+  const other: BoltRequest = { ...home, method: "CheckIn", isToOwner: false };
+  const elsewhere: AgentReply = { ...wait, refusal: { code: "OWNER_ELSEWHERE", message: "It belongs to east." } };
+  for (let round = 0; round < 4; round++) {
+    notes.onNoAnswer(home, "BOLT_UNPROVEN: It has not proven its key.");
+    notes.onAnswered(other);
+    notes.onReply(elsewhere);
+  }
+  expect(state.loadContact()).toEqual({ sinceMs: 1_000, trouble: "BOLT_UNPROVEN: It has not proven its key." });
+  notes.onReply(removed);
+  expect(state.loadContact()).toEqual({ sinceMs: 1_000, trouble: expect.stringMatching(/^ENVOY_REMOVED/u) });
+  notes.onAnswered(home);
+  notes.onReply(served);
+  expect(state.loadContact()?.sinceMs).toBeGreaterThan(1_000);
+});
+
 test("T52 a note that cannot be written or read ends nothing", () => {
   const state = new StateDir(join(tempFolder(), "state"), () => undefined);
   state.lock()();
