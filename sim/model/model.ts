@@ -9,6 +9,7 @@ import type { Audit, Judge, Scene } from "./judge.ts";
 import { memberJudges } from "./members/judges.ts";
 import { policyJudges } from "./policy/judges.ts";
 import { readJudges } from "./reads/judges.ts";
+import { searchJudge } from "./reads/searches.ts";
 import { troubleJudges } from "./trouble/judges.ts";
 
 /** How long the audit waits for an answer. */
@@ -22,7 +23,8 @@ export class Model {
 
   constructor(surroundings: Omit<Scene, "history">) {
     const scene = { ...surroundings, history: this.history };
-    const judges = [policyJudges, enrollmentJudges, memberJudges, readJudges, troubleJudges].flatMap((of) => of(scene));
+    const subjects = [policyJudges, enrollmentJudges, memberJudges, readJudges, troubleJudges];
+    const judges = [...subjects.flatMap((of) => of(scene)), searchJudge(scene)];
     this.#scene = scene;
     this.#judges = judges;
     this.#ofInputs = judges.filter((judge) => judge.onInput !== undefined);

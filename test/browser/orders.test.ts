@@ -257,7 +257,7 @@ test("the audit log tells who gave each order, at whichever bolt", async () => {
   await ann.sees("envoy-remove");
   await ann.expectSound();
   await bob.visit("/audit?actor=ann");
-  await bob.page.getByLabel("Order").fill("config-rollback");
+  await bob.page.getByLabel("Order or event").selectOption("rollback");
   await expect
     .poll(() => bob.page.locator("tbody tr").allTextContents())
     .toEqual([expect.stringMatching(/ann.*east.*done/u), expect.stringMatching(/ann.*PLAN_CHANGED/u)]);

@@ -7,7 +7,9 @@
  * into place. After a failure all are moved back.
  */
 import {
+  accessSync,
   closeSync,
+  constants,
   fstatSync,
   lstatSync,
   mkdirSync,
@@ -97,7 +99,32 @@ export async function fillStacks(
       if (readdirSync(work).length === 0) rmSync(work, { recursive: true });
     }
   } catch (caught) {
-    throw systemCode(caught) === undefined ? caught : storageRefusal(folder, caught);
+    throw systemCode(caught) === undefined ? caught : (whyDenied(folder, caught) ?? storageRefusal(folder, caught));
+  }
+}
+
+/** For a lack of rights: names the first folder on the way to the files that this process may not write in. */
+function whyDenied(folder: string, caught: unknown): Refused | null {
+  if (systemCode(caught) !== "EACCES" || !(caught instanceof Error)) return null;
+  const paths = ["path" in caught ? caught.path : null, "dest" in caught ? caught.dest : null];
+  const above = (path: string): string[] =>
+    path.length > folder.length ? [...above(dirname(path)), dirname(path)] : [];
+  const value = paths.flatMap((path) => (typeof path === "string" ? above(path) : [])).find(isClosed);
+  if (value === undefined) return null;
+  const user = process.geteuid?.() ?? 0;
+  const message = `The user ${user} may not write in this folder, as after an edit as root; nothing was changed.`;
+  return new Refused(
+    { code: "STORAGE_DENIED", message, value, next: `chown -R ${user} ${quoted(value)}, and pull again` },
+    caught,
+  );
+}
+
+function isClosed(folder: string): boolean {
+  try {
+    accessSync(folder, constants.W_OK | constants.X_OK);
+    return false;
+  } catch (caught) {
+    return systemCode(caught) === "EACCES";
   }
 }
 

@@ -27,7 +27,7 @@ import {
 import { whyStandbyAwaited } from "../rooms/storage.ts";
 import type { PeerRequest } from "../protocol/peer.ts";
 import { relayedOrderOf, roleFor } from "../protocol/relayed-orders.ts";
-import { noteTexts, type CallId, type Note, type World } from "../rooms/context.ts";
+import { noteTexts, unwrittenNotes, type CallId, type Note, type World } from "../rooms/context.ts";
 import { encodeRow, rowIdOfPayload } from "../roster/row-codec.ts";
 import { admitEntry, freshPace, takeCounts, type JournalPace } from "./journal-pace.ts";
 import type { Effect, Input, Ticket } from "./machine.ts";
@@ -57,18 +57,6 @@ export interface JournalWriterImage {
 
 const headSetting = "journal-head";
 const storingMax = 8_192;
-
-/**
- * Notes that get no entry: they repeat the entry of an order, occur once for each file, or are about the disk itself.
- */
-const unwritten: ReadonlySet<Note["what"]> = new Set([
-  "invited",
-  "revoked",
-  "pinned",
-  "removal-relayed",
-  "file-fetched",
-  "store-failed",
-]);
 
 export class JournalWriter {
   readonly #state: JournalWriterImage;
@@ -146,11 +134,11 @@ export class JournalWriter {
     this.record(extended(open.order, { kind: "order", ...outcome }), response);
   }
 
-  /** Logs an event, and writes an entry for it unless its kind is in `unwritten`. */
+  /** Logs an event, and writes an entry for it unless its kind is in `unwrittenNotes`. */
   note(note: Note): void {
     this.#outbox.effect({ type: "note", note });
     const { what, about = null, detail = "" } = note;
-    if (!unwritten.has(what)) this.record({ kind: "event", verb: noteTexts[what], about, detail }, null);
+    if (!unwrittenNotes.has(what)) this.record({ kind: "event", verb: noteTexts[what], about, detail }, null);
   }
 
   /** Writes an entry in its own commit, unless it is over the rate limit, and then sends the response. */

@@ -302,6 +302,19 @@ export interface Note {
   readonly detail?: string;
 }
 
+/**
+ * Notes that get no journal entry: they repeat the entry of an order, occur once for each file, or are about the
+ * disk itself.
+ */
+export const unwrittenNotes: ReadonlySet<Note["what"]> = new Set([
+  "invited",
+  "revoked",
+  "pinned",
+  "removal-relayed",
+  "file-fetched",
+  "store-failed",
+]);
+
 /** The keys that the host generates, never the core. */
 export type KeyKind = "token-key" | "recovery-key";
 

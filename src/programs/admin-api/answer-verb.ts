@@ -6,6 +6,7 @@ import { Refused } from "../../adapters/os/refused.ts";
 import { quotesPolicy } from "../../adapters/status/finding.ts";
 import { done, refused, type Refusal } from "../../core/kernel/refusal.ts";
 import { rangeRefusal } from "../../core/pattern/number-range.ts";
+import { nothingExplained } from "../../core/policy/explanation.ts";
 import { allows, roleRefusal, type Role } from "../../core/protocol/access.ts";
 import type { AdminRequest } from "../../core/protocol/admin.ts";
 import type { Order } from "../../core/protocol/journal.ts";
@@ -17,13 +18,15 @@ import type { Makers } from "./access/makers.ts";
 import type { BootstrapOptions } from "./bootstrap/bootstrap-routes.ts";
 import { installCommand } from "./bootstrap/bootstrap-script.ts";
 import { eventsOnly, isJournaled, orderOf, pastedSecretRefusal, recordOrder } from "./journaling.ts";
+import { isQuestion, type Questions } from "./questions/questions.ts";
 import { refusedJson } from "./refusal-json.ts";
 import type { RequestTools, ServerParts, Warned } from "./server-parts.ts";
 import type { BoltVerb, ServerVerb, Verb } from "./verb.ts";
-import { onlyNamed, unfilteredJson, verbs, type AnswerJson, type VerbName } from "./verbs.ts";
+import { onlyNamed, unfilteredJson, verbs, type AnswerJson, type VerbAnswer, type VerbName } from "./verbs.ts";
 
 export interface Answerer extends ServerParts {
   readonly makers: Makers;
+  readonly questions: Questions;
   readonly bootstrap: BootstrapOptions;
   /** Gets a field that was left out of an answer of this kind, because its schema does not name it. */
   readonly onUnnamed: (kind: string, field: string) => void;
@@ -114,7 +117,10 @@ async function carryOut(asked: Asked, input: object): Promise<AnswerJson> {
   if (ordersHidden !== null && "kind" in input && input.kind === "order") return refusedJson(ordersHidden);
   const built = await buildRequest(verb, ordersHidden === null ? input : { ...input, kind: "event" }, answerer);
   if (!built.ok) return recorded(asked, refusedJson(built.refusal));
-  const answer = visibleTo(actor.role, unfilteredJson(await answerer.ask(actor.name, built.value, order)));
+  const whole = isQuestion(built.value)
+    ? await answerer.questions.answer(actor.name, built.value)
+    : unfilteredJson(await answerer.ask(actor.name, built.value, order));
+  const answer = visibleTo(actor.role, whole);
   const { url, tlsPin } = answerer.bootstrap;
   if (answer.answer === "voucher") return { ...answer, install: installCommand(url(), tlsPin()) };
   const { warnings = [] } = built;
@@ -161,6 +167,7 @@ function outcomeOf(answer: AnswerJson): Pick<Refusal, "code" | "message"> | stri
  * roles that may not read runs in full (AC-2).
  */
 function visibleTo(role: Role, answer: AnswerJson): AnswerJson {
+  if (answer.answer === "policy-explained") return explainedTo(role, answer);
   const needed = verbs["run-show"].role;
   if (allows(role, needed)) return answer;
   const hidden = `(shown to the role ${needed})`;
@@ -181,4 +188,17 @@ function visibleTo(role: Role, answer: AnswerJson): AnswerJson {
     ...(lacks === undefined ? {} : { lacks: { ...lacks, first: hidden } }),
   }));
   return { ...answer, versions };
+}
+
+/** Lines and names are for those who read runs, which have them too. Values are for those who read diffs. */
+function explainedTo(role: Role, answer: VerbAnswer<"config-explain">): AnswerJson {
+  const forNames = verbs["run-show"].role;
+  const forValues = verbs["config-diff"].role;
+  if (allows(role, forValues) || answer.version === null) return answer;
+  if (!allows(role, forNames))
+    return { ...answer, ...nothingExplained, hidden: `Lines and crates are shown to the role ${forNames}.` };
+  const crates = answer.crates.map((crate) => {
+    return { ...crate, variables: crate.variables.map((one) => ({ ...one, value: "(hidden)" })) };
+  });
+  return { ...answer, crates, hidden: `Values are shown to the role ${forValues}.` };
 }

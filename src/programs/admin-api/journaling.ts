@@ -69,13 +69,18 @@ const guarded = /^(?:policy-refused|file-|dry-run|entries-skipped)/u;
 
 /**
  * A page of the journal for a role that may not read the audit log: without orders, and without the details of
- * `guarded` events. The hashes of the chain are blanked too, since they would confirm a guess at what is hidden.
+ * `guarded` events. The hashes of the chain are blanked too, since they would confirm a guess at what is hidden, and so
+ * would a `guarded` event that a search for a machine has found.
  */
 export function eventsOnly(answer: EntriesJson): EntriesJson {
-  const events = answer.entries.filter(({ kind }) => kind === "event");
-  const entries = events.map((entry) => {
-    const detail = guarded.test(entry.verb) ? `(shown to the role ${verbs["audit-log"].role})` : entry.detail;
-    return { ...entry, detail, previous: "", hash: "", text: "" };
+  const { role } = verbs["audit-log"];
+  const entries = answer.entries.flatMap((entry) => {
+    const { names: _names, ...unnamed } = entry;
+    const isGuarded = guarded.test(entry.verb);
+    if (entry.kind !== "event" || (isGuarded && entry.matchedBy !== undefined)) return [];
+    const shown = isGuarded ? { ...unnamed, detail: `(shown to the role ${role})` } : entry;
+    return [{ ...shown, previous: "", hash: "", text: "" }];
   });
-  return { ...answer, entries };
+  const notes = [`Orders are hidden: they are shown to the role ${role}.`, ...(answer.notes ?? [])];
+  return { ...answer, entries, ordersHidden: true, notes };
 }

@@ -20,6 +20,7 @@ import { broken } from "./http/http-errors.ts";
 import { verbNames, verbs, type AnswerJson, type VerbName } from "./verbs.ts";
 import { answerVerb, type Answerer } from "./answer-verb.ts";
 import { Makers } from "./access/makers.ts";
+import { Questions } from "./questions/questions.ts";
 import { describeRoutes } from "./openapi.ts";
 import { verbSchema } from "./verb-schema.ts";
 import type { WebFiles } from "./web-files.ts";
@@ -54,7 +55,7 @@ export interface AdminServerOptions extends ServerParts {
 }
 
 /** The options, with the state that all routes share. */
-interface Guarded extends AdminServerOptions, Pick<Answerer, "makers" | "onUnnamed"> {
+interface Guarded extends AdminServerOptions, Pick<Answerer, "makers" | "questions" | "onUnnamed"> {
   readonly guard: Guard;
   readonly hosts: WebHosts;
   /** The WebSockets of browser pages: one item for each port that serves pages. */
@@ -89,6 +90,7 @@ export async function openAdminServer(options: AdminServerOptions): Promise<Admi
     live,
     plans,
     makers: new Makers(options.ask),
+    questions: new Questions(options.ask),
     onUnnamed: reportOnce(options),
   };
   addJoin(app, options);

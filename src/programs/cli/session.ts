@@ -122,9 +122,13 @@ export class Session {
     this.#put(text, changeKey ?? textWithoutAges(json(rows)));
   }
 
-  /** Prints one object: its facts as lines, or `json` as JSON or YAML; `-o name` prints `name` alone. */
-  showFacts(facts: readonly HeadingLine[], json: unknown, name: string): void {
-    this.#put(this.#factsText(facts, json, name), textWithoutAges(json));
+  /**
+   * Prints one object: its facts as lines, or `json` as JSON or YAML; `-o name` prints `name` alone. `below` is safe
+   * text for people, which follows the facts of a table with headers.
+   */
+  showFacts(facts: readonly HeadingLine[], json: unknown, name: string, below = ""): void {
+    const more = this.isTable && this.options.headers && below !== "" ? `\n${below}` : "";
+    this.#put(this.#factsText(facts, json, name) + more, textWithoutAges(json));
   }
 
   #factsText(facts: readonly HeadingLine[], json: unknown, name: string): string {

@@ -20,7 +20,7 @@ export function chosenServer(options: LocalServerOptions, host: CliHost): string
 /** The server for requests. Throws `Refused`: NO_LOGIN, NO_LOCAL_SERVER, and the codes of reading files. */
 export function targetOf(options: LocalServerOptions, host: CliHost): Target {
   const chosen = chosenServer(options, host);
-  if (chosen === undefined) return localTarget(options, host);
+  if (chosen === undefined) return localTargetOrAdvice(options, host);
   const login = loginFor(host, chosen);
   if (login !== undefined) return login;
   const urls = serverUrls(chosen);
@@ -30,6 +30,27 @@ export function targetOf(options: LocalServerOptions, host: CliHost): Target {
     if (local !== undefined) return local;
   }
   throw noLogin(urls[0], "--config with the server.yaml of that server, or ");
+}
+
+/**
+ * A user who may not read the local server's files is told of her login. It is not used unasked: it may be for another
+ * server, and she may only have forgotten sudo.
+ */
+function localTargetOrAdvice(options: LocalServerOptions, host: CliHost): Target {
+  const advised = <Result>(read: () => Result): Result => {
+    try {
+      return read();
+    } catch (caught) {
+      if (!(caught instanceof Refused) || caught.refusal.code !== "STORAGE_DENIED") throw caught;
+      const login = defaultServer(host);
+      const message = "This command is for the server on this host, whose files this user may not read.";
+      const remote =
+        login === undefined ? "vigocli login, then --server" : `--server ${login} or VIGO_SERVER, for your login`;
+      throw new Refused({ ...caught.refusal, message, next: `${remote}; or the same command as root` }, caught);
+    }
+  };
+  const target = advised(() => localTarget(options, host));
+  return "socket" in target ? { ...target, otherwise: () => advised(target.otherwise) } : target;
 }
 
 /**

@@ -232,7 +232,7 @@ test("refused patterns stay an error until claimed, and are found while the serv
   );
   expect([lines, monitor.standingPatterns()]).toEqual([like(/ error /u), own.patterns]);
   const validate = (): ReturnType<typeof run> => run("config validate", undefined, { workingFolder: folder });
-  expect((await validate()).err).toMatch(/^server.yaml:5:14 PATTERN_OVERLAP .*route explain db.west.example.com/u);
+  expect((await validate()).err).toMatch(/^server.yaml:5:14 PATTERN_OVERLAP .*route explain db.west.example.com/mu);
   writeFileSync(join(folder, "last-seen.json"), "{");
   expect((await validate()).code).toBe(0);
   expect(problems(beside({ patterns: [] }))).toEqual(like(/no longer do/u));
