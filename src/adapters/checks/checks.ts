@@ -16,6 +16,7 @@ import { diskText, lackText, refusedAbove, shortNameWarning, type VersionState }
 import { slipFindings, type SlipFacts } from "./slip-checks.ts";
 import { pairFindings } from "./pair-checks.ts";
 import { versionFindings } from "./version-checks.ts";
+import { unservedFindings } from "./unserved-checks.ts";
 import { removalFindings } from "./removal-checks.ts";
 import { backupFindings, type BackupState } from "./backup-checks.ts";
 import { fleetFindings, type FleetFacts } from "./fleet-checks.ts";
@@ -51,6 +52,7 @@ export function runChecks(status: StatusJson, facts: CheckFacts): Finding[] {
     ...timeFindings(facts),
     ...duplicateFindings(status),
     ...unconfirmedFindings(status),
+    ...unservedFindings(status),
     ...removalFindings(status),
     ...(status.lostDatabase === undefined ? [phaseFinding(status)] : []),
     ...nameFindings(status),

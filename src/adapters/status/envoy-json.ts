@@ -1,6 +1,7 @@
 /** The JSON of envoys, in REST answers, with `-o json`, and from vigosim. */
 import { z } from "zod";
 import type { Json } from "./json.ts";
+import { unservedReasons } from "../../core/protocol/unserved.ts";
 
 export const runStatusSchema = z.enum(["no-data", "converged", "degraded", "failed"]);
 export const placedBySchema = z.enum(["route", "operator", "drain"]);
@@ -47,6 +48,10 @@ export const envoySchema = z
       })
       .exactOptional()
       .describe("Left out unless the envoy is on its way to `bolt`."),
+    unserved: z
+      .enum(unservedReasons)
+      .exactOptional()
+      .describe("What became of `bolt`; left out while it serves. The other fields are then the last known state."),
     agent: agentSchema.nullable(),
   })
   .meta({ id: "Envoy" });
@@ -69,6 +74,7 @@ export const sourceSchema = z
     ageMs: z.number().nullable().describe("How old the rows are; null if there are none."),
     stand: z.object({ incarnation: z.number(), version: z.number() }).nullable().describe("The version of the rows."),
     why: z.string().nullable().describe("Why the rows are not live, if the bolt was asked."),
+    isFinal: z.boolean().exactOptional().describe("The last known rows of a former member, which is never asked."),
   })
   .meta({ id: "Source", description: "Where the rows of one bolt in an answer come from." });
 export type SourceJson = Json<typeof sourceSchema>;

@@ -4,6 +4,7 @@ import { duplicateSchema } from "./envoy-json.ts";
 import { refusalSchema, strings, type Json } from "./json.ts";
 import { pairSchema } from "./pair-json.ts";
 import { allPhases, beaconSources } from "../../core/protocol/status.ts";
+import { goneReasons } from "../../core/protocol/unserved.ts";
 
 const phase = z.enum(allPhases);
 
@@ -26,14 +27,7 @@ const mark = z.enum([
 
 export const addressesSchema = z.object({ grpc: strings, api: strings });
 
-const boltSchema = z
-  .object({
-    id: z.string(),
-    name: z.string(),
-    order: z.number(),
-    patterns: strings,
-    marks: z.array(mark),
-    counters: z.object({
+const countersSchema = z.object({
       envoys: z.number(),
       converged: z.number(),
       degraded: z.number(),
@@ -42,7 +36,16 @@ const boltSchema = z
       changed: z.number(),
       diverged: z.number(),
       offline: z.number(),
-    }),
+    });
+
+const boltSchema = z
+  .object({
+    id: z.string(),
+    name: z.string(),
+    order: z.number(),
+    patterns: strings,
+    marks: z.array(mark),
+    counters: countersSchema,
     ageMs: z.number().nullable().describe("The age of its newest beacon; null without one, 0 for this bolt."),
     rowsAgeMs: z.number().nullable().describe("The age of the copy of its fleet; null without one, 0 for this bolt."),
     staleAfterMs: z.number(),
@@ -157,6 +160,23 @@ export const statusSchema = z
       .record(z.string(), z.number())
       .exactOptional()
       .describe("By the key of each dead bolt, how many of its envoys others serve."),
+    unserved: z
+      .array(
+        z.object({
+          bolt: z.string(),
+          name: z.string(),
+          why: z.enum(goneReasons),
+          counters: countersSchema.describe("Those in lists of envoys, by their last state."),
+          enrolled: z.number().describe("Further ones, which had enrolled there and never checked in."),
+          hostnames: strings.describe("The first of them."),
+        }),
+      )
+      .exactOptional()
+      .describe("The bolts that are dead, were removed or have left, with their envoys that nobody serves."),
+    notReturned: z
+      .record(z.string(), z.number())
+      .exactOptional()
+      .describe("By the name of a primary that takes machines, how many of its machines this standby serves."),
     duplicates: z
       .array(z.object({ envoy: z.string(), hostname: z.string(), ...duplicateSchema.shape }))
       .exactOptional()

@@ -5,6 +5,7 @@ import { policyRemarks } from "../wording/applied-text.ts";
 import type { Tone } from "./colors.ts";
 import type { Column, HeadingLine } from "./listing.ts";
 import { ageColumn } from "./moments.ts";
+import { fateText, unservedText } from "../wording/unserved-text.ts";
 
 /** For an unknown agent version: its bolt did not answer, or is too old to report it. */
 const notKnown = "?";
@@ -47,9 +48,10 @@ export function envoyColumns(
 }
 
 /** For scripts, the policy state adds no blank, which would shift the later columns. */
-function remarkOf({ misplaced, agent, duplicate, moving, policyState }: EnvoyJson, isForPeople: boolean): string {
+function remarkOf({ misplaced, agent, duplicate, moving, policyState, unserved }: EnvoyJson, isForPeople: boolean): string {
+  const lost = unserved && unservedText(unserved).replaceAll(" ", isForPeople ? " " : "-");
   const remarks = [
-    ...(moving ? ["moving"] : misplaced ? ["misplaced"] : []),
+    ...(lost ? [lost] : moving ? ["moving"] : misplaced ? ["misplaced"] : []),
     ...(agent?.isTooOld === true ? ["agent too old"] : []),
   ];
   if (duplicate !== undefined) remarks.push(`duplicate (${duplicate.addresses.join(" and ")})`);
@@ -60,9 +62,10 @@ function remarkOf({ misplaced, agent, duplicate, moving, policyState }: EnvoyJso
 
 /** The bolt of an envoy, or the two that it is between. */
 export function whereText(
-  { boltName, misplaced, moving }: Pick<EnvoyJson, "boltName" | "misplaced" | "moving">,
+  { boltName, misplaced, moving, unserved }: Pick<EnvoyJson, "boltName" | "misplaced" | "moving" | "unserved">,
   when: (ms: number) => string,
 ): string {
+  if (unserved !== undefined) return `${fateText(boltName, unserved)}; this is the last known state`;
   if (moving === undefined) return `${boltName}${misplaced ? " (misplaced)" : ""}`;
   const since = moving.sinceMs === null ? "" : ` since ${when(moving.sinceMs)}`;
   return `moving from ${moving.fromName} to ${boltName}${since}`;

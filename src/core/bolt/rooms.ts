@@ -85,7 +85,7 @@ export function initialStates(saved: SavedState, files: readonly string[]): Room
     gossip: Gossip.initial(saved.highWater, saved.settings),
     envoys: Envoys.initial(saved),
     policy: PolicyPublishing.initial(saved, files),
-    query: Query.initial(saved.fleetCopies),
+    query: Query.initial(saved.fleetCopies, saved.settings),
     license: Licensing.initial(saved.settings),
     upgrades: new Map(),
     journal: Journal.initial(saved.settings),
@@ -135,7 +135,8 @@ export class Rooms {
     this.query = new Query(states.query, this.gossip, this.envoys.rows);
     world.fleetHead = (): FleetHead => headOf(this.envoys.rows.upToDate(world));
     world.fleetOf = (bolt): FleetTree | null =>
-      (bolt === world.self ? this.envoys.rows.upToDate(world) : this.query.replicaOf(bolt))?.tree ?? null;
+      bolt === world.self ? this.envoys.rows.upToDate(world).tree : this.query.lastFleetOf(bolt);
+    world.unserved = this.query.unserved(world);
     world.duplicates = (): readonly DuplicateEnvoy[] => this.envoys.duplicates.current(world);
     world.moving = this.envoys.rows.moving(world);
     world.locationsFrom = (by, envoy): readonly EnvoyLocation[] =>

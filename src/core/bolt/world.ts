@@ -29,6 +29,7 @@ import type { Boot } from "./machine.ts";
 import { WallClock, wallAtStart, type WallImage } from "./wall-clock.ts";
 import type { DuplicateEnvoy } from "../protocol/duplicates.ts";
 import { noMoves } from "../protocol/moving.ts";
+import { noneUnserved } from "../protocol/unserved.ts";
 
 /** The plain state behind a `SharedWorld`. */
 export interface WorldImage extends WallImage {
@@ -62,6 +63,7 @@ export class SharedWorld implements World {
   /** This and the following fields, up to `license`, are placeholders that `Rooms` replaces once the rooms exist. */
   fleetHead: () => FleetHead = () => ({ version: 0, root: "" });
   moving: World["moving"] = noMoves;
+  unserved: World["unserved"] = noneUnserved;
   duplicates: () => readonly DuplicateEnvoy[] = () => [];
   locationsFrom: (by: BoltId, envoy: FleetKey | string) => readonly EnvoyLocation[] = () => [];
   standingOf: World["standingOf"] = () => {

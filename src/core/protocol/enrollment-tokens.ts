@@ -2,6 +2,7 @@
 import type { BoltEndpoint, SignedEnrollmentToken } from "../fleet-model/statement.ts";
 import type { BoltId, EnvoyId } from "../kernel/id.ts";
 import type { Hostname } from "../pattern/hostname.ts";
+import type { Gone } from "./unserved.ts";
 
 /** The record of a token at its issuer, which keeps it until it expires. */
 export interface IssuedEnrollmentToken {
@@ -38,6 +39,8 @@ export interface ExpectedEnvoy {
   readonly hostname: Hostname;
   /** `unconfirmed` means that only a bolt that is out of the spanner has placed it, so an operator must admit it. */
   readonly why: "enrolled" | "moved" | "unconfirmed";
+  /** Set when `bolt` is gone. The envoy then moves to the bolt that its agent asks next. */
+  readonly unserved?: Gone;
   readonly bolt: BoltId;
   readonly boltName: string;
 }

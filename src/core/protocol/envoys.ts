@@ -13,6 +13,7 @@ import type { BoltId, EnvoyId } from "../kernel/id.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import type { Duplicate } from "./duplicates.ts";
 import type { MovingReport } from "./moving.ts";
+import type { Unserved } from "./unserved.ts";
 
 /** One word, or several of which any may match. */
 export type Words<Word extends string> = Word | readonly Word[];
@@ -82,6 +83,8 @@ export interface EnvoySource {
   readonly version: FleetVersion | null;
   /** The reason why it is not live although the bolt was called; null otherwise. */
   readonly why: string | null;
+  /** Set for the last fleet of a former member. Nobody has a newer one, so its age makes no answer incomplete. */
+  readonly isFinal?: boolean;
 }
 
 /** An envoy in an answer. */
@@ -107,6 +110,8 @@ export interface EnvoyReport {
   readonly duplicate?: Duplicate;
   /** Set while the envoy is being handed over to `bolt`. */
   readonly moving?: MovingReport;
+  /** Set when `bolt` is gone or silent, except in answers at a vector. The other fields are then its last state. */
+  readonly unserved?: Unserved;
 }
 
 /**

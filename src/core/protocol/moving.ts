@@ -36,10 +36,12 @@ export interface MovingView {
   changesOf(bolt: BoltId, fleet: FleetTree): readonly RowChange[];
   /** Undefined unless the envoy of this row is on its way to that bolt. */
   reportOf(row: Pick<FleetRow, "envoy" | "fence" | "generation">, bolt: BoltId): MovingReport | undefined;
+  /** The envoys that lists show at their targets, whose fleets may not have them yet. */
+  listed(): readonly Pick<MoveNotice, "row" | "to">[];
   count(): number;
 }
 
-export const noMoves: MovingView = { changesOf: () => [], reportOf: () => undefined, count: () => 0 };
+export const noMoves: MovingView = { changesOf: () => [], reportOf: () => undefined, listed: () => [], count: () => 0 };
 
 /** `kept` limits the moves that a bolt remembers of the whole spanner, and `page` those in one message. */
 export const movingLimits = { kept: 10_000, page: 128 } as const;

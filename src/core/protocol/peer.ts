@@ -29,6 +29,7 @@ import type { FilePart, FilePartRequest } from "./files.ts";
 import type { DuplicateNotice } from "./duplicates.ts";
 import type { MoveNotice } from "./moving.ts";
 import type { RemovalPeerReply, RemovalPeerRequest } from "./removals.ts";
+import type { InheritedReply, InheritedRequest } from "./unserved.ts";
 
 /** The location of an envoy in the records of one bolt. */
 export interface EnvoyLocation {
@@ -179,6 +180,7 @@ type BareRequest =
   /** Requests the changes of these fleets, as known to the called bolt. */
   | { readonly type: "fleet"; readonly requests: readonly FleetRequest[] }
   | { readonly type: "chunks"; readonly request: ChunksRequest }
+  | InheritedRequest
   /** Requests a page of the runs stored at the called bolt. */
   | { readonly type: "runs"; readonly query: RunQuery };
 
@@ -251,6 +253,7 @@ export type PeerReply =
   /** The first of the requested fleets, as many as fit. */
   | { readonly type: "fleet"; readonly parts: readonly FleetPart[] }
   | { readonly type: "chunks"; readonly part: ChunksPart }
+  | InheritedReply
   /** `copyUpToMs` is set if the runs come from a standby's copy, which is complete up to that time. */
   | { readonly type: "runs"; readonly runs: readonly PeerRun[]; readonly more: boolean; readonly copyUpToMs?: number }
   | {

@@ -11,6 +11,7 @@ import type { Alarm, Contest } from "../roster/view.ts";
 import type { Counters } from "./fleet.ts";
 import type { DuplicateEnvoy } from "./duplicates.ts";
 import type { PairReport } from "./pair.ts";
+import type { UnservedReport } from "./unserved.ts";
 
 /** The phases of a server in its spanner. A new one needs a number in spanner.proto. */
 export const allPhases = [
@@ -158,6 +159,10 @@ export interface StatusReport {
    * For each dead bolt, by its key, the number of its envoys that other bolts have adopted; absent if there is none.
    */
   readonly adopted?: Readonly<Record<string, number>>;
+  /** The bolts that are gone and have envoys that nobody serves; left out without any. */
+  readonly unserved?: readonly UnservedReport[];
+  /** For each primary of this bolt that serves, by name, how many of its envoys are here instead; left out without any. */
+  readonly notReturned?: Readonly<Record<string, number>>;
   /** The first envoys of all bolts whose key two machines use; left out without any. */
   readonly duplicates?: readonly DuplicateEnvoy[];
   /** The first hostnames of the machines that wait at this bolt to be admitted; left out without any. */

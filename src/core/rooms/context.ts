@@ -33,6 +33,7 @@ import type { Question } from "./gather.ts";
 import type { PeerSettings } from "../protocol/pair.ts";
 import type { CopyStatus } from "../protocol/copy.ts";
 import type { TinyLimit } from "../protocol/tiny-limits.ts";
+import type { UnservedView } from "../protocol/unserved.ts";
 
 /** Identifies a call, outgoing or incoming, until it is answered. */
 export type CallId = number;
@@ -143,6 +144,8 @@ export interface World {
   duplicates(): readonly DuplicateEnvoy[];
   /** The envoys, of any bolt, that are moving from one bolt to another. */
   readonly moving: MovingView;
+  /** The envoys of bolts that are gone, which no bolt has taken over. */
+  readonly unserved: UnservedView;
   /** The peers with an open stream. */
   readonly links: ReadonlySet<BoltId>;
   /** Why the disk takes no writes; null while it does. */
@@ -234,7 +237,7 @@ export type Fact =
   | { readonly type: "linked"; readonly bolt: BoltId }
   /** A complete copy is kept here, and no stream to its primary is open. Repeated when either may have changed. */
   | { readonly type: "primary-away" }
-  /** The set of dead bolts changed, or whether a copy of their fleet is held. */
+  /** The set of dead bolts changed, or what is held of their fleets. */
   | { readonly type: "dead-bolts" }
   /** Another bolt reports a higher placement for an envoy that this bolt serves. */
   | { readonly type: "served-elsewhere" }

@@ -107,6 +107,11 @@ export function hasDeparted({ byId }: Pick<RosterView, "byId">, bolt: BoltId): b
   return standing === "removed" || standing === "left";
 }
 
+/** Whether `bolt` is out of the spanner, and the member `by` has its name. */
+export function isReplacedBy(view: Pick<RosterView, "byId">, bolt: BoltId, by: BoltId): boolean {
+  return hasDeparted(view, bolt) && !hasDeparted(view, by) && view.byId.get(bolt)?.name === view.byId.get(by)?.name;
+}
+
 /** Whether this bolt counts as dead, has left or was removed. */
 export function isLost(view: Pick<RosterView, "byId" | "fenced">, bolt: BoltId): boolean {
   return view.fenced.has(bolt) || hasDeparted(view, bolt);

@@ -173,7 +173,7 @@ export function dryRunNote(would: string): string {
 /** The bolts that make an answer incomplete: those that did not answer, or else those whose cached data is too old. */
 export function missingIn({ complete, bolts }: Pick<Answer<"envoys">, "complete" | "bolts">): readonly string[] {
   if (complete) return [];
-  const others = bolts.filter(({ source }) => source !== "live");
+  const others = bolts.filter(({ source, isFinal }) => source !== "live" && isFinal !== true);
   const silent = others.filter(({ source, why }) => source === "missing" || why !== null);
   return (silent.length > 0 ? silent : others).map(({ name }) => name);
 }

@@ -56,6 +56,7 @@ import {
   reconcileOnce,
   reconcileUnheard,
 } from "./records/reconciliation.ts";
+import { followRemoval, sendAway } from "./push/send-away.ts";
 import { RollbackPush } from "./push/rollback-push.ts";
 import { Duplicates } from "./check-in/duplicates.ts";
 import { followRenames, renameAgent } from "./check-in/rename.ts";
@@ -193,7 +194,8 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
   complete(status: StatusReport, world: World): StatusReport {
     const unconfirmed = unconfirmedHere(this.#room, unconfirmedNamed, world).map(({ hostname }) => hostname);
     const pair = pairReport(this.#room.pair, world);
-    const paired = pair === null ? status : { ...status, pair };
+    const notReturned = pair === null ? null : this.#sharedHostnames.notReturned(world);
+    const paired = pair === null ? status : { ...status, pair, ...(notReturned !== null && { notReturned }) };
     const checked = isUnchecked(this.#room) && servesAgents(world) ? { ...paired, removalsUnchecked: true } : paired;
     const sharedHostnames = this.#sharedHostnames.find(world);
     const named = sharedHostnames.length === 0 ? checked : { ...checked, sharedHostnames };
@@ -299,7 +301,10 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
           followProfiles(room, profiles, ctx.world);
         },
         "own-row": followRoster,
-        phase: followRoster,
+        phase: () => {
+          followRoster();
+          followRemoval(room, ctx.world);
+        },
         service: followRoster,
         settings: followRoster,
       },
@@ -376,6 +381,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     this.#room.served.findSilent(ctx.world.now);
     pushes.continuePushes(this.#room, ctx);
     this.#rollbackPush.continue(this.#room, ctx);
+    sendAway(this.#room, ctx);
     storePresence(this.#room, ctx);
     onPairDue(this.#room, ctx);
     flush(this.#room, ctx);
@@ -389,6 +395,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     return this.#nextDeadline
       .consider(pushes.isPushDue(this.#room) ? (0 as Micros) : null, "push")
       .consider(this.#rollbackPush.dueAt(), "push a rollback")
+      .consider(this.#room.pushes.sendingAway?.dueAt ?? null, "send agents away")
       .consider(served.dueAt(), "look for silent envoys")
       .consider(served.batchAt(), "write when envoys were heard")
       .consider(arrivalCheckAt, "ask who has arrived")

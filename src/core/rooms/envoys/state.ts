@@ -36,6 +36,7 @@ import type { RateLimits } from "../../kernel/rate-limit.ts";
 import type { CopyContinuation, PairState } from "./standby/pair-state.ts";
 import type { RemovalPage } from "../../fleet-model/removal-page.ts";
 import type { RemovalContinuations, RemovalsState } from "./removals/removals-state.ts";
+import type { SendingAway } from "./push/send-away.ts";
 
 /** A token that this bolt remembers until it expires: one it made, or revoked in place of its maker. */
 export interface KeptEnrollmentToken extends IssuedEnrollmentToken {
@@ -407,10 +408,12 @@ export interface PushState {
   readonly jobs: Map<number, PushJob>;
   /** Envoys whose push is being stored. */
   readonly storing: Set<EnvoyId>;
+  /** Null unless this bolt has just learned of its removal. */
+  sendingAway: SendingAway | null;
 }
 
 export function noPushes(): PushState {
-  return { next: 1, jobs: new Map(), storing: new Set() };
+  return { next: 1, jobs: new Map(), storing: new Set(), sendingAway: null };
 }
 
 /** Pause before a drain or a rebalance tries an envoy again. */

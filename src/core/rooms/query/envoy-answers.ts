@@ -24,6 +24,7 @@ import * as refusals from "./refusals.ts";
 import { policyStatesOf } from "./policy-states.ts";
 import { countsOf, fitsState } from "./row-tally.ts";
 import type { Part, PendingQuery, QueryCaller, QueryContext, QueryRoom } from "./state.ts";
+import { unservedAt } from "./unserved/unserved.ts";
 
 type AdminCaller = Extract<QueryCaller, { type: "admin" }>;
 
@@ -38,18 +39,19 @@ export function answer(pending: PendingQuery, room: QueryRoom, ctx: QueryContext
   const complete = sources.every((source) => isAcceptable(source, caller, room, ctx.world));
   const answerSources = { complete, vector: vectorOf(sources), bolts: sources };
   const given = answerOf(pending, answerSources, policyStatesOf(room, ctx.world), ctx.world);
-  ctx.respond(caller.call, caller.isAtVersions ? given : withRemarks(given, ctx.world));
+  ctx.respond(caller.call, caller.isAtVersions ? given : withRemarks(given, room, ctx.world));
 }
 
-/** Marks the envoys whose key two machines use, and those that move (QU-13). */
-function withRemarks(given: AdminAnswer, world: World): AdminAnswer {
+/** Marks the envoys whose key two machines use, those that move (QU-13), and those that nobody serves (FT-10). */
+function withRemarks(given: AdminAnswer, room: QueryRoom, world: World): AdminAnswer {
   const known = new Map(world.duplicates().map(({ envoy, addresses, seenMs }) => [envoy, { addresses, seenMs }]));
   const marked = (report: EnvoyReport, seenMs: number | null): EnvoyReport => {
     const duplicate = known.get(report.envoy);
     // A bolt that was asked may have seen the envoy arrive, while the notice and its fleet have not got here yet.
     const hasArrived = report.reachability === "online" || seenMs !== null;
     const moving = hasArrived ? undefined : world.moving.reportOf(report, report.bolt);
-    return { ...report, ...(duplicate && { duplicate }), ...(moving && { moving }) };
+    const unserved = unservedAt(room, report.bolt, world);
+    return { ...report, ...(duplicate && { duplicate }), ...(moving && { moving }), ...(unserved && { unserved }) };
   };
   if (given.type === "envoys")
     return { ...given, envoys: given.envoys.map((one) => marked(one, given.lastSeen?.[one.envoy] ?? null)) };
@@ -130,7 +132,7 @@ function envoyAnswer(
     }
   }
   const [first] = best.values();
-  const silent = answerSources.bolts.filter(({ source }) => source !== "live").map(({ name }) => name);
+  const silent = answerSources.bolts.filter(({ source, isFinal }) => source !== "live" && isFinal !== true).map(({ name }) => name);
   if (first === undefined) return { type: "refused", refusal: refusals.envoyUnknown(text, silent), row: null };
   if (best.size > 1) return { type: "refused", refusal: refusals.envoyAmbiguous(text, best.size), row: null };
   const { token, seenMs, agent: software } = first.detail;
@@ -174,7 +176,7 @@ function vectorOf(sources: readonly EnvoySource[]): string {
  */
 function isAcceptable(source: EnvoySource, caller: AdminCaller, room: QueryRoom, world: World): boolean {
   if (source.source !== "cache") return source.source === "live";
-  if (caller.isAtVersions) return true;
+  if (caller.isAtVersions || source.isFinal === true) return true;
   const age = ofMs(source.ageMs ?? 0);
   if (caller.fresh && age > room.beacons.staleAfterOf(source.bolt, world)) return false;
   return caller.maxAge === null ? !caller.isFanOut : age <= caller.maxAge;

@@ -29,8 +29,8 @@ import { groupingOf, nextStep, type Counted } from "./offset-search.ts";
 import { policyStatesOf } from "./policy-states.ts";
 import { continueTally, countsOf } from "./row-tally.ts";
 import { readFailures } from "./run-failures.ts";
-import { takenOverFrom } from "./taken-over.ts";
-import { findRows, heldFleet, heldFleets, localScan } from "./replicas.ts";
+import { takenOverEnvoys } from "./taken-over.ts";
+import { findRows, listedFleet, localScan } from "./replicas.ts";
 import {
   queryLimits,
   type QueryCaller,
@@ -222,7 +222,7 @@ function scannedTree(
   moves: readonly RowChange[],
   world: World,
 ): FleetTree | null {
-  const tree = heldFleet(room, bolt, world)?.treeAt(version) ?? null;
+  const tree = listedFleet(room, bolt, world)?.treeAt(version) ?? null;
   if (tree === null || moves.length === 0) return tree;
   const changed = treesWithMoves.get(moves) ?? tree.with(moves);
   treesWithMoves.set(moves, changed);
@@ -298,7 +298,7 @@ function scanFleet(room: QueryRoom, pending: PendingQuery, scan: LocalScan, budg
 function matcherOf(
   room: QueryRoom,
   filter: EnvoyFilter,
-  { bolt, takenOver }: { readonly bolt: BoltId; readonly takenOver: ReadonlyMap<EnvoyId, BoltId> },
+  { bolt, takenOver }: { readonly bolt: BoltId; readonly takenOver: ReadonlySet<EnvoyId> },
   world: World,
 ): RowMatcher {
   const matcher = rowMatcher(filter, bolt, world.roster.routing(), policyStatesOf(room, world));
@@ -321,22 +321,6 @@ function presenceOf(
   }
   return { agents: agents.size === 0 ? undefined : agents, seen: seen.size === 0 ? undefined : seen };
 }
-
-/**
- * The envoys that the other queried fleets have taken over from a fenced bolt. Empty for a bolt that is not fenced,
- * since it removes such envoys from its fleet itself.
- */
-function takenOverEnvoys(
-  room: QueryRoom,
-  { versions }: PendingQuery,
-  bolt: BoltId,
-  world: World,
-): ReadonlyMap<EnvoyId, BoltId> {
-  if (bolt === world.self || !world.roster.view().fenced.has(bolt)) return noEnvoys;
-  return takenOverFrom([bolt], heldFleets(room, versions, world)).get(bolt) ?? noEnvoys;
-}
-
-const noEnvoys: ReadonlyMap<EnvoyId, BoltId> = new Map();
 
 /** The served envoys with this hostname, key or beginning of a key. */
 function findEnvoys(

@@ -27,6 +27,10 @@ import type { SavedFleetCopy } from "../../protocol/fleet.ts";
 import { continuePreparing, MachineCounter, startPreparing } from "./policy-states.ts";
 import type { BoltReport, MachineCounts } from "../../protocol/status.ts";
 import { answerFromCopy, askCopy, onCopiedName, onKeeperReply, readCopy } from "./copied-runs.ts";
+import type { UnservedReport, UnservedView } from "../../protocol/unserved.ts";
+import { lastFleetOf } from "./unserved/inherited.ts";
+import { followGoneBolts, hurryPull, inheritedReply, onCopiedFleet, onInheritedPage, searchDueAt } from "./unserved/inheriting.ts";
+import { expectedUnserved, isFetching, unservedFleets, unservedReports } from "./unserved/unserved.ts";
 
 export class Query implements Room<QueryContinuations, QueryState> {
   readonly #room: QueryRoom;
@@ -54,14 +58,14 @@ export class Query implements Room<QueryContinuations, QueryState> {
     };
   }
 
-  static initial(saved: readonly SavedFleetCopy[] = []): QueryState {
+  static initial(saved: readonly SavedFleetCopy[] = [], settings: ReadonlyMap<string, string> = new Map()): QueryState {
     const none = {
       queries: new Map(),
       nextQuery: 1,
       preparing: null,
       replicas: new Map(),
       rejectedVersions: new Map(),
-      lastFleets: lastFleetsOf(saved),
+      lastFleets: lastFleetsOf(saved, settings),
     };
     return { ...none, nextPullAt: null, pull: null, nextPull: 1, beforeRestore: null, fencedBolts: new Map() };
   }
@@ -94,7 +98,7 @@ export class Query implements Room<QueryContinuations, QueryState> {
 
   /** Where the replica of that bolt's fleet has this envoy, or those with this hostname, key or key prefix. */
   lastKnownLocations(bolt: BoltId, envoy: FleetKey | string): readonly EnvoyLocation[] {
-    const tree = this.replicaOf(bolt)?.tree ?? FleetTree.empty;
+    const tree = this.lastFleetOf(bolt) ?? FleetTree.empty;
     const rows = typeof envoy === "string" ? findRows(tree, envoy.toLowerCase()) : [tree.get(envoy) ?? []].flat();
     return rows.map((row): EnvoyLocation => {
       const { envoy: key, fence, generation, hostname, placedBy } = row;
@@ -105,6 +109,27 @@ export class Query implements Room<QueryContinuations, QueryState> {
     });
   }
 
+  /** The replica of another bolt's fleet with the rows that are inherited of it; null without either. */
+  lastFleetOf(bolt: BoltId): FleetTree | null {
+    return lastFleetOf(this.#room, bolt)?.tree ?? null;
+  }
+
+  unserved(world: World): UnservedView {
+    const room = this.#room;
+    return {
+      named: (text) =>
+        unservedFleets(room, world).flatMap(({ bolt, tree }) =>
+          findRows(tree, text.toLowerCase()).flatMap((row) => world.locationsFrom(bolt, row)),
+        ),
+      first: (most) => expectedUnserved(room, most, world),
+      isFetching: () => isFetching(room, world),
+    };
+  }
+
+  unservedReports(world: World): readonly UnservedReport[] {
+    return hasFleet(world) ? unservedReports(this.#room, world) : [];
+  }
+
   /** The replica of another bolt's fleet; null without one. */
   replicaOf(author: BoltId): FleetHistory | null {
     return this.#room.replicas.get(author)?.history ?? null;
@@ -113,11 +138,21 @@ export class Query implements Room<QueryContinuations, QueryState> {
   handlers(ctx: QueryContext): Handlers<QueryContinuations> {
     const room = this.#room;
     const { world } = ctx;
+    const followGone = (): void => followGoneBolts(room, ctx);
+    const followRoster = (): void => {
+      reportFencedBolts(room, ctx);
+      followGone();
+    };
+    const seekGone = (): void => {
+      followGone();
+      hurryPull(room, world);
+    };
     return {
       start: () => {
         restoreReplicas(room, world);
         startPreparing(room, world);
         schedulePulls(room, hasFleet(world), ctx);
+        followGone();
       },
       stored: { replicas: () => onReplicasWritten(room, ctx) },
       notStored: { replicas: () => onReplicasWritten(room, ctx) },
@@ -125,16 +160,19 @@ export class Query implements Room<QueryContinuations, QueryState> {
         continuePreparing(room, world);
         continueAll(room, ctx);
         onPullDue(room, ctx);
+        followGone();
       },
       ...this.#requestHandlers(ctx),
       replied: {
         "copied-runs": ({ call, bolt }, outcome) => onKeeperReply(call, bolt, outcome, ctx),
         pull: ({ pull }, outcome) => {
           onPulled(room, outcome, pull, ctx);
-          reportFencedBolts(room, ctx);
+          followRoster();
         },
+        inherited: (request, outcome) => onInheritedPage(room, request, outcome, ctx),
       },
       loaded: {
+        "copied-fleet": ({ bolt }, page) => onCopiedFleet(room, bolt, page, ctx),
         "copied-name": (asked, page) => onCopiedName(asked, page, ctx),
         "copied-runs": (asked, page) =>
           answerFromCopy(asked, page.type === "runs" ? withHostnames(room, page) : null, ctx),
@@ -152,9 +190,15 @@ export class Query implements Room<QueryContinuations, QueryState> {
       },
       facts: {
         policy: () => startPreparing(room, world),
-        phase: () => schedulePulls(room, hasFleet(world), ctx),
-        merged: () => reportFencedBolts(room, ctx),
-        "own-row": () => reportFencedBolts(room, ctx),
+        phase: () => {
+          schedulePulls(room, hasFleet(world), ctx);
+          followGone();
+        },
+        merged: followRoster,
+        "own-row": followRoster,
+        linked: seekGone,
+        "dead-bolts": seekGone,
+        "primary-away": followGone,
         arrived: (fact) => {
           if (hasHigherPlacement(room, fact)) ctx.offer({ type: "served-elsewhere" });
         },
@@ -183,6 +227,7 @@ export class Query implements Room<QueryContinuations, QueryState> {
           query.copyOf === undefined
             ? loadRuns(room, query, { type: "peer-runs", call }, ctx)
             : readCopy({ call, bolt: query.copyOf, query, isForPeer: true }, ctx),
+        inherited: (request, call) => ctx.respond(call, inheritedReply(room, request, world)),
         fleet: ({ requests }, call) => answerFleet(room, call, requests, ctx),
         chunks: ({ request }, call) => answerChunks(room, call, request, ctx),
       },
@@ -194,6 +239,7 @@ export class Query implements Room<QueryContinuations, QueryState> {
       .consider(hasScans(this.#room) ? (0 as Micros) : null, "look through fleets")
       .consider(this.#room.preparing === null ? null : (0 as Micros), "work out policy states")
       .consider(this.#room.nextPullAt, "bring copies of fleets up to date")
+      .consider(searchDueAt(this.#room), "ask for the envoys of a bolt that is gone")
       .take();
   }
 

@@ -9,7 +9,6 @@
  * Replicas also serve for recovery. A bolt that was restored from a backup has an outdated fleet. When a peer shows it
  * a beacon that it sent before the restore, it fetches the fleet of that beacon back from the peers' replicas.
  */
-import { sorted } from "../../kernel/collections.ts";
 import { FleetHistory, compareFleetVersions, type FleetVersion } from "../../fleet-model/fleet-history.ts";
 import { isServedRow, type FleetKey, type FleetRow } from "../../fleet-model/fleet-row.ts";
 import { FleetTree, type RowChange } from "../../fleet-model/fleet-tree.ts";
@@ -22,10 +21,14 @@ import { isHostname } from "../../pattern/hostname.ts";
 import { noFleet, type SignedBeacon } from "../../protocol/fleet.ts";
 import type { EnvoySource } from "../../protocol/envoys.ts";
 import { nameOf } from "../../roster/names.ts";
+import type { Standing } from "../../roster/view.ts";
 import type { World } from "../context.ts";
+import { lastDeparted } from "../gone-bolts.ts";
 import { scanStart } from "./envoy-scan.ts";
 import { versionText } from "./cursors.ts";
 import { queryLimits, type QueryRoom, type LocalScan, type QueryContext } from "./state.ts";
+import { lastFleetOf } from "./unserved/inherited.ts";
+import { hasUnserved } from "./unserved/unserved.ts";
 
 /** The fleet version in a beacon. */
 export function beaconVersion({ message }: SignedBeacon): FleetVersion {
@@ -56,8 +59,9 @@ export function proofOf(
 
 /**
  * Compares every replica with its author's newest beacon, and returns the bolts whose rows have to be fetched. It also
- * drops the replicas of bolts that are neither members nor recently departed. Finally it lists the silent bolts, whose
- * last fleets only other peers can supply: the departed ones, and members with neither a beacon nor a link.
+ * drops the replicas of bolts that are neither members nor recently departed, unless they have unserved envoys. Finally
+ * it lists the silent bolts, whose last fleets only other peers can supply: the departed ones, and members with neither
+ * a beacon nor a link.
  */
 export function updateFromBeacons(room: QueryRoom, ctx: QueryContext): BoltId[] {
   const { world } = ctx;
@@ -67,7 +71,7 @@ export function updateFromBeacons(room: QueryRoom, ctx: QueryContext): BoltId[] 
   const silent = [...departed];
   for (const author of room.replicas.keys()) {
     if (isOtherMember(author, world) || author === beforeRestore?.message.author) continue;
-    if (!departed.includes(author)) room.replicas.delete(author);
+    if (!departed.includes(author) && !hasUnserved(room, author, world)) room.replicas.delete(author);
   }
   if (beforeRestore !== null) behind.push(beforeRestore.message.author);
   for (const { id } of world.roster.view().members) {
@@ -84,22 +88,6 @@ export function updateFromBeacons(room: QueryRoom, ctx: QueryContext): BoltId[] 
   if (silent.some((id) => !silentBefore.includes(id))) room.lastFleets.answered = [];
   room.lastFleets.silent = silent;
   return behind;
-}
-
-/** The most former members whose last fleets are kept. */
-const departedMax = 32;
-
-/** The other bolts that most recently left or were removed. Only their standing has a `row`: the LEAVE or REMOVE. */
-function lastDeparted({ roster, self }: World): readonly BoltId[] {
-  const { admitted, members } = roster.view();
-  if (admitted.length === members.length) return [];
-  const departed: { readonly id: BoltId; readonly rank: number }[] = [];
-  for (const { id, standing } of admitted) {
-    if ("row" in standing && id !== self) departed.push({ id, rank: roster.get(standing.row)?.message.rank ?? 0 });
-  }
-  return sorted(departed, (a, b) => a.rank - b.rank)
-    .slice(-departedMax)
-    .map(({ id }) => id);
 }
 
 /** How many beacon intervals an author is given to raise its incarnation above that of a beacon it was shown. */
@@ -335,8 +323,11 @@ export function localScan(
   why: string | null,
   world: World,
 ): LocalScan | EnvoySource {
-  const held = heldFleet(room, bolt, world);
+  const last = bolt === world.self ? null : lastFleetOf(room, bolt);
+  const held = listedFleet(room, bolt, world);
   const name = nameOf(world, bolt);
+  const member = world.roster.view().byId.get(bolt);
+  const former = bolt === world.self || member === undefined ? undefined : formerTexts[member.standing.status];
   const missing = (reason: string): EnvoySource => {
     return { bolt, name, source: "missing", ageMs: null, version: null, why: reason };
   };
@@ -344,17 +335,36 @@ export function localScan(
   if (at !== null && !held.has(at)) {
     return missing(`the copy here is at version ${versionText(held.version)}, and ${versionText(at)} is not kept`);
   }
-  const age = rowsAge(room, bolt, world);
+  // Without a replica nothing tells how old the inherited rows are, except that they are younger than their bolt.
+  const admittedMs = member === undefined ? 0 : (world.roster.get(member.admittedBy)?.message.wallMs ?? 0);
+  const ageMs = Math.round(toMs(rowsAge(room, bolt, world) ?? micros(world.now - momentOf(admittedMs, world))));
   const version = at ?? held.version;
-  const source = bolt === world.self ? "live" : "cache";
+  const source: EnvoySource = { bolt, name, source: bolt === world.self ? "live" : "cache", ageMs, version, why };
+  const moves = at === null ? world.moving.changesOf(bolt, last?.tree ?? held.tree) : [];
   return {
-    source: { bolt, name, source, ageMs: age === null ? null : Math.round(toMs(age)), version, why },
+    source: former === undefined ? source : { ...source, why: former, isFinal: true },
     version,
-    moves: at === null ? world.moving.changesOf(bolt, held.tree) : [],
+    moves: withInherited(moves, last?.changes ?? []),
     progress: scanStart,
     tally: { chunk: 0, counts: new Map() },
     takenOver: null,
   };
+}
+
+/** Why a former member is not asked. */
+const formerTexts: Partial<Record<Standing["status"], string>> = { removed: "it was removed", left: "it has left" };
+
+/** The fleet that a scan begins with. It is empty for a bolt of which only inherited rows are held. */
+export function listedFleet(room: QueryRoom, bolt: BoltId, world: World): FleetHistory | null {
+  const held = heldFleet(room, bolt, world);
+  return held ?? (room.lastFleets.inherited.has(bolt) ? FleetHistory.begin(versionZero, FleetTree.empty) : null);
+}
+
+/** Both kinds of changes to a replica. Of two changes of one envoy, that of its move counts. */
+function withInherited(moves: readonly RowChange[], inherited: readonly RowChange[]): readonly RowChange[] {
+  if (moves.length === 0 || inherited.length === 0) return moves.length === 0 ? inherited : moves;
+  const moving = new Set(moves.map(({ before, after }) => (after ?? before)?.envoy));
+  return [...moves, ...inherited.filter(({ after }) => !moving.has(after?.envoy))];
 }
 
 /** Below the version in any beacon. */

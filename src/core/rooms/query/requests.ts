@@ -6,6 +6,7 @@ import type { BoltId } from "../../kernel/id.ts";
 import { ofMs, type Micros } from "../../kernel/time.ts";
 import { parsePattern } from "../../pattern/glob.ts";
 import { findBolt } from "../../roster/names.ts";
+import { hasDeparted, isReplacedBy } from "../../roster/view.ts";
 import type { FleetVersion } from "../../fleet-model/fleet-history.ts";
 import { done, refused, type Outcome } from "../../kernel/refusal.ts";
 import type { AdminRequest } from "../../protocol/admin.ts";
@@ -17,6 +18,7 @@ import { boltPrefix, decodeEnvoyCursor, parseVector, skippedReason } from "./cur
 import { pageAt } from "./offset-search.ts";
 import * as refusals from "./refusals.ts";
 import type { QueryCaller, QueryRoom, QueryContext, EnvoyRequest } from "./state.ts";
+import { formerSources } from "./unserved/unserved.ts";
 
 type ListRequest = Extract<AdminRequest, { type: "envoys" }>;
 type CountsRequest = Extract<AdminRequest, { type: "envoy-counts" }>;
@@ -154,8 +156,8 @@ interface Choice {
 }
 
 /**
- * Decides for each chosen bolt whether it is called, or its fleet is read here. This bolt is never called, nor is one
- * that did not answer for the previous page (`silent`).
+ * Decides for each chosen bolt whether it is called, or its fleet is read here. This bolt is never called, nor is a
+ * former member, or one that did not answer for the previous page (`silent`).
  */
 function targetsOf(
   room: QueryRoom,
@@ -163,12 +165,13 @@ function targetsOf(
   { only, versions, silent }: Choice,
   world: World,
 ): Target[] {
-  const all = versions === null ? world.roster.view().members.map(({ id }) => id) : [...versions.keys()];
-  const chosen = only === null ? all : all.filter((bolt) => bolt === only);
+  const view = world.roster.view();
+  const all = versions === null ? [...view.members.map(({ id }) => id), ...formerSources(room, world)] : [...versions.keys()];
+  const chosen = only === null ? all : all.filter((bolt) => bolt === only || isReplacedBy(view, bolt, only));
   const fansOut = isFanOut(readPreference, world);
   return chosen.map((bolt) => {
     const why = bolt !== world.self && silent.has(boltPrefix(bolt)) ? skippedReason : null;
-    const isHere = bolt === world.self || why !== null;
+    const isHere = bolt === world.self || why !== null || hasDeparted(view, bolt);
     const at = versions?.get(bolt) ?? null;
     // The replica may not have reached the version yet, or have skipped it.
     const isLacking = at !== null && room.replicas.get(bolt)?.history.has(at) !== true;

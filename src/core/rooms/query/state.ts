@@ -16,6 +16,10 @@ import type { CallId, RoomContext, World } from "../context.ts";
 import type { ScanProgress } from "./envoy-scan.ts";
 import type { Tally } from "./row-tally.ts";
 import type { RowChange } from "../../fleet-model/fleet-tree.ts";
+import type { EnvoyRecord } from "../../fleet-model/record.ts";
+import type { InheritedRequest } from "../../protocol/unserved.ts";
+import type { Inherited } from "./unserved/inherited.ts";
+import type { Search } from "./unserved/inheriting.ts";
 
 /** The part of gossip that this room reads. */
 export interface PeerBeacons {
@@ -40,6 +44,12 @@ export interface OwnFleet {
   find(text: string): EnvoyId | null;
   /** Null if the envoy is not on record. */
   hostnameOf(envoy: EnvoyId): Hostname | null;
+  /** The rows as they were last brought up to date; null before. */
+  readonly last: FleetHistory | null;
+  /** The present rows of those wanted envoys that may have changed since. */
+  unreadRows(isWanted: (envoy: EnvoyId) => boolean, world: World): readonly FleetRow[];
+  /** The records of the envoys that have gone to this bolt. */
+  movedTo(bolt: BoltId): readonly EnvoyRecord[];
 }
 
 /** The caller of a query, and what it accepts as an answer. */
@@ -88,7 +98,7 @@ export interface Part {
   readonly counted?: {
     readonly counts: ReadonlyMap<number, number>;
     readonly moves: readonly RowChange[];
-    readonly takenOver: ReadonlyMap<EnvoyId, BoltId>;
+    readonly takenOver: ReadonlySet<EnvoyId>;
   };
 }
 
@@ -103,7 +113,7 @@ export interface LocalScan {
   progress: ScanProgress;
   readonly tally: Tally;
   /** The envoys of a fenced bolt that others have taken over; null until the scan starts. */
-  takenOver: ReadonlyMap<EnvoyId, BoltId> | null;
+  takenOver: ReadonlySet<EnvoyId> | null;
 }
 
 /** A query without an answer yet. */
@@ -200,6 +210,9 @@ export interface LastFleets {
   silent: readonly BoltId[];
   /** The peers that have already been asked for the fleets of the silent bolts. */
   answered: readonly BoltId[];
+  /** What is known of the envoys of gone bolts beyond their replicas, and the searches for that (unserved/). */
+  readonly inherited: Map<BoltId, Inherited>;
+  readonly searches: Map<BoltId, Search>;
 }
 
 /** A replica that is too old for changes: the fleet has to be fetched by chunks. */
@@ -261,8 +274,10 @@ export interface QueryContinuations {
   readonly store: { readonly type: "replicas" };
   readonly call:
     | { readonly type: "pull"; readonly pull: number }
+    | InheritedRequest
     | { readonly type: "copied-runs"; readonly call: CallId; readonly bolt: BoltId };
   readonly load:
+    | { readonly type: "copied-fleet"; readonly bolt: BoltId }
     | (CopiedRuns & { readonly type: "copied-name" })
     | (CopiedRuns & { readonly type: "copied-runs" })
     | { readonly type: "own-runs"; readonly call: CallId }

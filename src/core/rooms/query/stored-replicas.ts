@@ -13,13 +13,14 @@ import { limitOf } from "../../protocol/tiny-limits.ts";
 import type { World } from "../context.ts";
 import { beaconVersion, momentOf } from "./replicas.ts";
 import type { LastFleets, QueryContext, QueryRoom, Replica, StoredReplica } from "./state.ts";
+import { savedInherited } from "./unserved/inherited.ts";
 
 /** Changes of status that touch at most this many chunks are written at once. */
 const fewChunks = 16;
 /** Once a commit has this many chunks, the other fleets wait for the next one. */
 const commitChunks = 256;
 
-export function lastFleetsOf(saved: readonly SavedFleetCopy[]): LastFleets {
+export function lastFleetsOf(saved: readonly SavedFleetCopy[], settings: ReadonlyMap<string, string>): LastFleets {
   return {
     saved,
     stored: new Map(),
@@ -28,6 +29,8 @@ export function lastFleetsOf(saved: readonly SavedFleetCopy[]): LastFleets {
     shownAt: new Map(),
     silent: [],
     answered: [],
+    inherited: savedInherited(settings),
+    searches: new Map(),
   };
 }
 

@@ -4,9 +4,32 @@
  */
 import { FleetTree } from "../../fleet-model/fleet-tree.ts";
 import type { BoltId, EnvoyId } from "../../kernel/id.ts";
+import { isLost } from "../../roster/view.ts";
+import type { World } from "../context.ts";
+import { whyGone } from "../gone-bolts.ts";
 import { compareByPlacement, type SourcedRow } from "./merging.ts";
+import { heldFleets } from "./replicas.ts";
+import type { PendingQuery, QueryRoom } from "./state.ts";
+import { noLongerWaiting } from "./unserved/unserved.ts";
+import type { Fleets } from "./unserved/waiting-rows.ts";
 
-type Fleets = ReadonlyMap<BoltId, FleetTree>;
+const noEnvoys: ReadonlySet<EnvoyId> = new Set();
+
+/**
+ * The envoys that a query leaves out of the fleet of a fenced or former bolt, because they are served elsewhere or were
+ * removed. Empty for any other bolt, since it takes such envoys out of its fleet itself.
+ */
+export function takenOverEnvoys(
+  room: QueryRoom,
+  { versions }: PendingQuery,
+  bolt: BoltId,
+  world: World,
+): ReadonlySet<EnvoyId> {
+  if (bolt === world.self || !isLost(world.roster.view(), bolt)) return noEnvoys;
+  const fleets = heldFleets(room, versions, world);
+  if (whyGone(bolt, world) === null) return new Set(takenOverFrom([bolt], fleets).get(bolt)?.keys());
+  return noLongerWaiting(room, bolt, world, (versions.get(bolt) ?? null) === null ? undefined : fleets);
+}
 
 /** For each silent bolt, maps the envoys that another bolt has with a higher placement to that other bolt. */
 export function takenOverFrom(

@@ -20,6 +20,7 @@ import { duplicateLimits } from "../../protocol/duplicates.ts";
 import { FleetTree } from "../../fleet-model/fleet-tree.ts";
 import { takenOverFrom } from "../query/taken-over.ts";
 import type { Standing } from "../membership/standing.ts";
+import type { UnservedReport } from "../../protocol/unserved.ts";
 
 interface StatusContinuations extends ViewsContinuations {
   readonly load: { readonly type: "evidence"; readonly call: CallId };
@@ -37,6 +38,7 @@ export interface GossipReports extends Neighbors {
 export interface ReplicaAges {
   /** Age of the rows of a bolt; null without any. */
   rowsAgeMs(bolt: BoltId, world: World): number | null;
+  unservedReports(world: World): readonly UnservedReport[];
   withLastKnown(report: Omit<BoltReport, "rowsAgeMs">, world: World): Omit<BoltReport, "rowsAgeMs">;
   machines(world: World): StatusReport["machines"];
 }
@@ -72,6 +74,7 @@ export class Status implements Pick<Room<StatusContinuations, never>, "handlers"
     const shown = shownPhase(world, phase);
     const genesis = isStandalone(view) ? null : view.genesis;
     const moving = world.moving.count();
+    const unserved = replicas.unservedReports(world);
     const duplicates = world.duplicates().slice(0, duplicateLimits.named);
     const machines = replicas.machines(world);
     const isInGossip = isSpanner && gossipPhases.has(phase.phase);
@@ -105,6 +108,7 @@ export class Status implements Pick<Room<StatusContinuations, never>, "handlers"
       ...(view.standbys.size === 0 ? {} : { standbys: Object.fromEntries(view.standbys) }),
       ...(machines && { machines }),
       ...(moving === 0 ? {} : { moving }),
+      ...(unserved.length === 0 ? {} : { unserved }),
       ...(lostDatabase === null ? {} : { lostDatabase }),
     };
   }

@@ -13,8 +13,9 @@ import {
   type FleetPart,
   type FleetRequest,
 } from "../../protocol/fleet.ts";
+import { inheritedLimits } from "../../protocol/unserved.ts";
 import { codec, inline, named, type Body, type Codec, type MessageCodec } from "../codec.ts";
-import { count, list, nullable, oneOf, uint32 } from "../fields.ts";
+import { count, flag, list, nullable, oneOf, uint32 } from "../fields.ts";
 import * as wire from "../gen/spanner_pb.ts";
 import { boltId, envoyId, hostname } from "./parts.ts";
 import { beacon, fleetRows, type Reply, type Request } from "./peer-parts.ts";
@@ -74,6 +75,17 @@ const part: Codec<FleetPart, wire.FleetPart> = {
 
 export const fleetReply: Codec<Reply<"fleet">, wire.FleetReply> = codec(wire.FleetReplySchema, {
   parts: list(part, fleetLimits.requests),
+});
+
+export const inherited: Codec<Request<"inherited">, wire.InheritedAsk> = codec(wire.InheritedAskSchema, {
+  bolt: boltId,
+  page: uint32,
+});
+
+export const inheritedReply: Codec<Reply<"inherited">, wire.InheritedReply> = codec(wire.InheritedReplySchema, {
+  rows: fleetRows(inheritedLimits.rows),
+  enrolled: fleetRows(inheritedLimits.rows),
+  isEarly: flag,
 });
 
 const places = list(uint32, fleetLimits.chunks);

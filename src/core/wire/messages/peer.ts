@@ -63,6 +63,7 @@ const requests: Codec<PeerRequest, wire.Request["request"]> = union("a request",
   upgrades: orders.upgradeCall,
 
   fleet: fleets.fleet,
+  inherited: fleets.inherited,
   chunks: only("request", fleets.chunksRequest),
 
   envoys: only("query", queries.envoyQuery),
@@ -125,6 +126,7 @@ export const replies: Codec<PeerReply, wire.Reply["reply"]> = union("a reply", {
   upgrades: orders.upgradeReply,
 
   fleet: fleets.fleetReply,
+  inherited: fleets.inheritedReply,
   chunks: only("part", fleets.chunksPart),
 
   envoys: queries.envoysReply,

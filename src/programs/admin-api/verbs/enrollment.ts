@@ -8,6 +8,7 @@ import { enrollmentTokenLimits } from "../../../core/protocol/enrollment-tokens.
 import { encodeToken } from "../../../core/wire/token-text.ts";
 import { answer, verb } from "../verb.ts";
 import { bolt, createdBy, dryRun, envoy, hex, key, maybe, noInput, rowId } from "./fields.ts";
+import { goneReasons } from "../../../core/protocol/unserved.ts";
 
 const voucherSchema = z
   .object({
@@ -123,10 +124,10 @@ export const enrollmentVerbs = {
   expected: verb({
     route: "GET /envoys/expected",
     role: "viewer",
-    about: "The envoys that enrolled at any bolt and have not checked in.",
+    about: "The envoys that enrolled at any bolt and have not checked in, and those that have lost their bolt.",
     input: noInput,
     output: answer("expected", {
-      envoys: z.array(envoyAtBolt.extend({ why: z.enum(["enrolled", "moved", "unconfirmed"]) })),
+      envoys: z.array(envoyAtBolt.extend({ why: z.enum(["enrolled", "moved", "unconfirmed"]), unserved: z.enum(goneReasons).exactOptional().describe("What became of `bolt`; left out while it serves.") })),
       more,
       missing,
     }),

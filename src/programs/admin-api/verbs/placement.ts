@@ -6,6 +6,7 @@ import type { AdminRequest } from "../../../core/protocol/admin.ts";
 import { drainLimits } from "../../../core/protocol/moves.ts";
 import { answer, verb } from "../verb.ts";
 import { askedBolt, bolt, dryRun, envoy, maybe, noInput, writtenRow } from "./fields.ts";
+import { goneReasons } from "../../../core/protocol/unserved.ts";
 
 /** The bolt that a hostname is pinned to. */
 const pinTargetSchema = z.object({
@@ -54,6 +55,7 @@ const foundSchema = z.object({
     .object({ to: z.string(), by: z.enum(["pin", "pattern"]), name: z.string() })
     .nullable()
     .describe("Where routing would put it; null if it is there."),
+  unserved: z.enum(goneReasons).exactOptional().describe("What became of `bolt`, if it is gone; `is` is then as last known."),
 });
 
 const whereSchema = z.object({
@@ -128,8 +130,8 @@ export const placementVerbs = {
     request: (input) => ({ type: "where", ...input }),
     json: ({ where: { found, missing } }) => {
       if (found === null) return { where: { found, missing } };
-      const { envoy, hostname, bolt, name, placement, state, placedBy, misplaced } = found;
-      return { where: { found: { envoy, hostname, bolt, name, placement, is: state, placedBy, misplaced }, missing } };
+      const { envoy, hostname, bolt, name, placement, state, ...rest } = found;
+      return { where: { found: { envoy, hostname, bolt, name, placement, is: state, ...rest }, missing } };
     },
   }),
   reassign: verb({

@@ -21,6 +21,7 @@ import { momentText } from "../../../adapters/terminal/moments.ts";
 import { askByName, envoyNames } from "./envoy-names.ts";
 import { addEnvoyAdmit } from "./envoy-admit.ts";
 import { addEnvoysPush } from "../runs/push-commands.ts";
+import { unservedText } from "../../../adapters/wording/unserved-text.ts";
 
 export interface Outputs {
   readonly "envoys list": Answer<"envoys">;
@@ -28,6 +29,9 @@ export interface Outputs {
   readonly "envoys show": Answer<"envoy-show">;
   readonly "envoys expected": Answer<"expected">["envoys"];
 }
+
+const unservedNote =
+  "Machines that have lost their bolt are served when they next ask. For one that never will: vigocli envoys remove HOST";
 
 type Listed = Pick<Answer<"envoys">, "envoys" | "next">;
 
@@ -148,6 +152,7 @@ async function showList(session: Session, options: ListOptions): Promise<Listed>
     session.note("LAST SEEN is known to each envoy's own bolt alone; --source fanout asks them all.");
   if (envoys.some(({ duplicate }) => duplicate !== undefined))
     session.note(`A duplicate is one key on two machines. Next, ${duplicateAdvice}`);
+  if (envoys.some(({ unserved }) => (unserved ?? "silent") !== "silent")) session.note(unservedNote);
   if (next !== null) session.note("There are more: --all, or --cursor with the `next` of -o json.");
   if (!complete) throw unanswered([...missing]);
   return { envoys, next };
@@ -238,7 +243,7 @@ const columns: readonly Column<Expected>[] = [
   { name: "HOSTNAME", of: ({ hostname }) => hostname },
   { name: "KEY", of: ({ envoy }) => shortId(envoy) },
   { name: "BOLT", of: ({ boltName }) => boltName },
-  { name: "WHY", of: ({ why }) => why },
+  { name: "WHY", of: ({ why, unserved }) => (unserved === undefined ? why : unservedText(unserved)) },
 ];
 
 /**
@@ -265,7 +270,7 @@ function addEnvoysExpected(envoys: Command, host: CliHost): void {
   const command = envoys
     .command("expected")
     .description(
-      "Machines that enrolled or are moving, and have not checked in yet. Unconfirmed ones need envoys admit.",
+      "Machines that enrolled, move or lost their bolt, and have not checked in. Unconfirmed ones need envoys admit.",
     );
   withExample(command, "vigocli envoys expected", "vigocli envoys remove web-1.east.example.com");
   attachList(command, host, async (session) => {
@@ -276,6 +281,7 @@ function addEnvoysExpected(envoys: Command, host: CliHost): void {
       session.note(
         "Only a bolt that is out has placed the unconfirmed ones. If one is yours: vigocli envoys admit KEY",
       );
+    if (rows.some(({ unserved }) => unserved !== undefined)) session.note(unservedNote);
     if (more) session.note("These are the first of each bolt; there are more.");
     if (missing.length > 0) throw unanswered(missing);
   });

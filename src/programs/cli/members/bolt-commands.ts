@@ -35,13 +35,14 @@ import { addBoltPush } from "../runs/push-commands.ts";
 import { askForSecret, noteShortName } from "../access/secret-output.ts";
 import type { HeadingLine } from "../../../adapters/terminal/listing.ts";
 import { noteUndone, undoRemovals, type UndoneRemovals } from "./undo-removals.ts";
+import { countWaiting, waitingText, type Waiting } from "./left-waiting.ts";
 
 export interface Outputs {
   readonly "spanner bolt list": readonly BoltJson[];
   readonly "spanner bolt show": BoltJson;
   readonly "spanner bolt invite": Mutation<"invite", "invite" | "bundle" | "code">;
   readonly "spanner bolt join": Mutation<"join", "bolt" | "sponsor" | "admit">;
-  readonly "spanner bolt remove": Answer<"remove"> & DryRunFields & { readonly undoneRemovals?: UndoneRemovals };
+  readonly "spanner bolt remove": Answer<"remove"> & DryRunFields & Waiting & { readonly undoneRemovals?: UndoneRemovals };
   readonly "spanner bolt repoint": Mutation<"repoint", "bolt" | "address">;
 }
 
@@ -314,6 +315,7 @@ function addRemove(group: Command, host: CliHost): void {
         ["by", recoveryKeyFile === undefined ? (removed.by ?? "-") : "the recovery key"],
         ["rows kept", removed.cut.map(shortId).join(", ")],
         ["not asked", removed.notAsked.join(", ")],
+        ["waiting", waitingText(removed)],
       ],
       json: undoneRemovals === null ? removed : { ...removed, undoneRemovals },
       name: removed.target,
@@ -322,13 +324,15 @@ function addRemove(group: Command, host: CliHost): void {
   });
 }
 
-export async function removeBolt(session: Session, bolt: string, options: RemoveOptions): Promise<Removed> {
+export async function removeBolt(session: Session, bolt: string, options: RemoveOptions): Promise<Removed & Waiting> {
   const { cut, recoveryKeyFile, dryRun } = options;
   const key = recoveryKeyFile === undefined ? null : loadRecoveryKey(recoveryKeyFile, session.host);
+  const waiting = await countWaiting(session, bolt);
   // With a recovery key, removeByRecoveryKey asks for the confirmation itself.
   if (key === null) await session.confirm(`Remove ${bolt} for good? Its key can never come back.`, dryRun);
   const input = { bolt, cut: cut.length === 0 ? null : [...cut], dryRun };
-  return key === null ? session.ask("remove", input) : removeByRecoveryKey(session, input, key, options);
+  const removed = await (key === null ? session.ask("remove", input) : removeByRecoveryKey(session, input, key, options));
+  return { ...removed, waiting };
 }
 
 function addRepoint(group: Command, host: CliHost): void {

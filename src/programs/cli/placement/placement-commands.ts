@@ -20,6 +20,7 @@ import type { CliHost } from "../host.ts";
 import type { Answer, Session } from "../session.ts";
 import { askStatus } from "../members/status.ts";
 import { envoyNames, nameForOrder } from "../envoys/envoy-names.ts";
+import { fateText } from "../../../adapters/wording/unserved-text.ts";
 
 export interface Outputs {
   readonly "spanner bolt reassign": Mutation<"reassign", "envoy" | "hostname" | "placement">;
@@ -133,12 +134,12 @@ type Where = Answer<"where">["where"];
 function placedFacts(session: Session, { found, missing }: Where, owner: string | null): HeadingLine[] {
   const unasked: HeadingLine[] = missing.length === 0 ? [] : [["not asked", missing.join(", ")]];
   if (found === null) return [["envoy", "not enrolled"], ...unasked];
-  const { name, bolt, is, placement, placedBy, misplaced } = found;
+  const { name, bolt, is, placement, placedBy, misplaced, unserved } = found;
   const by = { route: "by its route", operator: "by an operator (reassign)", drain: "by a drain" }[placedBy];
   const stays = owner === bolt ? "where it belongs" : "it stays there until an operator moves it";
   const wrong = misplaced === null ? stays : `misplaced: ${misplaced.by} says ${misplaced.name}`;
   return [
-    ["envoy", `${is} by ${name}, ${by}; ${wrong}`],
+    ["envoy", unserved ? `served by nobody; it was at ${fateText(name, unserved)}` : `${is} by ${name}, ${by}; ${wrong}`],
     ...wideOnly(session, ["placement", `fence ${placement.fence}, generation ${placement.generation}`]),
     ...unasked,
   ];

@@ -31,12 +31,13 @@ import { askPair, awaitBriefly, inPairWords } from "./pair-session.ts";
 import { badUsage, refusalIn, type Session } from "../session.ts";
 import { openSecretOutput } from "../access/secret-output.ts";
 import type { PairJson } from "../../../adapters/status/pair-json.ts";
+import { waitingText, type Waiting } from "../members/left-waiting.ts";
 
 export interface Outputs {
   readonly "peer status": PairJson & { readonly name: string; readonly problems: readonly Finding[] };
   readonly "peer invite": Mutation<"invite", "invite" | "bundle" | "code">;
   readonly "peer join": Mutation<"join", "bolt" | "sponsor" | "admit">;
-  readonly "peer remove": Mutation<"remove", "target" | "row">;
+  readonly "peer remove": Mutation<"remove", "target" | "row"> & Waiting;
 }
 
 export function addPeerCommands(root: Command, host: CliHost): void {
@@ -172,12 +173,12 @@ function addRemove(peer: Command, host: CliHost): void {
     options,
     [bolt = ""],
   ) => {
-    const { target, row } = await removeBolt(session, bolt, { ...options, cut: [], signHere: true });
+    const { target, row, waiting } = await removeBolt(session, bolt, { ...options, cut: [], signHere: true });
     showOutcome(session, {
       would: `remove ${bolt} for good`,
       done: `${bolt} is removed. Next, for its replacement: vigocli peer invite`,
-      facts: [["server", `${bolt} (${shortId(target)})`]],
-      json: { target, row },
+      facts: [["server", `${bolt} (${shortId(target)})`], ["waiting", waitingText({ waiting })]],
+      json: { target, row, waiting },
       name: target,
     });
   };

@@ -1,10 +1,12 @@
 /**
  * Finds the bolt to which an agent is redirected when it cannot reach its owner and asks this bolt to adopt it: the
- * target of its hand-over, or the standby of its owner.
+ * target of its hand-over, the standby of its owner, or the server that has replaced its owner.
  */
 import { adoptedBy, compareHeights, isSamePlacement, type Placement } from "../../../fleet-model/placement.ts";
 import { placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
-import { isLost } from "../../../roster/view.ts";
+import type { BoltId } from "../../../kernel/id.ts";
+import type { Hostname } from "../../../pattern/hostname.ts";
+import { hasDeparted, isLost } from "../../../roster/view.ts";
 import { accepts } from "../../accepted-bolts.ts";
 import type { World } from "../../context.ts";
 import { openMove, targetOf } from "../moves/known-moves.ts";
@@ -46,15 +48,29 @@ function overridesMove(record: EnvoyRecord, to: Placement): boolean {
 
 /**
  * If the record about to be written, `planned`, is an adoption and the lost owner has a standby, the agent is sent to
- * that standby instead. The standby's copy of the owner's database knows which envoys were removed (SB-15). Returns
- * null when this bolt may write `planned`.
+ * that standby instead. The standby's copy of the owner's database knows which envoys were removed (SB-15). The standby
+ * itself sends the agent to the server that has replaced the owner (SB-40). Returns null when this bolt may write
+ * `planned`.
  */
 export function redirectToStandby(room: EnvoysRoom, planned: EnvoyRecord, world: World): Redirect | null {
   const { envoy, hostname, state } = planned;
   if (state.type !== "granted" || state.how !== "adopted" || state.base === null) return null;
-  const view = world.roster.view();
-  const standby = view.standbys.get(state.base.owner);
-  if (standby === undefined || standby === world.self || isLost(view, standby)) return null;
+  const adopter = adopterFor(state.base.owner, hostname, world);
+  if (adopter === null) return null;
   const record = { ...(room.ledger.get(envoy)?.record ?? planned), hostname, state: arrivedState(state.base) };
-  return { record, to: { hostname, placement: adoptedBy(state.base, standby) } };
+  return { record, to: { hostname, placement: adoptedBy(state.base, adopter) } };
+}
+
+/** The other bolt that is to adopt this envoy of a lost one; null when this bolt does. */
+function adopterFor(lost: BoltId, hostname: Hostname, world: World): BoltId | null {
+  const { self, links, roster, copy } = world;
+  const view = roster.view();
+  const standby = view.standbys.get(lost);
+  if (standby !== undefined && standby !== self) return isLost(view, standby) ? null : standby;
+  // Once the lost primary's name is another key's, the roster has the two as no pair. Its own row still names this bolt.
+  if (view.namings.get(lost)?.standby !== self || !hasDeparted(view, lost)) return null;
+  const owner = roster.routing().route(hostname)?.owner.bolt;
+  if (owner === undefined || view.standbys.get(owner) !== self) return null;
+  const hasCopy = copy?.kept.some(({ primary, whole }) => primary === owner && whole !== null) === true;
+  return hasCopy && links.has(owner) && accepts(world, owner) ? owner : null;
 }

@@ -27,7 +27,10 @@ import { ofMs, type Micros } from "../../../kernel/time.ts";
 import { matches, parsePattern } from "../../../pattern/glob.ts";
 import { parseHostname, type Hostname } from "../../../pattern/hostname.ts";
 import { expectedMax, type EnrollmentRequest, type PeerReply } from "../../../protocol/peer.ts";
+import type { ExpectedEnvoy } from "../../../protocol/enrollment-tokens.ts";
 import { nameOf } from "../../../roster/names.ts";
+import { hasDeparted } from "../../../roster/view.ts";
+import { whyGone } from "../../gone-bolts.ts";
 import type { CallId, CallOutcome, World } from "../../context.ts";
 import { missingBolts, type MemberReply } from "../../gather.ts";
 import { whyNoWrites } from "../../storage.ts";
@@ -48,6 +51,9 @@ export const relayTimeout: Micros = ofMs(8_000);
 
 /** In a larger spanner, an enrollment searches the fleets of all members only for a hostname that is pinned. */
 const searchedMembersMax = 64;
+
+/** The most unserved envoys in an answer to `envoys expected`. */
+const unservedMax = 1_000;
 
 /** The form of the reply: to an agent, or to a peer on behalf of one. */
 export type EnrollmentReply = "enrolled" | "peer-enrolled";
@@ -162,7 +168,7 @@ export function whyNotNamed(room: EnvoysRoom, newcomer: EnrollmentRequest, world
   const noWrites = whyNoWrites(world);
   if (noWrites !== null) return noWrites;
   if (isRemembering(room, world)) return refusals.remembering;
-  if (mustWait(room, envoy)) return refusals.busy;
+  if (mustWait(room, envoy) || world.unserved.isFetching()) return refusals.busy;
   if (isFull(room)) return refusals.tooManyEnvoys;
   const holder = ledger.holderOf(hostname) ?? writing.holderOf(hostname);
   if (holder !== undefined && holder !== envoy) return refusals.identityConflict(hostname);
@@ -170,14 +176,15 @@ export function whyNotNamed(room: EnvoysRoom, newcomer: EnrollmentRequest, world
 }
 
 /**
- * Refuses a hostname that another key has at a bolt which owned it before a pin or a change of patterns (EN-4). The
- * copy of that bolt's fleet may lag, so a row does not count if this bolt knows of a removal or of a later placement.
+ * Refuses a hostname that another key has at a bolt which owned it before a pin, a change of patterns, or its loss
+ * (EN-4). The copy of that bolt's fleet may lag, so a row does not count if this bolt knows of a removal or of a later
+ * placement.
  */
 function whyNotFree({ ledger }: EnvoysRoom, envoy: EnvoyId, hostname: Hostname, world: World): Refusal | null {
-  const { members, fenced } = world.roster.view();
-  if (members.length > searchedMembersMax && world.roster.routing().pin(hostname) === undefined) return null;
-  const others = members.filter(({ id }) => id !== world.self && !fenced.has(id));
-  const rows = others.flatMap(({ id }) => world.locationsFrom(id, hostname));
+  const { members } = world.roster.view();
+  const isSearched = members.length <= searchedMembersMax || world.roster.routing().pin(hostname) !== undefined;
+  const others = isSearched ? members.filter(({ id }) => id !== world.self && whyGone(id, world) === null) : [];
+  const rows = [...others.flatMap(({ id }) => world.locationsFrom(id, hostname)), ...world.unserved.named(hostname)];
   const isTaken = rows.some((row) => {
     if (row.hostname !== hostname || row.envoy === envoy || row.state === "removed") return false;
     const known = ledger.recordOrRemoval(row.envoy);
@@ -270,13 +277,14 @@ export function onEnvoyLookedUp(
       return enrollAt(known.holder, call, newcomer, ctx);
     return answerKnown(room, call, envoy, "enrolled", ctx);
   }
-  const isDead = (bolt: BoltId): boolean => missing.has(bolt) && ctx.world.roster.view().fenced.has(bolt);
+  const view = ctx.world.roster.view();
+  const isDead = (bolt: BoltId): boolean => hasDeparted(view, bolt) || (missing.has(bolt) && view.fenced.has(bolt));
   if (known !== undefined && known.state !== "removed") {
     if (!isDead(known.holder)) return enrollAt(known.holder, call, newcomer, ctx);
     mark("a key enrolled again while its bolt was dead");
   }
   // A removed bolt is not asked. It may have given the key any placement, also one that its last known fleet lacks.
-  const removed = ctx.world.roster.view().admitted.filter(({ standing }) => standing.status === "removed");
+  const removed = view.admitted.filter(({ standing }) => standing.status === "removed");
   const rows = removed.flatMap(({ id }) => ctx.world.locationsFrom(id, { envoy, hostname }));
   const placements = [known ?? [], rows].flat().map(({ placement }) => placement);
   const last = placements.filter(canRise).sort(comparePlacements).at(-1) ?? null;
@@ -296,8 +304,9 @@ function aboveAnyKnown(last: Placement | null, { token }: EnrollmentRequest, { w
 }
 
 /**
- * `envoys expected`: envoys that enrolled or were handed over, and have not checked in at their bolt. No bolt serves
- * them. Those that enrolled are in no list of the fleet, but count for the license.
+ * `envoys expected`: envoys that enrolled or were handed over, and have not checked in at their bolt, and those
+ * whose bolt is gone. No bolt serves them.
+ * Those that enrolled are in no list of the fleet, but count for the license.
  */
 export function listExpected(room: EnvoysRoom, call: CallId, ctx: EnvoysContext): void {
   const own = expectedReply(room, ctx.world);
@@ -338,16 +347,20 @@ function isServed(record: EnvoyRecord, world: World): boolean {
 
 export function answerExpected(call: CallId, replies: readonly MemberReply[], ctx: EnvoysContext): void {
   const lists = replies.flatMap(({ reply }) => (reply?.type === "located" ? [reply.found] : []));
-  const more = lists.some((found) => found.length === expectedMax);
+  const unserved = ctx.world.unserved.first(unservedMax + 1);
+  const more = lists.some((found) => found.length === expectedMax) || unserved.length > unservedMax;
   // Source and target may both name an envoy, and it may have been handed on: the highest placement counts.
   const named = lists.flatMap((found) => found.slice(0, expectedMax - 1));
   const each = new Map(
     named.sort((a, b) => comparePlacements(a.placement, b.placement)).map((one) => [one.envoy, one]),
   );
-  const envoys = [...each.values()].map(({ envoy, hostname, state, placement }) => {
+  const told = [...each.values()].map(({ envoy, hostname, state, placement }): ExpectedEnvoy => {
     const why = state === "held" ? "unconfirmed" : state === "moved" ? "moved" : "enrolled";
-    return { envoy, hostname, why, bolt: placement.owner, boltName: nameOf(ctx.world, placement.owner) } as const;
+    const { owner: bolt } = placement;
+    const gone = why === "moved" ? whyGone(bolt, ctx.world) : null;
+    return { envoy, hostname, why, bolt, boltName: nameOf(ctx.world, bolt), ...(gone !== null && { unserved: gone }) };
   });
+  const envoys = [...told, ...unserved.slice(0, unservedMax).filter(({ envoy }) => !each.has(envoy))];
   const missing = missingBolts(replies, "located", ctx.world);
   ctx.respond(call, { type: "expected", envoys: envoys.sort(compareKeys), more, missing });
 }

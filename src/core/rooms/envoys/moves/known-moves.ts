@@ -232,6 +232,7 @@ export function movingView(room: Room, world: World): MovingView {
       if (move?.to !== bolt || compareHeights(move.row, row) !== 0 || !isOpen(room, move, world)) return undefined;
       return { from: move.from, fromName: nameOf(world, move.from), sinceMs: move.sinceMs === 0 ? null : move.sinceMs };
     },
+    listed: () => moves().filter((move) => isListed(room, move, world)),
     count: () => moves().filter((move) => isOpen(room, move, world)).length,
   };
 }
@@ -243,7 +244,10 @@ function changeOf(room: Room, move: KnownMove, bolt: BoltId, fleet: FleetTree, w
   if (before !== null && compareHeights(before, move.row) >= 0) return null;
   if (move.stage === "promised" && !isOpen(room, move, world)) return null;
   if (move.to !== bolt) return before !== null && hidesRowOf(move, bolt, world) ? { before, after: null } : null;
-  const isListed =
-    move.stage === "arrived" ? bolt !== world.self && !wasRemoved(room, move) : isOpen(room, move, world);
-  return isListed && move.until > world.now ? { before, after: move.row } : null;
+  return isListed(room, move, world) ? { before, after: move.row } : null;
+}
+
+function isListed(room: Room, move: KnownMove, world: World): boolean {
+  if (move.until <= world.now) return false;
+  return move.stage === "arrived" ? move.to !== world.self && !wasRemoved(room, move) : isOpen(room, move, world);
 }

@@ -23,6 +23,7 @@ import type { Refusal } from "../../../kernel/refusal.ts";
 import { hasDeparted } from "../../../roster/view.ts";
 import type { MovingView } from "../../../protocol/moving.ts";
 import { movingView } from "../moves/known-moves.ts";
+import { whyGone } from "../../gone-bolts.ts";
 
 /** The question to all members for their records of an envoy. `text`: a hostname, a key or the beginning of one. */
 export function locateQuestion(ledger: Ledger, text: string): Question {
@@ -54,6 +55,7 @@ function whereFound(record: HeldRecord, world: World): NonNullable<WhereReport["
   const { envoy, hostname, placement, placedBy } = record;
   const bolt = placement.owner;
   const wrong = misplaced(world.roster.routing(), { hostname, placedBy, at: bolt });
+  const unserved = record.state === "removed" ? null : whyGone(bolt, world);
   return {
     envoy,
     hostname,
@@ -63,6 +65,7 @@ function whereFound(record: HeldRecord, world: World): NonNullable<WhereReport["
     state: whereStatus(record),
     placedBy,
     misplaced: wrong === null ? null : { ...wrong, name: nameOf(world, wrong.to) },
+    ...(unserved !== null && { unserved }),
   };
 }
 
@@ -93,12 +96,15 @@ export function toLocated(records: readonly EnvoyRecord[]): readonly EnvoyLocati
   });
 }
 
-/** Fills in the last known records of missing bolts. */
+/** Fills in the last known records of missing bolts, and adds the unserved envoys of former members. */
 export function withLastKnown(replies: readonly MemberReply[], text: string, world: World): readonly MemberReply[] {
-  return replies.map((one) => {
+  const members = replies.map((one): MemberReply => {
     const found = one.reply === null ? world.locationsFrom(one.bolt, text) : [];
     return found.length === 0 ? one : { bolt: one.bolt, reply: { type: "located", found } };
   });
+  const unserved = world.unserved.named(text).filter(({ placement }) => hasDeparted(world.roster.view(), placement.owner));
+  const former = unserved.map((one): MemberReply => ({ bolt: one.placement.owner, reply: { type: "located", found: [one] } }));
+  return [...members, ...former];
 }
 
 /** The latest record of an envoy without asking anyone: this bolt's own, or the last known one of another bolt. */
@@ -152,9 +158,23 @@ export class OwnRows {
     return this.#room.ownFleet.upToDate({ incarnation, now, rowOf: (envoy) => rowOf(this.#room, envoy, world) });
   }
 
-  /** The rows as last read, for checkers; null before. */
+  /** The rows as last read; null before. */
   get last(): FleetHistory | null {
     return this.#room.ownFleet.last();
+  }
+
+  /** The present rows of those wanted envoys that may have changed since the rows were last read. */
+  unreadRows(isWanted: (envoy: EnvoyId) => boolean, world: World): readonly FleetRow[] {
+    const envoys = [...this.#room.ownFleet.unread()].filter(isWanted);
+    return envoys.flatMap((envoy) => rowOf(this.#room, envoy, world) ?? []);
+  }
+
+  /** The records of the envoys that have gone to this bolt. */
+  movedTo(bolt: BoltId): readonly EnvoyRecord[] {
+    const records: EnvoyRecord[] = [];
+    for (const { record } of this.#room.ledger.entries())
+      if (record.state.type === "moved" && record.state.to.owner === bolt) records.push(record);
+    return records;
   }
 
   /** The envoys that are in no fleet because they move. */

@@ -58,7 +58,12 @@ export class OwnFleet {
     return history;
   }
 
-  /** The fleet as it was last read, for checkers; null before. */
+  /** The envoys whose rows may have changed since the fleet was last read. */
+  unread(): ReadonlySet<EnvoyId> {
+    return this.#dirty;
+  }
+
+  /** The fleet as it was last read; null before. */
   last(): FleetHistory | null {
     return this.#history;
   }

@@ -6,6 +6,8 @@
 import { compareText, sorted } from "../../../kernel/collections.ts";
 import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
 import type { Hostname } from "../../../pattern/hostname.ts";
+import { nameOf } from "../../../roster/names.ts";
+import { pairingOf } from "../../../roster/pairs.ts";
 import type { Routing } from "../../../roster/routing.ts";
 import type { World } from "../../context.ts";
 import type { Ledger } from "./ledger.ts";
@@ -44,6 +46,23 @@ export class SharedHostnames {
       if (bolts.some((bolt) => this.#hasOtherKey(bolt, envoy, hostname, world))) found.add(hostname);
     }
     return sorted(found, compareText).slice(0, named);
+  }
+
+  /**
+   * By the name of each primary of this bolt, the number of strays that belong to it and that no operator has put here.
+   * Null without any. While a primary takes no envoys, its hostnames are this bolt's, and are no strays.
+   */
+  notReturned(world: World): Record<string, number> | null {
+    const { primaries } = pairingOf(world.roster.view(), world.self);
+    if (primaries.length === 0 || this.#ledger.held() === 0) return null;
+    this.#followRouting(world);
+    const counts = new Map<BoltId, number>();
+    for (const [envoy, { owner }] of this.#strays) {
+      if (owner !== null && primaries.includes(owner) && this.#ledger.get(envoy)?.record.placedBy !== "operator")
+        counts.set(owner, (counts.get(owner) ?? 0) + 1);
+    }
+    const named = primaries.flatMap((bolt) => (counts.has(bolt) ? [[nameOf(world, bolt), counts.get(bolt) ?? 0] as const] : []));
+    return named.length === 0 ? null : Object.fromEntries(named);
   }
 
   #followRouting({ roster, self }: World): void {

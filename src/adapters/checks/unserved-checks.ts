@@ -1,0 +1,30 @@
+/** The checks for machines that the loss of a server has left behind: with no server, or with its standby. */
+import type { Finding } from "../status/finding.ts";
+import type { StatusJson } from "../status/status-json.ts";
+import { countText } from "../wording/amount-text.ts";
+import { fateText } from "../wording/unserved-text.ts";
+
+const boltsNamed = 3;
+
+export function unservedFindings({ unserved, notReturned = {} }: StatusJson): Finding[] {
+  return [...(unserved === undefined ? [] : [waiting(unserved)]), ...Object.entries(notReturned).map(stayed)];
+}
+
+function waiting(bolts: NonNullable<StatusJson["unserved"]>): Finding {
+  const count = bolts.reduce((sum, { counters, enrolled }) => sum + counters.envoys + enrolled, 0);
+  const parts = bolts.slice(0, boltsNamed).map(({ name, why, counters, enrolled, hostnames }) => {
+    const all = counters.envoys + enrolled;
+    return `${countText(all, "machine")} of ${fateText(name, why)}: ${hostnames.join(", ")}${all > hostnames.length ? ", ..." : ""}`;
+  });
+  const more = bolts.length > boltsNamed ? `; and those of ${countText(bolts.length - boltsNamed, "other server")}` : "";
+  const says = `nobody serves ${parts.join("; ")}${more}`;
+  const next =
+    "vigocli envoys expected; each is served when it next asks; vigocli envoys remove HOST for one that never will";
+  return { check: "unserved", result: "warning", title: "Machines have lost their server", says, next, count };
+}
+
+function stayed([name, count]: readonly [string, number]): Finding {
+  const says = `this standby serves ${countText(count, "machine")} of ${name}, although that server takes machines`;
+  const title = `Machines of ${name} are at its standby`;
+  return { check: `machines of ${name}`, result: "warning", title, says, next: `vigocli peer return ${name}`, count };
+}

@@ -1,0 +1,172 @@
+/**
+ * The unserved envoys: those in the last fleet of a bolt that is gone, which no other bolt has taken over and no
+ * operator has removed (FT-10). This file finds them for lists, for the status, and for the envoys room.
+ *
+ * Nothing is noted when such an envoy is served or removed. Both put a row into the fleet of another bolt, which every
+ * bolt holds. So all bolts come to the same envoys, and one comes back if that row is lost with its disk.
+ */
+import { isServedRow, type FleetRow } from "../../../fleet-model/fleet-row.ts";
+import { FleetTree, type RowChange } from "../../../fleet-model/fleet-tree.ts";
+import { compareHeights } from "../../../fleet-model/placement.ts";
+import { append } from "../../../kernel/collections.ts";
+import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
+import type { ExpectedEnvoy } from "../../../protocol/enrollment-tokens.ts";
+import { noEnvoys, type Counters } from "../../../protocol/fleet.ts";
+import type { Gone, Unserved, UnservedReport } from "../../../protocol/unserved.ts";
+import { nameOf } from "../../../roster/names.ts";
+import { hasDeparted } from "../../../roster/view.ts";
+import type { World } from "../../context.ts";
+import { goneBolts, whyGone } from "../../gone-bolts.ts";
+import type { SourcedRow } from "../merging.ts";
+import type { QueryRoom } from "../state.ts";
+import { lastFleetOf } from "./inherited.ts";
+import { takesOver, WaitingRows, type Fleets } from "./waiting-rows.ts";
+
+/** The unserved envoys of one bolt. */
+export interface UnservedFleet {
+  readonly bolt: BoltId;
+  readonly why: Gone;
+  readonly tree: FleetTree;
+  /** Its rows of envoys that never checked in, which only `envoys expected` lists. */
+  readonly enrolled: readonly FleetRow[];
+}
+
+/** Caches: one for the fleets as they are, and one for queries at a vector. */
+const caches = new WeakMap<QueryRoom, { readonly now: WaitingRows; readonly atVector: WaitingRows }>();
+
+/**
+ * The bolts that have unserved envoys, the oldest first. With `vector` it is judged by those fleets, and without the
+ * moves and changes that no fleet shows yet. This changes no state, so a status may call it.
+ */
+export function unservedFleets(room: QueryRoom, world: World, vector?: Fleets): readonly UnservedFleet[] {
+  const gone = new Map<BoltId, FleetTree>();
+  for (const bolt of goneBolts(world)) {
+    const tree = lastFleetOf(room, bolt)?.tree;
+    if (tree !== undefined && tree.size > 0) gone.set(bolt, tree);
+  }
+  if (gone.size === 0) {
+    caches.delete(room);
+    return [];
+  }
+  const cache = caches.get(room) ?? { now: new WaitingRows(), atVector: new WaitingRows() };
+  caches.set(room, cache);
+  const rows = vector === undefined ? cache.now : cache.atVector;
+  const waiting = rows.find(gone, otherFleets(room, world, vector), world.roster.view());
+  if ([...waiting.values()].every(({ size }) => size === 0)) return [];
+  const taken = vector === undefined ? takenLately(room, rows, world) : new Map<BoltId, RowChange[]>();
+  return [...waiting].flatMap(([bolt, all]) => {
+    const tree = all.with(taken.get(bolt) ?? []);
+    const why = whyGone(bolt, world);
+    const enrolled = [...(lastFleetOf(room, bolt)?.enrolled ?? [])].filter((row) => tree.get(row) === row);
+    return tree.size === 0 || why === null ? [] : [{ bolt, why, tree, enrolled }];
+  });
+}
+
+function otherFleets({ replicas, ownFleet }: QueryRoom, world: World, vector: Fleets | undefined): Fleets {
+  const fleets = new Map<BoltId, FleetTree>();
+  for (const { id } of world.roster.view().members) {
+    const tree = vector?.get(id) ?? (id === world.self ? ownFleet.last : replicas.get(id)?.history)?.tree;
+    if (tree !== undefined && whyGone(id, world) === null) fleets.set(id, tree);
+  }
+  return fleets;
+}
+
+/** Takes out the envoys that are on their way to a bolt that serves, and those that this bolt has only just taken. */
+function takenLately({ ownFleet }: QueryRoom, waiting: WaitingRows, world: World): Map<BoltId, RowChange[]> {
+  const { self, roster } = world;
+  const taken = new Map<EnvoyId, SourcedRow>();
+  for (const { row, to } of world.moving.listed()) {
+    const last = waiting.rowOf(row.envoy);
+    if (last !== undefined && compareHeights(row, last.row) > 0 && whyGone(to, world) === null) taken.set(row.envoy, last);
+  }
+  for (const row of ownFleet.unreadRows((envoy) => waiting.rowOf(envoy) !== undefined, world)) {
+    const last = waiting.rowOf(row.envoy);
+    if (self !== null && last !== undefined && takesOver({ row, bolt: self }, last, roster.view()))
+      taken.set(row.envoy, last);
+  }
+  const changes = new Map<BoltId, RowChange[]>();
+  for (const { row, bolt } of taken.values()) append(changes, bolt, { before: row, after: null });
+  return changes;
+}
+
+export function hasUnserved(room: QueryRoom, bolt: BoltId, world: World): boolean {
+  return unservedFleets(room, world).some((one) => one.bolt === bolt);
+}
+
+/** The envoys in the last fleet of a gone bolt that are served elsewhere, or removed. */
+export function noLongerWaiting(room: QueryRoom, bolt: BoltId, world: World, vector?: Fleets): ReadonlySet<EnvoyId> {
+  const waiting = unservedFleets(room, world, vector).find((one) => one.bolt === bolt)?.tree ?? FleetTree.empty;
+  const shared = new Set(waiting.chunks);
+  const envoys = new Set<EnvoyId>();
+  for (const chunk of lastFleetOf(room, bolt)?.tree.chunks ?? [])
+    if (!shared.has(chunk)) for (const { envoy } of chunk.rows) envoys.add(envoy);
+  for (const { rows } of waiting.chunks) for (const { envoy } of rows) envoys.delete(envoy);
+  return envoys;
+}
+
+/** The former members that a list of envoys has to read, because they have unserved envoys or may have. */
+export function formerSources(room: QueryRoom, world: World): readonly BoltId[] {
+  const listed = unservedFleets(room, world).filter(({ tree, enrolled }) => tree.size > enrolled.length);
+  const bolts = new Set([...listed.map(({ bolt }) => bolt), ...awaitedFleets(room)]);
+  return [...bolts].filter((bolt) => hasDeparted(world.roster.view(), bolt));
+}
+
+/** The gone bolts of which nothing is held, while the first peer is being asked for their last fleets. */
+function awaitedFleets(room: QueryRoom): readonly BoltId[] {
+  const { searches, answered } = room.lastFleets;
+  if (searches.size === 0 || room.pull === null || answered.length > 0) return [];
+  return [...searches.keys()].filter((bolt) => lastFleetOf(room, bolt) === null);
+}
+
+/** Whether a last fleet, the copy here, or the pages of a standby are being read for the first time. */
+export function isFetching(room: QueryRoom, { roster }: World): boolean {
+  for (const [bolt, { reading, asked, answered }] of room.lastFleets.searches) {
+    const isFirst = answered.length === 0 && !room.lastFleets.inherited.has(bolt);
+    if (isFirst && (reading !== null || (asked !== null && asked === roster.view().namings.get(bolt)?.standby)))
+      return true;
+  }
+  return awaitedFleets(room).length > 0;
+}
+
+/** What became of the bolt of a listed envoy; undefined while it serves. */
+export function unservedAt({ beacons }: QueryRoom, bolt: BoltId, world: World): Unserved | undefined {
+  if (bolt === world.self) return undefined;
+  const gone = whyGone(bolt, world);
+  if (gone !== null || world.links.has(bolt)) return gone ?? undefined;
+  return (beacons.ageOf(bolt, world.now) ?? Infinity) > beacons.staleAfterOf(bolt, world) ? "silent" : undefined;
+}
+
+const hostnamesNamed = 3;
+
+export function unservedReports(room: QueryRoom, world: World): UnservedReport[] {
+  return unservedFleets(room, world).map(({ bolt, why, tree, enrolled }) => {
+    const counters = { ...noEnvoys };
+    for (const chunk of tree.chunks) for (const { row, count } of chunk.states()) addTo(counters, row, count);
+    for (const row of enrolled) addTo(counters, row, -1);
+    const hostnames = firstRows(tree, hostnamesNamed).map(({ hostname }) => hostname);
+    return { bolt, name: nameOf(world, bolt), why, counters, enrolled: enrolled.length, hostnames };
+  });
+}
+
+function addTo(counters: Record<keyof Counters, number>, { status, drift, reachability }: FleetRow, count: number): void {
+  counters.envoys += count;
+  counters[status === "no-data" ? "noData" : status] += count;
+  if (drift !== "none") counters[drift] += count;
+  if (reachability === "offline") counters.offline += count;
+}
+
+/** The first `most` unserved envoys of each bolt, as `envoys expected` lists them. */
+export function expectedUnserved(room: QueryRoom, most: number, world: World): ExpectedEnvoy[] {
+  return unservedFleets(room, world).flatMap(({ bolt, why: unserved, tree, enrolled }) =>
+    firstRows(tree, most).map((row): ExpectedEnvoy => {
+      const why = enrolled.includes(row) ? "enrolled" : "moved";
+      return { envoy: row.envoy, hostname: row.hostname, why, bolt, boltName: nameOf(world, bolt), unserved };
+    }),
+  );
+}
+
+function firstRows(tree: FleetTree, most: number): FleetRow[] {
+  const rows: FleetRow[] = [];
+  for (const row of tree.rows()) if (isServedRow(row) && rows.push(row) === most) break;
+  return rows;
+}
