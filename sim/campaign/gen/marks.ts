@@ -31,6 +31,7 @@ export const marks: readonly string[] = [
   "a seed was finished and its reply lost",
   "a standby counted the uses of a token at its primary",
   "a standby did not get the files of a publish in time",
+  "a standby read the fleet in its copy",
   "a stored file was gone when it was read",
   "a version was put above a longer branch",
   "a witness asks again for entries",

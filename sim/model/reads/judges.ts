@@ -16,6 +16,7 @@ import type { Reading } from "./readings.ts";
 import { judgeRefusals } from "./refusals.ts";
 import { judgeRemovedMachines } from "./removed-machines.ts";
 import { judgeRunReadings } from "./run-lists.ts";
+import { judgeUnserved } from "./unserved-machines.ts";
 import { Outages, Weather } from "./weather.ts";
 
 const questions = /^(?:envoys|envoy-counts|envoy-show|runs|run-show|run-failures|journal-list|journal-verify)$/u;
@@ -66,6 +67,7 @@ export function readJudges(scene: Scene): Judge[] {
       });
       if (isAtRest) judgeStatusCounts(scene, server, end);
     }
+    judgeUnserved(evidence, end);
     judgeRefusals(evidence, readings);
     judgeRemovedMachines(evidence, readings);
     judgeEnvoyReadings(evidence, readings);

@@ -28,7 +28,8 @@ export function judgeSources({ scene, weather }: Evidence, promise: PromiseId, r
   if (only === null && isOfNow && members.some((bolt) => !named.includes(bolt))) fail("leaves out a bolt in silence");
   if (only !== null && answer.bolts.some(({ bolt, name }) => name !== only && !bolt.startsWith(only)))
     fail("has a bolt that was not asked for");
-  for (const { bolt, source, ageMs } of answer.bolts) {
+  for (const { bolt, source, ageMs, isFinal } of answer.bolts) {
+    if (isFinal === true && members.includes(bolt)) fail("takes the copy of a member for final");
     if (source === "live" && silent.includes(bolt) && !weather.hasTwin(bolt)) fail("calls a silent bolt live");
     if ((source === "missing") !== (ageMs === null)) fail("gives an age without rows, or rows without an age");
     if (source === "missing" && answer.complete && members.includes(bolt)) fail("lacks a bolt, and says complete");
@@ -43,7 +44,7 @@ export function judgeCopies({ scene, weather }: Evidence, reading: Sourced, want
   const { server, request, answer } = reading;
   if ((request.at ?? null) !== null) return;
   const fail = (text: string): void => scene.fail("P5", server, `an answer to ${request.type} ${text}`);
-  const agesMs = answer.bolts.flatMap(({ source, ageMs }) => (source === "cache" ? (ageMs ?? 0) : []));
+  const agesMs = answer.bolts.flatMap(({ source, ageMs, isFinal }) => (source === "cache" && !isFinal ? (ageMs ?? 0) : []));
   const oldestMs = Math.max(-1, ...agesMs);
   judgeAges({ scene, weather }, reading);
   const { staleAfterUs } = server.config;

@@ -86,7 +86,8 @@ export class MachinesShown {
    * offline, or five or more that are most of one bolt's.
    */
   #judgeChecks(look: Look): void {
-    const living = look.status.bolts.filter(({ marks }) => !(marks.includes("fenced") && marks.includes("stale")));
+    const { bolts, unserved = [] } = look.status;
+    const living = [...bolts.filter(({ marks, linkUp }) => !marks.includes("fenced") || linkUp !== false), ...unserved];
     const sumOf = (counter: keyof Counters): number => living.reduce((sum, one) => sum + one.counters[counter], 0);
     const hasDarkSite = living.some(({ counters: { offline, envoys } }) => offline >= 5 && 2 * offline > envoys);
     if (20 * sumOf("offline") > sumOf("envoys") || hasDarkSite) expectCheck(look, "fleet", "machines are offline");

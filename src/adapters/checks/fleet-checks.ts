@@ -1,7 +1,7 @@
 /** The health checks that count the envoys of all bolts: those that are offline, and those that fail their policy. */
 import { ok, type Finding } from "../status/finding.ts";
-import type { BoltJson, StatusJson } from "../status/status-json.ts";
-import { isDead } from "../status/trouble-text.ts";
+import type { StatusJson } from "../status/status-json.ts";
+import { fleetParts, type FleetPart } from "../status/unserved-json.ts";
 import { countText } from "../wording/amount-text.ts";
 
 export interface FleetFacts {
@@ -17,20 +17,20 @@ export const usualOfflinePercent = 5;
 const darkSite = { share: 0.5, offlineMin: 5 };
 const boltsNamed = 5;
 
-/** Checks the envoys of all bolts, by the bolts' last heartbeats. A dead bolt's envoys count again once adopted. */
-export function fleetFindings({ bolts }: StatusJson, facts: FleetFacts): Finding[] {
-  const living = bolts.filter((bolt) => !isDead(bolt));
-  return sumOf(living, "envoys") === 0 ? [] : [offlineFinding(living, facts), convergenceFinding(living)];
+/** Checks the envoys of all bolts, by the bolts' last heartbeats, and the unserved ones by their last state. */
+export function fleetFindings(status: StatusJson, facts: FleetFacts): Finding[] {
+  const parts = fleetParts(status);
+  return sumOf(parts, "envoys") === 0 ? [] : [offlineFinding(parts, facts), convergenceFinding(parts)];
 }
 
-function offlineFinding(bolts: readonly BoltJson[], facts: FleetFacts): Finding {
+function offlineFinding(bolts: readonly FleetPart[], facts: FleetFacts): Finding {
   const { offline = [], offlineShare = usualOfflinePercent / 100 } = facts;
   const all = countText(sumOf(bolts, "envoys"), "envoy");
   const count = sumOf(bolts, "offline");
   if (count === 0) return ok("fleet", `${all}, none known to be offline`);
   const names = offline.length === 0 ? "" : `; last here: ${offline.join(", ")}`;
   const says = `${count} of ${all} offline (${placesOf(bolts, "offline")})${names}`;
-  const isDark = ({ counters }: BoltJson): boolean =>
+  const isDark = ({ counters }: FleetPart): boolean =>
     counters.offline >= darkSite.offlineMin &&
     counters.offline / counters.envoys > Math.max(darkSite.share, offlineShare);
   if (count / sumOf(bolts, "envoys") <= offlineShare && !bolts.some(isDark))
@@ -40,7 +40,7 @@ function offlineFinding(bolts: readonly BoltJson[], facts: FleetFacts): Finding 
 }
 
 /** Unlike a machine that is off, a single one that fails needs a person. */
-function convergenceFinding(bolts: readonly BoltJson[]): Finding {
+function convergenceFinding(bolts: readonly FleetPart[]): Finding {
   const check = "convergence";
   const all = countText(sumOf(bolts, "envoys"), "envoy");
   const states = (["failed", "degraded"] as const).filter((state) => sumOf(bolts, state) > 0);
@@ -51,14 +51,14 @@ function convergenceFinding(bolts: readonly BoltJson[]): Finding {
   return { check, result: "warning", title: "Envoys are failing", says, next: "vigocli runs failures", count };
 }
 
-type Counter = keyof BoltJson["counters"];
+type Counter = keyof FleetPart["counters"];
 
-function sumOf(bolts: readonly BoltJson[], counter: Counter): number {
+function sumOf(bolts: readonly FleetPart[], counter: Counter): number {
   return bolts.reduce((sum, { counters }) => sum + counters[counter], 0);
 }
 
 /** Where the counted envoys are, such as "2 at east, 1 at west"; for many bolts only the number of bolts. */
-function placesOf(bolts: readonly BoltJson[], counter: Counter): string {
+function placesOf(bolts: readonly FleetPart[], counter: Counter): string {
   const places = bolts.flatMap(({ name, counters }) =>
     counters[counter] > 0 ? [`${counters[counter]} at ${name}`] : [],
   );

@@ -16,7 +16,8 @@ function waiting(bolts: NonNullable<StatusJson["unserved"]>): Finding {
     const all = counters.envoys + enrolled;
     return `${countText(all, "machine")} of ${fateText(name, why)}: ${hostnames.join(", ")}${all > hostnames.length ? ", ..." : ""}`;
   });
-  const more = bolts.length > boltsNamed ? `; and those of ${countText(bolts.length - boltsNamed, "other server")}` : "";
+  const more =
+    bolts.length > boltsNamed ? `; and those of ${countText(bolts.length - boltsNamed, "other server")}` : "";
   const says = `nobody serves ${parts.join("; ")}${more}`;
   const next =
     "vigocli envoys expected; each is served when it next asks; vigocli envoys remove HOST for one that never will";

@@ -55,7 +55,7 @@ export function boltState(bolt: SeenBolt): BoltState {
 export type Counters = BoltJson["counters"];
 
 /** The counters of these bolts added up, however old each is. */
-export function totalOf(bolts: readonly BoltJson[]): Counters {
+export function totalOf(bolts: readonly Pick<BoltJson, "counters">[]): Counters {
   const total: { -readonly [Name in keyof Counters]: number } = { ...noEnvoys };
   for (const { counters } of bolts)
     for (const name of Object.keys(total) as (keyof Counters)[]) total[name] += counters[name];

@@ -28,15 +28,15 @@ const mark = z.enum([
 export const addressesSchema = z.object({ grpc: strings, api: strings });
 
 const countersSchema = z.object({
-      envoys: z.number(),
-      converged: z.number(),
-      degraded: z.number(),
-      failed: z.number(),
-      noData: z.number(),
-      changed: z.number(),
-      diverged: z.number(),
-      offline: z.number(),
-    });
+  envoys: z.number(),
+  converged: z.number(),
+  degraded: z.number(),
+  failed: z.number(),
+  noData: z.number(),
+  changed: z.number(),
+  diverged: z.number(),
+  offline: z.number(),
+});
 
 const boltSchema = z
   .object({

@@ -1,12 +1,13 @@
 /** The machines of the whole fleet by a status, each counted once. */
 import type { BoltJson, StatusJson } from "./status-json.ts";
-import { isDead } from "./trouble-text.ts";
+
+export type FleetPart = Pick<BoltJson, "name" | "counters">;
 
 /**
  * The parts whose counters add up to what a list of all envoys has. The last heartbeat of a dead bolt still counts the
  * machines that others have adopted, so its unserved machines stand in its place, as do those of former members.
  */
-export function fleetParts({ bolts, unserved = [] }: StatusJson): readonly Pick<BoltJson, "name" | "counters">[] {
-  const isGone = (bolt: BoltJson): boolean => isDead(bolt) || (bolt.marks.includes("fenced") && bolt.linkUp === false);
+export function fleetParts({ bolts, unserved = [] }: StatusJson): readonly FleetPart[] {
+  const isGone = (bolt: BoltJson): boolean => bolt.marks.includes("fenced") && bolt.linkUp === false;
   return [...bolts.filter((bolt) => !isGone(bolt)), ...unserved];
 }

@@ -48,7 +48,10 @@ export function envoyColumns(
 }
 
 /** For scripts, the policy state adds no blank, which would shift the later columns. */
-function remarkOf({ misplaced, agent, duplicate, moving, policyState, unserved }: EnvoyJson, isForPeople: boolean): string {
+function remarkOf(
+  { misplaced, agent, duplicate, moving, policyState, unserved }: EnvoyJson,
+  isForPeople: boolean,
+): string {
   const lost = unserved && unservedText(unserved).replaceAll(" ", isForPeople ? " " : "-");
   const remarks = [
     ...(lost ? [lost] : moving ? ["moving"] : misplaced ? ["misplaced"] : []),

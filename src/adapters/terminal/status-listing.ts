@@ -10,6 +10,7 @@ import { findingsOf } from "../checks/checks.ts";
 import { problemsOf, checkName } from "../status/finding.ts";
 import { diskText, isDead, rosterTroubles, nameOf } from "../status/trouble-text.ts";
 import type { BoltJson, SightingJson, StatusJson } from "../status/status-json.ts";
+import { fleetParts } from "../status/unserved-json.ts";
 
 /**
  * Columns of bolts, wherever they are listed. A `wide` column is shown only with `-o wide`. `released` has the name and
@@ -168,7 +169,7 @@ function headingOf(status: StatusJson, isWide: boolean): readonly HeadingLine[] 
   if (digest !== null) lines.push(["members", `${countText(rows, "row")}, digest ${digest}`]);
   if (status.multicastWorks !== null && !isolated) lines.push(["multicast", multicastText(status.multicastWorks)]);
   const dead = status.bolts.filter(isDead);
-  const total = totalOf(status.bolts.filter((bolt) => !dead.includes(bolt)));
+  const total = totalOf(fleetParts(status));
   if (total.envoys > 0) lines.push(["envoys", totalText(total)]);
   for (const { id, name: of, counters, ageMs } of dead) {
     if (ageMs === null) lines.push(["fenced", `${of} had ? envoys: no copy of its fleet is held`]);

@@ -104,7 +104,7 @@ export type EnrollmentTokenAnswer =
   | AdmittedEnvoy
   | {
       readonly type: "token-envoys";
-      readonly envoys: readonly Omit<ExpectedEnvoy, "why">[];
+      readonly envoys: readonly Omit<ExpectedEnvoy, "why" | "unserved">[];
       readonly next: EnvoyId | null;
       readonly missing: readonly string[];
     }

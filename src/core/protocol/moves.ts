@@ -8,7 +8,7 @@ import type { Misplaced, PlacedBy, TakeOutKind } from "../fleet-model/record.ts"
 import type { BoltId, EnvoyId, RowId } from "../kernel/id.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import type { PinStatus } from "../roster/routing.ts";
-import type { Gone } from "./unserved.ts";
+import type { Unserved } from "./unserved.ts";
 
 /** A request about the drain or rebalance of one bolt, which that bolt carries out. */
 export type MoveRequest =
@@ -123,7 +123,7 @@ export interface WhereReport {
     /** The bolt where it belongs when it is misplaced; null otherwise. */
     readonly misplaced: (Misplaced & { readonly name: string }) | null;
     /** Set when `bolt` is gone, and the envoy was not removed; `state` is then the last that is known. */
-    readonly unserved?: Gone;
+    readonly unserved?: Unserved;
   } | null;
   /** The bolts without an answer. */
   readonly missing: readonly string[];

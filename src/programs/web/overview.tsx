@@ -9,12 +9,13 @@ import { Basis } from "./basis.tsx";
 import { FenceAction, isSilent } from "./orders/bolt-orders.tsx";
 import { Pair } from "./pair.tsx";
 import { totalOf } from "../../adapters/status/bolt-state.ts";
+import { fleetParts } from "../../adapters/status/unserved-json.ts";
 
 export function Overview(): JSX.Element {
   const current = status.value.value;
   if (current === null)
     return <Loading title="Overview" cli="vigocli spanner status" columns={["Needs attention"]} about={status} />;
-  const total = totalOf(current.bolts);
+  const total = totalOf(fleetParts(current));
   return (
     <>
       <Head

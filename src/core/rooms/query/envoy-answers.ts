@@ -132,7 +132,9 @@ function envoyAnswer(
     }
   }
   const [first] = best.values();
-  const silent = answerSources.bolts.filter(({ source, isFinal }) => source !== "live" && isFinal !== true).map(({ name }) => name);
+  const silent = answerSources.bolts
+    .filter(({ source, isFinal }) => source !== "live" && isFinal !== true)
+    .map(({ name }) => name);
   if (first === undefined) return { type: "refused", refusal: refusals.envoyUnknown(text, silent), row: null };
   if (best.size > 1) return { type: "refused", refusal: refusals.envoyAmbiguous(text, best.size), row: null };
   const { token, seenMs, agent: software } = first.detail;

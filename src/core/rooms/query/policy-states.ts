@@ -10,9 +10,11 @@ import type { BoltId, EnvoyId } from "../../kernel/id.ts";
 import type { MachineCounts } from "../../protocol/status.ts";
 import { nameOf } from "../../roster/names.ts";
 import type { World } from "../context.ts";
+import { whyGone } from "../gone-bolts.ts";
 import { heldFleet } from "./replicas.ts";
 import { queryLimits, type QueryRoom } from "./state.ts";
 import { takenOverFrom } from "./taken-over.ts";
+import { unservedFleets } from "./unserved/unserved.ts";
 
 /** What a resource of a catalog and a row take of the budget of a step. */
 const costs = { resource: 10, row: 4 } as const;
@@ -71,10 +73,12 @@ export class MachineCounter {
     for (const { id } of members) {
       if (id === self) continue;
       const tree = room.replicas.get(id)?.history.tree;
-      if (tree === undefined) uncounted.push(nameOf(world, id));
-      else fleets.set(id, tree);
+      if (tree === undefined && !room.lastFleets.inherited.has(id)) uncounted.push(nameOf(world, id));
+      else if (tree !== undefined && whyGone(id, world) === null) fleets.set(id, tree);
     }
-    const dead = [...fenced.keys()].filter((bolt) => bolt !== self);
+    for (const { bolt, tree, enrolled } of unservedFleets(room, world))
+      fleets.set(bolt, tree.with(enrolled.map((before) => ({ before, after: null }))));
+    const dead = [...fenced.keys()].filter((bolt) => bolt !== self && whyGone(bolt, world) === null);
     const from = [policy, ...dead, ...fleets.keys(), ...fleets.values()];
     if (this.#last?.from.length !== from.length || this.#last.from.some((one, at) => one !== from[at]))
       this.#last = { from, counted: countMachines(fleets, self, dead, wantedBy(policy).states) };

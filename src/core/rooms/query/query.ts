@@ -29,7 +29,14 @@ import type { BoltReport, MachineCounts } from "../../protocol/status.ts";
 import { answerFromCopy, askCopy, onCopiedName, onKeeperReply, readCopy } from "./copied-runs.ts";
 import type { UnservedReport, UnservedView } from "../../protocol/unserved.ts";
 import { lastFleetOf } from "./unserved/inherited.ts";
-import { followGoneBolts, hurryPull, inheritedReply, onCopiedFleet, onInheritedPage, searchDueAt } from "./unserved/inheriting.ts";
+import {
+  followGoneBolts,
+  hurryPull,
+  inheritedReply,
+  onCopiedFleet,
+  onInheritedPage,
+  searchDueAt,
+} from "./unserved/inheriting.ts";
 import { expectedUnserved, isFetching, unservedFleets, unservedReports } from "./unserved/unserved.ts";
 
 export class Query implements Room<QueryContinuations, QueryState> {

@@ -166,7 +166,8 @@ function targetsOf(
   world: World,
 ): Target[] {
   const view = world.roster.view();
-  const all = versions === null ? [...view.members.map(({ id }) => id), ...formerSources(room, world)] : [...versions.keys()];
+  const all =
+    versions === null ? [...view.members.map(({ id }) => id), ...formerSources(room, world)] : [...versions.keys()];
   const chosen = only === null ? all : all.filter((bolt) => bolt === only || isReplacedBy(view, bolt, only));
   const fansOut = isFanOut(readPreference, world);
   return chosen.map((bolt) => {

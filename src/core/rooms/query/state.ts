@@ -44,9 +44,7 @@ export interface OwnFleet {
   find(text: string): EnvoyId | null;
   /** Null if the envoy is not on record. */
   hostnameOf(envoy: EnvoyId): Hostname | null;
-  /** The rows as they were last brought up to date; null before. */
-  readonly last: FleetHistory | null;
-  /** The present rows of those wanted envoys that may have changed since. */
+  /** The present rows of those wanted envoys that may have changed since `last`. */
   unreadRows(isWanted: (envoy: EnvoyId) => boolean, world: World): readonly FleetRow[];
   /** The records of the envoys that have gone to this bolt. */
   movedTo(bolt: BoltId): readonly EnvoyRecord[];

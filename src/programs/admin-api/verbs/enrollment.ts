@@ -127,7 +127,12 @@ export const enrollmentVerbs = {
     about: "The envoys that enrolled at any bolt and have not checked in, and those that have lost their bolt.",
     input: noInput,
     output: answer("expected", {
-      envoys: z.array(envoyAtBolt.extend({ why: z.enum(["enrolled", "moved", "unconfirmed"]), unserved: z.enum(goneReasons).exactOptional().describe("What became of `bolt`; left out while it serves.") })),
+      envoys: z.array(
+        envoyAtBolt.extend({
+          why: z.enum(["enrolled", "moved", "unconfirmed"]),
+          unserved: z.enum(goneReasons).exactOptional().describe("What became of `bolt`; left out while it serves."),
+        }),
+      ),
       more,
       missing,
     }),

@@ -6,7 +6,7 @@ import type { AdminRequest } from "../../../core/protocol/admin.ts";
 import { drainLimits } from "../../../core/protocol/moves.ts";
 import { answer, verb } from "../verb.ts";
 import { askedBolt, bolt, dryRun, envoy, maybe, noInput, writtenRow } from "./fields.ts";
-import { goneReasons } from "../../../core/protocol/unserved.ts";
+import { unservedReasons } from "../../../core/protocol/unserved.ts";
 
 /** The bolt that a hostname is pinned to. */
 const pinTargetSchema = z.object({
@@ -55,7 +55,10 @@ const foundSchema = z.object({
     .object({ to: z.string(), by: z.enum(["pin", "pattern"]), name: z.string() })
     .nullable()
     .describe("Where routing would put it; null if it is there."),
-  unserved: z.enum(goneReasons).exactOptional().describe("What became of `bolt`, if it is gone; `is` is then as last known."),
+  unserved: z
+    .enum(unservedReasons)
+    .exactOptional()
+    .describe("What became of `bolt`, if it is gone; `is` is then as last known."),
 });
 
 const whereSchema = z.object({

@@ -42,7 +42,9 @@ export interface Outputs {
   readonly "spanner bolt show": BoltJson;
   readonly "spanner bolt invite": Mutation<"invite", "invite" | "bundle" | "code">;
   readonly "spanner bolt join": Mutation<"join", "bolt" | "sponsor" | "admit">;
-  readonly "spanner bolt remove": Answer<"remove"> & DryRunFields & Waiting & { readonly undoneRemovals?: UndoneRemovals };
+  readonly "spanner bolt remove": Answer<"remove"> &
+    DryRunFields &
+    Waiting & { readonly undoneRemovals?: UndoneRemovals };
   readonly "spanner bolt repoint": Mutation<"repoint", "bolt" | "address">;
 }
 
@@ -331,7 +333,9 @@ export async function removeBolt(session: Session, bolt: string, options: Remove
   // With a recovery key, removeByRecoveryKey asks for the confirmation itself.
   if (key === null) await session.confirm(`Remove ${bolt} for good? Its key can never come back.`, dryRun);
   const input = { bolt, cut: cut.length === 0 ? null : [...cut], dryRun };
-  const removed = await (key === null ? session.ask("remove", input) : removeByRecoveryKey(session, input, key, options));
+  const removed = await (key === null
+    ? session.ask("remove", input)
+    : removeByRecoveryKey(session, input, key, options));
   return { ...removed, waiting };
 }
 

@@ -139,7 +139,10 @@ function placedFacts(session: Session, { found, missing }: Where, owner: string 
   const stays = owner === bolt ? "where it belongs" : "it stays there until an operator moves it";
   const wrong = misplaced === null ? stays : `misplaced: ${misplaced.by} says ${misplaced.name}`;
   return [
-    ["envoy", unserved ? `served by nobody; it was at ${fateText(name, unserved)}` : `${is} by ${name}, ${by}; ${wrong}`],
+    [
+      "envoy",
+      unserved ? `served by nobody; it was at ${fateText(name, unserved)}` : `${is} by ${name}, ${by}; ${wrong}`,
+    ],
     ...wideOnly(session, ["placement", `fence ${placement.fence}, generation ${placement.generation}`]),
     ...unasked,
   ];

@@ -177,7 +177,10 @@ function addRemove(peer: Command, host: CliHost): void {
     showOutcome(session, {
       would: `remove ${bolt} for good`,
       done: `${bolt} is removed. Next, for its replacement: vigocli peer invite`,
-      facts: [["server", `${bolt} (${shortId(target)})`], ["waiting", waitingText({ waiting })]],
+      facts: [
+        ["server", `${bolt} (${shortId(target)})`],
+        ["waiting", waitingText({ waiting })],
+      ],
       json: { target, row, waiting },
       name: target,
     });

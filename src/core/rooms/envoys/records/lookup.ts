@@ -102,8 +102,13 @@ export function withLastKnown(replies: readonly MemberReply[], text: string, wor
     const found = one.reply === null ? world.locationsFrom(one.bolt, text) : [];
     return found.length === 0 ? one : { bolt: one.bolt, reply: { type: "located", found } };
   });
-  const unserved = world.unserved.named(text).filter(({ placement }) => hasDeparted(world.roster.view(), placement.owner));
-  const former = unserved.map((one): MemberReply => ({ bolt: one.placement.owner, reply: { type: "located", found: [one] } }));
+  const unserved = world.unserved
+    .named(text)
+    .filter(({ placement }) => hasDeparted(world.roster.view(), placement.owner));
+  const former = unserved.map((one): MemberReply => ({
+    bolt: one.placement.owner,
+    reply: { type: "located", found: [one] },
+  }));
   return [...members, ...former];
 }
 

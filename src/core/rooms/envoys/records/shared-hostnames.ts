@@ -61,7 +61,9 @@ export class SharedHostnames {
       if (owner !== null && primaries.includes(owner) && this.#ledger.get(envoy)?.record.placedBy !== "operator")
         counts.set(owner, (counts.get(owner) ?? 0) + 1);
     }
-    const named = primaries.flatMap((bolt) => (counts.has(bolt) ? [[nameOf(world, bolt), counts.get(bolt) ?? 0] as const] : []));
+    const named = primaries.flatMap((bolt) =>
+      counts.has(bolt) ? [[nameOf(world, bolt), counts.get(bolt) ?? 0] as const] : [],
+    );
     return named.length === 0 ? null : Object.fromEntries(named);
   }
 

@@ -135,7 +135,9 @@ export function storeInherited(bolt: BoltId, inherited: Inherited, ctx: QueryCon
 /** Drops what is inherited of a bolt, unless this one cannot write now. */
 export function dropInherited({ lastFleets }: QueryRoom, bolt: BoltId, ctx: QueryContext): void {
   if (whyNoWrites(ctx.world) !== null) return;
-  const writes = Array.from({ length: lastFleets.inherited.get(bolt)?.stored ?? 0 }, (_, at) => pageWrite(bolt, at, ""));
+  const writes = Array.from({ length: lastFleets.inherited.get(bolt)?.stored ?? 0 }, (_, at) =>
+    pageWrite(bolt, at, ""),
+  );
   lastFleets.inherited.delete(bolt);
   if (writes.length > 0) ctx.store(writes, [], null);
 }

@@ -216,7 +216,8 @@ export function inheritedReply(room: QueryRoom, { bolt, page }: InheritedRequest
 export function searchDueAt({ lastFleets: { searches } }: QueryRoom): Micros | null {
   if (searches.size === 0) return null;
   let soonest: Micros | null = null;
-  for (const { retryAt } of searches.values()) if (retryAt !== null && retryAt < (soonest ?? Infinity)) soonest = retryAt;
+  for (const { retryAt } of searches.values())
+    if (retryAt !== null && retryAt < (soonest ?? Infinity)) soonest = retryAt;
   return soonest;
 }
 

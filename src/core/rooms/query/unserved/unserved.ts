@@ -5,8 +5,8 @@
  * Nothing is noted when such an envoy is served or removed. Both put a row into the fleet of another bolt, which every
  * bolt holds. So all bolts come to the same envoys, and one comes back if that row is lost with its disk.
  */
-import { isServedRow, type FleetRow } from "../../../fleet-model/fleet-row.ts";
-import { FleetTree, type RowChange } from "../../../fleet-model/fleet-tree.ts";
+import type { FleetRow } from "../../../fleet-model/fleet-row.ts";
+import { Chunk, FleetTree, type RowChange } from "../../../fleet-model/fleet-tree.ts";
 import { compareHeights } from "../../../fleet-model/placement.ts";
 import { append } from "../../../kernel/collections.ts";
 import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
@@ -77,7 +77,8 @@ function takenLately({ ownFleet }: QueryRoom, waiting: WaitingRows, world: World
   const taken = new Map<EnvoyId, SourcedRow>();
   for (const { row, to } of world.moving.listed()) {
     const last = waiting.rowOf(row.envoy);
-    if (last !== undefined && compareHeights(row, last.row) > 0 && whyGone(to, world) === null) taken.set(row.envoy, last);
+    if (last !== undefined && compareHeights(row, last.row) > 0 && whyGone(to, world) === null)
+      taken.set(row.envoy, last);
   }
   for (const row of ownFleet.unreadRows((envoy) => waiting.rowOf(envoy) !== undefined, world)) {
     const last = waiting.rowOf(row.envoy);
@@ -141,18 +142,34 @@ const hostnamesNamed = 3;
 export function unservedReports(room: QueryRoom, world: World): UnservedReport[] {
   return unservedFleets(room, world).map(({ bolt, why, tree, enrolled }) => {
     const counters = { ...noEnvoys };
-    for (const chunk of tree.chunks) for (const { row, count } of chunk.states()) addTo(counters, row, count);
-    for (const row of enrolled) addTo(counters, row, -1);
+    for (const chunk of tree.chunks) add(counters, countersOf(chunk));
+    add(counters, countersOf(new Chunk(enrolled)), -1);
     const hostnames = firstRows(tree, hostnamesNamed).map(({ hostname }) => hostname);
     return { bolt, name: nameOf(world, bolt), why, counters, enrolled: enrolled.length, hostnames };
   });
 }
 
-function addTo(counters: Record<keyof Counters, number>, { status, drift, reachability }: FleetRow, count: number): void {
-  counters.envoys += count;
-  counters[status === "no-data" ? "noData" : status] += count;
-  if (drift !== "none") counters[drift] += count;
-  if (reachability === "offline") counters.offline += count;
+type Sums = Record<keyof Counters, number>;
+
+/** A cache, because a status is read every few seconds. */
+const chunkCounters = new WeakMap<Chunk, Counters>();
+
+function countersOf(chunk: Chunk): Counters {
+  const known = chunkCounters.get(chunk);
+  if (known !== undefined) return known;
+  const counters: Sums = { ...noEnvoys, envoys: chunk.rows.length };
+  for (const { status, drift, reachability } of chunk.rows) {
+    counters[status === "no-data" ? "noData" : status]++;
+    if (drift !== "none") counters[drift]++;
+    if (reachability === "offline") counters.offline++;
+  }
+  chunkCounters.set(chunk, counters);
+  return counters;
+}
+
+function add(sums: Sums, counters: Counters, times = 1): void {
+  // The keys of `noEnvoys` are exactly the names of the counters.
+  for (const name of Object.keys(noEnvoys) as (keyof Counters)[]) sums[name] += times * counters[name];
 }
 
 /** The first `most` unserved envoys of each bolt, as `envoys expected` lists them. */
@@ -167,6 +184,6 @@ export function expectedUnserved(room: QueryRoom, most: number, world: World): E
 
 function firstRows(tree: FleetTree, most: number): FleetRow[] {
   const rows: FleetRow[] = [];
-  for (const row of tree.rows()) if (isServedRow(row) && rows.push(row) === most) break;
+  for (const row of tree.rows()) if (rows.push(row) === most) break;
   return rows;
 }

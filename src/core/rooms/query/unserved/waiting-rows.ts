@@ -53,7 +53,8 @@ export class WaitingRows {
     for (const [bolt, tree] of gone) {
       for (const row of tree.rows()) {
         const best = this.#highest.get(row.envoy);
-        if (best === undefined || compareByPlacement({ row, bolt }, best) > 0) this.#highest.set(row.envoy, { row, bolt });
+        if (best === undefined || compareByPlacement({ row, bolt }, best) > 0)
+          this.#highest.set(row.envoy, { row, bolt });
       }
     }
     for (const [envoy, { row }] of this.#highest) if (!isServedRow(row)) this.#highest.delete(envoy);
@@ -84,7 +85,8 @@ export class WaitingRows {
       const after: FleetRow | null = this.#takers.has(envoy) ? null : last.row;
       append(changes, last.bolt, { before: last.row, after });
     }
-    for (const [bolt, some] of changes) this.#waiting.set(bolt, (this.#waiting.get(bolt) ?? FleetTree.empty).with(some));
+    for (const [bolt, some] of changes)
+      this.#waiting.set(bolt, (this.#waiting.get(bolt) ?? FleetTree.empty).with(some));
   }
 }
 

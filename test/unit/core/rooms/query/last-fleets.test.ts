@@ -28,12 +28,3 @@ test("FT-9 the envoys of a dead bolt outlive a restart of all others, and reach 
     expect(listOf(verdict, name).envoys).toHaveLength(3);
   }
 });
-
-test("the last fleet of a removed bolt is kept, and is in no list", () => {
-  const removed = ['  - {at: 50s, fault: agent-crash, envoys: "*"}', "  - {at: 110s, do: remove, on: b1, bolt: b3}"];
-  const verdict = playLines([...lost, ...removed, "  - {at: 150s, fault: restart, bolt: b2}"]);
-  for (const name of ["b2", "b4"]) {
-    expect(verdict.run.bolt(name).bolt()?.replicaOf(verdict.run.bolt("b3").id)?.tree.size).toBe(3);
-    expect(listOf(verdict, name).envoys).toEqual([]);
-  }
-});
