@@ -59,22 +59,43 @@ test("a fleet is switched over and back, and a lost primary replaced, with no wo
   await pair.servedBy(standby);
   said.push(await order(primary, "peer status"), await order(primary, "peer return --timeout 5m"));
   await pair.servedBy(primary);
+  // These machines are off from before the loss until the primary is replaced, and the second for good.
+  const off = ["late", "never"].map((label) => new TrialAgent(`${label}.example.com`));
+  for (const agent of off) {
+    await agent.enrollHere(await tokenOf(primary, agent.hostname), patienceMs);
+    await agent.vigo("run", "--once");
+  }
+  const listAt = (server: TrialServer): Promise<string> => order(server, "envoys list -o name");
+  const before = await listAt(primary);
+  expect(before).toContain("never.example.com");
   await pair.kill(primary);
   rmSync(primary.dataDir, { recursive: true });
   await refuse(standby, "server promote", "CONFIRMATION_NEEDED");
   said.push(await pair.promote(), (await cli(standby, ["doctor"])).out);
   await pair.servedBy(standby);
+  await expect.poll(() => listAt(standby)).toBe(before);
+  expect(await order(standby, "envoys list")).toMatch(/^never.* bolt dead/mu);
   await refuse(standby, "peer return", "NO_ANSWER");
   await refuse(standby, "peer remove one --yes", "REMOVE_NEEDS_ELDER");
   said.push(await order(standby, `peer remove one --recovery-key-file ${pair.recoveryFile} --yes`));
+  expect(said.at(-1)).toMatch(/^waiting: +2 machines/mu);
   await pair.enroll(1, standby);
+  const grown = await listAt(standby);
   await pair.fleet.start("one");
   said.push(await pair.join(primary, standby));
   await pair.copied();
   said.push(await order(primary, "peer return --timeout 5m"));
   await pair.servedBy(primary);
   await pair.copied();
+  for (const server of [primary, standby]) await expect.poll(() => listAt(server)).toBe(grown);
   said.push(await order(standby, "peer status"), await order(primary, "doctor"));
+  expect(said.at(-1)).toMatch(/^unserved +warning .*2 machines of one, which was removed/mu);
+  const other = new TrialAgent("never.example.com");
+  await expect(other.enrollHere(await tokenOf(primary, "*"), patienceMs)).rejects.toThrow("IDENTITY_CONFLICT");
+  await off[0]?.vigo("run", "--once");
+  expect(await order(primary, "envoys show late.example.com")).toMatch(/^bolt: +one$/mu);
+  await order(primary, "envoys remove never.example.com --yes");
+  await expect.poll(() => order(standby, "doctor")).not.toMatch(/^(?:unserved|machines of one) /mu);
   expect(said.join()).not.toMatch(/spanner/iu);
   expect(await pair.missingRuns(standby)).toEqual([]);
   expect(await order(standby, "events")).toContain("promoted");

@@ -154,9 +154,14 @@ test("KE-4 T11 of a backup nothing opens anything once the bolt is removed and h
   };
   await expect.poll(fallbackBolts).toBe(2);
   await west.end();
-  await type(`spanner bolt remove west --recovery-key-file ${file("new.key")} --yes`);
+  const machines = await type("envoys list --source local -o name");
+  const removal = await type(`spanner bolt remove west --recovery-key-file ${file("new.key")} --yes`);
+  expect(removal).toMatch(/^waiting: +1 machine,/mu);
   await server("east").end("SIGKILL");
   await fleet.start("east");
+  expect(await type("envoys list --source fanout -o name")).toBe(machines);
+  expect(await type("envoys expected")).toMatch(/^web.west.* bolt removed/mu);
+  expect((await cli(server("east"), ["doctor"])).out).toMatch(/^unserved +warning .*web.west/mu);
   const place = required(stateOf(own).loadPlace(), "it is not enrolled");
   mkdirSync(thief.state, { mode: 0o700 });
   const key = stateOf(thief).openKey(signatures);
@@ -168,6 +173,7 @@ test("KE-4 T11 of a backup nothing opens anything once the bolt is removed and h
   expect([existsSync(join(thief.root, "password")), await troubleOf(own)]).toEqual([false, null]);
   expect((await cli(server("east"), ["doctor"])).out).toMatch(/^unconfirmed +warning .*vault/mu);
   expect(await type("envoys expected")).toMatch(/vault.west.example.com .*unconfirmed/u);
+  expect(await type("envoys list --bolt east -o name")).toBe(machines);
   expect(await vigocli(west, ["spanner", "identity", "--new", "--stolen", "--yes"])).toMatchObject({ code: 0 });
   expect(secrets().filter((secret) => before.includes(secret))).toEqual([]);
 });

@@ -100,7 +100,7 @@ test("FT-10 those of a removed bolt are at every bolt, keep their hostnames, and
 test("FT-10 a machine that was handed to a bolt after its last heartbeat is not lost with it", () => {
   const verdict = play([
     "name: handed over",
-    "settle: 25m",
+    "settle: 9m",
     "bolts: {count: 3, tier1: 60s, checkin: 10s}",
     "steps:",
     "  - {at: 0s, do: found, on: b1}",
@@ -141,19 +141,19 @@ const pair = (settle: string, ...steps: string[]): string[] => [
 test("FT-10 SB-40 a promoted standby lists its copy, a third bolt too, and a replacement inherits the machines", () => {
   const seen: string[][] = [];
   const lines = pair(
-    "10m",
+    "4m",
     "  - {at: 115s, do: remove, on: b1, bolt: b3}",
     "  - {at: 120s, do: admit, bolts: b4, by: b1}",
     "  - {at: 122s, do: enrol, on: b4, hostname: web2.b3.example.com}",
     "  - {at: 300s, fault: power-cut, bolt: b2, until: 400s}",
     "  - {at: 301s, fault: restart, bolt: b1}",
     "  - {at: 301s, fault: restart, bolt: b4}",
-    "  - {at: 310s, do: publish, on: b1, says: two}",
+    "  - {at: 350s, do: publish, on: b1, says: two}",
   );
   const verdict = playLines(lines, {
     inBytes: true,
     onEvent: ({ at }, run) => {
-      if (at !== 115_000_000 && at !== 310_000_000) return;
+      if (at !== 115_000_000 && at !== 350_000_000) return;
       expect(run.bolt("b1").bolt()?.replicaOf(run.bolt("b3").id)?.tree.size ?? 0).toBe(0);
       const reports = (at === 115_000_000 ? ["b1", "b2"] : ["b4"]).flatMap((on) => run.bolt(on).status()?.unserved ?? []);
       seen.push(reports.map(({ why, counters }) => `${why}: ${counters.converged} of ${counters.envoys} converged`));
