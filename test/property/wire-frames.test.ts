@@ -173,6 +173,7 @@ const request: fc.Arbitrary<PeerRequest> = fc.oneof(
   }),
   fc.record({ type: as("runs"), query: runsAsk }),
   fc.record({ type: as("chunks"), request: fc.record({ author: boltId, version: stand, selection: chunksAsked }) }),
+  fc.record({ type: as("inherited"), bolt: boltId, page: small }),
   fc.record({ type: as("take-out"), request: takeOut }),
   fc.record({ type: as("enrollment-tokens"), id: hexOf(3) }),
   fc.record({ type: as("enrollment-token-uses"), ids: few(hexOf(32)) }),
@@ -244,6 +245,7 @@ const reply: fc.Arbitrary<PeerReply> = fc.oneof(
   }),
   fc.record({ type: as("fleet"), parts: few(fleetPart) }),
   fc.record({ type: as("chunks"), part: chunksGiven }),
+  fc.record({ type: as("inherited"), rows: few(envoyRow), enrolled: few(envoyRow), isEarly: flag }),
   fc.record({ type: as("runs"), runs: few(toldRun), more: flag }),
 );
 const frame: fc.Arbitrary<Frame> = fc.oneof(
