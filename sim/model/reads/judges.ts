@@ -17,6 +17,7 @@ import { judgeRefusals } from "./refusals.ts";
 import { judgeRemovedMachines } from "./removed-machines.ts";
 import { judgeRunReadings } from "./run-lists.ts";
 import { judgeUnserved } from "./unserved-machines.ts";
+import { judgeEnrolled, judgeUnmatched } from "./unmatched.ts";
 import { Outages, Weather } from "./weather.ts";
 
 const questions = /^(?:envoys|envoy-counts|envoy-show|runs|run-show|run-failures|journal-list|journal-verify)$/u;
@@ -71,6 +72,7 @@ export function readJudges(scene: Scene): Judge[] {
     judgeRefusals(evidence, readings);
     judgeRemovedMachines(evidence, readings);
     judgeEnvoyReadings(evidence, readings);
+    judgeUnmatched(evidence);
     judgeLastRuns(evidence);
     judgeRunReadings(evidence, readings);
     journals.judge(evidence, readings);
@@ -79,7 +81,10 @@ export function readJudges(scene: Scene): Judge[] {
   return [
     {
       onRun: (envoy, run) => log.onRun(envoy, run, world.loop.nowUs),
-      onBoltReply: (envoy, by, request, reply) => log.onBoltReply(envoy, by, request, reply, world.loop.nowUs),
+      onBoltReply: (envoy, by, request, reply) => {
+        log.onBoltReply(envoy, by, request, reply, world.loop.nowUs);
+        if (reply.type === "enrolled") judgeEnrolled(scene, by, reply);
+      },
       onRequest(sent) {
         if (questions.test(sent.request.type)) open.set(sent, begin(sent.to, sent.request));
       },

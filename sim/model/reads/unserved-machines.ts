@@ -40,7 +40,9 @@ interface Left {
 
 export function judgeUnserved(evidence: Evidence, audit: Audit): void {
   const { scene, log, weather } = evidence;
-  const mayBeGone = scene.history.requests.some(({ request }) => /^(?:takeover|promote|remove|leave)/u.test(request.type));
+  const mayBeGone = scene.history.requests.some(({ request }) =>
+    /^(?:takeover|promote|remove|leave)/u.test(request.type),
+  );
   if (!mayBeGone || audit.quietUs < 8 * weather.heartbeatUs || log.machines.size >= envoyPageMax) return;
   for (const server of audit.running.filter(isMember).slice(0, askedMax)) {
     const status = server.status();
@@ -49,7 +51,14 @@ export function judgeUnserved(evidence: Evidence, audit: Audit): void {
     const linked = peers.filter(({ id }) => status.bolts.some((bolt) => bolt.id === id && bolt.linkUp !== false));
     const readPreference = { source: "fanout", maxAgeMs: null, fresh: false } as const;
     const order = { sort: "hostname", descending: false, cursor: null, offset: null, limit: envoyPageMax } as const;
-    const list = audit.ask(server, { type: "envoys", bolt: null, filter: allEnvoys, ...order, at: null, readPreference });
+    const list = audit.ask(server, {
+      type: "envoys",
+      bolt: null,
+      filter: allEnvoys,
+      ...order,
+      at: null,
+      readPreference,
+    });
     const expected = audit.ask(server, { type: "expected" });
     if (list?.type !== "envoys" || expected?.type !== "expected" || list.next !== null) continue;
     judgeCheck(evidence, server, list.envoys, expected);
@@ -93,7 +102,8 @@ function leftBehind(
   const hasDeparted = scene.history.requests.some(
     ({ to, request, answer }) =>
       !isDryRun(request) &&
-      ((answer?.type === "removed" && answer.target === stay.server.id) || (answer?.type === "left" && to === stay.server)),
+      ((answer?.type === "removed" && answer.target === stay.server.id) ||
+        (answer?.type === "left" && to === stay.server)),
   );
   const isDead = bolt?.marks.includes("fenced") === true && bolt.linkUp === false;
   if (bolt === undefined ? !hasDeparted : !isDead) return null;
@@ -116,7 +126,8 @@ function isWitness({ scene: { history }, weather }: Evidence, server: SimProcess
       return !isChange || sent.sentUs > span.toUs;
     });
   const fromUs = Math.max(stay.fromUs, joinedUs(server), joinedUs(stay.server));
-  if (isUndisturbed({ fromUs, toUs: fromUs + spreadHeartbeats * weather.heartbeatUs }) && fromUs < Infinity) return true;
+  if (isUndisturbed({ fromUs, toUs: fromUs + spreadHeartbeats * weather.heartbeatUs }) && fromUs < Infinity)
+    return true;
   const isPromoted = history.requests.some(({ to, request, answer }) => {
     const isWithCopy = request.type === "promote" && !request.withoutCopy && !request.dryRun;
     return isWithCopy && to === server && answer?.type === "promoted" && answer.target === stay.server.id;

@@ -39,6 +39,11 @@ export const envoySchema = z
     fingerprint: z.string(),
     lastRun: z.number(),
     lastRunMs: z.number(),
+    offlineSinceMs: z
+      .number()
+      .nullable()
+      .exactOptional()
+      .describe("Its last check-in; null if that is not known. Left out while it is online, and at a vector."),
     duplicate: duplicateSchema.exactOptional().describe("Left out unless two machines use its key."),
     moving: z
       .object({
@@ -52,7 +57,7 @@ export const envoySchema = z
       .enum(unservedReasons)
       .exactOptional()
       .describe("What became of `bolt`; left out while it serves. The other fields are then the last known state."),
-    agent: agentSchema.nullable(),
+    agent: agentSchema.nullable().describe("As it last reported itself; null if that is not known."),
   })
   .meta({ id: "Envoy" });
 export type EnvoyJson = Json<typeof envoySchema>;
@@ -62,7 +67,11 @@ export const envoyPageSchema = z.object({
   lastSeen: z
     .record(z.string(), z.number())
     .exactOptional()
-    .describe("By key, the last check-in in ms since 1970, of the envoys whose own bolt was asked."),
+    .describe("By key, the last check-in in ms since 1970, where it is known."),
+  roughlySeen: z
+    .array(z.string())
+    .exactOptional()
+    .describe("The keys of the envoys that checked in at their time in `lastSeen` or later, as a copy knows it."),
   next: z.string().nullable().describe("The cursor of the next page; null after the last."),
 });
 

@@ -34,11 +34,13 @@ export interface UnservedView {
   /** Those with this hostname, key or beginning of a key. */
   named(text: string): readonly EnvoyLocation[];
   first(most: number): readonly ExpectedEnvoy[];
+  /** How many envoys wait once this bolt is gone; null if nothing is held of its fleet. */
+  leftBy(bolt: BoltId): number | null;
   /** Whether a call or a load is under way that may bring further ones. */
   isFetching(): boolean;
 }
 
-export const noneUnserved: UnservedView = { named: () => [], first: () => [], isFetching: () => false };
+export const noneUnserved: UnservedView = { named: () => [], first: () => [], leftBy: () => null, isFetching: () => false };
 
 /** Envoys of a bolt that is gone, which its last signed fleet lacks or has in an older state. */
 export interface InheritedPage {

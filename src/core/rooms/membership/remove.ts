@@ -65,14 +65,15 @@ export function onRemove(call: CallId, request: RemoveRequest, room: MembershipR
   if (refusal !== null) return refuse(requester, refusal, ctx);
   if (dryRun) {
     const by = recovery === null ? world.self : recovery.publicKey;
-    return ctx.respond(call, dryRunAnswer(target, by, cut ?? cutHeld(world.roster, target)));
+    return ctx.respond(call, dryRunAnswer(target, by, cut ?? cutHeld(world.roster, target), world));
   }
   beginRemoval(requester, target, cut, recovery, room, ctx);
 }
 
 /** The answer to a dry run: the remover, and the cut as of now. */
-function dryRunAnswer(target: Member, by: BoltId | null, cut: readonly RowId[]): AdminAnswer {
-  return { type: "removed", target: target.id, row: null, by, cut, notAsked: [], dryRun: true };
+function dryRunAnswer(target: Member, by: BoltId | null, cut: readonly RowId[], world: World): AdminAnswer {
+  const waiting = world.unserved.leftBy(target.id);
+  return { type: "removed", target: target.id, row: null, by, cut, notAsked: [], waiting, dryRun: true };
 }
 
 /**
@@ -211,6 +212,7 @@ export function onRemoveSettled(order: RemoveOrder, outcome: Outcome<SignedRow>,
     by: origin,
     cut: body.kind === "remove" ? body.cut : [],
     notAsked,
+    waiting: ctx.world.unserved.leftBy(order.target),
     dryRun: false,
   });
 }
@@ -229,7 +231,7 @@ function askElder(
   const [elder, ...others] = elders;
   if (elder === undefined)
     return refuse({ type: "admin", call }, refusals.removeNeedsElder(target.id, target.name), ctx);
-  if (dryRun) return ctx.respond(call, dryRunAnswer(target, elder, cut ?? []));
+  if (dryRun) return ctx.respond(call, dryRunAnswer(target, elder, cut ?? [], world));
   callElder({ type: "elder", call, target: target.id, cut, elder, others }, ctx);
 }
 

@@ -28,7 +28,10 @@ export function takenOverEnvoys(
   if (bolt === world.self || !isLost(world.roster.view(), bolt)) return noEnvoys;
   const fleets = heldFleets(room, versions, world);
   if (whyGone(bolt, world) === null) return new Set(takenOverFrom([bolt], fleets).get(bolt)?.keys());
-  return noLongerWaiting(room, bolt, world, (versions.get(bolt) ?? null) === null ? undefined : fleets);
+  if ((versions.get(bolt) ?? null) === null) return noLongerWaiting(room, bolt, world);
+  // A version that is not held here takes no envoy over. Its bolt is asked, and the merge drops the lower rows.
+  const vector = new Map([...versions.keys()].map((one) => [one, fleets.get(one) ?? FleetTree.empty]));
+  return noLongerWaiting(room, bolt, world, vector);
 }
 
 /** For each silent bolt, maps the envoys that another bolt has with a higher placement to that other bolt. */

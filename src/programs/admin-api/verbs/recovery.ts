@@ -18,6 +18,11 @@ export const removedSchema = answer("removed", {
   by: z.string().nullable(),
   cut: strings,
   notAsked: strings,
+  waiting: z
+    .number()
+    .nullable()
+    .exactOptional()
+    .describe("The machines that it leaves without a bolt; null if no list of them is held."),
   ...writtenRow,
 });
 

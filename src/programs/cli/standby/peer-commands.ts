@@ -31,13 +31,13 @@ import { askPair, awaitBriefly, inPairWords } from "./pair-session.ts";
 import { badUsage, refusalIn, type Session } from "../session.ts";
 import { openSecretOutput } from "../access/secret-output.ts";
 import type { PairJson } from "../../../adapters/status/pair-json.ts";
-import { waitingText, type Waiting } from "../members/left-waiting.ts";
+import { waitingText } from "../../../adapters/wording/unserved-text.ts";
 
 export interface Outputs {
   readonly "peer status": PairJson & { readonly name: string; readonly problems: readonly Finding[] };
   readonly "peer invite": Mutation<"invite", "invite" | "bundle" | "code">;
   readonly "peer join": Mutation<"join", "bolt" | "sponsor" | "admit">;
-  readonly "peer remove": Mutation<"remove", "target" | "row"> & Waiting;
+  readonly "peer remove": Mutation<"remove", "target" | "row" | "waiting">;
 }
 
 export function addPeerCommands(root: Command, host: CliHost): void {
@@ -179,9 +179,9 @@ function addRemove(peer: Command, host: CliHost): void {
       done: `${bolt} is removed. Next, for its replacement: vigocli peer invite`,
       facts: [
         ["server", `${bolt} (${shortId(target)})`],
-        ["waiting", waitingText({ waiting })],
+        ["waiting", waitingText(waiting)],
       ],
-      json: { target, row, waiting },
+      json: { target, row, ...(waiting !== undefined && { waiting }) },
       name: target,
     });
   };

@@ -5,7 +5,7 @@
  * Nothing is noted when such an envoy is served or removed. Both put a row into the fleet of another bolt, which every
  * bolt holds. So all bolts come to the same envoys, and one comes back if that row is lost with its disk.
  */
-import type { FleetRow } from "../../../fleet-model/fleet-row.ts";
+import { isServedRow, type FleetRow } from "../../../fleet-model/fleet-row.ts";
 import { Chunk, FleetTree, type RowChange } from "../../../fleet-model/fleet-tree.ts";
 import { compareHeights } from "../../../fleet-model/placement.ts";
 import { append } from "../../../kernel/collections.ts";
@@ -92,6 +92,15 @@ function takenLately({ ownFleet }: QueryRoom, waiting: WaitingRows, world: World
 
 export function hasUnserved(room: QueryRoom, bolt: BoltId, world: World): boolean {
   return unservedFleets(room, world).some((one) => one.bolt === bolt);
+}
+
+/** How many envoys wait once this bolt is gone; null if nothing is held of its fleet. */
+export function countLeftBy(room: QueryRoom, bolt: BoltId, world: World): number | null {
+  const tree = bolt === world.self ? room.ownFleet.upToDate(world).tree : lastFleetOf(room, bolt)?.tree;
+  if (tree === undefined) return null;
+  if (whyGone(bolt, world) !== null)
+    return unservedFleets(room, world).find((one) => one.bolt === bolt)?.tree.size ?? 0;
+  return [...tree.with(world.moving.changesOf(bolt, tree)).rows()].filter(isServedRow).length;
 }
 
 /** The envoys in the last fleet of a gone bolt that are served elsewhere, or removed. */

@@ -48,6 +48,9 @@ const spanner = (settle: string, ...steps: string[]): string[] => [
 test("FT-10 the machines of a silent bolt, and of a dead one, are listed with the word for that", () => {
   const silent = playLines(spanner("30s"));
   expect(listed(silent, "b1")).toEqual(["web1 silent", "web2 silent", "web3 silent"]);
+  const removal = { type: "remove", bolt: "b3", cut: null, recovery: null } as const;
+  for (const dryRun of [true, false])
+    expect(askSim(silent, "b2", { ...removal, dryRun })).toMatchObject({ waiting: 3 });
   const dead = play(spanner("60s", "  - {at: 70s, do: takeover, on: b1, bolt: b3}"));
   expect(listed(dead, "b2", { bolt: "b3" })).toEqual(["web1 dead", "web2 dead"]);
   expect(warning(dead, "b2")).toContain("2 machines of b3, which was declared dead");
@@ -155,7 +158,9 @@ test("FT-10 SB-40 a promoted standby lists its copy, a third bolt too, and a rep
     onEvent: ({ at }, run) => {
       if (at !== 115_000_000 && at !== 350_000_000) return;
       expect(run.bolt("b1").bolt()?.replicaOf(run.bolt("b3").id)?.tree.size ?? 0).toBe(0);
-      const reports = (at === 115_000_000 ? ["b1", "b2"] : ["b4"]).flatMap((on) => run.bolt(on).status()?.unserved ?? []);
+      const reports = (at === 115_000_000 ? ["b1", "b2"] : ["b4"]).flatMap(
+        (on) => run.bolt(on).status()?.unserved ?? [],
+      );
       seen.push(reports.map(({ why, counters }) => `${why}: ${counters.converged} of ${counters.envoys} converged`));
     },
   });
