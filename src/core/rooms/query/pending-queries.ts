@@ -24,7 +24,7 @@ import { detailOf, presenceOf } from "./presence.ts";
 import { continueTally, countsOf } from "./row-tally.ts";
 import { readFailures } from "./run-failures.ts";
 import { takenOverEnvoys } from "./taken-over.ts";
-import { findRows, listedFleet, localScan } from "./replicas.ts";
+import { findRows, heldFleet, listedFleet, localScan } from "./replicas.ts";
 import {
   queryLimits,
   type QueryCaller,
