@@ -173,6 +173,7 @@ const request: fc.Arbitrary<PeerRequest> = fc.oneof(
   }),
   fc.record({ type: as("runs"), query: runsAsk }),
   fc.record({ type: as("chunks"), request: fc.record({ author: boltId, version: stand, selection: chunksAsked }) }),
+  fc.record({ type: as("inherited"), bolt: boltId, page: small }),
   fc.record({
     type: as("agent-tables"),
     requests: few(fc.record({ author: boltId, incarnation: small, above: small })),
@@ -248,6 +249,7 @@ const reply: fc.Arbitrary<PeerReply> = fc.oneof(
   }),
   fc.record({ type: as("fleet"), parts: few(fleetPart) }),
   fc.record({ type: as("chunks"), part: chunksGiven }),
+  fc.record({ type: as("inherited"), rows: few(envoyRow), enrolled: few(envoyRow), isEarly: flag }),
   fc.record({
     type: as("agent-tables"),
     parts: few(fc.record({ above: small, serial: small, version: fc.option(small), entries: fc.constant([]) })),

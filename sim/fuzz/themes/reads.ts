@@ -13,6 +13,7 @@ import {
   type GeneratorContext,
 } from "../event-group.ts";
 import type { Theme } from "../theme.ts";
+import { lostWithMachines } from "./lost-bolt.ts";
 import { forgedLongAgo, outdatedCopy, partlyAdopted, readStories } from "./reads-stories.ts";
 
 type Question = (context: GeneratorContext) => EventInput;
@@ -279,7 +280,15 @@ export const readsTheme: Theme = (context) => {
   // These stories are long, or need servers without other faults, so they come first.
   const opening =
     actors.members().length > 1 && random.percent(60)
-      ? random.pick([partlyAdopted, partlyAdopted, outdatedCopy, outdatedCopy, forgedLongAgo])(context)
+      ? random.pick([
+          lostWithMachines,
+          lostWithMachines,
+          partlyAdopted,
+          partlyAdopted,
+          outdatedCopy,
+          outdatedCopy,
+          forgedLongAgo,
+        ])(context)
       : null;
   return {
     groups: [...(random.percent(85) ? [published] : []), ...(opening === null ? [] : [opening]), ...spread],

@@ -147,6 +147,8 @@ export type MembershipAnswer =
       readonly by: BoltId | null;
       readonly cut: readonly RowId[];
       readonly notAsked: readonly string[];
+      /** The envoys that it leaves without a bolt; null if nothing is held of its fleet. */
+      readonly waiting?: number | null;
       readonly dryRun: boolean;
     }
   | { readonly type: "repointed"; readonly bolt: BoltId; readonly address: string; readonly dryRun: boolean }

@@ -39,6 +39,7 @@ import type { DuplicateNotice } from "./duplicates.ts";
 import type { MoveNotice } from "./moving.ts";
 import type { RemovalPeerReply, RemovalPeerRequest } from "./removals.ts";
 import type { DiskState } from "./disk.ts";
+import type { InheritedReply, InheritedRequest } from "./unserved.ts";
 
 /** The location of an envoy in the records of one bolt. */
 export interface EnvoyLocation {
@@ -194,6 +195,7 @@ type BareRequest =
   /** Requests the changes of these fleets, as known to the called bolt. */
   | { readonly type: "fleet"; readonly requests: readonly FleetRequest[] }
   | { readonly type: "chunks"; readonly request: ChunksRequest }
+  | InheritedRequest
   /** Requests the changes of these agent tables. Older bolts refuse it. */
   | { readonly type: "agent-tables"; readonly requests: readonly TableRequest[] }
   /** Requests a page of the runs stored at the called bolt. */
@@ -268,6 +270,7 @@ export type PeerReply =
   /** The first of the requested fleets, as many as fit. */
   | { readonly type: "fleet"; readonly parts: readonly FleetPart[] }
   | { readonly type: "chunks"; readonly part: ChunksPart }
+  | InheritedReply
   /** The first of the requested tables, as many as fit. */
   | { readonly type: "agent-tables"; readonly parts: readonly TablePart[] }
   /** `copyUpToMs` is set if the runs come from a standby's copy, which is complete up to that time. */

@@ -276,7 +276,16 @@ function answerBy({ message }: SignedRow, { order, by }: RemoteOrder, world: Wor
   const { id, origin, body } = message;
   if (origin === by && order.type === "remove" && body.kind === "remove" && body.target === order.target) {
     const { target, notAsked } = order;
-    return { type: "removed", target, row: id, by, cut: body.cut, notAsked, dryRun: false };
+    return {
+      type: "removed",
+      target,
+      row: id,
+      by,
+      cut: body.cut,
+      notAsked,
+      waiting: world.unserved.leftBy(target),
+      dryRun: false,
+    };
   }
   if (origin === by && order.type === "return" && body.kind === "return") {
     return { type: "returned", bolt: by, row: id, takeovers: body.takeovers, dryRun: false };

@@ -64,6 +64,7 @@ const requests: Codec<PeerRequest, wire.Request["request"]> = union("a request",
   upgrades: orders.upgradeCall,
 
   fleet: fleets.fleet,
+  inherited: fleets.inherited,
   chunks: only("request", fleets.chunksRequest),
   "agent-tables": named("agentTables", fleets.tables),
 
@@ -127,6 +128,7 @@ export const replies: Codec<PeerReply, wire.Reply["reply"]> = union("a reply", {
   upgrades: orders.upgradeReply,
 
   fleet: fleets.fleetReply,
+  inherited: fleets.inheritedReply,
   chunks: only("part", fleets.chunksPart),
   "agent-tables": named("agentTables", fleets.tablesReply),
 
