@@ -35,6 +35,11 @@ export function countText(count: number, word: string): string {
   return `${count} ${word}${count === 1 ? "" : "s"}`;
 }
 
+/** `0.1.0 3e3ae24e` for `0.1.0+20261225072103.g3e3ae24e`: the release and its commit. */
+export function shortVersion(version: string): string {
+  return version.replace(/\+\d+\.g/u, " ");
+}
+
 /** The first ten digits of an id, which are enough to distinguish it; `-` for none. */
 export function shortId(id: string | null): string {
   return id === null || id === "" ? "-" : id.slice(0, 10);

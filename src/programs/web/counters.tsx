@@ -1,27 +1,32 @@
 /**
- * Shows the states of envoys. An envoy has a state on each of three axes: status, drift and reachability. `Axes` draws
- * a bar for each axis, with the number of envoys in each state as a link that filters the list of envoys.
+ * Shows the states of envoys. An envoy has a state on each of four axes: status, drift, reachability and policy. `Axes`
+ * draws a bar for each axis, with the number of envoys in each state as a link that filters the list of envoys. Several
+ * states of one axis add up.
  */
 import type { JSX } from "preact";
 import type { Shape, Counters } from "../../adapters/status/bolt-state.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { Definitions, Mix, State, countOf } from "./parts.tsx";
+import { status } from "./shell.tsx";
 import { follow, view } from "./view.ts";
 
 /** Envoys by state on each axis: those of a filter, or the totals of bolts. */
-export type Counts = Pick<VerbAnswer<"envoy-counts">, "status" | "drift" | "reachability">;
+export type Counts = Pick<VerbAnswer<"envoy-counts">, "status" | "drift" | "reachability" | "policyState">;
 
-/** Makes `Counts` of the totals that bolts report about their own envoys. */
+/** Makes `Counts` of the totals that bolts report about their own envoys, and of how far the policy has got. */
 export function countsOf(counters: Counters): Counts {
   const { envoys, converged, degraded, failed, noData, changed, diverged, offline } = counters;
+  const { applied = 0, pending = 0, noPolicy = 0 } = status.value.value?.machines ?? {};
+  const unknown = Math.max(0, envoys - applied - pending - noPolicy);
   return {
+    policyState: { applied, pending, "no-policy": noPolicy, unknown },
     status: { failed, degraded, "no-data": noData, converged },
     drift: { diverged, changed, none: envoys - diverged - changed },
     reachability: { offline, online: envoys - offline },
   };
 }
 
-/** The states that are left out, `none` and `online`, need no attention. */
+/** The states that are left out, `none`, `online` and `applied`, need no attention. */
 const shapes: Readonly<Record<string, Shape>> = {
   converged: "good",
   degraded: "warn",
@@ -30,6 +35,9 @@ const shapes: Readonly<Record<string, Shape>> = {
   changed: "moves",
   diverged: "warn",
   offline: "gone",
+  pending: "moves",
+  "no-policy": "warn",
+  unknown: "none",
 };
 
 /** One state as a word with its icon. JSON's `no-data` is shown as "no data". */
@@ -44,6 +52,7 @@ const axes = [
   ["Status", "status", ["failed", "degraded", "no-data", "converged"]],
   ["Drift", "drift", ["diverged", "changed", "none"]],
   ["Reachability", "reachability", ["offline", "online"]],
+  ["Policy", "policyState", ["no-policy", "pending", "unknown", "applied"]],
 ] as const;
 
 /** `at`: the page of envoys that the parts lead to. */
@@ -52,8 +61,10 @@ export function Axes({ counts, at }: { counts: Counts; at: string }): JSX.Elemen
   return (
     <section class={at === location.pathname ? "axes brief" : "axes"} aria-label="Envoys by state">
       {axes.map(([title, axis, values]) => {
-        const known: Readonly<Record<string, number>> = counts[axis];
-        const parts = values.map((value) => ({ value, shape: shapes[value] ?? "good", count: known[value] ?? 0 }));
+        const known: Readonly<Record<string, number>> = counts[axis] ?? {};
+        const parts = values
+          .map((value) => ({ value, shape: shapes[value] ?? "good", count: known[value] ?? 0 }))
+          .filter(({ value, count }) => value !== "unknown" || count > 0);
         return <Axis key={axis} title={title} axis={axis} parts={parts} at={at} chosen={chosen} />;
       })}
       <Definitions />
@@ -70,14 +81,16 @@ interface AxisProps {
 }
 
 function Axis({ title, axis, parts, at, chosen }: AxisProps): JSX.Element {
+  const words = at === location.pathname ? (chosen.get(axis)?.split(",") ?? []) : [];
   return (
     <>
       <h2>{title}</h2>
       <Mix parts={parts} />
       <p class="parts">
         {parts.map(({ value, shape, count }) => {
-          const isChosen = chosen.get(axis) === value && at === location.pathname;
-          const to = linkOf(at, chosen, axis, isChosen ? null : value);
+          const isChosen = words.includes(value);
+          const next = isChosen ? words.filter((word) => word !== value) : [...words, value];
+          const to = linkOf(at, chosen, axis, next.length === 0 ? null : next.join(","));
           return (
             <a
               key={value}

@@ -21,9 +21,11 @@ const columns: Readonly<Record<string, (envoy: EnvoyJson, page: Page) => string>
   reachability: ({ reachability }) => reachability,
   last_seen: ({ envoy }, { lastSeen }) => timeOf(lastSeen?.[envoy]),
   last_run: ({ lastRunMs }) => timeOf(lastRunMs),
-  policy: ({ policyVersion }) => (policyVersion === 0 ? "" : String(policyVersion)),
+  policy_state: ({ policyState = "unknown" }) => policyState,
+  policy_version: ({ policyVersion }) => (policyVersion === 0 ? "" : String(policyVersion)),
   agent: ({ agent }) => agent?.version ?? "",
   bolt: ({ boltName }) => boltName,
+  unserved: ({ unserved = "" }) => unserved,
   key: ({ envoy }) => envoy,
 };
 

@@ -10,6 +10,7 @@ import { PushShown } from "./orders/envoy-orders.tsx";
 import { Blank, amountOf } from "./parts.tsx";
 import { printable } from "./printable.ts";
 import { Export } from "./roster-export.tsx";
+import { hasSelection } from "./roster-selection.tsx";
 import { follow, show } from "./view.ts";
 
 /** The same envoys in a terminal. */
@@ -17,13 +18,18 @@ export function listCommand(chosen: URLSearchParams, bolt: string | null): strin
   const options = Object.entries(filterOf(chosen, bolt)).map(([name, value]) => {
     const text = value === null || value === "" ? null : printable(String(value));
     if (name === "misplaced") return text === "true" ? " --misplaced" : "";
+    if (name === "policyState") return policyOptions(text);
     return optionText(name, text);
   });
   return `vigocli envoys list${options.join("")}`;
 }
 
+function policyOptions(states: string | null): string {
+  return states === null ? "" : optionText("policy-state", states);
+}
+
 /** The filters other than the search text `q`. They have the same names in the URL and in the REST API. */
-const filters = ["status", "drift", "reachability", "misplaced", "policy", "bolt"] as const;
+const filters = ["status", "drift", "reachability", "policyState", "misplaced", "policy", "bolt"] as const;
 
 /**
  * The filters of the URL as the REST API takes them. Search text without wildcards matches anywhere in a hostname. On
@@ -34,6 +40,12 @@ export function filterOf(chosen: URLSearchParams, bolt: string | null): Query<"e
   const hostname = text === "" || /[*?]/u.test(text) ? text : `*${text}*`;
   const others = Object.fromEntries(filters.map((name) => [name, chosen.get(name)]));
   return { ...others, hostname, ...(bolt === null ? {} : { bolt }) };
+}
+
+function chipText(name: string, chosen: URLSearchParams): string {
+  const value = printable(chosen.get(name) ?? "");
+  const title = name === "policyState" ? "policy" : name;
+  return `${title}: ${name === "bolt" ? value : value.replaceAll("-", " ").replaceAll(",", " or ")}`;
 }
 
 export function Search(props: { total: number | null; chosen: URLSearchParams; bolt: string | null }): JSX.Element {
@@ -65,17 +77,17 @@ export function Search(props: { total: number | null; chosen: URLSearchParams; b
           key={name}
           class="button chip"
           href={linkOf(location.pathname, chosen, name, null)}
-          aria-label={`Remove filter ${name}: ${chosen.get(name) ?? ""}`}
+          aria-label={`Remove filter ${chipText(name, chosen)}`}
           onClick={follow}
         >
-          {name}: {chosen.get(name)}
+          {chipText(name, chosen)}
         </a>
       ))}
       <span class="shown" role="status">
         {total !== null && amountOf(total, "envoy")}
       </span>
       {total !== null && <Export filter={filterOf(chosen, bolt)} total={total} />}
-      {total !== null && (
+      {total !== null && !hasSelection() && (
         <PushShown filter={filterOf(chosen, bolt)} total={total} listCommand={listCommand(chosen, bolt)} />
       )}
     </div>

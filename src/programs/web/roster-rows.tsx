@@ -1,8 +1,11 @@
 /** The columns of the list of envoys: their headings, which sort it, and the cells of one envoy. */
 import type { JSX } from "preact";
 import type { EnvoyJson } from "../../adapters/status/envoy-json.ts";
+import { shortVersion } from "../../adapters/wording/amount-text.ts";
+import { unservedText } from "../../adapters/wording/unserved-text.ts";
+import { isBoltGone } from "./basis.tsx";
 import { EnvoyState, linkOf } from "./counters.tsx";
-import { Age } from "./parts.tsx";
+import { Age, State } from "./parts.tsx";
 import { Checkbox } from "./roster-selection.tsx";
 import { status as boltStatus } from "./shell.tsx";
 import { follow } from "./view.ts";
@@ -14,8 +17,8 @@ const columns = [
   ["status", "Status", "mid", "c-state mid"],
   ["drift", "Drift", "mid", "c-word mid"],
   ["reachability", "Reachability", "mid", "c-reach mid"],
+  ["policy", "Policy", "mid", "c-policy mid"],
   ["last-run", "Last run", "mid", "c-time mid"],
-  ["policy", "Policy", "num mid", "c-num mid"],
 ] as const;
 
 /**
@@ -55,13 +58,18 @@ export function Columns(props: {
                 <a href={linkOf(location.pathname, chosen, "sort", nextSort(field, sort))} onClick={follow}>
                   {title}
                 </a>
+                {field === "hostname" && (
+                  <a class="narrow" href={linkOf(location.pathname, chosen, "sort", nextSort("last-run", sort))} onClick={follow}>
+                    Sort by last run
+                  </a>
+                )}
               </th>
             );
           })}
-          <th scope="col" class="roomy gap">
+          <th scope="col" class="roomy">
             Agent
           </th>
-          <th scope="col" class="wide gap">
+          <th scope="col" class="wide">
             {withBolt ? "Bolt" : "Notes"}
           </th>
         </tr>
@@ -81,13 +89,10 @@ export function Row(props: { place: number; envoy: EnvoyJson | undefined; withBo
       </tr>
     );
   }
-  const { hostname, status, drift, reachability, lastRunMs, policyVersion, bolt } = envoy;
-  const keeper = boltStatus.value.value?.bolts.find(({ id }) => id === bolt);
-  const isOld = keeper?.marks.includes("stale") === true && keeper.ageMs !== null;
-  // A narrow screen has room for only one state.
-  const worst = reachability === "offline" ? reachability : status === "converged" && drift !== "none" ? drift : status;
+  const { hostname, status, drift, lastRunMs, policyVersion, policyState = "unknown", agent } = envoy;
+  const ageMs = staleAgeMs(envoy);
   return (
-    <tr aria-rowindex={place + 2} class={isOld ? "old" : ""}>
+    <tr aria-rowindex={place + 2} class={ageMs !== null || envoy.unserved !== undefined ? "old" : ""}>
       <td class="pick">
         <Checkbox of={[envoy]} label={`Select ${hostname}`} />
       </td>
@@ -95,14 +100,7 @@ export function Row(props: { place: number; envoy: EnvoyJson | undefined; withBo
         <a href={`/envoys/${envoy.envoy}`} title={hostname}>
           {hostname}
         </a>
-        <small class="narrow">
-          <EnvoyState of={worst} />
-          {lastRunMs > 0 && (
-            <span class="muted">
-              ran <When ms={lastRunMs} />
-            </span>
-          )}
-        </small>
+        <Summary of={envoy} ageMs={ageMs} />
       </th>
       <td class="mid">
         <EnvoyState of={status} />
@@ -111,25 +109,75 @@ export function Row(props: { place: number; envoy: EnvoyJson | undefined; withBo
         <EnvoyState of={drift} />
       </td>
       <td class="mid">
-        {isOld ? (
-          <>
-            {reachability} <Age ageMs={keeper.ageMs ?? 0} atMs={boltStatus.atMs.value} /> ago
-          </>
-        ) : (
-          <EnvoyState of={reachability} />
+        <Reachability of={envoy} ageMs={ageMs} />
+      </td>
+      <td class="mid">
+        <EnvoyState of={policyState} />
+        {policyVersion > 0 && policyState !== "no-policy" && (
+          <span class="muted">, ran {policyVersion}</span>
         )}
       </td>
       <td class="mid">
         <When ms={lastRunMs} />
       </td>
-      <td class="num mid">{policyVersion === 0 ? "–" : policyVersion}</td>
-      <td class="roomy gap">{envoy.agent?.version ?? <span class="muted">unknown</span>}</td>
-      <td class="wide gap">
+      <td class="roomy" title={agent?.version ?? undefined}>
+        {typeof agent?.version === "string" ? shortVersion(agent.version) : <span class="muted">unknown</span>}
+      </td>
+      <td class="wide">
         <Notes of={envoy} withBolt={withBolt} />
       </td>
     </tr>
   );
 }
+
+/** How old the envoy's row is if its bolt is stale; otherwise null. */
+function staleAgeMs({ bolt }: EnvoyJson): number | null {
+  const keeper = boltStatus.value.value?.bolts.find(({ id }) => id === bolt);
+  return keeper?.marks.includes("stale") === true ? keeper.ageMs : null;
+}
+
+function Reachability({ of, ageMs }: { of: EnvoyJson; ageMs: number | null }): JSX.Element {
+  const { reachability, offlineSinceMs = null, unserved } = of;
+  if (unserved !== undefined) return <State shape="gone">{unservedText(unserved)}</State>;
+  if (ageMs !== null && reachability === "online") {
+    return (
+      <span>
+        online <Age ageMs={ageMs} atMs={boltStatus.atMs.value} /> ago
+      </span>
+    );
+  }
+  if (offlineSinceMs === null) return <EnvoyState of={reachability} />;
+  return (
+    <span>
+      <EnvoyState of="offline" />
+      <span class="muted">
+        , seen <When ms={offlineSinceMs} />
+      </span>
+    </span>
+  );
+}
+
+/** On a narrow screen, the one line below the hostname. It says "converged" only if there is nothing else to say. */
+function Summary({ of, ageMs }: { of: EnvoyJson; ageMs: number | null }): JSX.Element {
+  const { status, drift, reachability, policyState = "unknown", unserved, lastRunMs } = of;
+  const isAway = reachability === "offline" || unserved !== undefined || ageMs !== null;
+  const remarks = [status, policyState, drift].filter((word) => !unremarkable.has(word)).slice(0, isAway ? 1 : 2);
+  return (
+    <small class="narrow">
+      {isAway && <Reachability of={of} ageMs={ageMs} />}
+      {(isAway || remarks.length > 0 ? remarks : [status]).map((word) => (
+        <EnvoyState key={word} of={word} />
+      ))}
+      {!isAway && lastRunMs > 0 && (
+        <span class="muted">
+          ran <When ms={lastRunMs} />
+        </span>
+      )}
+    </small>
+  );
+}
+
+const unremarkable: ReadonlySet<string> = new Set(["converged", "applied", "unknown", "none"]);
 
 const placedTexts: Readonly<Record<EnvoyJson["placedBy"], string>> = {
   route: "",
@@ -143,7 +191,7 @@ function Notes({ of, withBolt }: { of: EnvoyJson; withBolt: boolean }): JSX.Elem
   const why = moving ? `moving from ${moving.fromName}` : misplaced ? "misplaced" : placedTexts[placedBy];
   return (
     <>
-      {withBolt && <a href={`/spanner/bolts/${bolt}`}>{boltName}</a>}
+      {withBolt && (isBoltGone(of) ? boltName : <a href={`/spanner/bolts/${bolt}`}>{boltName}</a>)}
       {withBolt && why !== "" && ", "}
       {why}
     </>

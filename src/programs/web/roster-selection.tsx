@@ -12,6 +12,11 @@ import { amountOf } from "./parts.tsx";
 /** By key. */
 const selected = signal<ReadonlyMap<string, EnvoyJson>>(new Map());
 
+/** While rows are selected, the page offers no order for the whole list, which could be mistaken for theirs. */
+export function hasSelection(): boolean {
+  return selected.value.size > 0;
+}
+
 function select(envoys: readonly EnvoyJson[], isOn: boolean): void {
   const next = new Map(selected.value);
   for (const one of envoys) {
@@ -46,7 +51,7 @@ export function Selection({ loaded }: { loaded: () => readonly EnvoyJson[] }): J
   return (
     <div class="selection" role="group" aria-label="Selected envoys">
       <p>
-        <b>{envoys.length === 1 ? first.hostname : amountOf(envoys.length, "envoy")}</b> selected{" "}
+        <b>{envoys.length === 1 ? first.hostname : `${amountOf(envoys.length, "envoy")} selected`}</b>{" "}
         <button type="button" class="plain" onClick={() => select(envoys, false)}>
           Clear
         </button>
