@@ -5,10 +5,14 @@ export const envoyWords = {
   status: ["no-data", "converged", "degraded", "failed"],
   drift: ["none", "changed", "diverged"],
   reachability: ["online", "offline"],
+  policyState: ["applied", "pending", "no-policy", "unknown"],
   sort: ["hostname", "status", "drift", "reachability", "policy", "last-run"],
 } as const;
 
 export const tokenLifetime = { min: "1s", max: "3650d", usual: "90d" } as const;
+
+/** An answer has this header if the token of its request ends soon. It gives the seconds that are left. */
+export const tokenEndHeader = "vigo-token-ends-in";
 
 /** A name is shorter than the text of any token, so a token pasted in its place is never stored as a name. */
 export const tokenName = {

@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { east, json, piped, run, runAt, west, type Answers } from "../../../support/cli-world.ts";
+import { east, envoyCounts, json, piped, run, runAt, west, type Answers } from "../../../support/cli-world.ts";
 import type { AdminAnswer } from "../../../../src/core/protocol/admin.ts";
 import type { Hostname } from "../../../../src/core/pattern/hostname.ts";
 import type { RowId } from "../../../../src/core/kernel/id.ts";
@@ -21,6 +21,8 @@ function published(changes: Partial<Extract<AdminAnswer, { type: "published" }>>
     return json({ type: "published", ...told, changes: [change], ...changes });
   };
 }
+
+const counts = json({ type: "envoy-counts", ...envoyCounts, complete: true, vector: "", bolts: [] });
 
 test("what changes is shown and asked about, and published when it is confirmed", async () => {
   const asked: string[] = [];
@@ -82,7 +84,11 @@ test("status names the machines that are ahead, and what to do", async () => {
   const bolts = [{ bolt: east, name: "east-1", serves: live, missing: null }];
   const status = json({ type: "policy-status", live, ahead, bolts, complete: true });
   const answers: Answers = (verb) =>
-    verb === "config-status" ? status : json({ type: "policy-history", versions: [], older: 0 });
+    verb === "config-status"
+      ? status
+      : verb === "envoy-counts"
+        ? counts
+        : json({ type: "policy-history", versions: [], older: 0 });
   const { out } = await runAt("config status", answers);
   expect(out).toMatch(/machines: +2 machines \(web-1.example.com, \.\.\.\) keep version 7, .* serves version 3\n/u);
   expect(out).toMatch(/next: +start the server that published it/u);
@@ -99,10 +105,14 @@ test("status names the version at each bolt, and who did not answer", async () =
   const versions = [{ ...bad, isHeld: true, refusedFor: "too much" }];
   const answers = (told: Pick<Extract<AdminAnswer, { type: "policy-status" }>, "bolts" | "complete">): Answers => {
     const status = json({ type: "policy-status", live, ...told });
-    return (verb) => (verb === "config-status" ? status : json({ type: "policy-history", versions, older: 0 }));
+    const history = json({ type: "policy-history", versions, older: 0 });
+    return (verb) => (verb === "config-status" ? status : verb === "envoy-counts" ? counts : history);
   };
   const whole = await runAt("config status", answers({ bolts, complete: true }));
   expect(whole.code).toBe(0);
+  expect(whole.out).toMatch(
+    /fleet: +applied on 2 of 3 machines; 1 pending \(vigocli envoys list --pending\)\nfailing: +1 /u,
+  );
   expect(whole.out).toMatch(/east-1 +4 +abababab.* live\n.*west-1 +3 +cdcdcdcd.* another\n/su);
   const gone = [...bolts, { bolt: west, name: "north", serves: null, missing: "unreachable" }];
   expect(whole.out).toMatch(/refused: +version 5 by west-1: no bolt may serve it, too much\n/u);
