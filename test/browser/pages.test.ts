@@ -101,7 +101,7 @@ test("what happens on a machine is told by page, REST and vigocli of each bolt, 
 test("AC-2 AC-5 a viewer's page says which role a part needs, and is signed out with its token", async () => {
   const east = server("east");
   const { token } = expectAnswer(
-    await east.ask("auth-token-create", { name: "eve", role: "viewer", ttl: "3h" }),
+    await east.ask("auth-token-create", { name: "eve", role: "viewer", ttl: "90m" }),
     "auth-token",
   );
   const { page } = await open();
@@ -109,7 +109,7 @@ test("AC-2 AC-5 a viewer's page says which role a part needs, and is signed out 
   await page.getByLabel("token for east").fill(token ?? "");
   await page.keyboard.press("Enter");
   await page.getByText("This needs the role publisher, and yours is viewer.").first().waitFor();
-  await page.getByText("Your token expires in 2 h").waitFor();
+  await page.getByText(/Your token expires in \d+ min/u).waitFor();
   expect(await page.getByText("Retrying").count()).toBe(0);
   await east.ask("auth-token-revoke", { name: "eve" });
   await page.getByText("your token was revoked or rotated").waitFor();

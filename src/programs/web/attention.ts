@@ -2,7 +2,6 @@
 import { shapesByUrgency, type Shape } from "../../adapters/status/bolt-state.ts";
 import type { Finding } from "../../adapters/status/finding.ts";
 import type { BoltJson, StatusJson } from "../../adapters/status/status-json.ts";
-import { isDead } from "../../adapters/status/trouble-text.ts";
 
 export interface Notice {
   readonly shape: Shape;
@@ -13,10 +12,8 @@ export interface Notice {
   readonly link: { readonly to: string; readonly text: string } | null;
 }
 
-export function noticesOf({ findings = [], bolts }: StatusJson): readonly Notice[] {
-  const hasFailed = bolts.some((bolt) => !isDead(bolt) && bolt.counters.failed > 0);
-  const convergence = { to: `/envoys?status=${hasFailed ? "failed" : "degraded"}`, text: "View envoys" };
-  const notices = findings.flatMap((finding) => findingNotice(finding, { ...fixedLinks, convergence }));
+export function noticesOf({ findings = [] }: StatusJson): readonly Notice[] {
+  const notices = findings.flatMap(findingNotice);
   return notices.sort((a, b) => shapesByUrgency.indexOf(a.shape) - shapesByUrgency.indexOf(b.shape));
 }
 
@@ -26,9 +23,12 @@ export function boltPath({ id }: Pick<BoltJson, "id">): string {
 }
 
 /** By the name of a check, the link of its notice. */
-type Links = Readonly<Record<string, Notice["link"]>>;
-
-const fixedLinks: Links = {
+const links: Readonly<Record<string, Notice["link"]>> = {
+  convergence: { to: "/envoys?status=failed,degraded", text: "View envoys" },
+  "policy coverage": { to: "/envoys?policyState=no-policy", text: "View envoys" },
+  "access tokens": { to: "/access", text: "View tokens" },
+  "enrollment tokens": { to: "/enrollment", text: "View tokens" },
+  unconfirmed: { to: "/enrollment", text: "View machines" },
   licence: { to: "/license", text: "View license" },
   policy: { to: "/policy", text: "View policy" },
   phase: { to: "/spanner", text: "View next steps" },
@@ -37,7 +37,7 @@ const fixedLinks: Links = {
 const shapes: Readonly<Record<Finding["result"], Shape>> = { failed: "fail", warning: "warn", ok: "moves" };
 
 /** A finding that is ok has a title only while something is under way, such as a drain. */
-function findingNotice({ check, result, title, says, next, bolt }: Finding, links: Links): readonly Notice[] {
+function findingNotice({ check, result, title, says, next, bolt }: Finding): readonly Notice[] {
   if (result === "ok" && title === undefined) return [];
   const link = bolt === undefined ? (links[check] ?? null) : { to: boltPath({ id: bolt }), text: "View bolt" };
   return [

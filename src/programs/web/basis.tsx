@@ -1,10 +1,12 @@
-/** Says what the numbers of a page are based on: which bolts' data is old, and which have not reported. */
+/** Says what the numbers of a page are based on: which bolts' data is old, missing, or the last there will be. */
 import type { JSX } from "preact";
+import type { EnvoyJson } from "../../adapters/status/envoy-json.ts";
 import type { StatusJson } from "../../adapters/status/status-json.ts";
-import { Age } from "./parts.tsx";
+import { fateText } from "../../adapters/wording/unserved-text.ts";
+import { Age, amountOf } from "./parts.tsx";
 import { status } from "./shell.tsx";
 
-export function Basis({ status: { bolts } }: { status: StatusJson }): JSX.Element {
+export function Basis({ status: { bolts, unserved = [] } }: { status: StatusJson }): JSX.Element {
   const silent = bolts.filter(({ ageMs }) => ageMs === null);
   const old = bolts.filter(({ ageMs, marks }) => ageMs !== null && marks.includes("stale"));
   return (
@@ -14,7 +16,21 @@ export function Basis({ status: { bolts } }: { status: StatusJson }): JSX.Elemen
           Data of {name} is <Age ageMs={ageMs ?? 0} atMs={status.atMs.value} /> old.{" "}
         </b>
       ))}
-      {silent.length > 0 && <b>{silent.map(({ name }) => name).join(", ")} has not reported.</b>}
+      {silent.length > 0 && <b>{silent.map(({ name }) => name).join(", ")} has not reported. </b>}
+      {unserved.map(
+        ({ bolt, name, why, counters: { envoys } }) =>
+          envoys > 0 && (
+            <b key={bolt}>
+              Waiting for a bolt: <a href={`/envoys?bolt=${bolt}`}>{amountOf(envoys, "envoy")}</a> of{" "}
+              {fateText(name, why)}.{" "}
+            </b>
+          ),
+      )}
     </>
   );
+}
+
+/** Whether the envoy's bolt is no member any more, and so has no page. */
+export function isBoltGone({ unserved }: EnvoyJson): boolean {
+  return unserved === "removed" || unserved === "left";
 }

@@ -1,6 +1,7 @@
 /** The page `/enrollment?state=open`: invites, enrollment tokens, and machines that are expected. */
 import type { JSX } from "preact";
 import { shortId } from "../../adapters/wording/amount-text.ts";
+import { fateText } from "../../adapters/wording/unserved-text.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { ask } from "./ask.ts";
 import { commandFor } from "./command.ts";
@@ -72,7 +73,7 @@ export function Enrollment(): JSX.Element {
               rows={envoys}
               columns={[
                 ["Hostname", (one) => <Name>{one.hostname}</Name>],
-                ["Expected at", (one) => one.boltName],
+                ["Expected at", ({ boltName, unserved }) => (unserved === undefined ? boltName : fateText(boltName, unserved))],
                 ["Why", ({ why }) => (why === "unconfirmed" ? "waits for vigocli envoys admit" : why)],
               ]}
               empty="None."

@@ -9,8 +9,12 @@ import { commandFor } from "./command.ts";
 import { live, type Live } from "./live.ts";
 import { Age, Cli, Facts, Head, Headings, Loading, Mix, Name, Part, State, Trouble, Waiting } from "./parts.tsx";
 import { duplicateText, newKeyCommand } from "../../adapters/wording/duplicate-text.ts";
+import { fateText } from "../../adapters/wording/unserved-text.ts";
 import { EnvoyActions } from "./orders/envoy-orders.tsx";
 import { EnvoyState } from "./counters.tsx";
+import { isBoltGone } from "./basis.tsx";
+import { EnvoyPolicy } from "./envoy-policy.tsx";
+import { EnvoyOrders } from "./subject-orders.tsx";
 import { When } from "./when.tsx";
 
 const historyRows = 20;
@@ -28,10 +32,17 @@ export function EnvoyPage({ id }: { id: string }): JSX.Element {
     const cli = commandFor("vigocli envoys show", id);
     return <Loading title="Envoy" cli={cli} columns={["Outcome", "Resource"]} about={envoy} />;
   }
-  const { hostname, duplicate, moving, boltName } = current.envoy;
+  const { hostname, duplicate, moving, boltName, unserved } = current.envoy;
   return (
     <>
       <Title of={current} about={envoy} />
+      {unserved !== undefined && (
+        <section class="part">
+          <p>
+            <State shape="gone">Waiting for a bolt.</State> It was served by {fateText(boltName, unserved)}. This page shows its last known state.
+          </p>
+        </section>
+      )}
       {moving !== undefined && (
         <section class="part">
           <p>
@@ -50,6 +61,7 @@ export function EnvoyPage({ id }: { id: string }): JSX.Element {
         </section>
       )}
       <div class="columns">
+        <div>
         <section class="part">
           {current.envoy.lastRun === 0 ? (
             <p class="muted">No run reported yet.</p>
@@ -58,6 +70,9 @@ export function EnvoyPage({ id }: { id: string }): JSX.Element {
           )}
           <Cli>{commandFor("vigocli runs show", hostname)}</Cli>
         </section>
+        <EnvoyPolicy hostname={hostname} />
+        <EnvoyOrders hostname={hostname} />
+        </div>
         <div>
           <History runs={runs} at={Number(chosen ?? current.envoy.lastRun)} keeper={current.envoy.boltName} />
           <Details of={current} />
@@ -68,7 +83,7 @@ export function EnvoyPage({ id }: { id: string }): JSX.Element {
 }
 
 function Title({ of, about }: { of: Envoy; about: Live<Envoy> }): JSX.Element {
-  const { hostname, status, bolt, boltName, reachability } = of.envoy;
+  const { hostname, status, bolt, boltName, reachability, policyState, unserved } = of.envoy;
   const source = of.bolts.find((one) => one.bolt === bolt);
   const isLive = source?.source === "live";
   return (
@@ -81,15 +96,18 @@ function Title({ of, about }: { of: Envoy; about: Live<Envoy> }): JSX.Element {
               <Name>{hostname}</Name>
             </span>
           </span>{" "}
-          <EnvoyState of={status} />
+          <span class={unserved === undefined ? "" : "old"}><EnvoyState of={status} /></span>{" "}
+          {reachability === "offline" && <EnvoyState of={reachability} />}{" "}
+          {(policyState === "pending" || policyState === "no-policy") && <EnvoyState of={policyState} />}
         </>
       }
       basis={
         <>
-          Managed by <a href={`/spanner/bolts/${bolt}`}>{boltName}</a>, {reachability}
+          {unserved === undefined ? "Managed" : "Last managed"} by {isBoltGone(of.envoy) ? boltName : <a href={`/spanner/bolts/${bolt}`}>{boltName}</a>}
+{unserved === undefined && `, ${reachability}`}
           {of.seenMs !== null && (
             <>
-              , last seen <When ms={of.seenMs} />
+              , last seen <When ms={of.seenMs} />{of.isRoughlySeen === true && " or later"}
             </>
           )}
           .{" "}
@@ -223,8 +241,16 @@ function History(props: { runs: Live<VerbAnswer<"runs">>; at: number; keeper: st
   );
 }
 
+const policyTexts = {
+  applied: "applied",
+  pending: "pending: it has not run what the live policy gives it",
+  "no-policy": "none: no line matches its hostname",
+  unknown: "unknown",
+} as const;
+
 function Details({ of }: { of: Envoy }): JSX.Element {
-  const { envoy, drift, placedBy, fence, generation, agent, misplaced } = of.envoy;
+  const { envoy, drift, placedBy, fence, generation, agent, misplaced, policyState = "unknown" } = of.envoy;
+  const isLive = of.bolts.some(({ bolt, source }) => bolt === of.envoy.bolt && source === "live");
   const why = { route: "by its hostname", operator: "by an operator", drain: "by a drain" }[placedBy];
   return (
     <Part title="Details">
@@ -233,10 +259,11 @@ function Details({ of }: { of: Envoy }): JSX.Element {
         of={[
           ["Placed", `${why}${misplaced ? ", not where its hostname belongs" : ""}`],
           ["Drift", <EnvoyState of={drift} />],
+          ["Policy", policyTexts[policyState]],
           ["Public key", <code title={envoy}>{envoy.slice(0, 10)}</code>],
-          ["Placement number", `${fence}.${generation}`],
-          ["Enrolled with", of.voucher === null ? "–" : <code title={of.voucher}>{of.voucher.slice(0, 10)}</code>],
-          ["Agent", agent?.version ?? "–"],
+          ["Placement", `${fence}.${generation}`],
+          ["Enrolled with", of.voucher === null ? (isLive ? "no token of this bolt" : "unknown") : <code title={of.voucher}>{of.voucher.slice(0, 10)}</code>],
+          ["Agent", `${agent?.version ?? "unknown"}${agent?.isTooOld === true ? ", too old for its policy" : ""}`],
         ]}
       />
     </Part>

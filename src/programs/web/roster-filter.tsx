@@ -7,10 +7,12 @@ import type { Query, RefusedByServer } from "./ask.ts";
 import { optionText } from "./command.ts";
 import { linkOf } from "./counters.tsx";
 import { PushShown } from "./orders/envoy-orders.tsx";
+import { boltName } from "./orders/moves.tsx";
 import { Blank, amountOf } from "./parts.tsx";
 import { printable } from "./printable.ts";
 import { Export } from "./roster-export.tsx";
 import { hasSelection } from "./roster-selection.tsx";
+import { status } from "./shell.tsx";
 import { follow, show } from "./view.ts";
 
 /** The same envoys in a terminal. */
@@ -25,7 +27,7 @@ export function listCommand(chosen: URLSearchParams, bolt: string | null): strin
 }
 
 function policyOptions(states: string | null): string {
-  return states === null ? "" : optionText("policy-state", states);
+  return states === "pending" || states === "no-policy" ? ` --${states}` : optionText("policy-state", states);
 }
 
 /** The filters other than the search text `q`. They have the same names in the URL and in the REST API. */
@@ -44,8 +46,8 @@ export function filterOf(chosen: URLSearchParams, bolt: string | null): Query<"e
 
 function chipText(name: string, chosen: URLSearchParams): string {
   const value = printable(chosen.get(name) ?? "");
-  const title = name === "policyState" ? "policy" : name;
-  return `${title}: ${name === "bolt" ? value : value.replaceAll("-", " ").replaceAll(",", " or ")}`;
+  if (name === "bolt") return `bolt: ${status.value.value?.unserved?.find(({ bolt }) => bolt === value)?.name ?? boltName(value)}`;
+  return `${name === "policyState" ? "policy" : name}: ${value.replaceAll("-", " ").replaceAll(",", " or ")}`;
 }
 
 export function Search(props: { total: number | null; chosen: URLSearchParams; bolt: string | null }): JSX.Element {

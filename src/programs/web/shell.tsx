@@ -4,7 +4,6 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import type { StatusJson } from "../../adapters/status/status-json.ts";
 import { ask, signOut } from "./ask.ts";
 import { keepChoice, readChoice } from "./choices.ts";
-import { serverNowMs } from "./clock.ts";
 import { commandFor } from "./command.ts";
 import { Shortcuts, showShortcuts } from "./keys.tsx";
 import { live } from "./live.ts";
@@ -160,16 +159,13 @@ function Account(): JSX.Element {
   );
 }
 
-/** A page warns so long before the token of its session expires. */
-const tokenWarningMs = 7 * 86_400_000;
-
 function TokenBanner(): JSX.Element | null {
-  const { name = "", expiresMs = null } = session.value.value ?? {};
-  if (expiresMs === null || expiresMs - serverNowMs() > tokenWarningMs) return null;
+  const { name = "", tokenEndMs = null } = session.value.value ?? {};
+  if (tokenEndMs === null) return null;
   return (
     <div class="banner" role="status">
       <State shape="warn">
-        Your token expires <When ms={expiresMs} />
+        Your token expires <When ms={tokenEndMs} />
       </State>
       <span>
         That signs you out. An owner renews it with <code>{commandFor("vigocli auth token rotate", name)}</code>

@@ -53,8 +53,8 @@ export interface PageSession {
   readonly name: string;
   readonly role: Role;
   readonly credential: string;
-  /** When the token of the session expires; null: never. */
-  readonly expiresMs: number | null;
+  /** When the token of the session expires; null unless that is soon. */
+  readonly tokenEndMs: number | null;
   readonly orders: Readonly<Record<PageOrder, { readonly path: string; readonly role: Role }>>;
   /** The command that installs the agent from this server, up to the token. */
   readonly install: string;

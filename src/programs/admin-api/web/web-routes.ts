@@ -15,6 +15,7 @@ import { refusedJson } from "../refusal-json.ts";
 import { verbs } from "../verbs.ts";
 import type { WebParts } from "../server-parts.ts";
 import type { Caller } from "../access/caller.ts";
+import { soonEndingMs } from "../access/token-ends.ts";
 import { nothingHere } from "../http/http-errors.ts";
 import { sendRefusal } from "../http/refusal-page.ts";
 import type { WebFile, WebFiles } from "../web-files.ts";
@@ -197,8 +198,8 @@ function addSessionRoutes(app: FastifyInstance, { sessions, hosts, tokens, recor
   app.get(path, { schema: hidden }, (request, reply) => {
     const caller = callerOfPage(request, sessions, hosts);
     if (caller === null) return reply.status(401).send(refusedJson(tokenWrong));
-    const { actor, expiresMs } = caller;
-    const session: PageSession = { ...actor, expiresMs, orders: orderRoutes, install: install() };
+    const tokenEndMs = soonEndingMs(tokens, caller) === null ? null : caller.expiresMs;
+    const session: PageSession = { ...caller.actor, tokenEndMs, orders: orderRoutes, install: install() };
     return reply.send({ answer: "signed-in", ...session });
   });
   app.delete(path, { schema: hidden }, async (request, reply) => {
