@@ -63,7 +63,7 @@ test("a dry run tells by the digest what would change, and shows lines only of t
   await resultsIn(root, [text, binary].map(fileOf), { stateFolder, ...from([sound]) });
   for (const name of ["text", "bin"]) writeFileSync(join(root, name), "old\n");
   expect(await dry(text)).toContain("-old\n+a {{ b }} {{{{");
-  expect(await dry(binary)).toBe("content, not text\n4 bytes -> 1 bytes, not text");
+  expect(await dry(binary)).toBe("content, not text\n4 bytes -> 1 byte, not text");
 });
 
 test("EV-6 drift is repaired from sound copies without a bolt, and other copies go", async () => {

@@ -2,6 +2,7 @@
  * The difference of two contents as a dry run shows it: a unified diff of bounded size, with unsafe characters escaped.
  */
 import { createTwoFilesPatch, diffLines } from "diff";
+import { countText } from "../../../../adapters/wording/amount-text.ts";
 import { escapeUnsafe } from "../../../../core/kernel/text.ts";
 import { hidePrivateKeys } from "../../../../core/policy/private-keys.ts";
 
@@ -24,19 +25,19 @@ export function contentSummary(before: Uint8Array | null, after: Uint8Array): st
 /** A unified diff with three lines of context; the last line counts the lines that were cut. */
 export function contentDiff(path: string, before: Uint8Array | null, after: Uint8Array): string {
   const texts = bothTexts(before, after);
-  if (texts === null) return `${before?.length ?? 0} bytes -> ${after.length} bytes, not text`;
+  if (texts === null) return `${countText(before?.length ?? 0, "byte")} -> ${countText(after.length, "byte")}, not text`;
   if (Object.values(texts).some((text) => hidePrivateKeys(text) !== text))
     return "its lines are not shown, as a private key is among them";
   const patch = createTwoFilesPatch(before === null ? "/dev/null" : path, path, texts.before, texts.after, "", "", {
     context: 3,
     maxEditLength: editsMax,
   });
-  if (patch === undefined) return `${before?.length ?? 0} bytes -> ${after.length} bytes, too different to show`;
+  if (patch === undefined) return `${countText(before?.length ?? 0, "byte")} -> ${countText(after.length, "byte")}, too different to show`;
   // The lines above the file names are empty decoration.
   const all = patch.split("\n");
   const lines = all.slice(all.findIndex((line) => line.startsWith("--- ")));
   if (lines.at(-1) === "") lines.pop();
-  const cut = lines.length > shownLines ? [`... ${lines.length - shownLines} lines more`] : [];
+  const cut = lines.length > shownLines ? [`... ${countText(lines.length - shownLines, "line")} more`] : [];
   return [...lines.slice(0, shownLines).map(shownLine), ...cut].join("\n");
 }
 

@@ -4,6 +4,7 @@
  * machine afterwards (file-check.ts). A few critical files have a default check (default-check.ts).
  */
 import type { Stats } from "node:fs";
+import { countText } from "../../../../adapters/wording/amount-text.ts";
 import { resourceLimits } from "../../../../core/policy/resource-limits.ts";
 import type { FileResource } from "../../../../core/policy/resource.ts";
 import { holdsPrivateKey } from "../../../../core/policy/private-keys.ts";
@@ -89,7 +90,7 @@ export function checkAbsentFile(path: string, ctx: ResourceContext, checks: Chec
     const remove = (): void => ctx.tree.within(path, (at) => removeEntry(at, "file"));
     return {
       type: "differs",
-      summary: `removed, ${current.size} bytes`,
+      summary: `removed, ${countText(current.size, "byte")}`,
       preview: previewOf(checks, ""),
       leaves: [{ kind: "absent", path }],
       apply: () => changeChecked({ ...checks, path }, null, remove, ctx),
@@ -102,7 +103,7 @@ function fileDifferences(
   content: Buffer,
   rights: Rights,
 ): string[] {
-  if (before === null) return [`new file, ${content.length} bytes, mode ${modeText(rights.mode)}`];
+  if (before === null) return [`new file, ${countText(content.length, "byte")}, mode ${modeText(rights.mode)}`];
   const differences = rightsDifferences(rights, before.status);
   return before.bytes.equals(content) ? differences : [contentSummary(before.bytes, content), ...differences];
 }

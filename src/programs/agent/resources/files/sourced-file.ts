@@ -4,6 +4,7 @@
  * rights differ, else from the agent's cache, else from a bolt.
  */
 import type { Stats } from "node:fs";
+import { countText } from "../../../../adapters/wording/amount-text.ts";
 import { Refused } from "../../../../adapters/os/refused.ts";
 import { escapeUnsafe } from "../../../../core/kernel/text.ts";
 import { resourceLimits } from "../../../../core/policy/resource-limits.ts";
@@ -46,7 +47,7 @@ export async function checkSourcedFile(
     if (isModeOpen && content !== null) rights = { ...rights, mode: newModeOf(resource, content) };
     const summary = (): string => {
       const doubt = isModeOpen && content === null ? " unless it holds a private key" : "";
-      if (found === null) return `new file, ${source.size} bytes, mode ${modeText(rights.mode)}${doubt}`;
+      if (found === null) return `new file, ${countText(source.size, "byte")}, mode ${modeText(rights.mode)}${doubt}`;
       return [...(isSame ? [] : [contentText(found, source, content)]), ...others].join("; ");
     };
     const apply = async (): Promise<void> => {
@@ -97,7 +98,7 @@ async function contentOf(source: FileSource, ctx: ResourceContext): Promise<Uint
 
 function contentText({ status, bytes }: Found, { size }: FileSource, content: Uint8Array | null): string {
   return bytes === null || content === null
-    ? `content, ${status.size} -> ${size} bytes`
+    ? `content, ${status.size} -> ${countText(size, "byte")}`
     : contentSummary(bytes, content);
 }
 
