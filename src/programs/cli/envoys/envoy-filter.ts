@@ -10,10 +10,11 @@ import type { Answer, Session } from "../session.ts";
 export interface FilterOptions {
   readonly bolt?: string;
   readonly hostname?: string;
-  /** These three have a word, or several with commas. */
+  /** These four have a word, or several with commas. */
   readonly status?: string;
   readonly drift?: string;
   readonly reachability?: string;
+  readonly policyState?: string;
   readonly failing?: true;
   readonly pending?: true;
   readonly noPolicy?: true;
@@ -40,6 +41,7 @@ export function conditionOptions(command: Command): Command {
     .option("--failing", "only envoys that are failed or degraded")
     .option("--pending", "only envoys that have not run what the policy gives them")
     .addOption(noPolicy)
+    .addOption(wordsOption("--policy-state <state>", "state of the policy", envoyWords.policyState))
     .addOption(wordsOption("--drift <drift>", "drift", envoyWords.drift))
     .addOption(wordsOption("--reachability <word>", "reachability", envoyWords.reachability))
     .option("--misplaced", "only envoys that belong to another bolt", false)
@@ -70,7 +72,7 @@ export function filterOf(options: FilterOptions): VerbInput<"envoy-counts"> {
     status: joined(status, failing && "failed,degraded"),
     drift: drift ?? null,
     reachability: reachability ?? null,
-    policyState: joined(pending && "pending", noPolicy && "no-policy"),
+    policyState: joined(options.policyState, pending && "pending", noPolicy && "no-policy"),
     misplaced: misplaced ? "true" : null,
     policy: policy ?? null,
     at: at ?? null,

@@ -118,10 +118,10 @@ test("a list remarks who lacks the policy, and the words of its filters add up",
   const list = [envoyReport(1, { policyState: "pending" }), envoyReport(2, { policyState: "no-policy" })];
   const { envoy } = envoyReport(1);
   const answers = listing({ envoys: list, lastSeen: { [envoy]: Date.UTC(2026, 2, 1, 21) }, roughlySeen: [envoy] });
-  const words = "--status no-data --status converged --failing --pending --no-policy --policy 3";
+  const words = "--status no-data --status converged --failing --policy-state unknown --pending --no-policy --policy 3";
   const { out, asked } = await runAt(`envoys list ${words}`, answers);
   expect(out).toMatch(/<3 h +pending\n.* \? +no policy\n/u);
-  const input = { status: "no-data,converged,failed,degraded", policyState: "pending,no-policy", policy: "3" };
+  const input = { status: "no-data,converged,failed,degraded", policyState: "unknown,pending,no-policy", policy: "3" };
   expect(asked).toMatchObject([{ input }]);
   expect((await runAt("envoys list -o wide", answers)).out).toContain(" no-policy ");
   expect((await runAt("envoys list --status failed,broken", answers)).code).toBe(2);
