@@ -2,6 +2,24 @@
 import type { EnvoyMatch } from "../../core/protocol/journal-search.ts";
 import { shortId } from "./amount-text.ts";
 
+/** The fields of orders that are durations. An entry has them in seconds, which older bolts rely on. */
+export const spanFields: ReadonlySet<string> = new Set(["ttl", "grace"]);
+
+const spanUnits = [
+  [86_400, "d"],
+  [3_600, "h"],
+  [60, "m"],
+] as const;
+
+/** The input of an order with each duration in its largest whole unit: `90d` for `7776000s`. */
+export function readableInput(input: Readonly<Record<string, string>>): (readonly [name: string, text: string])[] {
+  return Object.entries(input).map(([name, text]) => {
+    const seconds = spanFields.has(name) && /^\d+s$/u.test(text) ? Number.parseInt(text) : 0;
+    const unit = spanUnits.find(([size]) => seconds > 0 && seconds % size === 0);
+    return [name, unit === undefined ? text : `${seconds / unit[0]}${unit[1]}`];
+  });
+}
+
 /** Shortens each key or digest in a text, and puts the name of its bolt or machine before it. */
 export function withNames(
   text: string,

@@ -1,4 +1,5 @@
 /** Writes orders to the journal without their secrets, and hides entries from roles that are too low (JO-2, JO-3). */
+import { spanFields } from "../../adapters/wording/entry-text.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { secondUs } from "../../core/kernel/time.ts";
 import { hiddenText } from "../../core/policy/secrets.ts";
@@ -10,8 +11,6 @@ import type { AskBolt } from "./server-parts.ts";
 import type { EntriesJson } from "./verbs/journal.ts";
 import { verbs, type VerbName } from "./verbs.ts";
 
-/** Input fields that are durations. Their schemas have made microseconds of them; the journal shows seconds. */
-const spans: ReadonlySet<string> = new Set(["ttl", "grace"]);
 /** Whatever looks like a token or an invite, or a long part of one. It is hidden wherever it appears in an entry. */
 const secretText = /vigo[a-z_]{0,16}\d*[-_](?=[\w-]*(?:[A-Z]|[\da-f]{32}))[\w-]{32,}/gu;
 /** A stricter form, for refusing a request. It cannot match a hostname, whose labels have at most 63 characters. */
@@ -22,7 +21,7 @@ export function orderOf(name: VerbName, input: object, actor: Actor, tokens: Acc
   const { secretInputs = [] } = verbs[name];
   const shown = orderInput(input).map(([field, text]) => {
     if (secretInputs.includes(field) || tokens.hasAdminToken(text)) return [field, hiddenText] as const;
-    return [field, spans.has(field) ? `${Number(text) / secondUs}s` : withoutSecrets(text)] as const;
+    return [field, spanFields.has(field) ? `${Number(text) / secondUs}s` : withoutSecrets(text)] as const;
   });
   return { verb: name, actor, input: shown };
 }

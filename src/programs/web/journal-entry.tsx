@@ -1,6 +1,6 @@
 /** An entry of a journal, as the audit log and the pages of a bolt and of an envoy show it. */
 import type { JSX } from "preact";
-import { matchText, withNames } from "../../adapters/wording/entry-text.ts";
+import { matchText, readableInput, withNames } from "../../adapters/wording/entry-text.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { State } from "./parts.tsx";
 import { printable } from "./printable.ts";
@@ -14,7 +14,7 @@ export function resultOf({ result }: Entry): JSX.Element | null {
 
 /** The verb, its input, and what came of it. */
 export function What({ of }: { of: Entry }): JSX.Element {
-  const input = Object.entries(of.input).map(([name, text]) => `${printable(name)}: ${withNames(text, of.names)}`);
+  const input = readableInput(of.input).map(([name, text]) => `${printable(name)}: ${withNames(text, of.names)}`);
   const remarks = [withNames(of.detail, of.names), matchText(of.matchedBy)].filter((text) => text !== "");
   return (
     <>

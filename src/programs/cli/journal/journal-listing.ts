@@ -1,23 +1,24 @@
 /** Entries of journals and the verdicts on them, as tables and as CSV. */
 import { shortId } from "../../../adapters/wording/amount-text.ts";
-import { matchText, withNames } from "../../../adapters/wording/entry-text.ts";
+import { csvRow } from "../../../adapters/wording/csv-text.ts";
+import { matchText, readableInput, withNames } from "../../../adapters/wording/entry-text.ts";
 import type { Column } from "../../../adapters/terminal/listing.ts";
 import { ageColumn } from "../../../adapters/terminal/moments.ts";
-import { escapeUnsafe } from "../../../core/kernel/text.ts";
 import { wallText } from "../../../core/kernel/time.ts";
 import type { EntryJson, VerdictJson } from "../../admin-api/verbs/journal.ts";
 
-function inputText({ input }: EntryJson): string {
+function inputText(input: readonly (readonly [name: string, value: string])[]): string {
   const word = (text: string): string => (/[\s"]/u.test(text) ? JSON.stringify(text) : text);
-  return Object.entries(input)
-    .map(([name, value]) => `${name}=${word(value)}`)
-    .join(" ");
+  return input.map(([name, value]) => `${name}=${word(value)}`).join(" ");
 }
 
 function detailText(entry: EntryJson): string {
-  const parts = [entry.aboutName ?? "", inputText(entry), entry.detail, matchText(entry.matchedBy)].filter(
-    (part) => part !== "",
-  );
+  const parts = [
+    entry.aboutName ?? "",
+    inputText(readableInput(entry.input)),
+    entry.detail,
+    matchText(entry.matchedBy),
+  ].filter((part) => part !== "");
   return withNames(parts.join(": "), entry.names);
 }
 
@@ -104,7 +105,7 @@ const csvFields: Readonly<Record<string, (entry: EntryJson) => string | null | u
   credential: ({ actor }) => actor?.credential,
   via: ({ viaName }) => viaName,
   verb: ({ verb }) => verb,
-  input: inputText,
+  input: ({ input }) => inputText(Object.entries(input)),
   result: ({ result }) => result,
   row: ({ row }) => row,
   about: ({ aboutName }) => aboutName,
@@ -114,8 +115,6 @@ const csvFields: Readonly<Record<string, (entry: EntryJson) => string | null | u
 
 export const csvHeader = `${Object.keys(csvFields).join(",")}\r\n`;
 
-/** A line by RFC 4180. Text that a spreadsheet would take for a formula gets an apostrophe in front. */
 export function csvLine(entry: EntryJson): string {
-  const cells = Object.values(csvFields).map((of) => escapeUnsafe(of(entry) ?? "").replace(/^(?=\s*[=+@-])/u, "'"));
-  return `${cells.map((cell) => `"${cell.replaceAll('"', '""')}"`).join(",")}\r\n`;
+  return csvRow(Object.values(csvFields).map((of) => of(entry) ?? ""));
 }
