@@ -35,6 +35,7 @@ import { addBoltPush } from "../runs/push-commands.ts";
 import { askForSecret, noteShortName } from "../access/secret-output.ts";
 import type { HeadingLine } from "../../../adapters/terminal/listing.ts";
 import { noteUndone, undoRemovals, type UndoneRemovals } from "./undo-removals.ts";
+import { waitingText } from "../../../adapters/wording/unserved-text.ts";
 
 export interface Outputs {
   readonly "spanner bolt list": readonly BoltJson[];
@@ -314,6 +315,7 @@ function addRemove(group: Command, host: CliHost): void {
         ["by", recoveryKeyFile === undefined ? (removed.by ?? "-") : "the recovery key"],
         ["rows kept", removed.cut.map(shortId).join(", ")],
         ["not asked", removed.notAsked.join(", ")],
+        ["waiting", waitingText(removed.waiting)],
       ],
       json: undoneRemovals === null ? removed : { ...removed, undoneRemovals },
       name: removed.target,
