@@ -29,6 +29,7 @@ const links: Readonly<Record<string, Notice["link"]>> = {
   "access tokens": { to: "/access", text: "View tokens" },
   "enrollment tokens": { to: "/enrollment", text: "View tokens" },
   unconfirmed: { to: "/enrollment", text: "View machines" },
+  unserved: { to: "/enrollment", text: "View machines" },
   licence: { to: "/license", text: "View license" },
   policy: { to: "/policy", text: "View policy" },
   phase: { to: "/spanner", text: "View next steps" },

@@ -16,7 +16,11 @@ export function Basis({ status: { bolts, unserved = [] } }: { status: StatusJson
           Data of {name} is <Age ageMs={ageMs ?? 0} atMs={status.atMs.value} /> old.{" "}
         </b>
       ))}
-      {silent.length > 0 && <b>{silent.map(({ name }) => name).join(", ")} {silent.length === 1 ? "has" : "have"} not reported. </b>}
+      {silent.length > 0 && (
+        <b>
+          {silent.map(({ name }) => name).join(", ")} {silent.length === 1 ? "has" : "have"} not reported.{" "}
+        </b>
+      )}
       {unserved.map(
         ({ bolt, name, why, counters: { envoys } }) =>
           envoys > 0 && (

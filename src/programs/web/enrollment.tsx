@@ -73,7 +73,10 @@ export function Enrollment(): JSX.Element {
               rows={envoys}
               columns={[
                 ["Hostname", (one) => <Name>{one.hostname}</Name>],
-                ["Expected at", ({ boltName, unserved }) => (unserved === undefined ? boltName : fateText(boltName, unserved))],
+                [
+                  "Expected at",
+                  ({ boltName, unserved }) => (unserved === undefined ? boltName : fateText(boltName, unserved)),
+                ],
                 ["Why", ({ why }) => (why === "unconfirmed" ? "waits for vigocli envoys admit" : why)],
               ]}
               empty="None."

@@ -39,7 +39,8 @@ export function EnvoyPage({ id }: { id: string }): JSX.Element {
       {unserved !== undefined && (
         <section class="part">
           <p>
-            <State shape="gone">Waiting for a bolt.</State> It was served by {fateText(boltName, unserved)}. This page shows its last known state.
+            <State shape="gone">Waiting for a bolt.</State> It was served by {fateText(boltName, unserved)}. This page
+            shows its last known state.
           </p>
         </section>
       )}
@@ -62,16 +63,16 @@ export function EnvoyPage({ id }: { id: string }): JSX.Element {
       )}
       <div class="columns">
         <div>
-        <section class="part">
-          {current.envoy.lastRun === 0 ? (
-            <p class="muted">No run reported yet.</p>
-          ) : (
-            <LastRun of={run} keeper={current.envoy.boltName} />
-          )}
-          <Cli>{commandFor("vigocli runs show", hostname)}</Cli>
-        </section>
-        <EnvoyPolicy hostname={hostname} />
-        <EnvoyOrders hostname={hostname} />
+          <section class="part">
+            {current.envoy.lastRun === 0 ? (
+              <p class="muted">No run reported yet.</p>
+            ) : (
+              <LastRun of={run} keeper={current.envoy.boltName} />
+            )}
+            <Cli>{commandFor("vigocli runs show", hostname)}</Cli>
+          </section>
+          <EnvoyPolicy hostname={hostname} />
+          <EnvoyOrders hostname={hostname} />
         </div>
         <div>
           <History runs={runs} at={Number(chosen ?? current.envoy.lastRun)} keeper={current.envoy.boltName} />
@@ -96,18 +97,22 @@ function Title({ of, about }: { of: Envoy; about: Live<Envoy> }): JSX.Element {
               <Name>{hostname}</Name>
             </span>
           </span>{" "}
-          <span class={unserved === undefined ? "" : "old"}><EnvoyState of={status} /></span>{" "}
+          <span class={unserved === undefined ? "" : "old"}>
+            <EnvoyState of={status} />
+          </span>{" "}
           {reachability === "offline" && <EnvoyState of={reachability} />}{" "}
           {(policyState === "pending" || policyState === "no-policy") && <EnvoyState of={policyState} />}
         </>
       }
       basis={
         <>
-          {unserved === undefined ? "Managed" : "Last managed"} by {isBoltGone(of.envoy) ? boltName : <a href={`/spanner/bolts/${bolt}`}>{boltName}</a>}
-{unserved === undefined && `, ${reachability}`}
+          {unserved === undefined ? "Managed" : "Last managed"} by{" "}
+          {isBoltGone(of.envoy) ? boltName : <a href={`/spanner/bolts/${bolt}`}>{boltName}</a>}
+          {unserved === undefined && `, ${reachability}`}
           {of.seenMs !== null && (
             <>
-              , last seen <When ms={of.seenMs} />{of.isRoughlySeen === true && " or later"}
+              , last seen <When ms={of.seenMs} />
+              {of.isRoughlySeen === true && " or later"}
             </>
           )}
           .{" "}
@@ -262,7 +267,18 @@ function Details({ of }: { of: Envoy }): JSX.Element {
           ["Policy", policyTexts[policyState]],
           ["Public key", <code title={envoy}>{envoy.slice(0, 10)}</code>],
           ["Placement", `${fence}.${generation}`],
-          ["Enrolled with", of.voucher === null ? (isLive ? "no token of this bolt" : "unknown") : <code title={of.voucher}>{of.voucher.slice(0, 10)}</code>],
+          [
+            "Enrolled with",
+            of.voucher === null ? (
+              isLive ? (
+                "no token of this bolt"
+              ) : (
+                "unknown"
+              )
+            ) : (
+              <code title={of.voucher}>{of.voucher.slice(0, 10)}</code>
+            ),
+          ],
           ["Agent", `${agent?.version ?? "unknown"}${agent?.isTooOld === true ? ", too old for its policy" : ""}`],
         ]}
       />

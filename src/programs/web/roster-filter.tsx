@@ -46,7 +46,8 @@ export function filterOf(chosen: URLSearchParams, bolt: string | null): Query<"e
 
 function chipText(name: string, chosen: URLSearchParams): string {
   const value = printable(chosen.get(name) ?? "");
-  if (name === "bolt") return `bolt: ${status.value.value?.unserved?.find(({ bolt }) => bolt === value)?.name ?? boltName(value)}`;
+  if (name === "bolt")
+    return `bolt: ${status.value.value?.unserved?.find(({ bolt }) => bolt === value)?.name ?? boltName(value)}`;
   return `${name === "policyState" ? "policy" : name}: ${value.replaceAll("-", " ").replaceAll(",", " or ")}`;
 }
 

@@ -59,7 +59,11 @@ export function Columns(props: {
                   {title}
                 </a>
                 {field === "hostname" && (
-                  <a class="narrow" href={linkOf(location.pathname, chosen, "sort", nextSort("last-run", sort))} onClick={follow}>
+                  <a
+                    class="narrow"
+                    href={linkOf(location.pathname, chosen, "sort", nextSort("last-run", sort))}
+                    onClick={follow}
+                  >
                     Sort by last run
                   </a>
                 )}
@@ -113,9 +117,7 @@ export function Row(props: { place: number; envoy: EnvoyJson | undefined; withBo
       </td>
       <td class="mid">
         <EnvoyState of={policyState} />
-        {policyVersion > 0 && policyState !== "no-policy" && (
-          <span class="muted">, ran {policyVersion}</span>
-        )}
+        {policyVersion > 0 && policyState !== "no-policy" && <span class="muted">, ran {policyVersion}</span>}
       </td>
       <td class="mid">
         <When ms={lastRunMs} />

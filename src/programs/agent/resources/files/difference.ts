@@ -25,14 +25,16 @@ export function contentSummary(before: Uint8Array | null, after: Uint8Array): st
 /** A unified diff with three lines of context; the last line counts the lines that were cut. */
 export function contentDiff(path: string, before: Uint8Array | null, after: Uint8Array): string {
   const texts = bothTexts(before, after);
-  if (texts === null) return `${countText(before?.length ?? 0, "byte")} -> ${countText(after.length, "byte")}, not text`;
+  if (texts === null)
+    return `${countText(before?.length ?? 0, "byte")} -> ${countText(after.length, "byte")}, not text`;
   if (Object.values(texts).some((text) => hidePrivateKeys(text) !== text))
     return "its lines are not shown, as a private key is among them";
   const patch = createTwoFilesPatch(before === null ? "/dev/null" : path, path, texts.before, texts.after, "", "", {
     context: 3,
     maxEditLength: editsMax,
   });
-  if (patch === undefined) return `${countText(before?.length ?? 0, "byte")} -> ${countText(after.length, "byte")}, too different to show`;
+  if (patch === undefined)
+    return `${countText(before?.length ?? 0, "byte")} -> ${countText(after.length, "byte")}, too different to show`;
   // The lines above the file names are empty decoration.
   const all = patch.split("\n");
   const lines = all.slice(all.findIndex((line) => line.startsWith("--- ")));
