@@ -7,9 +7,12 @@ import type { Query, RefusedByServer } from "./ask.ts";
 import { optionText } from "./command.ts";
 import { linkOf } from "./counters.tsx";
 import { PushShown } from "./orders/envoy-orders.tsx";
+import { boltName } from "./orders/moves.tsx";
 import { Blank, amountOf } from "./parts.tsx";
 import { printable } from "./printable.ts";
 import { Export } from "./roster-export.tsx";
+import { hasSelection } from "./roster-selection.tsx";
+import { status } from "./shell.tsx";
 import { follow, show } from "./view.ts";
 
 /** The same envoys in a terminal. */
@@ -17,13 +20,18 @@ export function listCommand(chosen: URLSearchParams, bolt: string | null): strin
   const options = Object.entries(filterOf(chosen, bolt)).map(([name, value]) => {
     const text = value === null || value === "" ? null : printable(String(value));
     if (name === "misplaced") return text === "true" ? " --misplaced" : "";
+    if (name === "policyState") return policyOptions(text);
     return optionText(name, text);
   });
   return `vigocli envoys list${options.join("")}`;
 }
 
+function policyOptions(states: string | null): string {
+  return states === "pending" || states === "no-policy" ? ` --${states}` : optionText("policy-state", states);
+}
+
 /** The filters other than the search text `q`. They have the same names in the URL and in the REST API. */
-const filters = ["status", "drift", "reachability", "misplaced", "policy", "bolt"] as const;
+const filters = ["status", "drift", "reachability", "policyState", "misplaced", "policy", "bolt"] as const;
 
 /**
  * The filters of the URL as the REST API takes them. Search text without wildcards matches anywhere in a hostname. On
@@ -34,6 +42,13 @@ export function filterOf(chosen: URLSearchParams, bolt: string | null): Query<"e
   const hostname = text === "" || /[*?]/u.test(text) ? text : `*${text}*`;
   const others = Object.fromEntries(filters.map((name) => [name, chosen.get(name)]));
   return { ...others, hostname, ...(bolt === null ? {} : { bolt }) };
+}
+
+function chipText(name: string, chosen: URLSearchParams): string {
+  const value = printable(chosen.get(name) ?? "");
+  if (name === "bolt")
+    return `bolt: ${status.value.value?.unserved?.find(({ bolt }) => bolt === value)?.name ?? boltName(value)}`;
+  return `${name === "policyState" ? "policy" : name}: ${value.replaceAll("-", " ").replaceAll(",", " or ")}`;
 }
 
 export function Search(props: { total: number | null; chosen: URLSearchParams; bolt: string | null }): JSX.Element {
@@ -65,17 +80,17 @@ export function Search(props: { total: number | null; chosen: URLSearchParams; b
           key={name}
           class="button chip"
           href={linkOf(location.pathname, chosen, name, null)}
-          aria-label={`Remove filter ${name}: ${chosen.get(name) ?? ""}`}
+          aria-label={`Remove filter ${chipText(name, chosen)}`}
           onClick={follow}
         >
-          {name}: {chosen.get(name)}
+          {chipText(name, chosen)}
         </a>
       ))}
       <span class="shown" role="status">
         {total !== null && amountOf(total, "envoy")}
       </span>
       {total !== null && <Export filter={filterOf(chosen, bolt)} total={total} />}
-      {total !== null && (
+      {total !== null && !hasSelection() && (
         <PushShown filter={filterOf(chosen, bolt)} total={total} listCommand={listCommand(chosen, bolt)} />
       )}
     </div>
