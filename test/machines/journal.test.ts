@@ -1,4 +1,4 @@
-/** The audit log of two real servers beside one of the first release, from the orders to a changed database. */
+/** The audit log of real servers: beside one of the first release, after a theft, and after the loss of a primary. */
 import { createHash } from "node:crypto";
 import { appendFileSync } from "node:fs";
 import { join } from "node:path";
@@ -8,7 +8,9 @@ import type { EntryJson } from "../../src/programs/admin-api/verbs/journal.ts";
 import { expectAnswer, foundTrial, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { Workshop } from "../released/spanner.ts";
 import { patienceMs } from "../support/patience.ts";
+import { order, Pair, reloadPeers, setPeers, statusOf, until } from "../support/pair.ts";
 import { cli } from "../support/run-program.ts";
+import { tokenOf } from "../support/trial-agent.ts";
 import { TrialFleet } from "../support/trial-fleet.ts";
 import { askerOf, own } from "../support/web-server.ts";
 
@@ -103,4 +105,65 @@ test("JO-3 JO-4 JO-9 every order leaves a trace beside an older bolt, and a dele
     expect.stringMatching(/^JOURNAL_BROKEN/u),
   ]);
   expect((await cli(west, ["doctor"])).out).toMatch(/journal of west +warning/u);
+
+  // The server is treated as stolen. What was deleted there is still at its witness.
+  await west.end();
+  expect(await order(east, "spanner bolt remove west --yes")).toMatch(/west \(\w+\) was removed.* the copy at east/u);
+  const ofWest = (all: readonly EntryJson[]): string[] =>
+    all.flatMap((one) => (one.boltName === "west" ? one.hash : []));
+  expect(ofWest(await exported(east, "--kind", "order"))).toEqual(ofWest(entries));
+  const onDisk = await exported(east, "--from", west.dataDir, "--kind", "order");
+  expect(onDisk.map(({ verb }) => verb)).toEqual(["join", "activate"]);
+  const compared = await cli(east, ["audit", "verify", "--from", west.dataDir]);
+  expect([compared.code, compared.out]).toEqual([1, expect.stringMatching(/east to \d+ +entries are missing/u)]);
+});
+
+async function exported(at: TrialServer, ...options: string[]): Promise<EntryJson[]> {
+  const { code, out, err } = await cli(at, ["audit", "export", ...options]);
+  expect(code, err).toBe(0);
+  return out.split("\n").flatMap((line) => (line === "" ? [] : (JSON.parse(line) as EntryJson)));
+}
+
+test("JO-103 EN-102 orders and tokens are the same after a primary is deleted, promoted over and replaced", async () => {
+  const pair = await Pair.start({ sync: "one", others: ["three"] });
+  const { primary, standby, fleet } = pair;
+  const third = fleet.server("three");
+  const token = await tokenOf(primary, "*", 2);
+  const enroll = async (label: string): Promise<boolean> => {
+    const agent = pair.startAgent(label, token);
+    const isRefused = (): boolean => agent.refusals.includes("VOUCHER_REFUSED");
+    await until(`${label} has its answer`, () => agent.server !== undefined || isRefused());
+    return !isRefused();
+  };
+  expect(await enroll("before")).toBe(true);
+  const key = (await statusOf(primary)).self;
+  const listsAt = async (at: TrialServer): Promise<unknown> => {
+    const { vouchers } = expectAnswer(await at.ask("token-list", {}), "vouchers");
+    const orders = (await exported(at, "--kind", "order")).flatMap(({ bolt, hash }) => (bolt === key ? hash : []));
+    return [vouchers.map(({ id, used, isRevoked, createdBy }) => [id, used, isRevoked, createdBy]), orders];
+  };
+  await tokenOf(primary, "last.example.com", 1);
+  const before = await listsAt(primary);
+  await primary.end("SIGKILL");
+  pair.loseDatabase(primary);
+  await pair.promote();
+  await expect.poll(() => listsAt(standby), patiently).toEqual(before);
+  for (const line of ["envoys token list", "events", "audit verify"])
+    expect(await order(standby, line)).toMatch(/the copy at two.* as of 20/u);
+
+  expect(await order(standby, `peer remove one --recovery-key-file ${pair.recoveryFile} --yes`)).toContain(
+    "Still good",
+  );
+  setPeers(third, "standby: two");
+  await Promise.all([reloadPeers(standby, "standby_of: [three]"), fleet.start("three")]);
+  await pair.join(third, standby);
+  await expect.poll(() => listsAt(third), patiently).toEqual(before);
+  expect([await enroll("after"), await enroll("spent")]).toEqual([true, false]);
+  const [newest] = expectAnswer(await third.ask("token-list", {}), "vouchers").vouchers;
+  await order(third, `envoys token revoke ${newest?.id ?? ""} --yes`);
+  expect(await order(standby, "envoys token list")).toMatch(/revoked +last\.example/u);
+
+  await standby.end();
+  const kept = async (): Promise<string> => (await cli(third, ["audit", "log", "--bolt", "one"])).err;
+  expect(await kept()).toContain("the copy at three");
 });

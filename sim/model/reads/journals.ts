@@ -1,13 +1,13 @@
 /**
  * P9: a journal has the orders that its bolt answered, its pages add up to what is on its disk, and `audit verify`
- * calls it broken exactly when somebody has changed it.
+ * calls it broken exactly when somebody has changed it. kept-journals.ts judges what outlives a disk.
  */
 import { sha256Hex } from "../../../src/core/kernel/digest.ts";
 import type { BoltId } from "../../../src/core/kernel/id.ts";
 import type { Role } from "../../../src/core/protocol/access.ts";
 import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin.ts";
-import { entryOf } from "../../../src/core/protocol/journal-chain.ts";
-import type { JournalEntry, JournalListRequest, Order } from "../../../src/core/protocol/journal.ts";
+import { entriesAfter, entryOf, fieldText } from "../../../src/core/protocol/journal-chain.ts";
+import type { JournalEntry, Order } from "../../../src/core/protocol/journal.ts";
 import { declareExcuse } from "../../check/excuse.ts";
 import { recordsOn } from "../../scenario/journal-tampering.ts";
 import { simulatedOrder } from "../../world/order-words.ts";
@@ -15,6 +15,7 @@ import type { SimProcess } from "../../world/process.ts";
 import type { SentRequest } from "../history.ts";
 import type { Scene } from "../judge.ts";
 import type { Evidence } from "./fleet-truth.ts";
+import { fitsRequest, judgeSurvivors, witnessedUs } from "./kept-journals.ts";
 import { groupBy, lastOf, readingsOf, walksOf, type Reading, type ReadingOf, type Walk } from "./readings.ts";
 import { judgeSources } from "./sources.ts";
 
@@ -32,25 +33,15 @@ const refusedWhileStopping = declareExcuse({
   says: "An order that a stopping server refuses with `BUSY` may have no entry.",
   shownBy: { none: "The answer says that the order was refused." },
 });
-const wentWithDisk = declareExcuse({
-  name: "entries go with their disk",
-  of: "P9",
-  page: "AUDIT.md",
-  says: "A journal goes with its bolt's disk or identity, and others do not ask a removed bolt: export first.",
-  shownBy: ["journal of NAME"],
-});
-
 /** So many refusals of one kind are written at once. */
 const refusalsAtOnce = 20;
-/** A bolt tells its witnesses within a second; the rest is for them to store it. */
-const witnessedUs = 2_000_000;
 const stopUs = 6_000_000;
 const serversMax = 12;
 
-type Page = ReadingOf<"journal-list", "journal-entries">;
+export type Page = ReadingOf<"journal-list", "journal-entries">;
 
 /** An entry that a journal has to have. `result` is null when it may be any. */
-interface Due {
+export interface Due {
   readonly server: SimProcess;
   readonly verb: string;
   readonly actor: Order["actor"];
@@ -63,6 +54,10 @@ interface Due {
   readonly epoch: number;
   /** The peers that its bolt could tell. */
   readonly linked: readonly BoltId[];
+  /** The entry on its disk, if it was found there at once. */
+  readonly entry: (JournalEntry & { readonly hash: string }) | null;
+  /** The bolts that must have it however they fare, by the answer or by `sync: one`. */
+  readonly handedTo: readonly BoltId[];
 }
 
 /** The roles that may give a relayed order, by the manual of access. */
@@ -108,6 +103,15 @@ function entriesOn(server: SimProcess): JournalEntry[] {
   return recordsOn(server).flatMap((record) => entryOf(record) ?? []);
 }
 
+/** The first such order from this time on: later ones may not be answered yet. */
+function orderOn({ disk }: SimProcess, verb: string, sinceMs: number): Due["entry"] {
+  const containing = [fieldText("verb", verb), fieldText("result", "done")];
+  const page = disk.load({ ...entriesAfter(0), sinceMs, containing, limit: 1 });
+  const [record] = page.type === "journal" ? page.records : [];
+  const entry = record === undefined ? null : entryOf(record);
+  return entry && record ? { ...entry, hash: record.hash } : null;
+}
+
 /** Whether the records on a disk are one chain from the first entry on. */
 function isWhole(server: SimProcess): boolean {
   return recordsOn(server).every(({ seq, text, hash }, at, all) => {
@@ -144,7 +148,11 @@ export class JournalJudge {
       "row" in answer && typeof answer.row === "string" && /pinned|published|fenced/u.test(answer.type)
         ? answer.row
         : null;
-    this.#expect(to, { verb: order.verb, actor, via: null, result: resultOf(answer), row, sentUs });
+    this.#expect(
+      to,
+      { verb: order.verb, actor, via: null, result: resultOf(answer), row, sentUs },
+      answer.type === "left" ? answer.journalKeptBy : [],
+    );
     if (answer.type === "refused" && answer.refusal.code === "FORBIDDEN" && actor !== null) {
       const mayGive = actor.role === "owner" || (movers.includes(actor.role) && request.type !== "return");
       if (mayGive) this.#scene.fail("P9", to, `${order.verb} is forbidden to the role ${actor.role}`);
@@ -158,7 +166,11 @@ export class JournalJudge {
     }
   }
 
-  #expect(server: SimProcess, entry: Omit<Due, "server" | "atUs" | "epoch" | "linked">): void {
+  #expect(
+    server: SimProcess,
+    entry: Omit<Due, "server" | "atUs" | "epoch" | "linked" | "entry" | "handedTo">,
+    keptBy: readonly string[] = [],
+  ): void {
     if (server.index >= serversMax) return;
     const status = server.status();
     const { nowUs } = this.#scene.world.loop;
@@ -173,7 +185,12 @@ export class JournalJudge {
       return this.#scene.excuse(notJournaled);
     const linked =
       status.phase === "member" ? status.bolts.flatMap(({ id, linkUp }) => (linkUp === true ? id : [])) : [];
-    this.#due.push({ ...entry, server, atUs: nowUs, epoch: server.epoch(), linked });
+    const { standby = null, isSynchronous = false } = status.pair?.sending ?? {};
+    const handedTo = status.bolts.flatMap(({ id, name }) =>
+      keptBy.includes(name) || (id === standby && isSynchronous && entry.result === "done") ? id : [],
+    );
+    const written = entry.result === "done" ? orderOn(server, entry.verb, server.clock.wallMs(entry.sentUs) - 1) : null;
+    this.#due.push({ ...entry, server, atUs: nowUs, epoch: server.epoch(), linked, entry: written, handedTo });
   }
 
   #tamperings({ name, config }: SimProcess): { readonly at: number; readonly how: string }[] {
@@ -192,7 +209,11 @@ export class JournalJudge {
     const pages = readingsOf(readings, "journal-list", "journal-entries");
     for (const page of pages) judgeSources(evidence, "P9", page);
     const walks = walksOf(pages, ({ request, answer }) => (request.isForward ? answer.follow : answer.next));
-    for (const walk of walks) this.#judgeWalk(evidence, walk);
+    for (const walk of walks) {
+      this.#judgeWalk(evidence, walk);
+      const isTampered = (server: SimProcess): boolean => this.#tamperings(server).length > 0;
+      judgeSurvivors(evidence, walk, this.#due, isTampered);
+    }
     for (const page of pages) {
       const start = pages.find(({ request, answer }) => !request.isForward && answer.follow === page.request.cursor);
       if (start !== undefined) this.#judgeFollowing(evidence, start, page);
@@ -219,7 +240,6 @@ export class JournalJudge {
       ({ sentUs, atUs }) =>
         !history.rewinds.some((one) => one.server === server && one.toUs <= atUs && sentUs <= one.atUs),
     );
-    if (kept.length < own.length) this.#scene.excuse(wentWithDisk);
     for (const [name, due] of groupBy(kept, nameOf)) {
       const isPaced = due.some(
         ({ result, actor }) => (result !== "done" && result !== "partial") || actor?.role === "viewer",
@@ -324,13 +344,14 @@ export class JournalJudge {
   #judgeVerdicts(evidence: Evidence, reading: ReadingOf<"journal-verify", "journal-verified">): void {
     const { request, answer, members, silent } = reading;
     const fail = (text: string): void => this.#scene.fail("P9", reading.server, `audit verify ${text}`);
-    const { journals, intact, complete } = answer;
+    const { journals, intact, complete, copies } = answer;
+    const isCopy = (id: BoltId): boolean => copies.some(({ bolt, kept }) => bolt === id && kept !== null);
     if (intact !== journals.every(({ state }) => state !== "broken")) fail("sums up otherwise than its journals say");
     if (request.bolt === null && members.some((id) => !journals.some(({ bolt }) => bolt === id)))
       fail("leaves out a bolt in silence");
     const lacksOne =
       journals.some(({ state }) => state === "missing") ||
-      members.some((id) => silent.includes(id) && !evidence.weather.hasTwin(id));
+      members.some((id) => silent.includes(id) && !isCopy(id) && !evidence.weather.hasTwin(id));
     if (complete && lacksOne) fail("lacks a bolt, and says complete");
     const isCalm = reading.areAllThere && evidence.weather.isCalm(reading);
     if (!complete && isCalm) fail("is partial while all is well");
@@ -345,6 +366,12 @@ export class JournalJudge {
         fail(`does not pass over the restore of ${name}, which is before its time`);
       if (state === "none") fail(`says that ${name} keeps no journal`);
       if (state !== "intact") continue;
+      if (isCopy(bolt)) {
+        const isOwn = recordsOn(server).some(({ hash }) => hash === head?.hash);
+        if (!isOwn && this.#isUntouched(evidence, server) && server.config.peers === undefined)
+          fail(`vouches for a copy that is not of the journal of ${name}`);
+        continue;
+      }
       if (silent.includes(bolt)) fail(`vouches for ${name}, which is silent`);
       if (request.sinceMs !== null) continue;
       if (entries !== head?.seq) fail(`has not read all of the journal of ${name}`);
@@ -393,18 +420,3 @@ const alsoFound: Readonly<Record<string, readonly string[]>> = {
   publish: ["config-publish"],
   rollback: ["config-rollback"],
 };
-
-function fitsRequest(
-  { kind, verb, actor, result, sinceMs, beforeMs }: JournalListRequest,
-  entry: JournalEntry,
-): boolean {
-  const isInTime = entry.wallMs >= (sinceMs ?? 0) && entry.wallMs < (beforeMs ?? Infinity);
-  const isOfActor = actor === null || actor === entry.actor?.name;
-  return (
-    isInTime &&
-    isOfActor &&
-    (kind ?? entry.kind) === entry.kind &&
-    (verb === null || verb === entry.verb || (alsoFound[verb] ?? []).includes(entry.verb)) &&
-    (result ?? entry.result) === entry.result
-  );
-}

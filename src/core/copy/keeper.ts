@@ -13,6 +13,7 @@ import type { Refusal } from "../kernel/refusal.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import type { CopiedEnvoysQuery, KeptStatus } from "../protocol/copy.ts";
 import type { CopyOperation, CopyOutcome, SavedState, Write } from "../protocol/durable.ts";
+import { tokensSettingName } from "../protocol/enrollment-tokens.ts";
 import type { CopyHead, CopyMessage } from "../wire/copy-messages.ts";
 import type { Verifier } from "../wire/signatures.ts";
 import { decodeWrites, encodeWrites } from "../wire/writes.ts";
@@ -32,6 +33,8 @@ export interface Keeper {
   readonly records: Map<EnvoyId, EnvoyRecord>;
   /** The envoys that have or had each hostname. */
   readonly holders: Map<Hostname, readonly EnvoyId[]>;
+  /** The setting with the primary's enrollment tokens. */
+  tokens: string;
 }
 
 export type KeeperAction = { readonly reply: CopyMessage } | { readonly operation: CopyOperation };
@@ -40,7 +43,7 @@ const synced = { type: "synced" } as const;
 
 export function newKeeper(): Keeper {
   const nothing = { head: null, upToMs: 0, bytes: 0, records: new Map(), holders: new Map() };
-  return { ...nothing, isOpen: false, isSeeding: false, problem: null };
+  return { ...nothing, isOpen: false, isSeeding: false, problem: null, tokens: "[]" };
 }
 
 /** Handles a message of the primary. The keeper must be open. */
@@ -143,6 +146,7 @@ function onOpened(keeper: Keeper, saved: SavedState | null): void {
   if (saved?.log === undefined) return;
   keeper.head = { position: saved.log.position, history: saved.settings.get(historySetting) ?? "" };
   keeper.upToMs = saved.log.position.wallMs;
+  keeper.tokens = saved.settings.get(tokensSettingName) ?? "[]";
   for (const { record } of saved.envoys) indexRecord(keeper, record);
 }
 
@@ -151,6 +155,7 @@ function onAppended(keeper: Keeper, writes: readonly Write[]): void {
   for (const write of writes) {
     if (write.type === "envoy") indexRecord(keeper, write.record);
     else if (write.type === "setting" && write.name === historySetting) history = write.value;
+    else if (write.type === "setting" && write.name === tokensSettingName) keeper.tokens = write.value;
     else if (write.type === "log") keeper.head = { position: write.entry.position, history };
   }
   keeper.upToMs = keeper.head?.position.wallMs ?? 0;

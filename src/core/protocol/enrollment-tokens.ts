@@ -19,13 +19,40 @@ export interface IssuedEnrollmentToken {
 export interface EnrollmentTokenReport extends IssuedEnrollmentToken {
   readonly issuer: BoltId;
   readonly issuerName: string;
+  /** Set if its issuer did not list it: the name of the bolt that did, and when that last heard of it. */
+  readonly keptBy?: string;
+  readonly asOfMs?: number;
+  /** The name of the standby that has inherited it, so that it is good although its issuer is dead or removed. */
+  readonly heir?: string;
+  /** Set if it lets nobody in because its issuer is no member. */
+  readonly cancelled?: "left" | "removed" | "orphaned";
 }
+
+/** What a bolt keeps of another's token. */
+export interface TokenNote extends Omit<IssuedEnrollmentToken, "isRevoked"> {
+  readonly issuer: BoltId;
+  /** When its issuer was last known to have it. */
+  readonly asOfMs: number;
+  /** The standby that has inherited it, and its uses there and at its issuer. */
+  readonly heir: BoltId | null;
+  readonly spent: number;
+}
+
+/** The setting in which a bolt stores its own tokens. */
+export const tokensSettingName = "vouchers";
 
 /** `missing` names the bolts that did not answer. `more` says whether there are further tokens. */
 export interface EnrollmentTokenList {
   readonly tokens: readonly EnrollmentTokenReport[];
   readonly more: boolean;
   readonly missing: readonly string[];
+  /** The dead bolts whose tokens and uses come from the copy at their standby. They are not among `missing`. */
+  readonly copies: readonly {
+    readonly bolt: BoltId;
+    readonly name: string;
+    readonly keptBy: string;
+    readonly asOfMs: number;
+  }[];
 }
 
 /** A token with the number of its enrollments at all bolts that answered; null beyond the newest 1,500 tokens. */
@@ -119,7 +146,10 @@ export type EnrollmentTokenAnswer =
       EnrollmentTokenList,
       "tokens"
     >)
-  | ({ readonly type: "expected"; readonly envoys: readonly ExpectedEnvoy[] } & Omit<EnrollmentTokenList, "tokens">)
+  | ({ readonly type: "expected"; readonly envoys: readonly ExpectedEnvoy[] } & Pick<
+      EnrollmentTokenList,
+      "more" | "missing"
+    >)
   | { readonly type: "token-revoked"; readonly token: RevokedEnrollmentToken; readonly dryRun: boolean };
 
 export const enrollmentTokenLimits = {
@@ -129,6 +159,11 @@ export const enrollmentTokenLimits = {
   open: 1_000,
   /** Tokens in one answer of a bolt. */
   listed: 150,
+  /** Tokens of other bolts that one keeps, and those in one message. */
+  kept: 5_000,
+  noted: 150,
+  /** Copies that one message names. */
+  copies: 32,
   /** Tokens in one request for the number of uses. */
   counted: 1_500,
   /** Unexpired revoked tokens of one bolt, which are listed in its PROFILE. */

@@ -5,6 +5,7 @@
 import type { BoltId } from "../kernel/id.ts";
 import type { Actor } from "./access.ts";
 import type { EnvoySource } from "./envoys.ts";
+import type { JournalCopy, Shelf, ShelfRange } from "./kept-journals.ts";
 import type { EnvoyMatch, SoughtEnvoy } from "./journal-search.ts";
 
 export const journalLimits = {
@@ -92,6 +93,12 @@ export interface JournalQuery {
   readonly limit: number;
 }
 
+/** A query of a store: of the bolt's own journal, of one of its shelves, or of the copy of another bolt's database. */
+export interface StoredJournalQuery extends JournalQuery {
+  readonly shelf?: ShelfRange;
+  readonly copyOf?: BoltId;
+}
+
 export interface JournalPage {
   readonly type: "journal";
   readonly records: readonly JournalRecord[];
@@ -114,15 +121,30 @@ export interface Testimony {
   readonly broken: JournalBreak | null;
 }
 
+/**
+ * Asks a bolt to keep a journal up to the entry `seq`: the caller's own, or the one on this shelf of the caller. The
+ * reply is `accepted` once the entries are on disk.
+ */
+export interface KeepJournal {
+  readonly type: "keep-journal";
+  readonly bolt: BoltId;
+  readonly shelf: number | null;
+  readonly seq: number;
+  readonly asOfMs: number;
+}
+
 export type JournalPeerRequest =
   | JournalQuery
+  | KeepJournal
+  /** Reads a shelf of the called bolt. */
+  | { readonly type: "kept-entries"; readonly shelf: number; readonly query: JournalQuery }
   /** Tells a witness the head of the caller's journal; the reply is `accepted`. */
   | { readonly type: "journal-head"; readonly head: JournalHead }
   | { readonly type: "testimonies" };
 
 export type JournalPeerReply =
   | (JournalPage & { readonly head: JournalHead })
-  | { readonly type: "testimonies"; readonly testimonies: readonly Testimony[] };
+  | { readonly type: "testimonies"; readonly testimonies: readonly Testimony[]; readonly shelves: readonly Shelf[] };
 
 export interface JournalListRequest extends Pick<JournalQuery, "isForward" | "sinceMs" | "beforeMs" | "limit"> {
   readonly type: "journal-list";
@@ -148,6 +170,8 @@ export interface EntryReport extends JournalEntry {
   readonly boltName: string;
   readonly viaName: string | null;
   readonly aboutName: string | null;
+  /** Set if a keeper has it, and the journal has lost it by a restore or a rewrite. Its number may have been reused. */
+  readonly superseded?: true;
   /** The bolts whose keys stand in its input or detail; absent without any. */
   readonly names?: readonly { readonly key: string; readonly name: string }[];
   /** Set in a search for a machine. */
@@ -179,16 +203,19 @@ export type JournalAnswer =
       readonly next: string | null;
       /** The cursor for reading forward what comes after this answer. */
       readonly follow: string;
-      /** Whether all bolts answered, apart from those that keep no journal. */
+      /** Whether all members answered, apart from those that keep no journal, and dead ones of which a copy was read. */
       readonly complete: boolean;
       readonly bolts: readonly EnvoySource[];
       /** The names of the bolts whose release keeps no journal. */
       readonly withoutJournal: readonly string[];
+      /** Every former bolt, and every member of which a keeper gave entries. */
+      readonly copies: readonly JournalCopy[];
     }
   | {
       readonly type: "journal-verified";
       readonly intact: boolean;
       readonly complete: boolean;
       readonly journals: readonly JournalVerdict[];
+      readonly copies: readonly JournalCopy[];
     }
   | { readonly type: "journal-recorded" };

@@ -21,7 +21,7 @@ export function setAlarm({ alarms }: JournalState, bolt: BoltId, isBroken: boole
     ctx.store([{ type: "setting", name: setting, value: [...alarms].join(" ") }], [], null);
 }
 
-/** The names of the bolts with an alarm. Former members are left out, because `audit verify` does not ask them. */
+/** The names of the bolts with an alarm. Former members are left out, because their journals cannot be mended. */
 export function alarmedNames({ alarms }: JournalState, world: World): string[] {
   const isIn = (bolt: BoltId): boolean =>
     bolt === world.self || world.roster.view().byId.get(bolt)?.standing.status === "member";

@@ -1,14 +1,19 @@
 /**
- * The journal room: lists and verifies the journals of all bolts, and is a witness of some. The bolt itself writes the
+ * The journal room: lists and verifies the journals of all bolts, and is a witness and a keeper of some. The bolt itself writes the
  * entries (bolt/journal-writer.ts). Rules: docs/rules/JOURNAL.md.
  */
-import { clonePlain } from "../../kernel/collections.ts";
+import { clonePlain, compareText } from "../../kernel/collections.ts";
 import type { Deadline } from "../../kernel/time.ts";
 import type { LoadPage } from "../../protocol/durable.ts";
 import type { JournalHead } from "../../protocol/journal.ts";
 import type { PeerReply } from "../../protocol/peer.ts";
-import type { Handlers, Room } from "../room.ts";
-import { answerList, listEntries } from "./listing.ts";
+import type { Handlers, OutcomeHandlers, Room } from "../room.ts";
+import { failedWrite } from "../storage.ts";
+import { dueOffers, handOn, handOnNext, offerShelves, onOffered, takeOffer } from "./handing-on.ts";
+import * as keeping from "./keeping.ts";
+import { answerList, listEntries, readPages, takePage } from "./listing.ts";
+import { savedShelves, shelfById } from "./shelves.ts";
+import { readShelf } from "./sources.ts";
 import type { JournalContext, JournalContinuations, JournalState } from "./state.ts";
 import { answerVerdicts, checkPage, readChains, verifyJournals } from "./verifying.ts";
 import {
@@ -24,6 +29,8 @@ import {
 } from "./witnesses.ts";
 import type { World } from "../context.ts";
 import { alarmedNames, savedAlarms } from "./alarms.ts";
+
+type Outcomes = OutcomeHandlers<JournalContinuations>;
 
 export class Journal implements Room<JournalContinuations, JournalState> {
   readonly #state: JournalState;
@@ -42,6 +49,10 @@ export class Journal implements Room<JournalContinuations, JournalState> {
       following: new Map(),
       told: new Map(),
       tellAt: null,
+      shelves: savedShelves(settings),
+      fillings: new Map(),
+      copiesRead: new Map(),
+      offered: new Map(),
     };
   }
 
@@ -49,48 +60,108 @@ export class Journal implements Room<JournalContinuations, JournalState> {
     const state = this.#state;
     const tell = (): void => tellHead(state, this.#head(), ctx);
     return {
-      due: tell,
+      ...this.#outcomeHandlers(ctx),
+      due: () => {
+        tell();
+        offerShelves(state, ctx);
+      },
       stop: tell,
       admin: {
-        "journal-list": (request, call) => listEntries(call, request, ctx),
+        "journal-list": (request, call) => listEntries(call, request, testimoniesReply(state), ctx),
         "journal-verify": (request, call) => verifyJournals(call, request, testimoniesReply(state), ctx),
       },
       member: {
-        journal: (query, call) => ctx.load(query, { type: "peer", call }),
+        journal: (query, call) => ctx.load(query, { type: "peer", call, shelf: null }),
         "journal-head": ({ head }, call, from) => {
           onHead(state, from, head, ctx);
+          keeping.keepWitnessed(state, from, null, ctx);
           ctx.respond(call, { type: "accepted" });
         },
         testimonies: (_, call) => ctx.respond(call, testimoniesReply(state)),
-      },
-      loaded: {
-        own: ({ call }, page) => ctx.addReply(call, this.#replyOf(page)),
-        peer: ({ call }, page) => ctx.respond(call, this.#replyOf(page)),
-      },
-      replied: {
-        told: ({ bolt }, outcome) => onTold(state, bolt, outcome, ctx.world),
-        followed: ({ bolt }, outcome) => onFollowed(state, bolt, outcome, ctx),
-      },
-      followUp: { chains: (verification, call, reply) => checkPage(call, verification, reply, ctx) },
-      gathered: {
-        list: (listing, call, replies) => answerList(call, listing, replies, ctx),
-        testimonies: (asked, call, replies) => readChains(call, asked, replies, ctx),
-        chains: (verification, call, replies) => answerVerdicts(state, call, verification, replies, ctx),
+        "kept-entries": (request, call) => readShelf(state, call, request, ctx),
+        "keep-journal": (request, call, from) => takeOffer(state, call, from, request, ctx),
       },
       facts: {
         journaled: () => tellSoon(state, ctx.world),
         // A witness that leaves the spanner takes its testimony along, so the next member steps in.
-        merged: () => {
+        merged: ({ rows }) => {
           if (state.tellAt === null && untoldWitnesses(state, this.#head(), ctx.world).length > 0)
             tellSoon(state, ctx.world);
+          if (rows.length === 0) return;
+          for (const bolt of state.testimonies.keys()) keeping.keepWitnessed(state, bolt, null, ctx);
+          this.#offerSoon(ctx.world);
         },
         linked: ({ bolt }) => {
           state.told.delete(bolt);
+          state.offered.delete(bolt);
           followAsStandIn(state, bolt, ctx);
           if (this.#head().seq > 0) tellSoon(state, ctx.world);
+          this.#offerSoon(ctx.world);
         },
+        "primary-away": () => keeping.keepFromCopies(state, ctx),
+        leaving: ({ call, successor }) => ctx.store([], [], { type: "leaving", forCall: call, call, successor }),
       },
     };
+  }
+
+  #outcomeHandlers(ctx: JournalContext): Outcomes["store"] & Outcomes["load"] & Outcomes["call"] & Outcomes["gather"] {
+    const state = this.#state;
+    return {
+      stored: {
+        shelved: (shelved) => {
+          keeping.onShelved(state, shelved, ctx);
+          this.#offerSoon(ctx.world);
+        },
+        leaving: (leaving) => handOn(state, leaving, this.#head(), ctx),
+      },
+      notStored: {
+        shelved: ({ bolt }) => keeping.endFilling(state, bolt, ctx),
+        leaving: ({ call }, why) => ctx.refuse(call, failedWrite(why)),
+      },
+      loaded: {
+        own: ({ call, shelf }, page) => ctx.addReply(call, this.#replyOf(page, shelf)),
+        peer: ({ call, shelf }, page) => ctx.respond(call, this.#replyOf(page, shelf)),
+        pulled: ({ bolt }, page) => {
+          keeping.onCopyRead(state, bolt, page, ctx);
+          this.#offerSoon(ctx.world);
+        },
+        superseded: (compared, page) => keeping.onSupersededRead(state, compared, page, ctx),
+      },
+      replied: {
+        told: ({ bolt }, outcome) => onTold(state, bolt, outcome, ctx.world),
+        followed: ({ bolt }, outcome) => {
+          onFollowed(state, bolt, outcome, ctx);
+          keeping.keepWitnessed(
+            state,
+            bolt,
+            outcome.ok && outcome.reply.type === "journal" ? outcome.reply : null,
+            ctx,
+          );
+        },
+        pulled: ({ bolt }, outcome) => {
+          keeping.onPulled(state, bolt, outcome, ctx);
+          this.#offerSoon(ctx.world);
+        },
+        offered: (offered, outcome) => onOffered(state, offered, outcome, ctx.world),
+      },
+      followUp: {
+        list: (listing, call, reply) => takePage(state, call, listing, reply, ctx),
+        chains: (verification, call, reply) => checkPage(state, call, verification, reply, ctx),
+        "handing-on": (handing, call, reply, round) => handOnNext(call, handing, reply, round, ctx),
+      },
+      gathered: {
+        survey: (question, call, replies) => readPages(state, call, question, replies, ctx),
+        list: (listing, call) => answerList(call, listing, ctx),
+        testimonies: (asked, call, replies) => readChains(state, call, asked, replies, ctx),
+        chains: (verification, call) => answerVerdicts(state, call, verification, ctx),
+        "handing-on": ({ successor, keepers }, call) =>
+          ctx.offer({ type: "journal-handed-on", call, successor, keepers: keepers.toSorted(compareText) }),
+      },
+    };
+  }
+
+  #offerSoon(world: World): void {
+    if (dueOffers(this.#state, world).length > 0) tellSoon(this.#state, world);
   }
 
   /** The names of the bolts whose journals were found broken. */
@@ -108,8 +179,9 @@ export class Journal implements Room<JournalContinuations, JournalState> {
   }
 
   /** Leaves out entries beyond the head: they come from a failed commit, and a restart may undo them. */
-  #replyOf(page: LoadPage): PeerReply {
-    const head = this.#head();
+  #replyOf(page: LoadPage, shelf: number | null): PeerReply {
+    const head = shelf === null ? this.#head() : shelfById(this.#state.shelves, shelf)?.head;
+    if (head === undefined) return { type: "refused", refusal: keeping.notKept, row: null };
     const { records, more } = page.type === "journal" ? page : { records: [], more: false };
     return { type: "journal", records: records.filter(({ seq }) => seq <= head.seq), more, head };
   }

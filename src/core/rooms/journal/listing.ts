@@ -8,25 +8,53 @@ import type { EnvoySource } from "../../protocol/envoys.ts";
 import { entryOf } from "../../protocol/journal-chain.ts";
 import type {
   EntryReport,
+  JournalAnswer,
   JournalEntry,
   JournalListRequest,
   JournalPeerReply,
   JournalQuery,
   JournalRecord,
 } from "../../protocol/journal.ts";
+import type { JournalCopy } from "../../protocol/kept-journals.ts";
+import type { PeerReply } from "../../protocol/peer.ts";
 import type { CallId, World } from "../context.ts";
 import { whyMissing, type MemberReply } from "../gather.ts";
+import { isMemberKey, keepersOf } from "../keepers.ts";
 import { piecesFor, sought, withKeyOfSubject } from "./search.ts";
-import { askForPages, boltName, chosenBolts, keepsNoJournal, type JournalContext, type Listing } from "./state.ts";
+import {
+  askNextSource,
+  byServer,
+  copyOf,
+  isSuperseded,
+  keptSource,
+  liveSource,
+  readSources,
+  serversFor,
+  sourceAt,
+  supersededSources,
+  surveyOf,
+  whySilent,
+} from "./sources.ts";
+import {
+  boltName,
+  chosenBolts,
+  keepsNoJournal,
+  type JournalContext,
+  type JournalState,
+  type Listing,
+  type ListQuestion,
+  type Source,
+} from "./state.ts";
 
-/** The page of one bolt, and how many of its records are in the answer. */
-type Part = Extract<JournalPeerReply, { type: "journal" }> & { readonly bolt: BoltId; taken: number };
+/** The page of one source, and how many of its records are in the answer. */
+type Part = Extract<JournalPeerReply, { type: "journal" }> & { readonly source: Source; taken: number };
 
-export function listEntries(call: CallId, given: JournalListRequest, ctx: JournalContext): void {
+/** `own` says what this bolt witnesses and keeps. */
+export function listEntries(call: CallId, given: JournalListRequest, own: PeerReply, ctx: JournalContext): void {
   const resolved = withKeyOfSubject(given, ctx.world);
   if (!resolved.ok) return ctx.refuse(call, resolved.refusal);
   const request = resolved.value;
-  const { cursor, isForward, sinceMs, beforeMs } = request;
+  const { cursor, isForward } = request;
   const positions = cursor === null ? new Map<string, number>() : decodeCursor(cursor, isForward);
   if (positions === null) {
     const message = "This cursor is not valid for this order of entries.";
@@ -35,40 +63,119 @@ export function listEntries(call: CallId, given: JournalListRequest, ctx: Journa
   }
   const bolts = chosenBolts(request.bolt, ctx.world);
   if (!bolts.ok) return ctx.refuse(call, bolts.refusal);
-  const queryFor = (bolt: BoltId): JournalQuery => {
-    const after = positions.get(prefixOf(bolt)) ?? null;
-    return { type: "journal", isForward, after, sinceMs, beforeMs, ...piecesFor(bolt, request) };
-  };
-  askForPages(call, { bolts: bolts.value, request: queryFor }, { type: "list", request, positions }, ctx);
+  const question = { kind: "journal", bolts: serversFor(bolts.value, ctx.world), own } as const;
+  ctx.gather(
+    call,
+    { ...question, request: { type: "testimonies" } },
+    { type: "survey", request, bolts: bolts.value, positions },
+  );
+}
+
+/** Asks for a page of each journal, once the servers have said what they keep. */
+export function readPages(
+  state: JournalState,
+  call: CallId,
+  question: ListQuestion,
+  replies: readonly MemberReply[],
+  ctx: JournalContext,
+): void {
+  const survey = surveyOf(replies);
+  const sources = question.bolts.flatMap((bolt) => {
+    const main = liveSource(bolt, survey) ?? keptSource(bolt, survey);
+    return [...(main === null ? [] : [main]), ...supersededSources(bolt, main, survey)];
+  });
+  const listing: Listing = { ...question, type: "list", survey, unread: byServer(sources), pages: [] };
+  readSources(state, call, listing, (source) => queryFor(source, listing), ctx);
+}
+
+function queryFor(source: Source, { request, positions }: ListQuestion): JournalQuery {
+  const { isForward, sinceMs, beforeMs } = request;
+  const after = positions.get(prefixOf(source)) ?? null;
+  return { type: "journal", isForward, after, sinceMs, beforeMs, ...piecesFor(source.bolt, request) };
+}
+
+/** Takes the page of one source; true if its server is asked for another. */
+export function takePage(
+  state: JournalState,
+  call: CallId,
+  listing: Listing,
+  answered: MemberReply,
+  ctx: JournalContext,
+): boolean {
+  listing.pages.push({ source: sourceAt(listing, answered.bolt), answered });
+  return askNextSource(state, call, listing, answered, (source) => queryFor(source, listing), ctx);
 }
 
 /**
- * Merges the bolts' pages into the answer, with two cursors: `next` continues this listing, and `follow` reads forward,
- * for a caller that waits for new entries.
+ * Merges the pages into the answer, with two cursors: `next` continues this listing, and `follow` reads forward, for a
+ * caller that waits for new entries.
  */
-export function answerList(call: CallId, listing: Listing, replies: readonly MemberReply[], ctx: JournalContext): void {
+export function answerList(call: CallId, listing: Listing, ctx: JournalContext): void {
   const { world } = ctx;
   const { isForward } = listing.request;
-  const byName = replies.toSorted((a, b) => compareText(boltName(world, a.bolt), boltName(world, b.bolt)));
-  const parts = byName.flatMap(({ bolt, reply }) => (reply?.type === "journal" ? [{ ...reply, bolt, taken: 0 }] : []));
+  const byName = (a: BoltId, b: BoltId): number =>
+    compareText(boltName(world, a), boltName(world, b)) || compareText(a, b);
+  const parts = listing.pages
+    .toSorted((a, b) => byName(a.source.bolt, b.source.bolt) || compareText(prefixOf(a.source), prefixOf(b.source)))
+    .flatMap(({ source, answered: { reply } }) => (reply?.type === "journal" ? [{ ...reply, source, taken: 0 }] : []));
   const entries = merge(parts, listing.request, world);
   const positions = new Map(listing.positions);
   for (const part of parts) {
-    const end = isForward ? part.head.seq : 0;
-    const start = positions.get(prefixOf(part.bolt)) ?? (isForward ? 0 : part.head.seq + 1);
-    positions.set(prefixOf(part.bolt), hasMore(part) ? (part.records[part.taken - 1]?.seq ?? start) : end);
+    const start = positions.get(prefixOf(part.source)) ?? (isForward ? 0 : part.head.seq + 1);
+    // A shelf may end before the entries that its bolt itself has given for an earlier page.
+    const end = isForward ? Math.max(part.head.seq, part.source.shelf === null ? 0 : start) : 0;
+    positions.set(prefixOf(part.source), hasMore(part) ? (part.records[part.taken - 1]?.seq ?? start) : end);
   }
-  const heads = new Map(parts.map(({ bolt, head }) => [prefixOf(bolt), head.seq]));
-  const bolts = byName.filter(({ reply }) => !keepsNoJournal(reply)).map((one) => sourceOf(one, world));
+  const heads = new Map(parts.map(({ source, head }) => [prefixOf(source), head.seq]));
   ctx.respond(call, {
     type: "journal-entries",
     entries,
     next: parts.some(hasMore) ? encodeCursor(positions, isForward) : null,
     follow: encodeCursor(isForward ? positions : heads, true),
-    complete: bolts.length === parts.length,
-    bolts,
-    withoutJournal: byName.filter(({ reply }) => keepsNoJournal(reply)).map(({ bolt }) => boltName(world, bolt)),
+    ...basisOf(listing, listing.bolts.toSorted(byName), parts, world),
   });
+}
+
+type Basis = Pick<Extract<JournalAnswer, { type: "journal-entries" }>, "complete" | "bolts" | "withoutJournal"> & {
+  readonly copies: readonly JournalCopy[];
+};
+
+/** What the answer rests on. A shelf is enough only for a bolt that counts as dead: another may have more. */
+function basisOf(listing: Listing, chosen: readonly BoltId[], parts: readonly Part[], world: World): Basis {
+  const { survey, pages, unread } = listing;
+  const { fenced } = world.roster.view();
+  const own = new Map(
+    pages.flatMap(({ source, answered }) => (source.shelf === null ? [[source.bolt, answered]] : [])),
+  );
+  const shelves = parts.flatMap(({ source }) => (source.shelf === null ? [] : [source]));
+  const keptOf = (bolt: BoltId): Source | null =>
+    shelves.find((one) => one.bolt === bolt && !isSuperseded(one)) ?? null;
+  const isPresent = (bolt: BoltId): boolean => bolt === world.self || isMemberKey(bolt, world);
+  const hasNone = (bolt: BoltId): boolean => keepsNoJournal(own.get(bolt)?.reply ?? null);
+  const bolts = chosen
+    .filter((bolt) => isPresent(bolt) && !hasNone(bolt))
+    .map((bolt) => {
+      const answered = own.get(bolt);
+      const why = answered === undefined ? whySilent(bolt, survey) : whyMissing(answered);
+      return sourceOf(bolt, answered?.reply?.type === "journal" ? null : why, keptOf(bolt), world);
+    });
+  const former = chosen.filter((bolt) => !isPresent(bolt));
+  const isSilent = (keeper: BoltId): boolean => survey.replies.get(keeper)?.reply === null && !fenced.has(keeper);
+  const lacksShelf =
+    [...unread.values()].some((sources) => sources.length > 0) ||
+    pages.some(({ source, answered }) => source.shelf !== null && answered.reply?.type !== "journal") ||
+    former.some((bolt) => keepersOf(bolt, world).some(isSilent));
+  const copies = [
+    ...former.filter((bolt) => keptOf(bolt) === null).map((bolt) => copyOf(bolt, null, survey, world)),
+    ...shelves.map((source) => copyOf(source.bolt, source, survey, world)),
+  ];
+  return {
+    complete:
+      !lacksShelf && bolts.every(({ bolt, source }) => source === "live" || (source === "cache" && fenced.has(bolt))),
+    bolts,
+    withoutJournal: chosen.filter(hasNone).map((bolt) => boltName(world, bolt)),
+    copies,
+  };
 }
 
 function hasMore({ records, taken, more }: Part): boolean {
@@ -91,13 +198,14 @@ function merge(parts: readonly Part[], request: JournalListRequest, world: World
     }
     if (first === null) break;
     first.part.taken++;
-    const entry = sought(reportOf(first.record, first.part.bolt, world), request, world);
+    const entry = sought(reportOf(first.record, first.part.source, world), request, world);
     if (entry !== null) entries.push(entry);
   }
   return entries;
 }
 
-const damaged: Omit<JournalEntry, "seq" | "wallMs"> = {
+/** What is shown in place of an entry that cannot be read. */
+export const damaged: Omit<JournalEntry, "seq" | "wallMs"> = {
   kind: "event",
   verb: "entry-damaged",
   actor: null,
@@ -110,26 +218,31 @@ const damaged: Omit<JournalEntry, "seq" | "wallMs"> = {
   previous: "",
 };
 
-function reportOf(record: JournalRecord, bolt: BoltId, world: World): EntryReport {
+function reportOf(record: JournalRecord, source: Source, world: World): EntryReport {
+  const { bolt } = source;
   const entry = entryOf(record) ?? damaged;
   const named = (key: string | null): string | null => {
     const id = key === null ? undefined : parseBoltId(key);
     return id === undefined ? null : boltName(world, id);
   };
   const names = { boltName: boltName(world, bolt), viaName: named(entry.via), aboutName: named(entry.about) };
-  return { ...entry, ...record, bolt, ...names };
+  const report = { ...entry, ...record, bolt, ...names };
+  return isSuperseded(source) ? { ...report, superseded: true } : report;
 }
 
-function sourceOf(one: MemberReply, world: World): EnvoySource {
-  const source = { bolt: one.bolt, name: boltName(world, one.bolt), version: null };
-  if (one.reply?.type === "journal") return { ...source, source: "live", ageMs: 0, why: null };
-  return { ...source, source: "missing", ageMs: null, why: whyMissing(one) };
+/** `why` is null if the bolt has given its page itself. */
+function sourceOf(bolt: BoltId, why: string | null, kept: Source | null, world: World): EnvoySource {
+  const about = { bolt, name: boltName(world, bolt), version: null, why };
+  if (why === null) return { ...about, source: "live", ageMs: 0 };
+  const asOfMs = kept?.shelf?.asOfMs;
+  if (asOfMs === undefined) return { ...about, source: "missing", ageMs: null };
+  return { ...about, source: "cache", ageMs: Math.max(0, Math.floor(world.wallMs - asOfMs)) };
 }
 
 const prefixDigits = 10;
 
-function prefixOf(bolt: BoltId): string {
-  return bolt.slice(0, prefixDigits);
+function prefixOf(source: Source): string {
+  return (isSuperseded(source) ? (source.shelf?.head.hash ?? "") : source.bolt).slice(0, prefixDigits);
 }
 
 function encodeCursor(positions: ReadonlyMap<string, number>, isForward: boolean): string {

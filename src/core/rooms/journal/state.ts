@@ -8,13 +8,19 @@ import type { Micros } from "../../kernel/time.ts";
 import type {
   JournalHead,
   JournalListRequest,
-  JournalQuery,
+  JournalPage,
   JournalVerdict,
+  KeepJournal,
   Testimony,
 } from "../../protocol/journal.ts";
+import type { Shelf } from "../../protocol/kept-journals.ts";
 import type { PeerReply } from "../../protocol/peer.ts";
 import { findBolt, nameOf, ownName } from "../../roster/names.ts";
+import type { Leave } from "../../roster/row.ts";
 import type { CallId, RoomContext, World } from "../context.ts";
+import type { MemberReply } from "../gather.ts";
+import { formerBolts } from "../keepers.ts";
+import type { OwnShelf, Shelves } from "./shelves.ts";
 
 export interface JournalState {
   readonly testimonies: Map<BoltId, Testimony>;
@@ -24,17 +30,80 @@ export interface JournalState {
   /** The last entry number sent to each peer on its current stream; null if the peer keeps no journal. */
   readonly told: Map<BoltId, number | null>;
   tellAt: Micros | null;
+  readonly shelves: Shelves;
+  /** The bolts whose shelves are being filled. */
+  readonly fillings: Map<BoltId, Filling>;
+  /** For each primary, the state of its copy when the journal was last read from it. */
+  readonly copiesRead: Map<BoltId, string>;
+  /** For each peer, up to which entry the journals of gone bolts were offered to it on its current stream. */
+  readonly offered: Map<BoltId, Map<BoltId, number>>;
 }
 
-export interface Listing {
-  readonly type: "list";
+/** Where entries for a shelf come from: their bolt, the copy of its database here, or the shelf of another keeper. */
+export type Origin =
+  | { readonly type: "bolt" }
+  | { readonly type: "copy"; readonly asOfMs: number }
+  | { readonly type: "keeper"; readonly keeper: BoltId; readonly shelf: number; readonly asOfMs: number };
+
+export interface Filling {
+  readonly origin: Origin;
+  isFirstPage: boolean;
+  readonly next: Origin[];
+  /** The peers that wait until the shelf has an entry. */
+  readonly callers: { readonly call: CallId; readonly seq: number }[];
+}
+
+/** Entries for a shelf. A copy does not say its `head`. */
+export type PulledPage = Pick<JournalPage, "records" | "more"> & { readonly head?: JournalHead };
+
+/** The journal of `bolt` at `server`: its own, or one of its shelves. */
+export interface Source {
+  readonly bolt: BoltId;
+  readonly server: BoltId;
+  readonly shelf: Shelf | null;
+}
+
+/** What the servers have said that they witness and keep. */
+export interface Survey {
+  readonly replies: ReadonlyMap<BoltId, MemberReply>;
+  /** These two are by the bolt whose journal they are about. */
+  readonly shelves: ReadonlyMap<BoltId, readonly Source[]>;
+  readonly testimonies: ReadonlyMap<BoltId, readonly (Testimony & { readonly by: BoltId })[]>;
+}
+
+/** A question about the journals of `bolts`, which is in its second round. */
+interface Reading {
+  readonly bolts: readonly BoltId[];
+  readonly survey: Survey;
+  /** For each server the sources that are not read yet, beginning with the one that it is being asked for. */
+  readonly unread: Map<BoltId, readonly Source[]>;
+}
+
+export interface ListQuestion {
   readonly request: JournalListRequest;
-  /** The last entry number listed for each bolt, by the prefix of its key. */
+  readonly bolts: readonly BoltId[];
+  /** The last entry number listed of each source, by the prefix of its bolt's key; of its head if it is superseded. */
   readonly positions: ReadonlyMap<string, number>;
+}
+
+export interface Listing extends ListQuestion, Reading {
+  readonly type: "list";
+  readonly pages: { readonly source: Source; readonly answered: MemberReply }[];
+}
+
+/** A bolt that leaves offers its journal, and then each of `others`. `keepers` are those that have taken its own. */
+export interface HandingOn {
+  readonly type: "handing-on";
+  readonly successor: Leave["successor"];
+  readonly others: readonly KeepJournal[];
+  readonly keepers: string[];
 }
 
 /** How far the chain of one bolt has been read. */
 export interface ChainCheck {
+  readonly source: Source;
+  /** The last reply of its server; null until the reading has ended. */
+  ended: MemberReply | null;
   /** The journal's head when its first page was read. The check ends there. */
   head: JournalHead | null;
   last: { readonly seq: number; readonly hash: string | null };
@@ -46,50 +115,59 @@ export interface ChainCheck {
   undated: Pick<JournalVerdict["breaks"][number], "fault" | "seq"> | null;
 }
 
-export interface Verification {
+export interface Verification extends Reading {
   readonly type: "chains";
   readonly sinceMs: number;
   /** Every member that may be a witness has answered. */
   readonly hasAllTestimonies: boolean;
+  /** Whether the operator has named the bolt. */
+  readonly isNamed: boolean;
   readonly checks: ReadonlyMap<BoltId, ChainCheck>;
 }
 
 export interface JournalContinuations {
-  readonly load: { readonly type: "own"; readonly call: CallId } | { readonly type: "peer"; readonly call: CallId };
+  readonly store:
+    | { readonly type: "shelved"; readonly bolt: BoltId; readonly shelves: readonly OwnShelf[]; readonly more: boolean }
+    | { readonly type: "leaving"; readonly call: CallId; readonly successor: Leave["successor"] };
+  readonly load:
+    | { readonly type: "own"; readonly call: CallId; readonly shelf: number | null }
+    | { readonly type: "peer"; readonly call: CallId; readonly shelf: number | null }
+    | { readonly type: "pulled"; readonly bolt: BoltId }
+    | { readonly type: "superseded"; readonly bolt: BoltId; readonly shelf: number; readonly page: PulledPage };
   readonly call:
-    { readonly type: "told"; readonly bolt: BoltId } | { readonly type: "followed"; readonly bolt: BoltId };
+    | { readonly type: "told"; readonly bolt: BoltId }
+    | { readonly type: "followed"; readonly bolt: BoltId }
+    | { readonly type: "pulled"; readonly bolt: BoltId }
+    | { readonly type: "offered"; readonly to: BoltId; readonly bolt: BoltId };
   readonly gather:
+    | ({ readonly type: "survey" } & ListQuestion)
     | Listing
+    | ({ readonly type: "testimonies" } & Pick<Verification, "bolts" | "sinceMs" | "isNamed">)
     | Verification
-    | { readonly type: "testimonies"; readonly bolts: readonly BoltId[]; readonly sinceMs: number };
+    | HandingOn;
 }
 
 export type JournalContext = RoomContext<JournalContinuations>;
 
-/** The named bolt, or all members. A server outside of a spanner still has its own journal. */
+/**
+ * The named bolt and the former ones that had its name, or all bolts that are or were members. A server outside of a
+ * spanner still has its own journal.
+ */
 export function chosenBolts(text: string | null, world: World): Outcome<readonly BoltId[]> {
   const { self, roster, phase } = world;
   const own = self === null ? [] : [self];
+  const isOut = phase === "left" || phase === "removed";
+  const former = isOut ? [] : formerBolts(world);
   if (text === null) {
-    const members = phase === "left" || phase === "removed" ? [] : roster.view().members;
-    return done([...new Set([...members.map(({ id }) => id), ...own])]);
+    const members = isOut ? [] : roster.view().members;
+    return done([...new Set([...members.map(({ id }) => id), ...own, ...former])]);
   }
-  if (text === ownName(world)) return done(own);
+  const wanted = text.toLowerCase();
+  const namesakes = former.filter((id) => nameOf(world, id) === wanted || id === wanted);
+  if (text === ownName(world) || text === self) return done([...new Set([...own, ...namesakes])]);
   const found = findBolt(roster.view(), text);
-  return found.ok ? done([found.value.id]) : found;
-}
-
-/** Asks these bolts, this one too if it is among them, for a page each. */
-export function askForPages(
-  call: CallId,
-  { bolts, request }: { readonly bolts: readonly BoltId[]; readonly request: (bolt: BoltId) => JournalQuery },
-  continuation: Listing | Verification,
-  ctx: JournalContext,
-): void {
-  const { self } = ctx.world;
-  const kind = continuation.type === "list" ? "journal" : "chains";
-  const isStarted = ctx.gather(call, { kind, bolts, request }, continuation);
-  if (isStarted && self !== null && bolts.includes(self)) ctx.load(request(self), { type: "own", call });
+  if (found.ok) return done([...new Set([found.value.id, ...namesakes])]);
+  return namesakes.length > 0 ? done(namesakes) : found;
 }
 
 export function boltName(world: World, bolt: BoltId): string {

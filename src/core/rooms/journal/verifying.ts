@@ -4,31 +4,47 @@
  *
  * It first collects the testimonies of all members: the heads (newest entries) of other bolts' journals that they hold
  * as witnesses. It then reads each journal, checks its hash chain and compares it with those heads. A fault that is
- * found is called a break.
+ * found is called a break. For a bolt that is no member or counts as dead, it reads what a keeper has of the journal.
  */
 import { required } from "../../kernel/assert.ts";
 import { compareText } from "../../kernel/collections.ts";
 import type { BoltId } from "../../kernel/id.ts";
+import { isLost } from "../../roster/view.ts";
 import { entriesAfter, faultAfter } from "../../protocol/journal-chain.ts";
 import {
   emptyHead,
   journalLimits,
   type JournalHead,
+  type JournalQuery,
   type JournalRecord,
   type JournalRequest,
   type JournalVerdict,
 } from "../../protocol/journal.ts";
 import type { PeerReply } from "../../protocol/peer.ts";
-import type { CallId } from "../context.ts";
+import type { CallId, World } from "../context.ts";
 import { whyMissing, type MemberReply } from "../gather.ts";
+import { isMemberKey } from "../keepers.ts";
 import {
-  askForPages,
+  askNextSource,
+  askSource,
+  byServer,
+  copyOf,
+  keptSource,
+  liveSource,
+  readSources,
+  sourceAt,
+  surveyOf,
+  whySilent,
+} from "./sources.ts";
+import {
   boltName,
   chosenBolts,
   keepsNoJournal,
   type ChainCheck,
   type JournalContext,
   type JournalState,
+  type Source,
+  type Survey,
   type Verification,
 } from "./state.ts";
 import { setAlarm } from "./alarms.ts";
@@ -51,59 +67,82 @@ export function verifyJournals(
 ): void {
   const bolts = chosenBolts(bolt, ctx.world);
   if (!bolts.ok) return ctx.refuse(call, bolts.refusal);
-  const asked = { type: "testimonies", bolts: bolts.value, sinceMs: sinceMs ?? 0 } as const;
+  const asked = { type: "testimonies", bolts: bolts.value, sinceMs: sinceMs ?? 0, isNamed: bolt !== null } as const;
   ctx.gather(call, { kind: "chains", request: { type: "testimonies" }, own }, asked);
 }
 
 /** Starts to read the journals, once the members have replied with their testimonies. */
 export function readChains(
+  state: JournalState,
   call: CallId,
-  { bolts, sinceMs }: { readonly bolts: readonly BoltId[]; readonly sinceMs: number },
+  asked: Pick<Verification, "bolts" | "sinceMs" | "isNamed">,
   replies: readonly MemberReply[],
   ctx: JournalContext,
 ): void {
-  const all = replies.flatMap(({ bolt, reply }) => {
-    const others = reply?.type === "testimonies" ? reply.testimonies.filter((one) => one.bolt !== bolt) : [];
-    return others.map((one) => ({ ...one, witness: boltName(ctx.world, bolt) }));
+  const { world } = ctx;
+  const view = world.roster.view();
+  const survey = surveyOf(replies);
+  const sources = asked.bolts.flatMap((bolt) => {
+    const isOut = isLost(view, bolt) || !isMemberKey(bolt, world);
+    return liveSource(bolt, survey) ?? (isOut ? keptSource(bolt, survey) : null) ?? [];
   });
-  const checkOf = (bolt: BoltId): ChainCheck => {
-    const testimonies = all.filter((one) => one.bolt === bolt).sort((a, b) => compareText(a.witness, b.witness));
-    const seen = testimonies.flatMap(({ broken, witness }) => (broken === null ? [] : [{ ...broken, witness }]));
-    const breaks = seen.filter(({ wallMs }) => wallMs >= sinceMs).slice(0, breaksMax);
-    return { head: null, last: emptyHead, entries: 0, testimonies, witnesses: [], breaks, undated: null };
-  };
-  const checks = new Map(bolts.map((bolt) => [bolt, checkOf(bolt)]));
-  const hasAllTestimonies = replies.every(({ reply }) => reply?.type === "testimonies" || keepsNoJournal(reply));
-  askForPages(
-    call,
-    { bolts, request: () => entriesAfter(0) },
-    { type: "chains", sinceMs, hasAllTestimonies, checks },
-    ctx,
-  );
+  const checks = new Map(sources.map((source) => [source.bolt, newCheck(source, survey, asked.sinceMs, world)]));
+  const hasAllTestimonies = replies.every(({ bolt, reply }) => {
+    return reply?.type === "testimonies" || keepsNoJournal(reply) || (view.fenced.has(bolt) && checks.has(bolt));
+  });
+  const unread = byServer(sources);
+  readSources(state, call, { ...asked, type: "chains", survey, unread, hasAllTestimonies, checks }, firstPage, ctx);
 }
 
-/** Checks one page of a journal; true when the next is asked for. */
+function firstPage(): JournalQuery {
+  return entriesAfter(0);
+}
+
+function newCheck(source: Source, survey: Survey, sinceMs: number, world: World): ChainCheck {
+  const testimonies = (survey.testimonies.get(source.bolt) ?? [])
+    .map(({ bolt, head, broken, by }) => ({ bolt, head, broken, witness: boltName(world, by) }))
+    .sort((a, b) => compareText(a.witness, b.witness));
+  const seen = testimonies.flatMap(({ broken, witness }) => (broken === null ? [] : [{ ...broken, witness }]));
+  const breaks = seen.filter(({ wallMs }) => wallMs >= sinceMs).slice(0, breaksMax);
+  const unread = { ended: null, head: null, last: emptyHead, entries: 0, undated: null };
+  return { ...unread, source, testimonies, witnesses: [], breaks };
+}
+
+/** A break on a shelf gets the time of that shelf, so that `--since` can pass over what nobody can mend. */
+function checkingOf(check: ChainCheck, sinceMs: number, { wallMs }: World): Checking {
+  return { check, sinceMs, nowMs: check.source.shelf?.asOfMs ?? wallMs };
+}
+
+/** Checks one page of a journal; true when its server is asked for more. */
 export function checkPage(
+  state: JournalState,
   call: CallId,
-  { checks, sinceMs }: Verification,
-  { bolt, reply }: MemberReply,
+  verification: Verification,
+  answered: MemberReply,
   ctx: JournalContext,
 ): boolean {
-  const check = checks.get(bolt);
-  if (check === undefined || reply?.type !== "journal") return false;
-  const checking = { check, sinceMs, nowMs: ctx.world.wallMs };
-  const head = check.head ?? beginCheck(checking, reply.head);
+  const source = sourceAt(verification, answered.bolt);
+  const check = required(verification.checks.get(source.bolt), "a journal was read that nobody asked for");
+  const { reply } = answered;
+  if (reply?.type === "journal" && checkRecords(checkingOf(check, verification.sinceMs, ctx.world), reply)) {
+    askSource(state, call, source, entriesAfter(check.last.seq), ctx);
+    return true;
+  }
+  check.ended = answered;
+  return askNextSource(state, call, verification, answered, firstPage, ctx);
+}
+
+/** True if the journal goes on after this page. */
+function checkRecords(checking: Checking, page: Extract<PeerReply, { type: "journal" }>): boolean {
+  const { check } = checking;
+  const head = check.head ?? beginCheck(checking, page.head);
   const before = check.last.seq;
-  for (const record of reply.records)
+  for (const record of page.records)
     if (record.seq > check.last.seq && record.seq <= head.seq) checkRecord(checking, record);
   // A lying bolt cannot keep the reading going: each page must advance, and the range is at most what a journal keeps.
-  if (!reply.more || check.last.seq === before || check.last.seq === head.seq) {
-    endCheck(checking, head);
-    return false;
-  }
-  if (bolt === ctx.world.self) ctx.load(entriesAfter(check.last.seq), { type: "own", call });
-  else ctx.askAgain(call, bolt, entriesAfter(check.last.seq));
-  return true;
+  const goesOn = page.more && check.last.seq !== before && check.last.seq !== head.seq;
+  if (!goesOn) endCheck(checking, head);
+  return goesOn;
 }
 
 /**
@@ -114,6 +153,10 @@ function beginCheck(checking: Checking, head: JournalHead): JournalHead {
   const { check, nowMs } = checking;
   check.head = head;
   if (head.seq > journalLimits.kept) check.last = { seq: head.seq - journalLimits.kept, hash: null };
+  const { shelf } = check.source;
+  if (shelf !== null && shelf.from - 1 > check.last.seq) check.last = { seq: shelf.from - 1, hash: null };
+  // What a shelf lacks is missing, and no sign of tampering.
+  if (shelf !== null) return head;
   for (const {
     head: { seq },
     witness,
@@ -164,34 +207,43 @@ export function answerVerdicts(
   room: JournalState,
   call: CallId,
   verification: Verification,
-  replies: readonly MemberReply[],
   ctx: JournalContext,
 ): void {
-  const journals = replies.map((one): JournalVerdict => {
-    const { bolt, reply } = one;
-    const check = required(verification.checks.get(bolt), "a journal was read that nobody asked for");
-    const checking = { check, sinceMs: verification.sinceMs, nowMs: ctx.world.wallMs };
-    const hasNone = keepsNoJournal(reply);
-    // A bolt cannot hide its journal by posing as an older release: witnesses then show it as shortened.
-    if (hasNone) beginCheck(checking, emptyHead);
-    dateFault(checking, checking.nowMs);
-    const { head, entries, witnesses, breaks } = check;
-    const why = reply?.type === "journal" || hasNone ? null : whyMissing(one);
-    const state = breaks.length > 0 ? "broken" : hasNone ? "none" : why === null ? "intact" : "missing";
-    if (state !== "missing") setAlarm(room, bolt, state === "broken", ctx);
-    return {
-      bolt,
-      name: boltName(ctx.world, bolt),
-      state,
-      why,
-      entries,
-      head: hasNone ? null : head,
-      witnesses,
-      breaks,
-    };
-  });
+  const { world } = ctx;
+  const { bolts, checks, survey, sinceMs, isNamed } = verification;
+  const isPresent = (bolt: BoltId): boolean => bolt === world.self || isMemberKey(bolt, world);
+  const isAskedFor = (bolt: BoltId): boolean => isPresent(bolt) || (isNamed && bolts.length === 1);
+  const journals = bolts
+    .filter((bolt) => checks.has(bolt) || isAskedFor(bolt))
+    .map((bolt) => {
+      const check = checks.get(bolt) ?? newCheck({ bolt, server: bolt, shelf: null }, survey, sinceMs, world);
+      const verdict = verdictOn(checkingOf(check, sinceMs, world), survey, world);
+      if (verdict.state !== "missing") setAlarm(room, bolt, verdict.state === "broken", ctx);
+      return verdict;
+    });
   journals.sort((a, b) => compareText(a.name, b.name));
+  const copies = bolts.flatMap((bolt) => {
+    const { source = null, ended = null } = checks.get(bolt) ?? {};
+    if (source !== null && source.shelf !== null && ended?.reply?.type === "journal")
+      return [copyOf(bolt, source, survey, world)];
+    return isPresent(bolt) ? [] : [copyOf(bolt, null, survey, world)];
+  });
   const intact = journals.every(({ state }) => state !== "broken");
   const complete = verification.hasAllTestimonies && journals.every(({ why }) => why === null);
-  ctx.respond(call, { type: "journal-verified", intact, complete, journals });
+  ctx.respond(call, { type: "journal-verified", intact, complete, journals, copies });
+}
+
+function verdictOn(checking: Checking, survey: Survey, world: World): JournalVerdict {
+  const { check } = checking;
+  const { ended, source } = check;
+  const { bolt } = source;
+  const hasNone = source.shelf === null && keepsNoJournal(ended?.reply ?? null);
+  // A bolt cannot hide its journal by posing as an older release: witnesses then show it as shortened.
+  if (hasNone) beginCheck(checking, emptyHead);
+  dateFault(checking, checking.nowMs);
+  const { head, entries, witnesses, breaks } = check;
+  const isRead = ended?.reply?.type === "journal" || hasNone;
+  const why = isRead ? null : ended === null ? whySilent(bolt, survey) : whyMissing(ended);
+  const state = breaks.length > 0 ? "broken" : hasNone ? "none" : why === null ? "intact" : "missing";
+  return { bolt, name: boltName(world, bolt), state, why, entries, head: hasNone ? null : head, witnesses, breaks };
 }

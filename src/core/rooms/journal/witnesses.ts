@@ -20,13 +20,14 @@ import {
 } from "../../protocol/journal.ts";
 import type { PeerReply } from "../../protocol/peer.ts";
 import type { CallOutcome, World } from "../context.ts";
+import { keeperCount } from "../keepers.ts";
+import { ownEntries } from "./shelves.ts";
 import { keepsNoJournal, type JournalContext, type JournalState } from "./state.ts";
 import { setAlarm } from "./alarms.ts";
 
-const witnessCount = 3;
 /** The head is sent after this delay, so that a burst of entries needs only one message. */
 const tellDelay = ofMs(200);
-const retryDelay = ofMs(30_000);
+export const retryDelay = ofMs(30_000);
 const timeout = ofMs(5_000);
 const settingPrefix = "journal-of:";
 
@@ -49,9 +50,13 @@ export function savedTestimonies(settings: ReadonlyMap<string, string>): Map<Bol
   return testimonies;
 }
 
-/** The testimonies that changed last, as many as fit a message. */
-export function testimoniesReply({ testimonies }: JournalState): PeerReply {
-  return { type: "testimonies", testimonies: [...testimonies.values()].slice(-journalLimits.witnessed) };
+/** The testimonies that changed last, as many as fit a message, and the shelves that have entries. */
+export function testimoniesReply({ testimonies, shelves }: JournalState): PeerReply {
+  return {
+    type: "testimonies",
+    testimonies: [...testimonies.values()].slice(-journalLimits.witnessed),
+    shelves: [...shelves.values()].filter((shelf) => ownEntries(shelf) > 0),
+  };
 }
 
 /** Schedules `tellHead`. */
@@ -67,11 +72,14 @@ function membersAfter(bolt: BoltId | null, { roster }: World): BoltId[] {
   return at < 0 ? [] : [...members.slice(at + 1), ...members.slice(0, at)];
 }
 
-/** The witnesses that lack this head. Peers without journals are no witnesses. */
-export function untoldWitnesses({ told }: JournalState, head: JournalHead, world: World): BoltId[] {
-  if (head.seq === 0) return [];
+/** The witnesses of this bolt. Peers without journals are none. */
+export function witnessesOf({ told }: JournalState, world: World): BoltId[] {
   const able = membersAfter(world.self, world).filter((bolt) => world.links.has(bolt) && told.get(bolt) !== null);
-  return able.slice(0, witnessCount).filter((bolt) => told.get(bolt) !== head.seq);
+  return able.slice(0, keeperCount);
+}
+
+export function untoldWitnesses(state: JournalState, head: JournalHead, world: World): BoltId[] {
+  return head.seq === 0 ? [] : witnessesOf(state, world).filter((bolt) => state.told.get(bolt) !== head.seq);
 }
 
 /** Sends this bolt's head to the witnesses that lack it. */
@@ -109,7 +117,7 @@ export function onHead(state: JournalState, bolt: BoltId, head: JournalHead, ctx
 export function followAsStandIn(state: JournalState, bolt: BoltId, ctx: JournalContext): void {
   const held = state.testimonies.get(bolt)?.head;
   if (held === undefined || state.following.has(bolt)) return;
-  const regular = membersAfter(bolt, ctx.world).slice(0, witnessCount);
+  const regular = membersAfter(bolt, ctx.world).slice(0, keeperCount);
   if (!regular.some((id) => id === ctx.world.self)) follow(state, bolt, held, ctx);
 }
 

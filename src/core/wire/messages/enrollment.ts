@@ -1,10 +1,10 @@
 /** The messages about enrolling envoys and about enrollment tokens, which the .proto files call `voucher`. */
 import { statementLimits } from "../../fleet-model/statement.ts";
-import { enrollmentTokenLimits, type IssuedEnrollmentToken } from "../../protocol/enrollment-tokens.ts";
+import { enrollmentTokenLimits, type IssuedEnrollmentToken, type TokenNote } from "../../protocol/enrollment-tokens.ts";
 import { codec, named, type Codec } from "../codec.ts";
 import { count, flag, hex, list, nullable, text, trueOrAbsent, uint32 } from "../fields.ts";
 import * as wire from "../gen/spanner_pb.ts";
-import { enrollmentToken, envoyId, hostname, placement } from "./parts.ts";
+import { boltId, enrollmentToken, envoyId, hostname, placement } from "./parts.ts";
 import { idPrefix, type Reply, type Request } from "./peer-parts.ts";
 
 export const enroll: Codec<Request<"enroll">, wire.EnrolFor> = codec(wire.EnrolForSchema, {
@@ -41,6 +41,37 @@ export const tokensReply: Codec<Reply<"enrollment-tokens">, wire.VouchersReply> 
   tokens: named("vouchers", list(issuedToken, enrollmentTokenLimits.listed)),
   more: flag,
 });
+
+const note: Codec<TokenNote, wire.VoucherNote> = codec(wire.VoucherNoteSchema, {
+  id: tokenId,
+  issuer: boltId,
+  pattern: text(statementLimits.patternBytes),
+  count: uint32,
+  madeMs: count,
+  expiresMs: count,
+  asOfMs: count,
+  heir: nullable(boltId),
+  spent: uint32,
+});
+
+export const noteTokens: Codec<Request<"note-tokens">, wire.NoteVouchers> = codec(wire.NoteVouchersSchema, {
+  notes: list(note, enrollmentTokenLimits.noted),
+});
+
+export const notedTokens: Codec<Request<"noted-tokens">, wire.NotedVouchers> = codec(wire.NotedVouchersSchema, {
+  id: idPrefix,
+  silent: list(boltId),
+});
+
+const readCopy: Codec<Reply<"noted-tokens">["copies"][number], wire.ReadCopy> = codec(wire.ReadCopySchema, {
+  bolt: boltId,
+  asOfMs: count,
+});
+
+export const notedTokensReply: Codec<Reply<"noted-tokens">, wire.NotedVouchersReply> = codec(
+  wire.NotedVouchersReplySchema,
+  { notes: list(note, enrollmentTokenLimits.noted), more: flag, copies: list(readCopy, enrollmentTokenLimits.copies) },
+);
 
 export const tokenUses: Codec<Request<"enrollment-token-uses">, wire.VoucherUses> = codec(wire.VoucherUsesSchema, {
   ids: list(tokenId, enrollmentTokenLimits.counted),

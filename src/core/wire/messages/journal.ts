@@ -6,9 +6,11 @@ import {
   journalLimits,
   type JournalBreak,
   type JournalHead,
+  type JournalQuery,
   type JournalRecord,
   type Testimony,
 } from "../../protocol/journal.ts";
+import { shelvesMax, type Shelf } from "../../protocol/kept-journals.ts";
 import { codec, named, type Codec, type MessageCodec } from "../codec.ts";
 import {
   absentIfEmpty,
@@ -51,7 +53,7 @@ export const head: MessageCodec<JournalHead, wire.JournalHead> = codec(wire.Jour
 
 const bound = nullable(clamped(uint64, 0, Number.MAX_SAFE_INTEGER));
 
-export const query: Codec<Request<"journal">, wire.JournalQuery> = codec(wire.JournalQuerySchema, {
+export const query: MessageCodec<Request<"journal">, wire.JournalQuery> = codec(wire.JournalQuerySchema, {
   isForward: flag,
   after: bound,
   sinceMs: bound,
@@ -85,6 +87,34 @@ const testimony: Codec<Testimony, wire.Testimony> = codec(wire.TestimonySchema, 
   broken: nullable(journalBreak),
 });
 
+const shelf: Codec<Shelf, wire.Shelf> = codec(wire.ShelfSchema, {
+  id: uint32,
+  bolt: boltId,
+  from: momentOrSeq,
+  head,
+  asOfMs: momentOrSeq,
+  sharedUpTo: nullable(momentOrSeq),
+  isCompared: flag,
+});
+
+const typedQuery: MessageCodec<JournalQuery, wire.JournalQuery> = {
+  pack: query.pack,
+  unpack: (packed, context) => ({ type: "journal", ...query.unpack(packed, context) }),
+};
+
+export const keptEntries: Codec<Request<"kept-entries">, wire.KeptEntries> = codec(wire.KeptEntriesSchema, {
+  shelf: uint32,
+  query: typedQuery,
+});
+
+export const keepJournal: Codec<Request<"keep-journal">, wire.KeepJournal> = codec(wire.KeepJournalSchema, {
+  bolt: boltId,
+  shelf: nullable(uint32),
+  seq: momentOrSeq,
+  asOfMs: momentOrSeq,
+});
+
 export const testimonies: Codec<Reply<"testimonies">, wire.Testimonies> = codec(wire.TestimoniesSchema, {
   testimonies: list(testimony, journalLimits.witnessed),
+  shelves: list(shelf, shelvesMax),
 });

@@ -37,6 +37,8 @@ interface Search extends Revocation, Pick<Revoked, "dryRun"> {
   readonly root: string;
   /** The name of this server. */
   readonly here: string;
+  /** Its key, or else its name. A name also stands for the former bolts that had it. */
+  readonly self: string;
 }
 
 /** The invites and envoy tokens of the whole spanner; null for a list that could not be read. */
@@ -66,7 +68,8 @@ export async function withWhatItMade(revoked: Revoked, revocation: Revocation): 
   const { ask, tokens } = revocation;
   const status = await statusOf(ask);
   const here = status?.name ?? "this server";
-  const search: Search = { ...revocation, root: revoked.info.name, dryRun: revoked.dryRun, here };
+  const self = status?.self ?? here;
+  const search: Search = { ...revocation, root: revoked.info.name, dryRun: revoked.dryRun, here, self };
   const { made: accessTokens, entries } = await accessTokensHere(search);
   const bolt = { id: status?.self ?? "", name: here };
   const own = { bolt, entries: entries ?? [], line: new Lineage(search.root, entries ?? [], tokens.list()) };
@@ -86,7 +89,7 @@ export async function withWhatItMade(revoked: Revoked, revocation: Revocation): 
     admitted: admittedBy([own, ...others], lists, status),
     gaps: [
       ...(entries === null ? [`The journal of ${here} could not be read.`] : []),
-      ...gapsOf(own, lists, tokens.list(), await hasFirstEntry(ask, here)),
+      ...gapsOf(own, lists, tokens.list(), await hasFirstEntry(ask, self)),
       ...[...new Set([...silent, ...(lists.envoyTokens?.missing ?? [])])].map(
         (name) => `${name} did not answer, so what a token named ${search.root} made there may be missing.`,
       ),
@@ -102,7 +105,7 @@ async function accessTokensHere(search: Search): Promise<{ made: MadeJson[]; ent
   const { ask, tokens, root, here, cascade, dryRun } = search;
   const made = new Map<string, MadeJson>();
   for (let round = 1; ; round++) {
-    const entries = await doneOrders(ask, here, readVerbs);
+    const entries = await doneOrders(ask, search.self, readVerbs);
     const all = tokens.list();
     const line = new Lineage(root, entries ?? [], all);
     const isNew = ({ name, state }: AccessTokenJson): boolean => state === "active" && name !== root && !made.has(name);
@@ -119,7 +122,7 @@ async function accessTokensHere(search: Search): Promise<{ made: MadeJson[]; ent
 /** A standalone server refuses to list invites, and one that has yet to join refuses both lists: they have none. */
 async function listsOf(ask: AskBolt, status: StatusJson | null): Promise<Lists> {
   if (status?.phase === "unadmitted")
-    return { invites: [], envoyTokens: { answer: "vouchers", vouchers: [], more: false, missing: [] } };
+    return { invites: [], envoyTokens: { answer: "vouchers", vouchers: [], more: false, missing: [], copies: [] } };
   const invites = answerJson(await ask("journal", { type: "invite-list" }));
   const envoyTokens = answerJson(await ask("journal", { type: "token-list" }));
   const isAlone = invites.answer === "refused" && invites.refusal.code === "NOT_IN_SPANNER_MODE";

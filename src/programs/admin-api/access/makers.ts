@@ -41,7 +41,7 @@ export async function doneOrders(ask: AskBolt, bolt: string, verbs: readonly str
     do {
       const page = answerJson(await ask("journal", { ...everyEntry, bolt, verb, result: "done", cursor }));
       if (page.answer !== "journal" || !page.complete) return null;
-      entries.push(...page.entries);
+      entries.push(...page.entries.filter(({ superseded }) => superseded !== true));
       cursor = page.next;
     } while (cursor !== null);
   }
@@ -98,10 +98,13 @@ export class Makers {
     if (this.#known.size > rememberedMax) this.#known.clear();
     const nowMs = performance.now();
     const uncached = rows.filter(({ id }) => (this.#known.get(id)?.untilMs ?? -Infinity) <= nowMs);
-    const bolts = uncached.length === 0 ? [] : ((await statusOf(this.#ask))?.bolts ?? []);
-    await inTurns(bolts, async ({ id: bolt, linkUp }) => {
+    const status = uncached.length === 0 ? null : await statusOf(this.#ask);
+    await inTurns([...new Set(uncached.map(boltOf))], async (bolt) => {
       const wanted = uncached.filter((row) => boltOf(row) === bolt);
-      const entries = wanted.length === 0 || linkUp === false ? null : await doneOrders(this.#ask, bolt, [verb]);
+      const isAway = status?.bolts.some(
+        ({ id, linkUp, marks }) => id === bolt && linkUp === false && !marks.includes("fenced"),
+      );
+      const entries = isAway === true ? null : await doneOrders(this.#ask, bolt, [verb]);
       if (entries === null) return;
       const names = new Map(entries.map((entry) => [madeIdOf(entry), entry.actor?.name]));
       for (const { id } of wanted) {

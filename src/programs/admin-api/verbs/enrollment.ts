@@ -75,14 +75,29 @@ export const enrollmentVerbs = {
     input: noInput,
     output: answer("vouchers", {
       vouchers: z.array(
-        voucherSchema.extend({ used: z.number().nullable(), madeMs: z.number(), isRevoked: z.boolean(), createdBy }),
+        voucherSchema.extend({
+          used: z.number().nullable(),
+          madeMs: z.number(),
+          isRevoked: z.boolean(),
+          createdBy,
+          keptBy: z.string().exactOptional().describe("The bolt that has listed it, if its issuer did not."),
+          asOfMs: z.number().exactOptional().describe("When that bolt last knew the tokens of its issuer."),
+          heir: z.string().exactOptional().describe("The standby that has inherited it, so that it stays good."),
+          cancelled: z
+            .enum(["left", "removed", "orphaned"])
+            .exactOptional()
+            .describe("What became of its issuer, if it lets nobody in for that reason. `isRevoked` is then true."),
+        }),
       ),
       more,
       missing,
+      copies: z
+        .array(z.object({ bolt: z.string(), name: z.string(), keptBy: z.string(), asOfMs: z.number() }))
+        .describe("The dead bolts whose tokens and uses come from the copy at their standby."),
     }),
     request: () => ({ type: "token-list" }),
     from: "token-list",
-    json: ({ tokens, more, missing }) => ({ vouchers: tokens, more, missing }),
+    json: ({ tokens, more, missing, copies }) => ({ vouchers: tokens, more, missing, copies }),
   }),
   "token-revoke": verb({
     route: "POST /envoys/tokens/{token}/revoke",

@@ -2,6 +2,7 @@
 import type { Command } from "commander";
 import { enrollmentTokenId } from "../../../core/fleet-model/statement.ts";
 import { shortId } from "../../../adapters/wording/amount-text.ts";
+import { tokenNotes } from "../../../adapters/wording/journal-text.ts";
 import { wallText } from "../../../core/kernel/time.ts";
 import { enrollmentTokenLimits } from "../../../core/protocol/enrollment-tokens.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
@@ -88,8 +89,10 @@ function addList(group: Command, host: CliHost): void {
     .description("Tokens of all bolts that have not expired, without their text; exit 3 when a bolt is missing.");
   withExample(list, "vigocli envoys token list --filter state=open");
   attachList(list, host, async (session) => {
-    const { vouchers, more, missing } = await session.ask("token-list", {});
+    const answer = await session.ask("token-list", {});
+    const { vouchers, more, missing } = answer;
     session.show({ rows: vouchers, columns, nameOf: ({ id }) => id, json: (rows) => rows });
+    for (const note of tokenNotes(answer)) session.note(note);
     if (more) session.note("These are the newest; a bolt has made more.");
     if (missing.length > 0) throw unanswered(missing);
   });
@@ -131,7 +134,7 @@ function addRevoke(group: Command, host: CliHost): void {
   const revoke = group
     .command("revoke")
     .description("Withdraw a token: nobody can enroll with it any more. Enrolled machines stay.")
-    .argument("<token>", "its id or the beginning of it; or its text, while the bolt that made it is away");
+    .argument("<token>", "its id or the beginning of it; or its text");
   withExample(revoke, "vigocli envoys token revoke 4f2a", 'vigocli envoys token revoke "$(cat token.txt)"');
   attachMutation(revoke, host, async (session, { dryRun }, [argument = ""]) => {
     const terms = isTokenText(argument) ? termsOf(argument) : null;
@@ -162,7 +165,8 @@ function termsOf(text: string): NonNullable<VerbInput<"token-revoke">["terms"]> 
   return { id: enrollmentTokenId(signed), issuer, pattern, count, expiresMs };
 }
 
-function stateOf({ isRevoked }: Token): string {
+function stateOf({ isRevoked, cancelled }: Token): string {
+  if (cancelled !== undefined) return "cancelled";
   return isRevoked ? "revoked" : "open";
 }
 

@@ -3,7 +3,7 @@
  * This bolt signs them and remembers them until they expire; the owner of a hostname counts their uses (EN-2).
  *
  * The maker of a token revokes it: its PROFILE names the id to every owner until the token would have expired (EN-7).
- * When the maker is away, or has forgotten the token, the bolt that is asked does so, if it has the token's text.
+ * When the maker is away, or has forgotten the token, the bolt that is asked does so, by its text or a keeper's note.
  * Earlier releases know only that way. The revocation also enters the removal log, which no restore takes back.
  *
  *   request --who made it?--> the maker --stored--> named in its PROFILE
@@ -13,7 +13,6 @@ import { encodeEnrollmentToken, statementLimits } from "../../../fleet-model/sta
 import { required } from "../../../kernel/assert.ts";
 import { Writer } from "../../../kernel/bytes.ts";
 import { sha256Hex } from "../../../kernel/digest.ts";
-import type { BoltId, RowId } from "../../../kernel/id.ts";
 import type { Refusal } from "../../../kernel/refusal.ts";
 import { ofMs } from "../../../kernel/time.ts";
 import { parsePattern } from "../../../pattern/glob.ts";
@@ -42,32 +41,13 @@ import {
 } from "../state.ts";
 import { announce, expectEntry } from "../removals/log-writer.ts";
 import { forgottenUses } from "../removals/token-uses.ts";
+import { usesAtAbsent } from "./kept-tokens.ts";
+import { openTokens, tokensSetting } from "./token-store.ts";
 
 /** Endpoints in a token: enough that one is reachable, few enough to copy the token by hand. */
 export const tokenEndpoints = 3;
-const settingName = "vouchers";
 
 type RequestOf<Type extends EnrollmentTokenRequest["type"]> = Extract<EnrollmentTokenRequest, { type: Type }>;
-
-/** A token as stored: written out, so that renaming a field elsewhere does not change it. */
-type SavedEnrollmentToken = {
-  readonly id: string;
-  readonly genesis?: RowId | undefined;
-  readonly issuer?: BoltId | undefined;
-  readonly pattern: string;
-  readonly count: number;
-  readonly madeMs: number;
-  readonly expiresMs: number;
-  readonly isRevoked: boolean;
-};
-
-/** The tokens on disk at a start. */
-export function savedEnrollmentTokens(settings: ReadonlyMap<string, string>): readonly KeptEnrollmentToken[] {
-  const saved = JSON.parse(settings.get(settingName) ?? "[]") as SavedEnrollmentToken[];
-  return saved.map(({ id, genesis, issuer, pattern, count, madeMs, expiresMs, isRevoked: is }) => {
-    return { id, genesis, issuer, pattern, count, madeMs, expiresMs, isRevoked: is };
-  });
-}
 
 /** `envoys token create`: remembers a new token and has it signed. The operator is answered once it is on disk. */
 export function makeEnrollmentToken(
@@ -106,6 +86,7 @@ export function makeEnrollmentToken(
   const terms = { id, genesis, pattern: token.pattern, count, madeMs: world.wallMs, expiresMs };
   // The token is added before it is stored, so that the write of another one made meanwhile includes both.
   room.tokens = [...rememberedTokens(room, world), { ...terms, isRevoked: false }];
+  room.unsignedTokens.add(id);
   ctx.store([tokensSetting(room)], [{ type: "enrollment-token", token }], {
     type: "enrollment-token",
     forCall: call,
@@ -116,6 +97,7 @@ export function makeEnrollmentToken(
 
 /** Takes back a token that could not be stored, and so was never signed. */
 export function forgetToken(room: EnvoysRoom, id: string): void {
+  room.unsignedTokens.delete(id);
   room.tokens = room.tokens.filter((one) => one.id !== id);
 }
 
@@ -134,20 +116,18 @@ function tokensQuestion(room: EnvoysRoom, id: string, world: World): Question {
 }
 
 /** The second step of `envoys token list`: all bolts have named their tokens, and are now asked for the uses. */
-export function countUses(room: EnvoysRoom, call: CallId, replies: readonly MemberReply[], ctx: EnvoysContext): void {
-  const missing = missingBolts(replies, "enrollment-tokens", ctx.world);
-  const tokens = reportsOf(room, replies, ctx.world).sort((a, b) => b.madeMs - a.madeMs);
-  const more = replies.some(({ reply }) => reply?.type === "enrollment-tokens" && reply.more);
-  const ids = tokens.slice(0, enrollmentTokenLimits.counted).map(({ id }) => id);
-  const list = { tokens, more, missing };
+export function countUses(room: EnvoysRoom, call: CallId, list: EnrollmentTokenList, ctx: EnvoysContext): void {
+  const ids = list.tokens.slice(0, enrollmentTokenLimits.counted).map(({ id }) => id);
   if (ids.length === 0) return answerTokens(call, list, [], ctx);
   const request = { type: "enrollment-token-uses", ids } as const;
   ctx.gather(call, { kind: "records", request, own: tokenUses(room, ids, ctx.world) }, { type: "uses", list });
 }
 
-/** The number of agents enrolled here with each token. */
+/** The number of agents enrolled with each token here, and at the absent primaries whose copies are here. */
 export function tokenUses(room: EnvoysRoom, ids: readonly string[], world: World): PeerReply {
-  const counts = ids.map((id) => room.ledger.usesOf(id) + forgottenUses(room, id, world));
+  const counts = ids.map(
+    (id) => room.ledger.usesOf(id) + forgottenUses(room, id, world) + usesAtAbsent(room, id, world),
+  );
   return { type: "enrollment-token-uses", counts };
 }
 
@@ -159,13 +139,17 @@ export function answerTokens(
   ctx: EnvoysContext,
 ): void {
   const counts = replies.flatMap(({ reply }) => (reply?.type === "enrollment-token-uses" ? [reply.counts] : []));
-  const silent = missingBolts(replies, "enrollment-token-uses", ctx.world);
+  const { more, copies } = list;
+  const awaited = replies.filter(({ bolt }) => copies.every((copy) => copy.bolt !== bolt));
+  const silent = missingBolts(awaited, "enrollment-token-uses", ctx.world);
   const tokens = list.tokens.map((token, at) => {
-    const used = at < enrollmentTokenLimits.counted ? counts.reduce((sum, each) => sum + (each[at] ?? 0), 0) : null;
+    // The uses of a cancelled token have gone with its bolt.
+    const isCounted = at < enrollmentTokenLimits.counted && token.cancelled === undefined;
+    const used = isCounted ? counts.reduce((sum, each) => sum + (each[at] ?? 0), 0) : null;
     return { ...token, used };
   });
   const missing = [...new Set([...list.missing, ...silent])];
-  ctx.respond(call, { type: "token-list", tokens, more: list.more, missing });
+  ctx.respond(call, { type: "token-list", tokens, more, missing, copies });
 }
 
 /** Tokens signed by this bolt whose id begins with `id`, the newest first. */
@@ -182,12 +166,6 @@ export function isRevoked({ ledger }: EnvoysRoom, token: string, { roster }: Wor
   return roster.profiles().some(({ message: { origin, revoked } }) => {
     return revoked.includes(token) && byId.get(origin)?.standing.status === "member";
   });
-}
-
-/** Tokens that have not expired, revoked ones too, the oldest first. */
-export function openTokens({ tokens }: EnvoysRoom, { wallMs, roster }: World): readonly KeptEnrollmentToken[] {
-  const current = roster.view().genesis;
-  return tokens.filter(({ expiresMs, genesis = current }) => expiresMs > wallMs && genesis === current);
 }
 
 /**
@@ -213,20 +191,6 @@ function issuedOf({
   isRevoked: is,
 }: KeptEnrollmentToken): IssuedEnrollmentToken {
   return { id, pattern, count, madeMs, expiresMs, isRevoked: is };
-}
-
-/** The write that stores the tokens. */
-export function tokensSetting({ tokens }: EnvoysRoom): {
-  readonly type: "setting";
-  readonly name: string;
-  readonly value: string;
-} {
-  const saved = tokens.map(
-    ({ id, genesis, issuer, pattern, count, madeMs, expiresMs, isRevoked: is }): SavedEnrollmentToken => {
-      return { id, genesis, issuer, pattern, count, madeMs, expiresMs, isRevoked: is };
-    },
-  );
-  return { type: "setting", name: settingName, value: JSON.stringify(saved) };
 }
 
 /** All tokens in these replies, with the bolts that made them. */
@@ -260,21 +224,18 @@ export function onEnrollmentTokenFound(
   room: EnvoysRoom,
   call: CallId,
   { token: text, terms, dryRun }: RevokeRequest,
-  replies: readonly MemberReply[],
+  found: EnrollmentTokenList,
   ctx: EnvoysContext,
 ): void {
   const caller: OperatorCaller = { type: "admin", call };
-  const [token, ...others] = reportsOf(room, replies, ctx.world);
+  const [token, ...others] = found.tokens;
   if (others.length > 0) return refuse(caller, refusals.enrollmentTokenAmbiguous(text, others.length + 1), ctx);
   if (token === undefined) {
     const isOpen = terms !== null && terms.expiresMs > ctx.world.wallMs;
     if (isOpen) return revokeForMaker(room, caller, terms, dryRun, ctx);
-    return refuse(
-      caller,
-      refusals.enrollmentTokenUnknown(text, missingBolts(replies, "enrollment-tokens", ctx.world)),
-      ctx,
-    );
+    return refuse(caller, refusals.enrollmentTokenUnknown(text, found.missing), ctx);
   }
+  if (token.keptBy !== undefined) return revokeForMaker(room, caller, token, dryRun, ctx);
   if (token.issuer === ctx.world.self) return revokeHere(room, caller, token, dryRun, ctx);
   const request = { type: "revoke-enrollment-token", id: token.id, dryRun } as const;
   ctx.call({ bolt: token.issuer }, request, timeout, { type: "relayed-revoke", forCall: call, call, token, dryRun });

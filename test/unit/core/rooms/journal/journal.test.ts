@@ -262,3 +262,114 @@ test("a bolt of an older release has no journal, and a silent one is missing", (
   expect(list(east)).toMatchObject({ complete: true, withoutJournal: ["west"] });
   expect(verdictOnWest(east)?.state).toBe("none");
 });
+
+function remove(bench: Bench, at: BenchBolt, target: BenchBolt): void {
+  target.crash();
+  expect(codeOf(at.execute({ type: "remove", bolt: target.id, cut: null, recovery: null, dryRun: false }))).toBe(
+    "removed",
+  );
+  bench.gossip(...[...bench.bolts.values()].filter((bolt) => bolt.isUp()));
+}
+
+function hashesAt(at: BenchBolt, of: BenchBolt): string[] {
+  const hashes: string[] = [];
+  let cursor: string | null = null;
+  do {
+    const page = list(at, { bolt: of.id, cursor });
+    hashes.push(...page.entries.map(({ hash }) => hash));
+    cursor = page.next;
+  } while (cursor !== null);
+  return hashes;
+}
+
+test("JO-101 the journal of a silent bolt comes from its keeper, and stays when that bolt is removed", () => {
+  const { bench, east, west } = pair();
+  note(west, 300);
+  bench.run(1_000);
+  const before = hashesAt(east, west);
+  expect(before).toHaveLength(300);
+  west.crash();
+  east.restart();
+  expect(list(east)).toMatchObject({ complete: false, bolts: [{ source: "live" }, { source: "cache" }] });
+  remove(bench, east, west);
+  expect(hashesAt(east, west)).toEqual(before);
+  const copies = [{ name: "west", standing: "removed", kept: { by: "east", from: 1 }, missing: [] }];
+  expect(list(east)).toMatchObject({ complete: true, bolts: [{ name: "east" }], copies });
+  expect(verdictOnWest(east)).toMatchObject({ state: "intact", witnesses: [{ name: "east" }] });
+});
+
+test("JO-101 entries that a witness knows of and could not fetch are named", () => {
+  const bench = new Bench("east", "west");
+  const [east, west] = [bench.bolt("east"), bench.bolt("west")];
+  bench.cut(east, west);
+  bench.link();
+  note(west, 4);
+  bench.run(1_000);
+  const to = recordsOf(west).length;
+  remove(bench, east, west);
+  expect(list(east).copies).toMatchObject([{ name: "west", kept: null, missing: [{ from: 1, to }] }]);
+});
+
+test.each([-2, 0, 3])("JO-102 orders stay readable in a journal that is written anew with %i entries more", (more) => {
+  const { bench, east, west } = pair();
+  note(west, 5);
+  bench.run(1_000);
+  const before = hashesAt(east, west);
+  rewrite(west, recordsOf(west).length + more);
+  bench.link();
+  bench.run(1_000);
+  expect(list(east).entries.map(({ hash, superseded }) => superseded && hash)).toEqual(before);
+  remove(bench, east, west);
+  expect(hashesAt(east, west)).toEqual(before);
+  expect(verdictOnWest(east)?.state).toBe("broken");
+});
+
+test("JO-102 after a restore only the lost entries are superseded, and later ones are kept too", () => {
+  const { bench, east, west } = pair();
+  note(west, 3);
+  const { seq, hash } = required(recordsOf(west).at(-1), "no entry");
+  note(west, 2);
+  bench.run(1_000);
+  west.crash();
+  west.write([{ type: "setting", name: "journal-head", value: `${seq} ${hash}` }]);
+  west.boot();
+  bench.run(1);
+  note(west, 4);
+  bench.link();
+  bench.run(1_000);
+  remove(bench, east, west);
+  const superseded = list(east).entries.filter((entry) => entry.superseded);
+  expect([hashesAt(east, west).length, superseded.map((entry) => entry.seq)]).toEqual([9, [seq + 1, seq + 2]]);
+});
+
+test("JO-103 a bolt that leaves hands on its journal, with that order, and the one that it keeps of a removed bolt", () => {
+  const bench = new Bench("east", "west", "north");
+  const [east, west, north] = [bench.bolt("east"), bench.bolt("west"), bench.bolt("north")];
+  bench.link(east, west);
+  note(west, 5);
+  bench.run(1_000);
+  remove(bench, east, west);
+  bench.link(east, north);
+  const left = order(east, { type: "leave", successor: null, dryRun: false });
+  bench.settle();
+  expect(left.answer).toMatchObject({ journalKeptBy: ["north"] });
+  bench.gossip(east, north);
+  east.crash();
+  const verbs = list(north).entries.map(({ boltName, verb }) => `${boltName} ${verb}`);
+  expect(verbs).toEqual([...Array.from({ length: 5 }, () => "west test"), "east leave"]);
+});
+
+test("JO-103 a keeper passes the journal of a former bolt on, and takes none of a member from a third", () => {
+  const bench = new Bench("east", "west", "north");
+  const [east, west, north] = [bench.bolt("east"), bench.bolt("west"), bench.bolt("north")];
+  bench.link(east, west);
+  note(west, 5);
+  bench.run(1_000);
+  const offer = { type: "keep-journal", bolt: west.id, shelf: 0, seq: 5, asOfMs: 0 } as const;
+  expect(north.askAsPeer({ type: "bolt", bolt: east.id }, offer).type).toBe("refused");
+  remove(bench, east, west);
+  bench.link(east, north);
+  bench.run(1_000);
+  east.crash();
+  expect(hashesAt(north, west)).toHaveLength(5);
+});

@@ -1,0 +1,59 @@
+/**
+ * P6 after an incident: a token stays in the list although its maker is dead, has left or was removed. It is then
+ * cancelled, unless the maker's standby had taken over.
+ */
+import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
+import type { Scene } from "../judge.ts";
+import { askedBy, mayBeCut, mayHaveForgotten, type Facts, type Question } from "./facts.ts";
+import type { Token } from "./tokens.ts";
+
+/** Among so many servers, each keeps the tokens of all others. */
+const allKeepMax = 4;
+/** The time for a token to reach the disks of other bolts. */
+const keptUs = 5_000_000;
+
+function ordersOf({ history }: Scene, types: RegExp): SentRequest[] {
+  return history.requests.filter(
+    (sent) => types.test(sent.request.type) && !isDryRun(sent.request) && outcomeOf(sent) !== "refused",
+  );
+}
+
+/** Whether no fault of a server or a link had begun by this moment. */
+function isBeforeFaults({ history }: Scene, atUs: number): boolean {
+  return history.events.every((event) => !("fault" in event) || "envoys" in event || event.at > atUs);
+}
+
+/** Whether a bolt that has answered the question was told of the token, and it has not expired. */
+export function mustOutliveMaker(facts: Facts, token: Token, question: Question, missing: readonly string[]): boolean {
+  const { scene, clocks } = facts;
+  const { order, contacts, signed } = token;
+  const knownUs = (order.answeredUs ?? Infinity) + keptUs;
+  if (scene.world.processes.length > allKeepMax || knownUs > question.sentUs || mayBeCut(scene)) return false;
+  if (signed.message.expiresMs <= clocks.latestOfAllMs() || !isBeforeFaults(scene, knownUs)) return false;
+  if (question.to.status()?.genesis !== signed.message.genesis || mayHaveForgotten(scene, question.to, 0)) return false;
+  if (ordersOf(scene, /^(?:remove|leave)/u).some(({ sentUs }) => sentUs < knownUs)) return false;
+  const answered = askedBy(scene, question, missing);
+  // A maker that answers for itself gets back what it has forgotten a moment after its start.
+  if (answered.includes(order.to) || mayHaveForgotten(scene, order.to, 0)) return false;
+  return answered.some((one) => contacts.includes(one) && !mayHaveForgotten(scene, one, 0));
+}
+
+/** Whether its maker has a standby, and some bolt may have been declared dead. */
+export function mayBeInherited(scene: Scene, { order }: Token): boolean {
+  const hasStandby = (order.to.config.peers?.standby ?? null) !== null;
+  return hasStandby && ordersOf(scene, /^(?:promote|takeover)$/u).length > 0;
+}
+
+/** Whether the standby that is asked had the token when it was promoted, a while before its maker was removed. */
+export function isSurelyInherited(scene: Scene, { order, contacts }: Token, { to }: Question): boolean {
+  const [promotion, removal, ...others] = ordersOf(scene, /^(?:promote|takeover|return|leave|remove.*)$/u);
+  if (promotion?.answer?.type !== "promoted" || promotion.answer.target !== order.to.id || promotion.to !== to)
+    return false;
+  const isInTime =
+    isBeforeFaults(scene, (order.answeredUs ?? Infinity) + keptUs) &&
+    (promotion.answeredUs ?? Infinity) + keptUs < (removal?.sentUs ?? 0);
+  const isSpared = scene.history.events.every(
+    (one) => !("fault" in one && "bolt" in one) || one.bolt === order.to.name,
+  );
+  return isInTime && isSpared && others.length === 0 && contacts.includes(to) && !order.to.isUp() && !mayBeCut(scene);
+}

@@ -1,0 +1,100 @@
+/**
+ * What a bolt keeps of the journals of others, so that they outlive their bolts. The entries of one journal lie on a
+ * shelf. They are stored as settings, which earlier releases keep, back up and copy to a standby without reading them.
+ *
+ * No setting is ever deleted. So a bolt has a fixed number of places for shelves, each a ring with a slot for every
+ * entry that a journal keeps, and a value names its shelf and its entry: what an earlier one left behind is ignored.
+ */
+import type { BoltId } from "../kernel/id.ts";
+import { isMoment } from "./journal-chain.ts";
+import { journalLimits, type JournalHead, type JournalQuery, type JournalRecord } from "./journal.ts";
+
+/** The shelves of one bolt. */
+export const shelvesMax = 32;
+
+export interface Shelf {
+  /** No other shelf of this keeper has had it. Its remainder by `shelvesMax` is its place. */
+  readonly id: number;
+  readonly bolt: BoltId;
+  /** The number of its oldest entry. */
+  readonly from: number;
+  readonly head: JournalHead;
+  /** When the journal was last known to end at `head`. */
+  readonly asOfMs: number;
+  /**
+   * Null while the shelf follows the journal. After a restore or a rewrite it is superseded by a new shelf, and this is
+   * the last entry that is known to be on both.
+   */
+  readonly sharedUpTo: number | null;
+  /** Whether the comparison with the new shelf has ended. */
+  readonly isCompared: boolean;
+}
+
+/** The part of a shelf that a store needs to read it. */
+export interface ShelfRange {
+  readonly id: number;
+  readonly from: number;
+  readonly to: number;
+}
+
+/** What an answer has in place of a journal that its bolt did not give, or beside one that has lost entries. */
+export interface JournalCopy {
+  readonly bolt: BoltId;
+  readonly name: string;
+  readonly standing: "member" | "left" | "removed" | "orphaned";
+  /** The entries that were read, and the name of the bolt that keeps them; null if no bolt that answered has any. */
+  readonly kept: { readonly by: string; readonly from: number; readonly to: number; readonly asOfMs: number } | null;
+  /** Whether these are entries that the journal once had, and has lost by a restore or a rewrite. */
+  readonly isSuperseded: boolean;
+  /** The entries that are known to exist, and were not read. `to` is null if nobody knows how many there are. */
+  readonly missing: readonly { readonly from: number; readonly to: number | null }[];
+}
+
+/** The names of all settings with entries begin so. A start does not load them. */
+export const keptEntryPrefix = "kept-entry:";
+
+const digits = { place: 2, slot: 6, number: 15 } as const;
+/** Where the parts of a value begin. Numbers have a fixed width, so that a database can compare them as text. */
+export const keptEntryLayout = { seq: 16, wallMs: 32, hash: 48, text: 113 } as const;
+
+export function keptNumber(number: number): string {
+  return String(Math.min(Math.max(0, Math.ceil(number)), 10 ** digits.number - 1)).padStart(digits.number, "0");
+}
+
+function nameOf(shelf: number, seq: number): string {
+  const place = String(shelf % shelvesMax).padStart(digits.place, "0");
+  return `${keptEntryPrefix}${place}:${String(seq % journalLimits.kept).padStart(digits.slot, "0")}`;
+}
+
+export function keptEntrySetting(
+  shelf: number,
+  { seq, wallMs, hash, text }: JournalRecord,
+): { readonly type: "setting"; readonly name: string; readonly value: string } {
+  const value = `${keptNumber(shelf)} ${keptNumber(seq)} ${keptNumber(wallMs)} ${hash} ${text}`;
+  return { type: "setting", name: nameOf(shelf, seq), value };
+}
+
+/** The record in a value; null if it is not in this range. Its text is not checked: `audit verify` does that. */
+export function keptRecordOf(value: string, { id, from, to }: ShelfRange): JournalRecord | null {
+  const at = keptEntryLayout;
+  const [seq, wallMs] = [Number(value.slice(at.seq, at.wallMs)), Number(value.slice(at.wallMs, at.hash))];
+  const hash = value.slice(at.hash, at.text - 1);
+  const isInRange = Number.isInteger(seq) && seq >= from && seq <= to;
+  if (!value.startsWith(keptNumber(id)) || !isInRange || !/^[\da-f]{64}$/u.test(hash)) return null;
+  const text = value.slice(at.text, at.text + journalLimits.text);
+  return { seq, wallMs: Number.isInteger(wallMs) && isMoment(wallMs) ? wallMs : 0, hash, text };
+}
+
+/** The first and last names of the settings that a query reads, in its order: two spans where the ring wraps. */
+export function keptEntrySpans(
+  { id, from, to }: ShelfRange,
+  { isForward, after }: Pick<JournalQuery, "isForward" | "after">,
+): (readonly [first: string, last: string])[] {
+  const first = isForward && after !== null ? Math.max(from, after + 1) : from;
+  const last = !isForward && after !== null ? Math.min(to, after - 1) : to;
+  if (first > last) return [];
+  const wrap = last - (last % journalLimits.kept);
+  if (wrap <= first) return [[nameOf(id, first), nameOf(id, last)]];
+  const spans = [[nameOf(id, first), nameOf(id, wrap - 1)] as const, [nameOf(id, wrap), nameOf(id, last)] as const];
+  return isForward ? spans : spans.reverse();
+}

@@ -1,0 +1,252 @@
+/**
+ * Keeps the lists of other bolts' enrollment tokens, so that a token stays listed and revocable without its maker
+ * (EN-101). A bolt tells its keepers of each token that it makes, and a standby also reads them from its copy. The
+ * keepers pass on those of a former bolt, and give a restored one back what it has forgotten.
+ *
+ * The tokens of a former bolt are cancelled, because its key may be stolen and sign any. But a standby inherits those
+ * that it knows when its primary is declared dead. It tells all members, who accept exactly these for as long as the
+ * heir is a member (EN-102).
+ */
+import type { BoltId } from "../../../kernel/id.ts";
+import { mark } from "../../../kernel/mark.ts";
+import { ofMs } from "../../../kernel/time.ts";
+import type { LoadPage } from "../../../protocol/durable.ts";
+import { enrollmentTokenLimits, tokensSettingName, type TokenNote } from "../../../protocol/enrollment-tokens.ts";
+import type { PeerReply, PeerRequest } from "../../../protocol/peer.ts";
+import type { CallId, World } from "../../context.ts";
+import { isMemberKey, keepersOf } from "../../keepers.ts";
+import { whyNoWrites } from "../../storage.ts";
+import { forgottenUses } from "../removals/token-uses.ts";
+import type { EnvoysContext, EnvoysRoom } from "../state.ts";
+import { openTokens, savedEnrollmentTokens, tokensSetting } from "./token-store.ts";
+
+export interface TokenNotes {
+  /** By the ids of the tokens, the oldest first. */
+  readonly byId: Map<string, TokenNote>;
+  /** For each primary, the position of its copy when its tokens were read, and whether that has ended. */
+  readonly copies: Map<BoltId, { readonly position: number; isRead: boolean }>;
+  /** The numbers of admitted, present and dead bolts when all were last told. */
+  toldAt: string;
+}
+
+const settingName = "vouchers-of-others";
+const timeout = ofMs(5_000);
+
+/** A note as stored: by position, so that renaming a field changes nothing. */
+type SavedNote = readonly [string, BoltId, string, number, number, number, number, BoltId | null, number];
+
+export function savedTokenNotes(settings: ReadonlyMap<string, string>): TokenNotes {
+  const saved = JSON.parse(settings.get(settingName) ?? "[]") as SavedNote[];
+  const notes = saved.map(([id, issuer, pattern, count, madeMs, expiresMs, asOfMs, heir, spent]) => {
+    return [id, { id, issuer, pattern, count, madeMs, expiresMs, asOfMs, heir, spent }] as const;
+  });
+  return { byId: new Map(notes), copies: new Map(), toldAt: "" };
+}
+
+/** The notes of tokens that have not expired, and whose makers are or were of this spanner. */
+function openNotes({ tokenNotes }: EnvoysRoom, { wallMs, roster }: World): TokenNote[] {
+  const { byId, orphans } = roster.view();
+  const isOurs = (bolt: BoltId): boolean => byId.has(bolt) || orphans.has(bolt);
+  return [...tokenNotes.byId.values()].filter(({ issuer, expiresMs }) => expiresMs > wallMs && isOurs(issuer));
+}
+
+function ownNotes(room: EnvoysRoom, world: World): TokenNote[] {
+  const issuer = world.self;
+  if (issuer === null) return [];
+  const own = openTokens(room, world).filter((one) => one.issuer === undefined && !room.unsignedTokens.has(one.id));
+  return own.map((token) => noteOf(token, issuer, world.wallMs));
+}
+
+function noteOf(
+  { id, pattern, count, madeMs, expiresMs }: Omit<TokenNote, "issuer" | "asOfMs" | "heir" | "spent">,
+  issuer: BoltId,
+  asOfMs: number,
+): TokenNote {
+  return { id, issuer, pattern, count, madeMs, expiresMs, asOfMs: Math.floor(asOfMs), heir: null, spent: 0 };
+}
+
+/** The standby by which a token of a dead or former bolt is good; null if it has none. */
+export function heirOf({ issuer, heir }: TokenNote, world: World): BoltId | null {
+  const { fenced, namings } = world.roster.view();
+  const isHeir = heir !== null && fenced.has(issuer) && namings.get(issuer)?.standby === heir;
+  return isHeir && isMemberKey(heir, world) ? heir : null;
+}
+
+/** For an inherited token, its uses at its maker and its heir that this bolt does not count itself; else null. */
+export function inheritedUses({ tokenNotes }: EnvoysRoom, token: string, world: World): number | null {
+  const note = tokenNotes.byId.get(token);
+  const heir = note === undefined ? null : heirOf(note, world);
+  if (note === undefined || heir === null) return null;
+  return heir === world.self ? 0 : note.spent;
+}
+
+/** Tells each of these peers the notes that concern it. */
+function tell(notes: readonly TokenNote[], peers: Iterable<BoltId>, ctx: EnvoysContext): void {
+  const { world } = ctx;
+  if (notes.length === 0 || world.phase !== "member") return;
+  const issuers = [...new Set(notes.map(({ issuer }) => issuer))];
+  const isSpokenFor = (bolt: BoltId): boolean => bolt !== world.self && isMemberKey(bolt, world);
+  const told = new Map(issuers.map((bolt) => [bolt, isSpokenFor(bolt) ? [bolt] : keepersOf(bolt, world)]));
+  for (const peer of peers) {
+    const own = notes.filter(({ issuer, heir }) => heir === world.self || told.get(issuer)?.includes(peer) === true);
+    for (let at = 0; at < own.length; at += enrollmentTokenLimits.noted) {
+      const request = { type: "note-tokens", notes: own.slice(at, at + enrollmentTokenLimits.noted) } as const;
+      ctx.call({ bolt: peer }, request, timeout, null);
+    }
+  }
+}
+
+/** Tells the keepers of a token that is on disk. */
+export function tellNewToken(room: EnvoysRoom, id: string, ctx: EnvoysContext): void {
+  room.unsignedTokens.delete(id);
+  const made = ownNotes(room, ctx.world).filter((one) => one.id === id);
+  tell(made, ctx.world.links, ctx);
+}
+
+export function tellTokens(room: EnvoysRoom, peers: Iterable<BoltId>, ctx: EnvoysContext): void {
+  tell([...ownNotes(room, ctx.world), ...openNotes(room, ctx.world)], peers, ctx);
+}
+
+/** Tells all peers again when members have come or gone, since others may be the keepers then. */
+export function followKeepers(room: EnvoysRoom, ctx: EnvoysContext): void {
+  const { admitted, members, fenced } = ctx.world.roster.view();
+  const now = `${admitted.length} ${members.length} ${fenced.size}`;
+  if (now === room.tokenNotes.toldAt) return;
+  room.tokenNotes.toldAt = now;
+  tellTokens(room, ctx.world.links, ctx);
+}
+
+/** Takes the notes of a peer. Only an heir is believed that it is one. */
+export function takeNotes(
+  room: EnvoysRoom,
+  call: CallId,
+  from: BoltId,
+  notes: readonly TokenNote[],
+  ctx: EnvoysContext,
+): void {
+  const { self } = ctx.world;
+  const others = notes.flatMap((note) => {
+    if (note.issuer === self) return [];
+    const known = room.tokenNotes.byId.get(note.id);
+    return note.heir === from && from !== note.issuer
+      ? note
+      : { ...note, heir: known?.heir ?? null, spent: known?.spent ?? 0 };
+  });
+  keep(room, others, ctx);
+  recall(
+    room,
+    notes.filter(({ issuer }) => issuer === self),
+    ctx,
+  );
+  ctx.respond(call, { type: "accepted" });
+}
+
+/** Takes back own tokens that a restore or a lost database has taken from the list. */
+function recall(room: EnvoysRoom, notes: readonly TokenNote[], ctx: EnvoysContext): void {
+  const { world } = ctx;
+  const genesis = world.roster.view().genesis ?? undefined;
+  const known = new Set(room.tokens.map(({ id }) => id));
+  const left = Math.max(0, enrollmentTokenLimits.open - openTokens(room, world).length);
+  const lost = notes.filter(({ id, expiresMs }) => !known.has(id) && expiresMs > world.wallMs).slice(0, left);
+  if (lost.length === 0) return;
+  mark("a bolt got back tokens that it had forgotten");
+  const recalled = lost.map(({ id, pattern, count, madeMs, expiresMs }) => {
+    return { id, genesis, pattern, count, madeMs, expiresMs, isRevoked: false };
+  });
+  room.tokens = [...room.tokens, ...recalled].sort((a, b) => a.madeMs - b.madeMs);
+  if (whyNoWrites(world) === null) ctx.store([tokensSetting(room)], [], null);
+}
+
+/** Stores the notes that are news, and returns them. Those that a failed disk misses are told again on the next stream. */
+function keep({ tokenNotes: { byId } }: EnvoysRoom, notes: readonly TokenNote[], ctx: EnvoysContext): TokenNote[] {
+  const { wallMs } = ctx.world;
+  const news: TokenNote[] = [];
+  for (const note of notes.filter(({ expiresMs }) => expiresMs > wallMs)) {
+    const known = byId.get(note.id);
+    const { heir, spent, asOfMs } = note;
+    byId.set(note.id, known === undefined ? note : { ...known, heir, spent, asOfMs: Math.max(known.asOfMs, asOfMs) });
+    if (known?.heir !== heir || known.spent !== spent) news.push(note);
+  }
+  if (news.length === 0) return news;
+  for (const [id, { expiresMs }] of byId) if (expiresMs <= wallMs) byId.delete(id);
+  for (const [id, { heir }] of byId) if (byId.size > enrollmentTokenLimits.kept && heir === null) byId.delete(id);
+  for (const id of byId.keys()) if (byId.size > enrollmentTokenLimits.kept) byId.delete(id);
+  const saved = [...byId.values()].map((note): SavedNote => {
+    const { id, issuer, pattern, count, madeMs, expiresMs, asOfMs, heir, spent } = note;
+    return [id, issuer, pattern, count, madeMs, expiresMs, asOfMs, heir, spent];
+  });
+  const write = { type: "setting", name: settingName, value: JSON.stringify(saved) } as const;
+  if (whyNoWrites(ctx.world) === null) ctx.store([write], [], null);
+  return news;
+}
+
+/** The work of a standby: reads the tokens of primaries that are away, and inherits those of dead ones. */
+export function followPrimaries(room: EnvoysRoom, ctx: EnvoysContext): void {
+  const { world } = ctx;
+  const { copies } = room.tokenNotes;
+  for (const { primary, whole } of world.copy?.kept ?? []) {
+    if (whole === null || world.links.has(primary) || copies.get(primary)?.position === whole.position) continue;
+    copies.set(primary, { position: whole.position, isRead: false });
+    ctx.load({ type: "copied-tokens", primary }, { type: "copied-tokens", primary });
+  }
+  const { fenced, namings } = world.roster.view();
+  if (fenced.size === 0 || whyNoWrites(world) !== null) return;
+  const inherited = openNotes(room, world).flatMap((note) => {
+    const { id, issuer, heir } = note;
+    if (!fenced.has(issuer) || namings.get(issuer)?.standby !== world.self) return [];
+    if (heir !== world.self && (!isMemberKey(issuer, world) || world.links.has(issuer))) return [];
+    const there = room.pair.walks.get(issuer)?.uses?.get(id) ?? 0;
+    const spent = there + room.ledger.usesOf(id) + forgottenUses(room, id, world);
+    return { ...note, heir: world.self, spent: Math.max(spent, note.spent) };
+  });
+  const news = keep(room, inherited, ctx);
+  if (news.length > 0) mark("a standby inherited the tokens of its primary");
+  tell(news, world.links, ctx);
+}
+
+export function onCopiedTokens(room: EnvoysRoom, primary: BoltId, page: LoadPage, ctx: EnvoysContext): void {
+  const { byId, copies } = room.tokenNotes;
+  const upToMs = upToMsOf(primary, ctx.world);
+  const reading = copies.get(primary);
+  if (page.type !== "copied-tokens" || upToMs === undefined || reading === undefined)
+    return void copies.delete(primary);
+  reading.isRead = true;
+  const current = ctx.world.roster.view().genesis;
+  const made = savedEnrollmentTokens(new Map([[tokensSettingName, page.value]])).filter(
+    ({ issuer, genesis = current }) => issuer === undefined && genesis === current,
+  );
+  const notes = made.map((token) => ({ ...(byId.get(token.id) ?? noteOf(token, primary, 0)), asOfMs: upToMs }));
+  keep(room, notes, ctx);
+  followPrimaries(room, ctx);
+}
+
+function upToMsOf(bolt: BoltId, { copy }: World): number | undefined {
+  const upToMs = copy?.kept.find(({ primary }) => primary === bolt)?.whole?.upToMs;
+  return upToMs === undefined ? undefined : Math.floor(upToMs);
+}
+
+/** The uses of a token in the copies of primaries that are away, and so do not count them for a list themselves. */
+export function usesAtAbsent({ pair }: EnvoysRoom, token: string, { links }: World): number {
+  return [...pair.walks].reduce(
+    (sum, [primary, { uses }]) => sum + (links.has(primary) ? 0 : (uses?.get(token) ?? 0)),
+    0,
+  );
+}
+
+/** The notes of the tokens of silent and former bolts, the newest first, and the copies of which all is known here. */
+export function notesReply(
+  room: EnvoysRoom,
+  { id, silent }: Extract<PeerRequest, { type: "noted-tokens" }>,
+  world: World,
+): PeerReply {
+  const isAbsent = (bolt: BoltId): boolean => !isMemberKey(bolt, world) || silent.includes(bolt);
+  const fitting = openNotes(room, world).filter((one) => one.id.startsWith(id) && isAbsent(one.issuer));
+  const notes = fitting.sort((a, b) => b.madeMs - a.madeMs).slice(0, enrollmentTokenLimits.noted);
+  const copies = [...room.tokenNotes.copies].flatMap(([bolt, { isRead }]) => {
+    const asOfMs = upToMsOf(bolt, world);
+    const isCounted = (room.pair.walks.get(bolt)?.uses ?? null) !== null && !world.links.has(bolt);
+    return isRead && isCounted && asOfMs !== undefined && silent.includes(bolt) ? [{ bolt, asOfMs }] : [];
+  });
+  const more = notes.length < fitting.length;
+  return { type: "noted-tokens", notes, more, copies: copies.slice(0, enrollmentTokenLimits.copies) };
+}

@@ -1,0 +1,45 @@
+/** The list of the enrollment tokens that this bolt has made or revoked: how it is stored, and which are still open. */
+import type { BoltId, RowId } from "../../../kernel/id.ts";
+import { tokensSettingName } from "../../../protocol/enrollment-tokens.ts";
+import type { World } from "../../context.ts";
+import type { EnvoysRoom, KeptEnrollmentToken } from "../state.ts";
+
+/** A token as stored: written out, so that renaming a field elsewhere does not change it. */
+type SavedEnrollmentToken = {
+  readonly id: string;
+  readonly genesis?: RowId | undefined;
+  readonly issuer?: BoltId | undefined;
+  readonly pattern: string;
+  readonly count: number;
+  readonly madeMs: number;
+  readonly expiresMs: number;
+  readonly isRevoked: boolean;
+};
+
+/** The tokens on disk at a start. */
+export function savedEnrollmentTokens(settings: ReadonlyMap<string, string>): readonly KeptEnrollmentToken[] {
+  const saved = JSON.parse(settings.get(tokensSettingName) ?? "[]") as SavedEnrollmentToken[];
+  return saved.map(({ id, genesis, issuer, pattern, count, madeMs, expiresMs, isRevoked: is }) => {
+    return { id, genesis, issuer, pattern, count, madeMs, expiresMs, isRevoked: is };
+  });
+}
+
+/** Tokens that have not expired, revoked ones too, the oldest first. */
+export function openTokens({ tokens }: EnvoysRoom, { wallMs, roster }: World): readonly KeptEnrollmentToken[] {
+  const current = roster.view().genesis;
+  return tokens.filter(({ expiresMs, genesis = current }) => expiresMs > wallMs && genesis === current);
+}
+
+/** The write that stores the tokens. */
+export function tokensSetting({ tokens }: EnvoysRoom): {
+  readonly type: "setting";
+  readonly name: string;
+  readonly value: string;
+} {
+  const saved = tokens.map(
+    ({ id, genesis, issuer, pattern, count, madeMs, expiresMs, isRevoked: is }): SavedEnrollmentToken => {
+      return { id, genesis, issuer, pattern, count, madeMs, expiresMs, isRevoked: is };
+    },
+  );
+  return { type: "setting", name: tokensSettingName, value: JSON.stringify(saved) };
+}

@@ -1,0 +1,227 @@
+/**
+ * Fills this bolt's shelves with the entries of other bolts' journals (JO-101). They come from the bolt itself while it
+ * answers, from the copy of its database at its standby when it does not, and from another keeper once it is gone.
+ *
+ *   asked for a page --it continues the shelf--> stored --more--> asked for a page
+ *                    --the bolt itself contradicts the shelf--> the shelf is superseded, and a new one is filled
+ *                    --another source does--> ended
+ *
+ * No entry is replaced by another word of the same bolt (JO-102). A superseded shelf is compared with the new one as
+ * that fills, which leaves the entries that a restore or a thief has taken out.
+ */
+import { required } from "../../kernel/assert.ts";
+import type { BoltId } from "../../kernel/id.ts";
+import { mark } from "../../kernel/mark.ts";
+import type { Refusal } from "../../kernel/refusal.ts";
+import { ofMs } from "../../kernel/time.ts";
+import type { LoadPage } from "../../protocol/durable.ts";
+import { entriesAfter, faultAfter } from "../../protocol/journal-chain.ts";
+import { emptyHead, journalLimits, type JournalHead, type JournalRecord } from "../../protocol/journal.ts";
+import { keptEntrySetting } from "../../protocol/kept-journals.ts";
+import type { CallId, CallOutcome } from "../context.ts";
+import { keepersOf } from "../keepers.ts";
+import { whyNoWrites } from "../storage.ts";
+import { newShelf, putShelf, rangeOf, shelfById, shelfOf, shelfSetting, type OwnShelf } from "./shelves.ts";
+import type { Filling, JournalContext, JournalState, Origin, PulledPage } from "./state.ts";
+
+const timeout = ofMs(5_000);
+/** So many origins and callers may wait for one filling. */
+const waitingMax = 16;
+
+export const notKept: Refusal = { code: "BUSY", message: "This server does not keep these entries.", retryAfterS: 5 };
+
+/**
+ * Brings the shelf of a bolt up to the head that is witnessed here, if this bolt is one of its keepers. `read` is the
+ * page that the witness has just checked, which usually is all that the shelf lacks.
+ */
+export function keepWitnessed(state: JournalState, bolt: BoltId, read: PulledPage | null, ctx: JournalContext): void {
+  const { world } = ctx;
+  const head = shelfOf(state.shelves, bolt)?.head ?? emptyHead;
+  if ((state.testimonies.get(bolt)?.head ?? head).hash === head.hash || !world.links.has(bolt)) return;
+  if (!keepersOf(bolt, world).some((id) => id === world.self)) return;
+  const origin = { type: "bolt" } as const;
+  if (read?.records[0]?.seq !== head.seq + 1 || state.fillings.has(bolt)) {
+    if (!state.following.has(bolt)) fill(state, bolt, origin, null, ctx);
+    return;
+  }
+  state.fillings.set(bolt, { origin, isFirstPage: true, next: [], callers: [] });
+  onPage(state, bolt, read, ctx);
+}
+
+/** Reads the newest entries of each primary that is away from the copy of its database, if that has changed. */
+export function keepFromCopies(state: JournalState, ctx: JournalContext): void {
+  for (const { primary, whole } of ctx.world.copy?.kept ?? []) {
+    if (whole === null || ctx.world.links.has(primary) || whyNoWrites(ctx.world) !== null) continue;
+    if (state.copiesRead.get(primary) === `${whole.position} ${whole.upToMs}`) continue;
+    state.copiesRead.set(primary, `${whole.position} ${whole.upToMs}`);
+    fill(state, primary, { type: "copy", asOfMs: Math.floor(whole.upToMs) }, null, ctx);
+  }
+}
+
+/** Reads what the shelf lacks from this origin. `caller` is answered at the end, by whether the shelf has its entry. */
+export function fill(
+  state: JournalState,
+  bolt: BoltId,
+  origin: Origin,
+  caller: { readonly call: CallId; readonly seq: number } | null,
+  ctx: JournalContext,
+): void {
+  const open = state.fillings.get(bolt);
+  if (open === undefined) {
+    state.fillings.set(bolt, { origin, isFirstPage: true, next: [], callers: caller === null ? [] : [caller] });
+    return askForPage(state, bolt, ctx);
+  }
+  const isWaiting = origin.type === "bolt" && open.next.some(({ type }) => type === "bolt");
+  if (!isWaiting && open.next.length < waitingMax) open.next.push(origin);
+  if (caller === null) return;
+  if (open.callers.length < waitingMax) open.callers.push(caller);
+  else ctx.refuse(caller.call, notKept);
+}
+
+function fillingOf({ fillings }: JournalState, bolt: BoltId): Filling {
+  return required(fillings.get(bolt), "entries came for no shelf");
+}
+
+function askForPage(state: JournalState, bolt: BoltId, ctx: JournalContext): void {
+  if (whyNoWrites(ctx.world) !== null) return endFilling(state, bolt, ctx);
+  const { origin } = fillingOf(state, bolt);
+  const query = entriesAfter(shelfOf(state.shelves, bolt)?.head.seq ?? 0);
+  const pulled = { type: "pulled", bolt } as const;
+  if (origin.type === "copy") ctx.load({ ...query, copyOf: bolt }, pulled);
+  else if (origin.type === "bolt") ctx.call({ bolt }, query, timeout, pulled);
+  else ctx.call({ bolt: origin.keeper }, { type: "kept-entries", shelf: origin.shelf, query }, timeout, pulled);
+}
+
+export function onPulled(state: JournalState, bolt: BoltId, outcome: CallOutcome, ctx: JournalContext): void {
+  if (outcome.ok && outcome.reply.type === "journal") return onPage(state, bolt, outcome.reply, ctx);
+  const isLate = !outcome.ok && outcome.why === "late" && fillingOf(state, bolt).origin.type === "bolt";
+  if (isLate && ctx.world.links.has(bolt)) askForPage(state, bolt, ctx);
+  else endFilling(state, bolt, ctx);
+}
+
+export function onCopyRead(state: JournalState, bolt: BoltId, page: LoadPage, ctx: JournalContext): void {
+  if (page.type === "journal") return onPage(state, bolt, page, ctx);
+  state.copiesRead.delete(bolt);
+  endFilling(state, bolt, ctx);
+}
+
+function onPage(state: JournalState, bolt: BoltId, page: PulledPage, ctx: JournalContext): void {
+  const filling = fillingOf(state, bolt);
+  const { origin, isFirstPage } = filling;
+  filling.isFirstPage = false;
+  if (whyNoWrites(ctx.world) !== null) return endFilling(state, bolt, ctx);
+  const shelf = shelfOf(state.shelves, bolt);
+  // Only the first page counts: a journal that is torn in itself would otherwise be read again without end.
+  if (shelf !== undefined && isFirstPage && contradicts(page, shelf, origin))
+    return origin.type === "bolt" ? supersede(state, shelf, ctx) : endFilling(state, bolt, ctx);
+  const records = risingFrom(shelf?.head ?? emptyHead, page.records);
+  if (records.length === 0) {
+    const isLevel = shelf !== undefined && (page.head ?? shelf.head).hash === shelf.head.hash;
+    if (isLevel) putShelf(state.shelves, { ...shelf, asOfMs: Math.max(shelf.asOfMs, levelMs(origin, ctx)) });
+    return endFilling(state, bolt, ctx);
+  }
+  const older = uncomparedOf(state, bolt);
+  const taken = { records, more: page.more };
+  if (older === undefined) return storePage(state, bolt, taken, [], ctx);
+  const query = { ...entriesAfter((records[0]?.seq ?? 1) - 1), shelf: rangeOf(older) };
+  ctx.load(query, { type: "superseded", bolt, shelf: older.id, page: taken });
+}
+
+function contradicts({ records: [first], head }: PulledPage, shelf: OwnShelf, origin: Origin): boolean {
+  if (first !== undefined) return faultAfter(shelf.head, first)?.fault === "rewritten";
+  if (origin.type !== "bolt" || head === undefined) return false;
+  return head.seq < shelf.heard || (head.seq === shelf.head.seq && head.hash !== shelf.head.hash);
+}
+
+/** The records as far as their numbers rise. A damaged one is kept as it is, and `audit verify` names it. */
+function risingFrom(head: JournalHead, records: readonly JournalRecord[]): readonly JournalRecord[] {
+  const end = records.findIndex(({ seq }, at) => seq <= (records[at - 1] ?? head).seq);
+  return end < 0 ? records : records.slice(0, end);
+}
+
+/** The time at which the journal had no more than this origin has. */
+function levelMs(origin: Origin, { world }: JournalContext): number {
+  return origin.type === "bolt" ? Math.floor(world.wallMs) : origin.asOfMs;
+}
+
+function uncomparedOf({ shelves }: JournalState, bolt: BoltId): OwnShelf | undefined {
+  return [...shelves.values()].find((one) => one.bolt === bolt && one.sharedUpTo !== null && !one.isCompared);
+}
+
+function supersede(state: JournalState, shelf: OwnShelf, ctx: JournalContext): void {
+  mark("a keeper holds entries that a journal has lost");
+  const older = uncomparedOf(state, shelf.bolt);
+  const changed = [{ ...shelf, sharedUpTo: 0 }, ...(older === undefined ? [] : [{ ...older, isCompared: true }])];
+  ctx.store(changed.map(shelfSetting), [], { type: "shelved", bolt: shelf.bolt, shelves: changed, more: true });
+}
+
+/** Compares a page of the journal with the same entries on a superseded shelf. */
+export function onSupersededRead(
+  state: JournalState,
+  { bolt, shelf, page }: { readonly bolt: BoltId; readonly shelf: number; readonly page: PulledPage },
+  loaded: LoadPage,
+  ctx: JournalContext,
+): void {
+  const older = shelfById(state.shelves, shelf);
+  if (older === undefined || loaded.type !== "journal") return storePage(state, bolt, page, [], ctx);
+  const hashes = new Map(page.records.map(({ seq, hash }) => [seq, hash]));
+  const both = loaded.records.filter(({ seq }) => hashes.has(seq));
+  const fork = both.find(({ seq, hash }) => hashes.get(seq) !== hash);
+  const sharedUpTo = both.findLast(({ seq }) => seq < (fork?.seq ?? Infinity))?.seq ?? older.sharedUpTo;
+  const isCompared = fork !== undefined || !page.more || sharedUpTo === older.head.seq;
+  storePage(state, bolt, page, [{ ...older, sharedUpTo, isCompared }], ctx);
+}
+
+function storePage(
+  state: JournalState,
+  bolt: BoltId,
+  { records, more }: PulledPage,
+  compared: readonly OwnShelf[],
+  ctx: JournalContext,
+): void {
+  const before = shelfOf(state.shelves, bolt) ?? newShelf(state.shelves, bolt, ctx.world);
+  const [first] = records;
+  const last = records.at(-1);
+  if (before === null || first === undefined || last === undefined) return endFilling(state, bolt, ctx);
+  // A new shelf takes its place at once, so that no other does while its first entries are being stored.
+  putShelf(state.shelves, before);
+  const { origin } = fillingOf(state, bolt);
+  if (origin.type === "copy") mark("entries were kept from the copy at a standby");
+  if (origin.type === "keeper") mark("entries of a former bolt were passed on");
+  const shelf: OwnShelf = {
+    ...before,
+    from: Math.max(before.head.seq === 0 ? first.seq : before.from, last.seq - journalLimits.kept + 1),
+    head: { seq: last.seq, hash: last.hash },
+    asOfMs: more ? last.wallMs : levelMs(origin, ctx),
+    heard: origin.type === "bolt" ? last.seq : before.heard,
+  };
+  const shelves = [...compared, shelf];
+  const writes = [...records.map((record) => keptEntrySetting(shelf.id, record)), ...shelves.map(shelfSetting)];
+  ctx.store(writes, [], { type: "shelved", bolt, shelves, more });
+}
+
+export function onShelved(
+  state: JournalState,
+  { bolt, shelves, more }: { readonly bolt: BoltId; readonly shelves: readonly OwnShelf[]; readonly more: boolean },
+  ctx: JournalContext,
+): void {
+  for (const shelf of shelves) if (shelfById(state.shelves, shelf.id) !== undefined) putShelf(state.shelves, shelf);
+  if (more) askForPage(state, bolt, ctx);
+  else endFilling(state, bolt, ctx);
+}
+
+/** Goes on with the next origin, or else answers those who wait. */
+export function endFilling(state: JournalState, bolt: BoltId, ctx: JournalContext): void {
+  const { next, callers } = fillingOf(state, bolt);
+  const [origin, ...others] = next;
+  if (origin !== undefined) {
+    state.fillings.set(bolt, { origin, isFirstPage: true, next: others, callers });
+    return askForPage(state, bolt, ctx);
+  }
+  state.fillings.delete(bolt);
+  const reached = shelfOf(state.shelves, bolt)?.head.seq ?? 0;
+  for (const { call, seq } of callers) {
+    if (reached >= seq) ctx.respond(call, { type: "accepted" });
+    else ctx.refuse(call, notKept);
+  }
+}

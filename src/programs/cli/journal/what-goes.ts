@@ -1,0 +1,44 @@
+/** Says what becomes of a server's journal and enrollment tokens when it is removed, leaves, or gets a new key. */
+import { Refused } from "../../../adapters/os/refused.ts";
+import { countText } from "../../../adapters/wording/amount-text.ts";
+import { copyNotes } from "../../../adapters/wording/journal-text.ts";
+import { quoted } from "../../../core/kernel/text.ts";
+import type { Session } from "../session.ts";
+
+export const whatRemovalTakes =
+  "Of its journal only what other servers have witnessed would stay, so run vigocli audit export first. " +
+  "Its enrollment tokens would be cancelled, unless its standby has taken over.";
+
+export const whatLeavingTakes =
+  "Its journal would be handed on to the bolts that answer, and its enrollment tokens would be cancelled.";
+
+export function whatNewKeyTakes(keptIn: string): string {
+  const read = `vigocli audit export --from ${quoted(keptIn)}`;
+  return `The journal, runs, machines and enrollment tokens go with the old key. To read its journal then: ${read}`;
+}
+
+/** `keepers` is undefined at a server of an earlier release, which hands nothing on. */
+export function noteHandedOn(session: Session, keepers: readonly string[] = []): void {
+  session.note("Its enrollment tokens are cancelled.");
+  if (keepers.length > 0) session.note(`Its journal is kept by ${keepers.join(", ")}.`);
+  else session.note("Warning: no other bolt has taken its whole journal. Save it here: vigocli audit export");
+}
+
+/** After a removal: what is left of that bolt's journal and tokens. A question that fails here fails no removal. */
+export async function noteWhatIsLeft(session: Session, bolt: string, isDryRun: boolean): Promise<void> {
+  if (isDryRun) return session.note(whatRemovalTakes);
+  try {
+    for (const note of copyNotes(await session.ask("audit-log", { bolt, limit: 1 }))) session.note(note);
+    const made = (await session.ask("token-list", {})).vouchers.filter(({ issuer }) => issuer === bolt);
+    const cancelled = made.filter((token) => token.cancelled !== undefined).length;
+    const good = made.filter(({ heir, isRevoked }) => heir !== undefined && !isRevoked).length;
+    if (cancelled > 0)
+      session.note(`Cancelled: ${countText(cancelled, "enrollment token")}; vigocli envoys token list`);
+    if (good === 0) return;
+    const next = "If the server was stolen, revoke them: vigocli envoys token list";
+    session.note(`Still good, since its standby has inherited them: ${countText(good, "enrollment token")}. ${next}`);
+  } catch (caught) {
+    if (!(caught instanceof Refused)) throw caught;
+    session.note("To see what is left of it: vigocli audit log, and vigocli envoys token list");
+  }
+}
