@@ -14,6 +14,7 @@ import type {
   StoreFailure,
   Write,
 } from "../../src/core/protocol/durable.ts";
+import { keptEntrySetting } from "../../src/core/protocol/kept-journals.ts";
 import { pageSetting, savedPages } from "../../src/core/protocol/removals.ts";
 import { StoredState } from "../../src/adapters/store/stored-state.ts";
 import { chainEntry, entriesAfter, fieldText } from "../../src/core/protocol/journal-chain.ts";
@@ -238,6 +239,30 @@ export function storeContract(name: string, createDisk: () => StoreDisk, faults:
     expect(await page({ isForward: false, after: 9, limit: 2 })).toMatchObject({ records: [all[7], all[6]] });
     const filter = { sinceMs: 6, beforeMs: 10, containing: [fieldText("verb", "even")] };
     expect(await page(filter)).toMatchObject({ records: [all[5], all[7]], more: false });
+  });
+
+  test(`${name}: a shelf is read across the end of its ring, is copied, and is not loaded at a start`, async () => {
+    const disk = createDisk();
+    const opened = await openOn(disk);
+    const all: JournalRecord[] = [];
+    for (let at = 1; at <= 300; at++) {
+      const draft = { kind: "event", verb: at % 2 === 0 ? "even" : "odd", detail: "€" } as const;
+      all.push(chainEntry(all.at(-1) ?? { ...emptyHead, seq: 99_997 }, draft, at));
+    }
+    // The sixth entry is what an earlier shelf has left at this place.
+    const entries = all.map((record, at) => keptEntrySetting(at === 5 ? 1 : 33, record));
+    commitAll(opened.store, [...entries, settingWrite("a", "1"), settingWrite("z", "2")]);
+    const shelf = { id: 33, from: 99_999, to: 100_005 };
+    const page = (over: Partial<JournalQuery>): Promise<unknown> =>
+      load(opened, { ...entriesAfter(0), ...over, shelf });
+    const of = (...places: number[]): unknown[] => places.map((at) => all[at]);
+    expect(await page({})).toEqual({ type: "journal", records: of(1, 2, 3, 4, 6, 7), more: false });
+    expect(await page({ isForward: false, after: 100_002, limit: 2 })).toMatchObject({ records: of(3, 2), more: true });
+    const filter = { sinceMs: 3, beforeMs: 8, containing: [fieldText("verb", "odd")], anyOf: ["odd"] };
+    expect(await page(filter)).toMatchObject({ records: of(2, 4, 6), more: false });
+    const scan = { type: "scan", table: "settings", after: "", limit: 500, heldSinceMs: 0 } as const;
+    expect(await load(opened, scan)).toHaveProperty("writes.length", 302);
+    expect([...(await reopened(disk, opened)).settings.keys()]).toEqual(["a", "z"]);
   });
 
   test(`${name}: policies are kept by digest until they are dropped, and read in parts`, async () => {

@@ -6,6 +6,7 @@ import type { SimProcess } from "../../world/process.ts";
 import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
 import type { Audit } from "../judge.ts";
 import { askedBy, mayBeCut, mayHaveForgotten, type Facts, type Question } from "./facts.ts";
+import { isSurelyInherited, mayBeInherited, mustOutliveMaker } from "./kept-tokens.ts";
 import type { Token, Tokens, Use } from "./tokens.ts";
 
 type AnswerOf<Type> = Extract<AdminAnswer, { type: Type }>;
@@ -94,6 +95,8 @@ export class TokenAnswers {
       const wrong = one === undefined ? null : this.#whatIsWrong(question, token, one, missing);
       if (wrong !== null) fail(`a token ${wrong}`);
       if (one === undefined && !more && this.#isKept(token, question, missing)) fail("not all open tokens");
+      else if (one === undefined && !more && mustOutliveMaker(this.#facts, token, question, missing))
+        fail("nothing of a token whose maker is gone or has forgotten it");
     }
     const unanswered = scene.history.requests.filter(
       (sent) => sent.request.type === "token-create" && !isDryRun(sent.request) && outcomeOf(sent) === "uncertain",
@@ -112,8 +115,14 @@ export class TokenAnswers {
     const { pattern, count, expiresMs, issuer } = token.signed.message;
     if (shown.pattern !== pattern || shown.count !== count || shown.expiresMs !== expiresMs || shown.issuer !== issuer)
       return "with other terms";
-    if (clocks.earliestMs(token.order.to, sentUs) >= expiresMs && !mayHaveForgotten(scene, token.order.to, Infinity))
+    const listers = shown.keptBy === undefined ? [token.order.to] : scene.world.processes;
+    if (listers.every((one) => clocks.earliestMs(one, sentUs) >= expiresMs && !mayHaveForgotten(scene, one, Infinity)))
       return "that has expired";
+    if (shown.heir !== undefined && !mayBeInherited(scene, token)) return "as inherited that no standby has";
+    if (shown.cancelled !== undefined) {
+      const isWrong = !this.#tokens.mayBeVoid(token) || isSurelyInherited(scene, token, question);
+      return isWrong ? "as cancelled that is good" : shown.isRevoked ? null : "as cancelled and open";
+    }
     if (shown.isRevoked && !this.#tokens.mayBeRevoked(token)) return "as revoked that nobody has revoked";
     if (!shown.isRevoked && token.revocations.some((news) => news.isKnownTo(to, sentUs)))
       return "as open that was revoked";

@@ -9,6 +9,7 @@ import type { SimProcess } from "../../world/process.ts";
 import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
 import { ignoranceOf, useGivenBack } from "./excuses.ts";
 import { mayBeCut, mayHaveForgotten, type Facts } from "./facts.ts";
+import { mayBeInherited } from "./kept-tokens.ts";
 import { fits, idOf, type Admission, type Enroll, type Machine } from "./machines.ts";
 import type { News } from "./news.ts";
 
@@ -30,6 +31,8 @@ export interface Token {
   readonly askers: Map<Machine, Set<string>>;
   /** One for each confirmed revocation. */
   readonly revocations: News[];
+  /** The bolts that were in undisturbed contact with its maker while it was made. */
+  readonly contacts: readonly SimProcess[];
 }
 
 export class Tokens {
@@ -48,7 +51,7 @@ export class Tokens {
     const kinds = new Set<string>(steps.map((step) => ("do" in step ? step.do : step.fault)));
     const hasPair = Object.values(bolts.each).some(({ peers }) => peers !== undefined);
     this.#followsUses = hasPair || ["restore", "old-image", "wipe", "lose-disk"].some((kind) => kinds.has(kind));
-    if (kinds.has("revoke-token") || kinds.has("take-out")) facts.grapevine.watch();
+    if (kinds.has("revoke-token") || kinds.has("take-out") || kinds.has("make-token")) facts.grapevine.watch();
   }
 
   onRequest(sent: SentRequest): void {
@@ -59,7 +62,16 @@ export class Tokens {
     const { grapevine } = this.#facts;
     if (answer.type === "token-created" && answer.token !== null) {
       const id = idOf(answer.token);
-      this.byId.set(id, { id, signed: answer.token, order: sent, uses: [], askers: new Map(), revocations: [] });
+      const contacts = grapevine.contactsOf(sent.to, sent.sentUs);
+      this.byId.set(id, {
+        id,
+        signed: answer.token,
+        order: sent,
+        uses: [],
+        askers: new Map(),
+        revocations: [],
+        contacts,
+      });
     } else if (answer.type === "token-revoked" && !isDryRun(sent.request))
       this.byId
         .get(answer.token.id)
@@ -90,8 +102,8 @@ export class Tokens {
     if (!fits(pattern, assignment.hostname)) fail("for other hostnames");
     if (deciders.every((one) => clocks.earliestMs(one, sinceUs) >= expiresMs)) fail("that has expired");
     const departure = this.#departures.get(issuer);
-    if (departure !== undefined && isKnown(departure) && !mayBeCut(scene) && !this.#isMember(issuer, owner))
-      fail("of a bolt that was removed");
+    const isOut = departure !== undefined && isKnown(departure) && !mayBeCut(scene) && !this.#isMember(issuer, owner);
+    if (isOut && !mayBeInherited(scene, token)) fail("of a bolt that was removed");
     if (token.revocations.length > 0) {
       if (token.revocations.some(isKnown)) fail("that was revoked");
       else scene.excuse(ignoranceOf(token.revocations));

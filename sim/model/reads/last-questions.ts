@@ -80,7 +80,8 @@ function verify(scene: Scene, server: SimProcess, sinceMs: number | null, ask: A
   const answer = ask({ type: "journal-verify", bolt: null, sinceMs });
   if (answer?.type !== "journal-verified") return true;
   const warned = server.checkFacts().brokenJournals ?? [];
-  for (const { name, state } of answer.journals) {
+  const former = answer.copies.filter(({ standing }) => standing !== "member");
+  for (const { name, state } of answer.journals.filter(({ bolt }) => former.every((one) => one.bolt !== bolt))) {
     const isAlone = answer.journals.filter((one) => one.name === name).length === 1;
     if (state !== "missing" && isAlone && warned.includes(name) !== (state === "broken"))
       scene.fail("P9", server, `finds the journal of ${name} ${state}, and doctor says otherwise`);

@@ -5,7 +5,7 @@ import { entriesOf, type RemovalEntry } from "../../core/fleet-model/removal-pag
 import type { EnvoyId } from "../../core/kernel/id.ts";
 import type { SavedState } from "../../core/protocol/durable.ts";
 import { savedPages } from "../../core/protocol/removals.ts";
-import { savedEnrollmentTokens } from "../../core/rooms/envoys/enrollment/enrollment-tokens.ts";
+import { savedEnrollmentTokens } from "../../core/rooms/envoys/enrollment/token-store.ts";
 import { Ledger } from "../../core/rooms/envoys/records/ledger.ts";
 import { RemovalLog } from "../../core/rooms/envoys/removals/removal-log.ts";
 

@@ -7,7 +7,7 @@
 import { assertNever } from "../../core/kernel/assert.ts";
 import { fromHex } from "../../core/kernel/hex.ts";
 import type { LoadPage, StoredPolicyQuery, StoredRunQuery } from "../../core/protocol/durable.ts";
-import type { JournalQuery } from "../../core/protocol/journal.ts";
+import type { StoredJournalQuery } from "../../core/protocol/journal.ts";
 import { evidenceLimit } from "../store/stored-state.ts";
 import { forgetAtOnce, runsOfEnvoyMax } from "../store/stored-runs.ts";
 import type { Connection, Statement } from "./binding.ts";
@@ -160,7 +160,7 @@ export class Database {
     return found.map(readEvidence).reverse();
   }
 
-  journal(query: JournalQuery): LoadPage {
+  journal(query: StoredJournalQuery): LoadPage {
     return loadJournal(this.#connection, query);
   }
 

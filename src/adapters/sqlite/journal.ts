@@ -4,7 +4,20 @@
  */
 import { toHex } from "../../core/kernel/hex.ts";
 import { isMoment } from "../../core/protocol/journal-chain.ts";
-import { journalLimits, type JournalPage, type JournalQuery, type JournalRecord } from "../../core/protocol/journal.ts";
+import {
+  journalLimits,
+  type JournalPage,
+  type JournalQuery,
+  type JournalRecord,
+  type StoredJournalQuery,
+} from "../../core/protocol/journal.ts";
+import {
+  keptEntryLayout,
+  keptEntrySpans,
+  keptNumber,
+  keptRecordOf,
+  type ShelfRange,
+} from "../../core/protocol/kept-journals.ts";
 import { journalPage } from "../store/stored-journal.ts";
 import type { Connection } from "./binding.ts";
 
@@ -16,7 +29,8 @@ interface Found {
   readonly hash: Uint8Array;
 }
 
-export function loadJournal(connection: Connection, query: JournalQuery): JournalPage {
+export function loadJournal(connection: Connection, query: StoredJournalQuery): JournalPage {
+  if (query.shelf !== undefined) return loadShelf(connection, query.shelf, query);
   const { isForward, after, sinceMs, beforeMs, containing, anyOf = [], limit } = query;
   const end = Number.MAX_SAFE_INTEGER;
   const hasOne = anyOf.map(() => "instr(lower(text), ?) > 0").join(" OR ") || "1";
@@ -27,6 +41,26 @@ export function loadJournal(connection: Connection, query: JournalQuery): Journa
   const most = Math.min(limit, journalLimits.page) + 1;
   const found = connection.prepare(sql).all(...range, sinceMs ?? 0, beforeMs ?? end, ...containing, ...anyOf, most);
   return journalPage((found as Found[]).map(recordOf), query);
+}
+
+/** Reads entries of another bolt's journal, which lie among the settings. */
+function loadShelf(connection: Connection, shelf: ShelfRange, query: JournalQuery): JournalPage {
+  const { isForward, sinceMs, beforeMs, containing, anyOf = [], limit } = query;
+  const { seq, wallMs, text } = keptEntryLayout;
+  const number = (at: number): string => `substr(value, ${at + 1}, ${keptNumber(0).length})`;
+  const has = (source: string): string => `instr(${source}, ?) > 0`;
+  const entry = `substr(value, ${text + 1})`;
+  const sql = `SELECT substr(value, 1, ${text + journalLimits.text}) AS value FROM setting
+    WHERE name BETWEEN ? AND ? AND ${number(0)} = ? AND ${number(seq)} BETWEEN ? AND ?
+    AND ${number(wallMs)} >= ? AND ${number(wallMs)} < ? ${containing.map(() => `AND ${has(entry)}`).join(" ")}
+    AND (${anyOf.map(() => has(`lower(${entry})`)).join(" OR ") || "1"}) ORDER BY name ${isForward ? "ASC" : "DESC"} LIMIT ?`;
+  const numbers = [shelf.id, shelf.from, shelf.to, sinceMs ?? 0, beforeMs ?? Infinity].map(keptNumber);
+  const most = Math.min(limit, journalLimits.page) + 1;
+  const found = keptEntrySpans(shelf, query).flatMap((span) =>
+    connection.prepare(sql).all(...span, ...numbers, ...containing, ...anyOf, most),
+  );
+  const records = (found as { readonly value: string }[]).flatMap(({ value }) => keptRecordOf(value, shelf) ?? []);
+  return journalPage(records, query);
 }
 
 function recordOf({ seq, wallMs, text, hash }: Found): JournalRecord {

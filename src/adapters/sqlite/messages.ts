@@ -13,7 +13,7 @@ import type {
   Write,
 } from "../../core/protocol/durable.ts";
 import type { LogQuery, ScanQuery } from "../../core/protocol/copy.ts";
-import type { JournalQuery } from "../../core/protocol/journal.ts";
+import type { StoredJournalQuery } from "../../core/protocol/journal.ts";
 import type { FileState } from "./file-guard.ts";
 import type { Freezing } from "./live-copy.ts";
 import type { ReadThrough } from "./read-through.ts";
@@ -160,7 +160,7 @@ export interface ReadingOptions {
 export type StoreRequest =
   | { readonly type: "commit"; readonly batch: readonly PlainWrite[] }
   | { readonly type: "evidence"; readonly about: Uint8Array | null; readonly limit: number }
-  | JournalQuery
+  | StoredJournalQuery
   | LogQuery
   | ScanQuery
   | { readonly type: "runs"; readonly query: StoredRunQuery }

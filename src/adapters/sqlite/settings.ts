@@ -4,8 +4,10 @@
  * as a whole, and the buffers move to the server's thread without a copy.
  */
 import type { RemovalPage } from "../../core/fleet-model/removal-page.ts";
+import { keptEntryPrefix } from "../../core/protocol/kept-journals.ts";
 import { pageSlotOf, storedPage } from "../../core/protocol/removals.ts";
 import type { Connection } from "./binding.ts";
+import { Columns } from "./columns.ts";
 import type { PlainSetting, StoredRecords } from "./messages.ts";
 import { readSetting } from "./records.ts";
 import { queries } from "./schema.ts";
@@ -20,12 +22,16 @@ export function settingsAfter(connection: Connection, after: Uint8Array, limit: 
   return connection.prepare(queries.settingsFrom).all(from, limit);
 }
 
-/** Throws `DamagedRecord` at the first record whose checksum is wrong. */
+/**
+ * Throws `DamagedRecord` at the first record whose checksum is wrong. The entries that are kept of other bolts' journals
+ * are passed over: they are many, and have hashes that `audit verify` checks.
+ */
 export function readSettings(connection: Connection): Pick<StoredRecords, "settings" | "removalPages"> {
   const settings: PlainSetting[] = [];
   const removalPages = new Map<number, RemovalPage>();
   for (let after: string | undefined = ""; after !== undefined;) {
-    const part: PlainSetting[] = settingsAfter(connection, Buffer.from(after), partRecords).map(readSetting);
+    const found = settingsAfter(connection, Buffer.from(after), partRecords);
+    const part: PlainSetting[] = found.filter((one) => !nameIn(one).startsWith(keptEntryPrefix)).map(readSetting);
     const pages = new Map<number, string>();
     for (const setting of part) {
       const slot = pageSlotOf(setting.name);
@@ -33,9 +39,14 @@ export function readSettings(connection: Connection): Pick<StoredRecords, "setti
       else pages.set(slot, setting.value);
     }
     decodePages(pages, removalPages);
-    after = part[partRecords - 1]?.name;
+    after = found.length < partRecords ? undefined : nameIn(found.at(-1));
+    if (after?.startsWith(keptEntryPrefix) === true) after = `${keptEntryPrefix}~`;
   }
   return removalPages.size === 0 ? { settings } : { settings, removalPages };
+}
+
+function nameIn(found: unknown): string {
+  return Buffer.from(new Columns("setting", found).bytes("name")).toString();
 }
 
 function decodePages(texts: ReadonlyMap<number, string>, into: Map<number, RemovalPage>): void {

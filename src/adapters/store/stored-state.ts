@@ -7,6 +7,7 @@ import type { BoltId, EnvoyId, RowId } from "../../core/kernel/id.ts";
 import type { Health, Presence } from "../../core/fleet-model/run.ts";
 import type { LoadPage, LoadQuery, SavedState, Write } from "../../core/protocol/durable.ts";
 import type { JournalRecord } from "../../core/protocol/journal.ts";
+import { keptEntryPrefix, keptRecordOf } from "../../core/protocol/kept-journals.ts";
 import { compareProfiles, type SignedProfile } from "../../core/roster/profile.ts";
 import { loggedBytes, logPage, type LogEntry, type ScanQuery } from "../../core/protocol/copy.ts";
 import { numberKey, savedWrites, selectScan, type KeyedWrites } from "./stored-scan.ts";
@@ -31,6 +32,8 @@ export class StoredState {
   readonly #profiles = new Map<BoltId, SignedProfile>();
   readonly #highWater = new Map<BoltId, HighWater>();
   readonly #settings = new Map<string, string>();
+  /** The settings that a start does not load. */
+  readonly #keptEntries = new Map<string, string>();
   readonly #envoys = new Map<EnvoyId, SavedState["envoys"][number]>();
   readonly #fleetCopies = new Map<BoltId, FleetCopy>();
   readonly #health = new Map<EnvoyId, Health>();
@@ -48,6 +51,7 @@ export class StoredState {
     for (const [origin, profile] of this.#profiles) copy.#profiles.set(origin, profile);
     for (const [author, mark] of this.#highWater) copy.#highWater.set(author, mark);
     for (const [name, value] of this.#settings) copy.#settings.set(name, value);
+    for (const [name, value] of this.#keptEntries) copy.#keptEntries.set(name, value);
     for (const [envoy, existing] of this.#envoys) copy.#envoys.set(envoy, existing);
     for (const [author, fleet] of this.#fleetCopies) copy.#fleetCopies.set(author, fleet);
     for (const [envoy, health] of this.#health) copy.#health.set(envoy, health);
@@ -85,7 +89,12 @@ export class StoredState {
 
   /** Answers a query as the SQLite store would. Evidence comes oldest first, runs come newest first. */
   load(query: LoadQuery): LoadPage {
-    if (query.type === "journal") return selectJournal(this.#journal.values(), query);
+    if (query.type === "journal") {
+      const { shelf } = query;
+      if (shelf === undefined) return selectJournal(this.#journal.values(), query);
+      const kept = [...this.#keptEntries.values()].flatMap((value) => keptRecordOf(value, shelf) ?? []);
+      return selectJournal(kept, query);
+    }
     if (query.type === "runs") return this.#runs.load(query);
     if (query.type === "scan") return this.#scan(query);
     if (query.type === "log") {
@@ -107,7 +116,11 @@ export class StoredState {
     if (table === "evidence")
       return { type: "scan", writes: this.#evidence.map((one) => ({ type: table, ...one })), next: null };
     if (table === "runs") return selectScan(this.#runs.heldSince(query.heldSinceMs), query);
-    if (table !== "journal") return selectScan(savedWrites(this.saved())[table], query);
+    if (table !== "journal") {
+      const saved = this.saved();
+      const settings = table === "settings" ? new Map([...saved.settings, ...this.#keptEntries]) : saved.settings;
+      return selectScan(savedWrites({ ...saved, settings })[table], query);
+    }
     const all: KeyedWrites = [...this.#journal].map(([seq, record]) => [
       numberKey(seq),
       { type: table, record, forgetUpTo: 0 },
@@ -153,7 +166,7 @@ export class StoredState {
         }
         return;
       case "setting":
-        this.#settings.set(write.name, write.value);
+        (write.name.startsWith(keptEntryPrefix) ? this.#keptEntries : this.#settings).set(write.name, write.value);
         return;
       case "envoy":
         this.#envoys.set(write.record.envoy, { record: write.record, assignment: write.assignment });

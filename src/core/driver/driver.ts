@@ -399,6 +399,7 @@ export class Driver {
     const done = (page: LoadPage): void => this.#feed({ type: "loaded", ticket, page });
     const kept = (): KeptCopies => required(this.#replication, "a bolt without peers asked a copy").kept;
     if (query.type === "copied-envoys") kept().lookUp(query, done);
+    else if (query.type === "copied-tokens") done(kept().tokensOf(query.primary));
     else if ("copyOf" in query) kept().load(query.copyOf, query, done);
     else this.#parts.ports.store.load(query, done);
   }

@@ -1,8 +1,8 @@
 /** The database copies that a standby keeps, one for each primary, and the queries that its bolt runs on them. */
 import { copiedRecords, keptStatus } from "../copy/keeper.ts";
 import type { BoltId } from "../kernel/id.ts";
-import type { CopiedEnvoysQuery, KeptStatus, ScanQuery } from "../protocol/copy.ts";
-import type { LoadPage, StoredPolicyQuery, StoredRunQuery } from "../protocol/durable.ts";
+import type { CopiedEnvoysQuery, KeptStatus } from "../protocol/copy.ts";
+import type { LoadPage, LoadQuery } from "../protocol/durable.ts";
 import { KeeperDriver, type CopyContext } from "./keeper-driver.ts";
 
 export class KeptCopies {
@@ -46,7 +46,7 @@ export class KeptCopies {
     }
   }
 
-  load(primary: BoltId, query: StoredRunQuery | StoredPolicyQuery | ScanQuery, done: (page: LoadPage) => void): void {
+  load(primary: BoltId, query: LoadQuery, done: (page: LoadPage) => void): void {
     const records = this.keepers.get(primary)?.state.records;
     const none: LoadPage = { type: "unreadable" };
     if (records === undefined) return done(none);
@@ -56,6 +56,13 @@ export class KeptCopies {
       const known = outcome.page.runs.flatMap(({ envoy }) => records.get(envoy) ?? []);
       done({ ...outcome.page, hostnames: new Map(known.map(({ envoy, hostname }) => [envoy, hostname])) });
     });
+  }
+
+  tokensOf(primary: BoltId): LoadPage {
+    const keeper = this.keepers.get(primary)?.state;
+    return keeper === undefined || keeper.head === null
+      ? { type: "unreadable" }
+      : { type: "copied-tokens", value: keeper.tokens };
   }
 
   status(): KeptStatus[] {

@@ -19,7 +19,7 @@ import type { CopiedEnvoysPage, CopiedEnvoysQuery, LogEntry, LogQuery, Position,
 import type { Profile, SignedProfile } from "../roster/profile.ts";
 import type { RowDraft, SignedRow } from "../roster/row.ts";
 import type { FleetCopyWrite, SavedFleetCopy } from "./fleet.ts";
-import type { JournalPage, JournalQuery, JournalRecord } from "./journal.ts";
+import type { JournalPage, JournalRecord, StoredJournalQuery } from "./journal.ts";
 import type { SavedSettings } from "./removals.ts";
 import type { RemovalPage } from "../fleet-model/removal-page.ts";
 
@@ -119,14 +119,14 @@ export interface SavedState extends SavedSettings {
 /** Queries of durable state that is not in memory; answered in pages. */
 export type LoadQuery =
   | { readonly type: "evidence"; readonly about: BoltId | null; readonly limit: number }
-  | JournalQuery
+  | StoredJournalQuery
   | LogQuery
   | ScanQuery
   | StoredPolicyQuery
   | StoredRunQuery;
 
 /** What a bolt may load: from its store, or from the copies that it keeps. */
-export type BoltQuery = LoadQuery | CopiedEnvoysQuery;
+export type BoltQuery = LoadQuery | CopiedEnvoysQuery | { readonly type: "copied-tokens"; readonly primary: BoltId };
 
 /** A range of the bytes of a policy. */
 export interface StoredPolicyQuery {
@@ -172,6 +172,8 @@ export interface StoredRun {
 export type LoadPage =
   | JournalPage
   | CopiedEnvoysPage
+  /** The setting with the enrollment tokens of a primary, as its copy has it. */
+  | { readonly type: "copied-tokens"; readonly value: string }
   | { readonly type: "log"; readonly entries: readonly LogEntry[] }
   /** `next`: the `after` of the following page; null at the end of the table. */
   | { readonly type: "scan"; readonly writes: readonly CopiedWrite[]; readonly next: string | null }

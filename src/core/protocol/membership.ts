@@ -138,7 +138,13 @@ export type MembershipAnswer =
       readonly admit: RowId | null;
       readonly dryRun: boolean;
     }
-  | { readonly type: "left"; readonly row: RowId | null; readonly dryRun: boolean }
+  /** `journalKeptBy` names the bolts that have taken the journal; absent in a dry run. */
+  | {
+      readonly type: "left";
+      readonly row: RowId | null;
+      readonly journalKeptBy?: readonly string[];
+      readonly dryRun: boolean;
+    }
   | { readonly type: "consent"; readonly key: BoltId; readonly consent: Uint8Array }
   | {
       readonly type: "removed";

@@ -33,7 +33,7 @@ import type { DryRunPage, HeldVersion, OldAgentsPage } from "./policy.ts";
 import type { PushSelection, PushReport } from "./push.ts";
 import type { RunQuery, PeerRun } from "./runs.ts";
 import type { PeerView } from "./status.ts";
-import type { IssuedEnrollmentToken, TokenEnvoys } from "./enrollment-tokens.ts";
+import type { IssuedEnrollmentToken, TokenEnvoys, TokenNote } from "./enrollment-tokens.ts";
 import type { FilePart, FilePartRequest } from "./files.ts";
 import type { DuplicateNotice } from "./duplicates.ts";
 import type { MoveNotice } from "./moving.ts";
@@ -171,6 +171,10 @@ type BareRequest =
   | { readonly type: "take-out"; readonly request: TakeOut }
   /** Requests the called bolt's open tokens whose id has this prefix. */
   | { readonly type: "enrollment-tokens"; readonly id: string }
+  /** Tells of tokens for the called bolt to keep; the reply is `accepted`. */
+  | { readonly type: "note-tokens"; readonly notes: readonly TokenNote[] }
+  /** Requests what the called bolt keeps of the tokens of former bolts and of these members, by a prefix of their ids. */
+  | { readonly type: "noted-tokens"; readonly id: string; readonly silent: readonly BoltId[] }
   /** Requests the number of enrollments at the called bolt with each of these tokens. */
   | { readonly type: "enrollment-token-uses"; readonly ids: readonly string[] }
   /** Requests the expected envoys of the called bolt; the reply is `located`, with unconfirmed ones as `held`. */
@@ -255,6 +259,13 @@ export type PeerReply =
   | { readonly type: "located"; readonly found: readonly EnvoyLocation[] }
   /** The newest first. `more`: whether there are others. */
   | { readonly type: "enrollment-tokens"; readonly tokens: readonly IssuedEnrollmentToken[]; readonly more: boolean }
+  /** `copies`: the primaries whose tokens and uses the called bolt has read from their copies. */
+  | {
+      readonly type: "noted-tokens";
+      readonly notes: readonly TokenNote[];
+      readonly more: boolean;
+      readonly copies: readonly { readonly bolt: BoltId; readonly asOfMs: number }[];
+    }
   /** The counts are in the order of the request. */
   | { readonly type: "enrollment-token-uses"; readonly counts: readonly number[] }
   | { readonly type: "enrolled"; readonly assignment: SignedAssignment }

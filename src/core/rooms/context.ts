@@ -18,7 +18,7 @@ import type { Hostname } from "../pattern/hostname.ts";
 import type { LivePolicy } from "../policy/live.ts";
 import type { ServiceState, SignedProfile } from "../roster/profile.ts";
 import type { Roster } from "../roster/roster.ts";
-import type { AnnounceRollback, Preface, Restatement, SignedRow } from "../roster/row.ts";
+import type { AnnounceRollback, Leave, Preface, Restatement, SignedRow } from "../roster/row.ts";
 import type { AdminAnswer } from "../protocol/admin.ts";
 import type { LiveSettings } from "../protocol/membership.ts";
 import type { ReadSource } from "../protocol/envoys.ts";
@@ -194,6 +194,15 @@ export type Fact =
   | { readonly type: "settings"; readonly settings: LiveSettings }
   /** An entry of the journal is on disk. */
   | { readonly type: "journaled" }
+  /** This bolt is about to leave, by the order in `call`. Its journal is handed on, and `journal-handed-on` follows. */
+  | { readonly type: "leaving"; readonly call: CallId; readonly successor: Leave["successor"] }
+  /** `keepers` names the bolts that have it. */
+  | {
+      readonly type: "journal-handed-on";
+      readonly call: CallId;
+      readonly successor: Leave["successor"];
+      readonly keepers: readonly string[];
+    }
   /** The new state of service. */
   | { readonly type: "service"; readonly state: ServiceState }
   /** The new list of revoked tokens. */

@@ -2,6 +2,7 @@
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { countText, shortId } from "../../adapters/wording/amount-text.ts";
+import { copyNotes } from "../../adapters/wording/journal-text.ts";
 import { eventWords, orderWords } from "../admin-api/questions/journal-words.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { ask } from "./ask.ts";
@@ -128,13 +129,14 @@ function choose(name: string, text: string): void {
   show(new URLSearchParams(text === "" ? others : [...others, [name, text]]));
 }
 
-function Basis({ of: { bolts, withoutJournal } }: { of: VerbAnswer<"audit-log"> }): JSX.Element {
+function Basis({ of: { bolts, withoutJournal, copies } }: { of: VerbAnswer<"audit-log"> }): JSX.Element {
   const silent = bolts.filter(({ source }) => source === "missing").map(({ name }) => name);
   return (
     <>
       Entries from {bolts.length - silent.length} of {countText(bolts.length, "bolt")}, the newest first.{" "}
       {silent.length > 0 && <b>{silent.join(", ")} did not respond. </b>}
-      {withoutJournal.length > 0 && <b>Too old to keep a log: {withoutJournal.join(", ")}.</b>}
+      {withoutJournal.length > 0 && <b>Too old to keep a log: {withoutJournal.join(", ")}.</b>}{" "}
+      {copyNotes({ copies }).join(" ")}
     </>
   );
 }

@@ -2,6 +2,7 @@
 import type { JSX } from "preact";
 import { shortId } from "../../adapters/wording/amount-text.ts";
 import { fateText } from "../../adapters/wording/unserved-text.ts";
+import { tokenNotes } from "../../adapters/wording/journal-text.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { ask } from "./ask.ts";
 import { commandFor } from "./command.ts";
@@ -53,7 +54,7 @@ export function Enrollment(): JSX.Element {
         )}
       </Section>
       <Section title="Tokens for machines" of={tokens}>
-        {({ vouchers, missing, more }) => (
+        {({ vouchers, missing, more, copies }) => (
           <>
             <Silent names={missing} />
             <Table
@@ -61,6 +62,11 @@ export function Enrollment(): JSX.Element {
               columns={tokenColumns}
               empty="No tokens."
             />
+            {tokenNotes({ vouchers, copies }).map((note) => (
+              <p key={note} class="muted">
+                {note}
+              </p>
+            ))}
             {more && <p class="muted">Only the newest are listed.</p>}
           </>
         )}
@@ -107,7 +113,7 @@ const inviteColumns: readonly Column<Invite>[] = [
 const tokenColumns: readonly Column<Token>[] = [
   ["Hostnames", ({ pattern }) => <Name>{pattern}</Name>],
   id,
-  ["State", ({ isRevoked }) => stateOf(isRevoked ? "revoked" : "open"), "word"],
+  ["State", ({ isRevoked, cancelled }) => stateOf(cancelled ? "cancelled" : isRevoked ? "revoked" : "open"), "word"],
   ["Used", ({ used, count }) => `${used ?? "–"} of ${count}`, "mid"],
   expires,
   createdBy,

@@ -15,7 +15,9 @@ export function resultOf({ result }: Entry): JSX.Element | null {
 /** The verb, its input, and what came of it. */
 export function What({ of }: { of: Entry }): JSX.Element {
   const input = readableInput(of.input).map(([name, text]) => `${printable(name)}: ${withNames(text, of.names)}`);
-  const remarks = [withNames(of.detail, of.names), matchText(of.matchedBy)].filter((text) => text !== "");
+  const remarks = [of.superseded ? "superseded" : "", withNames(of.detail, of.names), matchText(of.matchedBy)].filter(
+    (text) => text !== "",
+  );
   return (
     <>
       <b>{of.verb}</b> {of.aboutName} {input.join(", ")} <span class="muted">{remarks.join("; ")}</span>

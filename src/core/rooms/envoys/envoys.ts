@@ -14,6 +14,8 @@ import { NextDeadline, type Deadline, type Micros } from "../../kernel/time.ts";
 import type { BoltId, EnvoyId } from "../../kernel/id.ts";
 import type { Counters } from "../../protocol/fleet.ts";
 import type { IssuedEnrollmentToken } from "../../protocol/enrollment-tokens.ts";
+import { followKeepers, savedTokenNotes, tellNewToken, tellTokens } from "./enrollment/kept-tokens.ts";
+import { savedEnrollmentTokens } from "./enrollment/token-store.ts";
 import type { SavedState } from "../../protocol/durable.ts";
 import type { CallId, Ahead, World } from "../context.ts";
 import { aheadOf, tellHeldVersions } from "./check-in/ahead.ts";
@@ -123,6 +125,8 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       reconciliation: clonePlain(state.reconciliation),
       fallback: { ...state.fallback },
       tokens: state.tokens,
+      unsignedTokens: new Set(state.unsignedTokens),
+      tokenNotes: clonePlain(state.tokenNotes),
       ownFleet,
       pair: clonePlain(state.pair),
       moving: clonePlain(state.moving),
@@ -160,7 +164,9 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       moves: moving.savedMoves(saved.settings),
       reconciliation: noReconciliation,
       fallback: savedFallback(saved.settings),
-      tokens: tokens.savedEnrollmentTokens(saved.settings),
+      tokens: savedEnrollmentTokens(saved.settings),
+      unsignedTokens: new Set(),
+      tokenNotes: savedTokenNotes(saved.settings),
       ownFleet: {
         history: null,
         dirty: new Set(entries.map(({ record }) => record.envoy)),
@@ -271,6 +277,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       markFallbackStale(room);
       followPairs(room, ctx.world);
       followSpanner(room, ctx);
+      followKeepers(room, ctx);
     };
     return {
       ...requestHandlers(room, ctx),
@@ -300,6 +307,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
           notices.retellMoves(room, bolt);
           tellHeldVersions(room, [bolt], ctx);
           onLinked(room, bolt, ctx);
+          tellTokens(room, [bolt], ctx);
         },
         merged: ({ profiles }) => {
           followRoster();
@@ -339,7 +347,8 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
         },
         run: ({ call, envoy, health }) => onRunStored(room, call, envoy, health, ctx),
         "push-stored": ({ job, envoys }) => pushes.onPushStored(room, job, envoys, ctx),
-        "enrollment-token": ({ call }, [item]) => {
+        "enrollment-token": ({ call, id }, [item]) => {
+          tellNewToken(room, id, ctx);
           const token = item?.type === "enrollment-token" ? item.token : null;
           const endpoints = endpointsOf(ctx.world, tokens.tokenEndpoints);
           ctx.respond(call, { type: "token-created", token, endpoints, dryRun: false });
@@ -442,6 +451,8 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       reconciliation: clonePlain(room.reconciliation),
       fallback: { ...room.fallback },
       tokens: room.tokens,
+      unsignedTokens: new Set(room.unsignedTokens),
+      tokenNotes: clonePlain(room.tokenNotes),
       moving: clonePlain(room.moving),
       ownFleet: room.ownFleet.image(),
       pair: clonePlain(room.pair),

@@ -3,6 +3,8 @@ import type { OutcomeHandlers, RequestHandlers } from "../room.ts";
 import { takeHeldVersions } from "./check-in/ahead.ts";
 import { keepDuplicate } from "./check-in/duplicates.ts";
 import * as tokens from "./enrollment/enrollment-tokens.ts";
+import { onNotedTokens, onOwnTokens } from "./enrollment/absent-tokens.ts";
+import { notesReply, onCopiedTokens, takeNotes } from "./enrollment/kept-tokens.ts";
 import * as enrollment from "./enrollment/enrollment.ts";
 import * as handOver from "./moves/hand-over.ts";
 import { answerWhere, locatedReply, where } from "./records/lookup.ts";
@@ -79,6 +81,8 @@ export function requestHandlers(room: EnvoysRoom, ctx: EnvoysContext): RequestHa
       "token-envoys": (request, call) => ctx.respond(call, tokenEnvoysReply(room, request)),
       locate: ({ envoy }, call) => ctx.respond(call, locatedReply(room.ledger, envoy)),
       "enrollment-tokens": ({ id }, call) => ctx.respond(call, tokens.issuedTokens(room, id, world)),
+      "note-tokens": ({ notes }, call, from) => takeNotes(room, call, from, notes, ctx),
+      "noted-tokens": (request, call) => ctx.respond(call, notesReply(room, request, world)),
       "enrollment-token-uses": ({ ids }, call) => ctx.respond(call, tokens.tokenUses(room, ids, world)),
       "held-versions": ({ versions }, call, from) => takeHeldVersions(room, call, from, versions, ctx),
       "old-agents": ({ from }, call) => ctx.respond(call, { type: "old-agents", ...room.served.old.page(from) }),
@@ -121,6 +125,7 @@ export function copyHandlers(
         if (refusal === null) enrollOrRename(room, asked, ctx);
         else ctx.respond(asked.call, enrollment.refusedReply("peer-enrolled", refusal));
       },
+      "copied-tokens": ({ primary }, page) => onCopiedTokens(room, primary, page, ctx),
       "copy-page": ({ primary }, page) => onCopyPage(room, primary, page, ctx),
     },
   };
@@ -161,7 +166,8 @@ export function replyHandlers(room: EnvoysRoom, ctx: EnvoysContext): Outcomes["c
       rebalance: (_, call, replies) => moving.answerRebalance(call, replies, ctx),
       where: ({ envoy }, call, replies) => answerWhere(call, envoy, replies, ctx),
       "take-out": ({ request }, call, replies) => onTakeOutLookedUp(room, call, request, replies, ctx),
-      "enrollment-tokens": (_, call, replies) => tokens.countUses(room, call, replies, ctx),
+      "enrollment-tokens": (purpose, call, replies) => onOwnTokens(room, call, purpose, replies, ctx),
+      "noted-tokens": (asked, call, replies) => onNotedTokens(room, call, asked, replies, ctx),
       "token-envoys": (_, call, replies) => answerTokenEnvoys(call, replies, ctx),
       "envoy-admit": (request, call, replies) => unconfirmed.onUnconfirmedFound(room, call, request, replies, ctx),
       "envoy-admitted": (answer, call, replies) => {
@@ -169,7 +175,7 @@ export function replyHandlers(room: EnvoysRoom, ctx: EnvoysContext): Outcomes["c
         ctx.respond(call, refusal === null ? answer : { type: "refused", refusal, row: null });
       },
       uses: ({ list }, call, replies) => tokens.answerTokens(call, list, replies, ctx),
-      revoke: (request, call, replies) => tokens.onEnrollmentTokenFound(room, call, request, replies, ctx),
+      revoke: (request, call, replies) => onOwnTokens(room, call, request, replies, ctx),
       expected: (_, call, replies) => enrollment.answerExpected(call, replies, ctx),
       enrollment: ({ newcomer }, call, replies) => enrollment.onEnvoyLookedUp(room, call, newcomer, replies, ctx),
       push: ({ dryRun }, call, replies) => pushes.answerPushed(room, call, dryRun, replies, ctx),

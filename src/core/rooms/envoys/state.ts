@@ -33,6 +33,8 @@ import type { Placement } from "../../fleet-model/placement.ts";
 import type { KnownDuplicate } from "../../protocol/duplicates.ts";
 import type { FleetKey } from "../../fleet-model/fleet-row.ts";
 import type { RateLimits } from "../../kernel/rate-limit.ts";
+import type { MemberReply } from "../gather.ts";
+import type { TokenNotes } from "./enrollment/kept-tokens.ts";
 import type { CopyContinuation, PairState } from "./standby/pair-state.ts";
 import type { RemovalPage } from "../../fleet-model/removal-page.ts";
 import type { RemovalContinuations, RemovalsState } from "./removals/removals-state.ts";
@@ -110,9 +112,10 @@ export type MoveCaller = { readonly type: OperatorCaller["type"] | "fan-out"; re
  * one.
  */
 export type FanOutPurpose =
+  | TokenPurpose
+  | { readonly type: "noted-tokens"; readonly purpose: TokenPurpose; readonly own: readonly MemberReply[] }
   | { readonly type: "rebalance" }
   | { readonly type: "where"; readonly envoy: string }
-  | { readonly type: "enrollment-tokens" }
   /** Counts the uses of the tokens in this list. */
   | { readonly type: "uses"; readonly list: EnrollmentTokenList }
   | { readonly type: "expected" }
@@ -120,15 +123,19 @@ export type FanOutPurpose =
   | AdmittedEnvoy
   | TokenEnvoys
   | { readonly type: "push"; readonly dryRun: boolean }
+  | { readonly type: "take-out"; readonly request: TakeOutRequest }
+  /** Enrolls an agent that may be on record at some bolt. */
+  | { readonly type: "enrollment"; readonly newcomer: EnrollmentRequest };
+
+/** Why all bolts were asked for their enrollment tokens. */
+export type TokenPurpose =
+  | { readonly type: "enrollment-tokens" }
   | {
       readonly type: "revoke";
       readonly token: string;
       readonly terms: EnrollmentTokenTerms | null;
       readonly dryRun: boolean;
-    }
-  | { readonly type: "take-out"; readonly request: TakeOutRequest }
-  /** Enrolls an agent that may be on record at some bolt. */
-  | { readonly type: "enrollment"; readonly newcomer: EnrollmentRequest };
+    };
 
 /** An envoy that is to get another hostname; `last` is its placement under the old one. */
 export interface Rename extends EnrollmentRequest {
@@ -224,6 +231,9 @@ export interface EnvoysState {
   readonly fallback: FallbackList;
   /** Tokens that were open when one was last made or revoked. */
   readonly tokens: readonly KeptEnrollmentToken[];
+  /** The ids of those among them that are on their way to disk. */
+  readonly unsignedTokens: Set<string>;
+  readonly tokenNotes: TokenNotes;
   /** The rows that other bolts get of the envoys served here. */
   readonly ownFleet: OwnFleetState;
   readonly pair: PairState;
@@ -344,6 +354,8 @@ export interface EnvoysRoom {
   readonly reconciliation: Reconciliation;
   readonly fallback: FallbackList;
   tokens: readonly KeptEnrollmentToken[];
+  readonly unsignedTokens: Set<string>;
+  readonly tokenNotes: TokenNotes;
   readonly ownFleet: OwnFleet;
   readonly pair: PairState;
   readonly moving: MovingState;

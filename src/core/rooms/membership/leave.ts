@@ -2,8 +2,8 @@
  * Lets this bolt leave the spanner for good (AD-13). It may name a successor: a key that was never a member and has
  * signed its consent. The successor inherits patterns, seniority and placements; this is how a bolt changes its key.
  *
- *   member --leave--> leaving (LEAVE written) --stored--> left
- *                        `--disk failed--> member
+ *   member --leave--> member, handing its journal on --> leaving (LEAVE written) --stored--> left
+ *                                                           `--disk failed--> member
  */
 import type { BoltId } from "../../kernel/id.ts";
 import { done, refused, type Outcome, type Refusal } from "../../kernel/refusal.ts";
@@ -26,15 +26,28 @@ export function onLeave(
   room: MembershipRoom,
   ctx: MembershipContext,
 ): void {
-  const { change } = room.state;
-  const refusal =
-    change.phase === "idle" ? leaveRefusal(request.successor, ctx.world) : refusals.changeUnderWay(change.phase);
+  const { successor, dryRun } = request;
+  const refusal = whyNotNow(successor, room, ctx.world);
   if (refusal !== null) return ctx.refuse(call, refusal);
-  if (request.dryRun) return ctx.respond(call, { type: "left", row: null, dryRun: true });
-  if (!queueRow(room.state, { type: "leave", call, successor: request.successor })) {
-    return ctx.refuse(call, refusals.busy);
-  }
+  if (dryRun) return ctx.respond(call, { type: "left", row: null, dryRun: true });
+  if (ctx.world.links.size > 0) ctx.offer({ type: "leaving", call, successor });
+  else queueLeave({ call, successor, keepers: [] }, room, ctx);
+}
+
+/** Goes on once the journal is handed on, or nobody could take it: a bolt that is cut off may leave too. */
+export function queueLeave(
+  { call, successor, keepers }: Omit<LeaveOrder, "type">,
+  room: MembershipRoom,
+  ctx: MembershipContext,
+): void {
+  const refusal = whyNotNow(successor, room, ctx.world);
+  if (refusal !== null) return ctx.refuse(call, refusal);
+  if (!queueRow(room.state, { type: "leave", call, successor, keepers })) return ctx.refuse(call, refusals.busy);
   room.state.change = { phase: "leaving", call };
+}
+
+function whyNotNow(successor: Successor | null, { state: { change } }: MembershipRoom, world: World): Refusal | null {
+  return change.phase === "idle" ? leaveRefusal(successor, world) : refusals.changeUnderWay(change.phase);
 }
 
 function leaveRefusal(successor: Successor | null, world: World): Refusal | null {
@@ -77,7 +90,7 @@ export function onLeaveSettled(
   room.state.change = { phase: "idle" };
   if (!outcome.ok) return ctx.refuse(order.call, outcome.refusal);
   ctx.note({ what: "left", detail: outcome.value.message.id });
-  ctx.respond(order.call, { type: "left", row: outcome.value.message.id, dryRun: false });
+  ctx.respond(order.call, { type: "left", row: outcome.value.message.id, journalKeptBy: order.keepers, dryRun: false });
 }
 
 /** Signs the consent of this server, which was never a member, to succeed a leaving one. */

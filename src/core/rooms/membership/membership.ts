@@ -17,7 +17,7 @@ import { claimConfigured, claimInUse, onPin, onReconfigure } from "./claim.ts";
 import { foundStandalone, onInit, onProfileWritten, onRecoveryKey, registerProfile } from "./found.ts";
 import { onInvite, onInviteList, onInviteShow, onRevoke, onTokenKey } from "./invite.ts";
 import { onJoin, onJoinNotStored, onJoinReply, onJoined } from "./join.ts";
-import { onConsent, onConsented, onLeave } from "./leave.ts";
+import { onConsent, onConsented, onLeave, queueLeave } from "./leave.ts";
 import { onPublish, onRowFailed, onRowStored, writeNext } from "./log-writer.ts";
 import { onRelayNotStored, onRelayReply, onRelayed, redeem } from "./redeem.ts";
 import { onElderReply, onHeadsOf, onHeadsTaken, onPeerRemove, onRemove, onHeadsGathered, takeHeads } from "./remove.ts";
@@ -138,6 +138,7 @@ export class Membership implements Room<MembershipContinuations, MembershipState
         jump: register,
         linked: () => (ctx.world.config.mode === "standalone" ? register() : undefined),
         publish: (fact) => onPublish(fact, room, ctx),
+        "journal-handed-on": (fact) => queueLeave(fact, room, ctx),
         "missing-rows": () => this.#conclude(ctx),
       },
     };

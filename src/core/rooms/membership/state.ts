@@ -115,7 +115,13 @@ export type LogOrder =
   | { readonly type: "standby" }
   | { readonly type: "return"; readonly requester: Requester }
   | { readonly type: "pin"; readonly call: CallId; readonly hostname: Hostname; readonly bolt: BoltId | null }
-  | { readonly type: "leave"; readonly call: CallId; readonly successor: Successor | null }
+  /** `keepers` names the bolts that have taken this one's journal. */
+  | {
+      readonly type: "leave";
+      readonly call: CallId;
+      readonly successor: Successor | null;
+      readonly keepers: readonly string[];
+    }
   | {
       readonly type: "remove";
       readonly requester: Requester;

@@ -42,6 +42,8 @@ const requests: Codec<PeerRequest, wire.Request["request"]> = union("a request",
   "token-envoys": named("tokenEnvoys", enrollment.tokenEnvoys),
   "enrollment-tokens": named("vouchers", only("id", idPrefix)),
   "enrollment-token-uses": named("voucherUses", enrollment.tokenUses),
+  "note-tokens": named("noteVouchers", enrollment.noteTokens),
+  "noted-tokens": named("notedVouchers", enrollment.notedTokens),
   "revoke-enrollment-token": named("revokeVoucher", enrollment.revokeToken),
 
   "offer-envoy": named("take", placements.offerEnvoy),
@@ -81,6 +83,8 @@ const requests: Codec<PeerRequest, wire.Request["request"]> = union("a request",
   journal: journal.query,
   "journal-head": named("journalHead", only("head", journal.head)),
   testimonies: part.empty,
+  "kept-entries": named("keptEntries", journal.keptEntries),
+  "keep-journal": named("keepJournal", journal.keepJournal),
 });
 
 export const request: Codec<PeerRequest, wire.Request> = {
@@ -112,6 +116,7 @@ export const replies: Codec<PeerReply, wire.Reply["reply"]> = union("a reply", {
   enrolled: only("assignment", part.assignment),
   "enrollment-tokens": named("vouchers", enrollment.tokensReply),
   "enrollment-token-uses": named("voucherUses", enrollment.tokenUsesReply),
+  "noted-tokens": named("notedVouchers", enrollment.notedTokensReply),
 
   superseded: placements.superseded,
   arrived: placements.arrivedReply,

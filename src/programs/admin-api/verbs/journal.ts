@@ -4,7 +4,7 @@ import { strings, type Json } from "../../../adapters/status/json.ts";
 import { done, type Outcome } from "../../../core/kernel/refusal.ts";
 import type { AdminRequest } from "../../../core/protocol/admin.ts";
 import { envoyMatches } from "../../../core/protocol/journal-search.ts";
-import { journalLimits } from "../../../core/protocol/journal.ts";
+import { journalLimits, type EntryReport } from "../../../core/protocol/journal.ts";
 import { actorSchema } from "../access/access-json.ts";
 import { soughtEnvoy } from "../questions/sought-envoy.ts";
 import type { RequestTools } from "../server-parts.ts";
@@ -15,7 +15,8 @@ const kind = z.enum(["order", "event"]);
 
 export const entrySchema = z
   .object({
-    id: z.string().describe("The beginning of the bolt's key, and `seq`."),
+    id: z.string().describe("The beginning of the bolt's key, and `seq`; if superseded, the beginning of `hash` too."),
+    superseded: z.literal(true).exactOptional().describe("A witness kept it, and a restore or a rewrite took it out."),
     bolt: z.string(),
     boltName: z.string(),
     seq: z.number(),
@@ -65,12 +66,30 @@ const verdictSchema = z
   .meta({ id: "Verdict", description: "Whether the chain of one bolt's journal is intact." });
 export type VerdictJson = Json<typeof verdictSchema>;
 
+const copySchema = z
+  .object({
+    bolt: z.string(),
+    name: z.string(),
+    standing: z.enum(["member", "left", "removed", "orphaned"]),
+    kept: z
+      .object({ by: z.string(), from: z.number(), to: z.number(), asOfMs: z.number() })
+      .nullable()
+      .describe("The entries that the bolt `by` keeps. What was written after `asOfMs` is not known."),
+    isSuperseded: z.boolean().describe("The journal has lost these entries, by a restore or a rewrite."),
+    missing: z
+      .array(z.object({ from: z.number(), to: z.number().nullable() }))
+      .describe("The entries that are known to be missing; `to` is null if their number is not known."),
+  })
+  .meta({ id: "JournalCopy", description: "What other bolts keep of a journal." });
+const copies = z.array(copySchema).describe("Every former bolt, and every member of which another bolt gave entries.");
+
 const entriesSchema = answer("journal", {
   entries: z.array(entrySchema),
   next: z.string().nullable(),
   follow: z.string(),
   ...sources,
   withoutJournal: strings,
+  copies,
   ordersHidden: z.boolean().exactOptional().describe("Set when the caller's role may not read orders."),
   notes: strings.exactOptional().describe("Sentences about what the search leaves out, or why it found nothing."),
 });
@@ -129,9 +148,10 @@ export const journalVerbs = {
       intact: z.boolean(),
       complete: z.boolean(),
       journals: z.array(verdictSchema),
+      copies,
     }),
     request: (input) => ({ type: "journal-verify", ...input }),
-    json: ({ intact, complete, journals }) => ({ intact, complete, journals }),
+    json: ({ intact, complete, journals, copies }) => ({ intact, complete, journals, copies }),
   }),
 };
 
@@ -145,11 +165,15 @@ async function listRequest(input: z.output<typeof auditInput>, { ask }: RequestT
 
 function entriesJson(page: CoreAnswer<"journal-entries">): Omit<EntriesJson, "answer"> {
   const { next, follow, complete, withoutJournal } = page;
-  const entries = page.entries.map((entry) => ({
-    id: `${entry.bolt.slice(0, 12)}:${entry.seq}`,
+  const entries = page.entries.map(entryJson);
+  return { entries, next, follow, complete, bolts: page.bolts.map(sourceJson), withoutJournal, copies: page.copies };
+}
+
+export function entryJson(entry: EntryReport): EntryJson {
+  return {
+    id: `${entry.bolt.slice(0, 12)}:${entry.seq}${entry.superseded ? `:${entry.hash.slice(0, 8)}` : ""}`,
     time: new Date(entry.wallMs).toISOString(),
     ...entry,
     input: Object.fromEntries(entry.input),
-  }));
-  return { entries, next, follow, complete, bolts: page.bolts.map(sourceJson), withoutJournal };
+  };
 }

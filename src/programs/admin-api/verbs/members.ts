@@ -161,7 +161,10 @@ export const memberVerbs = {
       successor: maybe(z.strictObject({ key, consent: hex(64).describe("From spanner consent on the successor.") })),
       dryRun,
     }),
-    output: answer("left", writtenRow),
+    output: answer("left", {
+      ...writtenRow,
+      journalKeptBy: z.array(z.string()).exactOptional().describe("The bolts that have taken this one's journal."),
+    }),
     request: ({ successor, dryRun }) => ({
       type: "leave",
       successor: successor && { key: successor.key, consent: fromHex(successor.consent) },

@@ -3,6 +3,7 @@ import { Option, type Command } from "commander";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { jsonLine } from "../../../adapters/terminal/output-formats.ts";
 import { refusalText } from "../../../adapters/terminal/refusal-text.ts";
+import { copyNotes } from "../../../adapters/wording/journal-text.ts";
 import { eventWords, orderWords, whyNoResult, whyNoVerb } from "../../admin-api/questions/journal-words.ts";
 import type { EntryJson } from "../../admin-api/verbs/journal.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
@@ -23,7 +24,7 @@ export interface Outputs {
 
 type ListVerb = "events" | "audit-log";
 
-interface FilterOptions {
+export interface FilterOptions {
   readonly bolt?: string;
   readonly about?: string;
   readonly envoy?: string;
@@ -33,6 +34,11 @@ interface FilterOptions {
   readonly result?: string;
   readonly since?: string;
   readonly before?: string;
+}
+
+interface FileOptions {
+  readonly from?: string;
+  readonly passphraseFile?: string;
 }
 
 interface ListOptions extends FilterOptions {
@@ -67,16 +73,27 @@ export function addJournalCommands(root: Command, host: CliHost): void {
     .description("Read every journal, and check its chain against the heads that other bolts hold.")
     .option("--bolt <bolt>", "the journal of this bolt alone")
     .option("--since <when>", "pass over breaks from before then, such as a restored backup");
-  attachList<FilterOptions>(withExample(verify, "vigocli audit verify"), host, verifyJournals);
-  const exported = filterOptions(audit.command("export"), "audit-log")
+  attachList<FilterOptions & FileOptions>(
+    withExample(fileOptions(verify), "vigocli audit verify"),
+    host,
+    verifyJournals,
+  );
+  const exported = fileOptions(filterOptions(audit.command("export"), "audit-log"))
     .description("Write all entries to stdout, the oldest first.")
     .addOption(new Option("--format <format>", "of the lines").choices(["jsonl", "csv"]).default("jsonl"));
   withExample(
     exported,
     "vigocli audit export > audit.jsonl",
     "vigocli audit export --since 30d --format csv > audit.csv",
+    "vigocli audit export --from /srv/vigo/retired/1 > old.jsonl",
   );
   attach(exported, host, exportEntries);
+}
+
+function fileOptions(command: Command): Command {
+  return command
+    .option("--from <path>", "read a server's journal from its data directory, its database or its backup")
+    .option("--passphrase-file <file>", "with --from: read the backup's passphrase from this file, - for stdin");
 }
 
 /** The words that --verb takes, for the help. */
@@ -124,14 +141,21 @@ function addList(command: Command, verb: ListVerb, host: CliHost): void {
     const first = await read({ limit, cursor });
     // An empty list may come from a misspelled --verb or --result, which is then refused.
     if (first.entries.length === 0) requireKnownWords(filter);
-    noteOlderBolts(session, first);
+    noteBasis(session, first);
     for (const note of first.notes ?? []) session.note(note);
     if (session.options.watch) return follow(session, verb, read, first);
     showEntries(session, entryColumns(verb === "events", verb === "events"), first, true);
     if (first.entries.length === 0) session.note(first.ordersHidden === true ? "No event fits." : "No entry fits.");
     if (first.next !== null) session.note("There are more: a higher --limit, or --cursor with the `next` of -o json.");
-    if (!first.complete) throw unanswered(missingIn(first));
+    if (!first.complete) throw whyPartial(first);
   });
+}
+
+function whyPartial(page: Answer<"events">): Refused {
+  const silent = missingIn(page);
+  if (silent.length > 0) return unanswered(silent);
+  const message = "A bolt that may keep entries of another's journal did not answer.";
+  return new Refused({ code: "ANSWERS_MISSING", message, next: "vigocli doctor" });
 }
 
 function showEntries(
@@ -144,7 +168,9 @@ function showEntries(
   session.show({ rows: page.entries, columns, nameOf: ({ id }) => id, json }, hasHeaders);
 }
 
-function noteOlderBolts(session: Session, { withoutJournal }: Answer<"events">): void {
+function noteBasis(session: Session, page: Answer<"events">): void {
+  const { withoutJournal } = page;
+  for (const note of copyNotes(page)) session.note(note);
   if (withoutJournal.length > 0)
     session.note(`Of an older release, and so without a journal: ${withoutJournal.join(", ")}.`);
 }
@@ -162,7 +188,9 @@ async function follow(session: Session, verb: ListVerb, read: ReadPage, first: A
   let printedTrouble = "";
   let columns = entryColumns(verb === "events", false);
   for (;;) {
-    const entries = page.entries.filter(({ bolt, wallMs }) => known.has(bolt) || wallMs >= oldestMs);
+    const entries = page.entries.filter(
+      ({ bolt, wallMs, superseded }) => superseded !== true && (known.has(bolt) || wallMs >= oldestMs),
+    );
     if (entries.length > 0) {
       // The header is printed again whenever new entries need wider columns.
       const before = columns;
@@ -170,7 +198,7 @@ async function follow(session: Session, verb: ListVerb, read: ReadPage, first: A
       showEntries(session, columns, { ...page, entries }, columns !== before);
     }
     // A failed request, or a bolt that does not answer, is reported once and not every second.
-    const trouble = failure || (page.complete ? "" : refusalText(unanswered(missingIn(page)).refusal));
+    const trouble = failure || (page.complete ? "" : refusalText(whyPartial(page).refusal));
     if (trouble !== printedTrouble) host.err(trouble);
     printedTrouble = trouble;
     if (host.nowMs() >= untilMs || !(await host.pause(page.next === null ? watchEveryMs : 0))) return;
@@ -186,16 +214,21 @@ async function follow(session: Session, verb: ListVerb, read: ReadPage, first: A
   }
 }
 
-async function verifyJournals(session: Session, { bolt, since }: FilterOptions): Promise<void> {
+async function verifyJournals(session: Session, options: FilterOptions & FileOptions): Promise<void> {
+  const { bolt, since, from } = options;
   if (!session.hasTimeout) session.timeoutMs = verifyTimeoutMs;
   const nowMs = session.host.nowMs();
   const sinceMs = momentOf(since, nowMs);
   if (sinceMs !== null && sinceMs > nowMs) {
     throw badUsage("This moment is still to come, so no break would count.", since ?? "", "an earlier --since");
   }
-  const { intact, complete, journals } = await session.ask("audit-verify", { bolt: bolt ?? null, sinceMs });
-  const json = (rows: typeof journals): Outputs["audit verify"] => ({ intact, complete, journals: rows });
+  const { intact, complete, journals, copies } =
+    from === undefined
+      ? await session.ask("audit-verify", { bolt: bolt ?? null, sinceMs })
+      : await (await import("./journal-file.ts")).verifyFile(session, { ...options, from });
+  const json = (rows: typeof journals): Outputs["audit verify"] => ({ intact, complete, journals: rows, copies });
   session.show({ rows: journals, columns: verdictColumns, nameOf: ({ name }) => name, json });
+  for (const note of copyNotes({ copies })) session.note(note);
   const named = (state: string): string[] => journals.filter((one) => one.state === state).map(({ name }) => name);
   if (!intact) {
     throw new Refused({
@@ -213,10 +246,14 @@ async function verifyJournals(session: Session, { bolt, since }: FilterOptions):
 
 async function exportEntries(
   session: Session,
-  { format, ...filter }: FilterOptions & { readonly format: "jsonl" | "csv" },
+  { format, from, passphraseFile, ...filter }: FilterOptions & FileOptions & { readonly format: "jsonl" | "csv" },
 ): Promise<void> {
   if (!["table", "json", "jsonl"].includes(session.format)) {
     throw badUsage("An export is lines of JSON, or CSV.", session.format, "--format jsonl|csv");
+  }
+  if (from !== undefined) {
+    const file = passphraseFile === undefined ? { from } : { from, passphraseFile };
+    return (await import("./journal-file.ts")).exportFile(session, { ...filter, ...file }, format);
   }
   const read = readerOf(session, "audit-log", filter);
   let page = await read({ order: "oldest", limit: pageMax });
@@ -228,7 +265,7 @@ async function exportEntries(
     if (page.next === null) break;
     page = await read({ order: "oldest", cursor: page.next, limit: pageMax });
   }
-  noteOlderBolts(session, page);
+  noteBasis(session, page);
   // The cursor resumes a bolt that missed a page, so only the last page decides whether the export is complete.
-  if (!page.complete) throw unanswered(missingIn(page));
+  if (!page.complete) throw whyPartial(page);
 }

@@ -14,6 +14,7 @@ function inputText(input: readonly (readonly [name: string, value: string])[]): 
 
 function detailText(entry: EntryJson): string {
   const parts = [
+    entry.superseded ? "superseded" : "",
     entry.aboutName ?? "",
     inputText(readableInput(entry.input)),
     entry.detail,

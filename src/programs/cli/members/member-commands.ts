@@ -15,6 +15,7 @@ import {
   type MutationOptions,
 } from "../actions.ts";
 import { newIdentity, type NewIdentityJson, type NewIdentityOptions } from "./new-identity.ts";
+import { noteHandedOn, whatLeavingTakes } from "../journal/what-goes.ts";
 import type { CliHost } from "../host.ts";
 import { badUsage, refusalIn, type Answer, type Session } from "../session.ts";
 import { askStatus } from "./status.ts";
@@ -30,7 +31,7 @@ export interface Outputs {
   /** The second form is printed with `--new`. */
   readonly "spanner identity":
     Pick<Answer<"identity">, "key" | "name" | "patterns" | "tlsPin"> | (NewIdentityJson & DryRunFields);
-  readonly "spanner leave": Mutation<"leave", "row">;
+  readonly "spanner leave": Mutation<"leave", "row" | "journalKeptBy">;
   readonly "spanner consent": Pick<Answer<"consent">, "key" | "consent">;
 }
 
@@ -189,21 +190,25 @@ function addLeave(spanner: Command, host: CliHost): void {
       const next = "vigocli spanner consent --genesis ROW --leaver KEY, on the successor";
       throw badUsage(message, key ?? consent ?? "", next);
     }
-    await session.confirm("Leave the spanner for good? This server's key can never come back.", dryRun);
+    await session.confirm(
+      `Leave the spanner for good? This server's key can never come back. ${whatLeavingTakes}`,
+      dryRun,
+    );
     const successor =
       key === undefined || consent === undefined ? null : { key: key.toLowerCase(), consent: consent.toLowerCase() };
-    const { row } = await session.ask("leave", { successor, dryRun });
+    const { row, journalKeptBy } = await session.ask("leave", { successor, dryRun });
     const heir = successor === null ? "" : `, with ${shortId(successor.key)} as its successor`;
     showOutcome(session, {
       would: `make this server leave the spanner for good${heir}`,
       done: "This server leaves the spanner.",
       facts: [["leave row", row ?? "-"]],
-      json: { row },
+      json: journalKeptBy === undefined ? { row } : { row, journalKeptBy },
       name: row ?? "",
     });
-    if (dryRun) return;
+    if (dryRun) return session.note(whatLeavingTakes);
     session.note("Its key still vouches for machines. If others may get its disk or backups, at another bolt:");
     session.note("  vigocli spanner bolt remove KEY");
+    noteHandedOn(session, journalKeptBy);
     if (successor === null) return;
     session.note("Next, on the successor, with any invite of the spanner:");
     session.note("  vigocli spanner bolt join --code-file FILE");

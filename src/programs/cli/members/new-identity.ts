@@ -16,6 +16,7 @@ import { Refused } from "../../../adapters/os/refused.ts";
 import { isRetiring, markFresh, nextRetired, retireState } from "../../../adapters/os/retire.ts";
 import { requireSecretModes, openMasterKey } from "../../../adapters/os/secrets.ts";
 import { showOutcome, type MutationOptions } from "../actions.ts";
+import { whatNewKeyTakes } from "../journal/what-goes.ts";
 import { localConfig } from "../server/local-server.ts";
 import { readKeyStatus, type KeyStatus } from "./key-status.ts";
 import { badUsage, type Session } from "../session.ts";
@@ -116,6 +117,7 @@ async function replace(
     json: { key, oldKey, phase, keptIn, replaced: plan?.replaced ?? null, pin } satisfies NewIdentityJson,
     name: key ?? "",
   });
+  session.note(whatNewKeyTakes(keptIn));
   for (const note of plan?.notes ?? []) session.note(note);
   if (key === null) return;
   if (mode === "standalone")

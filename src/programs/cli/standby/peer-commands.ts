@@ -23,6 +23,7 @@ import {
   type InviteOptions,
   type JoinOptions,
 } from "../members/bolt-commands.ts";
+import { noteWhatIsLeft } from "../journal/what-goes.ts";
 import { addCopyCommands } from "./copy-commands.ts";
 import { addFailoverCommands } from "./failover-commands.ts";
 import type { CliHost } from "../host.ts";
@@ -190,6 +191,7 @@ function addRemove(peer: Command, host: CliHost): void {
       json: { target, row, ...(waiting !== undefined && { waiting }) },
       name: target,
     });
+    await noteWhatIsLeft(session, target, options.dryRun);
   };
   attachMutation(command, host, inPairWords(remove));
 }

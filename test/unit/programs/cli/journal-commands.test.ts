@@ -13,7 +13,16 @@ function page(numbers: readonly number[], follow: string, next: string | null = 
     const names = { bolt: east, boltName: "east-1", viaName: null, aboutName: null };
     return { ...required(entryOf(record), "no entry"), ...record, ...names };
   });
-  return json({ type: "journal-entries", entries, next, follow, complete: true, bolts: [], withoutJournal: [] });
+  return json({
+    type: "journal-entries",
+    entries,
+    next,
+    follow,
+    complete: true,
+    copies: [],
+    bolts: [],
+    withoutJournal: [],
+  });
 }
 
 test("--watch prints each entry once, and goes on where it was after the server was away", async () => {

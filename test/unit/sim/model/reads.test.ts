@@ -87,6 +87,19 @@ test("SM-9: P9 finds a skipped entry, a false alarm, and an answer that the jour
   expect(findings("refused", busy)).toContain("P9 its journal lacks drain by some-viewer");
 });
 
+test("SM-9: P9 finds that the orders of a removed bolt are left out", () => {
+  const removed = [
+    ...lines.slice(0, 5),
+    "  - {at: 20s, do: publish, on: b2, says: one}",
+    "  - {at: 30s, do: remove, on: b1, bolt: b2}",
+    "settle: 30s",
+  ];
+  const ownOnly = (one: Of<"journal-entries">): AdminAnswer => {
+    return { ...one, entries: one.entries.filter(({ boltName }) => boltName === "b1") };
+  };
+  expect(findings("journal-entries", ownOnly, removed)).toContain("lacks an order that b1 has witnessed of b2");
+});
+
 test("SM-9: P9 finds a watch that repeats entries", () => {
   expect(findings("journal-entries", (one) => ({ ...one, follow: "f" }))).toContain("a watch skips or repeats");
 });

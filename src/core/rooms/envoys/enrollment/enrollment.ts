@@ -37,6 +37,7 @@ import { whyNoWrites } from "../../storage.ts";
 import { waitReply } from "../check-in/replies.ts";
 import { isRemembering } from "../records/forgotten-fleet.ts";
 import { isRevoked } from "./enrollment-tokens.ts";
+import { inheritedUses } from "./kept-tokens.ts";
 import { fallbackAbove } from "../check-in/fallback-list.ts";
 import { latestRecords, toLocated, withLastKnown, locateQuestion } from "../records/lookup.ts";
 import { enrolledRecord } from "../records/placement-transitions.ts";
@@ -216,17 +217,18 @@ function judgeEnrollmentToken(
   const wrong = judgeIssuer(token, world);
   if (wrong !== null) return wrong;
   const { standing } = required(world.roster.view().byId.get(issuer), "the issuer of an accepted token is unknown");
-  if (standing.status !== "member") return refusals.enrollmentTokenRefused("its issuer is no member any more");
+  const id = enrollmentTokenId(token);
+  const inherited = standing.status === "member" ? 0 : inheritedUses(room, id, world);
+  if (inherited === null) return refusals.enrollmentTokenRefused("its issuer is no member any more");
   if (expiresMs <= world.wallMs) return refusals.enrollmentTokenExpired(expiresMs, world.wallMs);
   const parsed = parsePattern(pattern);
   if (!parsed.ok || !matches(parsed.value, hostname)) return refusals.enrollmentTokenRefused(`it is for ${pattern}`);
-  const id = enrollmentTokenId(token);
   if (isRevoked(room, id, world)) return refusals.enrollmentTokenRefused("an operator revoked it");
   // A standby that replaces its primary adds the uses at the primary. They are null while still being counted.
   const before = usesInCopies(room, id, world);
   if (before === null) return refusals.busy;
   if (before > 0) mark("a standby counted the uses of a token at its primary");
-  const spent = before + usesHere(room, token, world);
+  const spent = inherited + before + usesHere(room, token, world);
   if (spent < count || hasForgottenUse(room, token, envoy, world)) return null;
   return refusals.enrollmentTokenRefused(`all ${count} of its uses are spent`);
 }

@@ -7,7 +7,8 @@ import type { IssuedEnrollmentToken } from "../../../protocol/enrollment-tokens.
 import type { World } from "../../context.ts";
 import { forgottenUses } from "../removals/token-uses.ts";
 import type { EnvoysRoom } from "../state.ts";
-import { isRevoked, openTokens } from "./enrollment-tokens.ts";
+import { isRevoked } from "./enrollment-tokens.ts";
+import { openTokens } from "./token-store.ts";
 
 const occasionMaxMs = 7 * 86_400_000;
 

@@ -10,6 +10,7 @@ import type { HostnameConflict } from "../../../protocol/pair.ts";
 import { pairingOf } from "../../../roster/pairs.ts";
 import type { World } from "../../context.ts";
 import { fallbackAbove } from "../check-in/fallback-list.ts";
+import { followPrimaries } from "../enrollment/kept-tokens.ts";
 import { pushTimeout } from "../push/push.ts";
 import { envoysLimits, type EnvoysContext, type EnvoysRoom } from "../state.ts";
 import { continueWalks } from "./copy-walk.ts";
@@ -37,6 +38,7 @@ export function onPairDue(room: EnvoysRoom, ctx: EnvoysContext): void {
   for (const envoy of next) if (!pair.informed.has(envoy)) ctx.push(envoy, pushTimeout, null);
   const partners = partnersOf(world);
   const isBusy = continueWalks(room, ctx) || (pair.toInform.length > 0 && partners.length > 0);
+  followPrimaries(room, ctx);
   const pause = isBusy ? ofMs(1_000) : world.config.tier1Us;
   pair.dueAt = isBusy || partners.length > 0 ? after(world.now, pause) : null;
   if (!isBusy) pair.conflicts = partners.flatMap((bolt) => conflictsWith(bolt, room, world));

@@ -65,7 +65,10 @@ export type CopiedEnrollment = { readonly call: CallId; readonly key: FleetKey }
 
 /** A request or a walk that waits for a load from the copies. */
 export type CopyContinuation =
-  CopiedCheckIn | CopiedEnrollment | { readonly type: "copy-page"; readonly primary: BoltId };
+  | { readonly type: "copied-tokens"; readonly primary: BoltId }
+  | CopiedCheckIn
+  | CopiedEnrollment
+  | { readonly type: "copy-page"; readonly primary: BoltId };
 
 export function unpaired(): PairState {
   return {

@@ -12,9 +12,8 @@ test("a member leaves for good", () => {
   const bench = new Bench();
   const [, west] = spanner(bench, "east", "west");
   const box = west.ask(leave);
-  expect(west.phase).toBe("leaving");
   bench.settle();
-  expect(box.answer).toMatchObject({ type: "left", dryRun: false });
+  expect(box.answer).toMatchObject({ type: "left", journalKeptBy: ["east"], dryRun: false });
   expect(west.phase).toBe("left");
   expect(codeOf(west.execute(leave))).toBe("NOT_A_MEMBER");
   west.restart();
