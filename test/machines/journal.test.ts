@@ -1,6 +1,6 @@
 /** The audit log of real servers: beside one of the first release, after a theft, and after the loss of a primary. */
 import { createHash } from "node:crypto";
-import { appendFileSync } from "node:fs";
+import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { loadBinding } from "../../src/adapters/sqlite/binding.ts";
@@ -53,6 +53,7 @@ test("JO-3 JO-4 JO-9 every order leaves a trace beside an older bolt, and a dele
     await expect.poll(() => verified(at), patiently).toMatch(/east +intact.*\nold +none.*\nwest +intact.*east to/u);
   const token = await actAsAlice(east);
   expectAnswer(await old.ask("activate", { bolt: "west" }), "drain");
+  const settings = readFileSync(east.configFile);
   for (const [text, result] of [
     ["", "done"],
     ["nonsense: 1\n", "CONFIG_INVALID"],
@@ -108,6 +109,7 @@ test("JO-3 JO-4 JO-9 every order leaves a trace beside an older bolt, and a dele
 
   // The server is treated as stolen. What was deleted there is still at its witness.
   await west.end();
+  writeFileSync(east.configFile, settings);
   expect(await order(east, "spanner bolt remove west --yes")).toMatch(/west \(\w+\) was removed.* the copy at east/u);
   const ofWest = (all: readonly EntryJson[]): string[] =>
     all.flatMap((one) => (one.boltName === "west" ? one.hash : []));
