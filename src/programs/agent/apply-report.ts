@@ -4,11 +4,11 @@
  */
 import type { DryRunResult } from "../../core/fleet-model/dry-run.ts";
 import { runLimits, type ResourceOutcome, type ResourceResult, type RunCounts } from "../../core/fleet-model/run.ts";
+import { cutMark, withFewerLines } from "./resources/commands/program-output.ts";
 
 /** Bytes that a report reserves for its numbers, its error, and the lengths of texts. */
 const headBytes = 2_048;
 const eachBytes = 8;
-const cutMark = "...";
 
 /** The result of one resource in a run or a dry run. */
 export interface Verdict {
@@ -74,7 +74,9 @@ export class ApplyReport {
       all.map(({ detail }) => Buffer.byteLength(detail)),
       runLimits.bytes - headBytes - ids,
     );
-    return all.map((outcome) => ({ ...outcome, detail: cutBytes(outcome.detail, limit) }));
+    return all.map(({ id, result, detail }) => {
+      return { id, result, detail: cutBytes(result === "failed" ? withFewerLines(detail, limit) : detail, limit) };
+    });
   }
 
   #kept(): ReadonlySet<ResourceOutcome> {

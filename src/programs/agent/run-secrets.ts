@@ -8,6 +8,7 @@ import { hidePrivateKeys, privateKeysIn } from "../../core/policy/private-keys.t
 import type { Resource } from "../../core/policy/resource.ts";
 import { hiddenText, maskOf, secretsOf } from "../../core/policy/secrets.ts";
 import { pathOf } from "../../core/policy/subject.ts";
+import { plainText } from "./resources/commands/program-output.ts";
 import { RunNotes } from "./run-notes.ts";
 
 /** How many Base64 characters of a secret are searched for. Fewer than `shortest` occur in other words by chance. */
@@ -84,7 +85,8 @@ export class RunSecrets {
 /** The forms in which programs are likely to print a value. */
 function spellingsOf(value: string): readonly string[] {
   const base64 = Buffer.from(value).toString("base64");
-  return [value, escapeUnsafe(value), JSON.stringify(value).slice(1, -1), encodeURIComponent(value), base64];
+  const escaped = [value, plainText(value)].flatMap((one) => [one, one.split("\n").map(escapeUnsafe).join("\n")]);
+  return [...escaped, escapeUnsafe(value), JSON.stringify(value).slice(1, -1), encodeURIComponent(value), base64];
 }
 
 /**

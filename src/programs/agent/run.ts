@@ -187,7 +187,7 @@ export function placeIn(state: StateDir): SavedEnrollment {
 
 function logRun(log: Log, { trigger, counts, outcomes, error, tookMs, policyVersion }: AppliedRun): void {
   for (const { id, result, detail } of outcomes) {
-    if (result === "failed") log.warn("failed", { resource: id, why: detail });
+    if (result === "failed") logFailure(log, id, detail);
     else if (detail.includes(notFoundText)) log.warn(detail, { resource: id });
   }
   const { ok, changed, failed, skipped } = counts;
@@ -195,4 +195,11 @@ function logRun(log: Log, { trigger, counts, outcomes, error, tookMs, policyVers
   const fields = { ...why, policyVersion, ok, changed, failed, skipped, tookMs, ...(error === null ? {} : { error }) };
   if (error !== null || counts.failed > 0) log.warn("applied, not all of it", fields);
   else log.info("applied", fields);
+}
+
+/** An entry of the log is one line, so each line of a program's output gets its own, behind a bar. */
+function logFailure(log: Log, resource: string, detail: string): void {
+  const [why, ...lines] = detail.split("\n");
+  log.warn("failed", { resource, why });
+  for (const line of lines) log.warn(`| ${line}`);
 }

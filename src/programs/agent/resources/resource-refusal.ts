@@ -1,4 +1,4 @@
-/** The error of a resource as the one line of its outcome: code, sentence, value, next step (RS-5). */
+/** The error of a resource as the text of its outcome: code, sentence, value, next step (RS-5). */
 import { dirname } from "node:path";
 import { escapeUnsafe, quoted } from "../../../core/kernel/text.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
@@ -6,6 +6,11 @@ import { Refused, storageRefusal, systemCode } from "../../../adapters/os/refuse
 
 /** A dry run cannot tell what a run would do with the resource; the message says why. */
 export class Unforeseeable extends Error {}
+
+/** `output`: the last lines of the program that has failed. */
+export interface ResourceRefusal extends Refusal {
+  readonly output?: readonly string[];
+}
 
 /** Error codes of the disk itself; any other code is about the path. */
 const diskCodes = new Set(["ENOSPC", "EDQUOT", "EROFS", "EACCES", "EPERM", "EIO"]);
@@ -45,12 +50,13 @@ export function refusalOf(path: string, caught: unknown): Refusal {
 
 /**
  * `CODE: sentence details (value); next: command`, without control characters; `inLines`: each detail on a line of its
- * own below.
+ * own below. The output of a program follows in its own lines.
  */
-export function refusalLine({ code, message, value, next, details = [] }: Refusal, inLines = false): string {
+export function refusalLine(refusal: ResourceRefusal, inLines = false): string {
+  const { code, message, value, next, details = [], output = [] } = refusal;
   const lines = details.map((detail) => escapeUnsafe(detail));
   const inside = inLines || lines.length === 0 ? "" : ` Namely: ${lines.join(", ")}`;
   const about = value === undefined ? "" : ` (${value})`;
   const text = escapeUnsafe(`${code}: ${message}${inside}${about}${next === undefined ? "" : `; next: ${next}`}`);
-  return inLines ? [text, ...lines].join("\n") : text;
+  return [text, ...(inLines ? lines : []), ...output.map(escapeUnsafe)].join("\n");
 }

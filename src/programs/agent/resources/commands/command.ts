@@ -11,7 +11,7 @@ import { statusOf } from "../files/entry.ts";
 import { MissingFolder } from "../files/file-tree.ts";
 import { askGuard, type Shell } from "./guard.ts";
 import type { ProgramOptions, ProgramResult } from "./program.ts";
-import { resultText, requireEnded } from "./program-result.ts";
+import { resultText, withOutput, requireEnded } from "./program-result.ts";
 import { ok, type CheckResult, type ResourceContext } from "../context.ts";
 
 /**
@@ -70,7 +70,7 @@ async function runCommand(resource: CommandResource, ctx: ResourceContext): Prom
   requireEnded(result);
   if (result.type === "exit" && result.code === 0) return;
   const code = result.type === "timed-out" ? "COMMAND_LATE" : "COMMAND_FAILED";
-  throw new Refused({ code, message: `The command ${resultText(result)}.`, value: resource.name });
+  throw withOutput({ code, message: `The command ${resultText(result)}.`, value: resource.name }, result);
 }
 
 /**

@@ -12,7 +12,7 @@ import { bashWordsIn, isBashCommand } from "../../../../adapters/os/bash-words.t
 import { Refused } from "../../../../adapters/os/refused.ts";
 import { escapeUnsafe, quoted } from "../../../../core/kernel/text.ts";
 import type { CommandResource } from "../../../../core/policy/resource.ts";
-import { resultText } from "./program-result.ts";
+import { resultText, withOutput } from "./program-result.ts";
 import type { ProgramResult } from "./program.ts";
 
 /** Runs a text for /bin/sh in the folder and the environment of the guard. */
@@ -49,21 +49,23 @@ export async function askGuard(
   { name, run }: CommandResource,
   shell: Shell,
 ): Promise<GuardAnswer> {
-  const refusal = (code: ErrorCode, what: string, next: string): Refused => {
+  const refusal = (code: ErrorCode, what: string, next: string, ended?: ProgramResult): Refused => {
     const message = `Its guard \`${field}\` ${what}; whether it is needed is not known.`;
-    return new Refused({ code, message, value: name, next });
+    const said = { code, message, value: name, next };
+    return ended === undefined ? new Refused(said) : withOutput(said, ended);
   };
   const correct = "correct the guard, then vigocli config publish";
   const foreign = await foreignWordIn(text, shell);
   if (foreign !== null) throw refusal("GUARD_BAD", foreign, correct);
   const result = await shell(text);
-  const failure = (): Refused => refusal("GUARD_FAILED", resultText(result), "try the guard on the machine with sh -c");
+  const failure = (): Refused =>
+    refusal("GUARD_FAILED", resultText(result), "try the guard on the machine with sh -c", result);
   if (result.type !== "exit") throw failure();
   const { code, output } = result;
   const missing = [...output.matchAll(notFound)].map(([, program = ""]) => program);
   // `[-s file]` is a typo, and not a program that a command could install.
   if (badText.test(output) || missing.some((program) => isBashCommand(program) || program.startsWith("[")))
-    throw refusal("GUARD_BAD", `is not understood by /bin/sh: it ${resultText(result)}`, correct);
+    throw refusal("GUARD_BAD", `is not understood by /bin/sh: it ${resultText(result)}`, correct, result);
   // If the guard's text has `exit N` with this very code, the code is its answer and says nothing of the shell.
   const trouble = new RegExp(String.raw`\bexit +${code}\b`, "u").test(text) ? 0 : code;
   if (isKilled(trouble) || killed.test(output)) throw failure();
@@ -71,7 +73,7 @@ export async function askGuard(
   // Code 2 may be a syntax error whose message the guard has redirected, so `sh -n` parses the text to find out.
   const parsed = code === codes.syntax ? await shell(`printf %s ${quoted(text)} | /bin/sh -n`) : null;
   if (parsed?.type === "exit" && parsed.code === codes.syntax)
-    throw refusal("GUARD_BAD", `is not understood by /bin/sh: it ${resultText(parsed)}`, correct);
+    throw refusal("GUARD_BAD", `is not understood by /bin/sh: it ${resultText(parsed)}`, correct, parsed);
   // Code 127 means a missing program even without a message, unless the guard itself tests for one (`command -v`).
   const isSilent = trouble === codes.notFound && !/(?:^|[\s;&|(])(?:command -\w*[vV]|type|hash)\s/u.test(text);
   const named = missing.length === 0 ? "" : ` (${[...new Set(missing)].join(", ")})`;

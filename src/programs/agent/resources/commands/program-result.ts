@@ -2,20 +2,22 @@
 import type { ErrorCode } from "../../../../core/kernel/errors/catalog.ts";
 import { assertNever } from "../../../../core/kernel/assert.ts";
 import { Refused } from "../../../../adapters/os/refused.ts";
+import type { Refusal } from "../../../../core/kernel/refusal.ts";
+import type { ResourceRefusal } from "../resource-refusal.ts";
+import { lastLines } from "./program-output.ts";
 import type { ProgramResult } from "./program.ts";
 
-const outputLinesMax = 5;
-const outputCharactersMax = 800;
+const inlineCharactersMax = 400;
 
 /** `ended with code 3 and said: ...`. */
 export function resultText(result: ProgramResult): string {
   switch (result.type) {
     case "exit":
-      return `ended with code ${result.code}${outputText(result.output)}`;
+      return `ended with code ${result.code}${outputText(result)}`;
     case "signal":
-      return `was ended by ${result.signal}${outputText(result.output)}`;
+      return `was ended by ${result.signal}${outputText(result)}`;
     case "timed-out":
-      return `took longer than it may and was ended${outputText(result.output)}`;
+      return `took longer than it may and was ended${outputText(result)}`;
     case "canceled":
       return "was ended because the agent stops";
     case "detached":
@@ -52,15 +54,27 @@ export function requireSuccess(
   if (result.type === "exit" && result.code === 0) return result.output;
   requireEnded(result);
   const sentence = `${message}: it ${resultText(result)}.`;
-  throw new Refused({ code, message: sentence, value, ...(next === undefined ? {} : { next }) });
+  throw withOutput({ code, message: sentence, value, ...(next === undefined ? {} : { next }) }, result);
 }
 
-function outputText(output: string): string {
-  const lines = output
-    .split(/[\r\n]+/)
-    .map((line) => line.trim())
-    .filter((line) => line !== "");
-  if (lines.length === 0) return "";
-  const text = lines.slice(-outputLinesMax).join(" / ");
-  return ` and said: ${text.length > outputCharactersMax ? `...${text.slice(-outputCharactersMax)}` : text}`;
+/** Output of one line stands in the sentence, and any other below it. */
+function outputText(result: ProgramResult): string {
+  const [line, ...others] = linesOf(result);
+  return line !== undefined && isShort([line, ...others]) ? ` and said: ${line.trim()}` : "";
+}
+
+function linesOf(result: ProgramResult): readonly string[] {
+  const hasFailed = result.type === "exit" || result.type === "signal" || result.type === "timed-out";
+  return hasFailed ? lastLines(result.output, result.linesLost ?? 0) : [];
+}
+
+function isShort([line = "", ...others]: readonly string[]): boolean {
+  return others.length === 0 && line.length <= inlineCharactersMax;
+}
+
+/** The refusal, whose sentence has the `resultText` of a program, with the output that this leaves out. */
+export function withOutput(refusal: Refusal, result: ProgramResult): Refused {
+  const lines = linesOf(result);
+  const whole: ResourceRefusal = { ...refusal, output: isShort(lines) ? [] : lines };
+  return new Refused(whole);
 }

@@ -44,11 +44,17 @@ export interface ProgramOptions {
   readonly isErrorsOnly?: boolean;
 }
 
+/** The end of what a program wrote, and the number of lines before that, if there are any. */
+interface Written {
+  readonly output: string;
+  readonly linesLost?: number;
+}
+
 export type ProgramResult =
-  | { readonly type: "exit"; readonly code: number; readonly output: string }
-  | { readonly type: "signal"; readonly signal: string; readonly output: string }
+  | ({ readonly type: "exit"; readonly code: number } & Written)
+  | ({ readonly type: "signal"; readonly signal: string } & Written)
   /** Killed after its timeout, or because the run was canceled. */
-  | { readonly type: "timed-out" | "canceled"; readonly output: string }
+  | ({ readonly type: "timed-out" | "canceled" } & Written)
   /** Left running: it is changing packages (`detached`), or waits for the agent to stop (`awaits-agent`). */
   | { readonly type: "detached" | "awaits-agent"; readonly output: string }
   /** Missing program, missing right, or no memory. */
@@ -141,7 +147,7 @@ function watch(
   };
   const detach = (why: "detached" | "awaits-agent"): void => {
     child.unref();
-    settle({ type: why, output: programOutput.text() });
+    settle({ type: why, output: programOutput.written().output });
   };
   const onCancel = (): void => {
     if (isChange && endReason === null && changesPackages(child)) detach("detached");
@@ -165,10 +171,10 @@ function watch(
     if (isSettled) return;
     const report = (): void => {
       clearTimeout(outputTimer);
-      const output = programOutput.text();
-      if (endReason !== null) settle({ type: endReason, output });
-      else if (code !== null) settle({ type: "exit", code, output });
-      else settle({ type: "signal", signal: signal ?? "unknown", output });
+      const written = programOutput.written();
+      if (endReason !== null) settle({ type: endReason, ...written });
+      else if (code !== null) settle({ type: "exit", code, ...written });
+      else settle({ type: "signal", signal: signal ?? "unknown", ...written });
     };
     // Signal 0 only tests whether background processes of the group are still alive.
     const outputTimer = setTimeout(report, signalGroup(child, 0) ? drainMs : outputEndMs);
@@ -177,7 +183,7 @@ function watch(
 }
 
 interface ProgramOutput {
-  readonly text: () => string;
+  readonly written: () => Written;
   /** Resolves when all writers have closed the output. */
   readonly ended: Promise<void>;
   /** Stops reading, also from background processes. */
@@ -193,12 +199,18 @@ function outputOf(
   }: Pick<ProgramOptions, "outputBytesMax" | "isErrorsOnly">,
 ): ProgramOutput {
   let tail = Buffer.alloc(0);
-  const append = (chunk: Buffer): void => void (tail = Buffer.concat([tail, chunk]).subarray(-outputBytesMax));
+  let linesLost = 0;
+  const append = (chunk: Buffer): void => {
+    const all = Buffer.concat([tail, chunk]);
+    tail = all.subarray(-outputBytesMax);
+    const lost = all.subarray(0, all.length - tail.length);
+    for (let at = lost.indexOf(0x0a); at >= 0; at = lost.indexOf(0x0a, at + 1)) linesLost++;
+  };
   if (isErrorsOnly) source.stdout?.resume();
   else source.stdout?.on("data", append);
   source.stderr?.on("data", append);
   return {
-    text: () => tail.toString("utf8"),
+    written: () => ({ output: tail.toString("utf8"), ...(linesLost > 0 && { linesLost }) }),
     ended: new Promise((resolve) => void source.once("close", () => resolve())),
     close: () => {
       source.stdout?.destroy();

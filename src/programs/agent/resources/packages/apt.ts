@@ -6,7 +6,7 @@ import { readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { Refused, systemCode } from "../../../../adapters/os/refused.ts";
-import { requireEnded, requireSuccess, resultText } from "../commands/program-result.ts";
+import { requireEnded, requireSuccess } from "../commands/program-result.ts";
 import type { ProgramOptions, ProgramResult, RunProgram } from "../commands/program.ts";
 
 const queryTimeoutS = 60;
@@ -53,7 +53,7 @@ export class Apt {
   #waitsLeft: number;
   /** The settings of apt that this run has fetched the lists with. */
   #fetchedWith: string | null = null;
-  #fetchFailure: string | null = null;
+  #fetchFailure: ProgramResult | null = null;
   #architecture: string | null = null;
 
   constructor(run: RunProgram, waitS: number = lockWaitS) {
@@ -61,8 +61,8 @@ export class Apt {
     this.#waitsLeft = waitS;
   }
 
-  /** What went wrong when this run fetched the lists, as the end of a sentence; null: nothing did. */
-  get fetchFailure(): string | null {
+  /** How fetching the lists ended in this run, if it failed; else null. */
+  get fetchFailure(): ProgramResult | null {
     return this.#fetchFailure;
   }
 
@@ -147,7 +147,7 @@ export class Apt {
     const result = await this.change(["apt-get", "-q", "-o", "APT::Update::Error-Mode=any", "update"]);
     requireEnded(result);
     this.#fetchedWith = settings;
-    this.#fetchFailure = result.type === "exit" && result.code === 0 ? null : resultText(result);
+    this.#fetchFailure = result.type === "exit" && result.code === 0 ? null : result;
     return true;
   }
 

@@ -6,7 +6,7 @@
 import type { PackageResource } from "../../../../core/policy/resource.ts";
 import { Refused } from "../../../../adapters/os/refused.ts";
 import { isWhole, keepFiles } from "./apt.ts";
-import { requireSuccess } from "../commands/program-result.ts";
+import { requireSuccess, resultText, withOutput } from "../commands/program-result.ts";
 import { withHold } from "./package-hold.ts";
 import {
   guardOptions,
@@ -341,8 +341,8 @@ async function requireOffered(resource: PackageResource, ctx: ResourceContext): 
 /** For a package that is in no list: throws `Refused` if fetching the lists failed, which may be the real cause. */
 function requireFetched(value: string, { apt }: ResourceContext): void {
   if (apt.fetchFailure === null) return;
-  const message = `It is in no list of packages, and not all lists could be fetched: apt-get ${apt.fetchFailure}.`;
-  throw new Refused({ code: "PACKAGE_SOURCES", message, value, next: "apt-get update" });
+  const message = `It is in no list of packages, and not all lists could be fetched: apt-get ${resultText(apt.fetchFailure)}.`;
+  throw withOutput({ code: "PACKAGE_SOURCES", message, value, next: "apt-get update" }, apt.fetchFailure);
 }
 
 async function virtualRefusal(name: string, { apt }: ResourceContext): Promise<Refused | null> {
