@@ -2,7 +2,7 @@
 import { expect } from "vitest";
 import type { Verdict } from "../../sim/scenario/play.ts";
 import { required } from "../../src/core/kernel/assert.ts";
-import type { Run } from "../../src/core/fleet-model/run.ts";
+import type { ResourceOutcome, Run } from "../../src/core/fleet-model/run.ts";
 import type { Hostname } from "../../src/core/pattern/hostname.ts";
 
 export function runOf(number: number, over: Partial<Run> = {}): Run {
@@ -18,6 +18,14 @@ export function runOf(number: number, over: Partial<Run> = {}): Run {
     error: null,
     ...over,
   };
+}
+
+/** A run in which these resources failed, and one that was skipped for them. */
+export function failingRun(number: number, names: readonly string[], over: Partial<Run> = {}): Run {
+  const outcomes: ResourceOutcome[] = names.map((id) => ({ id, result: "failed", detail: `${id} in run ${number}` }));
+  const skipped: ResourceOutcome = { id: "service:web", result: "skipped", detail: "waits" };
+  const counts = { ok: 5, changed: 0, failed: names.length, skipped: 1 };
+  return runOf(number, { counts, outcomes: [...outcomes, skipped], ...over });
 }
 
 /** The agent tells a run to the bolt that serves it, and it is taken. */

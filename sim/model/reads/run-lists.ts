@@ -1,16 +1,16 @@
-/** P4 for runs: lists and single runs have each acknowledged run once and as it was, and `runs failures` is true. */
+/** P4 for runs: lists and single runs have each acknowledged run once and as it was, also after its machine has moved. */
 import { isSamePlacement } from "../../../src/core/fleet-model/placement.ts";
 import type { AppliedRun, Run } from "../../../src/core/fleet-model/run.ts";
 import { compareText } from "../../../src/core/kernel/collections.ts";
-import type { EnvoyId } from "../../../src/core/kernel/id.ts";
 import type { EnvoySource } from "../../../src/core/protocol/envoys.ts";
 import type { RunQuery, RunReport } from "../../../src/core/protocol/runs.ts";
 import { declareExcuse } from "../../check/excuse.ts";
+import type { SentRequest } from "../history.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
-import { boundsOf, viewOf } from "./envoy-lists.ts";
 import { startUsOf, statusBy, takeOutsOf, type Evidence } from "./fleet-truth.ts";
 import type { Acknowledged, Machine } from "./machine-log.ts";
+import { cameAlong, judgeGaps, withoutLosses } from "./moved-runs.ts";
 import { groupBy, lastOf, readingsOf, spanOf, walksOf, type Reading, type ReadingOf, type Walk } from "./readings.ts";
 import { heirAmong } from "./removed-machines.ts";
 import { judgeSources, type Sourced } from "./sources.ts";
@@ -19,15 +19,15 @@ import type { Span } from "./weather.ts";
 const wentWithDisk = declareExcuse({
   name: "runs go with the disk or the bolt that kept them",
   of: "P4",
-  page: "SCRIPTING.md",
-  says: "A run is lost with the disk of the bolt that took it, and is in no list once that bolt has left or was removed, unless a standby has a copy.",
+  page: "RUNS.md",
+  says: "A run that has not moved with its machine is lost with the disk of its bolt, and is in no list once that bolt has left or was removed, unless a standby has a copy.",
   shownBy: { none: "No server has the runs, and nothing brings them back." },
 });
 
 const reportedAgain = declareExcuse({
   name: "a restored agent reports a run again",
   of: "P4",
-  page: "SCRIPTING.md",
+  page: "RUNS.md",
   says: "An agent that was restored from a backup, or cloned, may report a run again under a new number, or replace the run of the same number at a bolt that it returns to.",
   shownBy: { none: "Nothing is to be done, and the next run is reported as usual." },
 });
@@ -35,7 +35,7 @@ const reportedAgain = declareExcuse({
 const onlyByKey = declareExcuse({
   name: "a removed envoy has no name",
   of: "P4",
-  page: "SCRIPTING.md",
+  page: "RUNS.md",
   says: "The runs of a removed envoy stay in `runs list`, and are found by its whole key alone.",
   shownBy: { none: "It follows from the removal, and nothing is lost." },
 });
@@ -43,7 +43,7 @@ const onlyByKey = declareExcuse({
 const expiredEarly = declareExcuse({
   name: "wrong clocks make a run look old",
   of: "P4",
-  page: "SCRIPTING.md",
+  page: "RUNS.md",
   says: "A run expires early if its bolt's clock was behind when it came, or if the clocks of that bolt and of a machine that reports to it are both ahead.",
   shownBy: ["clock", "clock of NAME"],
 });
@@ -70,7 +70,10 @@ function fits(
 
 export function judgeRunReadings(evidence: Evidence, readings: readonly Reading[]): void {
   const pages = readingsOf(readings, "runs", "runs");
-  for (const page of pages) judgeRunSources(evidence, page, page.request.query.envoy);
+  for (const page of pages) {
+    judgeRunSources(evidence, page, page.request.query.envoy, page.answer.gaps !== undefined);
+    judgeGaps(evidence, page);
+  }
   for (const walk of walksOf(pages, ({ answer }) => answer.next)) judgeWalk(evidence, walk);
   for (const reading of readingsOf(readings, "run-show", "run")) {
     const { run } = reading.answer;
@@ -81,7 +84,6 @@ export function judgeRunReadings(evidence: Evidence, readings: readonly Reading[
       evidence.scene.fail("P4", reading.server, "shows another run than the newest that was asked for");
   }
   for (const reading of readingsOf(readings, "run-show", "refused")) judgeNotFound(evidence, reading);
-  for (const reading of readingsOf(readings, "run-failures", "run-failures")) judgeFailures(evidence, reading);
 }
 
 /** A bolt that calls a run unknown has read the runs of all. One that lacks answers has still read its own. */
@@ -157,7 +159,9 @@ function dueRuns(evidence: Evidence, choice: Choice, answers: Walk<Sourced>): Po
       const { run } = taken;
       if (taken.atUs >= span.fromUs || !fits(choice, run) || run.number <= highest - runsOfEnvoy + 1) continue;
       const leftUs = 0.85 * taken.server.config.retentionUs - (span.toUs - startUsOf(machine, run));
-      if (leftUs <= 0 || !answers.every((one) => hasSource(evidence, taken, one))) continue;
+      const isRead = (one: Sourced): boolean =>
+        cameAlong(evidence, machine, taken, one) || hasSource(evidence, taken, one);
+      if (leftUs <= 0 || !answers.every(isRead)) continue;
       if (wasReplaced(evidence, machine, taken)) evidence.scene.excuse(reportedAgain);
       else if (mayLookOlder(evidence, taken, leftUs, span)) evidence.scene.excuse(expiredEarly);
       else due.push({ envoy, startedMs: run.startedMs, number: run.number });
@@ -210,10 +214,10 @@ function mayHaveDeadBolt({ scene }: Evidence, { toUs }: Span): boolean {
 }
 
 /** A copy is enough for a bolt that was declared dead, and for no other. A promoted standby reads its own. */
-function judgeRunSources(evidence: Evidence, reading: Sourced, envoy: string | null): void {
+export function judgeRunSources(evidence: Evidence, reading: Sourced, envoy: string | null, hasGaps = false): void {
   const { scene, weather } = evidence;
   const { server, answer, fromUs, toUs, members, silent } = reading;
-  judgeSources(evidence, "P4", reading);
+  judgeSources(evidence, "P4", withoutLosses(evidence, reading, hasGaps));
   const orders = scene.history.requests.filter(({ sentUs }) => sentUs <= toUs);
   if (answer.complete && !mayHaveDeadBolt(evidence, reading) && answer.bolts.some(({ source }) => source === "cache"))
     scene.fail("P4", server, "calls runs complete that come from the copy of a bolt that may have more");
@@ -268,7 +272,14 @@ function judgeReport(
   if (machine === undefined || !log.hasAllRuns()) return;
   if (report.hostname !== null && !machine.hostnames.has(report.hostname)) fail("under another hostname");
   if (!machine.made.some((run) => isSameRun(run, report, hasOutcomes))) fail("otherwise than it was");
-  if (!machine.stays.some((stay) => stay.server.id === report.bolt)) fail("at a bolt that never served it");
+  if (!machine.stays.some((stay) => stay.server.id === report.bolt) && !scene.history.requests.some(isMove))
+    fail("at a bolt that never served it");
+}
+
+/** The target of a hand-over fetches the runs of a machine also if that never arrives. */
+function isMove({ request }: SentRequest): boolean {
+  const order = request.type === "drain" ? request.request.type : request.type;
+  return /^(?:reassign|start|rebalance)$/u.test(order);
 }
 
 /** An agent that refuses a policy adds a failure of its own to what the machine did. */
@@ -282,56 +293,4 @@ function isSameRun(run: AppliedRun, report: RunReport, hasOutcomes: boolean): bo
     return JSON.stringify([facts, ok, changed, failed - more, skipped, outcomes]);
   };
   return textOf(run, 0) === textOf(report, added);
-}
-
-function failedIn({ error, outcomes }: Run): (string | null)[] {
-  return [...(error === null ? [] : [null]), ...outcomes.flatMap(({ id, result }) => (result === "failed" ? id : []))];
-}
-
-function judgeFailures(evidence: Evidence, reading: ReadingOf<"run-failures", "run-failures">): void {
-  const { failures, failing, more, complete, bolts } = reading.answer;
-  const fail = (text: string): void => evidence.scene.fail("P4", reading.server, `runs failures ${text}`);
-  judgeRunSources(evidence, reading, null);
-  if (failures.some(({ envoys }, at) => envoys > (failures[at - 1]?.envoys ?? failing)))
-    fail("is out of order, or counts more than fail");
-  if (!more && failing > 0 && failures.length === 0) fail("names no resource, and says that none is left out");
-  if (!complete || bolts.some(({ source }) => source !== "live")) return;
-  const bounds = boundsOf(evidence, viewOf(evidence, [reading]));
-  const all = bounds(({ status }) => status && (status === "failed" || status === "degraded"));
-  if (failing < all.least || failing > all.most)
-    fail(`says that ${failing} envoys fail, and ${all.least} to ${all.most} do`);
-  if (
-    more &&
-    all.least === all.most &&
-    all.most < 20 &&
-    reading.server.config.tiny === undefined &&
-    evidence.weather.isCalm(reading)
-  )
-    fail("leaves out some of a few");
-  const taken = [...evidence.log.machines.values()].flatMap(({ acknowledged }) => acknowledged);
-  for (const resource of new Set([
-    ...taken.flatMap(({ run }) => failedIn(run)),
-    ...failures.map((one) => one.resource),
-  ])) {
-    const { least, most } = bounds(({ run }) =>
-      run === undefined ? undefined : run !== null && failedIn(run).includes(resource),
-    );
-    const count = failures.find((one) => one.resource === resource)?.envoys ?? 0;
-    if (count > most || (count < least && !more))
-      fail(`has ${count} envoys for a resource that fails on ${least} to ${most}`);
-  }
-  for (const { resource, example, detail, sinceMs } of failures) {
-    const run = runOf(evidence, example.envoy, example.number);
-    const said =
-      resource === null
-        ? run?.error
-        : run?.outcomes.find(({ id, result }) => id === resource && result === "failed")?.detail;
-    if (run !== undefined && (said !== detail || sinceMs > run.startedMs)) fail("gives an example that was otherwise");
-  }
-}
-
-/** The run with this number, unless a restored agent may have given the number to two. */
-function runOf({ log, weather }: Evidence, envoy: EnvoyId, number: number): Run | undefined {
-  if (weather.had(/agent-old-image|agent-clone/u)) return undefined;
-  return log.machines.get(envoy)?.acknowledged.find(({ run }) => run.number === number)?.run;
 }

@@ -11,13 +11,12 @@ import { numberKey, type KeyedWrites } from "./stored-scan.ts";
 import {
   runPageBytes,
   runPageMax,
+  runsOfEnvoyMax,
   type StoredRun,
   type LoadPage,
   type StoredRunQuery,
 } from "../../core/protocol/durable.ts";
 
-/** Runs of one envoy that are kept. */
-export const runsOfEnvoyMax = 100;
 /** How many of the oldest runs each write examines for deletion. */
 export const forgetAtOnce = 8;
 
@@ -48,7 +47,8 @@ export class StoredRuns {
   }
 
   load(query: StoredRunQuery): LoadPage {
-    const found = this.#candidates(query).filter((stored) => fits(stored, query));
+    const isNewest = ({ envoy, run }: StoredRun): boolean => this.#numbers.get(envoy)?.at(-1) === run.number;
+    const found = this.#candidates(query).filter((one) => fits(one, query) && (!query.newestOnly || isNewest(one)));
     found.sort((a, b) => compareRunPositions(cursorOf(a), cursorOf(b)));
     return runPage(found, query);
   }

@@ -132,8 +132,12 @@ export function statusOfRun({ error, counts }: Pick<Run, "error" | "counts">): E
   return counts.ok + counts.changed === 0 ? "failed" : "degraded";
 }
 
+export function isFailing(status: EnvoyStatus): boolean {
+  return status === "failed" || status === "degraded";
+}
+
 /** Whether this run is the newest one in the health. */
-export function isNewestRun(health: Health, { number, startedMs }: Run): boolean {
+export function isNewestRun(health: Health, { number, startedMs }: Pick<Run, "number" | "startedMs">): boolean {
   return number === health.lastNumber && startedMs === health.lastRunMs;
 }
 

@@ -3,10 +3,13 @@ import type { JSX } from "preact";
 import { noticesOf, type Notice } from "./attention.ts";
 import { Axes, countsOf } from "./counters.tsx";
 import { Failures } from "./failures.tsx";
-import { Blank, Head, Loading, Part, State, countOf } from "./parts.tsx";
+import { Blank, Head, Loading, Part, State, amountOf } from "./parts.tsx";
 import { status } from "./shell.tsx";
 import { Basis } from "./basis.tsx";
 import { FenceAction, isSilent } from "./orders/bolt-orders.tsx";
+import { allows } from "../../core/protocol/access.ts";
+import { session } from "./session.ts";
+import { Trend } from "./trend.tsx";
 import { Pair } from "./pair.tsx";
 import { totalOf } from "../../adapters/status/bolt-state.ts";
 import { fleetParts } from "../../adapters/status/unserved-json.ts";
@@ -16,21 +19,25 @@ export function Overview(): JSX.Element {
   if (current === null)
     return <Loading title="Overview" cli="vigocli spanner status" columns={["Needs attention"]} about={status} />;
   const total = totalOf(fleetParts(current));
+  const isExpected = total.failed + total.degraded > 0;
+  // The bolts know of a failure a heartbeat before their counts show it.
+  const mayAsk = total.envoys > 0 && allows(session.value.value?.role ?? "viewer", "operator");
   return (
     <>
       <Head
         title={<>Overview {current.mode === "spanner" && <span class="tag">{current.spannerId}</span>}</>}
         basis={
           <>
-            {countOf(total.envoys)} envoys, as seen by {current.name}. <Basis status={current} />
+            {amountOf(total.envoys, "envoy")}, as seen by {current.name}. <Basis status={current} />
           </>
         }
         cli="vigocli spanner status"
         about={status}
       />
       <Notices notices={noticesOf(current)} />
-      {total.failed + total.degraded > 0 && <Failures />}
+      {(isExpected || mayAsk) && <Failures isExpected={isExpected} />}
       {total.envoys === 0 ? <NoEnvoys /> : <Axes counts={countsOf(total)} at="/envoys" />}
+      {total.envoys > 0 && <Trend />}
       <Pair status={current} />
     </>
   );

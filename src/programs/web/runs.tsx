@@ -5,11 +5,15 @@ import { parseDuration } from "../../adapters/yaml/units.ts";
 import { toMs } from "../../core/kernel/time.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { ask } from "./ask.ts";
+import { serverNowMs } from "./clock.ts";
 import { optionText } from "./command.ts";
 import { EnvoyState, linkOf } from "./counters.tsx";
 import { live } from "./live.ts";
-import { Blank, Head, Headings, Waiting, momentText } from "./parts.tsx";
+import { Blank, Head, Headings, Name, Waiting } from "./parts.tsx";
 import { printable } from "./printable.ts";
+import { Lacking, RunChoices } from "./run-parts.tsx";
+import { Trend } from "./trend.tsx";
+import { When } from "./when.tsx";
 
 const pageRows = 100;
 const statuses = ["failed", "degraded", "converged"] as const;
@@ -22,7 +26,7 @@ const chosen = new URLSearchParams(location.search);
 const runs = live(() => {
   const ago = parseDuration(chosen.get("since") ?? "");
   // Rounded to the minute, so that the address of this live query does not change every time it is evaluated.
-  const thisMinuteMs = Math.floor(Date.now() / 60_000) * 60_000;
+  const thisMinuteMs = Math.floor(serverNowMs() / 60_000) * 60_000;
   return ask("runs", {
     limit: pageRows,
     status: chosen.get("status"),
@@ -43,9 +47,15 @@ export function Runs(): JSX.Element {
         cli={`vigocli runs list${filters.map((name) => optionText(name, printable(chosen.get(name)))).join("")}`}
         about={runs}
       />
-      <Filters />
+      <p class="onward">
+        <a href="/runs/failing">Failing envoys</a>
+        <a href="/runs/failing?since=publish">Failing since the last publish</a>
+      </p>
+      {location.search === "" && <Trend />}
+      <RunChoices at="/runs" chosen={chosen} groups={groups} given={given} />
+      {current !== null && <Lacking {...current} />}
       {current === null ? (
-        <Waiting columns={["Envoy", "Outcome", "Started (UTC)", "Failed", "Changed"]} about={runs} />
+        <Waiting columns={["Envoy", "Outcome", "Started", "Failed", "Changed"]} about={runs} />
       ) : current.runs.length === 0 ? (
         <Empty />
       ) : (
@@ -74,56 +84,25 @@ export function RunLink({ run }: { run: string }): JSX.Element {
 }
 
 function Basis({ bolts }: { bolts: VerbAnswer<"runs">["bolts"] }): JSX.Element {
-  const missing = bolts.filter(({ source }) => source === "missing").map(({ name }) => name);
+  const answered = bolts.filter(({ source }) => source !== "missing").length;
   const all = countText(bolts.length, "bolt");
-  const asked = missing.length === 0 ? all : `${bolts.length - missing.length} of ${all}`;
   return (
     <>
-      Runs with changes or another outcome than before, from {asked}.{" "}
-      {missing.length > 0 && <b>{missing.join(", ")} did not respond.</b>}
+      Runs with changes or another outcome than before, from {answered === bolts.length ? all : `${answered} of ${all}`}
+      .
     </>
   );
 }
 
-function Filters(): JSX.Element {
-  const link = (name: string, value: string, shown: JSX.Element | string): JSX.Element => {
-    const isChosen = chosen.get(name) === value;
-    return (
-      <a key={value} href={linkOf("/runs", chosen, name, isChosen ? null : value)} aria-current={isChosen || undefined}>
-        {shown}
-      </a>
-    );
-  };
-  return (
-    <>
-      <p class="parts">
-        {statuses.map((status) => link("status", status, <EnvoyState of={status} />))}
-        {spans.map((span) => link("since", span, `last ${span}`))}
-      </p>
-      {given.some((name) => chosen.has(name)) && (
-        <p class="filters">
-          {given.map((name) => {
-            const value = printable(chosen.get(name));
-            return (
-              value !== null && (
-                <a
-                  key={name}
-                  class="button chip"
-                  href={linkOf("/runs", chosen, name, null)}
-                  aria-label={`Remove filter ${name}: ${value}`}
-                >
-                  <span>
-                    {name}: {value}
-                  </span>
-                </a>
-              )
-            );
-          })}
-        </p>
-      )}
-    </>
-  );
-}
+const groups = [
+  {
+    label: "Outcome",
+    name: "status",
+    all: "all",
+    choices: statuses.map((one) => [one, <EnvoyState key={one} of={one} />] as const),
+  },
+  { label: "Started", name: "since", all: "any time", choices: spans.map((span) => [span, `last ${span}`] as const) },
+];
 
 function Empty(): JSX.Element {
   const isFiltered = filters.some((name) => chosen.has(name));
@@ -145,7 +124,7 @@ function Table({ runs: shown }: { runs: VerbAnswer<"runs">["runs"] }): JSX.Eleme
         of={{
           Envoy: "",
           Outcome: "mid",
-          "Started (UTC)": "",
+          Started: "",
           "Resources failed": "num mid",
           Changed: "num mid",
           Policy: "num mid",
@@ -156,7 +135,9 @@ function Table({ runs: shown }: { runs: VerbAnswer<"runs">["runs"] }): JSX.Eleme
         {shown.map(({ envoy, hostname, number, status, startedMs, counts, policyVersion, boltName }) => (
           <tr key={`${envoy} ${number}`}>
             <th scope="row">
-              <a href={`/envoys/${envoy}?run=${number}`}>{hostname ?? envoy.slice(0, 10)}</a>
+              <a href={`/envoys/${envoy}?run=${number}`}>
+                <Name>{hostname ?? envoy.slice(0, 10)}</Name>
+              </a>
               <small class="narrow">
                 <EnvoyState of={status} />
               </small>
@@ -164,7 +145,9 @@ function Table({ runs: shown }: { runs: VerbAnswer<"runs">["runs"] }): JSX.Eleme
             <td class="mid">
               <EnvoyState of={status} />
             </td>
-            <td>{momentText(startedMs, "seconds")}</td>
+            <td>
+              <When ms={startedMs} to="seconds" />
+            </td>
             <td class={`num mid ${counts.failed === 0 ? "zero" : ""}`}>{counts.failed}</td>
             <td class={`num mid ${counts.changed === 0 ? "zero" : ""}`}>{counts.changed}</td>
             <td class="num mid">{policyVersion}</td>

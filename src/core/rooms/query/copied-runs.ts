@@ -10,21 +10,10 @@ import { isHostname } from "../../pattern/hostname.ts";
 import type { LoadPage } from "../../protocol/durable.ts";
 import type { PeerReply } from "../../protocol/peer.ts";
 import type { PeerRun, RunQuery } from "../../protocol/runs.ts";
-import type { CallId, CallOutcome, World } from "../context.ts";
+import type { CallId, CallOutcome } from "../context.ts";
+import { keeperOf, wholeUpTo } from "../copy-keeper.ts";
 import { gatherLimits } from "../gather.ts";
 import type { CopiedRuns, QueryContext } from "./state.ts";
-
-/** Who has a copy of the database of `bolt`: this server, or else the standby of `bolt` if it is linked; or null. */
-export function keeperOf(bolt: BoltId, world: World): BoltId | null {
-  if (wholeUpTo(bolt, world) !== undefined) return world.self;
-  const standby = world.roster.view().standbys.get(bolt);
-  return standby !== undefined && world.links.has(standby) ? standby : null;
-}
-
-/** The time up to which the copy kept here is complete; undefined without a complete copy. */
-function wholeUpTo(bolt: BoltId, { copy }: World): number | undefined {
-  return copy?.kept.find(({ primary }) => primary === bolt)?.whole?.upToMs;
-}
 
 /** Asks a copy in place of the bolt that gave no reply. Returns false if no copy can be reached. */
 export function askCopy(call: CallId, query: RunQuery, bolt: BoltId, ctx: QueryContext): boolean {

@@ -1,179 +1,172 @@
 /**
- * Finds which resources currently fail, and on how many envoys. Each bolt stores its own runs, so each is asked
- * which of its envoys fail, and for its newest failed runs, a page at a time. A run counts only if its envoy's row
- * shows it as the latest. For this bolt, and for one whose runs come from a copy, the rows are those held here.
- *
- *   from each bolt: the rows of failed envoys --> pages of failed runs --> the same for degraded ones
- *   a page came --> the next one, while envoys are missing --> all bolts are done: answered
+ * Answers which resources fail now, and which envoys. Every bolt is asked, and judges its own envoys (own-failures.ts);
+ * the replies are added up. For a silent bolt, or one of an earlier release, failures-from-runs.ts steps in.
  */
-import { isServedRow, type FleetKey, type FleetRow } from "../../fleet-model/fleet-row.ts";
-import type { FleetTree } from "../../fleet-model/fleet-tree.ts";
-import { compareRunPositions, type RunPosition } from "../../fleet-model/run.ts";
-import { compareText, sorted } from "../../kernel/collections.ts";
+import { compareKeys } from "../../fleet-model/fleet-row.ts";
+import { wholeRun, type SeriesStart } from "../../fleet-model/run-series.ts";
 import type { BoltId } from "../../kernel/id.ts";
-import { runPageMax } from "../../protocol/durable.ts";
-import { allEnvoys, envoyPageMax } from "../../protocol/envoys.ts";
-import type { PeerRequest } from "../../protocol/peer.ts";
-import type { FailingResource, PeerRun, RunQuery } from "../../protocol/runs.ts";
-import type { CallId } from "../context.ts";
+import type { AdminRequest } from "../../protocol/admin.ts";
+import type { EnvoySource } from "../../protocol/envoys.ts";
+import {
+  failureRowsMax,
+  type FailingEnvoy,
+  type FailingSince,
+  type FailurePart,
+  type FailureQuery,
+  type Publish,
+} from "../../protocol/runs.ts";
+import type { CallId, World } from "../context.ts";
 import type { MemberReply } from "../gather.ts";
-import { askCopy } from "./copied-runs.ts";
+import { decodeEnvoyCursor, encodeEnvoyCursor } from "./cursors.ts";
 import { sourcesOf } from "./envoy-answers.ts";
-import { compareByPlacement, type SourcedRow } from "./merging.ts";
-import { heldFleets } from "./replicas.ts";
-import { hasAllRuns, loadRuns, runPartOf, positionOf } from "./runs.ts";
-import type { FailingAt, FailingStatus, PendingFailures, QueryContext, QueryRoom } from "./state.ts";
+import { addResource, keepFirst, noFailures } from "./failure-tally.ts";
+import { askForCopiedRuns, askForRows, newReading, partOf, takeRuns, type RunReading } from "./failures-from-runs.ts";
+import { strandedEnvoys } from "./missing-runs.ts";
+import { scanFailures } from "./own-failures.ts";
+import * as refusals from "./refusals.ts";
+import { hasAllRuns, liveSource, runPartOf } from "./runs.ts";
+import type { QueryContext, QueryRoom } from "./state.ts";
 
-type Fleets = ReadonlyMap<BoltId, FleetTree>;
+/** A query for the failures of all bolts without an answer yet. */
+export interface PendingFailures {
+  readonly type: "failures";
+  readonly query: FailureQuery;
+  /** The publish that the query is about. */
+  readonly publish: Publish | null;
+  /** The number of failing envoys of each bolt, by the rows held here. */
+  readonly held: ReadonlyMap<BoltId, number>;
+  readonly readings: Map<BoltId, RunReading>;
+}
 
-const failureLimits = {
-  /** The most pages of one status that one bolt is asked for. */
-  pages: 4,
-  /** The most resources that are counted, and the most that are reported. */
-  resources: 5_000,
-  reported: 100,
-} as const;
-
-/** Asks all bolts for their failing envoys. `counts` has their numbers by the rows held here. */
+/** Asks all bolts for their failing resources. `counts` has their failing envoys by the rows held here. */
 export function readFailures(
   room: QueryRoom,
   call: CallId,
-  counts: ReadonlyMap<BoltId, FailingAt["counts"]>,
+  counts: ReadonlyMap<BoltId, Readonly<Record<"failed" | "degraded", number>>>,
   ctx: QueryContext,
 ): void {
-  const bolts = ctx.world.roster.view().members.map(({ id }): [BoltId, FailingAt] => {
-    const { failed = 0, degraded = 0 } = counts.get(id) ?? {};
-    return [id, { status: "failed", page: 0, rows: null, counts: { failed, degraded } }];
-  });
-  const pending: PendingFailures = { type: "failures", bolts: new Map(bolts), found: new Set(), resources: new Map() };
-  const isStarted = ctx.gather(call, { kind: "failures", request: rowsRequest("failed") }, pending);
-  if (isStarted) loadRuns(room, queryOf("failed", null), { type: "own-runs", call }, ctx);
+  const held = new Map([...counts].map(([bolt, { failed, degraded }]) => [bolt, failed + degraded]));
+  const query = { resource: null, sinceMs: null, sinceVersion: null, after: null, limit: null };
+  askAll(room, call, { type: "failures", query, publish: null, held, readings: new Map() }, ctx);
 }
 
-function rowsRequest(status: FailingStatus): PeerRequest {
-  const order = { sort: "last-run", descending: true, after: null } as const;
-  return { type: "envoys", query: { filter: { ...allEnvoys, status }, ...order, limit: envoyPageMax, at: null } };
+/** Asks all bolts for a page of their failing envoys. */
+export function listFailing(
+  room: QueryRoom,
+  call: CallId,
+  request: Extract<AdminRequest, { type: "run-failing" }>,
+  ctx: QueryContext,
+): void {
+  const cursor = request.cursor === null ? null : decodeEnvoyCursor(request.cursor);
+  if (request.cursor !== null && (cursor?.sort !== "hostname" || cursor.descending))
+    return ctx.refuse(call, refusals.cursorInvalid(request.cursor));
+  const last = request.since === "publish" ? ctx.world.roster.view().policies.at(-1) : undefined;
+  const publish = last === undefined ? null : { version: last.version, atMs: last.wallMs };
+  const query = {
+    resource: request.resource,
+    sinceMs: request.since === "publish" ? (publish?.atMs ?? null) : request.since,
+    sinceVersion: publish?.version ?? null,
+    after: cursor === null ? null : { hostname: cursor.position.hostname, envoy: cursor.position.envoy },
+    limit: Math.min(Math.max(1, request.limit), failureRowsMax),
+  };
+  askAll(room, call, { type: "failures", query, publish, held: new Map(), readings: new Map() }, ctx);
 }
 
-function queryOf(status: FailingStatus, after: RunPosition | null): RunQuery {
-  return { envoy: null, number: null, sinceMs: null, beforeMs: null, status, after, outcomes: true, limit: runPageMax };
+function askAll(room: QueryRoom, call: CallId, pending: PendingFailures, ctx: QueryContext): void {
+  const { query } = pending;
+  if (ctx.gather(call, { kind: "failures", request: { type: "failures", query } }, pending))
+    scanFailures(room, call, { query, isForPeer: false }, ctx);
 }
 
-/**
- * Takes one bolt's rows, or counts the failures in a page of its runs, and asks for what comes next. If the bolt gave
- * no reply, starts over with the copy at its standby. Returns true if another reply is to come.
- */
+/** Sees each reply. Returns true if another one is to come for that bolt. */
 export function takeFailures(
   room: QueryRoom,
   call: CallId,
-  pending: PendingFailures,
+  { readings }: PendingFailures,
   { bolt, reply }: MemberReply,
   ctx: QueryContext,
 ): boolean {
-  const at = pending.bolts.get(bolt);
-  if (at === undefined) return false;
-  if (reply === null) {
-    beginStatus(at, "failed");
-    return askCopy(call, queryOf("failed", null), bolt, ctx);
-  }
-  const fleets = heldFleets(
-    room,
-    [...pending.bolts.keys()].map((one) => [one, null] as const),
-    ctx.world,
-  );
-  if (reply.type === "envoys") {
-    const rows = reply.rows.filter((row) => highestRow(row, { row, bolt }, fleets) === row);
-    at.rows = new Map(rows.map((row) => [row.envoy, row]));
-    at.counts[at.status] = reply.more ? Math.max(rows.length, at.counts[at.status]) : rows.length;
-    ctx.askAgain(call, bolt, { type: "runs", query: queryOf(at.status, null) });
-    return true;
-  }
-  if (reply.type !== "runs") return false;
-  for (const one of reply.runs) {
-    const row = pending.found.has(one.envoy) ? undefined : rowOf(one, at, fleets);
-    if (row?.lastRun === one.run.number && row.lastRunMs === one.run.startedMs) countFailures(pending, one, row);
-  }
-  const last = reply.runs.at(-1);
-  const lacksSome =
-    at.rows === null
-      ? pending.found.size < failingIn(pending)
-      : [...at.rows.keys()].some((envoy) => !pending.found.has(envoy));
-  const after =
-    reply.more && lacksSome && ++at.page < failureLimits.pages && last !== undefined ? positionOf(last) : null;
-  if (after === null && at.status === "degraded") return false;
-  if (after === null) beginStatus(at, "degraded");
-  const query = queryOf(at.status, after);
-  if (reply.copyUpToMs !== undefined) return askCopy(call, query, bolt, ctx);
-  if (bolt === ctx.world.self) loadRuns(room, query, { type: "own-runs", call }, ctx);
-  else ctx.askAgain(call, bolt, after === null ? rowsRequest(at.status) : { type: "runs", query });
+  const reading = readings.get(bolt);
+  if (reply !== null && reading !== undefined) return takeRuns(room, reading, reply, ctx);
+  const isOlder = reply?.type === "refused" && reply.refusal.code === "REQUEST_INVALID";
+  if (reply !== null && !isOlder) return false;
+  const begun = newReading(call, bolt);
+  readings.set(bolt, begun);
+  if (!isOlder) return askForCopiedRuns(begun, null, ctx);
+  askForRows(begun, ctx);
   return true;
 }
 
-function beginStatus(at: FailingAt, status: FailingStatus): void {
-  at.status = status;
-  at.page = 0;
-  at.rows = null;
+interface SourcedPart extends FailurePart {
+  readonly source: EnvoySource;
 }
 
-function failingIn({ bolts }: PendingFailures): number {
-  return [...bolts.values()].reduce((sum, { counts }) => sum + counts.failed + counts.degraded, 0);
+function sourcedPart({ query, held, readings }: PendingFailures, one: MemberReply, world: World): SourcedPart {
+  const { bolt, reply } = one;
+  if (reply?.type === "failures") return { ...reply, source: liveSource(bolt, world) };
+  const { source } = runPartOf(one, world);
+  const reading = readings.get(bolt);
+  const failing = held.get(bolt) ?? 0;
+  if (source.source === "missing" || reading === undefined) return unreadPart(source, failing);
+  return { ...partOf(reading, query, failing), source };
 }
 
-/** The row that says which run of an envoy is its newest: its bolt's own, or else one that is held here. */
-function rowOf({ envoy, hostname }: PeerRun, { rows }: FailingAt, fleets: Fleets): FleetRow | undefined {
-  if (rows !== null) return rows.get(envoy);
-  return hostname === null ? undefined : highestRow({ hostname, envoy }, null, fleets);
-}
-
-/** The envoy's row with the highest placement. The fleet of a bolt that it has left may still have another. */
-function highestRow(key: FleetKey, known: SourcedRow | null, fleets: Fleets): FleetRow | undefined {
-  let best = known;
-  for (const [bolt, tree] of fleets) {
-    const row = tree.get(key);
-    if (row !== undefined && (best === null || compareByPlacement({ row, bolt }, best) > 0)) best = { row, bolt };
-  }
-  return best !== null && isServedRow(best.row) ? best.row : undefined;
-}
-
-/** Counts the envoy at each resource that failed in its newest run. */
-function countFailures({ found, resources }: PendingFailures, { run }: PeerRun, { envoy, hostname }: FleetRow): void {
-  found.add(envoy);
-  const { startedMs, number } = run;
-  // Maps each failed resource to its error text. The key null stands for an error of the run as a whole.
-  const failed = new Map<string | null, string>(run.error === null ? [] : [[null, run.error]]);
-  for (const { id, result, detail } of run.outcomes) if (result === "failed") failed.set(id, detail);
-  for (const [id, detail] of failed) {
-    const name = id === null ? "" : `:${id}`;
-    const before = resources.get(name);
-    if (before === undefined && resources.size === failureLimits.resources) continue;
-    const newest = { startedMs, envoy, number };
-    const isNewer = before === undefined || compareRunPositions(newest, before.newest) < 0;
-    const shown = { resource: id, example: { envoy, hostname, number }, detail, newest };
-    const sinceMs = Math.min(before?.sinceMs ?? startedMs, startedMs);
-    resources.set(name, { ...(isNewer ? shown : before), envoys: (before?.envoys ?? 0) + 1, sinceMs });
-  }
+function unreadPart(source: EnvoySource, failing: number): SourcedPart {
+  return { source, rows: [], more: false, failing, matching: 0, isRead: failing === 0 };
 }
 
 export function answerFailures(
+  room: QueryRoom,
   call: CallId,
   pending: PendingFailures,
   replies: readonly MemberReply[],
   ctx: QueryContext,
 ): void {
-  const { found, resources } = pending;
-  const failing = Math.max(failingIn(pending), found.size);
-  const parts = replies.map((one) => runPartOf(one, ctx.world));
-  const all = sorted(
-    resources.values(),
-    (a, b) => b.envoys - a.envoys || compareText(a.resource ?? "", b.resource ?? ""),
+  const { world } = ctx;
+  const { query, publish } = pending;
+  const asked = replies.map((one) => sourcedPart(pending, one, world));
+  const stranded = strandedEnvoys(room, null, world).filter(
+    ({ source, failing }) => failing > 0 && replies.every(({ bolt }) => bolt !== source.bolt),
   );
-  const failures = all.slice(0, failureLimits.reported).map(reportOf);
-  const more = found.size < failing || failures.length < resources.size;
-  const sources = sourcesOf(parts, ctx.world);
-  const complete = hasAllRuns(sources, ctx.world);
-  ctx.respond(call, { type: "run-failures", failures, failing, more, complete, bolts: sources });
+  const parts = [...asked, ...stranded.map(({ source, failing }) => unreadPart(source, failing))];
+  const bolts = sourcesOf(parts, world);
+  const complete = stranded.length === 0 && hasAllRuns(bolts, world);
+  const isRead = parts.every((part) => part.isRead);
+  const sum = (field: "failing" | "matching"): number => parts.reduce((total, part) => total + part[field], 0);
+  if (query.limit !== null) {
+    const { envoys, next } = pageOf(parts, query.limit);
+    const total = sum("matching");
+    return ctx.respond(call, { type: "run-failing", envoys, total, publish, next, more: !isRead, complete, bolts });
+  }
+  const tally = noFailures();
+  for (const { rows } of parts) for (const row of rows) addResource(tally, row);
+  const failures = keepFirst(tally, query).map(({ resource, count, envoy, hostname, number, detail, since }) => {
+    const example = { envoy, hostname, number };
+    return { resource: resource === wholeRun ? null : resource, envoys: count, example, detail, ...sinceOf(since) };
+  });
+  const more = !isRead || tally.more || parts.some((part) => part.more);
+  ctx.respond(call, { type: "run-failures", failures, failing: sum("failing"), more, complete, bolts });
 }
 
-function reportOf({ resource, envoys, example, detail, sinceMs }: FailingResource): FailingResource {
-  return { resource, envoys, example, detail, sinceMs };
+function sinceOf({ startedMs, policyVersion, isExact }: SeriesStart): FailingSince {
+  return { sinceMs: startedMs, sinceVersion: policyVersion, isSinceExact: isExact };
+}
+
+/** Merges the pages of the bolts. One with more rows than it sent may have some that belong right after its last. */
+function pageOf(parts: readonly SourcedPart[], limit: number): { envoys: FailingEnvoy[]; next: string | null } {
+  const [bound] = parts.flatMap(({ rows, more }) => (more ? rows.slice(-1) : [])).sort(compareKeys);
+  const all = parts
+    .flatMap(({ source, rows }) => rows.map((row) => ({ row, source })))
+    .sort((a, b) => compareKeys(a.row, b.row) || b.row.number - a.row.number)
+    .filter(({ row }, at, rows) => row.envoy !== rows[at - 1]?.row.envoy);
+  const taken = all.filter(({ row }) => bound === undefined || compareKeys(row, bound) <= 0).slice(0, limit);
+  const envoys = taken.map(({ row, source }): FailingEnvoy => {
+    const { envoy, hostname, number, resource, count, detail, since } = row;
+    const where = { envoy, hostname, bolt: source.bolt, boltName: source.name, number };
+    return { ...where, resource: resource === wholeRun ? null : resource, resources: count, detail, ...sinceOf(since) };
+  });
+  const last = envoys.at(-1);
+  if (last === undefined || (bound === undefined && taken.length === all.length)) return { envoys, next: null };
+  const position = { value: 0, hostname: last.hostname, envoy: last.envoy };
+  return { envoys, next: encodeEnvoyCursor({ sort: "hostname", descending: false, position, silent: [] }) };
 }

@@ -1,6 +1,6 @@
 /**
- * Answers queries about the runs of all bolts, newest first. Each bolt stores only its own runs, so a bolt that does
- * not reply is listed as missing, unless its standby has a copy.
+ * Answers queries about the runs of all bolts, newest first. Each bolt stores only the runs of its own envoys, so a
+ * bolt that does not reply is listed as missing, unless its standby has a copy.
  *
  *   started --> calls to other bolts, own runs loaded --all complete--> merged by time, answered
  */
@@ -11,7 +11,7 @@ import { compareRunPositions, statusOfRun, type RunPosition } from "../../fleet-
 import { encodeRun } from "../../fleet-model/run-codec.ts";
 import { isServedRow } from "../../fleet-model/fleet-row.ts";
 import { FleetTree } from "../../fleet-model/fleet-tree.ts";
-import { runPageMax, type LoadPage } from "../../protocol/durable.ts";
+import { runPageMax, type LoadPage, type StoredRunQuery } from "../../protocol/durable.ts";
 import type { AdminRequest } from "../../protocol/admin.ts";
 import type { EnvoySource } from "../../protocol/envoys.ts";
 import { fleetLimits } from "../../protocol/fleet.ts";
@@ -23,8 +23,11 @@ import { boltPrefix, decodeRunCursor, encodeRunCursor, skippedReason } from "./c
 import { sourcesOf } from "./envoy-answers.ts";
 import { compareByPlacement, type SourcedRow } from "./merging.ts";
 import * as refusals from "./refusals.ts";
-import type { QueryRoom, QueryContext, PendingRunQuery, RunPart, QueryContinuations } from "./state.ts";
-import { keeperOf } from "./copied-runs.ts";
+import type { QueryRoom, QueryContext, PendingRunQuery, RunPart } from "./state.ts";
+import { keeperOf } from "../copy-keeper.ts";
+import { departedWithRuns, gapsIn } from "./missing-runs.ts";
+import type { PeerReply } from "../../protocol/peer.ts";
+import { compareText } from "../../kernel/collections.ts";
 import { wallText } from "../../kernel/time.ts";
 import { hasDeparted } from "../../roster/view.ts";
 
@@ -75,7 +78,13 @@ function startRunQuery(room: QueryRoom, start: RunQueryStart, only: BoltId | nul
   const isSkipped = (bolt: BoltId): boolean => bolt !== self && silent.includes(boltPrefix(bolt));
   const bolts = chosen.filter((bolt) => !isSkipped(bolt));
   const query = { ...start.query, envoy: keyOf(room, start.query.envoy, ctx.world) };
-  const pending: PendingRunQuery = { type: "runs", wanted, query, skipped: chosen.filter(isSkipped) };
+  const pending: PendingRunQuery = {
+    type: "runs",
+    wanted,
+    query,
+    isOfAll: only === null,
+    skipped: chosen.filter(isSkipped),
+  };
   const isStarted = ctx.gather(call, { kind: "runs", bolts, request: { type: "runs", query } }, pending);
   if (isStarted && self !== null && bolts.includes(self)) loadRuns(room, query, { type: "own-runs", call }, ctx);
 }
@@ -107,7 +116,7 @@ function keyOf(room: QueryRoom, text: string | null, world: World): string | nul
 export function loadRuns(
   room: QueryRoom,
   runQuery: RunQuery,
-  continuation: QueryContinuations["load"],
+  { type, call }: { readonly type: "own-runs" | "peer-runs"; readonly call: CallId },
   ctx: QueryContext,
 ): void {
   const { envoy: text, ...rest } = runQuery;
@@ -115,26 +124,45 @@ export function loadRuns(
   const envoy = text === null ? null : (parseEnvoyId(text) ?? room.ownFleet.find(text));
   // An unknown envoy has no runs: no run has the number 0.
   const query = text !== null && envoy === null ? { ...rest, envoy, number: 0 } : { ...rest, envoy };
-  ctx.load({ type: "runs", ...query }, continuation);
+  const stored = { type: "runs", ...query } as const;
+  ctx.load(stored, { type, call, query: stored });
+}
+
+/** The runs from this bolt's disk, with what it knows beside them. */
+export function ownReply(room: QueryRoom, page: LoadPage, query: StoredRunQuery): PeerReply {
+  const { envoy, number, sinceMs, outcomes } = query;
+  const { runs, more } = withHostnames(room, page, query);
+  const left = number === 0 ? [] : room.ownRuns.leftAt(envoy, sinceMs);
+  const failures = envoy !== null && outcomes ? room.ownRuns.seriesOf(envoy) : undefined;
+  return { type: "runs", runs, more, ...(left.length > 0 && { left }), ...(failures && { failures }) };
 }
 
 /** Adds hostnames to the loaded runs, as many as fit a message. */
-export function withHostnames(room: QueryRoom, page: LoadPage): { runs: PeerRun[]; more: boolean } {
+export function withHostnames(
+  room: QueryRoom,
+  page: LoadPage,
+  { newestOnly }: Pick<RunQuery, "newestOnly">,
+): { runs: PeerRun[]; more: boolean } {
   if (page.type !== "runs") return { runs: [], more: false };
   const runs: PeerRun[] = [];
   let bytes = 0;
   for (const held of page.runs) {
     bytes += encodeRun(held.run).length + overheadBytes;
     if (runs.length > 0 && bytes > fleetLimits.pageBytes) return { runs, more: true };
-    runs.push({ ...held, hostname: page.hostnames?.get(held.envoy) ?? room.ownFleet.hostnameOf(held.envoy) });
+    const own = newestOnly ? null : room.ownFleet.hostnameOf(held.envoy);
+    runs.push({ ...held, hostname: page.hostnames?.get(held.envoy) ?? own });
   }
   return { runs, more: page.more };
+}
+
+export function liveSource(bolt: BoltId, world: World): EnvoySource {
+  return { bolt, name: nameOf(world, bolt), source: "live", ageMs: 0, version: null, why: null };
 }
 
 /** The runs in one bolt's reply. Without a reply the part is empty, and its source gives the reason. */
 export function runPartOf(one: MemberReply, world: World): RunPart {
   const { bolt, reply } = one;
-  const source: EnvoySource = { bolt, name: nameOf(world, bolt), source: "live", ageMs: 0, version: null, why: null };
+  const source = liveSource(bolt, world);
   if (reply?.type === "runs") {
     const { runs, more, copyUpToMs: upToMs } = reply;
     if (upToMs === undefined) return { source, runs, more };
@@ -163,6 +191,7 @@ export function hasAllRuns(sources: readonly EnvoySource[], { roster }: World): 
 }
 
 export function answerRuns(
+  room: QueryRoom,
   call: CallId,
   pending: PendingRunQuery,
   replies: readonly MemberReply[],
@@ -182,12 +211,24 @@ export function answerRuns(
   }
   const silent = bolts.filter(({ source }) => source === "missing").map(({ bolt }) => boltPrefix(bolt));
   const cursor = next === null ? null : encodeRunCursor({ after: next, silent });
-  ctx.respond(call, { type: "runs", runs: reports, next: cursor, complete, bolts });
+  const departed = pending.isOfAll ? departedWithRuns(room, pending.query, replies, world) : [];
+  const others = parts.filter(({ source }) => departed.every(({ bolt }) => bolt !== source.bolt));
+  // While a bolt is silent, it may have the runs that lie between those of the others.
+  const gaps = pending.isOfAll && complete ? gapsIn(reports, pending.query, next === null) : [];
+  ctx.respond(call, {
+    type: "runs",
+    runs: reports,
+    next: cursor,
+    ...(gaps.length > 0 && { gaps }),
+    complete: complete && departed.length === 0 && gaps.length === 0,
+    bolts: sourcesOf([...others, ...departed.map((source) => ({ source }))], world),
+  });
 }
 
 /**
- * Merges the bolts' runs into one page, newest first, and returns where the next page starts. An agent that moves
- * repeats its last run to the new bolt; that run is listed once, under the bolt that received it first.
+ * Merges the bolts' runs into one page, newest first, and returns where the next page starts. The runs of an envoy that
+ * has moved are at several bolts. Each is listed once, under the bolt that received it first. A fetched run
+ * keeps its time of receipt, so in a tie that is taken to be a bolt which the envoy has left.
  */
 function mergeRuns(
   parts: readonly RunPart[],
@@ -197,7 +238,15 @@ function mergeRuns(
   const all = parts.flatMap(({ source, runs }) =>
     runs.map((peerRun) => ({ peerRun, bolt: source.bolt, position: positionOf(peerRun) })),
   );
-  all.sort((a, b) => compareRunPositions(a.position, b.position) || a.peerRun.heldMs - b.peerRun.heldMs);
+  const serves = ({ bolt, peerRun: { envoy, hostname } }: (typeof all)[number]): number =>
+    Number(hostname !== null && world.fleetOf(bolt)?.get({ envoy, hostname }) !== undefined);
+  all.sort(
+    (a, b) =>
+      compareRunPositions(a.position, b.position) ||
+      a.peerRun.heldMs - b.peerRun.heldMs ||
+      serves(a) - serves(b) ||
+      compareText(a.bolt, b.bolt),
+  );
   // A bolt with more runs than it sent may have some that belong right after its last one. So the page must stop at
   // `bound`, the first such end.
   const ends = parts.flatMap(({ runs, more }) => {

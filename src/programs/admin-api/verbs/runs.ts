@@ -4,6 +4,9 @@ import { runStatusSchema } from "../../../adapters/status/envoy-json.ts";
 import type { Json } from "../../../adapters/status/json.ts";
 import { envoyNaming } from "../../../core/fleet-model/record.ts";
 import { runPageMax } from "../../../core/protocol/durable.ts";
+import { failureRowsMax } from "../../../core/protocol/runs.ts";
+import { runLimits } from "../../../core/fleet-model/run.ts";
+import { wholeRun } from "../../../core/fleet-model/run-series.ts";
 import { answer, verb } from "../verb.ts";
 import { envoyWords } from "../words.ts";
 import { bolt, cursor, envoy, maybe, moment, noInput, sources, withSources } from "./fields.ts";
@@ -36,19 +39,51 @@ const runSchema = z
   .meta({ id: "Run" });
 export type RunJson = Json<typeof runSchema>;
 
+const since = {
+  sinceMs: z.number().describe("When the first run of the unbroken series of failures began, by its machine's clock."),
+  sinceVersion: z.number().describe("The version of the policy in that run."),
+  isSinceExact: z.boolean().describe("False: the run before it is not known, so the series may be older."),
+};
+const reason = z
+  .string()
+  .describe("Why it failed in that run; empty if the run has expired. The machine wrote it: escape it.");
+const next = z.string().nullable().describe("The cursor of the next page; null after the last.");
+const publishSchema = z.object({ version: z.number(), atMs: z.number() });
+
+const failingSchema = z.object({
+  envoy: z.string(),
+  hostname: z.string(),
+  bolt: z.string(),
+  boltName: z.string(),
+  number: z.number().describe("Of its newest run."),
+  resource: z.string().nullable().describe("The newest of its failures that fit. Null: nothing could be applied."),
+  resources: z.number().describe("How many resources failed in that run."),
+  detail: reason,
+  ...since,
+});
+
+const stepSchema = z.object({
+  startedMs: z.number(),
+  envoys: z.number().describe("Envoys at the end of the step; in the last step, now."),
+  failing: z.number().describe("Those of them that failed or were degraded."),
+  newFailures: z.number().describe("How often an envoy began to fail during the step."),
+  runs: z.number().describe("Runs reported during the step. A run that is like the one before is not reported."),
+  failedRuns: z.number().describe("Those of them in which something failed."),
+});
+
 const failureSchema = z.object({
   resource: z.string().nullable().describe("Null: nothing could be applied."),
   envoys: z.number(),
   example: z
     .object({ envoy: z.string(), hostname: z.string(), number: z.number() })
     .describe("The newest of these runs."),
-  detail: z.string().describe("Why it failed in that run. The machine wrote it: escape it."),
-  sinceMs: z.number().describe("When the oldest of these runs began, by its machine's clock."),
+  detail: reason,
+  ...since,
 });
 
 const runFailuresSchema = z.object({
   failures: z.array(failureSchema).describe("Resources that failed in newest runs, those of most envoys first."),
-  failing: z.number().describe("How many envoys failed or are degraded, by the copies of the asked bolt."),
+  failing: z.number().describe("How many envoys failed or are degraded; those of a silent bolt by its last list."),
   more: z.boolean().describe("Not all of these envoys are counted in `failures`, or not all resources are listed."),
 });
 
@@ -68,7 +103,11 @@ export const runVerbs = {
     }),
     output: answer("runs", {
       runs: z.array(runSchema),
-      next: z.string().nullable().describe("The cursor of the next page; null after the last."),
+      next,
+      gaps: z
+        .array(z.object({ from: z.number(), to: z.number() }))
+        .exactOptional()
+        .describe("In a list of all runs of one envoy: the numbers between them that no bolt has."),
       ...sources,
     }),
     request: ({ bolt, cursor, ...query }) => ({ type: "runs", bolt, query: { ...query, number: null }, cursor }),
@@ -82,6 +121,53 @@ export const runVerbs = {
     output: answer("run-failures", { ...runFailuresSchema.shape, ...sources }),
     request: () => ({ type: "run-failures" }),
     json: (failures) => withSources(failures),
+  }),
+  "run-failing": verb({
+    route: "GET /runs/failing",
+    role: "operator",
+    about: "A page of the envoys that fail now, by hostname: on what, why, and since when.",
+    input: z.strictObject({
+      resource: maybe(z.string().min(1).max(runLimits.idBytes)).describe(
+        "Only envoys on which this resource fails; `-`: on which nothing could be applied.",
+      ),
+      since: maybe(
+        z.union([z.literal("publish"), moment], "This is `publish`, or a moment in ms since 1970."),
+      ).describe("Only failures that began since the last `publish`, or since this moment in ms since 1970."),
+      cursor,
+      limit: z.coerce.number().int().min(1).max(failureRowsMax).default(50),
+    }),
+    output: answer("run-failing", {
+      envoys: z.array(failingSchema),
+      total: z.number().describe("The number of envoys on all pages."),
+      publish: publishSchema.nullable().describe("The last publish, if `since` names it."),
+      next,
+      more: z.boolean().describe("Further envoys fail, of which it is not known on what. They are on no page."),
+      ...sources,
+    }),
+    request: ({ resource, ...rest }) => ({
+      type: "run-failing",
+      resource: resource === "-" ? wholeRun : resource,
+      ...rest,
+    }),
+    json: (page) => withSources(page),
+  }),
+  "run-trend": verb({
+    route: "GET /runs/trend",
+    role: "viewer",
+    about: "How many envoys failed over the last day or week, with the publishes of that time.",
+    input: z.strictObject({
+      span: z.enum(["day", "week"]).default("day").describe("A day has steps of an hour, a week of six hours."),
+    }),
+    output: answer("run-trend", {
+      span: z.enum(["day", "week"]),
+      stepMs: z.number(),
+      steps: z.array(stepSchema).describe("The oldest first. The last one is under way."),
+      failingBefore: z.number().describe("How many envoys failed when the first step began."),
+      publishes: z.array(publishSchema).describe("The oldest first; at most the newest 200."),
+      ...sources,
+    }),
+    request: ({ span }) => ({ type: "run-trend", span }),
+    json: (trend) => withSources(trend),
   }),
   "run-show": verb({
     route: "GET /envoys/{envoy}/run",

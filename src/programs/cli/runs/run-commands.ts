@@ -2,6 +2,8 @@
 import { Option, type Command } from "commander";
 import { shortId } from "../../../adapters/wording/amount-text.ts";
 import { countLine, sourceLines, statusTone } from "../../../adapters/terminal/envoy-listing.ts";
+import { gapsText } from "../../../adapters/wording/run-text.ts";
+import { Refused } from "../../../adapters/os/refused.ts";
 import type { RunJson } from "../../admin-api/verbs/runs.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
 import { envoyWords } from "../../admin-api/words.ts";
@@ -72,15 +74,19 @@ async function showRuns(session: Session, options: ListOptions): Promise<void> {
     beforeMs: momentOf(before, nowMs()),
   };
   const answer = await (envoy === undefined ? session.ask("runs", input) : askRunsOf(session, envoy, input));
-  const { runs, next, complete, bolts } = answer;
+  const { runs, next, gaps, complete, bolts } = answer;
   session.show({
     rows: runs,
     columns: runColumns,
     nameOf: nameOfRun,
-    json: (rows) => ({ runs: rows, next, complete, bolts }),
+    json: (rows) => ({ runs: rows, next, gaps, complete, bolts }),
     footing: [["shown", countLine(runs.length, next === null, "run")], ...sourceLines(bolts, "runs")],
   });
   if (next !== null) session.note("There are more: a --limit of up to 200, or --cursor with the `next` of -o json.");
+  if (gaps !== undefined) {
+    const message = `${gapsText(gaps)}: lost with the disk of a bolt, or never reported.`;
+    throw new Refused({ code: "ANSWERS_MISSING", message, value: envoy ?? "" });
+  }
   if (!complete) throw unanswered(missingIn(answer));
 }
 
@@ -149,6 +155,12 @@ function factsOf(run: RunJson): readonly HeadingLine[] {
     ["resources", `${ok} ok, ${changed} changed, ${failed} failed, ${skipped} skipped`],
     ["error", run.error ?? "-"],
     ["kept by", run.boltName],
-    ...run.outcomes.map(({ id, result, detail }) => [result, `${id}${detail === "" ? "" : `: ${detail}`}`] as const),
+    ...run.outcomes.flatMap(outcomeLines),
   ];
+}
+
+/** The output of a program stands behind a bar, so that none of its lines passes for a fact of the run. */
+function outcomeLines({ id, result, detail }: RunJson["outcomes"][number]): readonly HeadingLine[] {
+  const [first = "", ...lines] = detail.split("\n");
+  return [[result, first === "" ? id : `${id}: ${first}`], ...lines.map((line) => ["", `| ${line}`] as const)];
 }

@@ -1,46 +1,160 @@
-/** `runs failures`: which resources fail now, and on how many envoys. */
-import type { Command } from "commander";
+/** `runs failures`, `runs failing` and `runs trend`: what fails now, on which envoys, and whether that is rising. */
+import { Option, type Command } from "commander";
 import { countText } from "../../../adapters/wording/amount-text.ts";
+import { reasonText, resourceText, trendText, versionsIn } from "../../../adapters/wording/run-text.ts";
 import { sourceLines } from "../../../adapters/terminal/envoy-listing.ts";
-import type { Column } from "../../../adapters/terminal/listing.ts";
-import { ageColumn } from "../../../adapters/terminal/moments.ts";
+import type { Column, HeadingLine } from "../../../adapters/terminal/listing.ts";
+import { ageColumn, momentText } from "../../../adapters/terminal/moments.ts";
+import { Refused } from "../../../adapters/os/refused.ts";
+import { wallText } from "../../../core/kernel/time.ts";
+import type { FailingSince, TrendSpan } from "../../../core/protocol/runs.ts";
 import { attachList, missingIn, unanswered, withExample } from "../actions.ts";
 import type { CliHost } from "../host.ts";
-import type { Answer } from "../session.ts";
+import { momentOf } from "../option-values.ts";
+import type { Answer, Session } from "../session.ts";
 
 export interface Outputs {
   readonly "runs failures": Answer<"run-failures">;
+  readonly "runs failing": Answer<"run-failing">;
+  readonly "runs trend": Answer<"run-trend">;
 }
 
 type Failure = Answer<"run-failures">["failures"][number];
+type Failing = Answer<"run-failing">["envoys"][number];
+type Step = Answer<"run-trend">["steps"][number];
 
-const columns: readonly Column<Failure>[] = [
-  { name: "ENVOYS", of: ({ envoys }) => String(envoys), sortKey: ({ envoys }) => envoys },
-  { name: "RESOURCE", of: ({ resource }) => resource ?? "(nothing was applied)" },
-  ageColumn("SINCE", ({ sinceMs }) => sinceMs),
+const age = ageColumn<FailingSince>("SINCE", ({ sinceMs }) => sinceMs);
+const sinceColumn: Column<FailingSince> = {
+  ...age,
+  brief: (row, nowMs) => `${age.brief?.(row, nowMs)}${row.isSinceExact ? "" : " or more"}`,
+};
+const versionColumn = countColumn<FailingSince>("FROM POLICY", ({ sinceVersion }) => sinceVersion);
+const resourceColumn: Column<Failure | Failing> = { name: "RESOURCE", of: ({ resource }) => resourceText(resource) };
+const reasonColumn: Column<Failure | Failing> = { name: "REASON", of: ({ detail }) => reasonText(detail) };
+
+/** A server of an earlier release leaves some numbers out. */
+function countColumn<Row>(name: string, of: (row: Row) => number | undefined): Column<Row> {
+  return { name, of: (row) => String(of(row) ?? "-"), sortKey: (row) => of(row) ?? null };
+}
+
+const failureColumns: readonly Column<Failure>[] = [
+  countColumn("ENVOYS", ({ envoys }) => envoys),
+  resourceColumn,
+  sinceColumn,
   { name: "EXAMPLE", of: ({ example: { hostname, number } }) => `${hostname} ${number}` },
-  { name: "REASON", of: ({ detail }) => detail },
+  reasonColumn,
+  { ...versionColumn, wide: true },
 ];
 
+const failingColumns: readonly Column<Failing>[] = [
+  { name: "HOSTNAME", of: ({ hostname }) => hostname },
+  resourceColumn,
+  sinceColumn,
+  versionColumn,
+  countColumn("FAILED", ({ resources }) => resources),
+  reasonColumn,
+  { name: "RUN", wide: true, of: ({ number }) => String(number), sortKey: ({ number }) => number },
+  { name: "BOLT", wide: true, of: ({ boltName }) => boltName },
+];
+
+interface FailingOptions {
+  readonly resource?: string;
+  readonly since?: string;
+  readonly limit: string;
+  readonly cursor?: string;
+}
+
 export function addFailures(group: Command, host: CliHost): void {
-  const command = group
+  const failures = group
     .command("failures")
     .description("Resources that failed in the newest runs, those of most envoys first; EXAMPLE is for runs show.");
-  withExample(command, "vigocli runs failures", "vigocli runs failures -o json");
-  attachList(command, host, async (session) => {
-    const answer = await session.ask("run-failures", {});
-    const { failures, failing, more, complete, bolts } = answer;
-    session.show({
-      rows: failures,
-      columns,
-      nameOf: ({ resource }) => resource ?? "",
-      json: (rows) => ({ failures: rows, failing, more, complete, bolts }),
-      isSorted: true,
-      heading: [["failing", countText(failing, "envoy")]],
-      footing: sourceLines(bolts, "runs"),
-    });
-    if (more)
-      session.note("Not all are counted: of each bolt the newest failing runs are read, and 100 resources told.");
-    if (!complete) throw unanswered(missingIn(answer));
+  withExample(failures, "vigocli runs failures", "vigocli runs failures -o json");
+  attachList(failures, host, showFailures);
+
+  const failing = group
+    .command("failing")
+    .description("Envoys that fail now, by hostname: on what, since when, and why.")
+    .option("--resource <id>", "only envoys on which this resource fails, as runs failures names it; - for a whole run")
+    .option("--since <when>", "only failures that began then or later: publish for the last publish, a date, or 1h")
+    .option("--limit <count>", "rows of a page, 1 to 100", "50")
+    .option("--cursor <cursor>", "go on after an earlier page: its `next` in -o json");
+  withExample(failing, "vigocli runs failing --since publish", "vigocli runs failing --resource service:nginx");
+  attachList<FailingOptions>(failing, host, showFailing);
+
+  const span = new Option("--span <span>", "a day in steps of an hour, or a week in steps of six hours");
+  const trend = group
+    .command("trend")
+    .description("Whether failure is rising: the failing envoys of the last day or week, and the publishes.")
+    .addOption(span.choices(["day", "week"]).default("day"));
+  withExample(trend, "vigocli runs trend", "vigocli runs trend --span week -o json");
+  attachList<{ readonly span: TrendSpan }>(trend, host, showTrend);
+}
+
+async function showFailures(session: Session): Promise<void> {
+  const answer = await session.ask("run-failures", {});
+  const { failures, failing, more, complete, bolts } = answer;
+  session.show({
+    rows: failures,
+    columns: failureColumns,
+    nameOf: ({ resource }) => resource ?? "",
+    json: (rows) => ({ failures: rows, failing, more, complete, bolts }),
+    isSorted: true,
+    heading: [["failing", countText(failing, "envoy")]],
+    footing: sourceLines(bolts, "runs"),
   });
+  if (more) session.note("Not all are counted: some resources are left out, or the runs of some envoys were not read.");
+  if (!complete) throw unanswered(missingIn(answer));
+}
+
+async function showFailing(session: Session, options: FailingOptions): Promise<void> {
+  const { resource = null, limit, cursor = null } = options;
+  const nowMs = session.host.nowMs();
+  const since = options.since === "publish" ? options.since : momentOf(options.since, nowMs);
+  const answer = await session.ask("run-failing", { resource, since, limit, cursor });
+  const { envoys, total, publish, next, more, complete, bolts } = answer;
+  const heading: HeadingLine[] = [["failing", countText(total, "envoy")]];
+  if (publish !== null) heading.push(["since", `version ${publish.version}, ${momentText(publish.atMs, nowMs)}`]);
+  session.show({
+    rows: envoys,
+    columns: failingColumns,
+    nameOf: ({ hostname }) => hostname,
+    json: (rows) => ({ envoys: rows, total, publish, next, more, complete, bolts }),
+    heading,
+    footing: sourceLines(bolts, "runs"),
+  });
+  if (next !== null) session.note("There are more: a --limit of up to 100, or --cursor with the `next` of -o json.");
+  if (more) session.note("Further envoys fail whose runs were not read: vigocli envoys list --failing has them all.");
+  if (resource !== null && total === 0) session.note("vigocli runs failures names the resources that fail.");
+  if (!complete) throw unanswered(missingIn(answer));
+}
+
+const barWidth = 20;
+
+async function showTrend(session: Session, { span }: { readonly span: TrendSpan }): Promise<void> {
+  const answer = await session.ask("run-trend", { span });
+  const { steps, complete, bolts } = answer;
+  const most = Math.max(1, ...steps.map(({ failing }) => failing));
+  const columns: readonly Column<Step>[] = [
+    { name: "FROM", of: ({ startedMs }) => wallText(startedMs) },
+    countColumn("ENVOYS", ({ envoys }) => envoys),
+    countColumn("FAILING", ({ failing }) => failing),
+    countColumn("NEW FAILURES", ({ newFailures }) => newFailures),
+    countColumn("RUNS", ({ runs }) => runs),
+    countColumn("FAILED RUNS", ({ failedRuns }) => failedRuns),
+    { name: "PUBLISHED", of: (step) => versionsIn(answer, steps.indexOf(step)).join(", ") },
+    { name: "CHART", of: ({ failing }) => "#".repeat(Math.ceil((barWidth * failing) / most)) },
+  ];
+  const lacking = bolts.filter(({ why }) => why !== null);
+  session.show({
+    rows: steps,
+    columns,
+    nameOf: ({ startedMs }) => wallText(startedMs),
+    json: (rows) => ({ ...answer, steps: rows }),
+    heading: [["now", trendText(answer)]],
+    footing: lacking.map(({ name, source, why }) => [source === "live" ? "partial" : source, `${name}: ${why}`]),
+  });
+  if (complete) return;
+  const message = `The counts of ${countText(lacking.length, "bolt")} are missing for this ${span}, or for a part of it.`;
+  const value = lacking.map(({ name }) => name).join(", ");
+  throw new Refused({ code: "ANSWERS_MISSING", message, value, next: "vigocli spanner status" });
 }

@@ -5,16 +5,22 @@
  *   reported --known number--> acknowledged        reported --new--> being stored --stored--> counted, acknowledged
  */
 import type { AgentRequest } from "../../../fleet-model/agent.ts";
-import { healthAfter, isNewestRun, type Health } from "../../../fleet-model/run.ts";
+import { healthAfter, isFailing, isNewestRun, type Health } from "../../../fleet-model/run.ts";
+import { isTraced, type RunFailures } from "../../../fleet-model/run-series.ts";
+import { required } from "../../../kernel/assert.ts";
 import type { EnvoyId } from "../../../kernel/id.ts";
 import { rateLimitWait, takeFromLimit } from "../../../kernel/rate-limit.ts";
 import type { Refusal } from "../../../kernel/refusal.ts";
 import { toMs } from "../../../kernel/time.ts";
 import type { StoreFailure } from "../../../protocol/durable.ts";
+import { noRunCounts } from "../../../protocol/runs.ts";
 import { limitOf } from "../../../protocol/tiny-limits.ts";
 import type { CallId } from "../../context.ts";
 import { failedWrite, whyNoWrites } from "../../storage.ts";
 import * as refusals from "../refusals.ts";
+import { continueFetches, forgetLeft, want } from "../runs/fetching.ts";
+import { countRun } from "../runs/hours.ts";
+import { failuresAfter, keepFailures, seriesWrites } from "../runs/series.ts";
 import { envoysLimits, type EnvoysContext, type EnvoysRoom } from "../state.ts";
 import { isServed } from "./decision.ts";
 import { waitReply } from "./replies.ts";
@@ -40,25 +46,53 @@ export function takeReport(room: EnvoysRoom, call: CallId, envoy: EnvoyId, repor
   if (run.number === served.health.lastNumber) return ctx.respond(call, { type: "noted", last: run.number + 1 });
   const noWrites = whyNoWrites(ctx.world);
   if (noWrites !== null) return ctx.respond(call, waitReply(noWrites, (noWrites.retryAfterS ?? 30) * 1_000));
-  const isBusy = room.reporting.has(envoy) || room.writing.has(envoy);
-  if (isBusy || room.reporting.size >= limitOf(ctx.world.config, "reports", envoysLimits.reporting))
+  const { runs } = room;
+  const isBusy = runs.storing.has(envoy) || room.writing.has(envoy);
+  if (isBusy || runs.storing.size >= limitOf(ctx.world.config, "reports", envoysLimits.reporting))
     return ctx.respond(call, waitReply(refusals.busy, 1_000));
   const pace = { ...runPace, every: Math.min(runPace.every, ctx.world.config.checkinUs / 2) };
   const waitUs = rateLimitWait(room.runPace, envoy, pace, ctx.world.now);
   if (waitUs > 0) return ctx.respond(call, waitReply(tooManyRuns, Math.ceil(waitUs / 1_000)));
   takeFromLimit(room.runPace, envoy, pace, ctx.world.now);
-  room.reporting.add(envoy);
   const health = healthAfter(served.health, run);
   const { wallMs, config } = ctx.world;
   // Old runs expire by the earlier of the bolt's and the agent's clock: one that jumps ahead must delete nothing (T28).
   const forgetMs = Math.max(0, Math.min(wallMs, run.startedMs) - Math.floor(toMs(config.retentionUs)));
   const write = { type: "run", envoy, run, health, heldMs: wallMs, forgetMs } as const;
-  ctx.store([write], [], { type: "run", call, envoy, health });
+  const failures = failuresAfter(runs, envoy, served.health, run);
+  const failedRuns = Number(isFailing(health.status));
+  const change = failedRuns - Number(isFailing(served.health.status));
+  runs.storing.set(envoy, { failures, change });
+  runs.failingSoon += change;
+  // A run that this bolt has asked for was counted where it was first reported.
+  const isRepeat = runs.askedAgain.get(envoy) === run.number;
+  runs.askedAgain.delete(envoy);
+  const counts = isRepeat ? noRunCounts : { runs: 1, failedRuns, newFailures: Math.max(0, change) };
+  const beside = [
+    ...seriesWrites(runs, envoy, failures),
+    ...countRun(room, counts, ctx.world),
+    ...(run.number === 1 ? forgetLeft(runs, envoy, ctx.world) : []),
+  ];
+  ctx.store([write, ...beside], [], { type: "run", call, envoy, health });
+}
+
+/** Ends the storing of a run, and returns its failures. */
+function endStoring({ runs }: EnvoysRoom, envoy: EnvoyId): RunFailures {
+  const { failures, change } = required(runs.storing.get(envoy), "a run was stored that nobody reported");
+  runs.storing.delete(envoy);
+  runs.failingSoon -= change;
+  return failures;
 }
 
 export function onRunStored(room: EnvoysRoom, call: CallId, envoy: EnvoyId, health: Health, ctx: EnvoysContext): void {
-  room.reporting.delete(envoy);
+  const failures = endStoring(room, envoy);
+  const isAfterGap = room.served.get(envoy)?.health.lastNumber !== failures.number - 1;
+  keepFailures(room.runs, envoy, failures);
   room.served.setHealth(envoy, health);
+  if (isAfterGap && !isTraced(failures)) {
+    want(room.runs, envoy, []);
+    continueFetches(room, ctx);
+  }
   ctx.respond(call, { type: "noted", last: health.lastNumber });
 }
 
@@ -69,6 +103,6 @@ export function onRunFailed(
   why: StoreFailure,
   ctx: EnvoysContext,
 ): void {
-  room.reporting.delete(envoy);
+  endStoring(room, envoy);
   ctx.respond(call, waitReply(failedWrite(why), 30_000));
 }

@@ -1,10 +1,10 @@
 /** Which resources fail now, as any bolt says. */
 import { expect, test } from "vitest";
 import type { Verdict } from "../../../../../sim/scenario/play.ts";
-import type { ResourceOutcome, Run } from "../../../../../src/core/fleet-model/run.ts";
+import { required } from "../../../../../src/core/kernel/assert.ts";
 import type { AdminAnswer } from "../../../../../src/core/protocol/admin.ts";
 import { advance, askSim } from "../../../../support/sim-fleet.ts";
-import { report, runOf } from "../../../../support/sim-runs.ts";
+import { failingRun, report, runOf } from "../../../../support/sim-runs.ts";
 import { playLines } from "../../../../support/play-lines.ts";
 
 type Failures = Extract<AdminAnswer, { type: "run-failures" }>;
@@ -28,31 +28,23 @@ function failuresOf(verdict: Verdict, on: string): Failures {
   return answer;
 }
 
-/** A run in which these resources failed, and one that was skipped for them. */
-function failing(number: number, names: readonly string[], over: Partial<Run> = {}): Run {
-  const outcomes: ResourceOutcome[] = names.map((id) => ({ id, result: "failed", detail: `${id} in run ${number}` }));
-  const skipped: ResourceOutcome = { id: "service:web", result: "skipped", detail: "waits" };
-  const counts = { ok: 5, changed: 0, failed: names.length, skipped: 1 };
-  return runOf(number, { counts, outcomes: [...outcomes, skipped], ...over });
-}
-
 test("resources are counted over the newest run of each envoy, wherever it is served", () => {
   const verdict = three(4);
-  report(verdict, "web1.b1.example.com", "b1", failing(2, ["file:/a", "file:/b"]));
-  report(verdict, "web2.b1.example.com", "b1", failing(3, ["file:/a"]));
-  report(verdict, "app1.b2.example.com", "b2", failing(4, ["file:/a"]));
+  report(verdict, "web1.b1.example.com", "b1", failingRun(2, ["file:/a", "file:/b"]));
+  report(verdict, "web2.b1.example.com", "b1", failingRun(3, ["file:/a"]));
+  report(verdict, "app1.b2.example.com", "b2", failingRun(4, ["file:/a"]));
   // All of it failed, and nothing could be applied.
   report(
     verdict,
     "app2.b2.example.com",
     "b2",
-    failing(5, ["file:/b"], { counts: { ...runOf(5).counts, ok: 0, changed: 0, failed: 1 } }),
+    failingRun(5, ["file:/b"], { counts: { ...runOf(5).counts, ok: 0, changed: 0, failed: 1 } }),
   );
   report(verdict, "app3.b2.example.com", "b2", runOf(6, { error: "no catalog", outcomes: [] }));
   // It failed once and is well by now.
-  report(verdict, "web3.b1.example.com", "b1", failing(7, ["file:/a", "file:/c"]));
+  report(verdict, "web3.b1.example.com", "b1", failingRun(7, ["file:/a", "file:/c"]));
   report(verdict, "web3.b1.example.com", "b1", runOf(8));
-  advance(verdict, 20);
+  // No heartbeat has told of these runs yet.
   const answers = ["b1", "b2", "b3"].map((on) => failuresOf(verdict, on));
   for (const { failures, failing: count, more, complete } of answers) {
     expect({ count, more, complete }).toEqual({ count: 5, more: false, complete: true });
@@ -62,6 +54,8 @@ test("resources are counted over the newest run of each envoy, wherever it is se
         envoys: 3,
         detail: "file:/a in run 4",
         sinceMs: runOf(2).startedMs,
+        sinceVersion: 1,
+        isSinceExact: false,
         example: expect.objectContaining({ hostname: "app1.b2.example.com", number: 4 }) as object,
       },
       {
@@ -69,6 +63,8 @@ test("resources are counted over the newest run of each envoy, wherever it is se
         envoys: 2,
         detail: "file:/b in run 5",
         sinceMs: runOf(2).startedMs,
+        sinceVersion: 1,
+        isSinceExact: false,
         example: expect.objectContaining({ hostname: "app2.b2.example.com", number: 5 }) as object,
       },
       {
@@ -76,6 +72,8 @@ test("resources are counted over the newest run of each envoy, wherever it is se
         envoys: 1,
         detail: "no catalog",
         sinceMs: runOf(6).startedMs,
+        sinceVersion: 1,
+        isSinceExact: false,
         example: expect.objectContaining({ hostname: "app3.b2.example.com", number: 6 }) as object,
       },
     ]);
@@ -84,8 +82,8 @@ test("resources are counted over the newest run of each envoy, wherever it is se
 
 test("a bolt that does not answer is named, and its envoys are failing ones that are not counted", () => {
   const verdict = three(2);
-  report(verdict, "web1.b1.example.com", "b1", failing(2, ["file:/a"]));
-  report(verdict, "app1.b2.example.com", "b2", failing(3, ["file:/a"]));
+  report(verdict, "web1.b1.example.com", "b1", failingRun(2, ["file:/a"]));
+  report(verdict, "app1.b2.example.com", "b2", failingRun(3, ["file:/a"]));
   advance(verdict, 20);
   verdict.run.bolt("b2").crash(false);
   const { failures, failing: count, more, complete, bolts } = failuresOf(verdict, "b3");
@@ -94,28 +92,41 @@ test("a bolt that does not answer is named, and its envoys are failing ones that
   expect(bolts.map(({ source }) => source)).toEqual(["live", "missing", "live"]);
 });
 
-test("further pages are read while failing envoys are missing, up to a number, and the answer says so", () => {
+test("an envoy is counted however many runs others have reported since, and however many resources fail on them", () => {
   const verdict = three(3);
-  // The newest run of one envoy is older than several pages of another's, whose runs are long.
-  report(verdict, "web1.b1.example.com", "b1", failing(2, ["file:/old"]));
+  report(verdict, "web1.b1.example.com", "b1", failingRun(2, ["file:/old"]));
   const long = Array.from({ length: 20 }, (_, at) => `file:/${at}/${"x".repeat(400)}`);
-  const tell = (from: number, to: number): void => {
-    for (let number = from; number < to; number++) report(verdict, "web2.b1.example.com", "b1", failing(number, long));
+  for (let number = 3; number < 40; number++) report(verdict, "web2.b1.example.com", "b1", failingRun(number, long));
+  verdict.run.bolt("b1").crash(false);
+  verdict.run.bolt("b1").start();
+  advance(verdict, 20);
+  const { more, failures, failing } = failuresOf(verdict, "b2");
+  expect([more, failures.length, failing]).toEqual([false, 21, 2]);
+  expect(failures.filter(({ sinceMs }) => sinceMs === runOf(3).startedMs)).toHaveLength(20);
+});
+
+test("the failures of a bolt that does not know the question are read from its rows and runs", () => {
+  const verdict = three(2);
+  const older = required(verdict.run.bolt("b2").bolt(), "b2 runs");
+  const step = older.step.bind(older);
+  older.step = (input, now) => {
+    if (input.type !== "request" || !("peer" in input.request) || input.request.peer.type !== "failures")
+      return step(input, now);
+    const refusal = { code: "REQUEST_INVALID", message: "A request of an unknown kind." } as const;
+    return [{ type: "respond", call: input.call, answer: { type: "refused", refusal, row: null } }];
   };
-  tell(3, 8);
-  advance(verdict, 20);
-  const whole = failuresOf(verdict, "b2");
-  expect([whole.more, whole.failures.length, whole.failing]).toEqual([false, 21, 2]);
-  tell(8, 40);
-  advance(verdict, 20);
-  const part = failuresOf(verdict, "b2");
-  expect([part.more, part.failures.length, part.failing]).toEqual([true, 20, 2]);
+  report(verdict, "app1.b2.example.com", "b2", failingRun(1, ["file:/a"]));
+  report(verdict, "app1.b2.example.com", "b2", failingRun(2, ["file:/a"]));
+  report(verdict, "app2.b2.example.com", "b2", failingRun(1, ["file:/b"]));
+  report(verdict, "app2.b2.example.com", "b2", runOf(2));
+  const failures = [{ resource: "file:/a", envoys: 1, detail: "file:/a in run 2", isSinceExact: false }];
+  expect(failuresOf(verdict, "b1")).toMatchObject({ failures, failing: 1, more: false, complete: true });
 });
 
 test("the failures of a lost bolt are read from its copy, and its runs stay under its name", () => {
   const verdict = three(1, "{b1: {peers: {standby: b2}}}");
   const envoy = "web1.b1.example.com";
-  const run = failing(2, ["file:/a"]);
+  const run = failingRun(2, ["file:/a"]);
   report(verdict, envoy, "b1", run);
   advance(verdict, 20);
   verdict.run.bolt("b1").crash(false);

@@ -95,7 +95,7 @@ test("one run is told with what became of each resource, the newest unless a num
   expect(show("web1.b1.example.com", 99)).toMatchObject({ refusal: { code: "RUN_UNKNOWN" } });
 });
 
-test("runs stay with the bolt that took them, are found after a hand-over, and told once", () => {
+test("runs are found after a hand-over, and told once, under the bolt that took them", () => {
   const verdict = told();
   const move = { type: "reassign", envoy: "web1.b1.example.com", from: "b1", to: "b3", dryRun: false } as const;
   expect(askSim(verdict, "b1", move).type).toBe("reassigned");

@@ -1,0 +1,79 @@
+/** P4 for runs that move: which of them a machine's new bolt must have, and when an answer may say that some are missing. */
+import type { BoltId } from "../../../src/core/kernel/id.ts";
+import type { Evidence } from "./fleet-truth.ts";
+import type { Acknowledged, Machine, Stay } from "./machine-log.ts";
+import type { ReadingOf } from "./readings.ts";
+import type { Sourced } from "./sources.ts";
+
+/** The time that a bolt has to fetch the runs of a machine that has arrived. */
+const fetchUs = 20_000_000;
+
+/** Whether nothing kept the runs from following the machine out of this stay, well before that moment. */
+function wasHandedOver({ scene, weather }: Evidence, machine: Machine, stay: Stay, beforeUs: number): boolean {
+  const next = machine.stays[machine.stays.indexOf(stay) + 1];
+  if (next === undefined || next.fromUs + fetchUs > beforeUs) return false;
+  const span = { fromUs: stay.toUs, toUs: next.fromUs + fetchUs };
+  const wasParted = scene.history.requests.some(
+    ({ request, sentUs }) =>
+      /^(?:remove|leave|join)$/u.test(request.type) && stay.fromUs <= sentUs && sentUs <= span.toUs,
+  );
+  const isMove = next.placement.fence === stay.placement.fence && machine.enrolledUs <= stay.fromUs;
+  return isMove && !wasParted && weather.latencyUs < 500_000 && weather.isClear(span);
+}
+
+/** Whether the run must have come along to a bolt that this answer has read. */
+export function cameAlong(evidence: Evidence, machine: Machine, taken: Acknowledged, reading: Sourced): boolean {
+  const { scene, weather } = evidence;
+  const { answer, fromUs, toUs } = reading;
+  const { stays } = machine;
+  if (weather.had(/agent-old-image|^clone|thief/u) || scene.history.rewinds.some(({ atUs }) => atUs <= toUs))
+    return false;
+  const first = stays.findLastIndex((stay) => stay.fromUs <= taken.atUs);
+  for (const [at, stay] of stays.entries()) {
+    if (at < first) continue;
+    if (first < 0 || !wasHandedOver(evidence, machine, stay, fromUs)) return false;
+    const keeper = stays[at + 1]?.server.id;
+    if (answer.bolts.some(({ bolt, source }) => bolt === keeper && source === "live")) return true;
+  }
+  return false;
+}
+
+/** Whether a bolt that is out of the spanner may have taken the only runs of a machine along. */
+function mayHaveKeptRuns(evidence: Evidence, bolt: BoltId, { fromUs, toUs }: Sourced): boolean {
+  const { log, weather } = evidence;
+  if (!log.hasAllMachines() || weather.had(/^(?!resource-fails)/u, { fromUs: 0, toUs })) return true;
+  return [...log.machines.values()].some((machine) =>
+    machine.stays.some((stay) => stay.server.id === bolt && !wasHandedOver(evidence, machine, stay, fromUs)),
+  );
+}
+
+/**
+ * The answer as it would be without the runs that it rightly names as missing beyond the members. So the judge of
+ * sources, which knows only members, can be asked about the rest.
+ */
+export function withoutLosses(evidence: Evidence, reading: Sourced, hasGaps: boolean): Sourced {
+  const { server, answer, members } = reading;
+  const lost = answer.bolts.filter(({ bolt, source }) => source === "missing" && !members.includes(bolt));
+  const named = lost.filter(({ why }) => /^it (?:has left|left|was removed)/u.test(why ?? ""));
+  if (named.length === 0 && !hasGaps) return reading;
+  if (answer.complete) evidence.scene.fail("P4", server, "names runs as missing, and says complete");
+  if (reading.request.type !== "run-trend" && named.some(({ bolt }) => !mayHaveKeptRuns(evidence, bolt, reading)))
+    evidence.scene.fail("P4", server, "misses the runs of a bolt that has handed over all its machines");
+  const bolts = answer.bolts.filter((source) => !named.includes(source));
+  const complete = bolts.every(({ bolt, source }) => source === "live" || !members.includes(bolt));
+  return { ...reading, areAllThere: reading.areAllThere && complete, answer: { complete, bolts } };
+}
+
+/** A page with all runs of one machine names the numbers that are missing between them, and no others. */
+export function judgeGaps({ scene }: Evidence, { server, request, answer }: ReadingOf<"runs", "runs">): void {
+  const { envoy, number, status, sinceMs, beforeMs } = request.query;
+  const isOfOne = envoy !== null && [request.bolt, number, status, sinceMs, beforeMs].every((one) => one === null);
+  const numbers = answer.runs.map((run) => run.number);
+  const isNamed = (one: number): boolean => answer.gaps?.some(({ from, to }) => from <= one && one <= to) === true;
+  if ((!isOfOne && answer.gaps !== undefined) || numbers.some(isNamed))
+    scene.fail("P4", server, "names runs as missing that are not");
+  const isWhole = isOfOne && request.cursor === null && answer.next === null && answer.complete;
+  const isOneKey = answer.runs.every((run) => run.envoy === answer.runs[0]?.envoy);
+  if (isWhole && isOneKey && Math.max(...numbers) - Math.min(...numbers) >= new Set(numbers).size)
+    scene.fail("P4", server, "lacks runs between those of a machine, and says complete");
+}
