@@ -298,6 +298,8 @@ export function storeContract(name: string, createDisk: () => StoreDisk, faults:
     expect(await numbers({ envoy: envoyIdOfName("nobody") })).toEqual([]);
     expect(await numbers({ status: "degraded", limit: 2 })).toEqual([57, 53]);
     expect(await numbers({ status: "failed" })).toEqual([]);
+    expect(await numbers({ newestOnly: true })).toEqual([60, 59, 58]);
+    expect(await numbers({ newestOnly: true, status: "degraded" })).toEqual([]);
     expect(await numbers({ sinceMs: 1_010_000, beforeMs: 1_013_000 })).toEqual([12, 11, 10]);
     const [held] = runsIn(await load(opened, { ...anyRuns, number: 57, outcomes: true }));
     expect(held).toEqual({ envoy: writes[56]?.envoy, heldMs: 0, run: writes[56]?.run });

@@ -4,7 +4,7 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished } from "vitest";
-import { runsOfEnvoyMax } from "../../src/adapters/store/stored-runs.ts";
+import { runsOfEnvoyMax } from "../../src/core/protocol/durable.ts";
 import type { StatusJson } from "../../src/adapters/status/status-json.ts";
 import type { AnswerJson } from "../../src/programs/admin-api/verbs.ts";
 import { writeTrialStacks } from "../../src/programs/trial/trial-policy.ts";

@@ -54,6 +54,8 @@ export const marks: readonly string[] = [
   "the disk failed while an admission was being written",
   "the fetch of a file broke off after a part",
   "the replication log had dropped what a copy needs",
+  "the runs of an envoy came along to its new bolt",
+  "the runs of an envoy were left at its former bolt",
   "two lists of authors stood side by side",
   "two servers with one key were noticed",
 ];

@@ -7,6 +7,7 @@ import type { SimProcess } from "../../world/process.ts";
 import type { SentRequest } from "../history.ts";
 import type { Audit, Judge, Scene } from "../judge.ts";
 import { judgeEnvoyReadings } from "./envoy-lists.ts";
+import { judgeFailureReadings } from "./failures.ts";
 import { JournalJudge } from "./journals.ts";
 import { askLastQuestions } from "./last-questions.ts";
 import { judgeLastRuns } from "./last-runs.ts";
@@ -20,7 +21,8 @@ import { judgeUnserved } from "./unserved-machines.ts";
 import { judgeEnrolled, judgeUnmatched } from "./unmatched.ts";
 import { Outages, Weather } from "./weather.ts";
 
-const questions = /^(?:envoys|envoy-counts|envoy-show|runs|run-show|run-failures|journal-list|journal-verify)$/u;
+const questions =
+  /^(?:envoys|envoy-counts|envoy-show|runs|run-show|run-failures|run-failing|run-trend|journal-list|journal-verify)$/u;
 /** Beyond this number of servers, only the asked one's status is looked at. */
 const serversMax = 30;
 
@@ -75,6 +77,7 @@ export function readJudges(scene: Scene): Judge[] {
     judgeUnmatched(evidence);
     judgeLastRuns(evidence);
     judgeRunReadings(evidence, readings);
+    judgeFailureReadings(evidence, readings);
     journals.judge(evidence, readings);
   };
 

@@ -9,7 +9,7 @@ type Ask = (request: AdminRequest) => AdminAnswer | null;
 
 const pagesMax = 8;
 
-function readPages(ask: Ask, request: RequestOf<"envoys" | "runs" | "journal-list">): AdminAnswer[] {
+function readPages(ask: Ask, request: RequestOf<"envoys" | "runs" | "run-failing" | "journal-list">): AdminAnswer[] {
   const pages: AdminAnswer[] = [];
   for (let cursor: string | null = null; pages.length < pagesMax;) {
     const answer: AdminAnswer | null = ask({ ...request, cursor });
@@ -55,9 +55,24 @@ export function askLastQuestions(scene: Scene, server: SimProcess, turn: number,
     ask({ type: "run-show", envoy: row.envoy, number: null });
     judgeMisplaced(scene, server, rows.find(({ misplaced }) => misplaced) ?? row, ask);
   }
-  ask({ type: "run-failures" });
+  const failures = ask({ type: "run-failures" });
+  const [worst] = failures?.type === "run-failures" ? failures.failures : [];
+  if (worst !== undefined) {
+    const choice = {
+      resource: turn % 2 === 0 ? worst.resource : null,
+      since: turn % 3 === 0 ? "publish" : null,
+    } as const;
+    readPages(ask, { type: "run-failing", ...choice, limit, cursor: null });
+  }
+  ask({ type: "run-trend", span: turn % 2 === 0 ? "day" : "week" });
   const anyRun = { envoy: null, number: null, status: null, sinceMs: null, beforeMs: null };
   readPages(ask, { type: "runs", bolt: null, query: { ...anyRun, limit: 10 * limit }, cursor: null });
+  // The runs of a machine that has moved: at its new bolt alone, or at all.
+  const moved = rows.find(({ generation }) => generation > 1);
+  if (moved !== undefined) {
+    const query = { ...anyRun, envoy: moved.envoy, limit: 100 };
+    readPages(ask, { type: "runs", bolt: turn % 3 === 0 ? null : moved.bolt, query, cursor: null });
+  }
   const anyEntry = {
     bolt: null,
     kind: "order",

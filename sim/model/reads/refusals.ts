@@ -5,6 +5,7 @@ import type { Reading } from "./readings.ts";
 /** The order that a cursor belongs to; null for a request that has no cursors. */
 function orderOf({ request }: Reading): string | null {
   if (request.type === "envoys") return `${request.sort} ${request.descending}`;
+  if (request.type === "run-failing") return "hostname false";
   if (request.type === "journal-list") return `journal ${request.isForward}`;
   return request.type === "runs" ? "runs" : null;
 }

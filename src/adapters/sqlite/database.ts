@@ -6,10 +6,15 @@
  */
 import { assertNever } from "../../core/kernel/assert.ts";
 import { fromHex } from "../../core/kernel/hex.ts";
-import type { LoadPage, StoredPolicyQuery, StoredRunQuery } from "../../core/protocol/durable.ts";
+import {
+  runsOfEnvoyMax,
+  type LoadPage,
+  type StoredPolicyQuery,
+  type StoredRunQuery,
+} from "../../core/protocol/durable.ts";
 import type { StoredJournalQuery } from "../../core/protocol/journal.ts";
 import { evidenceLimit } from "../store/stored-state.ts";
-import { forgetAtOnce, runsOfEnvoyMax } from "../store/stored-runs.ts";
+import { forgetAtOnce } from "../store/stored-runs.ts";
 import type { Connection, Statement } from "./binding.ts";
 import { storeFailureOf } from "./failure.ts";
 import type { LogQuery, ScanQuery } from "../../core/protocol/copy.ts";

@@ -32,7 +32,7 @@ export function heldRun(columns: unknown): StoredRun[] {
 }
 
 /** One more than a page is read, so that the page can tell whether it is the last. */
-function selection({ envoy, number, status, sinceMs, beforeMs, after, limit }: StoredRunQuery): {
+function selection({ envoy, number, status, sinceMs, beforeMs, after, newestOnly, limit }: StoredRunQuery): {
   readonly sql: string;
   readonly values: readonly Value[];
 } {
@@ -47,6 +47,7 @@ function selection({ envoy, number, status, sinceMs, beforeMs, after, limit }: S
   if (status !== null) where("status = ?", statuses.indexOf(status));
   if (sinceMs !== null) where("started_ms >= ?", sinceMs);
   if (beforeMs !== null) where("started_ms < ?", beforeMs);
+  if (newestOnly) where("number = (SELECT max(number) FROM run AS other WHERE other.envoy = run.envoy)");
   if (after !== null) {
     where("(started_ms, envoy, number) < (?, ?, ?)", after.startedMs, idBytes(after.envoy), after.number);
   }

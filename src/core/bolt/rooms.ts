@@ -132,7 +132,7 @@ export class Rooms {
     this.envoys = new Envoys(states.envoys);
     this.policy = new PolicyPublishing(states.policy);
     this.upgrades = new Upgrades(states.upgrades);
-    this.query = new Query(states.query, this.gossip, this.envoys.rows);
+    this.query = new Query(states.query, this.gossip, this.envoys.rows, this.envoys.runs(world));
     world.fleetHead = (): FleetHead => headOf(this.envoys.rows.upToDate(world));
     world.fleetOf = (bolt): FleetTree | null =>
       bolt === world.self ? this.envoys.rows.upToDate(world).tree : this.query.lastFleetOf(bolt);

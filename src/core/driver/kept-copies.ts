@@ -53,7 +53,9 @@ export class KeptCopies {
     this.#ctx.copies.perform(primary, { type: "load", query }, (outcome) => {
       if (outcome.type !== "loaded") return done(none);
       if (outcome.page.type !== "runs") return done(outcome.page);
-      const known = outcome.page.runs.flatMap(({ envoy }) => records.get(envoy) ?? []);
+      const isForServed = "newestOnly" in query && query.newestOnly === true;
+      const all = outcome.page.runs.flatMap(({ envoy }) => records.get(envoy) ?? []);
+      const known = all.filter(({ state }) => !isForServed || state.type === "held");
       done({ ...outcome.page, hostnames: new Map(known.map(({ envoy, hostname }) => [envoy, hostname])) });
     });
   }

@@ -52,7 +52,7 @@ export type Write =
       readonly heldMs: number;
       readonly forgetMs: number;
     }
-  /** A seed (the first full copy to a standby) sends runs and health separately, and deletes no old runs. */
+  /** A run from another disk: of a seed (the first full copy to a standby), or of an envoy's former bolt. */
   | ({ readonly type: "past-run" } & StoredRun)
   | { readonly type: "health"; readonly envoy: EnvoyId; readonly health: Health }
   /**
@@ -151,6 +151,8 @@ export interface StoredRunQuery {
   /** Bounds of the start by the machines' wall clocks, ms: `sinceMs` inclusive, `beforeMs` exclusive. */
   readonly sinceMs: number | null;
   readonly beforeMs: number | null;
+  /** Only runs that no other of their envoy follows. A copy then gives hostnames only of envoys that it serves. */
+  readonly newestOnly?: true | undefined;
   /** Only runs after this position. */
   readonly after: RunPosition | null;
   /** Whether to include outcomes; a page without them has more runs. */
@@ -195,6 +197,8 @@ export type LoadPage =
       readonly hostnames?: ReadonlyMap<EnvoyId, Hostname>;
     };
 
+/** Runs of one envoy that are kept. */
+export const runsOfEnvoyMax = 100;
 export const runPageMax = 200;
 export const runPageBytes = 61_440;
 

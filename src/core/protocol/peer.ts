@@ -31,7 +31,7 @@ import type { JournalPeerReply, JournalPeerRequest } from "./journal.ts";
 import type { MoveRequest, MoveReport, TakeOut } from "./moves.ts";
 import type { DryRunPage, HeldVersion, OldAgentsPage } from "./policy.ts";
 import type { PushSelection, PushReport } from "./push.ts";
-import type { RunQuery, PeerRun } from "./runs.ts";
+import type { FailurePart, FailureQuery, RunHours, RunQuery, RunsPage } from "./runs.ts";
 import type { PeerView } from "./status.ts";
 import type { IssuedEnrollmentToken, TokenEnvoys, TokenNote } from "./enrollment-tokens.ts";
 import type { FilePart, FilePartRequest } from "./files.ts";
@@ -199,6 +199,10 @@ type BareRequest =
   /** Requests the changes of these fleets, as known to the called bolt. */
   | { readonly type: "fleet"; readonly requests: readonly FleetRequest[] }
   | { readonly type: "chunks"; readonly request: ChunksRequest }
+  /** Asks what fails on the envoys of the called bolt. */
+  | { readonly type: "failures"; readonly query: FailureQuery }
+  /** Requests the called bolt's counts of runs and failing envoys, from this hour on. */
+  | { readonly type: "run-hours"; readonly from: number }
   | InheritedRequest
   /** Requests the changes of these agent tables. Older bolts refuse it. */
   | { readonly type: "agent-tables"; readonly requests: readonly TableRequest[] }
@@ -281,11 +285,12 @@ export type PeerReply =
   /** The first of the requested fleets, as many as fit. */
   | { readonly type: "fleet"; readonly parts: readonly FleetPart[] }
   | { readonly type: "chunks"; readonly part: ChunksPart }
+  | ({ readonly type: "runs" } & RunsPage)
+  | ({ readonly type: "failures" } & FailurePart)
+  | ({ readonly type: "run-hours" } & RunHours)
   | InheritedReply
   /** The first of the requested tables, as many as fit. */
   | { readonly type: "agent-tables"; readonly parts: readonly TablePart[] }
-  /** `copyUpToMs` is set if the runs come from a standby's copy, which is complete up to that time. */
-  | { readonly type: "runs"; readonly runs: readonly PeerRun[]; readonly more: boolean; readonly copyUpToMs?: number }
   | {
       readonly type: "refused";
       readonly refusal: Refusal;

@@ -10,6 +10,7 @@ import { live, type Live } from "./live.ts";
 import { Age, Cli, Facts, Head, Headings, Loading, Mix, Name, Part, State, Trouble, Waiting } from "./parts.tsx";
 import { duplicateText, newKeyCommand } from "../../adapters/wording/duplicate-text.ts";
 import { fateText } from "../../adapters/wording/unserved-text.ts";
+import { Lacking } from "./run-parts.tsx";
 import { EnvoyActions } from "./orders/envoy-orders.tsx";
 import { EnvoyState } from "./counters.tsx";
 import { isBoltGone } from "./basis.tsx";
@@ -32,6 +33,8 @@ export function EnvoyPage({ id }: { id: string }): JSX.Element {
     const cli = commandFor("vigocli envoys show", id);
     return <Loading title="Envoy" cli={cli} columns={["Outcome", "Resource"]} about={envoy} />;
   }
+  // A bolt that an envoy has just come to has not heard of its runs, but they are there.
+  const newest = runs.value.value?.runs[0];
   const { hostname, duplicate, moving, boltName, unserved } = current.envoy;
   return (
     <>
@@ -64,8 +67,8 @@ export function EnvoyPage({ id }: { id: string }): JSX.Element {
       <div class="columns">
         <div>
           <section class="part">
-            {current.envoy.lastRun === 0 ? (
-              <p class="muted">No run reported yet.</p>
+            {current.envoy.lastRun === 0 && newest === undefined ? (
+              <NoRun runs={runs.value.value} />
             ) : (
               <LastRun of={run} keeper={current.envoy.boltName} />
             )}
@@ -75,7 +78,7 @@ export function EnvoyPage({ id }: { id: string }): JSX.Element {
           <EnvoyOrders hostname={hostname} />
         </div>
         <div>
-          <History runs={runs} at={Number(chosen ?? current.envoy.lastRun)} keeper={current.envoy.boltName} />
+          <History runs={runs} at={Number(chosen ?? newest?.number)} keeper={current.envoy.boltName} />
           <Details of={current} />
         </div>
       </div>
@@ -133,6 +136,10 @@ function Title({ of, about }: { of: Envoy; about: Live<Envoy> }): JSX.Element {
 /** Runs are stored only by the bolt that they were reported to, the `keeper`, so none can be shown while it is away. */
 function Unreachable({ keeper }: { keeper: string }): JSX.Element {
   return <p class="muted">The runs are on {keeper}, which does not respond.</p>;
+}
+
+function NoRun({ runs }: { runs: VerbAnswer<"runs"> | null }): JSX.Element | null {
+  return runs && <p class="muted">{runs.complete ? "No run reported yet." : "No run can be read now."}</p>;
 }
 
 function LastRun({ of, keeper }: { of: Live<VerbAnswer<"run-show">>; keeper: string }): JSX.Element {
@@ -242,6 +249,7 @@ function History(props: { runs: Live<VerbAnswer<"runs">>; at: number; keeper: st
           </tbody>
         </table>
       )}
+      {current !== null && <Lacking {...current} />}
     </Part>
   );
 }

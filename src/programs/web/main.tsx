@@ -6,6 +6,7 @@ import { Bolt } from "./bolt.tsx";
 import { Bolts } from "./bolts.tsx";
 import { EnvoyPage } from "./envoy.tsx";
 import { Envoys } from "./envoys.tsx";
+import { FailingPage } from "./failures.tsx";
 import { watchKeys } from "./keys.tsx";
 import { LicensePage } from "./license.tsx";
 import { Overview } from "./overview.tsx";
@@ -35,6 +36,7 @@ function Page(): JSX.Element {
     case "envoys":
       return second === undefined ? <Envoys /> : <EnvoyPage id={second} />;
     case "runs":
+      if (second === "failing") return <FailingPage />;
       return second === undefined ? <Runs /> : <RunLink run={second} />;
     case "policy":
       return <Policy />;

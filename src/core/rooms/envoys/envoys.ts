@@ -83,6 +83,12 @@ import {
   removalsDueAt,
   startRemovals,
 } from "./removals/removals.ts";
+import { continueFetches, fetchLeft, followArrival, onFetchEnded, want } from "./runs/fetching.ts";
+import { countEnvoys, storeHour } from "./runs/hours.ts";
+import { savedRuns } from "./runs/runs-state.ts";
+import { runsView } from "./runs/runs-view.ts";
+import { untraced } from "./runs/series.ts";
+import type { RunsView } from "../../protocol/runs.ts";
 import { SharedHostnames } from "./records/shared-hostnames.ts";
 
 /** The status names at most this many of the agents that wait for an operator to admit them. */
@@ -107,7 +113,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       arrivalChecks: new Set(state.arrivalChecks),
       served: new ServedEnvoys(state.served, ledger, (envoy) => ownFleet.markDirty(envoy)),
       pushes: clonePlain(state.pushes),
-      reporting: new Set(state.reporting),
+      runs: clonePlain(state.runs),
       runPace: new Map(state.runPace),
       unconfirmed: new Map(state.unconfirmed),
       ahead: new Map(state.ahead),
@@ -152,7 +158,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       arrivalChecks: new Set(),
       arrivalCheckAt: null,
       served: ServedEnvoys.initial(saved),
-      reporting: new Set(),
+      runs: savedRuns(saved),
       runPace: new Map(),
       unconfirmed: new Map(),
       ahead: new Map(),
@@ -177,6 +183,9 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
 
   #start(ctx: EnvoysContext): void {
     this.#room.served.start(ctx.world.now, ctx.world.config.checkinUs);
+    countEnvoys(this.#room, ctx.world);
+    for (const envoy of untraced(this.#room)) want(this.#room.runs, envoy, []);
+    continueFetches(this.#room, ctx);
     if (this.#room.ledger.targets().length > 0) handOver.expectArrival(this.#room, ctx);
     const { drain, rebalance } = this.#room.moves;
     reconcileUnheard(this.#room, ctx.world);
@@ -216,6 +225,11 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
   /** Rows of another bolt's fleet, corrected by the removal log. */
   withRemovals(found: readonly EnvoyLocation[], world: World): readonly EnvoyLocation[] {
     return withRemovals(this.#room.ledger, found, world);
+  }
+
+  /** What is known of the runs of the envoys served here, for other rooms. */
+  runs(world: World): RunsView {
+    return runsView(this.#room, world);
   }
 
   /** Number of envoys that enrolled here and have not checked in. */
@@ -287,6 +301,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       start: () => this.#start(ctx),
       stop: () => {
         storeAllPresence(room, ctx);
+        storeHour(room, null, ctx);
         flush(room, ctx);
         for (const { call } of room.removals.catchUp.parked.splice(0))
           ctx.respond(call, waitReply(refusals.remembering, 2_000));
@@ -300,12 +315,14 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
           tellRemoved(room);
           checkDeadFleets(room, ctx);
         },
+        "primary-away": () => fetchLeft(room, ctx),
         "served-elsewhere": () => reconcileOnce(room, ctx),
         "rolled-back": ({ before }) => this.#rollbackPush.begin(room, before, ctx.world.now),
         linked: ({ bolt }) => {
           room.pair.asking.delete(bolt);
           notices.retellMoves(room, bolt);
           tellHeldVersions(room, [bolt], ctx);
+          fetchLeft(room, ctx);
           onLinked(room, bolt, ctx);
           tellTokens(room, [bolt], ctx);
         },
@@ -346,6 +363,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
           enforce(room, ctx);
         },
         run: ({ call, envoy, health }) => onRunStored(room, call, envoy, health, ctx),
+        "fetched-runs": ({ envoy }) => onFetchEnded(room, envoy, true, ctx),
         "push-stored": ({ job, envoys }) => pushes.onPushStored(room, job, envoys, ctx),
         "enrollment-token": ({ call, id }, [item]) => {
           tellNewToken(room, id, ctx);
@@ -367,6 +385,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
         },
         arrived: ({ records }) => records.forEach(({ envoy }) => room.writing.remove(envoy)),
         run: ({ call, envoy }, why) => onRunFailed(room, call, envoy, why, ctx),
+        "fetched-runs": ({ envoy }) => onFetchEnded(room, envoy, false, ctx),
         "push-stored": (page, why) => pushes.onPushNotStored(room, page, why, ctx),
         "enrollment-token": ({ call, id }, why) => {
           tokens.forgetToken(room, id);
@@ -397,6 +416,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     this.#rollbackPush.continue(this.#room, ctx);
     sendAway(this.#room, ctx);
     storePresence(this.#room, ctx);
+    storeHour(this.#room, ctx.world.now, ctx);
     onPairDue(this.#room, ctx);
     flush(this.#room, ctx);
     continueRounds(this.#room, ctx);
@@ -412,6 +432,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       .consider(this.#room.pushes.sendingAway?.dueAt ?? null, "send agents away")
       .consider(served.dueAt(), "look for silent envoys")
       .consider(served.batchAt(), "write when envoys were heard")
+      .consider(this.#room.runs.hourDueAt, "write how many envoys fail")
       .consider(arrivalCheckAt, "ask who has arrived")
       .consider(moves.reports.length > 0 ? (0 as Micros) : null, "plan")
       .consider(notices.movesDueAt(this.#room), "tell of moves")
@@ -440,7 +461,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       arrivalChecks: new Set(room.arrivalChecks),
       arrivalCheckAt: room.arrivalCheckAt,
       served: room.served.image(),
-      reporting: new Set(room.reporting),
+      runs: clonePlain(room.runs),
       runPace: new Map(room.runPace),
       unconfirmed: new Map(room.unconfirmed),
       ahead: new Map(room.ahead),
@@ -474,13 +495,16 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
   #enter(entry: LedgerEntry, ctx: EnvoysContext, remover: BoltId | null = null): void {
     notices.noteMove(this.#room, entry.record, ctx);
     const { envoy, state } = entry.record;
-    const hadPush = pushes.carriesPush(this.#room.ledger.get(envoy)?.record);
+    const before = this.#room.ledger.get(envoy)?.record;
+    const hadPush = pushes.carriesPush(before);
     this.#room.writing.remove(envoy);
     this.#room.ledger.put(entry);
     this.#room.pair.informed.delete(envoy);
     if (state.type === "held") this.#room.served.add(state.receipt.message, ctx.world.config.checkinUs);
     else this.#room.served.remove(entry.record, hadPush || pushes.hasPush(this.#room, envoy));
     this.#room.ownFleet.markDirty(entry.record.envoy);
+    countEnvoys(this.#room, ctx.world);
+    followArrival(this.#room, before, entry.record, ctx);
     this.#sharedHostnames.follow(envoy, ctx.world.self);
     followRecord(this.#room, entry.record, remover, ctx.world);
   }

@@ -27,6 +27,7 @@ import { askCopies, catchUp, foundIn, needsCopiesForName, whyNotByCopies } from 
 import { onCopyPage } from "./standby/copy-walk.ts";
 import type { CopiedEnrollment } from "./standby/pair-state.ts";
 import { removalOutcomes, removalRequests } from "./removals/removals.ts";
+import { onFormerReply, onFormerRuns, onOwnRuns } from "./runs/fetching.ts";
 import { undoRemovals } from "./removals/undoing.ts";
 
 type Outcomes = OutcomeHandlers<EnvoysContinuations>;
@@ -55,7 +56,7 @@ export function requestHandlers(room: EnvoysRoom, ctx: EnvoysContext): RequestHa
       "offer-envoy": (request, call, from) => handOver.takeOffer(room, call, from, request, ctx),
       "offer-expected": (request, call, from) => handOver.takeOffer(room, call, from, request, ctx),
       moving: ({ notices }, call) => ctx.respond(call, takeNotices(room, notices, ctx)),
-      arrived: ({ envoys }, call) => handOver.answerArrivals(room, call, envoys, ctx),
+      arrived: ({ envoys }, call, from) => handOver.answerArrivals(room, call, from, envoys, ctx),
       enroll: (request, call, from) => {
         const asked = { type: "peer-enroll", call, key: request, request, from } as const;
         if (needsCopiesForName(request.hostname, world)) askCopies(asked, ctx);
@@ -110,6 +111,8 @@ export function copyHandlers(
 ): Outcomes["load"] {
   return {
     loaded: {
+      "former-runs": ({ envoy }, page) => onFormerRuns(room, envoy, page.type === "runs" ? page : null, ctx),
+      "own-runs": ({ envoy }, page) => onOwnRuns(room, envoy, page, ctx),
       "check-in": ({ call, envoy, request }, page) => {
         const wasOutdated = catchUp(room, envoy, request.held, foundIn(page), ctx);
         if (wasOutdated) ctx.respond(call, waitReply(refusals.busy, 1_000));
@@ -159,6 +162,7 @@ export function replyHandlers(room: EnvoysRoom, ctx: EnvoysContext): Outcomes["c
       "taken-out": ({ job, bolt }, outcome) => onTakeOutReply(room, outcome, job, bolt, ctx),
       offer: (offer, outcome) => handOver.onOffered(outcome, offer, room, ctx),
       "moves-told": (_, outcome) => onMovesTold(room, outcome, ctx),
+      "former-runs": ({ envoy }, outcome) => onFormerReply(room, envoy, outcome, ctx),
       arrivals: ({ target }, outcome) => handOver.onArrivals(outcome, target, room, ctx),
       pushed: ({ job, envoy }, outcome) => pushes.onPushTried(room, job, envoy, outcome.ok, ctx),
     },

@@ -36,6 +36,7 @@ import type { RateLimits } from "../../kernel/rate-limit.ts";
 import type { MemberReply } from "../gather.ts";
 import type { TokenNotes } from "./enrollment/kept-tokens.ts";
 import type { CopyContinuation, PairState } from "./standby/pair-state.ts";
+import type { RunContinuations, RunsState } from "./runs/runs-state.ts";
 import type { RemovalPage } from "../../fleet-model/removal-page.ts";
 import type { RemovalContinuations, RemovalsState } from "./removals/removals-state.ts";
 import type { SendingAway } from "./push/send-away.ts";
@@ -160,6 +161,7 @@ export interface EnvoysContinuations {
     | { readonly type: "rebalanced" }
     | { readonly type: "fallback" }
     | { readonly type: "run"; readonly call: CallId; readonly envoy: EnvoyId; readonly health: Health }
+    | RunContinuations["store"]
     | { readonly type: "push-stored"; readonly job: number; readonly envoys: readonly EnvoyId[] }
     | { readonly type: "arrived"; readonly records: readonly EnvoyRecord[] }
     | RemovalContinuations["store"];
@@ -189,10 +191,11 @@ export interface EnvoysContinuations {
       }
     | { readonly type: "moves-told" }
     | { readonly type: "arrivals"; readonly target: BoltId }
+    | RunContinuations["call"]
     | { readonly type: "taken-out"; readonly bolt: BoltId; readonly job: TakeOutJob }
     | { readonly type: "pushed"; readonly job: number; readonly envoy: EnvoyId }
     | RemovalContinuations["call"];
-  readonly load: CopyContinuation;
+  readonly load: RunContinuations["load"] | CopyContinuation;
   readonly gather: FanOutPurpose;
 }
 export type EnvoysContinuation = EnvoysContinuations["store" | "call"];
@@ -217,10 +220,9 @@ export interface EnvoysState {
   readonly pushes: PushState;
   /** The agents still to be pushed after a rollback; null at a start. */
   readonly rollbackPush: RollbackPushState | null;
-  /** Envoys whose run is being stored, one at a time for each. */
-  readonly reporting: ReadonlySet<EnvoyId>;
   /** Limits how often each agent may report a run. */
   readonly runPace: RateLimits;
+  readonly runs: RunsState;
   readonly unconfirmed: EnvoysRoom["unconfirmed"];
   readonly ahead: EnvoysRoom["ahead"];
   readonly heldVersions: EnvoysRoom["heldVersions"];
@@ -339,8 +341,8 @@ export interface EnvoysRoom {
   readonly arrivalChecks: Set<BoltId>;
   readonly served: ServedEnvoys;
   readonly pushes: PushState;
-  readonly reporting: Set<EnvoyId>;
   readonly runPace: RateLimits;
+  readonly runs: RunsState;
   /** The versions of machines that were ahead of this bolt at their last check-in; see ahead.ts. */
   readonly ahead: Map<EnvoyId, HeldVersion>;
   /** The different versions of such machines, as each bolt last told them; this one too. */

@@ -16,8 +16,11 @@ import { findRows, reportFencedBolts, startRecovery, heldFleets, rowsAge } from 
 import { continueAll, hasScans, onParts } from "./pending-queries.ts";
 import { answerPart, showFailures } from "./requests.ts";
 import { onPulled, onPullDue, schedulePulls } from "./pulling.ts";
-import { answerRuns, listRuns, showRun, loadRuns, withHostnames } from "./runs.ts";
-import { answerFailures, takeFailures } from "./run-failures.ts";
+import { answerRuns, listRuns, showRun, loadRuns, ownReply, withHostnames } from "./runs.ts";
+import { continueFailureScans, hasFailureScans, onReasons, scanFailures } from "./own-failures.ts";
+import { answerFailures, listFailing, takeFailures } from "./run-failures.ts";
+import { answerTrend, askTrend } from "./run-trend.ts";
+import type { RunsView } from "../../protocol/runs.ts";
 import { countByBolt, takenOverFrom } from "./taken-over.ts";
 import * as refusals from "./refusals.ts";
 import { answerChunks, answerFleet } from "./serving.ts";
@@ -55,7 +58,7 @@ export class Query implements Room<QueryContinuations, QueryState> {
   readonly #soonest = new NextDeadline();
   readonly #counter = new MachineCounter();
 
-  constructor(state: QueryState, beacons: PeerBeacons, ownFleet: OwnFleet) {
+  constructor(state: QueryState, beacons: PeerBeacons, ownFleet: OwnFleet, ownRuns: RunsView) {
     const replicas = [...state.replicas].map(([author, { history, proof, confirmedAt }]) => {
       return [author, { history: new FleetHistory(history), proof, confirmedAt }] as const;
     });
@@ -64,6 +67,8 @@ export class Query implements Room<QueryContinuations, QueryState> {
       ownFleet,
       queries: new Map(clonePlain(state.queries)),
       nextQuery: state.nextQuery,
+      ownRuns,
+      failureScans: new Map(clonePlain(state.failureScans)),
       preparing: state.preparing,
       ...copyOfTables(state.agentTables),
       refreshing: clonePlain(state.refreshing),
@@ -82,6 +87,7 @@ export class Query implements Room<QueryContinuations, QueryState> {
     const none = {
       queries: new Map(),
       nextQuery: 1,
+      failureScans: new Map(),
       preparing: null,
       agentTables: {
         tables: savedTables(settings),
@@ -197,6 +203,7 @@ export class Query implements Room<QueryContinuations, QueryState> {
       due: () => {
         continuePreparing(room, world);
         continueAll(room, ctx);
+        continueFailureScans(room, ctx);
         onPullDue(room, ctx);
         followGone();
       },
@@ -215,9 +222,10 @@ export class Query implements Room<QueryContinuations, QueryState> {
         "copied-fleet": ({ bolt }, page) => onCopiedFleet(room, bolt, page, ctx),
         "copied-name": (asked, page) => onCopiedName(asked, page, ctx),
         "copied-runs": (asked, page) =>
-          answerFromCopy(asked, page.type === "runs" ? withHostnames(room, page) : null, ctx),
-        "own-runs": ({ call }, page) => ctx.addReply(call, { type: "runs", ...withHostnames(room, page) }),
-        "peer-runs": ({ call }, page) => ctx.respond(call, { type: "runs", ...withHostnames(room, page) }),
+          answerFromCopy(asked, page.type === "runs" ? withHostnames(room, page, asked.query) : null, ctx),
+        "own-runs": ({ call, query }, page) => ctx.addReply(call, ownReply(room, page, query)),
+        "peer-runs": ({ call, query }, page) => ctx.respond(call, ownReply(room, page, query)),
+        reasons: ({ call }, page) => onReasons(room, call, page, ctx),
       },
       followUp: {
         runs: ({ query }, call, { bolt, reply }) => reply === null && askCopy(call, query, bolt, ctx),
@@ -225,8 +233,9 @@ export class Query implements Room<QueryContinuations, QueryState> {
       },
       gathered: {
         parts: ({ query }, _, replies) => onParts(room, query, replies, ctx),
-        runs: (pending, call, replies) => answerRuns(call, pending, replies, ctx),
-        failures: (pending, call, replies) => answerFailures(call, pending, replies, ctx),
+        runs: (pending, call, replies) => answerRuns(room, call, pending, replies, ctx),
+        failures: (pending, call, replies) => answerFailures(room, call, pending, replies, ctx),
+        trend: (pending, call, replies) => answerTrend(call, pending, replies, ctx),
       },
       facts: {
         ordered: ({ bolts }) => {
@@ -268,6 +277,8 @@ export class Query implements Room<QueryContinuations, QueryState> {
       admin: {
         runs: (request, call) => listRuns(room, call, request, ctx),
         "run-failures": (_, call) => showFailures(room, call, ctx),
+        "run-failing": (request, call) => listFailing(room, call, request, ctx),
+        "run-trend": ({ span }, call) => askTrend(room, call, span, ctx),
         "run-show": (request, call) => showRun(room, call, request, ctx),
         envoys: (request, call) => readAfterRefresh(room, { call, request }, ctx),
         "envoy-counts": (request, call) => readAfterRefresh(room, { call, request }, ctx),
@@ -280,6 +291,8 @@ export class Query implements Room<QueryContinuations, QueryState> {
           query.copyOf === undefined
             ? loadRuns(room, query, { type: "peer-runs", call }, ctx)
             : readCopy({ call, bolt: query.copyOf, query, isForPeer: true }, ctx),
+        failures: ({ query }, call) => scanFailures(room, call, { query, isForPeer: true }, ctx),
+        "run-hours": ({ from }, call) => ctx.respond(call, { type: "run-hours", ...room.ownRuns.hoursFrom(from) }),
         inherited: (request, call) => ctx.respond(call, inheritedReply(room, request, world)),
         fleet: ({ requests }, call) => answerFleet(room, call, requests, ctx),
         "agent-tables": ({ requests }, call) => answerTables(room, call, requests, ctx),
@@ -292,6 +305,7 @@ export class Query implements Room<QueryContinuations, QueryState> {
     return this.#soonest
       .consider(hasScans(this.#room) ? (0 as Micros) : null, "look through fleets")
       .consider(this.#room.preparing === null ? null : (0 as Micros), "work out policy states")
+      .consider(hasFailureScans(this.#room) ? (0 as Micros) : null, "look through failures")
       .consider(this.#room.nextPullAt, "bring copies of fleets up to date")
       .consider(searchDueAt(this.#room), "ask for the envoys of a bolt that is gone")
       .take();
@@ -314,6 +328,7 @@ export class Query implements Room<QueryContinuations, QueryState> {
       beforeRestore,
       fencedBolts: new Map(fencedBolts),
       lastFleets: clonePlain(this.#room.lastFleets),
+      failureScans: clonePlain(this.#room.failureScans),
     };
     return { queries: clonePlain(queries), nextQuery, replicas: new Map(images), ...pulls };
   }

@@ -6,10 +6,14 @@ import type { AgentTable } from "../../fleet-model/agent-table.ts";
 import type { Delta, FleetHistory, HistoryImage, FleetVersion } from "../../fleet-model/fleet-history.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
 import type { FleetRow } from "../../fleet-model/fleet-row.ts";
-import type { RunPosition } from "../../fleet-model/run.ts";
 import type { Placement } from "../../fleet-model/placement.ts";
 import type { BoltId, EnvoyId } from "../../kernel/id.ts";
 import type { Micros } from "../../kernel/time.ts";
+import type { StoredRunQuery } from "../../protocol/durable.ts";
+import type { RunQuery, RunsView, PeerRun } from "../../protocol/runs.ts";
+import type { FailureScan } from "./own-failures.ts";
+import type { PendingFailures } from "./run-failures.ts";
+import type { PendingTrend } from "./run-trend.ts";
 import type { FleetRequest, SavedFleetCopy, SignedBeacon, TableRequest } from "../../protocol/fleet.ts";
 import type {
   EnvoyPage,
@@ -19,7 +23,6 @@ import type {
   EnvoySource,
   EnvoysRequest,
 } from "../../protocol/envoys.ts";
-import type { FailingResource, RunQuery, PeerRun } from "../../protocol/runs.ts";
 import type { CallId, RoomContext, World } from "../context.ts";
 import type { ScanProgress } from "./envoy-scan.ts";
 import type { Tally } from "./row-tally.ts";
@@ -151,6 +154,8 @@ export interface PendingRunQuery {
   readonly query: RunQuery;
   /** The bolts that are not asked, because they had no answer for the previous page. */
   readonly skipped: readonly BoltId[];
+  /** False if the query is about the runs that one bolt keeps. */
+  readonly isOfAll: boolean;
 }
 
 /** A query about the runs in the copy of a bolt, for an operator here or for a peer. */
@@ -159,28 +164,6 @@ export interface CopiedRuns {
   readonly bolt: BoltId;
   readonly query: RunQuery;
   readonly isForPeer: boolean;
-}
-
-export type FailingStatus = "failed" | "degraded";
-
-/** How far the failures of one bolt have been read. */
-export interface FailingAt {
-  /** The status that is being read, and the page of its runs. */
-  status: FailingStatus;
-  page: number;
-  /** The bolt's own rows of the envoys with that status; null when the rows held here have to do. */
-  rows: ReadonlyMap<EnvoyId, FleetRow> | null;
-  /** The number of its failing envoys: by its own word, or else by the rows held here. */
-  readonly counts: Record<FailingStatus, number>;
-}
-
-/** A query for the failures of all bolts without an answer yet. */
-export interface PendingFailures {
-  readonly type: "failures";
-  readonly bolts: ReadonlyMap<BoltId, FailingAt>;
-  /** The envoys whose newest run has come. */
-  readonly found: Set<EnvoyId>;
-  readonly resources: Map<string, FailingResource & { readonly newest: RunPosition }>;
 }
 
 /** A replica of another bolt's fleet. */
@@ -319,6 +302,7 @@ export interface Preparing {
 export interface QueryState {
   readonly queries: ReadonlyMap<number, PendingQuery>;
   readonly nextQuery: number;
+  readonly failureScans: ReadonlyMap<CallId, FailureScan>;
   readonly preparing: Preparing | null;
   readonly agentTables: AgentTables;
   readonly refreshing: Refreshing;
@@ -345,9 +329,11 @@ export interface QueryContinuations {
     | { readonly type: "copied-fleet"; readonly bolt: BoltId }
     | (CopiedRuns & { readonly type: "copied-name" })
     | (CopiedRuns & { readonly type: "copied-runs" })
-    | { readonly type: "own-runs"; readonly call: CallId }
-    | { readonly type: "peer-runs"; readonly call: CallId };
-  readonly gather: { readonly type: "parts"; readonly query: number } | PendingRunQuery | PendingFailures;
+    | { readonly type: "own-runs"; readonly call: CallId; readonly query: StoredRunQuery }
+    | { readonly type: "peer-runs"; readonly call: CallId; readonly query: StoredRunQuery }
+    | { readonly type: "reasons"; readonly call: CallId };
+  readonly gather:
+    { readonly type: "parts"; readonly query: number } | PendingRunQuery | PendingFailures | PendingTrend;
 }
 
 export type QueryContext = RoomContext<QueryContinuations>;
@@ -358,6 +344,8 @@ export interface QueryRoom extends AgentTables {
   readonly ownFleet: OwnFleet;
   readonly queries: Map<number, PendingQuery>;
   nextQuery: number;
+  readonly ownRuns: RunsView;
+  readonly failureScans: Map<CallId, FailureScan>;
   readonly refreshing: Refreshing;
   /** Null once the policy states of all envoys are known. */
   preparing: Preparing | null;

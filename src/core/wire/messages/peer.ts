@@ -10,6 +10,7 @@ import type { Frame } from "../frame.ts";
 import * as wire from "../gen/spanner_pb.ts";
 import * as part from "./parts.ts";
 import * as enrollment from "./enrollment.ts";
+import * as failures from "./failures.ts";
 import * as fleets from "./fleets.ts";
 import * as journal from "./journal.ts";
 import * as membership from "./membership.ts";
@@ -75,6 +76,8 @@ const requests: Codec<PeerRequest, wire.Request["request"]> = union("a request",
   "old-agents": named("oldAgents", only("from", uint32)),
   "held-versions": named("heldVersions", queries.heldVersions),
   runs: only("query", queries.runQuery),
+  failures: only("query", failures.query),
+  "run-hours": named("runHours", only("from", uint32)),
 
   "peer-view": named("sight", part.empty),
   "policy-page": named("policyPage", status.policyPage),
@@ -141,6 +144,8 @@ export const replies: Codec<PeerReply, wire.Reply["reply"]> = union("a reply", {
   envoy: queries.envoyReply,
   "old-agents": named("oldAgents", queries.oldAgents),
   runs: queries.runsReply,
+  failures: failures.reply,
+  "run-hours": named("runHours", failures.hours),
 
   "peer-view": named("sight", only("view", status.peerView)),
   "policy-page": named("policyPage", status.policyPageReply),

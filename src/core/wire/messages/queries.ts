@@ -15,11 +15,12 @@ import {
   type Words,
 } from "../../protocol/envoys.ts";
 import { heldLimits, oldAgentsLimits, type HeldVersion, type Publication } from "../../protocol/policy.ts";
-import type { PeerRun, RunQuery } from "../../protocol/runs.ts";
+import { leftBoltsMax, type PeerRun, type RunQuery } from "../../protocol/runs.ts";
 import { codec, group, inline, named, type Codec, type Context } from "../codec.ts";
-import { absentIfEmpty, between, count, flag, hex, list, nullable, oneOf, optional } from "../fields.ts";
+import { absentIfEmpty, between, count, flag, hex, list, nullable, oneOf, optional, trueOrAbsent } from "../fields.ts";
 import * as wire from "../gen/spanner_pb.ts";
 import { boltId, envoyId, hostname, rowId, run } from "./parts.ts";
+import { runFailures } from "./failures.ts";
 import { fleetVersion } from "./fleets.ts";
 import { envoyName, fleetRow, fleetRows, idPrefix, type Reply } from "./peer-parts.ts";
 
@@ -196,6 +197,7 @@ export const runQuery: Codec<RunQuery, wire.RunsAsk> = codec(wire.RunsAskSchema,
   beforeMs: nullable(count),
   after: nullable(runPosition),
   copyOf: optional(boltId),
+  newestOnly: trueOrAbsent,
   outcomes: flag,
   limit: between(1, runPageMax),
 });
@@ -211,6 +213,8 @@ export const runsReply: Codec<Reply<"runs">, wire.RunsReply> = codec(wire.RunsRe
   runs: list(peerRun, runPageMax),
   more: flag,
   copyUpToMs: optional(count),
+  left: absentIfEmpty(list(boltId, leftBoltsMax), []),
+  failures: optional(runFailures),
 });
 
 const publication: Codec<Publication, wire.HeldVersions_Publication> = codec(wire.HeldVersions_PublicationSchema, {

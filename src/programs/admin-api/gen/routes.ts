@@ -41,6 +41,8 @@ export const routes = {
   "envoy-show": {"method":"GET","path":"/envoys/{envoy}","role":"viewer","answers":["envoy"],"onlyReads":true},
   "runs": {"method":"GET","path":"/runs","role":"viewer","answers":["runs"],"onlyReads":true},
   "run-failures": {"method":"GET","path":"/runs/failures","role":"operator","answers":["run-failures"],"onlyReads":true},
+  "run-failing": {"method":"GET","path":"/runs/failing","role":"operator","answers":["run-failing"],"onlyReads":true},
+  "run-trend": {"method":"GET","path":"/runs/trend","role":"viewer","answers":["run-trend"],"onlyReads":true},
   "run-show": {"method":"GET","path":"/envoys/{envoy}/run","role":"operator","answers":["run"],"onlyReads":true},
   "route-explain": {"method":"GET","path":"/spanner/routes/{hostname}","role":"viewer","answers":["route"],"onlyReads":true},
   "where": {"method":"GET","path":"/envoys/{envoy}/place","role":"viewer","answers":["where"],"onlyReads":true},

@@ -79,7 +79,8 @@ test("envoys count shows the total and each axis, and sends the filters of a lis
 
 test("runs failures shows resources with their number of envoys, and says when there are more", async () => {
   const { envoy, hostname } = envoyReport(1);
-  const failure = { resource: "file:/etc/motd", envoys: 12, example: { envoy, hostname, number: 7 }, sinceMs: 0 };
+  const since = { sinceMs: 0, sinceVersion: 3, isSinceExact: true };
+  const failure = { resource: "file:/etc/motd", envoys: 12, example: { envoy, hostname, number: 7 }, ...since };
   const failures = [
     { ...failure, detail: "read-only\u001b[2J" },
     { ...failure, resource: null, envoys: 1, detail: "no catalog" },
@@ -96,6 +97,29 @@ test("runs failures shows resources with their number of envoys, and says when t
   const gone = { ...old, source: "missing", ageMs: null } as const;
   expect((await runAt("runs failures", () => answered({ complete: false, bolts: [live, gone] }))).code).toBe(3);
   expect(JSON.parse((await runAt("runs failures -o json", () => answered())).out)).toMatchObject({ failing: 13 });
+});
+
+test("runs failing shows since when and why each envoy fails, and runs trend names a bolt that it lacks", async () => {
+  const { envoy, hostname, bolt, boltName } = envoyReport(1);
+  const since = { sinceMs: 0, sinceVersion: 3, isSinceExact: false };
+  const row = { envoy, hostname, bolt, boltName, number: 7, resource: "command:x", resources: 2, ...since };
+  const page = { total: 1, publish: { version: 3, atMs: 0 }, next: null, more: false, complete: true, bolts: [live] };
+  const rows = [{ ...row, detail: "It failed.\nfirst\n  last" }];
+  const failing = await runAt("runs failing --since publish", () =>
+    json({ type: "run-failing", envoys: rows, ...page }),
+  );
+  expect(failing.asked).toMatchObject([{ verb: "run-failing", input: { since: "publish", resource: null } }]);
+  expect(failing.out).toMatch(/\nweb-1\S+ +command:x +20514 d or more +3 +2 +It failed\. \.\.\. last\n/u);
+  const step = { startedMs: 0, envoys: 9, failing: 4, newFailures: 3, runs: 8, failedRuns: 5 };
+  const gone = { ...old, source: "missing", ageMs: null, why: "unreachable" } as const;
+  const trend = { span: "day", stepMs: 3_600_000, steps: [step], failingBefore: 1, publishes: [page.publish] } as const;
+  const shown = await runAt("runs trend", () =>
+    json({ type: "run-trend", ...trend, complete: false, bolts: [live, gone] }),
+  );
+  expect(shown.out).toMatch(
+    /4 of 9 envoys fail, 3 more than a day ago[^]* 9 +4 +3 +8 +5 +3 +#+\n[^]*west-1: unreachable/u,
+  );
+  expect(shown.code).toBe(3);
 });
 
 test("envoys are rows with status, drift, reachability and where they are served", async () => {

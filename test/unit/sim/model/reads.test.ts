@@ -76,6 +76,20 @@ test("SM-9: P4 and P5 find a wrong policy state, an unknown agent, a false warni
   expect(findings("envoy-counts", aged, later)).toContain("from an old copy of b2 after an order");
 });
 
+test("SM-9: P4 finds a failure that is dated late, a failing machine left out, a wrong trend, and a false gap", () => {
+  const late = (one: Of<"run-failures">): AdminAnswer => {
+    return { ...one, failures: one.failures.map((failure) => ({ ...failure, sinceMs: failure.sinceMs + 60_000 })) };
+  };
+  expect(findings("run-failures", late)).toContain("P4 runs failures dates a failure");
+  const unasked = (one: Of<"run-failing">): AdminAnswer => ({ ...one, envoys: [], total: 9 });
+  expect(findings("run-failing", unasked)).toContain("P4 runs failing has 0 of 9");
+  const flat = (one: Of<"run-trend">): AdminAnswer => {
+    return { ...one, steps: one.steps.map((step) => ({ ...step, failing: 0, runs: 0 })) };
+  };
+  expect(findings("run-trend", flat)).toMatch(/says that 0 envoys fail.*counts 0 runs/su);
+  expect(findings("runs", (one) => ({ ...one, gaps: [{ from: 1, to: 1 }] }))).toContain("as missing that are not");
+});
+
 test("SM-9: P9 finds a skipped entry, a false alarm, and an answer that the journal does not have", () => {
   expect(findings("journal-entries", (one) => ({ ...one, entries: one.entries.slice(1) }))).toContain("P9 a list");
   const alarmed = (one: Of<"journal-verified">): AdminAnswer => {

@@ -94,6 +94,7 @@ export function serve(
   const { lastNumber } = seen.health;
   // A restored agent compares its runs with an older one than this bolt has. Of two clones one is always behind.
   const wantsRun = reported > lastNumber || (reported < lastNumber && reported > 0 && !room.duplicates.has(envoy));
+  if (wantsRun) room.runs.askedAgain.set(envoy, reported);
   const push = seen.isPushed ? room.served.nextPush(envoy, received, now, wallMs) : 0;
   const isReadable = policy !== null && policy.levelFor(seen.hostname) <= levelOfAgent(software);
   const isSame = !isReadable || seen.fingerprint === fingerprint;

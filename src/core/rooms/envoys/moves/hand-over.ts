@@ -25,6 +25,7 @@ import { findEnvoy, type HandedOverEnvoy } from "../records/ledger.ts";
 import { arrivedState, handedOverRecord, offeredIn, offerOf, onOffer } from "../records/placement-transitions.ts";
 import { hasPush } from "../push/push.ts";
 import { isFull, mustWait, writeRecord, writeRecords } from "../records/record-writer.ts";
+import { fetchOffered, releaseSource } from "../runs/fetching.ts";
 import * as refusals from "../refusals.ts";
 import {
   envoysLimits,
@@ -313,15 +314,19 @@ export function expectArrival(room: EnvoysRoom, ctx: EnvoysContext): void {
   room.arrivalCheckAt ??= after(ctx.world.now, ctx.world.config.tier1Us);
 }
 
-/** Answers which envoys are known to have taken that placement or a higher one, or were removed. */
+/** Answers which envoys are known to have taken that placement or a higher one, or were removed, and whose runs are here. */
 export function answerArrivals(
   room: EnvoysRoom,
   call: CallId,
+  from: BoltId,
   envoys: readonly HandedOverEnvoy[],
   ctx: EnvoysContext,
 ): void {
   for (const asked of envoys) confirmPromise(room, asked, ctx.world);
-  const arrived = envoys.filter(({ envoy, to }) => hasArrived(room.ledger.get(envoy)?.record, to));
+  fetchOffered(room, envoys, from, ctx);
+  const arrived = envoys.filter(
+    ({ envoy, to }) => hasArrived(room.ledger.get(envoy)?.record, to) && releaseSource(room, envoy, from, ctx.world),
+  );
   ctx.respond(call, { type: "arrived", envoys: arrived.map(({ envoy }) => envoy) });
 }
 
