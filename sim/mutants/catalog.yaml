@@ -472,8 +472,8 @@ promises:
   tokens-outlive-removed-bolt:
     bug: "Breaks: removing a bolt cancels all the enrollment tokens that it made."
     in: src/core/rooms/envoys/enrollment/enrollment.ts
-    replace: if (standing.status !== "member") return refusals.enrollmentTokenRefused(
-    with: if (standing.status === "left") return refusals.enrollmentTokenRefused(
+    replace: const inherited = standing.status === "member" ? 0
+    with: const inherited = standing.status !== "left" ? 0
   cut-undoes-removals-of-other-bolts:
     bug: "Breaks: a cut undoes only the removals of machines that were ordered at the removed bolt; machines removed at other bolts stay out."
     in: src/core/rooms/envoys/removals/undoing.ts
@@ -816,3 +816,18 @@ blind:
     in: src/core/rooms/envoys/records/presence.ts
     replace: if (!entry.isOffline) this.#watch(entry);
     with: if (!entry.isOffline && entry.seenAt !== never) this.#watch(entry);
+  keeper-misses-witnessed-entries:
+    bug: "P9: a witness does not keep the entries that it has checked, so the orders of a removed bolt are in no list."
+    in: src/core/rooms/journal/keeping.ts
+    replace: if (!keepersOf(bolt, world).some((id) => id === world.self)) return;
+    with: if (head.seq > 0 || !keepersOf(bolt, world).some((id) => id === world.self)) return;
+  former-bolts-not-listed:
+    bug: "P9: the audit log leaves out the bolts that have left or were removed, without a word."
+    in: src/core/rooms/journal/state.ts
+    replace: "...own, ...former])]);"
+    with: "...own])]);"
+  tokens-of-former-bolts-not-listed:
+    bug: "P6: the enrollment tokens of a bolt that has left or was removed drop out of the list."
+    in: src/core/rooms/envoys/enrollment/kept-tokens.ts
+    replace: "!isMemberKey(bolt, world) || silent.includes(bolt);"
+    with: "silent.includes(bolt);"

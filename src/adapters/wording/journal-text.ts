@@ -27,7 +27,7 @@ const standingTexts: Readonly<Record<Copy["standing"], string>> = {
 export function copyText({ bolt, name, standing, kept, isSuperseded, missing }: Copy): string {
   const who = standing === "member" ? name : `${name} (${shortId(bolt)})`;
   const lacks = missing.length === 0 ? "" : ` Missing: ${missing.map(rangeText).join(" and ")}.`;
-  if (kept === null) return `${who} ${standingTexts[standing]}, and no bolt that answered keeps its journal.${lacks}`;
+  if (kept === null) return `${who} ${standingTexts[standing]}, and no server that answered keeps its journal.${lacks}`;
   const copy = `the copy at ${kept.by}`;
   if (isSuperseded)
     return `The journal of ${who} was restored or rewritten; ${copy} has its earlier ${rangeText(kept)}, marked as superseded.`;

@@ -5,7 +5,7 @@
  *   closed --opened--> no copy, or a whole one --append--> whole, further        a failed operation --> closed
  *   beside it: begin-seed --> seeding --finish-seed--> whole
  */
-import type { EnvoyRecord } from "../fleet-model/record.ts";
+import { cameBy, type EnvoyRecord } from "../fleet-model/record.ts";
 import { assertNever } from "../kernel/assert.ts";
 import { concat, Malformed } from "../kernel/bytes.ts";
 import type { BoltId, EnvoyId } from "../kernel/id.ts";
@@ -167,8 +167,12 @@ function indexRecord({ records, holders }: Keeper, record: EnvoyRecord): void {
   records.set(record.envoy, record);
 }
 
-/** The records in the copy that have one of these keys, or currently have this hostname. */
-export function copiedRecords({ records, holders }: Keeper, { envoys, hostname }: CopiedEnvoysQuery): EnvoyRecord[] {
+/** The records in the copy that have one of these keys, currently have this hostname, or came by this token. */
+export function copiedRecords(
+  { records, holders }: Keeper,
+  { envoys, hostname, token }: CopiedEnvoysQuery,
+): EnvoyRecord[] {
+  if (token !== undefined) return [...records.values()].filter((record) => cameBy(record, token));
   const named = (hostname === null ? undefined : holders.get(hostname)) ?? [];
   const keys = new Set([...envoys, ...named.filter((envoy) => records.get(envoy)?.hostname === hostname)]);
   return [...keys].flatMap((envoy) => records.get(envoy) ?? []);

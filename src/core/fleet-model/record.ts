@@ -138,3 +138,8 @@ const beginning = /^[0-9a-f]{10,63}$/u;
 export function isKeyBeginning(text: string): boolean {
   return beginning.test(text);
 }
+
+/** Whether the envoy has enrolled with a token whose id begins so. */
+export function cameBy({ token, earlierTokens }: EnvoyRecord, beginning: string): boolean {
+  return token?.startsWith(beginning) === true || earlierTokens?.some((id) => id.startsWith(beginning)) === true;
+}

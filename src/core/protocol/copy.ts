@@ -141,6 +141,8 @@ export interface CopiedEnvoysQuery {
   readonly type: "copied-envoys";
   readonly envoys: readonly EnvoyId[];
   readonly hostname: Hostname | null;
+  /** In place of these: the records that came by a token whose id begins so. */
+  readonly token?: string;
 }
 
 export interface CopiedEnvoysPage {

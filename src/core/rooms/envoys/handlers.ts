@@ -16,7 +16,7 @@ import { onRelayedRename, renameForPeer } from "./check-in/rename.ts";
 import type { EnvoysContext, EnvoysContinuations, EnvoysRoom } from "./state.ts";
 import { answerTaken, onTaken } from "./records/reconciliation.ts";
 import { onTakeOutLookedUp, onTakeOutReply, takeOut, takeOutHere } from "./records/take-out.ts";
-import { answerTokenEnvoys, listTokenEnvoys, tokenEnvoysReply } from "./enrollment/token-envoys.ts";
+import { answerTokenEnvoys, findTokenEnvoys, listTokenEnvoys, replyWithCopied } from "./enrollment/token-envoys.ts";
 import * as unconfirmed from "./check-in/unconfirmed.ts";
 import type { ContactRequest } from "../../fleet-model/agent.ts";
 import type { EnvoyId } from "../../kernel/id.ts";
@@ -79,7 +79,7 @@ export function requestHandlers(room: EnvoysRoom, ctx: EnvoysContext): RequestHa
       "reconcile-envoys": ({ envoys }, call) => answerTaken(room, call, envoys, ctx),
       unconfirmed: ({ envoy }, call) => ctx.respond(call, unconfirmed.unconfirmedReply(room, envoy, world)),
       "admit-envoy": (request, call) => unconfirmed.admitHere(room, { type: "peer", call }, request, ctx),
-      "token-envoys": (request, call) => ctx.respond(call, tokenEnvoysReply(room, request)),
+      "token-envoys": (request, call) => findTokenEnvoys(room, call, request, true, ctx),
       locate: ({ envoy }, call) => ctx.respond(call, locatedReply(room.ledger, envoy)),
       "enrollment-tokens": ({ id }, call) => ctx.respond(call, tokens.issuedTokens(room, id, world)),
       "note-tokens": ({ notes }, call, from) => takeNotes(room, call, from, notes, ctx),
@@ -128,6 +128,7 @@ export function copyHandlers(
         if (refusal === null) enrollOrRename(room, asked, ctx);
         else ctx.respond(asked.call, enrollment.refusedReply("peer-enrolled", refusal));
       },
+      "copied-uses": (asked, page) => replyWithCopied(room, asked, foundIn(page), ctx),
       "copied-tokens": ({ primary }, page) => onCopiedTokens(room, primary, page, ctx),
       "copy-page": ({ primary }, page) => onCopyPage(room, primary, page, ctx),
     },

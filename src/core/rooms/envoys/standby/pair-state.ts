@@ -16,6 +16,7 @@ import type { CallId, World } from "../../context.ts";
 import { lagMs } from "../../../protocol/copy.ts";
 import type { AgentRequest, CheckIn } from "../../../fleet-model/agent.ts";
 import type { FleetKey } from "../../../fleet-model/fleet-row.ts";
+import type { TokenEnvoys } from "../../../protocol/enrollment-tokens.ts";
 import type { PeerRequest } from "../../../protocol/peer.ts";
 
 export interface PairState {
@@ -63,8 +64,16 @@ export type CopiedEnrollment = { readonly call: CallId; readonly key: FleetKey }
   | { readonly type: "peer-enroll"; readonly request: Extract<PeerRequest, { type: "enroll" }>; readonly from: BoltId }
 );
 
+export interface CopiedUses {
+  readonly type: "copied-uses";
+  readonly call: CallId;
+  readonly request: TokenEnvoys;
+  readonly isForPeer: boolean;
+}
+
 /** A request or a walk that waits for a load from the copies. */
 export type CopyContinuation =
+  | CopiedUses
   | { readonly type: "copied-tokens"; readonly primary: BoltId }
   | CopiedCheckIn
   | CopiedEnrollment

@@ -45,6 +45,8 @@ test("EN-102 after a promotion it is good at every bolt, for the uses that are l
   const verdict = played(steps, withStandby);
   expect(listAt(verdict, "b1")).toMatchObject({ tokens: [{ heir: "b3", isRevoked: false, used: 3 }], missing: [] });
   expect(enrolled(verdict)).toBe(3);
+  const came = askSim(verdict, "b1", { type: "token-envoys", token: "", after: "" });
+  expect(came).toHaveProperty("envoys.length", 3);
 });
 
 test("EN-101 a restored bolt gets back the token that it has forgotten", () => {
