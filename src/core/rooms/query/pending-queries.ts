@@ -14,6 +14,7 @@ import type { BoltId, EnvoyId } from "../../kernel/id.ts";
 import { allEnvoys, type EnvoyDetail, type EnvoyFilter, type EnvoySource } from "../../protocol/envoys.ts";
 import type { PeerRequest } from "../../protocol/peer.ts";
 import { nameOf } from "../../roster/names.ts";
+import { isLost } from "../../roster/view.ts";
 import type { World } from "../context.ts";
 import { whyMissing, type MemberReply, type Question } from "../gather.ts";
 import { answer, talliesOf } from "./envoy-answers.ts";
@@ -256,7 +257,7 @@ function scanFleet(room: QueryRoom, pending: PendingQuery, scan: LocalScan, budg
     });
     return 1 + tree.size / 4;
   }
-  scan.takenOver ??= takenOverEnvoys(room, withVersionsRead(room, pending, world), source.bolt, world);
+  scan.takenOver ??= takenOverEnvoys(room, withVersionsRead(room, pending, source.bolt, world), source.bolt, world);
   const fleet = { bolt: source.bolt, takenOver: scan.takenOver };
   if (pending.request.type !== "page") {
     const { filter, ...grouping } = groupingOf(pending.request);
@@ -297,8 +298,8 @@ function scanFleet(room: QueryRoom, pending: PendingQuery, scan: LocalScan, budg
  * The query at the versions of the parts that it has. A fleet may have taken an envoy over since its part was made, as
  * while a dead bolt was waited for. That envoy has to stay in the dead bolt's part, or it would be in none.
  */
-function withVersionsRead(room: QueryRoom, pending: PendingQuery, world: World): PendingQuery {
-  if (world.roster.view().fenced.size === 0) return pending;
+function withVersionsRead(room: QueryRoom, pending: PendingQuery, scanned: BoltId, world: World): PendingQuery {
+  if (!isLost(world.roster.view(), scanned)) return pending;
   const versions = new Map(pending.versions);
   for (const { bolt, version } of pending.parts.map(({ source }) => source))
     if (version !== null && heldFleet(room, bolt, world)?.has(version) === true) versions.set(bolt, version);

@@ -28,10 +28,14 @@ export function takenOverEnvoys(
   if (bolt === world.self || !isLost(world.roster.view(), bolt)) return noEnvoys;
   const fleets = heldFleets(room, versions, world);
   if (whyGone(bolt, world) === null) return new Set(takenOverFrom([bolt], fleets).get(bolt)?.keys());
-  if ((versions.get(bolt) ?? null) === null) return noLongerWaiting(room, bolt, world);
   // A version that is not held here takes no envoy over. Its bolt is asked, and the merge drops the lower rows.
-  const vector = new Map([...versions.keys()].map((one) => [one, fleets.get(one) ?? FleetTree.empty]));
-  return noLongerWaiting(room, bolt, world, vector);
+  const named = [...versions].flatMap(([one, at]) =>
+    at === null ? [] : [[one, fleets.get(one) ?? FleetTree.empty] as const],
+  );
+  return noLongerWaiting(room, bolt, world, {
+    fleets: new Map(named),
+    hasMoves: (versions.get(bolt) ?? null) === null,
+  });
 }
 
 /** For each silent bolt, maps the envoys that another bolt has with a higher placement to that other bolt. */

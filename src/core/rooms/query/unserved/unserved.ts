@@ -31,14 +31,20 @@ export interface UnservedFleet {
   readonly enrolled: readonly FleetRow[];
 }
 
-/** Caches: one for the fleets as they are, and one for queries at a vector. */
-const caches = new WeakMap<QueryRoom, { readonly now: WaitingRows; readonly atVector: WaitingRows }>();
+const caches = new WeakMap<QueryRoom, WaitingRows>();
 
-/**
- * The bolts that have unserved envoys, the oldest first. With `vector` it is judged by those fleets, and without the
- * moves and changes that no fleet shows yet. This changes no state, so a status may call it.
- */
-export function unservedFleets(room: QueryRoom, world: World, vector?: Fleets): readonly UnservedFleet[] {
+/** What a query has read, so that each envoy is in exactly one of its parts. */
+export interface Read {
+  /** The fleets to judge by, in place of the present ones. */
+  readonly fleets: Fleets;
+  /** A query at a vector shows no moves. */
+  readonly hasMoves: boolean;
+}
+
+const asItIs: Read = { fleets: new Map(), hasMoves: true };
+
+/** The bolts that have unserved envoys, the oldest first. This changes no state, so a status may call it. */
+export function unservedFleets(room: QueryRoom, world: World, read = asItIs): readonly UnservedFleet[] {
   const gone = new Map<BoltId, FleetTree>();
   for (const bolt of goneBolts(world)) {
     const tree = lastFleetOf(room, bolt)?.tree;
@@ -48,12 +54,11 @@ export function unservedFleets(room: QueryRoom, world: World, vector?: Fleets): 
     caches.delete(room);
     return [];
   }
-  const cache = caches.get(room) ?? { now: new WaitingRows(), atVector: new WaitingRows() };
-  caches.set(room, cache);
-  const rows = vector === undefined ? cache.now : cache.atVector;
-  const waiting = rows.find(gone, otherFleets(room, world, vector), world.roster.view());
+  const rows = caches.get(room) ?? new WaitingRows();
+  caches.set(room, rows);
+  const waiting = rows.find(gone, otherFleets(room, world, read.fleets), world.roster.view());
   if ([...waiting.values()].every(({ size }) => size === 0)) return [];
-  const taken = vector === undefined ? takenLately(room, rows, world) : new Map<BoltId, RowChange[]>();
+  const taken = takenLately(room, rows, read, world);
   return [...waiting].flatMap(([bolt, all]) => {
     const tree = all.with(taken.get(bolt) ?? []);
     const why = whyGone(bolt, world);
@@ -62,25 +67,31 @@ export function unservedFleets(room: QueryRoom, world: World, vector?: Fleets): 
   });
 }
 
-function otherFleets({ replicas, ownFleet }: QueryRoom, world: World, vector: Fleets | undefined): Fleets {
+function otherFleets({ replicas, ownFleet }: QueryRoom, world: World, read: Fleets): Fleets {
   const fleets = new Map<BoltId, FleetTree>();
   for (const { id } of world.roster.view().members) {
-    const tree = vector?.get(id) ?? (id === world.self ? ownFleet.last : replicas.get(id)?.history)?.tree;
+    const tree = read.get(id) ?? (id === world.self ? ownFleet.last : replicas.get(id)?.history)?.tree;
     if (tree !== undefined && whyGone(id, world) === null) fleets.set(id, tree);
   }
   return fleets;
 }
 
 /** Takes out the envoys that are on their way to a bolt that serves, and those that this bolt has only just taken. */
-function takenLately({ ownFleet }: QueryRoom, waiting: WaitingRows, world: World): Map<BoltId, RowChange[]> {
+function takenLately(
+  { ownFleet }: QueryRoom,
+  waiting: WaitingRows,
+  read: Read,
+  world: World,
+): Map<BoltId, RowChange[]> {
   const { self, roster } = world;
   const taken = new Map<EnvoyId, SourcedRow>();
-  for (const { row, to } of world.moving.listed()) {
+  for (const { row, to } of read.hasMoves ? world.moving.listed() : []) {
     const last = waiting.rowOf(row.envoy);
     if (last !== undefined && compareHeights(row, last.row) > 0 && whyGone(to, world) === null)
       taken.set(row.envoy, last);
   }
-  for (const row of ownFleet.unreadRows((envoy) => waiting.rowOf(envoy) !== undefined, world)) {
+  const isWaiting = (envoy: EnvoyId): boolean => waiting.rowOf(envoy) !== undefined;
+  for (const row of self === null || read.fleets.has(self) ? [] : ownFleet.unreadRows(isWaiting, world)) {
     const last = waiting.rowOf(row.envoy);
     if (self !== null && last !== undefined && takesOver({ row, bolt: self }, last, roster.view()))
       taken.set(row.envoy, last);
@@ -104,8 +115,8 @@ export function countLeftBy(room: QueryRoom, bolt: BoltId, world: World): number
 }
 
 /** The envoys in the last fleet of a gone bolt that are served elsewhere, or removed. */
-export function noLongerWaiting(room: QueryRoom, bolt: BoltId, world: World, vector?: Fleets): ReadonlySet<EnvoyId> {
-  const waiting = unservedFleets(room, world, vector).find((one) => one.bolt === bolt)?.tree ?? FleetTree.empty;
+export function noLongerWaiting(room: QueryRoom, bolt: BoltId, world: World, read: Read): ReadonlySet<EnvoyId> {
+  const waiting = unservedFleets(room, world, read).find((one) => one.bolt === bolt)?.tree ?? FleetTree.empty;
   const shared = new Set(waiting.chunks);
   const envoys = new Set<EnvoyId>();
   for (const chunk of lastFleetOf(room, bolt)?.tree.chunks ?? [])
