@@ -806,6 +806,18 @@ blind:
     in: src/core/bolt/journal-writer.ts
     replace: "writes: [...writes, ...writesOf(record)], drafts });"
     with: "writes: [...writes, ...writesOf(record).slice(0, 1)], drafts });"
+  removed-bolt-takes-its-machines:
+    bug: "P5: the machines of a removed bolt are in no list until they ask another bolt."
+    about: reads
+    in: src/core/rooms/query/unserved/unserved.ts
+    replace: if (tree !== undefined && tree.size > 0) gone.set(bolt, tree);
+    with: if (tree !== undefined && whyGone(bolt, world) === "dead") gone.set(bolt, tree);
+  unserved-hostname-is-free:
+    bug: "P6: another key is enrolled under the hostname of a machine whose bolt is gone."
+    about: reads
+    in: src/core/rooms/envoys/enrollment/enrollment.ts
+    replace: ", ...world.unserved.named(hostname)]"
+    with: "]"
   duplicate-mark-never-ends:
     bug: "P10: the check `envoy NAME` goes on warning of two machines with one key long after the clone is gone."
     in: src/core/rooms/envoys/check-in/duplicates.ts

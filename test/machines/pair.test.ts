@@ -65,7 +65,7 @@ test("a fleet is switched over and back, and a lost primary replaced, with no wo
     await agent.enrollHere(await tokenOf(primary, agent.hostname), patienceMs);
     await agent.vigo("run", "--once");
   }
-  const listAt = (server: TrialServer): Promise<string> => order(server, "envoys list -o name");
+  const listAt = async (at: TrialServer): Promise<string> => (await cli(at, ["envoys", "list", "-o", "name"])).out;
   const before = await listAt(primary);
   expect(before).toContain("never.example.com");
   await pair.kill(primary);
@@ -94,7 +94,7 @@ test("a fleet is switched over and back, and a lost primary replaced, with no wo
   await expect(other.enrollHere(await tokenOf(primary, "*"), patienceMs)).rejects.toThrow("IDENTITY_CONFLICT");
   await off[0]?.vigo("run", "--once");
   expect(await order(primary, "envoys show late.example.com")).toMatch(/^bolt: +one$/mu);
-  await order(primary, "envoys remove never.example.com --yes");
+  await order(primary, "envoys remove --unserved --yes");
   await expect.poll(() => order(standby, "doctor")).not.toMatch(/^(?:unserved|machines of one) /mu);
   expect(said.join()).not.toMatch(/spanner/iu);
   expect(await pair.missingRuns(standby)).toEqual([]);

@@ -13,7 +13,7 @@ const notKnown = "?";
 const remarkColumn: Column<EnvoyJson> = {
   name: "REMARK",
   of: (envoy) => remarkOf(envoy, false),
-  tone: (envoy) => (lacksPolicy(envoy) ? "warning" : undefined),
+  tone: (envoy) => (lacksPolicy(envoy) || envoy.unserved !== undefined ? "warning" : undefined),
 };
 
 const rowColumns: readonly Column<EnvoyJson>[] = [
@@ -90,7 +90,8 @@ function lacksPolicy({ policyState }: EnvoyJson): boolean {
 
 /** A machine that has converged to another catalog than it should have is not painted as good. */
 function envoyTone(envoy: EnvoyJson): Tone | undefined {
-  return envoy.status === "converged" && lacksPolicy(envoy) ? undefined : statusTone(envoy.status);
+  const isInDoubt = lacksPolicy(envoy) || envoy.unserved !== undefined;
+  return envoy.status === "converged" && isInDoubt ? undefined : statusTone(envoy.status);
 }
 
 function reachabilityTone({ reachability }: EnvoyJson): Tone | undefined {

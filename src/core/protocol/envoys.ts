@@ -196,6 +196,8 @@ export type EnvoysRequest =
   | {
       readonly type: "envoys";
       readonly bolt: string | null;
+      /** True: only the envoys of bolts that are gone; false: only those of the others. */
+      readonly unserved?: boolean;
       readonly filter: EnvoyFilter;
       readonly sort: EnvoySort;
       readonly descending: boolean;
@@ -210,6 +212,7 @@ export type EnvoysRequest =
   | {
       readonly type: "envoy-counts";
       readonly bolt: string | null;
+      readonly unserved?: boolean;
       readonly filter: EnvoyFilter;
       readonly at: string | null;
     }

@@ -14,6 +14,7 @@ import { Action } from "./orders/action.tsx";
 import { addBolt } from "./orders/enrollment-orders.tsx";
 import { RebalanceActions } from "./orders/moves.tsx";
 import { Pair } from "./pair.tsx";
+import { fleetParts } from "../../adapters/status/unserved-json.ts";
 
 const cli = "vigocli spanner status -o wide";
 
@@ -46,7 +47,7 @@ export function Bolts(): JSX.Element {
       ) : (
         <>
           <Notices notices={noticesOf(current)} />
-          <Table bolts={current.bolts} />
+          <Table bolts={current.bolts} total={totalOf(fleetParts(current))} />
           <Pair status={current} />
           {current.bolts.length > 1 && <Connectivity />}
           {current.mode === "standalone" && current.genesis === null && <Alone />}
@@ -84,10 +85,9 @@ function Alone(): JSX.Element {
 /** The bars of envoys that are not converged share one scale: the smallest of these percentages that fits all bolts. */
 const scales = [1, 5, 20, 100];
 
-function Table({ bolts }: { bolts: readonly BoltJson[] }): JSX.Element {
+function Table({ bolts, total }: { bolts: readonly BoltJson[]; total: Counters }): JSX.Element {
   const worst = Math.max(...bolts.map(({ counters }) => percentNotConverged(counters)));
   const scale = scales.find((one) => one >= worst) ?? 100;
-  const total = totalOf(bolts);
   return (
     <section class="part">
       <h2 class="unseen">All bolts</h2>

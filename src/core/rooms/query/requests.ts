@@ -18,6 +18,7 @@ import {
   type EnvoysRequest,
 } from "../../protocol/envoys.ts";
 import type { CallId, World } from "../context.ts";
+import { whyGone } from "../gone-bolts.ts";
 import { rowsAge } from "./replicas.ts";
 import { hasCapacity, startQuery, type Target } from "./pending-queries.ts";
 import { boltPrefix, decodeEnvoyCursor, parseVector, skippedReason } from "./cursors.ts";
@@ -66,18 +67,19 @@ function listEnvoys(room: QueryRoom, call: CallId, request: ListRequest, ctx: Qu
   const limit = Math.min(Math.max(1, request.limit), envoyPageMax);
   const query: EnvoyQuery = { filter, sort, descending, after: cursor?.position ?? null, limit, at: null };
   const silent = new Set(cursor?.silent);
-  const targets = targetsOf(room, readPreference, { only, versions, silent }, world);
+  const targets = targetsOf(room, readPreference, { only, versions, silent, unserved: request.unserved }, world);
   const caller = callerOf(call, readPreference, versions !== null, world);
   if (offset === null) return ask(room, caller, { type: "page", query }, targets, ctx);
   ask(room, caller, pageAt(query, offset), targets.map(withoutCall), ctx);
 }
 
 /** Counts envoys of the fleets held here, of any age. */
-function countEnvoys(room: QueryRoom, call: CallId, { bolt, filter, at }: CountsRequest, ctx: QueryContext): void {
+function countEnvoys(room: QueryRoom, call: CallId, request: CountsRequest, ctx: QueryContext): void {
+  const { bolt, filter, at, unserved } = request;
   const choice = choiceOf(room, { bolt, filter, at }, ctx.world);
   if (!choice.ok) return ctx.refuse(call, choice.refusal);
   const { only, versions } = choice.value;
-  const targets = targetsOf(room, heldRows, { only, versions, silent: new Set() }, ctx.world);
+  const targets = targetsOf(room, heldRows, { only, versions, silent: new Set(), unserved }, ctx.world);
   const caller = callerOf(call, heldRows, versions !== null, ctx.world);
   ask(room, caller, { type: "counts", filter }, targets.map(withoutCall), ctx);
 }
@@ -168,6 +170,7 @@ interface Choice {
   readonly only: BoltId | null;
   readonly versions: ReadonlyMap<BoltId, FleetVersion> | null;
   readonly silent: ReadonlySet<string>;
+  readonly unserved?: boolean | undefined;
 }
 
 /**
@@ -177,13 +180,14 @@ interface Choice {
 function targetsOf(
   room: QueryRoom,
   readPreference: ReadPreference,
-  { only, versions, silent }: Choice,
+  { only, versions, silent, unserved }: Choice,
   world: World,
 ): Target[] {
   const view = world.roster.view();
   const all =
     versions === null ? [...view.members.map(({ id }) => id), ...formerSources(room, world)] : [...versions.keys()];
-  const chosen = only === null ? all : all.filter((bolt) => bolt === only || isReplacedBy(view, bolt, only));
+  const named = only === null ? all : all.filter((bolt) => bolt === only || isReplacedBy(view, bolt, only));
+  const chosen = unserved === undefined ? named : named.filter((bolt) => (whyGone(bolt, world) !== null) === unserved);
   const fansOut = isFanOut(readPreference, world);
   return chosen.map((bolt) => {
     const why = bolt !== world.self && silent.has(boltPrefix(bolt)) ? skippedReason : null;

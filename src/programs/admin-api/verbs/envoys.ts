@@ -41,6 +41,7 @@ const filters = {
   reachability: anyOf(envoyWords.reachability),
   policyState: anyOf(envoyWords.policyState),
   misplaced: maybe(yesNo).describe("Served by another bolt than routing gives it to."),
+  unserved: maybe(yesNo).describe("Its bolt is dead, was removed or has left."),
   policy: maybe(z.coerce.number().int().min(0)).describe("The version of the policy it ran last."),
 };
 const at = maybe(z.string().max(60_000)).describe("The versions to look at: the vector of another answer.");
@@ -122,6 +123,7 @@ function choiceOf(input: z.output<typeof countsInput>): Omit<Extract<AdminReques
   const misplaced = input.misplaced === null ? null : input.misplaced === "true";
   return {
     bolt: input.bolt,
+    ...(input.unserved !== null && { unserved: input.unserved === "true" }),
     filter: { hostname, status, drift, reachability, policyState, policyVersion, misplaced },
     at: input.at,
   };

@@ -19,6 +19,7 @@ export interface FilterOptions {
   readonly pending?: true;
   readonly noPolicy?: true;
   readonly misplaced: boolean;
+  readonly unserved?: true;
   readonly policy?: string;
   readonly at?: string;
 }
@@ -45,6 +46,7 @@ export function conditionOptions(command: Command): Command {
     .addOption(wordsOption("--drift <drift>", "drift", envoyWords.drift))
     .addOption(wordsOption("--reachability <word>", "reachability", envoyWords.reachability))
     .option("--misplaced", "only envoys that belong to another bolt", false)
+    .option("--unserved", "only envoys whose bolt is dead, was removed or has left")
     .option("--policy <version>", "only envoys whose last run had this version of the policy");
 }
 
@@ -74,6 +76,7 @@ export function filterOf(options: FilterOptions): VerbInput<"envoy-counts"> {
     reachability: reachability ?? null,
     policyState: joined(options.policyState, pending && "pending", noPolicy && "no-policy"),
     misplaced: misplaced ? "true" : null,
+    ...(options.unserved && { unserved: "true" }),
     policy: policy ?? null,
     at: at ?? null,
   };

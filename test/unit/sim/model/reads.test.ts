@@ -170,3 +170,19 @@ test("SM-9: P4 lets runs expire early only at a bolt whose clock is ahead like t
   expect(findings("runs", withoutRunsOfB1, withJumpAt("b1"))).not.toContain("P4");
   expect(findings("runs", withoutRunsOfB1, withJumpAt("b2"))).toContain("P4 a list of runs lacks");
 });
+
+test("SM-9: P5 and P10 find a machine of a removed bolt that is not shown as such", () => {
+  const lost = [
+    ...lines.slice(0, 6),
+    '  - {at: 40s, fault: agent-crash, envoys: "web1.b2.*"}',
+    "  - {at: 41s, do: remove, on: b1, bolt: b2}",
+    "settle: 60s",
+  ];
+  expect(findings("envoys", (one) => one, lost)).toBe("");
+  expect(findings("expected", (one) => ({ ...one, envoys: [] }), lost)).toMatch(/expects none.*does not expect web1/su);
+  const unmarked = (one: Of<"envoys">): AdminAnswer => ({
+    ...one,
+    envoys: one.envoys.map(({ unserved: _, ...row }) => row),
+  });
+  expect(findings("envoys", unmarked, lost)).toContain("at a bolt that is gone as served");
+});

@@ -85,6 +85,8 @@ test("FT-10 those of a removed bolt are at every bolt, keep their hostnames, and
     expect(expected(verdict, on)).toEqual(["web1 moved removed", "web2 moved removed"]);
     expect(warning(verdict, on)).toContain("2 machines of b3, which was removed");
   }
+  expect(listed(verdict, "b1", { unserved: true })).toEqual(["web1 removed", "web2 removed"]);
+  expect(listed(verdict, "b1", { unserved: false })).toHaveLength(1);
   const { vector } = listOf(verdict, "b1");
   expect(listOf(verdict, "b4", { at: vector }).envoys).toHaveLength(3);
   const show = (envoy: string): unknown => askSim(verdict, "b2", { type: "envoy-show", envoy, readPreference: fanOut });
