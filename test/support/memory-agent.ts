@@ -32,6 +32,8 @@ export class MemoryAgent {
   readonly asked: Set<string> = new Set();
   /** Codes with which it was refused, or told to wait. */
   readonly refusals: string[] = [];
+  /** While this is set, its runs fail. */
+  isFailing = false;
   /** Sends its last request once more, past the agent: load for a bench. */
   repeat: () => Promise<{ readonly ok: boolean }> = () => Promise.resolve({ ok: false });
   readonly #key = signatures.generate(new Uint8Array(randomBytes(32)));
@@ -72,7 +74,7 @@ export class MemoryAgent {
       log,
       saveUnfinished: ignore,
       saveRefusedPolicy: ignore,
-      apply,
+      apply: (request) => apply(request, this.isFailing),
       savePlace: (saved) => void (this.#saved = saved),
       saveWork: (work) => void (this.#work = work),
       send: (request) => {
@@ -111,8 +113,12 @@ export class MemoryAgent {
   }
 }
 
-function apply({ catalog, version, trigger }: ApplyRequest): Promise<ApplyOutcome> {
-  const result = { counts: { ok: 0, changed: 1, failed: 0, skipped: 0 }, outcomes: [], error: null };
+function apply({ catalog, version, trigger }: ApplyRequest, isFailing: boolean): Promise<ApplyOutcome> {
+  const result = {
+    counts: { ok: 0, changed: 1, failed: 0, skipped: 0 },
+    outcomes: [],
+    error: isFailing ? "It was told to fail." : null,
+  };
   const run = { trigger, startedMs: wallMs(), tookMs: 0, fingerprint: catalog.fingerprint, policyVersion: version };
   return Promise.resolve({ applied: { ...run, ...result }, endsAgent: false });
 }
