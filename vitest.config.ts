@@ -99,13 +99,14 @@ export default defineConfig({
           ...inProcess,
           name: "fast",
           include: ["test/**/*.test.ts"],
-          exclude: ["test/{tidy,e2e,browser,bare,released}/**", ...machines],
+          exclude: ["test/{tidy,e2e,browser,bare,released,monitoring}/**", ...machines],
         },
       },
       { test: { ...withProcesses, name: "e2e", include: ["test/e2e/**/*.test.ts"], exclude: long } },
       { test: { ...slow, name: "long", include: long } },
       { test: { ...slow, name: "machines", include: machines } },
       { test: { ...slow, name: "browser", include: ["test/browser/**/*.test.ts"] } },
+      { test: { ...slow, name: "monitoring", include: ["test/monitoring/*.test.ts"] } },
       { test: { ...slow, name: "released", include: ["test/released/**/*.test.ts"] } },
       {
         test: {

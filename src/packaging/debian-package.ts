@@ -19,7 +19,10 @@ export async function preparePackages(build: Build): Promise<void> {
   const units = "usr/lib/systemd/system";
   const ifEnrolled = "ConditionPathExistsGlob=/var/lib/vigo/place*\n";
   put(join(agent, units, "vigo.service"), agentUnit("/usr/bin/vigo run --log-format json", ifEnrolled));
-  put(join(server, units, "vigosrv.service"), sourceText(build, "debian/vigosrv/vigosrv.service"));
+  for (const unit of ["vigosrv.service", "vigosrv-backup.service", "vigosrv-backup.timer"])
+    put(join(server, units, unit), sourceText(build, `debian/vigosrv/${unit}`));
+  for (const name of ["alerts.yml", "dashboard.json"])
+    put(join(server, "usr/share/vigosrv", name), sourceText(build, `monitoring/${name}`));
   put(join(server, "usr/share/vigosrv/server.yaml"), sourceText(build, "debian/vigosrv/server.yaml"));
   for (const name of ["README.md", "docs"]) {
     cpSync(join(build.checkout, name), join(server, "usr/share/doc/vigosrv", name), { recursive: true });

@@ -1,9 +1,12 @@
-/** Real servers whose patterns overlap, and whose metrics promtool reads. */
+/** Real servers whose patterns overlap, and whose metrics promtool reads, with the alert rules and the dashboard. */
 import { spawnSync } from "node:child_process";
-import { readFileSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect, test } from "vitest";
 import type { TrialServer } from "../../src/programs/trial/trial.ts";
+import { alertRules, dashboardQueries } from "../support/prometheus.ts";
 import { cli, expectRefused, programs, vigocli } from "../support/run-program.ts";
+import { tempFolder } from "../support/temp-folder.ts";
 import { sharedFleet } from "../support/trial-fleet.ts";
 
 const server = sharedFleet({ names: ["east", "west"] });
@@ -26,6 +29,41 @@ test("promtool finds no fault with the metrics, which keep the old name of one",
   expect({ status, stderr }).toEqual({ status: 0, stderr: "" });
   expect(input).toContain('vigo_nodes_total{state="all"} 0');
   expect(input).toContain('vigo_nodes{state="all"} 0');
+});
+
+test("promtool finds that the alert rules fire as they should, and can read the queries of the dashboard", () => {
+  const queries = join(tempFolder(), "queries.yml");
+  const rules = dashboardQueries.map((expr, at) => ({ record: `query${at}`, expr }));
+  writeFileSync(queries, JSON.stringify({ groups: [{ name: "dashboard", rules }] }));
+  const lines = [
+    ["test", "rules", "test/monitoring/alerts.test.yml"],
+    ["check", "rules", queries],
+  ];
+  for (const words of lines) {
+    const { status, stdout, stderr } = spawnSync("promtool", words, { encoding: "utf8" });
+    expect(status, stdout + stderr).toBe(0);
+  }
+});
+
+test("rules and dashboard name only metrics, labels and checks that exist, and the manual names every alert", async () => {
+  const metrics = await server("east").client().get("/metrics");
+  const queries = [...alertRules.map(({ expr }) => expr), ...dashboardQueries].join("\n");
+  const found = (form: RegExp): string[] => [...queries.matchAll(form)].map(([, text = ""]) => text);
+  const names = found(/\b(vigo_\w+?)(?:_bucket)?\b/gu);
+  expect(names.filter((name) => !metrics.includes(`# HELP ${name} `))).toEqual([]);
+  const series = [...queries.matchAll(/(vigo_(?!check_result)\w+\{\w+=)~?"([^"]+)"/gu)].flatMap(
+    ([, start = "", values = ""]) => values.split("|").map((value) => `${start}"${value}"`),
+  );
+  expect(series.filter((one) => !metrics.includes(one))).toEqual([]);
+  // Most checks have no series while all is well, so their names are looked for in the code that makes them.
+  const files = readdirSync("src/adapters/checks").map((name) => `checks/${name}`);
+  const code = [...files, "crypto/tls-findings.ts"].map((file) => readFileSync(`src/adapters/${file}`, "utf8")).join();
+  const checks = found(/check=~?"([^"]+)"/gu).flatMap((text) => text.split("|"));
+  const literalOf = (check: string): string => (check.endsWith(".+") ? `\`${check.slice(0, -2)}\${` : `"${check}"`);
+  expect(checks.filter((check) => !code.includes(literalOf(check)))).toEqual([]);
+  expect(Math.min(names.length, series.length, checks.length)).toBeGreaterThan(5);
+  const documented = readFileSync("docs/MONITORING.md", "utf8").match(/(?<=^\| `)Vigo\w+/gmu);
+  expect(documented).toEqual([...new Set(alertRules.map(({ alert }) => alert))]);
 });
 
 test("with patterns that overlap a bolt serves on, or does not start if it has nobody", async () => {

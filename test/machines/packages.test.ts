@@ -25,6 +25,17 @@ test.skipIf(!canRunSystemd)("packages install, and take an agent over", async ()
   install("vigosrv");
   expect(sh("vigocli config validate")).toContain("/etc/vigo/server.yaml: valid");
   expect(sh("stat -c '%U:%G %a' /srv/vigo /etc/vigo/server.yaml")).toBe("vigosrv:vigosrv 700\nroot:root 644");
+  expect(sh("ls /usr/share/vigosrv")).toBe("alerts.yml\ndashboard.json\nserver.yaml");
+  expect(sh("systemctl is-enabled vigosrv-backup.timer; systemctl is-active vigosrv-backup.timer")).toBe(
+    "enabled\nactive",
+  );
+  const backUp = "systemctl start vigosrv-backup; ls /var/backups/vigo";
+  expect(sh(backUp)).toBe("");
+  sh("(umask 077; head -c 24 /dev/urandom | base64 > /etc/vigo/backup.pass)");
+  expect(sh("vigocli doctor --filter check=backup")).toMatch(/^backup +warning/mu);
+  const backup = sh(backUp);
+  expect(backup).toMatch(/^localhost-\S+\.backup$/u);
+  expect(sh("vigocli doctor --filter check=backup")).toMatch(/^backup +ok +the last good backup/mu);
   sh(`${bootstrapLine(sh, "web1.example.com")} --hostname web1.example.com --runtime bundled`);
   await expect.poll(() => sh(runningAgents)).toMatch(/^\/opt\/vigo\/releases\/\w+\/vigo$/u);
   const key = sh("vigo status | grep ^key");
@@ -33,4 +44,5 @@ test.skipIf(!canRunSystemd)("packages install, and take an agent over", async ()
   expect(sh("vigo --version; vigo status | grep ^key")).toBe(`${versionIn(release)}\n${key}`);
   sh("dpkg --purge vigo vigosrv");
   expect(sh(runningAgents)).toBe("");
+  expect(sh("systemctl list-timers --all --no-legend 'vigosrv*'; ls /var/backups/vigo")).toBe(backup);
 });

@@ -25,6 +25,11 @@ checkin:
   # How often agents ask for their policy.
   interval: 5m
 
+# When doctor and the alerts warn: /usr/share/doc/vigosrv/docs/MONITORING.md
+#checks:
+#  offline_share: 5% # of the machines may be offline
+#  backup_age: 36h # the last good backup may be this old
+
 log:
   # From trace to fatal; read it with: journalctl -u vigosrv
   level: info

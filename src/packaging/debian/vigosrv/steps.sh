@@ -1,6 +1,8 @@
 # Installs and removes the server (PK-10).
 data=/srv/vigo
 config=/etc/vigo/server.yaml
+timer=vigosrv-backup.timer
+backups=/var/backups/vigo
 
 make_user() {
   getent group vigosrv >/dev/null || groupadd --system vigosrv
@@ -37,6 +39,12 @@ set_up() {
   echo "vigosrv: its settings are in $config. Next: vigocli doctor"
 }
 
+# Unless the admin has disabled it. Its service does nothing until there is a passphrase.
+enable_timer() {
+  if deb-systemd-helper --quiet was-enabled "$timer"; then deb-systemd-helper enable "$timer" >/dev/null; fi
+  [ -e "$backups" ] || [ -L "$backups" ] || install -d -m 0700 "$backups"
+}
+
 postinst() {
   make_user
   if [ "$1" = configure ] && [ -z "$2" ]; then
@@ -46,11 +54,16 @@ postinst() {
   fi
   # Leaves its compiled code, which only root may write.
   /usr/bin/vigocli --version >/dev/null
+  enable_timer
   restart_units
+  if has_systemd; then deb-systemd-invoke start "$timer" >/dev/null || true; fi
 }
 
 prerm() {
-  [ "$1" != remove ] || stop_units
+  if [ "$1" = remove ] && has_systemd; then
+    deb-systemd-invoke stop "$timer" vigosrv-backup.service >/dev/null || true
+    stop_units
+  fi
   find /usr/lib/vigosrv -name '*.cjs.cache' -delete || true
 }
 
@@ -59,6 +72,9 @@ postrm() {
     remove) for program in vigosrv vigocli vigolicense vigosim; do drop_links "/usr/local/bin/$program"; done ;;
     purge)
       purge_units
+      deb-systemd-helper purge "$timer" >/dev/null || true
+      rm -f "/var/lib/systemd/timers/stamp-$timer"
+      rmdir "$backups" 2>/dev/null || [ ! -d "$backups" ] || echo "vigosrv: $backups stays, and so does its passphrase"
       # A server that was installed in another way since the removal still reads it.
       if [ ! -f "$units/vigosrv.service" ] || [ -n "$(own_units)" ]; then rm -f "$config"; fi
       rmdir /etc/vigo 2>/dev/null || true

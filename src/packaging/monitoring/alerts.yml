@@ -1,0 +1,165 @@
+# Alert rules of Vigo Spanner for Prometheus. The manual: /usr/share/doc/vigosrv/docs/MONITORING.md
+#
+# Most rules repeat a check of `vigocli doctor`, so their thresholds are set in server.yaml. They take the servers with
+# one job label for one spanner. What all of its bolts know fires once, without an instance.
+groups:
+  - name: vigo
+    rules:
+      - alert: VigoServerDown
+        expr: up == 0 and on (job) (up{job=~"vigo.*"} or vigo_build_info)
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} does not answer Prometheus."
+          description: "Run vigocli doctor there. If it is well, the targets page of Prometheus says why, such as a token that has ended."
+
+      - alert: VigoNotScraped
+        expr: absent(vigo_build_info)
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "Prometheus has metrics of no Vigo server."
+          description: "Look at its targets page. Until this ends, no check of Vigo fires an alert."
+
+      - alert: VigoBoltDead
+        expr: max by (job, check) (vigo_check_result{check=~"peer .+"}) == 2
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "Other bolts report that {{ $labels.check }} cannot be reached or takes no writes."
+          description: "vigocli spanner status; vigocli doctor on that bolt."
+
+      - alert: VigoMemberListsDiffer
+        expr: count by (job) (count by (job, digest) (vigo_roster_digest)) > 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "The bolts of {{ $labels.job }} have different member lists."
+          description: "vigocli spanner status --verify. Servers of different spanners need different job labels."
+
+      - alert: VigoStandbyBehind
+        expr: vigo_check_result{check="copy"} == 1
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "The standby of {{ $labels.instance }} lacks writes, which a failover would lose."
+          description: "vigocli peer status on both servers."
+
+      - alert: VigoFleetFailing
+        expr: sum by (job) (vigo_nodes{state=~"failed|degraded"}) / sum by (job) (vigo_nodes{state="all"}) > 0.1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the machines of {{ $labels.job }} cannot apply the policy."
+          description: "vigocli runs failures; if a publish caused it, vigocli config rollback."
+
+      - alert: VigoMachinesFailing
+        expr: max by (job, check) (vigo_check_result{check="convergence"}) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "Machines of {{ $labels.job }} cannot apply the policy."
+          description: "vigocli runs failures"
+
+      - alert: VigoMachinesOffline
+        expr: max by (job, check) (vigo_check_result{check="fleet"}) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Too many machines of {{ $labels.job }} are offline."
+          description: "vigocli envoys list --reachability offline. The threshold is checks.offline_share in server.yaml."
+
+      - alert: VigoMachinesWithoutPolicy
+        expr: max by (job, check) (vigo_check_result{check="policy coverage"}) > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "Machines of {{ $labels.job }} get no policy."
+          description: "vigocli envoys list --no-policy"
+
+      - alert: VigoDiskHung
+        expr: vigo_check_result{check="disk"} == 2 and on (job, instance) vigo_disk_trouble{trouble="hung"} == 1
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: "Writes of {{ $labels.instance }} wait for its disk."
+          description: "dmesg | tail; iostat -x 1. If it does not recover, stop vigosrv and let another server take over."
+
+      - alert: VigoDiskFilling
+        expr: vigo_check_result{check="disk space"} == 1
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is filling up."
+          description: "vigocli doctor there says how much is left."
+
+      - alert: VigoDiskFilling
+        expr: vigo_check_result{check="disk space"} == 2
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is nearly full."
+          description: "vigocli doctor there says how much is left."
+
+      # A server recovers by itself, so its check may be ok again before anybody looks.
+      - alert: VigoWritesFailed
+        expr: increase(vigo_store_failures_total[15m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "The disk of {{ $labels.instance }} has refused writes in the last 15 minutes."
+          description: "vigocli events; dmesg | tail."
+
+      - alert: VigoDatabaseDamaged
+        expr: vigo_check_result{check=~"database|acknowledged writes"} == 2
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: "The database of {{ $labels.instance }} is damaged, or has lost writes."
+          description: "Keep its earlier backups. vigocli doctor there names the ways back."
+
+      - alert: VigoNoBackup
+        expr: vigo_check_result{check="backup"} > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has no recent backup, or its last one failed."
+          description: "vigocli doctor there; journalctl -u vigosrv-backup."
+
+      - alert: VigoCertificateEnding
+        expr: vigo_check_result{check=~"certificate|CA certificate"} == 1 and on (job, instance) vigo_certificate_expires_seconds - time() < 30 * 86400
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "The {{ $labels.check }} of {{ $labels.instance }} ends within 30 days."
+          description: "vigocli doctor there says how to renew it."
+
+      - alert: VigoTokenEnding
+        expr: vigo_check_result{check=~"access tokens|enrollment tokens"} > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "One of the {{ $labels.check }} of {{ $labels.instance }} ends soon, or has ended while in use."
+          description: "vigocli doctor there names it."
+
+      # These two cover every check for which no rule above is pending or firing. They have to stay last in the group.
+      - alert: VigoCheckFailed
+        expr: >-
+          vigo_check_result == 2
+          unless on (job, instance, check) ALERTS{alertname=~"Vigo.+", alertname!~"VigoCheck.+"}
+          unless on (job, check) ALERTS{alertname=~"Vigo.+", alertname!~"VigoCheck.+", instance=""}
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The check {{ $labels.check }} fails at {{ $labels.instance }}."
+          description: "vigocli doctor there gives the cause and the next step."
+
+      - alert: VigoCheckWarns
+        expr: >-
+          vigo_check_result == 1
+          unless on (job, instance, check) ALERTS{alertname=~"Vigo.+", alertname!~"VigoCheck.+"}
+          unless on (job, check) ALERTS{alertname=~"Vigo.+", alertname!~"VigoCheck.+", instance=""}
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The check {{ $labels.check }} warns at {{ $labels.instance }}."
+          description: "vigocli doctor there gives the cause and the next step."

@@ -1,0 +1,95 @@
+# What the alert rules make of given series, for `promtool test rules`. A series has one value a minute.
+rule_files: [../../src/packaging/monitoring/alerts.yml]
+tests:
+  - name: a healthy fleet with 2% of its machines off, beside a target of another job that is down
+    interval: 1m
+    input_series:
+      - { series: 'up{job="vigo",instance="a"}', values: 1x20 }
+      - { series: 'up{job="printers",instance="p"}', values: 0x20 }
+      - { series: 'vigo_build_info{job="vigo",instance="a"}', values: 1x20 }
+      - { series: 'vigo_nodes{job="vigo",instance="a",state="all"}', values: 100x20 }
+      - { series: 'vigo_nodes{job="vigo",instance="a",state="offline"}', values: 2x20 }
+      - { series: 'vigo_nodes{job="vigo",instance="a",state="failed"}', values: 0x20 }
+      - { series: 'vigo_check_result{job="vigo",instance="a",check="fleet"}', values: 0x20 }
+      - { series: 'vigo_check_result{job="vigo",instance="a",check="backup"}', values: 0x20 }
+      - { series: 'vigo_store_failures_total{job="vigo",instance="a"}', values: 3x20 }
+      - { series: 'vigo_roster_digest{job="vigo",instance="a",digest="1"}', values: 1x20 }
+      - { series: 'vigo_roster_digest{job="vigo",instance="b",digest="1"}', values: 1x20 }
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 20m, exp_samples: [] }
+
+  - name: each trouble fires its own alert once, and no other
+    interval: 1m
+    input_series:
+      - { series: 'up{job="bolts",instance="a"}', values: 1x20 }
+      - { series: 'up{job="bolts",instance="c"}', values: 0x20 }
+      - { series: 'vigo_build_info{job="bolts",instance="a"}', values: 1x20 }
+      - { series: 'vigo_nodes{job="bolts",instance="a",state="all"}', values: 100x20 }
+      - { series: 'vigo_nodes{job="bolts",instance="a",state="degraded"}', values: 11x20 }
+      - { series: 'vigo_roster_digest{job="bolts",instance="a",digest="1"}', values: 1x20 }
+      - { series: 'vigo_roster_digest{job="bolts",instance="b",digest="2"}', values: 1x20 }
+      - { series: 'vigo_store_failures_total{job="bolts",instance="a"}', values: 0+1x20 }
+      - { series: 'vigo_disk_trouble{job="bolts",instance="a",trouble="hung"}', values: 1x20 }
+      - { series: 'vigo_certificate_expires_seconds{job="bolts",instance="a",certificate="ca"}', values: 86400x20 }
+      - { series: 'vigo_check_result{job="bolts",instance="a",check="peer c"}', values: 2x20 }
+      - { series: 'vigo_check_result{job="bolts",instance="b",check="peer c"}', values: 2x20 }
+      - { series: 'vigo_check_result{job="bolts",instance="a",check="fleet"}', values: 1x20 }
+      - { series: 'vigo_check_result{job="bolts",instance="b",check="fleet"}', values: 1x20 }
+      - { series: 'vigo_check_result{job="bolts",instance="a",check="convergence"}', values: 1x20 }
+      - { series: 'vigo_check_result{job="bolts",instance="a",check="policy coverage"}', values: 1x20 }
+      - { series: 'vigo_check_result{job="bolts",instance="a",check="copy"}', values: 1x20 }
+      - { series: 'vigo_check_result{job="bolts",instance="a",check="disk"}', values: 2x20 }
+      - { series: 'vigo_check_result{job="bolts",instance="a",check="disk space"}', values: 1x9 2x10 }
+      - { series: 'vigo_check_result{job="bolts",instance="a",check="database"}', values: 2x20 }
+      - { series: 'vigo_check_result{job="bolts",instance="a",check="backup"}', values: 1x20 }
+      - { series: 'vigo_check_result{job="bolts",instance="a",check="CA certificate"}', values: 1x20 }
+      - { series: 'vigo_check_result{job="bolts",instance="a",check="access tokens"}', values: 1x20 }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{alertname="VigoServerDown"}', value: 1 }
+          - { labels: '{alertname="VigoBoltDead"}', value: 1 }
+          - { labels: '{alertname="VigoMemberListsDiffer"}', value: 1 }
+          - { labels: '{alertname="VigoStandbyBehind"}', value: 1 }
+          - { labels: '{alertname="VigoFleetFailing"}', value: 1 }
+          - { labels: '{alertname="VigoMachinesFailing"}', value: 1 }
+          - { labels: '{alertname="VigoMachinesOffline"}', value: 1 }
+          - { labels: '{alertname="VigoMachinesWithoutPolicy"}', value: 1 }
+          - { labels: '{alertname="VigoDiskHung"}', value: 1 }
+          - { labels: '{alertname="VigoDiskFilling"}', value: 1 }
+          - { labels: '{alertname="VigoWritesFailed"}', value: 1 }
+          - { labels: '{alertname="VigoDatabaseDamaged"}', value: 1 }
+          - { labels: '{alertname="VigoNoBackup"}', value: 1 }
+          - { labels: '{alertname="VigoCertificateEnding"}', value: 1 }
+          - { labels: '{alertname="VigoTokenEnding"}', value: 1 }
+      - expr: count by (severity) (ALERTS{alertname="VigoDiskFilling",alertstate="firing"})
+        eval_time: 5m
+        exp_samples: [{ labels: '{severity="warning"}', value: 1 }]
+
+  - name: a check without a rule of its own fires too, also beside another server's alert of that check
+    interval: 1m
+    input_series:
+      - { series: 'vigo_build_info{job="vigo",instance="a"}', values: 1x10 }
+      - { series: 'vigo_disk_trouble{job="vigo",instance="a",trouble="hung"}', values: 1x10 }
+      - { series: 'vigo_check_result{job="vigo",instance="a",check="disk"}', values: 2x10 }
+      - { series: 'vigo_check_result{job="vigo",instance="b",check="disk"}', values: 2x10 }
+      - { series: 'vigo_check_result{job="vigo",instance="b",check="licence"}', values: 1x10 }
+    promql_expr_test:
+      - expr: count by (alertname, instance, check) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - { labels: '{alertname="VigoDiskHung",instance="a",check="disk"}', value: 1 }
+          - { labels: '{alertname="VigoCheckFailed",instance="b",check="disk"}', value: 1 }
+          - { labels: '{alertname="VigoCheckWarns",instance="b",check="licence"}', value: 1 }
+
+  - name: the only server is down
+    interval: 1m
+    input_series:
+      - { series: 'up{job="vigo",instance="a"}', values: 0x10 }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - { labels: '{alertname="VigoServerDown"}', value: 1 }
+          - { labels: '{alertname="VigoNotScraped"}', value: 1 }
