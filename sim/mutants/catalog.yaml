@@ -799,6 +799,12 @@ blind:
     in: src/core/rooms/envoys/check-in/duplicates.ts
     replace: "known.flatMap(({ duplicate, until }) => (until > now ? [duplicate] : []))"
     with: "known.flatMap(({ duplicate, since }) => (since <= now ? [duplicate] : []))"
+  brief-tokens-warn:
+    bug: "P10: the check `enrollment tokens` warns of a token that was made for minutes."
+    about: enrollment
+    in: src/core/rooms/envoys/enrollment/lasting-tokens.ts
+    replace: count === 1 || expiresMs - madeMs <= occasionMaxMs
+    with: count === 1
   unheard-machines-not-watched:
     bug: "P10: a machine that dies while its bolt is down or restarts stays online for ever, and the check `fleet` never warns."
     in: src/core/rooms/envoys/records/presence.ts
