@@ -1,6 +1,7 @@
 /** Envoys as table rows, with lines below the table for the sources of an answer. */
 import type { EnvoyJson, SourceJson } from "../status/envoy-json.ts";
 import { ageText, countText, shortId } from "../wording/amount-text.ts";
+import { policyRemarks } from "../wording/applied-text.ts";
 import type { Tone } from "./colors.ts";
 import type { Column, HeadingLine } from "./listing.ts";
 import { ageColumn } from "./moments.ts";
@@ -8,14 +9,20 @@ import { ageColumn } from "./moments.ts";
 /** For an unknown agent version: its bolt did not answer, or is too old to report it. */
 const notKnown = "?";
 
+const remarkColumn: Column<EnvoyJson> = {
+  name: "REMARK",
+  of: (envoy) => remarkOf(envoy, false),
+  tone: (envoy) => (lacksPolicy(envoy) ? "warning" : undefined),
+};
+
 const rowColumns: readonly Column<EnvoyJson>[] = [
   { name: "HOSTNAME", of: ({ hostname }) => hostname },
   { name: "BOLT", of: ({ boltName }) => boltName },
-  { name: "STATUS", of: ({ status }) => status, tone: ({ status }) => statusTone(status) },
+  { name: "STATUS", of: ({ status }) => status, tone: envoyTone },
   { name: "DRIFT", of: ({ drift }) => drift, tone: ({ drift }) => (drift === "none" ? undefined : "warning") },
   { name: "REACHABILITY", of: ({ reachability }) => reachability, tone: reachabilityTone },
   ageColumn("LAST RUN", ({ lastRunMs }) => (lastRunMs === 0 ? null : lastRunMs)),
-  { name: "REMARK", of: remarkOf },
+  remarkColumn,
   { name: "KEY", wide: true, of: ({ envoy }) => shortId(envoy) },
   { name: "POLICY", wide: true, of: ({ policyVersion }) => (policyVersion === 0 ? "-" : String(policyVersion)) },
   { name: "RUN", wide: true, of: ({ lastRun }) => (lastRun === 0 ? "-" : String(lastRun)) },
@@ -35,16 +42,20 @@ export function envoyColumns(
 ): readonly Column<EnvoyJson>[] {
   const seen = ageColumn<EnvoyJson>("LAST SEEN", ({ envoy }) => lastSeen[envoy] ?? null, notKnown);
   if (!isForPeople) return [...rowColumns, { ...seen, wide: true }];
-  return rowColumns.flatMap((column) => (column.name === "LAST RUN" ? [column, seen] : [column]));
+  const remark = { ...remarkColumn, of: (envoy: EnvoyJson) => remarkOf(envoy, true) };
+  return rowColumns.flatMap((column) => (column === remarkColumn ? [seen, remark] : [column]));
 }
 
-function remarkOf({ misplaced, agent, duplicate, moving }: EnvoyJson): string {
+/** For scripts, the policy state adds no blank, which would shift the later columns. */
+function remarkOf({ misplaced, agent, duplicate, moving, policyState }: EnvoyJson, isForPeople: boolean): string {
   const remarks = [
     ...(moving ? ["moving"] : misplaced ? ["misplaced"] : []),
     ...(agent?.isTooOld === true ? ["agent too old"] : []),
   ];
   if (duplicate !== undefined) remarks.push(`duplicate (${duplicate.addresses.join(" and ")})`);
-  return remarks.length === 0 ? "-" : remarks.join(", ");
+  const ofPolicy = policyState === undefined || moving !== undefined ? null : policyRemarks[policyState];
+  const parts = [remarks.join(", "), isForPeople ? ofPolicy : ofPolicy?.replaceAll(" ", "-")];
+  return parts.filter(Boolean).join(isForPeople ? ", " : ",") || "-";
 }
 
 /** The bolt of an envoy, or the two that it is between. */
@@ -60,6 +71,15 @@ export function whereText(
 /** How a status is painted. */
 export function statusTone(status: string): Tone | undefined {
   return status === "converged" ? "good" : status === "failed" ? "bad" : status === "degraded" ? "warning" : undefined;
+}
+
+function lacksPolicy({ policyState }: EnvoyJson): boolean {
+  return policyState !== undefined && policyState !== "applied";
+}
+
+/** A machine that has converged to another catalog than it should have is not painted as good. */
+function envoyTone(envoy: EnvoyJson): Tone | undefined {
+  return envoy.status === "converged" && lacksPolicy(envoy) ? undefined : statusTone(envoy.status);
 }
 
 function reachabilityTone({ reachability }: EnvoyJson): Tone | undefined {
