@@ -94,6 +94,11 @@ export class MachinesShown {
     if (living.some(({ counters }) => counters.failed + counters.degraded > 0))
       expectCheck(look, "convergence", "machines are failing");
     else expectNoCheck(look, "convergence");
+    // The judges of P4 hold this count to the machines and the policy.
+    const { policy, machines, bolts, self } = look.status;
+    const uncovered = policy === null ? bolts.find(({ id }) => id === self)?.counters.envoys : machines?.noPolicy;
+    if ((uncovered ?? 0) > 0) expectCheck(look, "policy coverage", "machines have no policy");
+    else expectNoCheck(look, "policy coverage");
   }
 
   /** Other bolts know a bolt's numbers a heartbeat later. */

@@ -18,7 +18,7 @@ import { pairFindings } from "./pair-checks.ts";
 import { versionFindings } from "./version-checks.ts";
 import { removalFindings } from "./removal-checks.ts";
 import { backupFindings, type BackupState } from "./backup-checks.ts";
-import { fleetFindings, type FleetFacts } from "./fleet-checks.ts";
+import { coverageFindings, fleetFindings, type FleetFacts } from "./fleet-checks.ts";
 import { tokenFindings, type TokenFacts } from "./token-checks.ts";
 
 /** Facts that a status does not contain. A check whose facts are missing reports less, or nothing. */
@@ -58,6 +58,7 @@ export function runChecks(status: StatusJson, facts: CheckFacts): Finding[] {
     ...pairFindings(status, facts),
     ...fleetFindings(status, facts),
     ...journalFindings(facts),
+    ...coverageFindings(status, facts.versions),
     ...backupFindings(facts.backups),
     ...tokenFindings(facts, facts.time?.nowMs),
   ];

@@ -1,7 +1,7 @@
-/** The health checks that count the envoys of all bolts: those that are offline, and those that fail their policy. */
+/** The health checks that count the envoys of all bolts: those that are offline, fail their policy, or get none. */
 import { ok, type Finding } from "../status/finding.ts";
 import type { BoltJson, StatusJson } from "../status/status-json.ts";
-import { isDead } from "../status/trouble-text.ts";
+import { isDead, type VersionState } from "../status/trouble-text.ts";
 import { countText } from "../wording/amount-text.ts";
 
 export interface FleetFacts {
@@ -49,6 +49,30 @@ function convergenceFinding(bolts: readonly BoltJson[]): Finding {
   const parts = states.map((state) => `${sumOf(bolts, state)} ${state} (${placesOf(bolts, state)})`);
   const says = `${count} of ${all} could not apply the policy: ${parts.join(", ")}`;
   return { check, result: "warning", title: "Envoys are failing", says, next: "vigocli runs failures", count };
+}
+
+/** Such envoys count as converged or as without data, so no other check shows them. */
+export function coverageFindings(status: StatusJson, versions: readonly VersionState[] | undefined): Finding[] {
+  const { machines } = status;
+  const isNoneLive = versions?.every(({ isLive }) => !isLive) === true;
+  const count = machines?.noPolicy ?? (isNoneLive ? ownWithoutPolicy(status) : 0);
+  if (count === 0) return [];
+  const warning = { check: "policy coverage", result: "warning", title: "Envoys have no policy", count } as const;
+  if (machines === undefined) {
+    const says = `no policy is live for ${countText(count, "envoy")} of this server`;
+    return [{ ...warning, says, next: "vigocli config publish" }];
+  }
+  const { noPolicyHostnames: names } = machines;
+  const more = count > names.length ? ` and ${count - names.length} more` : "";
+  const says = `no line of the live policy matches ${names.join(", ")}${more}`;
+  const next = "vigocli envoys list --no-policy; give them a line in envoys.vgo, and publish";
+  return [{ ...warning, says, next }];
+}
+
+/** The envoys of the answering bolt that get no policy: all of them while none is live. */
+export function ownWithoutPolicy({ machines, policy, bolts, self }: StatusJson): number {
+  if (policy !== null) return machines?.here.noPolicy ?? 0;
+  return bolts.find(({ id }) => id === self)?.counters.envoys ?? 0;
 }
 
 type Counter = keyof BoltJson["counters"];

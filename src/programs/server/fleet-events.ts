@@ -8,7 +8,7 @@ import { ageText } from "../../adapters/wording/amount-text.ts";
 import type { Finding } from "../../adapters/status/finding.ts";
 import { rateLimitWait, takeFromLimit, type RateLimit, type RateLimits } from "../../core/kernel/rate-limit.ts";
 
-export const fleetChecks: readonly string[] = ["fleet", "convergence"];
+export const fleetChecks: readonly string[] = ["fleet", "convergence", "policy coverage"];
 
 /** Applies separately to the ends and to the growth of each check. `every` is in milliseconds. */
 const pace: RateLimit = { burst: 3, every: 30 * 60_000, namesMax: 2 * fleetChecks.length };

@@ -1,5 +1,6 @@
 /** Metrics for Prometheus (names begin with vigo_). Gauges are read on each scrape, counters grow with each event. */
 import { Counter, Gauge, Histogram, Registry, collectDefaultMetrics } from "prom-client";
+import { ownWithoutPolicy } from "../../adapters/checks/fleet-checks.ts";
 import type { SignatureCounts } from "../../adapters/crypto/ed25519.ts";
 import { noEnvoys } from "../../core/protocol/fleet.ts";
 import { replyTexts, type AgentReply } from "../../core/fleet-model/agent.ts";
@@ -268,6 +269,18 @@ export class Metrics {
           }
         },
       });
+    const read = (): StatusJson | undefined => this.#status;
+    new Gauge({
+      name: "vigo_nodes_lacking_policy",
+      help: "Envoys this bolt serves that lack the live policy, by state: pending, no-policy (it gives them none).",
+      labelNames: ["state"],
+      registers,
+      collect() {
+        const status = read();
+        this.set({ state: "pending" }, status?.machines?.here.pending ?? 0);
+        this.set({ state: "no-policy" }, status === undefined ? 0 : ownWithoutPolicy(status));
+      },
+    });
     const answers = (): ReturnType<MetricsSource["agentAnswers"]> => this.#source?.agentAnswers() ?? {};
     new Counter({
       name: "vigo_checkins_total",

@@ -4,7 +4,7 @@ import { createLoggers } from "../../../../src/adapters/os/log.ts";
 import { runChecks } from "../../../../src/adapters/checks/checks.ts";
 import type { Finding } from "../../../../src/adapters/status/finding.ts";
 import { noEnvoys, type Counters } from "../../../../src/core/protocol/fleet.ts";
-import type { BoltReport } from "../../../../src/core/protocol/status.ts";
+import type { BoltReport, StatusReport } from "../../../../src/core/protocol/status.ts";
 import { FindingLog } from "../../../../src/programs/server/finding-log.ts";
 import { noticesOf } from "../../../../src/programs/web/attention.ts";
 import { boltReport, east, statusReport } from "../../../support/cli-world.ts";
@@ -55,6 +55,17 @@ test("offline envoys warn above their share of the fleet, or when a site is dark
   expect(resultOf(here({}), there({ envoys: 4, offline: 4 }))).toBe("ok");
   expect(fleetOf([here({ offline: 1 })], { offlineShare: 0 })?.result).toBe("warning");
   expect(fleetOf([here({ offline: 5_000 })], { offlineShare: 1 })?.result).toBe("ok");
+});
+
+test("envoys warn that no line matches, and so do a server's own while no policy is live", () => {
+  const coverageOf = (changes: Partial<StatusReport>): string | undefined =>
+    runChecks(statusReport(changes), { versions: [] }).find(({ check }) => check === "policy coverage")?.says;
+  const counts = { total: 24, applied: 19, pending: 0, here: { pending: 0, noPolicy: 0 }, uncounted: [] };
+  const machines = { ...counts, noPolicy: 5, noPolicyHostnames: ["a", "b", "c"] };
+  expect(coverageOf({ machines })).toBe("no line of the live policy matches a, b, c and 2 more");
+  expect(coverageOf({ machines: { ...machines, noPolicy: 0 } })).toBeUndefined();
+  expect(coverageOf({ policy: null })).toBe("no policy is live for 12 envoys of this server");
+  expect(coverageOf({ policy: null, bolts: [here({ envoys: 0 })] })).toBeUndefined();
 });
 
 test.each(["failed", "degraded"])("the pages lead from the warning to the envoys that are %s", (state) => {
