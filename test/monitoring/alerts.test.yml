@@ -40,6 +40,7 @@ tests:
       - { series: 'vigo_check_result{job="bolts",instance="a",check="copy"}', values: 1x20 }
       - { series: 'vigo_check_result{job="bolts",instance="a",check="disk"}', values: 2x20 }
       - { series: 'vigo_check_result{job="bolts",instance="a",check="disk space"}', values: 1x9 2x10 }
+      - { series: 'vigo_check_result{job="bolts",instance="b",check="disk of a"}', values: 2x20 }
       - { series: 'vigo_check_result{job="bolts",instance="a",check="database"}', values: 2x20 }
       - { series: 'vigo_check_result{job="bolts",instance="a",check="backup"}', values: 1x20 }
       - { series: 'vigo_check_result{job="bolts",instance="a",check="CA certificate"}', values: 1x20 }
@@ -58,6 +59,7 @@ tests:
           - { labels: '{alertname="VigoMachinesWithoutPolicy"}', value: 1 }
           - { labels: '{alertname="VigoDiskHung"}', value: 1 }
           - { labels: '{alertname="VigoDiskFilling"}', value: 1 }
+          - { labels: '{alertname="VigoPeerDiskTrouble"}', value: 1 }
           - { labels: '{alertname="VigoWritesFailed"}', value: 1 }
           - { labels: '{alertname="VigoDatabaseDamaged"}', value: 1 }
           - { labels: '{alertname="VigoNoBackup"}', value: 1 }

@@ -16,6 +16,7 @@ import type { Reading } from "./readings.ts";
 import { judgeRefusals } from "./refusals.ts";
 import { judgeRemovedMachines } from "./removed-machines.ts";
 import { judgeRunReadings } from "./run-lists.ts";
+import { judgeUnserved } from "./unserved-machines.ts";
 import { judgeEnrolled, judgeUnmatched } from "./unmatched.ts";
 import { Outages, Weather } from "./weather.ts";
 
@@ -67,6 +68,7 @@ export function readJudges(scene: Scene): Judge[] {
       });
       if (isAtRest) judgeStatusCounts(scene, server, end);
     }
+    judgeUnserved(evidence, end);
     judgeRefusals(evidence, readings);
     judgeRemovedMachines(evidence, readings);
     judgeEnvoyReadings(evidence, readings);

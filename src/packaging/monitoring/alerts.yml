@@ -83,7 +83,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Writes of {{ $labels.instance }} wait for its disk."
-          description: "dmesg | tail; iostat -x 1. If it does not recover, stop vigosrv and let another server take over."
+          description: "dmesg | tail; iostat -x 1. If it does not recover, kill -KILL vigosrv and let another server take over."
 
       - alert: VigoDiskFilling
         expr: vigo_check_result{check="disk space"} == 1
@@ -100,6 +100,14 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} is nearly full."
           description: "vigocli doctor there says how much is left."
+
+      - alert: VigoPeerDiskTrouble
+        expr: max by (job, check) (vigo_check_result{check=~"disk of .+"}) > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "Other bolts report trouble with the {{ $labels.check }}."
+          description: "vigocli doctor on that bolt."
 
       # A server recovers by itself, so its check may be ok again before anybody looks.
       - alert: VigoWritesFailed

@@ -31,5 +31,6 @@ export function answerSignedRemoval(call: CallId, row: SignedRow, dryRun: boolea
   const { id, origin: by, body } = row.message;
   const { target, cut } = body as Remove;
   if (!dryRun) ctx.note({ what: "removed", about: target, detail: id });
-  ctx.respond(call, { type: "removed", target, row: dryRun ? null : id, by, cut, notAsked: [], dryRun });
+  const waiting = ctx.world.unserved.leftBy(target);
+  ctx.respond(call, { type: "removed", target, row: dryRun ? null : id, by, cut, notAsked: [], waiting, dryRun });
 }

@@ -31,12 +31,14 @@ import { askPair, awaitBriefly, inPairWords } from "./pair-session.ts";
 import { badUsage, refusalIn, type Session } from "../session.ts";
 import { openSecretOutput } from "../access/secret-output.ts";
 import type { PairJson } from "../../../adapters/status/pair-json.ts";
+import { isAboutDisk } from "../../../adapters/checks/disk-checks.ts";
+import { waitingText } from "../../../adapters/wording/unserved-text.ts";
 
 export interface Outputs {
   readonly "peer status": PairJson & { readonly name: string; readonly problems: readonly Finding[] };
   readonly "peer invite": Mutation<"invite", "invite" | "bundle" | "code">;
   readonly "peer join": Mutation<"join", "bolt" | "sponsor" | "admit">;
-  readonly "peer remove": Mutation<"remove", "target" | "row">;
+  readonly "peer remove": Mutation<"remove", "target" | "row" | "waiting">;
 }
 
 export function addPeerCommands(root: Command, host: CliHost): void {
@@ -64,7 +66,12 @@ function addStatus(peer: Command, host: CliHost): void {
     if (lostDatabase !== undefined) throw new Refused(lostDatabase);
     // The checks are run here only to learn which findings concern the pair. The server's own result is preferred.
     const own = pairFindings(status, {}).map((one) => status.findings?.find(({ check }) => check === one.check) ?? one);
-    const problems = problemsOf(own);
+    const partners = [pair.standby ?? [], pair.primaries].flat().map((partner) => partner.name);
+    const failed = status.bolts.filter((bolt) => partners.includes(bolt.name) && bolt.marks.includes("disk failed"));
+    const ofDisks = (status.findings ?? []).filter(
+      ({ check }) => isAboutDisk(check, partners) || failed.some((bolt) => check === `peer ${bolt.name}`),
+    );
+    const problems = problemsOf([...own, ...ofDisks]);
     const lines = problems.flatMap(({ result, title = "", says, next }) => [
       [result, `${title}: ${says}`] as const,
       ["next", next] as const,
@@ -172,12 +179,15 @@ function addRemove(peer: Command, host: CliHost): void {
     options,
     [bolt = ""],
   ) => {
-    const { target, row } = await removeBolt(session, bolt, { ...options, cut: [], signHere: true });
+    const { target, row, waiting } = await removeBolt(session, bolt, { ...options, cut: [], signHere: true });
     showOutcome(session, {
       would: `remove ${bolt} for good`,
       done: `${bolt} is removed. Next, for its replacement: vigocli peer invite`,
-      facts: [["server", `${bolt} (${shortId(target)})`]],
-      json: { target, row },
+      facts: [
+        ["server", `${bolt} (${shortId(target)})`],
+        ["waiting", waitingText(waiting)],
+      ],
+      json: { target, row, ...(waiting !== undefined && { waiting }) },
       name: target,
     });
   };

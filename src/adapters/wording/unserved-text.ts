@@ -1,0 +1,28 @@
+/** What became of the bolt of a machine that nobody serves, in words for the terminal, the checks and the pages. */
+import type { Unserved } from "../../core/protocol/unserved.ts";
+import { countText } from "./amount-text.ts";
+
+/** For a column, such as "bolt removed". */
+export function unservedText(why: Unserved): string {
+  return `bolt ${why}`;
+}
+
+const fates: Readonly<Record<Unserved, string>> = {
+  silent: "is silent",
+  dead: "was declared dead",
+  removed: "was removed",
+  left: "has left",
+};
+
+/** For a sentence, such as "west, which was removed". */
+export function fateText(name: string, why: Unserved): string {
+  return `${name}, which ${fates[why]}`;
+}
+
+/** What the removal of a bolt leaves behind. A server of an earlier release does not say. */
+export function waitingText(waiting: number | null | undefined): string {
+  if (waiting === undefined) return "not known";
+  if (waiting === null) return "not known: this server has no list of its machines";
+  if (waiting === 0) return "no machines, by its last heartbeat";
+  return `${countText(waiting, "machine")}, listed by vigocli envoys expected until served or removed`;
+}
