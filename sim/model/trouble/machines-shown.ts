@@ -96,7 +96,7 @@ export class MachinesShown {
       expectCheck(look, "convergence", "machines are failing");
     else expectNoCheck(look, "convergence");
     // The judges of P4 hold this count to the machines and the policy.
-    const { policy, machines, bolts, self } = look.status;
+    const { policy, machines, self } = look.status;
     const uncovered = policy === null ? bolts.find(({ id }) => id === self)?.counters.envoys : machines?.noPolicy;
     if ((uncovered ?? 0) > 0) expectCheck(look, "policy coverage", "machines have no policy");
     else expectNoCheck(look, "policy coverage");
