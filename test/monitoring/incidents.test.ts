@@ -33,7 +33,8 @@ async function startBolts(): Promise<TrialFleet> {
   setPeers(fleet.server("west"), "standby_of: [east]");
   await fleet.start();
   await foundTrial(fleet.servers);
-  writeTrialStacks(fleet.server("east").dataDir);
+  const stacks = writeTrialStacks(fleet.server("east").dataDir);
+  writeFileSync(join(stacks, "envoys.vgo"), '- {match: "web*", crates: [welcome, site]}\n');
   await order(fleet.server("east"), "config publish --yes");
   return fleet;
 }
@@ -137,7 +138,7 @@ test(
     ];
     await expectAlerts(query, first, async () => {
       for (const agent of agents) agent.isFailing = true;
-      await startMachine("printer.example.org", east);
+      await startMachine("printer.east.example.com", east);
       await order(east, "auth token create ci --role publisher --ttl 2h");
       givePassphrase(west);
       await shortenCertificate(north);
