@@ -20,7 +20,9 @@ function ordersOf({ history }: Scene, types: RegExp): SentRequest[] {
 
 /** Whether no fault of a server or a link had begun by this moment. */
 function isBeforeFaults({ history }: Scene, atUs: number): boolean {
-  return history.events.every((event) => !("fault" in event) || "envoys" in event || event.at > atUs);
+  return history.events.every(
+    (event) => !("fault" in event) || "envoys" in event || /keep-image|capture/u.test(event.fault) || event.at > atUs,
+  );
 }
 
 /** Whether a bolt that has answered the question was told of the token, and it has not expired. */

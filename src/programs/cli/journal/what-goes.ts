@@ -1,9 +1,8 @@
 /** Says what becomes of a server's journal and enrollment tokens when it is removed, leaves, or gets a new key. */
-import { Refused } from "../../../adapters/os/refused.ts";
 import { countText } from "../../../adapters/wording/amount-text.ts";
 import { copyNotes } from "../../../adapters/wording/journal-text.ts";
 import { quoted } from "../../../core/kernel/text.ts";
-import type { Session } from "../session.ts";
+import { refusalIn, type Session } from "../session.ts";
 
 export const whatRemovalTakes =
   "Of its journal only what other servers have witnessed would stay, so run vigocli audit export first. " +
@@ -38,7 +37,7 @@ export async function noteWhatIsLeft(session: Session, bolt: string, isDryRun: b
     const next = "If the server was stolen, revoke them: vigocli envoys token list";
     session.note(`Still good, since its standby has inherited them: ${countText(good, "enrollment token")}. ${next}`);
   } catch (caught) {
-    if (!(caught instanceof Refused)) throw caught;
-    session.note("To see what is left of it: vigocli audit log, and vigocli envoys token list");
+    const { message } = refusalIn(caught);
+    session.note(`To see what is left of it: vigocli audit log, and vigocli envoys token list. ${message}`);
   }
 }
