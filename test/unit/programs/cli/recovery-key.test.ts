@@ -27,7 +27,7 @@ async function remove(draft: AdminAnswer, options: string, canConfirm = false) {
 }
 
 test.each([
-  ["the removal", draftOf(script.recover("b", cut)), "is removed", 3],
+  ["the removal", draftOf(script.recover("b", cut)), "is removed", 4],
   ["another bolt", draftOf(script.recover("a", cut)), "ANSWER_INVALID", 1],
   ["another cut", draftOf(script.recover("b", [script.genesis])), "ANSWER_INVALID", 1],
   ["another kind", draftOf(script.write("recovery", { kind: "takeover", target: keyOf("b") })), "ANSWER_INVALID", 1],

@@ -21,7 +21,7 @@ function undone(...envoys: (typeof web)[]): Answers {
 test("the second order names the removed key, the cut and the time, and its machines are shown", async () => {
   const { code, out, err, asked } = await runAt(`${line} --removals-since 2026-03-01T12:00:00Z -o json`, undone(web));
   const input = { bolt: target, cut: [row], sinceMs: Date.UTC(2026, 2, 1, 12), dryRun: false };
-  expect([code, asked.slice(1)]).toEqual([0, [{ verb: "removals-undo", input }]]);
+  expect([code, asked.slice(1, 2)]).toEqual([0, [{ verb: "removals-undo", input }]]);
   expect(JSON.parse(out)).toEqual({ ...removed, would: null, undoneRemovals: { count: 1, envoys: [web] } });
   expect(err).toContain("is let in again");
 });
@@ -62,7 +62,12 @@ test("no second order follows without a cut, or after a refusal; a time without 
     row: null,
   }));
   const timeAlone = await runAt("spanner bolt remove west-1 --removals-since 1970-01-01 --yes", undone(web));
-  expect([plain, refused, timeAlone].map(({ code, asked }) => [code === 0, asked.length])).toEqual([
+  expect(
+    [plain, refused, timeAlone].map(({ code, asked }) => [
+      code === 0,
+      asked.filter(({ verb }) => verb.startsWith("remov")).length,
+    ]),
+  ).toEqual([
     [true, 1],
     [false, 1],
     [false, 0],

@@ -6,6 +6,7 @@ import { verbs, type AnswerJson, type VerbName } from "../../../../../src/progra
 import type { AskBolt } from "../../../../../src/programs/admin-api/server-parts.ts";
 import { answerVerb, type Answerer } from "../../../../../src/programs/admin-api/answer-verb.ts";
 import { Makers } from "../../../../../src/programs/admin-api/access/makers.ts";
+import { Questions } from "../../../../../src/programs/admin-api/questions/questions.ts";
 import { fieldsOf } from "../../../../../src/programs/cli/session.ts";
 import { Bench } from "../../../../support/bench.ts";
 import { runAt } from "../../../../support/cli-world.ts";
@@ -21,7 +22,7 @@ function serverOf(bench: Bench, name: string, bolt = bench.bolt(name)) {
       bench.settle();
     });
   const bootstrap = { url: () => "https://east:8443", tlsPin: () => "" };
-  const answerer = { ask, tokens, makers: new Makers(ask), bootstrap } as Answerer;
+  const answerer = { ask, tokens, makers: new Makers(ask), questions: new Questions(ask), bootstrap } as Answerer;
   const order = async (by: string, verb: VerbName, input: unknown = {}): Promise<AnswerJson> => {
     const caller = required(tokens.use(texts.get(by) ?? "", "10.0.0.7"), `${by} opens nothing`);
     const answer = await answerVerb(verb, verbs[verb].input.parse(input), answerer, caller);
