@@ -9,33 +9,20 @@ import { medianOf, repeated, type Report } from "../../sim/bench/figure.ts";
 import { prepareServers, restart, scratchFolder } from "../../sim/real/bench/setup.ts";
 import { monotonicUs, wallMs } from "../../src/adapters/os/clock.ts";
 import { CopyingStore } from "../../src/core/driver/copying-store.ts";
-import type { StorePort } from "../../src/core/driver/ports.ts";
 import { required } from "../../src/core/kernel/assert.ts";
-import type { Write } from "../../src/core/protocol/durable.ts";
 import { noPeers } from "../../src/core/protocol/pair.ts";
 import { foundTrial } from "../../src/programs/trial/trial.ts";
-import { runOf, runWrite } from "../support/durable-writes.ts";
 import { MemoryAgent } from "../support/memory-agent.ts";
 import { setPeers, statusOf, until } from "../support/pair.ts";
 import { openDatabaseAt } from "../support/store-disks.ts";
 import { tokenOf } from "../support/trial-agent.ts";
-
-/** Two measurements in turn: without the standby's work, and with it. */
-type Pair<T> = Readonly<Record<"without" | "within", T>>;
-type Took = Readonly<Record<"wall" | "processor", number>>;
+import { checkInsPerSecond, commitUs, reportPairs, runOfEach, type Pair, type Took } from "./in-turn.ts";
 
 const folder = scratchFolder();
-const envoys = repeated(500, (at) => runWrite(`web${at}`, runOf(1), wallMs()));
-let lastRun = 0;
 
 export async function bench(report: Report, { rounds }: { rounds: number }): Promise<void> {
   for (const underWay of [1, 16]) await benchCommits(report, rounds, underWay);
   await benchSeed(report, rounds);
-}
-
-function runOfEach(): Write[] {
-  const run = runOf(++lastRun);
-  return envoys.map((write) => ({ ...write, run, health: { ...write.health, lastNumber: lastRun } }));
 }
 
 async function benchCommits(report: Report, rounds: number, underWay: number): Promise<void> {
@@ -52,18 +39,6 @@ async function benchCommits(report: Report, rounds: number, underWay: number): P
     const figures = pairs.map(({ without, within }) => ({ without: without[clock], within: within[clock] }));
     reportPairs(report, `log_${underWay}_at_once_${clock}`, figures, "us");
   }
-}
-
-async function commitUs(store: Pick<StorePort, "commit">, underWay: number): Promise<Took> {
-  const writes = runOfEach();
-  const beganUs = monotonicUs();
-  const used = process.cpuUsage();
-  const commitAll = async (): Promise<void> => {
-    while (writes.length > 0) await new Promise((done) => store.commit(writes.splice(-1), done));
-  };
-  await Promise.all(Array.from({ length: underWay }, commitAll));
-  const { user, system } = process.cpuUsage(used);
-  return { wall: (monotonicUs() - beganUs) / envoys.length, processor: (user + system) / envoys.length };
 }
 
 async function benchSeed(report: Report, rounds: number): Promise<void> {
@@ -100,20 +75,4 @@ async function benchSeed(report: Report, rounds: number): Promise<void> {
   }
   report("seed_20k_runs_s", medianOf(seedsMs) / 1_000, "s");
   reportPairs(report, "seed_checkins", pairs, "1/s");
-}
-
-async function checkInsPerSecond(agents: readonly MemoryAgent[]): Promise<number> {
-  const untilMs = performance.now() + 2_000;
-  let count = 0;
-  const keepAsking = async (agent: MemoryAgent): Promise<void> => {
-    while (performance.now() < untilMs) if ((await agent.repeat()).ok) count++;
-  };
-  await Promise.all(agents.map(keepAsking));
-  return count / 2;
-}
-
-function reportPairs(report: Report, name: string, pairs: readonly Pair<number>[], unit: string): void {
-  report(`${name}_without`, medianOf(pairs.map(({ without }) => without)), unit);
-  report(`${name}_with`, medianOf(pairs.map(({ within }) => within)), unit);
-  report(`${name}_ratio`, medianOf(pairs.map(({ without, within }) => within / without)), "x");
 }

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import type { TrialServer } from "../../src/programs/trial/trial.ts";
 import { order, Pair, setPeers, statusOf, until } from "../support/pair.ts";
-import { cli, expectRefused } from "../support/run-program.ts";
+import { cli, expectRefused, vigocli } from "../support/run-program.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 
 async function failedAt(server: TrialServer): Promise<string[]> {
@@ -53,6 +53,8 @@ test("ST-19 a start without the log fails a check until the loss is accepted or 
   setPeers(server, "");
   const [backup, passphrase] = [join(tempFolder(), "backup"), join(tempFolder(), "passphrase")];
   writeFileSync(passphrase, "a long passphrase");
+  const backUp = async (...args: string[]): Promise<void> =>
+    expect(await vigocli(server, ["backup", ...args, "--passphrase-file", passphrase])).toMatchObject({ code: 0 });
   const loseLog = async (): Promise<void> => {
     await server.ask("token-create", { pattern: "*" });
     await server.end("SIGKILL");
@@ -61,7 +63,7 @@ test("ST-19 a start without the log fails a check until the loss is accepted or 
     expect(await failedAt(server)).toEqual(["acknowledged writes"]);
   };
   await fleet.start("one");
-  await order(server, `backup create ${backup} --passphrase-file ${passphrase}`);
+  await backUp("create", backup);
   await loseLog();
   expect(await server.ask("audit-verify", {})).toMatchObject({ intact: false });
   await server.end();
@@ -76,7 +78,7 @@ test("ST-19 a start without the log fails a check until the loss is accepted or 
 
   await loseLog();
   await server.end();
-  await order(server, `backup restore ${backup} --passphrase-file ${passphrase} --replace --yes`);
+  await backUp("restore", backup, "--replace", "--yes");
   await fleet.start("one");
   expect(await failedAt(server)).toEqual([]);
 });

@@ -141,6 +141,10 @@ export const parts: readonly Part[] = [
   checkoutPart("pattern-steps", "the single steps behind the figures of pattern", {}),
   checkoutPart("store", "commits and starts of the SQLite store", { commits: 4_000 }),
   checkoutPart("copy", "what a standby costs its primary", { rounds: 7 }),
+  checkoutPart("disk", "what counting commits and reading the database from the disk cost", {
+    rounds: 5,
+    runs: 50_000,
+  }),
   checkoutPart(
     "pages",
     "the web pages of a large spanner",
