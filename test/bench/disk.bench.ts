@@ -1,5 +1,5 @@
 /**
- * Measures what distrust of the disk costs: a commit that is counted against one that is not, and the check-ins and
+ * Measures what distrust of the disk costs: a commit that is counted against one that is not, commits during a regular reading, and the check-ins and
  * commits of a real server while it reads its database at full speed against those before.
  */
 import { join } from "node:path";
@@ -17,11 +17,11 @@ import { commitUs, reportPairs, runOfEach, type Pair } from "./in-turn.ts";
 type Waits = Readonly<Record<"checkin" | "order", number[]>>;
 
 export async function bench(report: Report, { rounds, runs }: { rounds: number; runs: number }): Promise<void> {
-  await benchTally(report, rounds);
+  await benchCommits(report, rounds, runs);
   await benchReading(report, rounds, runs);
 }
 
-async function benchTally(report: Report, rounds: number): Promise<void> {
+async function benchCommits(report: Report, rounds: number, runs: number): Promise<void> {
   const folder = scratchFolder();
   const plain = await openDatabaseAt(join(folder, "plain.db"));
   const counted = await openDatabaseAt(join(folder, "counted.db"), {
@@ -32,8 +32,18 @@ async function benchTally(report: Report, rounds: number): Promise<void> {
   const pairs: Pair<number>[] = [];
   for (let round = 0; round < rounds; round++)
     pairs.push({ without: (await commitUs(plain.store, 1)).wall, within: (await commitUs(counted.store, 1)).wall });
-  await Promise.all([plain.close(), counted.close()]);
   reportPairs(report, "counted_commit", pairs, "us");
+  const paced: Pair<number>[] = [];
+  for (let batch = 0; batch < runs / 500; batch++) counted.store.commit(runOfEach(), () => undefined);
+  await counted.look();
+  for (let round = 0; round < rounds; round++) {
+    const without = (await commitUs(counted.store, 1)).wall;
+    const reading = counted.read(true);
+    paced.push({ without, within: (await commitUs(counted.store, 1)).wall });
+    await reading;
+  }
+  reportPairs(report, "paced_reading_commit", paced, "us");
+  await Promise.all([plain.close(), counted.close()]);
 }
 
 async function benchReading(report: Report, rounds: number, runs: number): Promise<void> {

@@ -114,6 +114,25 @@ test("SB-9 in SQLite too; its files are the owner's alone, and a damaged copy is
   expect(readdirSync(folder).sort()).toEqual([`${bolt}.db.damaged`, `${bolt}.db.previous`]);
 });
 
+test("ST-19 a copy that lacks acknowledged commits says so until its primary sends more", async () => {
+  const folder = tempFolder();
+  const options = { verifier: signatures, startThread: startTypescriptThread };
+  const copies = new SqliteCopies({ folder, self: idOf("two"), databaseFile: join(folder, "vigo.db"), ...options });
+  onTestFinished(() => copies.close());
+  const lostAfter = async (operation: CopyOperation): Promise<number | undefined> => {
+    await new Promise((done) => copies.perform(bolt, operation, done));
+    return copies.kept()[0]?.lostCommits;
+  };
+  await lostAfter({ type: "begin-seed" });
+  await lostAfter({ type: "finish-seed", writes: [logWrite(1)], keepsPrevious: false });
+  const older = readFileSync(join(folder, `${bolt}.db`));
+  await lostAfter({ type: "commit", to: "copy", writes: [logWrite(2), logWrite(3)] });
+  await lostAfter({ type: "close" });
+  writeFileSync(join(folder, `${bolt}.db`), older);
+  expect(await lostAfter({ type: "open" })).toBe(2);
+  expect(await lostAfter({ type: "commit", to: "copy", writes: [logWrite(2)] })).toBe(0);
+});
+
 test.each([
   ["", "-wal"],
   [".previous", "-wal"],

@@ -18,7 +18,7 @@ const hungDisk: Finding = {
   result: "failed",
   title: "The disk hangs",
   says: `a write has waited for more than ${commitWaitMaxMs / 1_000} seconds; orders and runs wait with it`,
-  next: "dmesg | tail; iostat -x 1; if it does not recover, kill -KILL vigosrv and let another server take over",
+  next: "dmesg | tail; iostat -x 1; if it does not recover, end vigosrv with SIGKILL and let another server take over",
 };
 
 function placeOf({ dataDir }: DiskCheckFacts): string {

@@ -16,7 +16,7 @@ import { buffersOf } from "./settings.ts";
 
 /** A transaction takes no more than this, so that its batches do not wait long for each other. */
 const groupWritesMax = 4_096;
-const pacedPriority = 15;
+const pacedPriority = 10;
 
 const port = required(parentPort, "the store worker runs outside a worker thread");
 

@@ -38,7 +38,7 @@ export function whyStuck(
   if (states.includes("hung"))
     return {
       why: `the disk of ${name} hangs`,
-      next: `kill -KILL vigosrv on ${name}, or switch ${name} off; ${promote}`,
+      next: `end vigosrv on ${name} with SIGKILL, or switch ${name} off; ${promote}`,
     };
   if (!isFailed && !states.includes("deleted")) return null;
   return { why: `the disk of ${name} takes no writes`, next: `stop vigosrv on ${name}; ${promote}` };

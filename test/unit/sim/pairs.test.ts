@@ -132,5 +132,5 @@ test("promote tells how to take over from a primary whose disk hangs, also in by
     answers.push(one),
   );
   run.world.run(45_000_000);
-  expect(JSON.stringify(answers)).toMatch(/NOT_DEAD.*the disk of b1 hangs.*kill -KILL vigosrv on b1/u);
+  expect(JSON.stringify(answers)).toMatch(/NOT_DEAD.*the disk of b1 hangs.*end vigosrv on b1 with SIGKILL/u);
 });

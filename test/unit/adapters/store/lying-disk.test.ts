@@ -10,6 +10,7 @@ import type { StoreFailure, Write } from "../../../../src/core/protocol/durable.
 import { rowWrite, runOf, runWrite, settingWrite, someRows } from "../../../support/durable-writes.ts";
 import { openDatabaseAt } from "../../../support/store-disks.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
+import { spaceResult } from "../../../../src/adapters/checks/disk-facts.ts";
 
 const rows = someRows(1).map(rowWrite);
 
@@ -121,4 +122,15 @@ test("ST-21 a reading finds a damaged run, a damaged setting, and an older file,
   expect(await database.read(false)).toMatchObject({ type: "damaged", why: expect.stringContaining("of setting") });
   writeFileSync(path, readFileSync(join(dataDir, "older")), { flag: "r+" });
   expect([await database.read(false), await database.isMixed()]).toEqual([{ type: "older" }, true]);
+});
+
+test.each([
+  [100, 11, "ok"],
+  [100, 9, "warning"],
+  [100, 0.9, "failed"],
+  [1_000, 21, "ok"],
+  [4_000, 70, "warning"],
+  [0.4, 0.004, "failed"],
+])("a disk of %d GiB with %d GiB free is %s", (size, free, result) => {
+  expect(spaceResult({ sizeBytes: size * 2 ** 30, freeBytes: free * 2 ** 30 })).toBe(result);
 });
