@@ -19,7 +19,7 @@ import type { CopiedEnvoysPage, CopiedEnvoysQuery, LogEntry, LogQuery, Position,
 import type { Profile, SignedProfile } from "../roster/profile.ts";
 import type { RowDraft, SignedRow } from "../roster/row.ts";
 import type { FleetCopyWrite, SavedFleetCopy } from "./fleet.ts";
-import type { JournalPage, JournalQuery, JournalRecord } from "./journal.ts";
+import type { JournalPage, JournalRecord, StoredJournalQuery } from "./journal.ts";
 import type { SavedSettings } from "./removals.ts";
 import type { RemovalPage } from "../fleet-model/removal-page.ts";
 
@@ -52,7 +52,7 @@ export type Write =
       readonly heldMs: number;
       readonly forgetMs: number;
     }
-  /** A seed (the first full copy to a standby) sends runs and health separately, and deletes no old runs. */
+  /** A run from another disk: of a seed (the first full copy to a standby), or of an envoy's former bolt. */
   | ({ readonly type: "past-run" } & StoredRun)
   | { readonly type: "health"; readonly envoy: EnvoyId; readonly health: Health }
   /**
@@ -119,14 +119,14 @@ export interface SavedState extends SavedSettings {
 /** Queries of durable state that is not in memory; answered in pages. */
 export type LoadQuery =
   | { readonly type: "evidence"; readonly about: BoltId | null; readonly limit: number }
-  | JournalQuery
+  | StoredJournalQuery
   | LogQuery
   | ScanQuery
   | StoredPolicyQuery
   | StoredRunQuery;
 
 /** What a bolt may load: from its store, or from the copies that it keeps. */
-export type BoltQuery = LoadQuery | CopiedEnvoysQuery;
+export type BoltQuery = LoadQuery | CopiedEnvoysQuery | { readonly type: "copied-tokens"; readonly primary: BoltId };
 
 /** A range of the bytes of a policy. */
 export interface StoredPolicyQuery {
@@ -151,6 +151,8 @@ export interface StoredRunQuery {
   /** Bounds of the start by the machines' wall clocks, ms: `sinceMs` inclusive, `beforeMs` exclusive. */
   readonly sinceMs: number | null;
   readonly beforeMs: number | null;
+  /** Only runs that no other of their envoy follows. A copy then gives hostnames only of envoys that it serves. */
+  readonly newestOnly?: true | undefined;
   /** Only runs after this position. */
   readonly after: RunPosition | null;
   /** Whether to include outcomes; a page without them has more runs. */
@@ -172,6 +174,8 @@ export interface StoredRun {
 export type LoadPage =
   | JournalPage
   | CopiedEnvoysPage
+  /** The setting with the enrollment tokens of a primary, as its copy has it. */
+  | { readonly type: "copied-tokens"; readonly value: string }
   | { readonly type: "log"; readonly entries: readonly LogEntry[] }
   /** `next`: the `after` of the following page; null at the end of the table. */
   | { readonly type: "scan"; readonly writes: readonly CopiedWrite[]; readonly next: string | null }
@@ -193,6 +197,8 @@ export type LoadPage =
       readonly hostnames?: ReadonlyMap<EnvoyId, Hostname>;
     };
 
+/** Runs of one envoy that are kept. */
+export const runsOfEnvoyMax = 100;
 export const runPageMax = 200;
 export const runPageBytes = 61_440;
 

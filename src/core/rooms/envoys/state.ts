@@ -33,7 +33,10 @@ import type { Placement } from "../../fleet-model/placement.ts";
 import type { KnownDuplicate } from "../../protocol/duplicates.ts";
 import type { FleetKey } from "../../fleet-model/fleet-row.ts";
 import type { RateLimits } from "../../kernel/rate-limit.ts";
+import type { MemberReply } from "../gather.ts";
+import type { TokenNotes } from "./enrollment/kept-tokens.ts";
 import type { CopyContinuation, PairState } from "./standby/pair-state.ts";
+import type { RunContinuations, RunsState } from "./runs/runs-state.ts";
 import type { RemovalPage } from "../../fleet-model/removal-page.ts";
 import type { RemovalContinuations, RemovalsState } from "./removals/removals-state.ts";
 import type { SendingAway } from "./push/send-away.ts";
@@ -110,9 +113,10 @@ export type MoveCaller = { readonly type: OperatorCaller["type"] | "fan-out"; re
  * one.
  */
 export type FanOutPurpose =
+  | TokenPurpose
+  | { readonly type: "noted-tokens"; readonly purpose: TokenPurpose; readonly own: readonly MemberReply[] }
   | { readonly type: "rebalance" }
   | { readonly type: "where"; readonly envoy: string }
-  | { readonly type: "enrollment-tokens" }
   /** Counts the uses of the tokens in this list. */
   | { readonly type: "uses"; readonly list: EnrollmentTokenList }
   | { readonly type: "expected" }
@@ -120,15 +124,19 @@ export type FanOutPurpose =
   | AdmittedEnvoy
   | TokenEnvoys
   | { readonly type: "push"; readonly dryRun: boolean }
+  | { readonly type: "take-out"; readonly request: TakeOutRequest }
+  /** Enrolls an agent that may be on record at some bolt. */
+  | { readonly type: "enrollment"; readonly newcomer: EnrollmentRequest };
+
+/** Why all bolts were asked for their enrollment tokens. */
+export type TokenPurpose =
+  | { readonly type: "enrollment-tokens" }
   | {
       readonly type: "revoke";
       readonly token: string;
       readonly terms: EnrollmentTokenTerms | null;
       readonly dryRun: boolean;
-    }
-  | { readonly type: "take-out"; readonly request: TakeOutRequest }
-  /** Enrolls an agent that may be on record at some bolt. */
-  | { readonly type: "enrollment"; readonly newcomer: EnrollmentRequest };
+    };
 
 /** An envoy that is to get another hostname; `last` is its placement under the old one. */
 export interface Rename extends EnrollmentRequest {
@@ -153,6 +161,7 @@ export interface EnvoysContinuations {
     | { readonly type: "rebalanced" }
     | { readonly type: "fallback" }
     | { readonly type: "run"; readonly call: CallId; readonly envoy: EnvoyId; readonly health: Health }
+    | RunContinuations["store"]
     | { readonly type: "push-stored"; readonly job: number; readonly envoys: readonly EnvoyId[] }
     | { readonly type: "arrived"; readonly records: readonly EnvoyRecord[] }
     | RemovalContinuations["store"];
@@ -182,10 +191,11 @@ export interface EnvoysContinuations {
       }
     | { readonly type: "moves-told" }
     | { readonly type: "arrivals"; readonly target: BoltId }
+    | RunContinuations["call"]
     | { readonly type: "taken-out"; readonly bolt: BoltId; readonly job: TakeOutJob }
     | { readonly type: "pushed"; readonly job: number; readonly envoy: EnvoyId }
     | RemovalContinuations["call"];
-  readonly load: CopyContinuation;
+  readonly load: RunContinuations["load"] | CopyContinuation;
   readonly gather: FanOutPurpose;
 }
 export type EnvoysContinuation = EnvoysContinuations["store" | "call"];
@@ -210,10 +220,9 @@ export interface EnvoysState {
   readonly pushes: PushState;
   /** The agents still to be pushed after a rollback; null at a start. */
   readonly rollbackPush: RollbackPushState | null;
-  /** Envoys whose run is being stored, one at a time for each. */
-  readonly reporting: ReadonlySet<EnvoyId>;
   /** Limits how often each agent may report a run. */
   readonly runPace: RateLimits;
+  readonly runs: RunsState;
   readonly unconfirmed: EnvoysRoom["unconfirmed"];
   readonly ahead: EnvoysRoom["ahead"];
   readonly heldVersions: EnvoysRoom["heldVersions"];
@@ -224,6 +233,9 @@ export interface EnvoysState {
   readonly fallback: FallbackList;
   /** Tokens that were open when one was last made or revoked. */
   readonly tokens: readonly KeptEnrollmentToken[];
+  /** The ids of those among them that are on their way to disk. */
+  readonly unsignedTokens: Set<string>;
+  readonly tokenNotes: TokenNotes;
   /** The rows that other bolts get of the envoys served here. */
   readonly ownFleet: OwnFleetState;
   readonly pair: PairState;
@@ -329,8 +341,8 @@ export interface EnvoysRoom {
   readonly arrivalChecks: Set<BoltId>;
   readonly served: ServedEnvoys;
   readonly pushes: PushState;
-  readonly reporting: Set<EnvoyId>;
   readonly runPace: RateLimits;
+  readonly runs: RunsState;
   /** The versions of machines that were ahead of this bolt at their last check-in; see ahead.ts. */
   readonly ahead: Map<EnvoyId, HeldVersion>;
   /** The different versions of such machines, as each bolt last told them; this one too. */
@@ -344,6 +356,8 @@ export interface EnvoysRoom {
   readonly reconciliation: Reconciliation;
   readonly fallback: FallbackList;
   tokens: readonly KeptEnrollmentToken[];
+  readonly unsignedTokens: Set<string>;
+  readonly tokenNotes: TokenNotes;
   readonly ownFleet: OwnFleet;
   readonly pair: PairState;
   readonly moving: MovingState;
