@@ -7,6 +7,7 @@ test("a server is ready while its disk takes writes, one by itself once it has f
   expect(readinessOf(null, { mode: "standalone", rows: 0 }).ready).toBe(false);
   expect(readinessOf(null, { mode: "standalone", rows: 1 }).ready).toBe(true);
   expect(readinessOf("full", { mode: "spanner", rows: 9 }).why).toContain("the disk failed: full");
-  const ready = (commitWaitMs: number): boolean => readinessOf(null, { mode: "spanner", rows: 9 }, { commitWaitMs }).ready;
+  const ready = (commitWaitMs: number): boolean =>
+    readinessOf(null, { mode: "spanner", rows: 9 }, { commitWaitMs }).ready;
   expect([ready(9_000), ready(11_000)]).toEqual([true, false]);
 });
