@@ -14,11 +14,19 @@ import type { Refusal } from "../../../core/kernel/refusal.ts";
 import type { Role } from "../../../core/protocol/access.ts";
 import type { AccessTokenJson } from "./access-json.ts";
 import { hashOf, type Caller } from "./caller.ts";
-import { loadTokenFile, saveTokenFile, type StoredToken, type TokenFile } from "./token-file.ts";
+import {
+  loadTokenFile,
+  saveTokenFile,
+  saveTokenFileInBackground,
+  type StoredToken,
+  type TokenFile,
+} from "./token-file.ts";
 
 export const accessTokensMax = 1_000;
 /** The time of a token's last use is saved at most this often, and at a stop: a metrics scrape is not worth a sync. */
 const saveUseEveryMs = 60_000;
+/** Uses that come within this time share a write. */
+const gatherUsesMs = 1_000;
 const adminName = "admin";
 const localName = "local";
 
@@ -54,6 +62,8 @@ export class AccessTokens {
   /** False while `#file` has changes that are not on disk. */
   #isSaved = true;
   #flushedMs = -Infinity;
+  /** The save of last uses that is planned or under way; null once a save of everything has overtaken it. */
+  #savingUses: NodeJS.Timeout | null = null;
 
   constructor({ dataDir, server, adminToken, nowMs }: AccessTokensOptions) {
     this.#dataDir = dataDir;
@@ -72,7 +82,7 @@ export class AccessTokens {
     const isFirst = used.lastUse === null;
     used.lastUse = { atMs, address };
     this.#isSaved = false;
-    if (isFirst || Math.abs(atMs - this.#flushedMs) >= saveUseEveryMs) this.flush();
+    if (isFirst || Math.abs(atMs - this.#flushedMs) >= saveUseEveryMs) this.#saveUses();
     const { name, role, expiresMs } = named ?? this.#adminInfo();
     return {
       actor: { name, role, address, credential: `token:${idOf(hash)}` },
@@ -162,7 +172,18 @@ export class AccessTokens {
     }
   }
 
+  /** No request waits for this, or a scrape of the metrics would stop a server whose disk hangs. */
+  #saveUses(): void {
+    this.#flushedMs = this.#now();
+    const timer = setTimeout(() => {
+      const isWanted = (): boolean => this.#savingUses === timer;
+      if (isWanted()) void saveTokenFileInBackground(this.#dataDir, this.#file, isWanted);
+    }, gatherUsesMs).unref();
+    this.#savingUses = timer;
+  }
+
   #save(file: TokenFile): void {
+    this.#savingUses = null;
     saveTokenFile(this.#dataDir, file);
     this.#file = file;
     this.#isSaved = true;

@@ -1,6 +1,7 @@
 /** `secrets/tokens.json`: the named tokens of one server, as hashes (AC-3). */
 import { join } from "node:path";
 import { z } from "zod";
+import { saveInBackground } from "../../../adapters/os/background-save.ts";
 import { loadText, saveFile, secretFileMode } from "../../../adapters/os/files.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { quoted } from "../../../core/kernel/text.ts";
@@ -59,5 +60,14 @@ export function loadTokenFile(dataDir: string, server: string): TokenFile {
 
 /** All or nothing. Throws `Refused` of storage. */
 export function saveTokenFile(dataDir: string, file: TokenFile): void {
-  saveFile(tokenFilePath(dataDir), Buffer.from(`${JSON.stringify(file)}\n`), secretFileMode);
+  saveFile(tokenFilePath(dataDir), bytesOf(file), secretFileMode);
+}
+
+/** As `saveInBackground`. */
+export function saveTokenFileInBackground(dataDir: string, file: TokenFile, isWanted: () => boolean): Promise<void> {
+  return saveInBackground(tokenFilePath(dataDir), bytesOf(file), secretFileMode, isWanted);
+}
+
+function bytesOf(file: TokenFile): Uint8Array {
+  return Buffer.from(`${JSON.stringify(file)}\n`);
 }

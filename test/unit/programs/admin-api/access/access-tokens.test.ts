@@ -32,14 +32,18 @@ function withAlice(): WithAlice {
   return { dataDir, clock, tokens, text: tokens.create(alice).token ?? "", reopen };
 }
 
-test("AC-3 a token is kept as a hash, with role, end and last use", () => {
+test("AC-3 a token is kept as a hash, with role, end and last use", async () => {
   const { dataDir, clock, tokens, text, reopen } = withAlice();
   expect(readFileSync(tokenFilePath(dataDir), "utf8")).not.toContain(text.slice(5, 25));
   expect(statSync(tokenFilePath(dataDir)).mode & 0o777).toBe(0o600);
   clock.nowMs = 999;
   const caller = tokens.use(text, "10.0.0.7");
   expect(caller).toMatchObject({ actor: { name: "alice", role: "operator" }, expiresMs: 1_000 });
-  expect(reopen().list()[1]).toMatchObject({ state: "active", lastUsedMs: 999, lastUsedFrom: "10.0.0.7" });
+  // The request has not waited for the disk.
+  expect(reopen().list()[1]?.lastUsedMs).toBeNull();
+  await expect
+    .poll(() => reopen().list()[1])
+    .toMatchObject({ state: "active", lastUsedMs: 999, lastUsedFrom: "10.0.0.7" });
   clock.nowMs = 1_000;
   expect([caller?.isValid(), tokens.use(text, "a"), tokens.list()[1]?.state]).toEqual([false, null, "expired"]);
 });
