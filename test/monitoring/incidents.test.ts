@@ -146,11 +146,15 @@ test(
     });
     const second = ["VigoDatabaseDamaged north", "VigoDiskHung west", "VigoStandbyBehind east"];
     await expectAlerts(query, second, async () => {
+      // Reading a database from its disk takes room for a copy.
+      rmSync(join(north.folder, "filler"));
       rotDatabase(north);
       hangDisk(west);
     });
     await expectAlerts(query, ["VigoServerDown north", "VigoBoltDead peer north"], async () => {
       await north.end("SIGKILL");
     });
+    // Minutes of scrapes have not stopped the server whose disk hangs.
+    expect(await query('min_over_time(up{instance="west"}[3m]) == 1')).toHaveLength(1);
   },
 );

@@ -40,6 +40,8 @@ export interface MonitorOptions {
 
 export type Checked = Required<Pick<StatusJson, "findings" | "reloads">>;
 
+/** While a commit waits longer, last-seen.json waits too: its sync would stop the server for as long as the disk hangs. */
+const slowCommitMs = 1_000;
 /** Beside server.yaml. The backup timer of the package does nothing without it. */
 const passphraseName = "backup.pass";
 
@@ -48,6 +50,8 @@ export class Monitor {
   readonly #log: FindingLog;
   /** The content of last-seen.json: the patterns that bolts claim, running drains, and open warnings. */
   #seen: LastSeen;
+  #isSeenSaved = true;
+  #isDiskSlow = false;
   #tls: Certificates;
   #tlsChecked: { readonly stamp: string; readonly findings: readonly Finding[] } = { stamp: "", findings: [] };
   /** The patterns of server.yaml as it was last read. */
@@ -76,9 +80,11 @@ export class Monitor {
   check(status: StatusJson): Checked {
     const { config, clockMs, facts } = this.#options;
     const nowMs = clockMs();
+    const known = facts(status);
+    this.#isDiskSlow = (known.commitWaitMs ?? 0) > slowCommitMs;
     const patterns = this.#patternFindings(status);
     this.#facts = {
-      ...facts(status),
+      ...known,
       nowMs,
       dataDir: config.dataDir,
       drains: this.#seen.drains,
@@ -207,8 +213,12 @@ export class Monitor {
         ] as const;
       });
     const seen = { claims: claimsOf(status), drains: Object.fromEntries(drains), unended: this.#log.fleet.unended() };
-    if (JSON.stringify(seen) === JSON.stringify(this.#seen)) return;
-    this.#seen = seen;
+    if (JSON.stringify(seen) !== JSON.stringify(this.#seen)) {
+      this.#seen = seen;
+      this.#isSeenSaved = false;
+    }
+    if (this.#isSeenSaved || this.#isDiskSlow) return;
+    this.#isSeenSaved = true;
     try {
       saveLastSeen(config.dataDir, seen);
     } catch (caught) {

@@ -1,5 +1,5 @@
 /** The checks of a running server, and that log, metrics, status, doctor and the overview say the same of them. */
-import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { createEd25519 } from "../../../../src/adapters/crypto/ed25519.ts";
@@ -43,6 +43,7 @@ async function server(pattern = "*.east.example.com") {
   const lines: string[] = [];
   const logs = createLoggers({ level: "info", format: "pretty", destination: { write: (line) => lines.push(line) } });
   const events: string[] = [];
+  const disk = { commitWaitMs: 0 };
   const start = (): Monitor =>
     new Monitor({
       config,
@@ -51,14 +52,14 @@ async function server(pattern = "*.east.example.com") {
       clockMs: () => clock.ms,
       hasInherited: () => false,
       onEvent: (verb) => events.push(verb),
-      facts: (status) => links.facts(status, clock.ms),
+      facts: (status) => ({ ...links.facts(status, clock.ms), commitWaitMs: disk.commitWaitMs }),
     });
   const monitor = start();
   const problems = (changes: Partial<StatusReport> = {}, by = monitor): string[] =>
     problemsOf(by.check(statusReport({ ...beside({}), ...changes })).findings).map(
       ({ check, result, says, next }) => `${check} ${result}: ${says}; ${next}`,
     );
-  return { folder, config, tls, clock, links, lines, events, logs, start, monitor, problems };
+  return { folder, config, tls, clock, disk, links, lines, events, logs, start, monitor, problems };
 }
 
 const like = (...forms: RegExp[]): unknown[] => forms.map((form): unknown => expect.stringMatching(form));
@@ -153,6 +154,16 @@ test("the journal hears once of envoys that fail across restarts, and of the end
   problems({}, start());
   problems({}, start());
   expect(events).toEqual(["check-warning", "check-ok"]);
+});
+
+test("last-seen.json is not written while the disk hangs, and is afterwards", async () => {
+  const { problems, disk, folder } = await server();
+  disk.commitWaitMs = 2_000;
+  problems();
+  expect(existsSync(join(folder, "last-seen.json"))).toBe(false);
+  disk.commitWaitMs = 0;
+  problems();
+  expect(existsSync(join(folder, "last-seen.json"))).toBe(true);
 });
 
 test("the ends of certificate and CA warn and then fail, and so do files that are not in use", async () => {
