@@ -51,7 +51,8 @@ test("ST-20 ST-21 a rotted copy and a deleted database are seen at both servers 
 test("ST-19 a start without the log fails a check until the loss is accepted or a backup restored", async () => {
   const { fleet, primary: server } = await Pair.prepare();
   setPeers(server, "");
-  const [backup, passphrase] = [join(tempFolder(), "backup"), join(tempFolder(), "passphrase")];
+  const backup = join(tempFolder(), "backup");
+  const passphrase = join(tempFolder(), "passphrase");
   writeFileSync(passphrase, "a long passphrase");
   const backUp = async (...args: string[]): Promise<void> =>
     expect(await vigocli(server, ["backup", ...args, "--passphrase-file", passphrase])).toMatchObject({ code: 0 });

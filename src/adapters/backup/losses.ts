@@ -29,7 +29,8 @@ const lossesSchema = z.object({
 });
 export type Losses = z.infer<typeof lossesSchema>;
 
-const [tallyPath, lossesPath] = ["bolt/acknowledged", "bolt/losses.json"];
+const tallyPath = "bolt/acknowledged";
+const lossesPath = "bolt/losses.json";
 /** Their paths in the data directory. */
 export const lossFiles: readonly string[] = [tallyPath, lossesPath];
 

@@ -27,12 +27,8 @@ export class DirectReader {
     const memory = Buffer.allocUnsafeSlow(chunkBytes + blockBytes);
     const direct = await unlessInvalid(open(path, constants.O_RDONLY | constants.O_DIRECT));
     const handles = direct === null ? [] : [direct];
-    // Node does not tell the address of a buffer, so the aligned part is found by trying.
-    for (let at = 0; direct !== null && at < blockBytes; at += 8) {
-      // Any other error, such as that of a bad block, is met again by the first real read.
-      if ((await unlessInvalid(direct.read(memory, at, blockBytes, 0)).catch(() => true)) !== null)
-        return new DirectReader(handles, direct, memory.subarray(at, at + chunkBytes));
-    }
+    const at = direct === null ? null : await alignedOffset(direct, memory);
+    if (direct !== null && at !== null) return new DirectReader(handles, direct, memory.subarray(at, at + chunkBytes));
     const cached = await open(path, "r");
     return new DirectReader([...handles, cached], cached, memory.subarray(0, chunkBytes));
   }
@@ -50,6 +46,15 @@ export class DirectReader {
   async close(): Promise<void> {
     await Promise.all(this.#handles.map((handle) => handle.close()));
   }
+}
+
+/** Node does not tell the address of a buffer, so its aligned part is found by trying. Null if no read is accepted. */
+async function alignedOffset(file: FileHandle, memory: Buffer): Promise<number | null> {
+  for (let at = 0; at < blockBytes; at += 8) {
+    // Any other error, such as that of a bad block, is met again by the first real read.
+    if ((await unlessInvalid(file.read(memory, at, blockBytes, 0)).catch(() => true)) !== null) return at;
+  }
+  return null;
 }
 
 function unlessInvalid<T>(attempt: Promise<T>): Promise<T | null> {

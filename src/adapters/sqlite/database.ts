@@ -22,7 +22,15 @@ import { loadLog, LogWriter, readLogHead } from "./replication-log.ts";
 import { scanRecords } from "./scan.ts";
 import { putFleetCopy, readFleetCopies } from "./fleet-copies.ts";
 import { loadJournal } from "./journal.ts";
-import type { StoredRecords, CommitFailure, PlainEvidence, PlainWrite, StoreResponse } from "./messages.ts";
+import type {
+  StoredRecords,
+  CommitFailure,
+  PlainEvidence,
+  PlainWrite,
+  StoreResponse,
+  Freezing,
+  TallyOptions,
+} from "./messages.ts";
 import {
   envoyColumns,
   evidenceColumns,
@@ -45,12 +53,12 @@ import {
   settingColumns,
 } from "./records.ts";
 import { faultIn, layoutOf, withSmallCache } from "./open.ts";
-import { freezeFile, type Freezing } from "./live-copy.ts";
+import { freezeFile } from "./live-copy.ts";
 import { loadRuns } from "./runs.ts";
 import { queries, statements } from "./schema.ts";
 import { readSettings } from "./settings.ts";
 import { faultTexts, FileGuard, type FileFault, type FileState } from "./file-guard.ts";
-import { Tally, type TallyOptions } from "./tally.ts";
+import { Tally } from "./tally.ts";
 
 type Name = keyof typeof statements;
 

@@ -12,12 +12,10 @@ import { chunksOf } from "../os/file-chunks.ts";
 import { secretFileMode } from "../os/files.ts";
 import { Refused } from "../os/refused.ts";
 import type { Connection } from "./binding.ts";
+import type { Freezing } from "./messages.ts";
 
 /** SQLite's default. */
 const checkpointPages = 1_000;
-
-/** `as-it-is` freezes the file without the last checkpoint. */
-export type Freezing = "with-log" | "as-it-is" | "thawed";
 
 /** Stops or resumes checkpoints; it runs in the thread of the database. Returns why it failed, or null. */
 export function freezeFile(connection: Connection, freezing: Freezing): string | null {

@@ -15,9 +15,6 @@ import type {
 import type { LogQuery, ScanQuery } from "../../core/protocol/copy.ts";
 import type { StoredJournalQuery } from "../../core/protocol/journal.ts";
 import type { FileState } from "./file-guard.ts";
-import type { Freezing } from "./live-copy.ts";
-import type { ReadThrough } from "./read-through.ts";
-import type { TallyOptions } from "./tally.ts";
 
 /** One write in columns. Ids are bytes. */
 export type PlainWrite =
@@ -156,6 +153,22 @@ export interface ReadingOptions {
   /** Shared memory; 1 ends the reading early. */
   readonly stop: Int32Array;
 }
+
+export interface TallyOptions {
+  readonly file: string;
+  /** False for a standby's copy, which holds only what its primary has sent. */
+  readonly isOwn: boolean;
+}
+
+export interface ReadThrough {
+  /** See tally.ts. */
+  readonly count: number;
+  /** Damaged runs and entries of the journal. A server starts with them, and leaves them out. */
+  readonly damagedRecords: number;
+}
+
+/** `as-it-is` freezes the file without the last checkpoint. */
+export type Freezing = "with-log" | "as-it-is" | "thawed";
 
 export type StoreRequest =
   | { readonly type: "commit"; readonly batch: readonly PlainWrite[] }

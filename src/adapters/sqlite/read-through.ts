@@ -7,16 +7,10 @@ import { entriesAfter, entryOf } from "../../core/protocol/journal-chain.ts";
 import type { Connection } from "./binding.ts";
 import { readFleetCopies } from "./fleet-copies.ts";
 import { loadJournal } from "./journal.ts";
+import type { ReadThrough } from "./messages.ts";
 import { heldRun } from "./runs.ts";
 import { scanRecords } from "./scan.ts";
 import { countOf } from "./tally.ts";
-
-export interface ReadThrough {
-  /** See tally.ts. */
-  readonly count: number;
-  /** Damaged runs and entries of the journal. A server starts with them, and leaves them out. */
-  readonly damagedRecords: number;
-}
 
 const pageRecords = 256;
 

@@ -17,12 +17,11 @@ import { scanPage } from "./scan.ts";
 import type { Verifier } from "../../core/wire/signatures.ts";
 import { hasBuiltIn } from "./binding.ts";
 import { openRefusal } from "./failure.ts";
-import type { StoreResponse, CommitFailure, StoreRequest, WorkerOptions } from "./messages.ts";
-import { LiveCopy, type Freezing } from "./live-copy.ts";
+import type { StoreResponse, CommitFailure, StoreRequest, WorkerOptions, Freezing, TallyOptions } from "./messages.ts";
+import { LiveCopy } from "./live-copy.ts";
 import { pageOf, plainOf, savedOf } from "./records.ts";
 import { DiskReader, type Reading, type ReadingParts } from "./disk-reading.ts";
 import type { FileState } from "./file-guard.ts";
-import type { TallyOptions } from "./tally.ts";
 
 export interface SqliteOptions {
   /** Checks the proofs in rows of kinds that were unknown when they were stored. */

@@ -13,7 +13,7 @@ import { createHash } from "node:crypto";
 import { closeSync, constants, fdatasyncSync, openSync, writeSync } from "node:fs";
 import { loadFile, secretFileMode } from "../os/files.ts";
 import type { Connection } from "./binding.ts";
-import type { PlainWrite } from "./messages.ts";
+import type { PlainWrite, TallyOptions } from "./messages.ts";
 import { readSetting } from "./records.ts";
 import { readLogHead } from "./replication-log.ts";
 import { queries } from "./schema.ts";
@@ -22,12 +22,6 @@ export interface Tallied {
   readonly count: number;
   /** The number of the newest entry of the journal; 0 if the process that wrote the tally has stored none. */
   readonly journalSeq: number;
-}
-
-export interface TallyOptions {
-  readonly file: string;
-  /** False for a standby's copy, which holds only what its primary has sent. */
-  readonly isOwn: boolean;
 }
 
 const countSetting = "unlogged-commits";

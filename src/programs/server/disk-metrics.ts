@@ -27,7 +27,8 @@ export function addDiskGauges(
       labelNames,
       registers,
       collect() {
-        const [figures, status] = [readFigures(), readStatus()];
+        const figures = readFigures();
+        const status = readStatus();
         this.reset();
         // A gauge without labels is reset to a series with 0.
         if (labelNames.length === 0) this.remove({});

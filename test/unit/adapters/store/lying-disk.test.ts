@@ -119,7 +119,10 @@ test("ST-21 a reading finds a damaged run, a damaged setting, and an older file,
   flip(path, (bytes) => bytes.lastIndexOf("a failure"));
   expect(await database.read(false)).toEqual({ type: "read", damagedRecords: 1 });
   flip(path, (bytes) => bytes.indexOf("first value"));
-  expect(await database.read(false)).toMatchObject({ type: "damaged", why: expect.stringContaining("of setting") });
+  expect(await database.read(false)).toMatchObject({
+    type: "damaged",
+    why: expect.stringContaining("of setting") as string,
+  });
   writeFileSync(path, readFileSync(join(dataDir, "older")), { flag: "r+" });
   expect([await database.read(false), await database.isMixed()]).toEqual([{ type: "older" }, true]);
 });
