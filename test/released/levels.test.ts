@@ -104,6 +104,15 @@ test("an upgraded agent is renamed to a bolt of a release, and by that once it i
   const oldest = async (): Promise<unknown> =>
     expectAnswer(await west.ask("runs", { envoy: "app.west.example.com" }), "runs").runs.at(-1);
   await expect.poll(oldest, { timeout: waitMs }).toMatchObject({ envoy, number: 1 });
+  // A policy without a line for the machine is warned of, and so is a name without a line.
+  writeFileSync(join(east.dataDir, "stacks", "envoys.vgo"), '- match: "db*"\n  crates: [welcome, site]\n');
+  const { version, unmatched } = expectAnswer(await east.ask("config-publish", {}), "published");
+  expect(unmatched).toMatchObject({ hostnames: ["app.west.example.com"] });
+  await expect
+    .poll(() => west.ask("status", {}), { timeout: waitMs })
+    .toMatchObject({ status: { policy: { version } } });
+  const renamed = await machine.vigo("rename", "bd.west.example.com", "--token", token);
+  expect(renamed.err).toContain("no line of the policy matches bd.west.example.com");
 });
 
 test("SK-4 SK-6 SK-7 old bolts and agents keep their policy, are named, and follow later", async () => {

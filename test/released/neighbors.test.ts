@@ -66,6 +66,16 @@ test("RL-4 UP-9 bolts and agents go up from the last release and back, either fi
       await expect.poll(() => server.ask("envoys", { source: "fanout" }), { interval: 300 }).toMatchObject({ envoys });
     }
     for (const { root } of machines) expect(readFileSync(join(root, managedFile), "utf8")).toContain(`Stage ${at}`);
+    if (at === 1) {
+      // The older bolt skips the filters that it does not know, and has no agent table.
+      const applied = { status: "converged,failed", policyState: "applied", source: "fanout" } as const;
+      expect(await east.ask("envoys", applied)).toMatchObject({ envoys });
+      expect(await east.ask("envoys", { ...applied, policyState: "pending" })).toMatchObject({ envoys: [] });
+      const cached = { envoys: [envoys[0], { policyState: "applied", agent: null }] };
+      await expect.poll(() => east.ask("envoys", { source: "local" }), { interval: 300 }).toMatchObject(cached);
+    }
+    if (at === 2)
+      await expect.poll(() => east.ask("envoys", { source: "local" }), { interval: 300 }).toMatchObject({ envoys });
     if (at === 1) expect((await cli(east, "envoys upgrade --pattern * --dry-run".split(" "))).code).toBe(0);
   }
   for (const { hostname } of machines) node(before.vigocli, "--config", west.configFile, "runs", "show", hostname, "1");

@@ -62,11 +62,23 @@ export function settingsOf({ hostname, token: text, server }: AskOptions): Enrol
 }
 
 /** Asks until the place is in the state directory, which the caller has locked. */
-export function askForPlace(options: AskOptions, enrollment: EnrollmentSettings): Promise<SavedEnrollment> {
+export async function askForPlace(options: AskOptions, enrollment: EnrollmentSettings): Promise<SavedEnrollment> {
+  const { place, hasNoPolicy } = await askBolts(options, enrollment);
+  if (hasNoPolicy) options.onNoPolicy?.(place.receipt.message.hostname);
+  return place;
+}
+
+interface Given {
+  readonly place: SavedEnrollment;
+  readonly hasNoPolicy: boolean;
+}
+
+function askBolts(options: AskOptions, enrollment: EnrollmentSettings): Promise<Given> {
   const { state, log, openConnections } = options;
   const asked = enrollment.hostname.toLowerCase();
-  return new Promise<SavedEnrollment>((resolve, reject) => {
+  return new Promise<Given>((resolve, reject) => {
     let last: Refusal | null = null;
+    let hasNoPolicy = false;
     const delays = new Set<string>();
     const onDelay = (why: string): void => {
       if (!delays.has(why)) options.onDelay(why);
@@ -88,8 +100,9 @@ export function askForPlace(options: AskOptions, enrollment: EnrollmentSettings)
       onFailed: (caught) => settle(() => reject(caught)),
       onStep: (reply) => {
         const saved = agent.process.saved();
-        if (saved !== null && reply?.type === "enrolled" && reply.noPolicy === true) options.onNoPolicy?.(asked);
-        if (saved !== null) return settle(() => resolve(saved));
+        // The place is saved in a later step than that of the reply.
+        if (reply?.type === "enrolled") hasNoPolicy = reply.noPolicy === true;
+        if (saved !== null) return settle(() => resolve({ place: saved, hasNoPolicy }));
         const given = reply?.type === "enrolled" ? reply.assignment.message.hostname : asked;
         if (given !== asked) return settle(() => reject(otherHostname(given, state)));
         if (reply?.type === "wait") onDelay((last = reply.refusal).message);

@@ -6,7 +6,7 @@ import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { countText } from "../../adapters/wording/amount-text.ts";
 import { publisherText, unknownPublisherText } from "../../adapters/wording/explanation-text.ts";
-import { appliedText } from "../../adapters/wording/applied-text.ts";
+import { appliedText, unmatchedText } from "../../adapters/wording/applied-text.ts";
 import type { Shape } from "../../adapters/status/bolt-state.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { ask } from "./ask.ts";
@@ -216,6 +216,7 @@ function RollbackPreview({ of }: { of: VerbAnswer<"config-rollback"> }): JSX.Ele
       {stays.length > 0 && (
         <p>No longer managed, and left on machines: {stays.map((one) => one.resource).join(", ")}.</p>
       )}
+      {of.unmatched !== undefined && <State shape="warn">Warning: {unmatchedText(of.unmatched)}.</State>}
       {behind.length > 0 && <State shape="warn">Too old to read it: {behind.join(", ")}.</State>}
     </>
   );

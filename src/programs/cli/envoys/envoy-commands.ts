@@ -11,7 +11,7 @@ import type { VerbInput } from "../../admin-api/verbs.ts";
 import { envoyWords } from "../../admin-api/words.ts";
 import { attachList, attachShow, missingIn, unanswered, withExample, wideOnly } from "../actions.ts";
 import { addCount } from "./envoy-count.ts";
-import { filterOf, filterOptions, isFiltered, pagesMax, type FilterOptions } from "./envoy-filter.ts";
+import { filterOf, filterOptions, isFiltered, once, pagesMax, type FilterOptions } from "./envoy-filter.ts";
 import { addEnvoysUpgrade } from "./envoy-upgrade.ts";
 import { addEnvoyOutCommands } from "./envoy-out-commands.ts";
 import { addEnvoyTokenCommands } from "./envoy-token-commands.ts";
@@ -82,7 +82,7 @@ function addList(group: Command, host: CliHost): void {
         "Served and moving envoys, a page at a time; exit 3 when a bolt is missing. Not yet seen: envoys expected.",
       ),
   );
-  command.option("--bolt <bolt>", "only envoys of this bolt");
+  command.option("--bolt <bolt>", "only envoys of this bolt", once);
   withExample(
     command,
     "vigocli envoys list --hostname 'web*.east.example.com' --sort-by -last-run",
@@ -97,7 +97,7 @@ function addList(group: Command, host: CliHost): void {
 }
 
 function listOptions(command: Command): Command {
-  filterOptions(command.option("--hostname <pattern>", "only envoys whose hostname matches"))
+  filterOptions(command.option("--hostname <pattern>", "only envoys whose hostname matches", once))
     .option("--limit <count>", "rows of a page, 1 to 500", "500")
     .option("--cursor <cursor>", "go on after an earlier page: its `next` in -o json")
     .option("--all", "all pages", false)

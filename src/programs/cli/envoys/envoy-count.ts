@@ -3,7 +3,7 @@ import type { Command } from "commander";
 import { countText } from "../../../adapters/wording/amount-text.ts";
 import { sourceLines } from "../../../adapters/terminal/envoy-listing.ts";
 import { attachShow, missingIn, unanswered, withExample } from "../actions.ts";
-import { filterOf, filterOptions, type FilterOptions } from "./envoy-filter.ts";
+import { filterOf, filterOptions, once, type FilterOptions } from "./envoy-filter.ts";
 import type { CliHost } from "../host.ts";
 import type { Answer } from "../session.ts";
 
@@ -19,7 +19,7 @@ export function addCount(group: Command, host: CliHost): void {
         "How many envoys match, from what the asked bolt holds. The total has all filters, a line not its own.",
       )
       .argument("[pattern]", "only envoys whose hostname matches"),
-  ).option("--bolt <bolt>", "only envoys of this bolt");
+  ).option("--bolt <bolt>", "only envoys of this bolt", once);
   withExample(command, "vigocli envoys count", "vigocli envoys count 'web*.east.example.com' --status failed -o json");
   attachShow<FilterOptions>(command, host, async (session, options, [hostname]) => {
     const input = filterOf({ ...options, ...(hostname === undefined ? {} : { hostname }) });

@@ -43,7 +43,13 @@ export function conditionOptions(command: Command): Command {
     .addOption(wordsOption("--drift <drift>", "drift", envoyWords.drift))
     .addOption(wordsOption("--reachability <word>", "reachability", envoyWords.reachability))
     .option("--misplaced", "only envoys that belong to another bolt", false)
-    .option("--policy <version>", "only envoys whose last run had this version of the policy");
+    .option("--policy <version>", "only envoys whose last run had this version of the policy", once);
+}
+
+/** Parses a filter that has one value. A second one would replace the first without a word. */
+export function once(text: string, before: string | undefined): string {
+  if (before !== undefined) throw new InvalidArgumentError("This filter can be given only once.");
+  return text;
 }
 
 /** An option whose words add up, whether it is repeated or has them with commas. */

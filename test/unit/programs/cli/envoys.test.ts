@@ -125,6 +125,8 @@ test("a list remarks who lacks the policy, and the words of its filters add up",
   expect(asked).toMatchObject([{ input }]);
   expect((await runAt("envoys list -o wide", answers)).out).toContain(" no-policy ");
   expect((await runAt("envoys list --status failed,broken", answers)).code).toBe(2);
+  const twice = await runAt("envoys list --bolt east --bolt west", answers);
+  expect([twice.code, twice.err]).toEqual([2, expect.stringContaining("only once")]);
 });
 
 test("a list of several pages is live only where all of them were", async () => {
