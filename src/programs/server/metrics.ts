@@ -1,5 +1,6 @@
 /** Metrics for Prometheus (names begin with vigo_). Gauges are read on each scrape, counters grow with each event. */
 import { Counter, Gauge, Histogram, Registry, collectDefaultMetrics } from "prom-client";
+import { ownWithoutPolicy } from "../../adapters/checks/fleet-checks.ts";
 import type { SignatureCounts } from "../../adapters/crypto/ed25519.ts";
 import { noEnvoys } from "../../core/protocol/fleet.ts";
 import { replyTexts, type AgentReply } from "../../core/fleet-model/agent.ts";
@@ -7,6 +8,7 @@ import type { BoltJson, StatusJson } from "../../adapters/status/status-json.ts"
 import { softwareVersion } from "../../core/kernel/software-version.ts";
 import type { AgentsStats } from "../../../transports/grpc/agents.ts";
 import { results, type Finding } from "../../adapters/status/finding.ts";
+import { addDiskGauges, type DiskFigures } from "./disk-metrics.ts";
 import type { Monitor } from "./monitor.ts";
 import { addPairGauges } from "./pair-metrics.ts";
 import { addUpkeepGauges } from "./upkeep-metrics.ts";
@@ -43,6 +45,7 @@ export interface MetricsSource {
   signatures(): SignatureCounts;
   /** The number of open browser pages that get live updates. */
   livePages(): number;
+  diskFigures(): DiskFigures | undefined;
   readonly monitor: Pick<Monitor, "certificateEnds" | "lastFacts">;
 }
 
@@ -80,6 +83,11 @@ export class Metrics {
     this.#addChecks(registers);
     addUpkeepGauges(registers, () => this.#source?.monitor.lastFacts() ?? {});
     this.#addAgentGauges(registers);
+    addDiskGauges(
+      registers,
+      () => this.#source?.diskFigures(),
+      () => this.#status,
+    );
     addPairGauges(registers, () => this.#status?.pair);
   }
 
@@ -268,6 +276,18 @@ export class Metrics {
           }
         },
       });
+    const read = (): StatusJson | undefined => this.#status;
+    new Gauge({
+      name: "vigo_nodes_lacking_policy",
+      help: "Envoys this bolt serves that lack the live policy, by state: pending, no-policy (it gives them none).",
+      labelNames: ["state"],
+      registers,
+      collect() {
+        const status = read();
+        this.set({ state: "pending" }, status?.machines?.here.pending ?? 0);
+        this.set({ state: "no-policy" }, status === undefined ? 0 : ownWithoutPolicy(status));
+      },
+    });
     const answers = (): ReturnType<MetricsSource["agentAnswers"]> => this.#source?.agentAnswers() ?? {};
     new Counter({
       name: "vigo_checkins_total",

@@ -76,6 +76,20 @@ test("SM-9: P4 and P5 find a wrong policy state, an unknown agent, a false warni
   expect(findings("envoy-counts", aged, later)).toContain("from an old copy of b2 after an order");
 });
 
+test("SM-9: P4 finds a failure that is dated late, a failing machine left out, a wrong trend, and a false gap", () => {
+  const late = (one: Of<"run-failures">): AdminAnswer => {
+    return { ...one, failures: one.failures.map((failure) => ({ ...failure, sinceMs: failure.sinceMs + 60_000 })) };
+  };
+  expect(findings("run-failures", late)).toContain("P4 runs failures dates a failure");
+  const unasked = (one: Of<"run-failing">): AdminAnswer => ({ ...one, envoys: [], total: 9 });
+  expect(findings("run-failing", unasked)).toContain("P4 runs failing has 0 of 9");
+  const flat = (one: Of<"run-trend">): AdminAnswer => {
+    return { ...one, steps: one.steps.map((step) => ({ ...step, failing: 0, runs: 0 })) };
+  };
+  expect(findings("run-trend", flat)).toMatch(/says that 0 envoys fail.*counts 0 runs/su);
+  expect(findings("runs", (one) => ({ ...one, gaps: [{ from: 1, to: 1 }] }))).toContain("as missing that are not");
+});
+
 test("SM-9: P9 finds a skipped entry, a false alarm, and an answer that the journal does not have", () => {
   expect(findings("journal-entries", (one) => ({ ...one, entries: one.entries.slice(1) }))).toContain("P9 a list");
   const alarmed = (one: Of<"journal-verified">): AdminAnswer => {
@@ -85,6 +99,19 @@ test("SM-9: P9 finds a skipped entry, a false alarm, and an answer that the jour
   expect(findings("journal-verified", alarmed)).toMatch(/doctor says otherwise.*which nobody touched/su);
   const busy = (one: Of<"refused">): AdminAnswer => ({ ...one, refusal: { code: "BUSY", message: "" } });
   expect(findings("refused", busy)).toContain("P9 its journal lacks drain by some-viewer");
+});
+
+test("SM-9: P9 finds that the orders of a removed bolt are left out", () => {
+  const removed = [
+    ...lines.slice(0, 5),
+    "  - {at: 20s, do: publish, on: b2, says: one}",
+    "  - {at: 30s, do: remove, on: b1, bolt: b2}",
+    "settle: 30s",
+  ];
+  const ownOnly = (one: Of<"journal-entries">): AdminAnswer => {
+    return { ...one, entries: one.entries.filter(({ boltName }) => boltName === "b1") };
+  };
+  expect(findings("journal-entries", ownOnly, removed)).toContain("lacks an order that b1 has witnessed of b2");
 });
 
 test("SM-9: P9 finds a watch that repeats entries", () => {
