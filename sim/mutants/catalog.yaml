@@ -439,6 +439,16 @@ outside:
 
 # Also chosen without reading an oracle.
 promises:
+  machine-without-line-is-applied:
+    bug: "P4: a machine that no line matches is shown as having applied its policy."
+    in: src/core/fleet-model/policy-state.ts
+    replace: if (catalog === undefined) return "no-policy";
+    with: if (catalog === undefined) return "applied";
+  agent-table-is-fetched-once:
+    bug: "P4: a copy never learns of later agents, nor since when a machine is offline."
+    in: src/core/rooms/query/agent-tables.ts
+    replace: if (above !== before.serial && (above > 0 || peer !== author)) return false;
+    with: if (above > 0 || above !== before.serial) return false;
   relayed-removal-loses-cut:
     bug: "Breaks: bolt remove --cut ROW undoes all that the bolt signed after that row, also when a younger bolt forwards the request to an older one."
     in: src/core/rooms/membership/remove.ts
@@ -656,8 +666,8 @@ subtle:
   removed-listed-from-copy:
     bug: A machine that was removed while its bolt is silent is still listed from the copy of that bolt's fleet.
     in: src/core/rooms/query/merging.ts
-    replace: if (isTakenOut(head.row, takenOut)) continue;
-    with: if (isTakenOut(head.row, pages.get(head.bolt)?.takenOut ?? [])) continue;
+    replace: if (isTakenOut(head.row, takenOut) || !isWanted(head.row)) continue;
+    with: if (!isWanted(head.row)) continue;
   show-prefers-first-source:
     bug: While the copy of its former bolt still has a moved machine, envoys show can give that bolt and its old status.
     in: src/core/rooms/query/envoy-answers.ts
