@@ -667,7 +667,7 @@ subtle:
     bug: A machine that was removed while its bolt is silent is still listed from the copy of that bolt's fleet.
     in: src/core/rooms/query/merging.ts
     replace: if (isTakenOut(head.row, takenOut) || !isWanted(head.row)) continue;
-    with: if (!isWanted(head.row)) continue;
+    with: if (isTakenOut(head.row, pages.get(head.bolt)?.takenOut ?? []) || !isWanted(head.row)) continue;
   show-prefers-first-source:
     bug: While the copy of its former bolt still has a moved machine, envoys show can give that bolt and its old status.
     in: src/core/rooms/query/envoy-answers.ts
