@@ -643,6 +643,16 @@ subtle:
     in: src/core/rooms/envoys/check-in/reported-runs.ts
     replace: Math.min(wallMs, run.startedMs)
     with: run.startedMs
+  runs-stay-behind:
+    bug: "P4: the new bolt of a machine stores none of the runs that it has fetched, so they go with the former one."
+    in: src/core/rooms/envoys/runs/fetching.ts
+    replace: "!reported.includes(run.number)"
+    with: reported.includes(run.number)
+  trend-counts-a-run-again:
+    bug: "P4: the trend counts the run that a machine repeats to its new bolt a second time."
+    in: src/core/rooms/envoys/check-in/reported-runs.ts
+    replace: runs.askedAgain.get(envoy) === run.number
+    with: runs.askedAgain.get(envoy) === 0
   runs-of-replaced-key:
     bug: The runs of a hostname are those of its removed key, not of the machine that has replaced it.
     in: src/core/rooms/query/runs.ts
@@ -760,8 +770,8 @@ blind:
   later-run-pages-forget-silent-bolt:
     bug: "P5: the second page of `runs list` calls itself complete and live although it leaves out the bolt that was silent for the first."
     in: src/core/rooms/query/runs.ts
-    replace: "skipped: chosen.filter(isSkipped) };"
-    with: "skipped: bolts.filter(isSkipped) };"
+    replace: "skipped: chosen.filter(isSkipped),"
+    with: "skipped: bolts.filter(isSkipped),"
   bound-invite-never-expires:
     bug: "P6: a key-bound invite still admits its server after it has expired."
     in: src/core/rooms/membership/claim-check.ts

@@ -50,7 +50,7 @@ test("every page is for everyone on any screen, and names a command that gives t
   const envoy = await someEnvoy(west);
   const { page, troubles } = await signedIn(east);
   const paths = ["/", "/spanner", "/spanner/bolts/west", "/envoys", `/envoys/${envoy}`, "/runs?since=1h"];
-  for (const path of [...paths, "/policy?version=1", "/license"]) {
+  for (const path of [...paths, "/runs/failing?since=publish", "/policy?version=1", "/license"]) {
     await open(page, path);
     const command = (await page.locator(".head .cli code").textContent()) ?? "";
     const [program, ...args] = command.split(" ");
