@@ -175,7 +175,8 @@ function Envoys({ of }: { of: VerbAnswer<"run-failing">["envoys"] }): JSX.Elemen
             <th scope="row">
               <a href={`/envoys/${one.envoy}?run=${one.number}`}>
                 <Name>{one.hostname}</Name>
-              </a>{" "}
+              </a>
+              <br />
               <Name>{resourceText(one.resource)}</Name>
               {one.resources > 1 && <span class="muted"> and {one.resources - 1} more</span>}
               <small>{reasonText(one.detail)}</small>

@@ -1,15 +1,17 @@
 /**
  * Works out the failures of a bolt that cannot tell them itself, from its newest runs: those in the copy at its standby
- * if it is silent, or its own if it is of a release that keeps no series. A series is then known from its newest run
- * alone.
+ * if it is silent, or its own if it is of a release that keeps no series.
  *
- *   a copy:         pages of the newest runs that failed --> the same for degraded ones
- *   an older bolt:  its rows of failed envoys --> pages of failed runs, while envoys are missing --> the same again
+ *   a copy:         pages of the newest runs that failed --> the same for degraded ones --> earlier runs
+ *   an older bolt:  its rows of failed envoys --> pages of failed runs --> the same for degraded ones --> earlier runs
+ *
+ * Only a few pages are read of each kind, so in a large fleet a series is known from its last runs alone.
  */
 import { isServedRow, type FleetKey, type FleetRow } from "../../fleet-model/fleet-row.ts";
 import type { FleetTree } from "../../fleet-model/fleet-tree.ts";
 import type { RunPosition } from "../../fleet-model/run.ts";
-import { failedIn, failuresOf } from "../../fleet-model/run-series.ts";
+import { failedIn, failuresOf, isTraced, tracedBack, type RunFailures } from "../../fleet-model/run-series.ts";
+import { append } from "../../kernel/collections.ts";
 import type { BoltId, EnvoyId } from "../../kernel/id.ts";
 import { runPageMax } from "../../protocol/durable.ts";
 import { allEnvoys, envoyPageMax } from "../../protocol/envoys.ts";
@@ -32,7 +34,8 @@ const pagesMax = 4;
 export interface RunReading {
   readonly call: CallId;
   readonly bolt: BoltId;
-  status: Status;
+  /** Null while earlier runs are read, of any status. */
+  status: Status | null;
   page: number;
   /** The bolt's own rows of the envoys with that status; null for a copy. */
   rows: ReadonlyMap<EnvoyId, FleetRow> | null;
@@ -41,10 +44,22 @@ export interface RunReading {
   /** Whether rows or pages were left unread. */
   isCut: boolean;
   readonly newest: Map<EnvoyId, FleetKey & Pick<PeerRun, "run">>;
+  /** What failed in the earlier runs of these envoys. */
+  readonly earlier: Map<EnvoyId, RunFailures[]>;
 }
 
 export function newReading(call: CallId, bolt: BoltId): RunReading {
-  return { call, bolt, status: "failed", page: 0, rows: null, listed: 0, isCut: false, newest: new Map() };
+  return {
+    call,
+    bolt,
+    status: "failed",
+    page: 0,
+    rows: null,
+    listed: 0,
+    isCut: false,
+    newest: new Map(),
+    earlier: new Map(),
+  };
 }
 
 export function askForRows({ call, bolt, status }: RunReading, ctx: QueryContext): void {
@@ -55,10 +70,11 @@ export function askForRows({ call, bolt, status }: RunReading, ctx: QueryContext
 
 /** Returns false if no copy can be reached. */
 export function askForCopiedRuns(reading: RunReading, after: RunPosition | null, ctx: QueryContext): boolean {
-  return askCopy(reading.call, { ...queryOf(reading.status, after), newestOnly: true }, reading.bolt, ctx);
+  const query = queryOf(reading.status, after);
+  return askCopy(reading.call, reading.status === null ? query : { ...query, newestOnly: true }, reading.bolt, ctx);
 }
 
-function queryOf(status: Status, after: RunPosition | null): RunQuery {
+function queryOf(status: Status | null, after: RunPosition | null): RunQuery {
   return { envoy: null, number: null, sinceMs: null, beforeMs: null, status, after, outcomes: true, limit: runPageMax };
 }
 
@@ -77,26 +93,42 @@ export function takeRuns(room: QueryRoom, reading: RunReading, reply: PeerReply,
   }
   if (reply.type !== "runs") return false;
   for (const { envoy, hostname, run } of reply.runs) {
-    if (hostname === null || run.number < (newest.get(envoy)?.run.number ?? 0)) continue;
-    if (isNewest(reading, { envoy, hostname }, run.number, fleets)) newest.set(envoy, { envoy, hostname, run });
+    const known = newest.get(envoy)?.run.number ?? 0;
+    if (reading.status === null) {
+      if (run.number < known) append(reading.earlier, envoy, failuresOf(run));
+    } else if (hostname !== null && run.number >= known && isNewest(reading, { envoy, hostname }, run.number, fleets))
+      newest.set(envoy, { envoy, hostname, run });
   }
   const last = reply.runs.at(-1);
-  const lacksSome = reply.more && (reading.rows === null || [...reading.rows.keys()].some((key) => !newest.has(key)));
-  const after = lacksSome && ++reading.page < pagesMax && last !== undefined ? positionOf(last) : null;
+  const hasMore = reply.more && lacksSome(reading);
+  const after = hasMore && ++reading.page < pagesMax && last !== undefined ? positionOf(last) : null;
   if (after === null) {
-    reading.isCut ||= lacksSome;
-    if (reading.status === "degraded") return false;
-    reading.status = "degraded";
+    if (reading.status === null) return false;
+    reading.isCut ||= hasMore;
+    reading.status = reading.status === "failed" ? "degraded" : null;
     reading.page = 0;
+    if (reading.status === null && !lacksSome(reading)) return false;
   }
   if (reading.rows === null) {
     const isAsked = askForCopiedRuns(reading, after, ctx);
     reading.isCut ||= !isAsked;
     return isAsked;
   }
-  if (after === null) askForRows(reading, ctx);
+  if (after === null && reading.status !== null) askForRows(reading, ctx);
   else ctx.askAgain(call, bolt, { type: "runs", query: queryOf(reading.status, after) });
   return true;
+}
+
+/** Whether further runs of the kind that is being read may add to the answer. */
+function lacksSome(reading: RunReading): boolean {
+  const { status, rows, newest } = reading;
+  if (status === null) return [...newest.values()].some((one) => !isTraced(failuresIn(reading, one)));
+  return rows === null || [...rows.keys()].some((envoy) => !newest.has(envoy));
+}
+
+function failuresIn({ earlier }: RunReading, { envoy, run }: Pick<PeerRun, "envoy" | "run">): RunFailures {
+  const before = (earlier.get(envoy) ?? []).toSorted((a, b) => b.number - a.number);
+  return before.reduce(tracedBack, failuresOf(run));
 }
 
 /** A copy may be newer than the rows held here, so these only rule out runs that were followed by another. */
@@ -119,10 +151,11 @@ function highestRow(key: FleetKey, known: SourcedRow | null, fleets: Fleets): So
 }
 
 /** What the bolt would have replied. `held` is the number of its failing envoys by the rows held here. */
-export function partOf({ newest, listed, isCut }: RunReading, query: FailureQuery, held: number): FailurePart {
+export function partOf(reading: RunReading, query: FailureQuery, held: number): FailurePart {
+  const { newest, listed, isCut } = reading;
   const tally = noFailures();
   for (const { envoy, hostname, run } of newest.values())
-    countFailing(tally, query, { envoy, hostname, failures: failuresOf(run) });
+    countFailing(tally, query, { envoy, hostname, failures: failuresIn(reading, { envoy, run }) });
   const rows = keepFirst(tally, query).map((row) => {
     const run = newest.get(row.envoy)?.run;
     return { ...row, detail: (run && failedIn(run).get(row.resource)) ?? "" };

@@ -8,6 +8,8 @@ import type { RunJson } from "../../admin-api/verbs/runs.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
 import { envoyWords } from "../../admin-api/words.ts";
 import type { Column, HeadingLine } from "../../../adapters/terminal/listing.ts";
+import { compareText } from "../../../core/kernel/collections.ts";
+import { runPageMax } from "../../../core/protocol/durable.ts";
 import { wallText } from "../../../core/kernel/time.ts";
 import { ageColumn } from "../../../adapters/terminal/moments.ts";
 import { attachList, attachShow, missingIn, unanswered, withExample } from "../actions.ts";
@@ -26,7 +28,7 @@ export interface Outputs {
 interface ListOptions {
   readonly bolt?: string;
   readonly envoy?: string;
-  readonly status?: RunJson["status"];
+  readonly status?: readonly string[];
   readonly since?: string;
   readonly before?: string;
   readonly limit: string;
@@ -54,26 +56,37 @@ export function addBoltRuns(group: Command, host: CliHost): void {
 function listOptions(command: Command): Command {
   return command
     .option("--envoy <envoy>", `only runs of this envoy: ${envoyNames}`)
-    .addOption(new Option("--status <status>", "only runs with this status").choices(envoyWords.status))
+    .addOption(statusOption())
     .option("--since <when>", "only runs begun then or later: 2026-03-01T12:00:00Z, or 1h for an hour ago")
     .option("--before <when>", "only runs begun before then")
     .option("--limit <count>", "rows of a page, 1 to 200", "100")
     .option("--cursor <cursor>", "go on after an earlier page: its `next` in -o json");
 }
 
+function statusOption(): Option {
+  const option = new Option("--status <status>", "only runs with this status; may be repeated");
+  const { parseArg } = option.choices(envoyWords.status);
+  return option.argParser<readonly string[]>((word, before = []) => [...before, parseArg?.(word, word) ?? word]);
+}
+
 async function showRuns(session: Session, options: ListOptions): Promise<void> {
-  const { bolt, envoy, status, since, before, limit, cursor } = options;
+  const { bolt, envoy, status = [], since, before, limit, cursor } = options;
   const { nowMs } = session.host;
   const input: VerbInput<"runs"> = {
     bolt: bolt ?? null,
     envoy: envoy ?? null,
-    status: status ?? null,
     limit,
     cursor: cursor ?? null,
     sinceMs: momentOf(since, nowMs()),
     beforeMs: momentOf(before, nowMs()),
   };
-  const answer = await (envoy === undefined ? session.ask("runs", input) : askRunsOf(session, envoy, input));
+  const ask = (more: VerbInput<"runs">): Promise<Answer<"runs">> =>
+    envoy === undefined ? session.ask("runs", { ...input, ...more }) : askRunsOf(session, envoy, { ...input, ...more });
+  const answer = await askByStatus(
+    ask,
+    envoyWords.status.filter((word) => status.includes(word)),
+    limit,
+  );
   const { runs, next, gaps, complete, bolts } = answer;
   session.show({
     rows: runs,
@@ -88,6 +101,27 @@ async function showRuns(session: Session, options: ListOptions): Promise<void> {
     throw new Refused({ code: "ANSWERS_MISSING", message, value: envoy ?? "" });
   }
   if (!complete) throw unanswered(missingIn(answer));
+}
+
+/** Bolts take one status in a question, so several share the page, which ends where the first of their parts does. */
+async function askByStatus(
+  ask: (input: VerbInput<"runs">) => Promise<Answer<"runs">>,
+  statuses: readonly RunJson["status"][],
+  limit: string,
+): Promise<Answer<"runs">> {
+  if (statuses.length < 2) return ask({ status: statuses[0] ?? null });
+  // A wrong limit is passed on, for the server to refuse.
+  const isRight = /^[1-9]\d*$/u.test(limit) && Number(limit) <= runPageMax;
+  const share = isRight ? Math.max(1, Math.floor(Number(limit) / statuses.length)) : limit;
+  const parts = await Promise.all(statuses.map((status) => ask({ status, limit: share })));
+  const all = parts.flatMap(({ runs, next }) => runs.map((run) => ({ run, next: run === runs.at(-1) ? next : null })));
+  all.sort(
+    ({ run: a }, { run: b }) => b.startedMs - a.startedMs || compareText(b.envoy, a.envoy) || b.number - a.number,
+  );
+  const end = all.findIndex(({ next }) => next !== null);
+  const { complete, bolts } = parts.reduce((worst, part) => (worst.complete ? part : worst));
+  const runs = (end < 0 ? all : all.slice(0, end + 1)).map(({ run }) => run);
+  return { runs, next: all[end]?.next ?? null, complete, bolts };
 }
 
 /** Asks for the runs of one envoy. An unknown name is refused, because an empty list would read as good news. */

@@ -78,7 +78,7 @@ export function addFailures(group: Command, host: CliHost): void {
     .option("--since <when>", "only failures that began then or later: publish for the last publish, a date, or 1h")
     .option("--limit <count>", "rows of a page, 1 to 100", "50")
     .option("--cursor <cursor>", "go on after an earlier page: its `next` in -o json");
-  withExample(failing, "vigocli runs failing --since publish", "vigocli runs failing --resource service:nginx");
+  withExample(failing, "vigocli runs failing --since publish", "vigocli runs failing --resource 'service nginx'");
   attachList<FailingOptions>(failing, host, showFailing);
 
   const span = new Option("--span <span>", "a day in steps of an hour, or a week in steps of six hours");

@@ -122,6 +122,29 @@ test("runs failing shows since when and why each envoy fails, and runs trend nam
   expect(shown.code).toBe(3);
 });
 
+test("runs of two statuses share a page, missing runs are named, and a program's output keeps its lines", async () => {
+  const page = { type: "runs", complete: true, bolts: [live] } as const;
+  const at = (number: number): RunReport => runReport(number, { startedMs: number });
+  const parts = [
+    json({ ...page, runs: [at(9), at(2)], next: null }),
+    json({ ...page, runs: [at(8), at(5)], next: "after-5" }),
+  ];
+  const both = await runAt(
+    "runs list --status failed --status degraded --limit 4 -o json",
+    () => parts.pop() ?? json({ ...page, runs: [], next: null }),
+  );
+  expect(both.asked).toMatchObject([{ input: { status: "degraded", limit: 2 } }, { input: { status: "failed" } }]);
+  expect(JSON.parse(both.out)).toMatchObject({ runs: [{ number: 9 }, { number: 8 }, { number: 5 }], next: "after-5" });
+  const gaps = [{ from: 3, to: 8 }];
+  const torn = await runAt("runs list", () =>
+    json({ ...page, runs: [at(9), at(2)], next: null, gaps, complete: false }),
+  );
+  expect([torn.code, torn.err]).toEqual([3, expect.stringContaining("Runs 3 to 8 are missing")]);
+  const outcomes = [{ id: "command x", result: "failed", detail: "It failed.\n  at a\nstatus: ok\u001b[2J" }] as const;
+  const shown = await runAt("runs show web-1", () => json({ ...page, type: "run", run: runReport(4, { outcomes }) }));
+  expect(shown.out).toMatch(/command x: It failed\.\n +\| {3}at a\n +\| status: ok\\u001b\[2J\n/u);
+});
+
 test("envoys are rows with status, drift, reachability and where they are served", async () => {
   const lastSeen = { [envoyReport(1).envoy]: Date.UTC(2026, 2, 1, 21) };
   const { code, out, err } = await runAt("envoys list", listing({ lastSeen }));

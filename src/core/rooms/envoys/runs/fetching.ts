@@ -16,6 +16,7 @@ import { mark } from "../../../kernel/mark.ts";
 import { ofMs, toMs } from "../../../kernel/time.ts";
 import { runPageMax, runsOfEnvoyMax, type LoadPage, type StoredRun, type Write } from "../../../protocol/durable.ts";
 import { leftBoltsMax, type RunsPage } from "../../../protocol/runs.ts";
+import { hasDeparted } from "../../../roster/view.ts";
 import type { CallOutcome, World } from "../../context.ts";
 import { keeperOf } from "../../copy-keeper.ts";
 import { whyNoWrites } from "../../storage.ts";
@@ -25,7 +26,7 @@ import { leftWrite, noteLeft, type Fetch, type RunsState } from "./runs-state.ts
 import { traceSeries } from "./series.ts";
 
 /** Envoys that are worked on at once. Their commits are made together. */
-const lanes = 32;
+const lanes = 64;
 const triesMax = 3;
 const timeout = ofMs(5_000);
 
@@ -97,7 +98,7 @@ function isOtherBolt(bolt: BoltId, { self, roster }: World): boolean {
 export function fetchLeft(room: EnvoysRoom, ctx: EnvoysContext): void {
   const { world } = ctx;
   for (const [bolt, { envoys, newestMs }] of room.runs.left) {
-    if (!wouldBeKept(newestMs, world) || (!world.links.has(bolt) && keeperOf(bolt, world) === null)) continue;
+    if (!wouldBeKept(newestMs, world) || (!world.links.has(bolt) && lastKeeperOf(bolt, world) === null)) continue;
     for (const envoy of envoys.keys()) want(room.runs, envoy, [bolt]);
   }
   continueFetches(room, ctx);
@@ -136,7 +137,7 @@ function askForPage(envoy: EnvoyId, fetch: Fetch, ctx: EnvoysContext): void {
   const query = { ...any, envoy, after: fetch.after, outcomes: true, limit: runPageMax };
   const bolt = fetch.bolts[fetch.done];
   if (bolt === undefined) return ctx.load({ type: "runs", ...query }, { type: "own-runs", envoy });
-  const keeper = keeperOf(bolt, world);
+  const keeper = lastKeeperOf(bolt, world);
   const continuation = { type: "former-runs", envoy } as const;
   // A bolt that has just died may still be linked, so the last try goes to its copy.
   if (world.links.has(bolt) && fetch.tries < (keeper === null ? triesMax : triesMax - 1))
@@ -148,6 +149,13 @@ function askForPage(envoy: EnvoyId, fetch: Fetch, ctx: EnvoysContext): void {
   }
   if (keeper === world.self) ctx.load({ type: "runs", ...query, copyOf: bolt }, continuation);
   else ctx.call({ bolt: keeper }, { type: "runs", query: { ...query, copyOf: bolt } }, timeout, continuation);
+}
+
+/** A standby keeps the copy of a primary that is out of the spanner, although the two are no pair any more. */
+function lastKeeperOf(bolt: BoltId, world: World): BoltId | null {
+  const view = world.roster.view();
+  const named = hasDeparted(view, bolt) ? (view.namings.get(bolt)?.standby ?? null) : null;
+  return keeperOf(bolt, world) ?? (named !== null && world.links.has(named) ? named : null);
 }
 
 function askNextBolt(envoy: EnvoyId, fetch: Fetch, ctx: EnvoysContext): void {

@@ -119,7 +119,7 @@ test("the failures of a bolt that does not know the question are read from its r
   report(verdict, "app1.b2.example.com", "b2", failingRun(2, ["file:/a"]));
   report(verdict, "app2.b2.example.com", "b2", failingRun(1, ["file:/b"]));
   report(verdict, "app2.b2.example.com", "b2", runOf(2));
-  const failures = [{ resource: "file:/a", envoys: 1, detail: "file:/a in run 2", isSinceExact: false }];
+  const failures = [{ resource: "file:/a", envoys: 1, detail: "file:/a in run 2", sinceMs: runOf(1).startedMs }];
   expect(failuresOf(verdict, "b1")).toMatchObject({ failures, failing: 1, more: false, complete: true });
 });
 

@@ -129,7 +129,7 @@ test("a standby takes the runs from its copy, and knows the failure that no hear
   const verdict = three(2, "{b1: {peers: {standby: b2}}}");
   verdict.run.envoys.get("web2.b1.example.com")?.crash();
   failFor(verdict, 4);
-  report(verdict, "web2.b1.example.com", "b1", failingRun(1, ["file:/off"]));
+  for (const number of [1, 2]) report(verdict, "web2.b1.example.com", "b1", failingRun(number, ["file:/off"]));
   verdict.run.bolt("b1").crash(false);
   advance(verdict, 5);
   askSim(verdict, "b2", { type: "promote", bolt: null, withoutCopy: false, dryRun: false });
