@@ -1,5 +1,6 @@
 /** The JSON of envoys, in REST answers, with `-o json`, and from vigosim. */
 import { z } from "zod";
+import { hindrances } from "../../core/fleet-model/upgrade.ts";
 import type { Json } from "./json.ts";
 
 export const runStatusSchema = z.enum(["no-data", "converged", "degraded", "failed"]);
@@ -12,6 +13,7 @@ export const duplicateSchema = z.object({
 
 const agentSchema = z.object({
   version: z.string().nullable().describe("Null if the agent reported no valid version."),
+  hindrance: z.enum(hindrances).exactOptional().describe("Why it cannot upgrade itself; left out if it can, or does not say."),
   level: z.number(),
   isTooOld: z.boolean().exactOptional().describe("It cannot read its policy and keeps the one before."),
   authors: z.string().exactOptional().describe("The pin of the list of authors and of the release that it has."),

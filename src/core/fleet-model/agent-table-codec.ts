@@ -42,9 +42,9 @@ export function encodeEntries(entries: readonly AgentEntry[]): Uint8Array {
     writer.varint(known ?? programs.size + 1);
     if (agent === undefined || known !== undefined) continue;
     programs.set(softwareKey(agent), programs.size + 1);
-    const { level, version, authors = "" } = agent;
+    const { level, version, authors = "", hindrance } = agent;
     writer.varint(level).text(version ?? "");
-    writer.text(authors);
+    writer.text(authors).text(hindrance ?? "");
   }
   return writer.finish();
 }
@@ -64,12 +64,16 @@ export function decodeEntries(bytes: Uint8Array): AgentEntry[] | Malformed {
       const withinMs = reader.varint();
       const program = reader.varint();
       if (program > programs.length) throw new Malformed("a program that was not spelled out");
-      if (program === programs.length)
-        programs.push(parseSoftware(reader.varint(), reader.text(versionBytesMax), reader.text(authorsBytesMax)));
+      if (program === programs.length) programs.push(readProgram(reader));
       entries.push({ key, serial, agent: programs[program], seenMs, withinMs });
     }
     return entries;
   });
+}
+
+function readProgram(reader: Reader): Software {
+  const level = reader.varint();
+  return parseSoftware(level, reader.text(versionBytesMax), reader.text(authorsBytesMax), reader.text(versionBytesMax));
 }
 
 /** The setting with the tables that outlive a restart. */

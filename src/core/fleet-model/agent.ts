@@ -8,7 +8,7 @@ import { plainVersion, softwareLevel } from "../kernel/software-version.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import type { Catalog } from "../policy/live.ts";
 import type { DryRunCatalog, DryRunQuestion } from "./dry-run.ts";
-import type { UpgradeOffer, UpgradeProgress } from "./upgrade.ts";
+import { hindrances, type Hindrance, type UpgradeOffer, type UpgradeProgress } from "./upgrade.ts";
 import type { Placement } from "./placement.ts";
 import type { Run } from "./run.ts";
 import type {
@@ -172,6 +172,8 @@ export interface Software {
   readonly level: number;
   /** The pin of the list of authors and the release that it holds; left out without any. */
   readonly authors?: string;
+  /** Why it cannot upgrade itself; left out if it can, or does not say. */
+  readonly hindrance?: Hindrance;
 }
 
 /** The software of this build, to which the host of a real agent gives its version. */
@@ -190,22 +192,22 @@ export const versionBytesMax = 64;
 const version = /^[0-9A-Za-z][0-9A-Za-z.+~_-]*$/u;
 
 /** Untrusted software data in the form that is kept and shown; 0 and an empty text mean that none was sent. */
-export function parseSoftware(level: number, text: string, authors = ""): Software {
+export function parseSoftware(level: number, text: string, authors = "", word = ""): Software {
   const isVersion = text.length <= versionBytesMax && version.test(text);
   const pin = authors === "" || parsePin(authors) === null ? null : { authors };
-  return { version: isVersion ? text : null, level: level === 0 ? defaultLevel : level, ...pin };
+  const hindrance = word === "" ? undefined : hindrances.find((one) => one === word);
+  const known = { version: isVersion ? text : null, level: level === 0 ? defaultLevel : level, ...pin };
+  return hindrance === undefined ? known : { ...known, hindrance };
 }
 
 export function isSameSoftware(a: Software | undefined, b: Software | undefined): boolean {
-  return (
-    a === b ||
-    (a !== undefined && b !== undefined && a.level === b.level && a.version === b.version && a.authors === b.authors)
-  );
+  if (a === b || a === undefined || b === undefined) return a === b;
+  return a.level === b.level && a.version === b.version && a.authors === b.authors && a.hindrance === b.hindrance;
 }
 
 /** Equal for the same software. */
-export function softwareKey({ level, version, authors = "" }: Software): string {
-  return `${level} ${version ?? ""} ${authors}`;
+export function softwareKey({ level, version, authors = "", hindrance }: Software): string {
+  return `${level} ${version ?? ""} ${authors} ${hindrance ?? ""}`;
 }
 
 /**

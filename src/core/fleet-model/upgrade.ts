@@ -7,6 +7,15 @@ export const upgradeJob = 2_147_483_648;
 
 export type UpgradeState = "started" | "upgraded" | "failed" | "skipped";
 
+/** Why an agent cannot upgrade itself, by the word that it sends with each check-in. */
+export const hindranceTexts = {
+  package: "it is a Debian package; upgrade it with apt",
+  "other-install": "it was not installed by the bootstrap line; upgrade it as it was installed",
+  once: "its agent is not connected: it runs with --once",
+} as const;
+export type Hindrance = keyof typeof hindranceTexts;
+export const hindrances = ["package", "other-install", "once"] as const satisfies readonly Hindrance[];
+
 /** An archive of the agent, as /bootstrap serves it. */
 export interface AgentProgram {
   readonly digest: string;

@@ -18,6 +18,7 @@ import type { AppliedRun } from "../../core/fleet-model/run.ts";
 import type { BoltEndpoint } from "../../core/fleet-model/statement.ts";
 import type { AgentBoot, AgentOutcome, RefusedPolicy, SavedEnrollment, SavedWork } from "../../core/agent/machine.ts";
 import { AgentDriver, type AgentPorts, type ApplyRequest } from "../../core/driver/agent-driver.ts";
+import type { Hindrance } from "../../core/fleet-model/upgrade.ts";
 import { softwareVersion } from "../../core/kernel/software-version.ts";
 import type { Log } from "../../adapters/os/log.ts";
 import { Refused } from "../../adapters/os/refused.ts";
@@ -75,6 +76,8 @@ export interface AgentProcessOptions {
   readonly gate: AuthorsGate | null;
   /** The version to report to its bolt instead of its own. */
   readonly version?: string | undefined;
+  /** Why it cannot upgrade itself, to report to its bolt. */
+  readonly hindrance?: Hindrance | undefined;
   /** Called after each input, with the reply if it was one. */
   readonly onStep: (reply: AgentReply | null) => void;
   /** Called before `onStep`, once the result of the run is on disk. */
@@ -251,8 +254,8 @@ export class AgentProcess {
   }
 
   #withSoftware(request: CheckIn): CheckIn {
-    const { gate, version = softwareVersion } = this.#options;
-    return { ...request, software: { ...(gate?.tell(request).software ?? ownSoftware), version } };
+    const { gate, version = softwareVersion, hindrance } = this.#options;
+    return { ...request, software: { ...(gate?.tell(request).software ?? ownSoftware), version, ...(hindrance && { hindrance }) } };
   }
 
   #onResponse(response: BoltResponse, endpoint: BoltEndpoint, request: AgentRequest): void {

@@ -24,7 +24,7 @@ import { UncheckedFiles } from "./resources/files/unchecked-files.ts";
 import type { StateDir } from "./state-dir.ts";
 import { AuthorsGate } from "./authors/gate.ts";
 
-export interface RunOptions extends Pick<AgentOptions, "openConnections" | "version"> {
+export interface RunOptions extends Pick<AgentOptions, "openConnections" | "version" | "hindrance"> {
   readonly state: StateDir;
   readonly root: string | null;
   readonly log: Log;
@@ -79,6 +79,7 @@ async function runUntilStopped(options: RunOptions, atStart: Machine, log: Log):
     gate,
     isOnce: options.once,
     version: options.version,
+    hindrance: options.hindrance,
     apply: async (catalogAndTrigger) => {
       deferred = [];
       const defer = (step: DeferredStep): void => void deferred.push(step);

@@ -3,6 +3,7 @@
  * connections, and stops everything in order. Each command decides itself how long the agent runs.
  */
 import { withFailure, type AppliedRun } from "../../core/fleet-model/run.ts";
+import type { Hindrance } from "../../core/fleet-model/upgrade.ts";
 import type { AgentReply } from "../../core/fleet-model/agent.ts";
 import type { AgentBoot, EnrollmentSettings, ProvenBolts, RefusedPolicy, SavedWork } from "../../core/agent/machine.ts";
 import { signerOf, type KeyPair } from "../../core/driver/keys.ts";
@@ -58,6 +59,8 @@ export interface AgentOptions {
   readonly gate?: AuthorsGate;
   /** The version to report to its bolt instead of its own. */
   readonly version?: string | undefined;
+  /** Why it cannot upgrade itself, to report to its bolt. */
+  readonly hindrance?: Hindrance | undefined;
   readonly onStep: (reply: AgentReply | null) => void;
   readonly onApplied: (applied: AppliedRun) => void;
   readonly onFailed: (caught: Error) => void;
@@ -114,6 +117,7 @@ export function startAgent(options: AgentOptions): RunningAgent {
     verifier: signatures,
     gate,
     version: options.version,
+    hindrance: options.hindrance,
     onStep: (reply) => {
       unsaved.catchUp();
       if (reply?.type === "same" || reply?.type === "policy") {

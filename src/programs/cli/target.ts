@@ -1,5 +1,5 @@
 /** Which server a command is for, and how it is reached. */
-import { Refused } from "../../adapters/os/refused.ts";
+import { Refused, systemCode } from "../../adapters/os/refused.ts";
 import type { Target, TlsTarget } from "../admin-api/client.ts";
 import type { CliHost } from "./host.ts";
 import { hasLocalServer, isLoopback, localKeys, localTarget, type LocalServerOptions } from "./server/local-server.ts";
@@ -41,7 +41,7 @@ function localTargetOrAdvice(options: LocalServerOptions, host: CliHost): Target
     try {
       return read();
     } catch (caught) {
-      if (!(caught instanceof Refused) || caught.refusal.code !== "STORAGE_DENIED") throw caught;
+      if (!(caught instanceof Refused) || systemCode(caught.cause) !== "EACCES") throw caught;
       const login = defaultServer(host);
       const message = "This command is for the server on this host, whose files this user may not read.";
       const remote =

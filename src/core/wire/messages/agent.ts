@@ -59,14 +59,15 @@ const anyHex: Codec<string, Uint8Array> = { pack: fromHex, unpack: toHex };
 const mark = field.optional(field.checked(anyHex, (hex) => hex.length <= 2 * markBytesMax, "a mark that is too long"));
 
 /** A version that cannot be read is dropped, and the check-in is accepted without it. */
-const software: Codec<Software | undefined, Pick<wire.CheckIn, "level" | "version" | "authors">> = {
+const software: Codec<Software | undefined, Pick<wire.CheckIn, "level" | "version" | "authors" | "hindrance">> = {
   pack: (value) => ({
     level: value?.level ?? 0,
     version: encodeUtf8(value?.version ?? ""),
     authors: value?.authors ?? "",
+    hindrance: value?.hindrance ?? "",
   }),
-  unpack: ({ level, version, authors }) =>
-    parseSoftware(level, version.length > versionBytesMax ? "" : (decodeUtf8(version) ?? ""), authors),
+  unpack: ({ level, version, authors, hindrance }) =>
+    parseSoftware(level, version.length > versionBytesMax ? "" : (decodeUtf8(version) ?? ""), authors, hindrance),
 };
 
 const checkIn: Codec<Request<"check-in">, wire.CheckIn> = codec(wire.CheckInSchema, {

@@ -87,9 +87,9 @@ export const envoyQuery: Codec<EnvoyQuery, wire.EnvoysAsk> = codec(wire.EnvoysAs
 });
 
 const software: Codec<Software, wire.Software> = {
-  pack: ({ level, version, authors = "" }) =>
-    create(wire.SoftwareSchema, { level, version: version ?? undefined, authors }),
-  unpack: ({ level, version, authors }) => parseSoftware(level, version ?? "", authors),
+  pack: ({ level, version, authors = "", hindrance }) =>
+    create(wire.SoftwareSchema, { level, version: version ?? undefined, authors, hindrance: hindrance ?? "" }),
+  unpack: ({ level, version, authors, hindrance }) => parseSoftware(level, version ?? "", authors, hindrance),
 };
 
 /**

@@ -9,6 +9,7 @@ import { mkdir, open, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { syncFolder } from "../../../adapters/os/files.ts";
+import type { Hindrance } from "../../../core/fleet-model/upgrade.ts";
 
 /** The path of an installed agent. Its groups are the prefix, the release's digest, and the program within it. */
 const place = /^(.*)\/releases\/([0-9a-f]{64})\/(vigo|app\/src\/agent\/main\.js)$/u;
@@ -35,10 +36,10 @@ export class Installation {
   /**
    * The installation of this process, or why it cannot be upgraded this way. Call it before the link can have changed.
    */
-  static find(script: string = process.argv[1] ?? ""): Installation | string {
-    if (process.execPath === "/usr/bin/vigo") return "it is a Debian package; upgrade it with apt";
+  static find(script: string = process.argv[1] ?? ""): Installation | Hindrance {
+    if (process.execPath === "/usr/bin/vigo") return "package";
     const found = place.exec(process.execPath) ?? place.exec(existsSync(script) ? realpathSync(script) : "");
-    if (found === null) return "it was not installed by the bootstrap line; upgrade it as it was installed";
+    if (found === null) return "other-install";
     const [, prefix = "", own = "", entry = ""] = found;
     return new Installation(prefix, own, entry);
   }

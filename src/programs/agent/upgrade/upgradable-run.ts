@@ -8,7 +8,7 @@ import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { exitCodes } from "../../../core/kernel/errors/exit-codes.ts";
 import type { BoltEndpoint } from "../../../core/fleet-model/statement.ts";
-import { upgradeJob } from "../../../core/fleet-model/upgrade.ts";
+import { upgradeJob, type Hindrance } from "../../../core/fleet-model/upgrade.ts";
 import { run, type RunOptions } from "../run.ts";
 import type { ConnectionOptions } from "../running-agent.ts";
 import { Installation, outputOf, type CommandLine } from "./installation.ts";
@@ -30,7 +30,7 @@ const trialsApartMs = 60_000;
 export async function runUpgradable(options: RunOptions): Promise<number> {
   const version = takeVariable(trialVariable);
   const hasParent = takeVariable(parentVariable) !== undefined;
-  if (options.once) return run({ ...options, version });
+  if (options.once) return run({ ...options, version, hindrance: version === undefined ? "once" : undefined });
   // A child's standard input is a pipe from its parent, which closes when the parent ends or wants the child to stop.
   const ends = [options.stopRequested, ...(hasParent ? [once(process.stdin.resume(), "end")] : [])];
   const shutdown = new AbortController();
@@ -55,7 +55,7 @@ function takeVariable(name: string): string | undefined {
 /** Runs the agent until it is stopped or a new one has been tried. Returns whether the new one is now current. */
 async function runUntilTrial(
   options: RunOptions,
-  installation: Installation | string,
+  installation: Installation | Hindrance,
   shutdown: AbortSignal,
   isRetry: boolean,
 ): Promise<boolean> {
@@ -81,6 +81,7 @@ async function runUntilTrial(
   };
   const running = run({
     ...options,
+    hindrance: typeof installation === "string" ? installation : undefined,
     pauseRequested: once(pausing.signal, "abort"),
     openConnections: (callbacks) =>
       openConnections({

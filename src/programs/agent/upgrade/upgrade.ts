@@ -12,8 +12,10 @@ import { isOn } from "../../../core/authors/judge.ts";
 import { judgeProgram } from "../../../core/authors/programs.ts";
 import type { BoltEndpoint } from "../../../core/fleet-model/statement.ts";
 import {
+  hindranceTexts,
   upgradeLimits,
   whyNotUpgradable,
+  type Hindrance,
   type UpgradeOffer,
   type UpgradeState,
 } from "../../../core/fleet-model/upgrade.ts";
@@ -35,8 +37,8 @@ import type { CommandLine, Installation } from "./installation.ts";
 export const trialVariable = "VIGO_UPGRADE_FROM";
 
 export interface UpgradeOptions {
-  /** How the agent is installed; or, as a text, the reason why this installation cannot be upgraded. */
-  readonly installation: Installation | string;
+  /** How the agent is installed; or, as a word, the reason why this installation cannot be upgraded. */
+  readonly installation: Installation | Hindrance;
   readonly state: StateDir;
   readonly log: Log;
   readonly endpoint: BoltEndpoint;
@@ -49,7 +51,7 @@ export interface UpgradeOptions {
 /** Returns whether the new agent is now current. Never rejects: a failure is logged and reported to the bolt. */
 export async function upgrade(options: UpgradeOptions): Promise<boolean> {
   const { installation, log } = options;
-  if (typeof installation === "string") return tell(options, "skipped", installation).then(() => false);
+  if (typeof installation === "string") return tell(options, "skipped", hindranceTexts[installation]).then(() => false);
   const progress = setInterval(() => void tell(options, "started"), upgradeLimits.progressMs);
   try {
     const offer = await tell(options, "started");

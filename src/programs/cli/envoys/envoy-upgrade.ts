@@ -4,7 +4,7 @@ import { Refused } from "../../../adapters/os/refused.ts";
 import { countText } from "../../../adapters/wording/amount-text.ts";
 import type { EnvoyJson } from "../../../adapters/status/envoy-json.ts";
 import type { Column } from "../../../adapters/terminal/listing.ts";
-import { whyNotUpgradable } from "../../../core/fleet-model/upgrade.ts";
+import { hindranceTexts, whyNotUpgradable } from "../../../core/fleet-model/upgrade.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
 import {
   attachMutation,
@@ -143,6 +143,7 @@ function rowOf(listed: EnvoyJson, owner: Answer<"upgrades"> | Refusal): UpgradeR
   if (row.from === to) return { ...row, to, state: "current", why: "" };
   // `why` is the reason to skip the envoy, or null. It is also null if nothing is known about the agent: the bolt then
   // decides when it gets the order.
-  const why = reachability === "offline" ? "it is offline" : agent && whyNotUpgradable(row.from, to);
+  const hindered = agent?.hindrance === undefined ? null : hindranceTexts[agent.hindrance];
+  const why = reachability === "offline" ? "it is offline" : agent && (whyNotUpgradable(row.from, to) ?? hindered);
   return { ...row, to, state: why === null ? "pending" : "skipped", why: why ?? "" };
 }

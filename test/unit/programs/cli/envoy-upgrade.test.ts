@@ -1,7 +1,7 @@
 /** Pace and end of `envoys upgrade`, on a clock of the test, with two bolts whose upgrades take five seconds. */
 import { expect, test } from "vitest";
 import type { UpgradeState } from "../../../../src/core/fleet-model/upgrade.ts";
-import { east, envoyReport, envoysAnswer, runAt, west, type Answers } from "../../../support/cli-world.ts";
+import { east, envoyReport, envoysAnswer, json, runAt, west, type Answers } from "../../../support/cli-world.ts";
 
 async function upgrade(options: string, endOf: (at: number) => UpgradeState = () => "upgraded") {
   let now = 0;
@@ -27,6 +27,18 @@ test("the rate holds over all bolts, and those under way grow with the successes
   const begun = Array.from({ length: 20 }, (_, at) => at * 10_000);
   expect(await upgrade("--rate 6/min --yes")).toMatchObject({ code: 0, counts: { upgraded: 20 }, begun });
   expect((await upgrade("--rate 100 --yes")).begun.slice(0, 4)).toEqual([0, 5_000, 5_010, 10_000]);
+});
+
+test("a dry run foretells that an agent cannot upgrade itself", async () => {
+  const agent = { version: "1.0.0", level: 1, hindrance: "package" } as const;
+  const [packaged, other] = [envoyReport(1), envoyReport(2)];
+  const page = { envoys: [packaged, other], next: null, complete: true, vector: "", bolts: [] };
+  const { out } = await runAt("envoys upgrade --pattern web-* --dry-run", (verb) =>
+    verb === "envoys"
+      ? json({ type: "envoys", ...page, agents: new Map([[packaged.envoy, agent]]) })
+      : { answer: "upgrades", version: "2.0.0", upgrades: [] },
+  );
+  expect(out).toMatch(/would upgrade 1 agent[^]*skipped +it is a Debian package/u);
 });
 
 test("it stops after so many failures at any rate, and skipped agents are none", async () => {
