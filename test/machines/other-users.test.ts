@@ -22,7 +22,10 @@ test("a pull names the folder in stacks/ that root has made", () => {
   mkdirSync(join(stacks, "configcrates"));
   const policy = JSON.stringify({ lines: [], crates: [], sources: [{ path: "configcrates/a.vgo", text: "" }] });
   const refusal = refusalAsUser("adapters/config/stacks-pull.ts", `await own.fillStacks("${stacks}", ${policy});`);
-  expect(refusal).toMatchObject({ code: "STORAGE_DENIED", next: `chown -R ${user} ${stacks}/configcrates, and pull again` });
+  expect(refusal).toMatchObject({
+    code: "STORAGE_DENIED",
+    next: `chown -R ${user} ${stacks}/configcrates, and pull again`,
+  });
 });
 
 test("a colleague on the server's host is told how to use a login", () => {

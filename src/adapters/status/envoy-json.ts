@@ -13,7 +13,10 @@ export const duplicateSchema = z.object({
 
 const agentSchema = z.object({
   version: z.string().nullable().describe("Null if the agent reported no valid version."),
-  hindrance: z.enum(hindrances).exactOptional().describe("Why it cannot upgrade itself; left out if it can, or does not say."),
+  hindrance: z
+    .enum(hindrances)
+    .exactOptional()
+    .describe("Why it cannot upgrade itself; left out if it can, or does not say."),
   level: z.number(),
   isTooOld: z.boolean().exactOptional().describe("It cannot read its policy and keeps the one before."),
   authors: z.string().exactOptional().describe("The pin of the list of authors and of the release that it has."),

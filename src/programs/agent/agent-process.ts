@@ -255,7 +255,10 @@ export class AgentProcess {
 
   #withSoftware(request: CheckIn): CheckIn {
     const { gate, version = softwareVersion, hindrance } = this.#options;
-    return { ...request, software: { ...(gate?.tell(request).software ?? ownSoftware), version, ...(hindrance && { hindrance }) } };
+    return {
+      ...request,
+      software: { ...(gate?.tell(request).software ?? ownSoftware), version, ...(hindrance && { hindrance }) },
+    };
   }
 
   #onResponse(response: BoltResponse, endpoint: BoltEndpoint, request: AgentRequest): void {
