@@ -206,6 +206,24 @@ policy:
     in: src/core/rooms/envoys/check-in/check-in.ts
     replace: seen.fingerprint === fingerprint
     with: Boolean(fingerprint)
+  diff-ignores-values-of-the-line:
+    bug: The diff for a machine has the defaults of its crates in place of the values of its line.
+    about: policy
+    in: src/core/policy/machine-changes.ts
+    replace: new Map([...variables, ...line.variables])
+    with: new Map(variables)
+  explanation-shows-secrets:
+    bug: The explanation for a machine has the values of secrets.
+    about: policy
+    in: src/core/policy/explanation.ts
+    replace: "secrecy.isSecret(name) ? hiddenText : secrecy.mask(unescapeBraces(written))"
+    with: written
+  search-reads-one-journal:
+    bug: A search for a bolt misses what other bolts have noticed about it.
+    about: policy
+    in: src/core/rooms/journal/search.ts
+    replace: "anyOf: [about, ...boltInputs"
+    with: "anyOf: [...boltInputs"
   rollback-pushed-at-home:
     bug: Only the bolt at which a rollback was made pushes its machines.
     about: policy
