@@ -60,7 +60,7 @@ export function Policy(): JSX.Element {
             {envoy !== null && <EnvoyPolicy hostname={envoy} />}
             {chosen !== null && <VersionChanges version={chosen} envoy={envoy} />}
             <span id="history" />
-<History history={history} chosen={chosen} />
+            <History history={history} chosen={chosen} />
           </div>
           <ByBolt serving={serving} />
         </div>

@@ -120,23 +120,26 @@ test("AC-2 a machine's crates are explained, enrolled or not, as far as the role
   expect((await api.cli("config explain 0123456789ab")).err).toContain("ENVOY_UNKNOWN");
 });
 
-test.each([[[]], [["east", "west"]]])("the history names who published or rolled back, also when that bolt is dead, among %j", async (names) => {
-  const { bench, east, api, publish } = spanner(...names);
-  const other = names.length === 0 ? east : bench.bolt("west");
-  bench.link();
-  await publish(stacks(1, "hunter2-one", "a"), "ann");
-  await publish(stacks(1, "hunter2-one", "a"), "nobody");
-  bench.run(1_000);
-  await publish(stacks(2, "hunter2-one", "a"), "bob");
-  bench.run(1_000);
-  await api.ask("config-rollback", { version: "1" }, "carol");
-  bench.gossip();
-  const { out } = await new BenchApi(bench, other).cli("config history", "viewer");
-  expect(out.match(/\w+(?= at (?:east|this server))/gu)).toEqual(["ann", "bob", "carol"]);
-  if (other === east) return;
-  bench.run(5_000);
-  east.crash();
-  other.restart();
-  const { versions } = await new BenchApi(bench, other).ask("config-history");
-  expect(versions.map(({ by }) => by)).toEqual(["ann", "bob", "carol"]);
-});
+test.each([[[]], [["east", "west"]]])(
+  "the history names who published or rolled back, also when that bolt is dead, among %j",
+  async (names) => {
+    const { bench, east, api, publish } = spanner(...names);
+    const other = names.length === 0 ? east : bench.bolt("west");
+    bench.link();
+    await publish(stacks(1, "hunter2-one", "a"), "ann");
+    await publish(stacks(1, "hunter2-one", "a"), "nobody");
+    bench.run(1_000);
+    await publish(stacks(2, "hunter2-one", "a"), "bob");
+    bench.run(1_000);
+    await api.ask("config-rollback", { version: "1" }, "carol");
+    bench.gossip();
+    const { out } = await new BenchApi(bench, other).cli("config history", "viewer");
+    expect(out.match(/\w+(?= at (?:east|this server))/gu)).toEqual(["ann", "bob", "carol"]);
+    if (other === east) return;
+    bench.run(5_000);
+    east.crash();
+    other.restart();
+    const { versions } = await new BenchApi(bench, other).ask("config-history");
+    expect(versions.map(({ by }) => by)).toEqual(["ann", "bob", "carol"]);
+  },
+);
