@@ -31,9 +31,9 @@ import type { JournalPeerReply, JournalPeerRequest } from "./journal.ts";
 import type { MoveRequest, MoveReport, TakeOut } from "./moves.ts";
 import type { DryRunPage, HeldVersion, OldAgentsPage } from "./policy.ts";
 import type { PushSelection, PushReport } from "./push.ts";
-import type { RunQuery, PeerRun } from "./runs.ts";
+import type { FailurePart, FailureQuery, RunHours, RunQuery, RunsPage } from "./runs.ts";
 import type { PeerView } from "./status.ts";
-import type { IssuedEnrollmentToken, TokenEnvoys } from "./enrollment-tokens.ts";
+import type { IssuedEnrollmentToken, TokenEnvoys, TokenNote } from "./enrollment-tokens.ts";
 import type { FilePart, FilePartRequest } from "./files.ts";
 import type { DuplicateNotice } from "./duplicates.ts";
 import type { MoveNotice } from "./moving.ts";
@@ -171,6 +171,10 @@ type BareRequest =
   | { readonly type: "take-out"; readonly request: TakeOut }
   /** Requests the called bolt's open tokens whose id has this prefix. */
   | { readonly type: "enrollment-tokens"; readonly id: string }
+  /** Tells of tokens for the called bolt to keep; the reply is `accepted`. */
+  | { readonly type: "note-tokens"; readonly notes: readonly TokenNote[] }
+  /** Requests what the called bolt keeps of the tokens of former bolts and of these members, by a prefix of their ids. */
+  | { readonly type: "noted-tokens"; readonly id: string; readonly silent: readonly BoltId[] }
   /** Requests the number of enrollments at the called bolt with each of these tokens. */
   | { readonly type: "enrollment-token-uses"; readonly ids: readonly string[] }
   /** Requests the expected envoys of the called bolt; the reply is `located`, with unconfirmed ones as `held`. */
@@ -195,6 +199,10 @@ type BareRequest =
   /** Requests the changes of these fleets, as known to the called bolt. */
   | { readonly type: "fleet"; readonly requests: readonly FleetRequest[] }
   | { readonly type: "chunks"; readonly request: ChunksRequest }
+  /** Asks what fails on the envoys of the called bolt. */
+  | { readonly type: "failures"; readonly query: FailureQuery }
+  /** Requests the called bolt's counts of runs and failing envoys, from this hour on. */
+  | { readonly type: "run-hours"; readonly from: number }
   | InheritedRequest
   /** Requests the changes of these agent tables. Older bolts refuse it. */
   | { readonly type: "agent-tables"; readonly requests: readonly TableRequest[] }
@@ -255,6 +263,13 @@ export type PeerReply =
   | { readonly type: "located"; readonly found: readonly EnvoyLocation[] }
   /** The newest first. `more`: whether there are others. */
   | { readonly type: "enrollment-tokens"; readonly tokens: readonly IssuedEnrollmentToken[]; readonly more: boolean }
+  /** `copies`: the primaries whose tokens and uses the called bolt has read from their copies. */
+  | {
+      readonly type: "noted-tokens";
+      readonly notes: readonly TokenNote[];
+      readonly more: boolean;
+      readonly copies: readonly { readonly bolt: BoltId; readonly asOfMs: number }[];
+    }
   /** The counts are in the order of the request. */
   | { readonly type: "enrollment-token-uses"; readonly counts: readonly number[] }
   | { readonly type: "enrolled"; readonly assignment: SignedAssignment }
@@ -270,11 +285,12 @@ export type PeerReply =
   /** The first of the requested fleets, as many as fit. */
   | { readonly type: "fleet"; readonly parts: readonly FleetPart[] }
   | { readonly type: "chunks"; readonly part: ChunksPart }
+  | ({ readonly type: "runs" } & RunsPage)
+  | ({ readonly type: "failures" } & FailurePart)
+  | ({ readonly type: "run-hours" } & RunHours)
   | InheritedReply
   /** The first of the requested tables, as many as fit. */
   | { readonly type: "agent-tables"; readonly parts: readonly TablePart[] }
-  /** `copyUpToMs` is set if the runs come from a standby's copy, which is complete up to that time. */
-  | { readonly type: "runs"; readonly runs: readonly PeerRun[]; readonly more: boolean; readonly copyUpToMs?: number }
   | {
       readonly type: "refused";
       readonly refusal: Refusal;
