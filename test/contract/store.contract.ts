@@ -239,6 +239,7 @@ export function storeContract(name: string, createDisk: () => StoreDisk, faults:
     expect(await page({ isForward: false, after: 9, limit: 2 })).toMatchObject({ records: [all[7], all[6]] });
     const filter = { sinceMs: 6, beforeMs: 10, containing: [fieldText("verb", "even")] };
     expect(await page(filter)).toMatchObject({ records: [all[5], all[7]], more: false });
+    expect(await page({ anyOf: ['"wallms":6,', '"seq":9,'] })).toMatchObject({ records: [all[5], all[8]] });
   });
 
   test(`${name}: a shelf is read across the end of its ring, is copied, and is not loaded at a start`, async () => {

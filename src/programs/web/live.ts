@@ -47,8 +47,12 @@ export function live<Value>(question: () => Promise<Value>, pauseMs: number | nu
 }
 
 /** A live answer for as long as a part of the page shows it. It asks anew when `key` changes. */
-export function useLive<Value>(question: () => Promise<Value>, key: string): Live<Value> {
-  const answer = useMemo(() => live(question), [key]);
+export function useLive<Value>(
+  question: () => Promise<Value>,
+  key: string,
+  pauseMs: number | null = null,
+): Live<Value> {
+  const answer = useMemo(() => live(question, pauseMs), [key]);
   useEffect(() => answer.leave, [answer]);
   return answer;
 }
