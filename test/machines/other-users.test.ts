@@ -35,5 +35,5 @@ test("a colleague on the server's host is told how to use a login", () => {
   writeFileSync(join(folder, "server.yaml"), "server: {data_dir: data, hostname: east.example.com}\n");
   const host = JSON.stringify({ environment: {}, workingFolder: folder, homeFolder: folder, hostname: "east" });
   const refusal = refusalAsUser("programs/cli/target.ts", `own.targetOf({}, ${host});`);
-  expect(refusal).toMatchObject({ code: "STORAGE_DENIED", next: expect.stringContaining("--server") });
+  expect(JSON.stringify(refusal)).toMatch(/STORAGE_DENIED.*"next":"[^"]*--server/u);
 });

@@ -24,6 +24,8 @@ const verbChoices = {
   Orders: orderWords.map((word) => [word, word] as const),
   Events: eventWords.map((word) => [word, word] as const),
 };
+/** A search for a machine or a bolt reads all journals to their ends, so it is not followed each second. */
+const searchEveryMs = 30_000;
 const unitsMs: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 
 const chosen = (name: string): string | null => view.value.get(name)?.trim() || null;
@@ -33,7 +35,8 @@ export function Audit(): JSX.Element {
   const sinceMs = useMemo(() => momentOf(since), [since]);
   const subjects = { envoy: chosen("envoy"), about: chosen("about") };
   const query = { actor: chosen("actor"), verb: chosen("verb"), ...subjects, cursor: chosen("cursor"), sinceMs };
-  const log = useLive(() => ask("audit-log", query), JSON.stringify(query));
+  const isSearch = (subjects.envoy ?? subjects.about) !== null;
+  const log = useLive(() => ask("audit-log", query), JSON.stringify(query), isSearch ? searchEveryMs : null);
   const current = log.value.value;
   const options = filters.map((name) => optionText(name, printable(chosen(name))));
   const bolts = status.value.value?.bolts ?? [];

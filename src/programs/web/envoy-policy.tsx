@@ -6,7 +6,7 @@ import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { ask } from "./ask.ts";
 import { commandFor } from "./command.ts";
 import { Cli, Facts, Name, Part, State, Trouble, Waiting } from "./parts.tsx";
-import { useRarely } from "./rarely.ts";
+import { useLive } from "./live.ts";
 import { status } from "./shell.tsx";
 
 type Explained = VerbAnswer<"config-explain">;
@@ -15,7 +15,7 @@ const everyMs = 60_000;
 
 export function EnvoyPolicy({ hostname }: { hostname: string }): JSX.Element {
   const key = `${hostname} ${status.value.value?.policy?.tree}`;
-  const explained = useRarely(() => ask("config-explain", { envoy: hostname }), key, everyMs);
+  const explained = useLive(() => ask("config-explain", { envoy: hostname }), key, everyMs);
   const current = explained.value.value;
   const version = current?.version ?? null;
   return (

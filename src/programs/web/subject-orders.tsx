@@ -5,7 +5,7 @@ import { ask } from "./ask.ts";
 import { optionText } from "./command.ts";
 import { resultOf, What, type Entry } from "./journal-entry.tsx";
 import { Cli, Part, Trouble, Waiting } from "./parts.tsx";
-import { useRarely } from "./rarely.ts";
+import { useLive } from "./live.ts";
 import { session } from "./session.ts";
 import { Silent, Table, type Column } from "./table.tsx";
 import { When } from "./when.tsx";
@@ -46,7 +46,7 @@ function Orders(props: Subject): JSX.Element {
 
 function LastOrders({ field, subject, name }: Subject): JSX.Element {
   const query = { [field]: subject, kind: "order", limit: 4 * rowsMax };
-  const log = useRarely(() => ask("audit-log", query), subject, everyMs);
+  const log = useLive(() => ask("audit-log", query), subject, everyMs);
   const current = log.value.value;
   return (
     <>
@@ -109,7 +109,7 @@ export function DrainedBy({ id, isFenced }: { id: string; isFenced: boolean }): 
 
 function Drainer({ id, isFenced }: { id: string; isFenced: boolean }): JSX.Element {
   const query = { about: id, kind: "order", result: "done", limit: 50 };
-  const log = useRarely(() => ask("audit-log", query), `${id} ${isFenced}`, everyMs);
+  const log = useLive(() => ask("audit-log", query), `${id} ${isFenced}`, everyMs);
   const current = log.value.value;
   if (current === null) return <Trouble about={log} />;
   const order = current.entries.find((entry) => isCause(entry, id, isFenced));

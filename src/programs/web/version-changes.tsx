@@ -6,7 +6,7 @@ import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { ask } from "./ask.ts";
 import { commandFor, optionText } from "./command.ts";
 import { Cli, Headings, Name, Part, Trouble, Waiting } from "./parts.tsx";
-import { useRarely } from "./rarely.ts";
+import { useLive } from "./live.ts";
 import { When } from "./when.tsx";
 
 /** What a version changed does not change. */
@@ -16,7 +16,7 @@ type Changes = VerbAnswer<"config-diff">;
 type Change = Changes["changes"][number] & { readonly lines?: readonly string[]; readonly more?: number };
 
 export function VersionChanges({ version, envoy }: { version: string; envoy: string | null }): JSX.Element {
-  const changes = useRarely(() => ask("config-diff", { version, envoy }), `${version} ${envoy}`, everyMs);
+  const changes = useLive(() => ask("config-diff", { version, envoy }), `${version} ${envoy}`, everyMs);
   const current = changes.value.value;
   const note =
     current !== null &&

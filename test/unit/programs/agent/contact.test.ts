@@ -60,7 +60,7 @@ test("status keeps what the owner answered, whatever other bolts say, and the fi
   }
   expect(state.loadContact()).toEqual({ sinceMs: 1_000, trouble: "BOLT_UNPROVEN: It has not proven its key." });
   notes.onReply(removed);
-  expect(state.loadContact()).toEqual({ sinceMs: 1_000, trouble: expect.stringMatching(/^ENVOY_REMOVED/u) });
+  expect(state.loadContact()).toMatchObject({ sinceMs: 1_000, trouble: "ENVOY_REMOVED: It was taken\\u000aout." });
   notes.onAnswered(home);
   notes.onReply(served);
   expect(state.loadContact()?.sinceMs).toBeGreaterThan(1_000);

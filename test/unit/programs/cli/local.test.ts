@@ -197,7 +197,7 @@ test("config validate says that spanner mode needs a license, and fails where a 
   const spanner = "spanner: {mode: spanner, spanner_id: trial, name: east}";
   writeFileSync(join(workingFolder, "server.yaml"), `server: {data_dir: ., hostname: east.example.com}\n${spanner}\n`);
   const validate = () => run("config validate server.yaml", undefined, { workingFolder });
-  const says = expect.stringMatching(/server.yaml:2:\d+ .*will not start.*license/u);
+  const says: unknown = expect.stringMatching(/server.yaml:2:\d+ .*will not start.*license/u);
   expect(await validate()).toMatchObject({ code: 0, err: says });
   const lock = lockDataDir(workingFolder);
   expect(await validate()).toMatchObject({ code: 2, err: says });

@@ -115,7 +115,8 @@ test("AC-2 a machine's crates are explained, enrolled or not, as far as the role
   );
   expect((await api.cli("config explain web3 -o json", "operator")).out).toMatch(/^(?![^]*8080)[^]*"port"/u);
   const viewed = await api.ask("config-explain", { envoy: "web3" }, "vic", "viewer");
-  expect(viewed).toMatchObject({ isMatched: true, line: null, otherLines: [], crates: [], hidden: expect.any(String) });
+  expect(viewed).toMatchObject({ isMatched: true, line: null, otherLines: [], crates: [] });
+  expect(viewed.hidden).toContain("role operator");
   expect((await api.cli("config explain web_3")).err).toContain("HOSTNAME_INVALID");
   expect((await api.cli("config explain 0123456789ab")).err).toContain("ENVOY_UNKNOWN");
 });
