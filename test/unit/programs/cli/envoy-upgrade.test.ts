@@ -31,8 +31,8 @@ test("the rate holds over all bolts, and those under way grow with the successes
 
 test("a dry run foretells that an agent cannot upgrade itself", async () => {
   const agent = { version: "1.0.0", level: 1, hindrance: "package" } as const;
-  const [packaged, other] = [envoyReport(1), envoyReport(2)];
-  const page = { envoys: [packaged, other], next: null, complete: true, vector: "", bolts: [] };
+  const packaged = envoyReport(1);
+  const page = { envoys: [packaged, envoyReport(2)], next: null, complete: true, vector: "", bolts: [] };
   const { out } = await runAt("envoys upgrade --pattern web-* --dry-run", (verb) =>
     verb === "envoys"
       ? json({ type: "envoys", ...page, agents: new Map([[packaged.envoy, agent]]) })
