@@ -98,6 +98,8 @@ function boltsOf(entry: EntryReport, world: World): readonly string[] {
 
 function matchOf(entry: EntryReport, envoy: SoughtEnvoy, world: World): EnvoyMatch | null {
   const { hostname, key, bolt } = envoy;
+  // A push is relayed to every bolt, and each writes it down.
+  if (entry.verb === "envoys-push" && entry.via !== null && bolt !== null && entry.bolt !== bolt) return null;
   const patterns = entry.input.flatMap(([name, value]) => (name === "pattern" ? [value.toLowerCase()] : []));
   const values = valuesOf(entry, envoyInputs);
   const words = [...values, ...patterns, ...(entry.detail.match(/[\da-z-]+(?:\.[\da-z-]+)*/gu) ?? [])];
