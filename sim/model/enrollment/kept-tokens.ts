@@ -2,10 +2,18 @@
  * P6 after an incident: a token stays in the list although its maker is dead, has left or was removed. It is then
  * cancelled, unless the maker's standby had taken over.
  */
+import type { SignedEnrollmentToken } from "../../../src/core/fleet-model/statement.ts";
+import type { SimProcess } from "../../world/process.ts";
 import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
 import type { Scene } from "../judge.ts";
 import { askedBy, mayBeCut, mayHaveForgotten, type Facts, type Question } from "./facts.ts";
-import type { Token } from "./tokens.ts";
+
+export interface MadeToken {
+  readonly signed: SignedEnrollmentToken;
+  readonly order: SentRequest;
+  /** The bolts that were in undisturbed contact with its maker while it was made. */
+  readonly contacts: readonly SimProcess[];
+}
 
 /** Among so many servers, each keeps the tokens of all others. */
 const allKeepMax = 4;
@@ -26,7 +34,12 @@ function isBeforeFaults({ history }: Scene, atUs: number): boolean {
 }
 
 /** Whether a bolt that has answered the question was told of the token, and it has not expired. */
-export function mustOutliveMaker(facts: Facts, token: Token, question: Question, missing: readonly string[]): boolean {
+export function mustOutliveMaker(
+  facts: Facts,
+  token: MadeToken,
+  question: Question,
+  missing: readonly string[],
+): boolean {
   const { scene, clocks } = facts;
   const { order, contacts, signed } = token;
   const knownUs = (order.answeredUs ?? Infinity) + keptUs;
@@ -41,13 +54,13 @@ export function mustOutliveMaker(facts: Facts, token: Token, question: Question,
 }
 
 /** Whether its maker has a standby, and some bolt may have been declared dead. */
-export function mayBeInherited(scene: Scene, { order }: Token): boolean {
+export function mayBeInherited(scene: Scene, { order }: MadeToken): boolean {
   const hasStandby = (order.to.config.peers?.standby ?? null) !== null;
   return hasStandby && ordersOf(scene, /^(?:promote|takeover)$/u).length > 0;
 }
 
 /** Whether the standby that is asked had the token when it was promoted, a while before its maker was removed. */
-export function isSurelyInherited(scene: Scene, { order, contacts }: Token, { to }: Question): boolean {
+export function isSurelyInherited(scene: Scene, { order, contacts }: MadeToken, { to }: Question): boolean {
   const [promotion, removal, ...others] = ordersOf(scene, /^(?:promote|takeover|return|leave|remove.*)$/u);
   if (promotion?.answer?.type !== "promoted" || promotion.answer.target !== order.to.id || promotion.to !== to)
     return false;

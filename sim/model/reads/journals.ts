@@ -7,7 +7,7 @@ import type { BoltId } from "../../../src/core/kernel/id.ts";
 import type { Role } from "../../../src/core/protocol/access.ts";
 import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin.ts";
 import { entriesAfter, entryOf, fieldText } from "../../../src/core/protocol/journal-chain.ts";
-import type { JournalEntry, Order } from "../../../src/core/protocol/journal.ts";
+import type { JournalEntry } from "../../../src/core/protocol/journal.ts";
 import { declareExcuse } from "../../check/excuse.ts";
 import { recordsOn } from "../../scenario/journal-tampering.ts";
 import { simulatedOrder } from "../../world/order-words.ts";
@@ -15,7 +15,7 @@ import type { SimProcess } from "../../world/process.ts";
 import type { SentRequest } from "../history.ts";
 import type { Scene } from "../judge.ts";
 import type { Evidence } from "./fleet-truth.ts";
-import { fitsRequest, judgeSurvivors, witnessedUs } from "./kept-journals.ts";
+import { fitsRequest, judgeSurvivors, witnessedUs, type Due, type Page } from "./kept-journals.ts";
 import { groupBy, lastOf, readingsOf, walksOf, type Reading, type ReadingOf, type Walk } from "./readings.ts";
 import { judgeSources } from "./sources.ts";
 
@@ -37,28 +37,6 @@ const refusedWhileStopping = declareExcuse({
 const refusalsAtOnce = 20;
 const stopUs = 6_000_000;
 const serversMax = 12;
-
-export type Page = ReadingOf<"journal-list", "journal-entries">;
-
-/** An entry that a journal has to have. `result` is null when it may be any. */
-export interface Due {
-  readonly server: SimProcess;
-  readonly verb: string;
-  readonly actor: Order["actor"];
-  readonly via: BoltId | null;
-  readonly result: string | null;
-  readonly row: string | null;
-  /** It was stored between these moments: those of the order and of its answer. */
-  readonly sentUs: number;
-  readonly atUs: number;
-  readonly epoch: number;
-  /** The peers that its bolt could tell. */
-  readonly linked: readonly BoltId[];
-  /** The entry on its disk, if it was found there at once. */
-  readonly entry: (JournalEntry & { readonly hash: string }) | null;
-  /** The bolts that must have it however they fare, by the answer or by `sync: one`. */
-  readonly handedTo: readonly BoltId[];
-}
 
 /** The roles that may give a relayed order, by the manual of access. */
 const movers: readonly Role[] = ["operator", "publisher", "owner"];
@@ -411,12 +389,3 @@ export class JournalJudge {
     });
   }
 }
-
-/** The orders that a search for another verb finds too, by the manual of the audit log. */
-const alsoFound: Readonly<Record<string, readonly string[]>> = {
-  drain: ["takeover"],
-  remove: ["remove-signed"],
-  push: ["envoys-push", "bolt-push"],
-  publish: ["config-publish"],
-  rollback: ["config-rollback"],
-};

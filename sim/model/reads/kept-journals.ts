@@ -2,13 +2,13 @@
  * P9 after an incident: a confirmed order can be read although its bolt is dead, has left, was removed or was restored,
  * or the answer names the journal that lacks it. Naming is enough only if no keeper can be expected to have the entry.
  */
-import type { JournalEntry, JournalListRequest } from "../../../src/core/protocol/journal.ts";
+import type { BoltId } from "../../../src/core/kernel/id.ts";
+import type { JournalEntry, JournalListRequest, Order } from "../../../src/core/protocol/journal.ts";
 import { declareExcuse } from "../../check/excuse.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { isDryRun } from "../history.ts";
 import type { Evidence } from "./fleet-truth.ts";
-import type { Due, Page } from "./journals.ts";
-import { lastOf, type Walk } from "./readings.ts";
+import { lastOf, type ReadingOf, type Walk } from "./readings.ts";
 
 const unwitnessed = declareExcuse({
   name: "a restore takes entries that no other bolt has",
@@ -23,6 +23,37 @@ export const witnessedUs = 2_000_000;
 /** Among so many servers, each keeps the journals of all others. */
 const allKeepMax = 4;
 
+export type Page = ReadingOf<"journal-list", "journal-entries">;
+
+/** An entry that a journal has to have. `result` is null when it may be any. */
+export interface Due {
+  readonly server: SimProcess;
+  readonly verb: string;
+  readonly actor: Order["actor"];
+  readonly via: BoltId | null;
+  readonly result: string | null;
+  readonly row: string | null;
+  /** It was stored between these moments: those of the order and of its answer. */
+  readonly sentUs: number;
+  readonly atUs: number;
+  readonly epoch: number;
+  /** The peers that its bolt could tell. */
+  readonly linked: readonly BoltId[];
+  /** The entry on its disk, if it was found there at once. */
+  readonly entry: (JournalEntry & { readonly hash: string }) | null;
+  /** The bolts that must have it however they fare, by the answer or by `sync: one`. */
+  readonly handedTo: readonly BoltId[];
+}
+
+/** The orders that a search for another verb finds too, by the manual of the audit log. */
+const alsoFound: Readonly<Record<string, readonly string[]>> = {
+  drain: ["takeover"],
+  remove: ["remove-signed"],
+  push: ["envoys-push", "bolt-push"],
+  publish: ["config-publish"],
+  rollback: ["config-rollback"],
+};
+
 export function fitsRequest(
   { kind, verb, actor, result, sinceMs, beforeMs }: JournalListRequest,
   entry: JournalEntry,
@@ -33,7 +64,7 @@ export function fitsRequest(
     isInTime &&
     isOfActor &&
     (kind ?? entry.kind) === entry.kind &&
-    (verb ?? entry.verb) === entry.verb &&
+    (verb === null || verb === entry.verb || alsoFound[verb]?.includes(entry.verb) === true) &&
     (result ?? entry.result) === entry.result
   );
 }

@@ -1,6 +1,6 @@
 /** The sentences that say which journals and tokens in an answer come from other bolts, as of when, and what they lack. */
 import { wallText } from "../../core/kernel/time.ts";
-import type { JournalCopy } from "../../core/protocol/kept-journals.ts";
+import type { JournalCopy } from "../../core/protocol/journal.ts";
 import { shortId } from "./amount-text.ts";
 
 type Copy = Omit<JournalCopy, "bolt"> & { readonly bolt: string };

@@ -5,7 +5,6 @@
 import type { BoltId } from "../kernel/id.ts";
 import type { Actor } from "./access.ts";
 import type { EnvoySource } from "./envoys.ts";
-import type { JournalCopy, Shelf, ShelfRange } from "./kept-journals.ts";
 import type { EnvoyMatch, SoughtEnvoy } from "./journal-search.ts";
 
 export const journalLimits = {
@@ -119,6 +118,45 @@ export interface Testimony {
   readonly bolt: BoltId;
   readonly head: JournalHead;
   readonly broken: JournalBreak | null;
+}
+
+/** The entries that a bolt keeps of another's journal. */
+export interface Shelf {
+  /** No other shelf of this keeper has had it. Its remainder by `shelvesMax` is its place. */
+  readonly id: number;
+  readonly bolt: BoltId;
+  /** The number of its oldest entry. */
+  readonly from: number;
+  readonly head: JournalHead;
+  /** When the journal was last known to end at `head`. */
+  readonly asOfMs: number;
+  /**
+   * Null while the shelf follows the journal. After a restore or a rewrite it is superseded by a new shelf, and this is
+   * the last entry that is known to be on both.
+   */
+  readonly sharedUpTo: number | null;
+  /** Whether the comparison with the new shelf has ended. */
+  readonly isCompared: boolean;
+}
+
+/** The part of a shelf that a store needs to read it. */
+export interface ShelfRange {
+  readonly id: number;
+  readonly from: number;
+  readonly to: number;
+}
+
+/** What an answer has in place of a journal that its bolt did not give, or beside one that has lost entries. */
+export interface JournalCopy {
+  readonly bolt: BoltId;
+  readonly name: string;
+  readonly standing: "member" | "left" | "removed" | "orphaned";
+  /** The entries that were read, and the name of the bolt that keeps them; null if no bolt that answered has any. */
+  readonly kept: { readonly by: string; readonly from: number; readonly to: number; readonly asOfMs: number } | null;
+  /** Whether these are entries that the journal once had, and has lost by a restore or a rewrite. */
+  readonly isSuperseded: boolean;
+  /** The entries that are known to exist, and were not read. `to` is null if nobody knows how many there are. */
+  readonly missing: readonly { readonly from: number; readonly to: number | null }[];
 }
 
 /**

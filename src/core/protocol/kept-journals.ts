@@ -5,50 +5,11 @@
  * No setting is ever deleted. So a bolt has a fixed number of places for shelves, each a ring with a slot for every
  * entry that a journal keeps, and a value names its shelf and its entry: what an earlier one left behind is ignored.
  */
-import type { BoltId } from "../kernel/id.ts";
 import { isMoment } from "./journal-chain.ts";
-import { journalLimits, type JournalHead, type JournalQuery, type JournalRecord } from "./journal.ts";
+import { journalLimits, type JournalQuery, type JournalRecord, type ShelfRange } from "./journal.ts";
 
 /** The shelves of one bolt. */
 export const shelvesMax = 32;
-
-export interface Shelf {
-  /** No other shelf of this keeper has had it. Its remainder by `shelvesMax` is its place. */
-  readonly id: number;
-  readonly bolt: BoltId;
-  /** The number of its oldest entry. */
-  readonly from: number;
-  readonly head: JournalHead;
-  /** When the journal was last known to end at `head`. */
-  readonly asOfMs: number;
-  /**
-   * Null while the shelf follows the journal. After a restore or a rewrite it is superseded by a new shelf, and this is
-   * the last entry that is known to be on both.
-   */
-  readonly sharedUpTo: number | null;
-  /** Whether the comparison with the new shelf has ended. */
-  readonly isCompared: boolean;
-}
-
-/** The part of a shelf that a store needs to read it. */
-export interface ShelfRange {
-  readonly id: number;
-  readonly from: number;
-  readonly to: number;
-}
-
-/** What an answer has in place of a journal that its bolt did not give, or beside one that has lost entries. */
-export interface JournalCopy {
-  readonly bolt: BoltId;
-  readonly name: string;
-  readonly standing: "member" | "left" | "removed" | "orphaned";
-  /** The entries that were read, and the name of the bolt that keeps them; null if no bolt that answered has any. */
-  readonly kept: { readonly by: string; readonly from: number; readonly to: number; readonly asOfMs: number } | null;
-  /** Whether these are entries that the journal once had, and has lost by a restore or a rewrite. */
-  readonly isSuperseded: boolean;
-  /** The entries that are known to exist, and were not read. `to` is null if nobody knows how many there are. */
-  readonly missing: readonly { readonly from: number; readonly to: number | null }[];
-}
 
 /** The names of all settings with entries begin so. A start does not load them. */
 export const keptEntryPrefix = "kept-entry:";
@@ -77,7 +38,8 @@ export function keptEntrySetting(
 /** The record in a value; null if it is not in this range. Its text is not checked: `audit verify` does that. */
 export function keptRecordOf(value: string, { id, from, to }: ShelfRange): JournalRecord | null {
   const at = keptEntryLayout;
-  const [seq, wallMs] = [Number(value.slice(at.seq, at.wallMs)), Number(value.slice(at.wallMs, at.hash))];
+  const seq = Number(value.slice(at.seq, at.wallMs));
+  const wallMs = Number(value.slice(at.wallMs, at.hash));
   const hash = value.slice(at.hash, at.text - 1);
   const isInRange = Number.isInteger(seq) && seq >= from && seq <= to;
   if (!value.startsWith(keptNumber(id)) || !isInRange || !/^[\da-f]{64}$/u.test(hash)) return null;

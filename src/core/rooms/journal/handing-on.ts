@@ -8,8 +8,7 @@
 import type { BoltId } from "../../kernel/id.ts";
 import { mark } from "../../kernel/mark.ts";
 import { after, ofMs } from "../../kernel/time.ts";
-import type { JournalHead, KeepJournal } from "../../protocol/journal.ts";
-import type { Shelf } from "../../protocol/kept-journals.ts";
+import type { JournalHead, KeepJournal, Shelf } from "../../protocol/journal.ts";
 import type { Leave } from "../../roster/row.ts";
 import type { CallId, CallOutcome, World } from "../context.ts";
 import type { MemberReply } from "../gather.ts";

@@ -14,8 +14,8 @@ import type {
   JournalPeerReply,
   JournalQuery,
   JournalRecord,
+  JournalCopy,
 } from "../../protocol/journal.ts";
-import type { JournalCopy } from "../../protocol/kept-journals.ts";
 import type { PeerReply } from "../../protocol/peer.ts";
 import type { CallId, World } from "../context.ts";
 import { whyMissing, type MemberReply } from "../gather.ts";

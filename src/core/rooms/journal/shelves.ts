@@ -5,8 +5,8 @@
 import type { BoltId } from "../../kernel/id.ts";
 import { mark } from "../../kernel/mark.ts";
 import type { Write } from "../../protocol/durable.ts";
-import { emptyHead } from "../../protocol/journal.ts";
-import { shelvesMax, type Shelf, type ShelfRange } from "../../protocol/kept-journals.ts";
+import { emptyHead, type Shelf, type ShelfRange } from "../../protocol/journal.ts";
+import { shelvesMax } from "../../protocol/kept-journals.ts";
 import { isMemberKey, keepersOf } from "../keepers.ts";
 import type { World } from "../context.ts";
 

@@ -6,8 +6,7 @@
 import { required } from "../../kernel/assert.ts";
 import { compareText } from "../../kernel/collections.ts";
 import type { BoltId } from "../../kernel/id.ts";
-import type { JournalQuery, Testimony } from "../../protocol/journal.ts";
-import type { JournalCopy, Shelf } from "../../protocol/kept-journals.ts";
+import type { JournalQuery, Testimony, JournalCopy, Shelf } from "../../protocol/journal.ts";
 import type { PeerRequest } from "../../protocol/peer.ts";
 import type { CallId, World } from "../context.ts";
 import { whyMissing, type MemberReply } from "../gather.ts";

@@ -12,8 +12,8 @@ import type {
   JournalVerdict,
   KeepJournal,
   Testimony,
+  Shelf,
 } from "../../protocol/journal.ts";
-import type { Shelf } from "../../protocol/kept-journals.ts";
 import type { PeerReply } from "../../protocol/peer.ts";
 import { findBolt, nameOf, ownName } from "../../roster/names.ts";
 import type { Leave } from "../../roster/row.ts";

@@ -9,8 +9,9 @@ import {
   type JournalQuery,
   type JournalRecord,
   type Testimony,
+  type Shelf,
 } from "../../protocol/journal.ts";
-import { shelvesMax, type Shelf } from "../../protocol/kept-journals.ts";
+import { shelvesMax } from "../../protocol/kept-journals.ts";
 import { codec, named, type Codec, type MessageCodec } from "../codec.ts";
 import {
   absentIfEmpty,

@@ -30,8 +30,7 @@ import {
 import { temporaryFolder } from "../backup/restore.ts";
 import { momentOf } from "../option-values.ts";
 import { badUsage, refusalIn, type Answer, type Session } from "../session.ts";
-import type { FilterOptions } from "./journal-commands.ts";
-import { csvHeader, csvLine } from "./journal-listing.ts";
+import { csvHeader, csvLine, type FilterOptions } from "./journal-listing.ts";
 
 type Options = FilterOptions & PassphraseOptions & { readonly from: string };
 

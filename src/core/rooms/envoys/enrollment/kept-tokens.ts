@@ -1,6 +1,6 @@
 /**
  * Keeps the lists of other bolts' enrollment tokens, so that a token stays listed and revocable without its maker
- * (EN-101). A bolt tells its keepers of each token that it makes, and a standby also reads them from its copy. The
+ * (EN-103). A bolt tells its keepers of each token that it makes, and a standby also reads them from its copy. The
  * keepers pass on those of a former bolt, and give a restored one back what it has forgotten.
  *
  * The tokens of a former bolt are cancelled, because its key may be stolen and sign any. But a standby inherits those
@@ -17,17 +17,8 @@ import type { CallId, World } from "../../context.ts";
 import { isMemberKey, keepersOf } from "../../keepers.ts";
 import { whyNoWrites } from "../../storage.ts";
 import { forgottenUses } from "../removals/token-uses.ts";
-import type { EnvoysContext, EnvoysRoom } from "../state.ts";
+import type { EnvoysContext, EnvoysRoom, TokenNotes } from "../state.ts";
 import { openTokens, savedEnrollmentTokens, tokensSetting } from "./token-store.ts";
-
-export interface TokenNotes {
-  /** By the ids of the tokens, the oldest first. */
-  readonly byId: Map<string, TokenNote>;
-  /** For each primary, the position of its copy when its tokens were read, and whether that has ended. */
-  readonly copies: Map<BoltId, { readonly position: number; isRead: boolean }>;
-  /** The numbers of admitted, present and dead bolts when all were last told. */
-  toldAt: string;
-}
 
 const settingName = "vouchers-of-others";
 const timeout = ofMs(5_000);

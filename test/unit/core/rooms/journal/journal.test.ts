@@ -300,7 +300,8 @@ test("JO-101 the journal of a silent bolt comes from its keeper, and stays when 
 
 test("JO-101 entries that a witness knows of and could not fetch are named", () => {
   const bench = new Bench("east", "west");
-  const [east, west] = [bench.bolt("east"), bench.bolt("west")];
+  const east = bench.bolt("east");
+  const west = bench.bolt("west");
   bench.cut(east, west);
   bench.link();
   note(west, 4);
@@ -344,7 +345,9 @@ test("JO-102 after a restore only the lost entries are superseded, and later one
 
 test("JO-103 a bolt that leaves hands on its journal, with that order, and the one that it keeps of a removed bolt", () => {
   const bench = new Bench("east", "west", "north");
-  const [east, west, north] = [bench.bolt("east"), bench.bolt("west"), bench.bolt("north")];
+  const east = bench.bolt("east");
+  const west = bench.bolt("west");
+  const north = bench.bolt("north");
   bench.link(east, west);
   note(west, 5);
   bench.run(1_000);
@@ -361,7 +364,9 @@ test("JO-103 a bolt that leaves hands on its journal, with that order, and the o
 
 test("JO-103 a keeper passes the journal of a former bolt on, and takes none of a member from a third", () => {
   const bench = new Bench("east", "west", "north");
-  const [east, west, north] = [bench.bolt("east"), bench.bolt("west"), bench.bolt("north")];
+  const east = bench.bolt("east");
+  const west = bench.bolt("west");
+  const north = bench.bolt("north");
   bench.link(east, west);
   note(west, 5);
   bench.run(1_000);

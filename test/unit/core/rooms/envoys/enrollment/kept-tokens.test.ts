@@ -34,7 +34,7 @@ const latecomers =
   'at: 80s, do: enrol-with, enrollment_token: t, envoys: 3, hostname: "n{n}.b1.example.com", via: [b1]';
 const withStandby = "{b2: {peers: {standby: b3, sync: one}}}";
 
-test("EN-101 EN-102 the token of a removed bolt stays listed, and lets nobody in although that bolt has a standby", () => {
+test("EN-103 EN-102 the token of a removed bolt stays listed, and lets nobody in although that bolt has a standby", () => {
   const verdict = played(["at: 50s, fault: crash, bolt: b2", removal, latecomers], withStandby);
   expect(listAt(verdict, "b1")).toMatchObject({ tokens: [{ cancelled: "removed", isRevoked: true }], missing: [] });
   expect(enrolled(verdict)).toBe(1);
@@ -49,7 +49,7 @@ test("EN-102 after a promotion it is good at every bolt, for the uses that are l
   expect(came).toHaveProperty("envoys.length", 3);
 });
 
-test("EN-101 a restored bolt gets back the token that it has forgotten", () => {
+test("EN-103 a restored bolt gets back the token that it has forgotten", () => {
   const verdict = played(["at: 50s, fault: old-image, bolt: b2, image: old"]);
   expect(listAt(verdict, "b2")).toMatchObject({ tokens: [{ issuerName: "b2", count: 3 }] });
 });
