@@ -2,14 +2,13 @@
  * P6 for enrollment tokens, and P2 for their revocation. A token lets in only its hostnames, only until it ends or is
  * revoked, and at each bolt only its count. A machine is refused a token only for one of these reasons.
  */
-import type { SignedEnrollmentToken } from "../../../src/core/fleet-model/statement.ts";
 import type { Refusal } from "../../../src/core/kernel/refusal.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
 import { ignoranceOf, useGivenBack } from "./excuses.ts";
 import { mayBeCut, mayHaveForgotten, type Facts } from "./facts.ts";
-import { mayBeInherited } from "./kept-tokens.ts";
+import { mayBeInherited, type MadeToken } from "./kept-tokens.ts";
 import { fits, idOf, type Admission, type Enroll, type Machine } from "./machines.ts";
 import type { News } from "./news.ts";
 
@@ -22,17 +21,13 @@ export interface Use extends Admission {
   readonly news: News | null;
 }
 
-export interface Token {
+export interface Token extends MadeToken {
   readonly id: string;
-  readonly signed: SignedEnrollmentToken;
-  readonly order: SentRequest;
   readonly uses: Use[];
   /** The hostnames that each machine has asked for with it, and may have got. */
   readonly askers: Map<Machine, Set<string>>;
   /** One for each confirmed revocation. */
   readonly revocations: News[];
-  /** The bolts that were in undisturbed contact with its maker while it was made. */
-  readonly contacts: readonly SimProcess[];
 }
 
 export class Tokens {

@@ -10,14 +10,9 @@ import {
   type JournalQuery,
   type JournalRecord,
   type StoredJournalQuery,
-} from "../../core/protocol/journal.ts";
-import {
-  keptEntryLayout,
-  keptEntrySpans,
-  keptNumber,
-  keptRecordOf,
   type ShelfRange,
-} from "../../core/protocol/kept-journals.ts";
+} from "../../core/protocol/journal.ts";
+import { keptEntryLayout, keptEntrySpans, keptNumber, keptRecordOf } from "../../core/protocol/kept-journals.ts";
 import { journalPage } from "../store/stored-journal.ts";
 import type { Connection } from "./binding.ts";
 

@@ -17,6 +17,7 @@ import type {
   AdmitEnvoy,
   AdmittedEnvoy,
   TokenEnvoys,
+  TokenNote,
   IssuedEnrollmentToken,
   RevokedEnrollmentToken,
   EnrollmentTokenList,
@@ -34,7 +35,6 @@ import type { KnownDuplicate } from "../../protocol/duplicates.ts";
 import type { FleetKey } from "../../fleet-model/fleet-row.ts";
 import type { RateLimits } from "../../kernel/rate-limit.ts";
 import type { MemberReply } from "../gather.ts";
-import type { TokenNotes } from "./enrollment/kept-tokens.ts";
 import type { CopyContinuation, PairState } from "./standby/pair-state.ts";
 import type { RunContinuations, RunsState } from "./runs/runs-state.ts";
 import type { RemovalPage } from "../../fleet-model/removal-page.ts";
@@ -47,6 +47,16 @@ export interface KeptEnrollmentToken extends IssuedEnrollmentToken {
   readonly genesis?: RowId | undefined;
   /** The bolt that made it, unless that is this one. */
   readonly issuer?: BoltId | undefined;
+}
+
+/** What this bolt keeps of the tokens of others; see enrollment/kept-tokens.ts. */
+export interface TokenNotes {
+  /** By the ids of the tokens, the oldest first. */
+  readonly byId: Map<string, TokenNote>;
+  /** For each primary, the position of its copy when its tokens were read, and whether that has ended. */
+  readonly copies: Map<BoltId, { readonly position: number; isRead: boolean }>;
+  /** The numbers of admitted, present and dead bolts when all were last told. */
+  toldAt: string;
 }
 
 /** The part of a check-in that the answer to a served agent depends on. */

@@ -9,7 +9,7 @@ import type { EntryJson } from "../../admin-api/verbs/journal.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
 import { attach, attachList, attachLongRunning, isTemporary, missingIn, unanswered, withExample } from "../actions.ts";
 import type { CliHost } from "../host.ts";
-import { csvHeader, csvLine, entryColumns, verdictColumns, widened } from "./journal-listing.ts";
+import { csvHeader, csvLine, entryColumns, verdictColumns, widened, type FilterOptions } from "./journal-listing.ts";
 import { badUsage, refusalIn, type Answer, type Session } from "../session.ts";
 import type { Column } from "../../../adapters/terminal/listing.ts";
 import { momentOf } from "../option-values.ts";
@@ -23,18 +23,6 @@ export interface Outputs {
 }
 
 type ListVerb = "events" | "audit-log";
-
-export interface FilterOptions {
-  readonly bolt?: string;
-  readonly about?: string;
-  readonly envoy?: string;
-  readonly kind?: EntryJson["kind"];
-  readonly verb?: string;
-  readonly actor?: string;
-  readonly result?: string;
-  readonly since?: string;
-  readonly before?: string;
-}
 
 interface FileOptions {
   readonly from?: string;

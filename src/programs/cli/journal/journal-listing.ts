@@ -7,6 +7,19 @@ import { ageColumn } from "../../../adapters/terminal/moments.ts";
 import { wallText } from "../../../core/kernel/time.ts";
 import type { EntryJson, VerdictJson } from "../../admin-api/verbs/journal.ts";
 
+/** The options that choose entries. */
+export interface FilterOptions {
+  readonly bolt?: string;
+  readonly about?: string;
+  readonly envoy?: string;
+  readonly kind?: EntryJson["kind"];
+  readonly verb?: string;
+  readonly actor?: string;
+  readonly result?: string;
+  readonly since?: string;
+  readonly before?: string;
+}
+
 function inputText(input: readonly (readonly [name: string, value: string])[]): string {
   const word = (text: string): string => (/[\s"]/u.test(text) ? JSON.stringify(text) : text);
   return input.map(([name, value]) => `${name}=${word(value)}`).join(" ");
