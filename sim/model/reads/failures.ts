@@ -1,5 +1,5 @@
 /** P4 for failures: which resources fail on which machines, since when, and how their number has changed. */
-import type { Run } from "../../../src/core/fleet-model/run.ts";
+import type { AppliedRun, Run } from "../../../src/core/fleet-model/run.ts";
 import type { EnvoyId } from "../../../src/core/kernel/id.ts";
 import type { FailingSince } from "../../../src/core/protocol/runs.ts";
 import { declareExcuse } from "../../check/excuse.ts";
@@ -188,6 +188,14 @@ function judgeFailing(evidence: Evidence, walk: Walk<ReadingOf<"run-failing", "r
     fail(`has ${listed} of ${total} envoys, and ${least} to ${most} fail so`);
 }
 
+/** Whether an agent may report this run. */
+function isNews(run: AppliedRun, before: AppliedRun | undefined): boolean {
+  const resultOf = ({ fingerprint, counts, error }: AppliedRun): string => JSON.stringify([fingerprint, counts, error]);
+  return (
+    before === undefined || run.trigger !== "interval" || run.counts.changed > 0 || resultOf(run) !== resultOf(before)
+  );
+}
+
 /** The last step has the machines that fail now, and all steps together have each reported run once. */
 function judgeTrend(evidence: Evidence, reading: ReadingOf<"run-trend", "run-trend">): void {
   const { scene, log, weather } = evidence;
@@ -214,7 +222,9 @@ function judgeTrend(evidence: Evidence, reading: ReadingOf<"run-trend", "run-tre
       // A run whose acknowledgement was lost is counted, and again if it is then reported to another bolt.
       const unheard = made.filter((run) => counts(run) && firsts.every((one) => one.run.startedMs !== run.startedMs));
       const begun = firsts.filter(({ run }) => startUsOf(machine, run) <= toUs);
-      const isInFlight = unheard.some((run) => startUsOf(machine, run) > fromUs - 10_000_000);
+      const isInFlight = unheard.some(
+        (run) => startUsOf(machine, run) > fromUs - 10_000_000 && isNews(run, made[made.indexOf(run) - 1]),
+      );
       bounds.most +=
         begun.length + (weather.had(/^(?!resource-fails)/u) ? unheard.length + stays.length : Number(isInFlight));
     }

@@ -67,11 +67,11 @@ export function askLastQuestions(scene: Scene, server: SimProcess, turn: number,
   ask({ type: "run-trend", span: turn % 2 === 0 ? "day" : "week" });
   const anyRun = { envoy: null, number: null, status: null, sinceMs: null, beforeMs: null };
   readPages(ask, { type: "runs", bolt: null, query: { ...anyRun, limit: 10 * limit }, cursor: null });
-  // The runs of a machine that has moved: at its new bolt alone, or at all.
+  // The runs of a machine that has moved: at its new bolt alone, and at all.
   const moved = rows.find(({ generation }) => generation > 1);
   if (moved !== undefined) {
     const query = { ...anyRun, envoy: moved.envoy, limit: 100 };
-    readPages(ask, { type: "runs", bolt: turn % 3 === 0 ? null : moved.bolt, query, cursor: null });
+    for (const bolt of [moved.bolt, null]) readPages(ask, { type: "runs", bolt, query, cursor: null });
   }
   const anyEntry = {
     bolt: null,

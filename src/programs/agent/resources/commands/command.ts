@@ -5,7 +5,6 @@
  */
 import { homedir } from "node:os";
 import type { CommandResource } from "../../../../core/policy/resource.ts";
-import { Refused } from "../../../../adapters/os/refused.ts";
 import { escapeUnsafe } from "../../../../core/kernel/text.ts";
 import { statusOf } from "../files/entry.ts";
 import { MissingFolder } from "../files/file-tree.ts";
