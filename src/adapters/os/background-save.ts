@@ -29,7 +29,11 @@ export async function saveInBackground(
     if (!isWanted()) return;
     renameSync(temporary, path);
     const folder = await open(dirname(path), "r");
-    await folder.sync().finally(() => folder.close());
+    try {
+      await folder.sync();
+    } finally {
+      await folder.close();
+    }
   } catch (caught) {
     if (systemCode(caught) === undefined) throw caught;
   } finally {
