@@ -218,11 +218,7 @@ function RollbackPreview({ of }: { of: VerbAnswer<"config-rollback"> }): JSX.Ele
       {stays.length > 0 && (
         <p>No longer managed, and left on machines: {stays.map((one) => one.resource).join(", ")}.</p>
       )}
-<<<<<<< HEAD
-      {of.unmatched !== undefined && <State shape="warn">Warning: {unmatchedText(of.unmatched)}.</State>}
-=======
       {of.unmatched !== undefined && <p class="state warn">{unmatchedText(of.unmatched)}</p>}
->>>>>>> main
       {behind.length > 0 && <State shape="warn">Too old to read it: {behind.join(", ")}.</State>}
     </>
   );
