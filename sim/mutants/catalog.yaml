@@ -206,6 +206,24 @@ policy:
     in: src/core/rooms/envoys/check-in/check-in.ts
     replace: seen.fingerprint === fingerprint
     with: Boolean(fingerprint)
+  diff-ignores-values-of-the-line:
+    bug: The diff for a machine has the defaults of its crates in place of the values of its line.
+    about: policy
+    in: src/core/policy/machine-changes.ts
+    replace: new Map([...variables, ...line.variables])
+    with: new Map(variables)
+  explanation-shows-secrets:
+    bug: The explanation for a machine has the values of secrets.
+    about: policy
+    in: src/core/policy/explanation.ts
+    replace: "secrecy.isSecret(name) ? hiddenText : secrecy.mask(unescapeBraces(written))"
+    with: written
+  search-reads-one-journal:
+    bug: A search for a bolt misses what other bolts have noticed about it.
+    about: policy
+    in: src/core/rooms/journal/search.ts
+    replace: "anyOf: [about, ...boltInputs"
+    with: "anyOf: [...boltInputs"
   rollback-pushed-at-home:
     bug: Only the bolt at which a rollback was made pushes its machines.
     about: policy
@@ -439,6 +457,16 @@ outside:
 
 # Also chosen without reading an oracle.
 promises:
+  machine-without-line-is-applied:
+    bug: "P4: a machine that no line matches is shown as having applied its policy."
+    in: src/core/fleet-model/policy-state.ts
+    replace: if (catalog === undefined) return "no-policy";
+    with: if (catalog === undefined) return "applied";
+  agent-table-is-fetched-once:
+    bug: "P4: a copy never learns of later agents, nor since when a machine is offline."
+    in: src/core/rooms/query/agent-tables.ts
+    replace: if (above !== before.serial && (above > 0 || peer !== author)) return false;
+    with: if (above > 0 || above !== before.serial) return false;
   relayed-removal-loses-cut:
     bug: "Breaks: bolt remove --cut ROW undoes all that the bolt signed after that row, also when a younger bolt forwards the request to an older one."
     in: src/core/rooms/membership/remove.ts
@@ -472,8 +500,8 @@ promises:
   tokens-outlive-removed-bolt:
     bug: "Breaks: removing a bolt cancels all the enrollment tokens that it made."
     in: src/core/rooms/envoys/enrollment/enrollment.ts
-    replace: if (standing.status !== "member") return refusals.enrollmentTokenRefused(
-    with: if (standing.status === "left") return refusals.enrollmentTokenRefused(
+    replace: const inherited = standing.status === "member" ? 0
+    with: const inherited = standing.status !== "left" ? 0
   cut-undoes-removals-of-other-bolts:
     bug: "Breaks: a cut undoes only the removals of machines that were ordered at the removed bolt; machines removed at other bolts stay out."
     in: src/core/rooms/envoys/removals/undoing.ts
@@ -643,6 +671,16 @@ subtle:
     in: src/core/rooms/envoys/check-in/reported-runs.ts
     replace: Math.min(wallMs, run.startedMs)
     with: run.startedMs
+  runs-stay-behind:
+    bug: "P4: the new bolt of a machine stores none of the runs that it has fetched, so they go with the former one."
+    in: src/core/rooms/envoys/runs/fetching.ts
+    replace: "!reported.includes(run.number)"
+    with: reported.includes(run.number)
+  trend-counts-a-run-again:
+    bug: "P4: the trend counts the run that a machine repeats to its new bolt a second time."
+    in: src/core/rooms/envoys/check-in/reported-runs.ts
+    replace: runs.askedAgain.get(envoy) === run.number
+    with: runs.askedAgain.get(envoy) === 0
   runs-of-replaced-key:
     bug: The runs of a hostname are those of its removed key, not of the machine that has replaced it.
     in: src/core/rooms/query/runs.ts
@@ -656,8 +694,8 @@ subtle:
   removed-listed-from-copy:
     bug: A machine that was removed while its bolt is silent is still listed from the copy of that bolt's fleet.
     in: src/core/rooms/query/merging.ts
-    replace: if (isTakenOut(head.row, takenOut)) continue;
-    with: if (isTakenOut(head.row, pages.get(head.bolt)?.takenOut ?? [])) continue;
+    replace: if (isTakenOut(head.row, takenOut) || !isWanted(head.row)) continue;
+    with: if (isTakenOut(head.row, pages.get(head.bolt)?.takenOut ?? []) || !isWanted(head.row)) continue;
   show-prefers-first-source:
     bug: While the copy of its former bolt still has a moved machine, envoys show can give that bolt and its old status.
     in: src/core/rooms/query/envoy-answers.ts
@@ -760,8 +798,8 @@ blind:
   later-run-pages-forget-silent-bolt:
     bug: "P5: the second page of `runs list` calls itself complete and live although it leaves out the bolt that was silent for the first."
     in: src/core/rooms/query/runs.ts
-    replace: "skipped: chosen.filter(isSkipped) };"
-    with: "skipped: bolts.filter(isSkipped) };"
+    replace: "skipped: chosen.filter(isSkipped),"
+    with: "skipped: bolts.filter(isSkipped),"
   bound-invite-never-expires:
     bug: "P6: a key-bound invite still admits its server after it has expired."
     in: src/core/rooms/membership/claim-check.ts
@@ -834,3 +872,18 @@ blind:
     in: src/core/rooms/envoys/records/presence.ts
     replace: if (!entry.isOffline) this.#watch(entry);
     with: if (!entry.isOffline && entry.seenAt !== never) this.#watch(entry);
+  keeper-misses-witnessed-entries:
+    bug: "P9: a witness does not keep the entries that it has checked, so the orders of a removed bolt are in no list."
+    in: src/core/rooms/journal/keeping.ts
+    replace: if (!keepersOf(bolt, world).some((id) => id === world.self)) return;
+    with: if (head.seq > 0 || !keepersOf(bolt, world).some((id) => id === world.self)) return;
+  former-bolts-not-listed:
+    bug: "P9: the audit log leaves out the bolts that have left or were removed, without a word."
+    in: src/core/rooms/journal/state.ts
+    replace: "...own, ...former])]);"
+    with: "...own])]);"
+  tokens-of-former-bolts-not-listed:
+    bug: "P6: the enrollment tokens of a bolt that has left or was removed drop out of the list."
+    in: src/core/rooms/envoys/enrollment/kept-tokens.ts
+    replace: "!isMemberKey(bolt, world) || silent.includes(bolt);"
+    with: "silent.includes(bolt);"
