@@ -300,7 +300,7 @@ standby:
     bug: A bolt without the copy adopts the machines of a dead primary.
     about: standby
     in: src/core/rooms/envoys/check-in/redirects.ts
-    replace: view.standbys.get(state.base.owner)
+    replace: view.standbys.get(lost)
     with: undefined
   sb-16-removals-ignored:
     bug: The standby does not ask its copy who was taken out.
