@@ -4,6 +4,7 @@ import { Refused } from "../../../adapters/os/refused.ts";
 import { shortId } from "../../../adapters/wording/amount-text.ts";
 import { problemsOf, type Finding } from "../../../adapters/status/finding.ts";
 import { pairFindings } from "../../../adapters/checks/pair-checks.ts";
+import { unservedFindings } from "../../../adapters/checks/unserved-checks.ts";
 import { pairLines } from "../../../adapters/status/pair-text.ts";
 import { sanitizeForTerminal } from "../../../core/kernel/text.ts";
 import {
@@ -66,7 +67,9 @@ function addStatus(peer: Command, host: CliHost): void {
     const { name, pair, lostDatabase } = status;
     if (lostDatabase !== undefined) throw new Refused(lostDatabase);
     // The checks are run here only to learn which findings concern the pair. The server's own result is preferred.
-    const own = pairFindings(status, {}).map((one) => status.findings?.find(({ check }) => check === one.check) ?? one);
+    const own = [...pairFindings(status, {}), ...unservedFindings(status)].map(
+      (one) => status.findings?.find(({ check }) => check === one.check) ?? one,
+    );
     const partners = [pair.standby ?? [], pair.primaries].flat().map((partner) => partner.name);
     const failed = status.bolts.filter((bolt) => partners.includes(bolt.name) && bolt.marks.includes("disk failed"));
     const ofDisks = (status.findings ?? []).filter(

@@ -11,10 +11,11 @@
  * bolt that serves an envoy knows that; the operator is answered when all have replied.
  */
 import { mark } from "../../../kernel/mark.ts";
+import { boltGone } from "../../../fleet-model/agent.ts";
 import type { EnvoyRecord } from "../../../fleet-model/record.ts";
 import { assertNever, required } from "../../../kernel/assert.ts";
 import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
-import type { Refusal } from "../../../kernel/refusal.ts";
+import type { Refusal, RefusalCode } from "../../../kernel/refusal.ts";
 import { after, ofMs, type Micros } from "../../../kernel/time.ts";
 import { matches, parsePattern } from "../../../pattern/glob.ts";
 import type { AdminRequest } from "../../../protocol/admin.ts";
@@ -30,6 +31,7 @@ import {
 } from "../../../protocol/push.ts";
 import { limitOf } from "../../../protocol/tiny-limits.ts";
 import { findBolt, nameOf } from "../../../roster/names.ts";
+import { hasDeparted } from "../../../roster/view.ts";
 import type { CallId, World } from "../../context.ts";
 import type { MemberReply } from "../../gather.ts";
 import { failedLaterWrite, failedWrite, whyNoWrites } from "../../storage.ts";
@@ -285,8 +287,22 @@ export function answerPushed(
     const name = nameOf(ctx.world, bolt);
     return [{ bolt, name, why: (reply?.type === "refused" ? reply.refusal : refusals.boltUnavailable(name)).code }];
   });
-  const report = withUnreached(others.reduce(mergePushReports, first), missing, room, ctx.world);
-  ctx.respond(call, { type: "pushed", report, missing, dryRun });
+  const merged = others.reduce(mergePushReports, first);
+  const unasked = [...missing, ...formerOwners(merged.unknown, ctx.world)];
+  ctx.respond(call, {
+    type: "pushed",
+    report: withUnreached(merged, unasked, room, ctx.world),
+    missing: unasked,
+    dryRun,
+  });
+}
+
+/** The former members at which some of these envoys were left unserved. */
+function formerOwners(names: readonly string[], world: World): { bolt: BoltId; name: string; why: RefusalCode }[] {
+  const left = names.flatMap((name) => world.unserved.named(name)).filter(({ state }) => state === "held");
+  const bolts = [...new Set(left.map(({ placement }) => placement.owner))];
+  const former = bolts.filter((bolt) => hasDeparted(world.roster.view(), bolt));
+  return former.map((bolt) => ({ bolt, name: nameOf(world, bolt), why: boltGone }));
 }
 
 /**
@@ -305,7 +321,7 @@ function withUnreached(
     const [location] = missing.flatMap(({ bolt }) => world.locationsFrom(bolt, name));
     if (location === undefined) return true;
     // Another bolt may have a later record.
-    const [last] = lastKnown(room.ledger, location, world);
+    const [last = { ...location, holder: location.placement.owner }] = lastKnown(room.ledger, location, world);
     if (last === undefined || last.state === "removed" || !silent.has(last.holder)) return true;
     unreached.push({ envoy: last.envoy, hostname: last.hostname, result: "unreachable" });
     return false;

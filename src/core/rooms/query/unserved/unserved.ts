@@ -139,13 +139,10 @@ function awaitedFleets(room: QueryRoom): readonly BoltId[] {
   return [...searches.keys()].filter((bolt) => lastFleetOf(room, bolt) === null);
 }
 
-/** Whether a last fleet, the copy here, or the pages of a standby are being read for the first time. */
+/** Whether a last fleet, the copy here, or the pages of a standby are being read. */
 export function isFetching(room: QueryRoom, { roster }: World): boolean {
-  for (const [bolt, { reading, asked, answered }] of room.lastFleets.searches) {
-    const isFirst = answered.length === 0 && !room.lastFleets.inherited.has(bolt);
-    if (isFirst && (reading !== null || (asked !== null && asked === roster.view().namings.get(bolt)?.standby)))
-      return true;
-  }
+  for (const [bolt, { reading, asked }] of room.lastFleets.searches)
+    if (reading !== null || (asked !== null && asked === roster.view().namings.get(bolt)?.standby)) return true;
   return awaitedFleets(room).length > 0;
 }
 

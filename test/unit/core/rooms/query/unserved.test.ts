@@ -87,6 +87,9 @@ test("FT-10 those of a removed bolt are at every bolt, keep their hostnames, and
   }
   expect(listed(verdict, "b1", { unserved: true })).toEqual(["web1 removed", "web2 removed"]);
   expect(listed(verdict, "b1", { unserved: false })).toHaveLength(1);
+  const choice = { type: "names", names: ["web2.b3.example.com"] } as const;
+  const pushed = askSim(verdict, "b1", { type: "push", bolt: null, choice, dryRun: true });
+  expect(pushed).toMatchObject({ report: { counts: { unreachable: 1 }, unknown: [] } });
   const { vector } = listOf(verdict, "b1");
   expect(listOf(verdict, "b4", { at: vector }).envoys).toHaveLength(3);
   const show = (envoy: string): unknown => askSim(verdict, "b2", { type: "envoy-show", envoy, readPreference: fanOut });
