@@ -98,7 +98,7 @@ test("a fleet is switched over and back, and a lost primary replaced, with no wo
   await expect.poll(() => order(standby, "doctor")).not.toMatch(/^(?:unserved|machines of one) /mu);
   expect(said.join()).not.toMatch(/spanner/iu);
   expect(await pair.missingRuns(standby)).toEqual([]);
-  expect(await order(standby, "events")).toContain("promoted");
+  expect(await order(standby, "events --limit 200")).toContain("promoted");
 });
 
 test("RL-4 a pair stands and fails over beside a bolt of the first release", async () => {

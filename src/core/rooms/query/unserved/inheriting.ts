@@ -28,6 +28,7 @@ import { hasUnserved } from "./unserved.ts";
 
 /** The search for the envoys of one bolt. */
 export interface Search {
+  readonly begunAt: Micros;
   /** The position of the copy that was read last; null before the first reading. */
   position: number | null;
   reading: CopyReading | null;
@@ -69,10 +70,11 @@ export function followGoneBolts(room: QueryRoom, ctx: QueryContext): void {
     if (search.reading === null && search.asked === null) searches.delete(bolt);
   }
   for (const bolt of sought) {
-    const search = searches.get(bolt) ?? newSearch();
+    const search = searches.get(bolt) ?? newSearch(world.now);
     searches.set(bolt, search);
     continueSearch(room, bolt, search, ctx);
   }
+  awaitMembers(room, world);
   for (const [bolt, one] of inherited) {
     one.backAt = gone.includes(bolt) ? null : (one.backAt ?? world.now);
     if (isSought(bolt) || isNeeded(room, bolt, one.backAt, world)) storeInherited(bolt, one, ctx);
@@ -80,9 +82,20 @@ export function followGoneBolts(room: QueryRoom, ctx: QueryContext): void {
   }
 }
 
-function newSearch(): Search {
+/**
+ * Until the fleets of the members have come, their adopted envoys look unserved, as at a server that has just joined.
+ * So in the first interval of a search, missing fleets are pulled again after a short pause.
+ */
+function awaitMembers(room: QueryRoom, { now, config, links, roster }: World): void {
+  const isEarly = [...room.lastFleets.searches.values()].some(({ begunAt }) => now - begunAt < config.tier1Us);
+  if (!isEarly || room.nextPullAt === null) return;
+  if (roster.view().members.some(({ id }) => links.has(id) && !room.replicas.has(id)))
+    room.nextPullAt = micros(Math.min(room.nextPullAt, after(now, firstPause)));
+}
+
+function newSearch(begunAt: Micros): Search {
   const unasked = { answered: [], asked: null, retryAt: null, pause: firstPause };
-  return { ...unasked, position: null, reading: null, hasReadRecords: false };
+  return { ...unasked, begunAt, position: null, reading: null, hasReadRecords: false };
 }
 
 /** The rows of a bolt that is back are needed until its own fleet has come. */
