@@ -6,7 +6,7 @@ import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { countText } from "../../adapters/wording/amount-text.ts";
 import { publisherText, unknownPublisherText } from "../../adapters/wording/explanation-text.ts";
-import { appliedText } from "../../adapters/wording/applied-text.ts";
+import { appliedText, unmatchedText } from "../../adapters/wording/applied-text.ts";
 import type { Shape } from "../../adapters/status/bolt-state.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { ask } from "./ask.ts";
@@ -55,9 +55,11 @@ export function Policy(): JSX.Element {
             <div class="filters fields" role="search">
               <MachineField />
               <span class="muted">What it gets, and what a version changed for it.</span>
+              <a href="#history">Other versions</a>
             </div>
             {envoy !== null && <EnvoyPolicy hostname={envoy} />}
             {chosen !== null && <VersionChanges version={chosen} envoy={envoy} />}
+            <span id="history" />
             <History history={history} chosen={chosen} />
           </div>
           <ByBolt serving={serving} />
@@ -216,6 +218,11 @@ function RollbackPreview({ of }: { of: VerbAnswer<"config-rollback"> }): JSX.Ele
       {stays.length > 0 && (
         <p>No longer managed, and left on machines: {stays.map((one) => one.resource).join(", ")}.</p>
       )}
+<<<<<<< HEAD
+      {of.unmatched !== undefined && <State shape="warn">Warning: {unmatchedText(of.unmatched)}.</State>}
+=======
+      {of.unmatched !== undefined && <p class="state warn">{unmatchedText(of.unmatched)}</p>}
+>>>>>>> main
       {behind.length > 0 && <State shape="warn">Too old to read it: {behind.join(", ")}.</State>}
     </>
   );
