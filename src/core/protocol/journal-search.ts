@@ -1,7 +1,6 @@
 /** What a search of the journals can ask for beyond exact fields: the orders for one machine, and verbs by their kind. */
 import type { BoltId, EnvoyId } from "../kernel/id.ts";
 import type { Hostname } from "../pattern/hostname.ts";
-import type { JournalEntry } from "./journal.ts";
 
 /** `pieces`: in `anyOf` of a query. `earlierNames`: the newest ones that a search follows. */
 export const searchLimits = { pieces: 32, earlierNames: 8 } as const;
@@ -41,10 +40,10 @@ export function verbsOf(word: string): readonly string[] {
   return verbGroups.get(word) ?? [word];
 }
 
-/** Whether a search for this word finds the entry. With authors, publishes and rollbacks are both `config-release`. */
-export function isFoundBy(word: string, { verb, input }: JournalEntry): boolean {
+/** Whether a search for this word finds an entry. With authors, publishes and rollbacks are both `config-release`. */
+export function isFoundBy(word: string, verb: string, inputNames: readonly string[]): boolean {
   const verbs = verbsOf(word);
-  const otherKind = input.some(([name]) => name === "rollback") ? publishes : rollbacks;
+  const otherKind = inputNames.includes("rollback") ? publishes : rollbacks;
   return verbs.includes(verb) && !(verb === "config-release" && verbs === otherKind);
 }
 
