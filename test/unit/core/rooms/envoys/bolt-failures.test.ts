@@ -114,7 +114,14 @@ test("a fenced bolt that lives does not tell of all whom it ever took out", () =
     served: { factsOf: () => undefined },
   } as never);
   const view = { fenced: new Map([[self, []]]), admitted: [], members: [] };
-  const world = { self, incarnation: 1, now: 0, roster: { view: () => view }, locationsFrom: () => [] } as never;
+  const world = {
+    self,
+    incarnation: 1,
+    now: 0,
+    config: {},
+    roster: { view: () => view },
+    locationsFrom: () => [],
+  } as never;
   expect(rows.upToDate(world).tree.size).toBe(0);
 });
 
