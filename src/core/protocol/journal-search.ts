@@ -40,10 +40,13 @@ export function verbsOf(word: string): readonly string[] {
   return verbGroups.get(word) ?? [word];
 }
 
-/** Whether a search for this word finds an entry. With authors, publishes and rollbacks are both `config-release`. */
-export function isFoundBy(word: string, verb: string, inputNames: readonly string[]): boolean {
+/** Whether a search for this word finds the entry. With authors, publishes and rollbacks are both `config-release`. */
+export function isFoundBy(
+  word: string,
+  { verb, input }: { readonly verb: string; readonly input: readonly (readonly [name: string, value: string])[] },
+): boolean {
   const verbs = verbsOf(word);
-  const otherKind = inputNames.includes("rollback") ? publishes : rollbacks;
+  const otherKind = input.some(([name]) => name === "rollback") ? publishes : rollbacks;
   return verbs.includes(verb) && !(verb === "config-release" && verbs === otherKind);
 }
 

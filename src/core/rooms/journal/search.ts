@@ -60,8 +60,7 @@ export function sought(entry: EntryReport, request: JournalListRequest, world: W
   const { verb, envoy, about } = request;
   // Nobody can tell what a damaged entry was, so every search that comes upon it shows it.
   if (entry.verb === "entry-damaged") return entry;
-  const inputNames = entry.input.map(([name]) => name);
-  if (verb !== null && !isFoundBy(verb, entry.verb, inputNames)) return null;
+  if (verb !== null && !isFoundBy(verb, entry)) return null;
   if (about !== undefined && !boltsOf(entry, world).includes(about)) return null;
   const matchedBy = envoy === undefined ? undefined : matchOf(entry, envoy, world);
   if (matchedBy === null) return null;
