@@ -1,4 +1,5 @@
 /** The columns of the list of envoys: their headings, which sort it, and the cells of one envoy. */
+import { signal } from "@preact/signals";
 import type { JSX } from "preact";
 import type { EnvoyJson } from "../../adapters/status/envoy-json.ts";
 import { shortVersion } from "../../adapters/wording/amount-text.ts";
@@ -10,6 +11,11 @@ import { Checkbox } from "./roster-selection.tsx";
 import { status as boltStatus } from "./shell.tsx";
 import { follow } from "./view.ts";
 import { areTimesExact, When } from "./when.tsx";
+
+/** As in the style sheet. A wide screen would only hide the summaries, so scrolling is spared their making. */
+const narrow = matchMedia("(max-width: 62rem)");
+const isNarrow = signal(narrow.matches);
+narrow.addEventListener("change", () => (isNarrow.value = narrow.matches));
 
 /** For each column: its sort key, its title, the classes of its heading, and the classes of its `col`. */
 const columns = [
@@ -104,7 +110,7 @@ export function Row(props: { place: number; envoy: EnvoyJson | undefined; withBo
         <a href={`/envoys/${envoy.envoy}`} title={hostname}>
           {hostname}
         </a>
-        <Summary of={envoy} ageMs={ageMs} />
+        {isNarrow.value && <Summary of={envoy} ageMs={ageMs} />}
       </th>
       <td class="mid">
         <EnvoyState of={status} />
