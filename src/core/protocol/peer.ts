@@ -33,11 +33,12 @@ import type { DryRunPage, HeldVersion, OldAgentsPage } from "./policy.ts";
 import type { PushSelection, PushReport } from "./push.ts";
 import type { RunQuery, PeerRun } from "./runs.ts";
 import type { PeerView } from "./status.ts";
-import type { IssuedEnrollmentToken, TokenEnvoys } from "./enrollment-tokens.ts";
+import type { IssuedEnrollmentToken, TokenEnvoys, TokenNote } from "./enrollment-tokens.ts";
 import type { FilePart, FilePartRequest } from "./files.ts";
 import type { DuplicateNotice } from "./duplicates.ts";
 import type { MoveNotice } from "./moving.ts";
 import type { RemovalPeerReply, RemovalPeerRequest } from "./removals.ts";
+import type { DiskState } from "./disk.ts";
 import type { InheritedReply, InheritedRequest } from "./unserved.ts";
 
 /** The location of an envoy in the records of one bolt. */
@@ -70,7 +71,12 @@ export type PeerNotification =
   /** Sent by multicast only, one datagram for each part. The receiver gets it once, when all parts have arrived. */
   | { readonly type: "profile"; readonly profile: SignedProfile; readonly part: number }
   /** Whether the sender receives multicast from the receiver, which then need not send unicast. */
-  | { readonly type: "hearing"; readonly multicast: boolean; readonly isDiskFailed?: true };
+  | {
+      readonly type: "hearing";
+      readonly multicast: boolean;
+      readonly isDiskFailed?: true;
+      readonly disk?: readonly DiskState[];
+    };
 
 /** The request of a joining bolt; its key and the token key both sign `joinClaimBytes` of it. */
 export interface JoinClaim {
@@ -165,6 +171,10 @@ type BareRequest =
   | { readonly type: "take-out"; readonly request: TakeOut }
   /** Requests the called bolt's open tokens whose id has this prefix. */
   | { readonly type: "enrollment-tokens"; readonly id: string }
+  /** Tells of tokens for the called bolt to keep; the reply is `accepted`. */
+  | { readonly type: "note-tokens"; readonly notes: readonly TokenNote[] }
+  /** Requests what the called bolt keeps of the tokens of former bolts and of these members, by a prefix of their ids. */
+  | { readonly type: "noted-tokens"; readonly id: string; readonly silent: readonly BoltId[] }
   /** Requests the number of enrollments at the called bolt with each of these tokens. */
   | { readonly type: "enrollment-token-uses"; readonly ids: readonly string[] }
   /** Requests the expected envoys of the called bolt; the reply is `located`, with unconfirmed ones as `held`. */
@@ -249,6 +259,13 @@ export type PeerReply =
   | { readonly type: "located"; readonly found: readonly EnvoyLocation[] }
   /** The newest first. `more`: whether there are others. */
   | { readonly type: "enrollment-tokens"; readonly tokens: readonly IssuedEnrollmentToken[]; readonly more: boolean }
+  /** `copies`: the primaries whose tokens and uses the called bolt has read from their copies. */
+  | {
+      readonly type: "noted-tokens";
+      readonly notes: readonly TokenNote[];
+      readonly more: boolean;
+      readonly copies: readonly { readonly bolt: BoltId; readonly asOfMs: number }[];
+    }
   /** The counts are in the order of the request. */
   | { readonly type: "enrollment-token-uses"; readonly counts: readonly number[] }
   | { readonly type: "enrolled"; readonly assignment: SignedAssignment }

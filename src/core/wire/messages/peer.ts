@@ -20,6 +20,7 @@ import * as queries from "./queries.ts";
 import * as removals from "./removals.ts";
 import * as roster from "./roster.ts";
 import * as status from "./status.ts";
+import { diskStates } from "../../protocol/disk.ts";
 
 const requests: Codec<PeerRequest, wire.Request["request"]> = union("a request", {
   reconcile: roster.reconcile,
@@ -41,6 +42,8 @@ const requests: Codec<PeerRequest, wire.Request["request"]> = union("a request",
   "token-envoys": named("tokenEnvoys", enrollment.tokenEnvoys),
   "enrollment-tokens": named("vouchers", only("id", idPrefix)),
   "enrollment-token-uses": named("voucherUses", enrollment.tokenUses),
+  "note-tokens": named("noteVouchers", enrollment.noteTokens),
+  "noted-tokens": named("notedVouchers", enrollment.notedTokens),
   "revoke-enrollment-token": named("revokeVoucher", enrollment.revokeToken),
 
   "offer-envoy": named("take", placements.offerEnvoy),
@@ -80,6 +83,8 @@ const requests: Codec<PeerRequest, wire.Request["request"]> = union("a request",
   journal: journal.query,
   "journal-head": named("journalHead", only("head", journal.head)),
   testimonies: part.empty,
+  "kept-entries": named("keptEntries", journal.keptEntries),
+  "keep-journal": named("keepJournal", journal.keepJournal),
 });
 
 export const request: Codec<PeerRequest, wire.Request> = {
@@ -111,6 +116,7 @@ export const replies: Codec<PeerReply, wire.Reply["reply"]> = union("a reply", {
   enrolled: only("assignment", part.assignment),
   "enrollment-tokens": named("vouchers", enrollment.tokensReply),
   "enrollment-token-uses": named("voucherUses", enrollment.tokenUsesReply),
+  "noted-tokens": named("notedVouchers", enrollment.notedTokensReply),
 
   superseded: placements.superseded,
   arrived: placements.arrivedReply,
@@ -151,22 +157,25 @@ const notifications: Codec<Exclude<PeerNotification, { type: "profile" }>, wire.
   hearing: only("multicast", flag),
 });
 
-/** The `isDiskFailed` of a `hearing` travels beside the oneof. */
+/** What a `hearing` says of the disk travels beside the oneof. */
 export const notification: Codec<Body<Frame, "notification">, wire.Say> = {
   pack: ({ message, heldMs }) => {
     if (message.type === "profile") throw new Bug("profiles go on streams by exchange");
-    return {
+    const states = message.type === "hearing" ? message.disk : undefined;
+    const say: wire.Say = {
       $typeName: wire.SaySchema.typeName,
       say: notifications.pack(message),
       heldMs: durationMs.pack(heldMs),
       diskFailed: message.type === "hearing" && message.isDiskFailed === true,
     };
+    if (states !== undefined) say.disk = { $typeName: wire.DiskStatesSchema.typeName, states: [...states] };
+    return say;
   },
-  unpack: ({ say, heldMs, diskFailed }, context) => {
-    const bare = notifications.unpack(say, context);
-    return {
-      message: bare.type === "hearing" && diskFailed ? { ...bare, isDiskFailed: true } : bare,
-      heldMs: durationMs.unpack(heldMs, context),
-    };
+  unpack: ({ say, heldMs, diskFailed, disk }, context) => {
+    let message = notifications.unpack(say, context);
+    if (message.type === "hearing" && diskFailed) message = { ...message, isDiskFailed: true };
+    if (message.type === "hearing" && disk !== undefined)
+      message = { ...message, disk: diskStates.filter((state) => disk.states.includes(state)) };
+    return { message, heldMs: durationMs.unpack(heldMs, context) };
   },
 };
