@@ -5,6 +5,7 @@
  */
 import type { JSX } from "preact";
 import type { Shape, Counters } from "../../adapters/status/bolt-state.ts";
+import type { EnvoyJson } from "../../adapters/status/envoy-json.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { Definitions, Mix, State, countOf } from "./parts.tsx";
 import { status } from "./shell.tsx";
@@ -45,6 +46,13 @@ export function EnvoyState({ of }: { of: string }): JSX.Element {
   const shape = shapes[of];
   const word = of.replace("-", " ");
   return shape === undefined ? <>{word}</> : <State shape={shape}>{word}</State>;
+}
+
+/** Whether the last run speaks for the envoy as it should be now. Otherwise "converged" is not shown in green. */
+export function isStatusCurrent({ reachability, policyState, unserved }: EnvoyJson): boolean {
+  return (
+    reachability === "online" && policyState !== "pending" && policyState !== "no-policy" && unserved === undefined
+  );
 }
 
 /** The values of each axis, the worst first. */

@@ -11,7 +11,7 @@ import { Age, Cli, Facts, Head, Headings, Loading, Mix, Name, Part, State, Troub
 import { duplicateText, newKeyCommand } from "../../adapters/wording/duplicate-text.ts";
 import { fateText } from "../../adapters/wording/unserved-text.ts";
 import { EnvoyActions } from "./orders/envoy-orders.tsx";
-import { EnvoyState } from "./counters.tsx";
+import { EnvoyState, isStatusCurrent } from "./counters.tsx";
 import { isBoltGone } from "./basis.tsx";
 import { EnvoyPolicy } from "./envoy-policy.tsx";
 import { EnvoyOrders } from "./subject-orders.tsx";
@@ -97,7 +97,7 @@ function Title({ of, about }: { of: Envoy; about: Live<Envoy> }): JSX.Element {
               <Name>{hostname}</Name>
             </span>
           </span>{" "}
-          <span class={unserved === undefined ? "" : "old"}>
+          <span class={isStatusCurrent(of.envoy) ? "" : "old"}>
             <EnvoyState of={status} />
           </span>{" "}
           {reachability === "offline" && <EnvoyState of={reachability} />}{" "}
@@ -197,7 +197,10 @@ function RunReport({ run }: { run: Run }): JSX.Element {
                   <State shape={resultShapes[result]}>{result}</State>
                 </td>
                 <td class="text">
-                  <b>{id}</b> {result === "failed" ? <code>{detail}</code> : <span class="muted">{detail}</span>}
+                  <b>
+                    <Name>{id}</Name>
+                  </b>{" "}
+                  {result === "failed" ? <code>{detail}</code> : <span class="muted">{detail}</span>}
                 </td>
               </tr>
             ))}

@@ -32,6 +32,8 @@ function policyOptions(states: string | null): string {
 
 /** The filters other than the search text `q`. They have the same names in the URL and in the REST API. */
 const filters = ["status", "drift", "reachability", "policyState", "misplaced", "policy", "bolt"] as const;
+/** These are also marked among the states above the list, so a narrow screen does without their chips. */
+const axes: ReadonlySet<string> = new Set(filters.slice(0, 4));
 
 /**
  * The filters of the URL as the REST API takes them. Search text without wildcards matches anywhere in a hostname. On
@@ -78,7 +80,7 @@ export function Search(props: { total: number | null; chosen: URLSearchParams; b
       {active.map((name) => (
         <a
           key={name}
-          class="button chip"
+          class={axes.has(name) ? "button chip mid" : "button chip"}
           href={linkOf(location.pathname, chosen, name, null)}
           aria-label={`Remove filter ${chipText(name, chosen)}`}
           onClick={follow}

@@ -5,7 +5,7 @@ import type { EnvoyJson } from "../../adapters/status/envoy-json.ts";
 import { shortVersion } from "../../adapters/wording/amount-text.ts";
 import { unservedText } from "../../adapters/wording/unserved-text.ts";
 import { isBoltGone } from "./basis.tsx";
-import { EnvoyState, linkOf } from "./counters.tsx";
+import { EnvoyState, isStatusCurrent, linkOf } from "./counters.tsx";
 import { Age, State } from "./parts.tsx";
 import { Checkbox } from "./roster-selection.tsx";
 import { status as boltStatus } from "./shell.tsx";
@@ -112,7 +112,7 @@ export function Row(props: { place: number; envoy: EnvoyJson | undefined; withBo
         </a>
         {isNarrow.value && <Summary of={envoy} ageMs={ageMs} />}
       </th>
-      <td class="mid">
+      <td class={isStatusCurrent(envoy) ? "mid" : "mid old"}>
         <EnvoyState of={status} />
       </td>
       <td class="mid">
@@ -123,7 +123,7 @@ export function Row(props: { place: number; envoy: EnvoyJson | undefined; withBo
       </td>
       <td class="mid">
         <EnvoyState of={policyState} />
-        {policyVersion > 0 && policyState !== "no-policy" && <span class="muted">, ran {policyVersion}</span>}
+        {policyVersion > 0 && policyState !== "no-policy" && <span class="muted">, ran v{policyVersion}</span>}
       </td>
       <td class="mid">
         <When ms={lastRunMs} />
