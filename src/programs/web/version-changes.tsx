@@ -61,7 +61,10 @@ export function ChangeTable(props: { changes: readonly Change[]; more: number; o
                   `the order of the ${change.of}s`
                 ) : (
                   <>
-                    {change.of} <b>{change.name}</b>
+                    {change.of}{" "}
+                    <b>
+                      <Name>{change.name}</Name>
+                    </b>
                   </>
                 )}
                 <Lines lines={change.lines ?? []} more={change.more ?? 0} />
