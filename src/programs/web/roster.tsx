@@ -41,6 +41,7 @@ export function Roster({ bolt, label }: { bolt: string | null; label: string }):
   }, [JSON.stringify(filter), sort]);
   return (
     <>
+      {bolt !== null && <h2>Envoys</h2>}
       {current !== null && <Axes counts={current} at={location.pathname} />}
       <section class="part">
         <Search total={total} chosen={chosen} bolt={bolt} />
