@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { TrialMachine } from "../../src/programs/trial/trial-agent.ts";
-import { expectAnswer } from "../../src/programs/trial/trial.ts";
+import { eventually, expectAnswer } from "../../src/programs/trial/trial.ts";
 import { sharedBrowser } from "../support/browser.ts";
 import { PageAdmin } from "../support/page-admin.ts";
 import { patienceMs } from "../support/patience.ts";
@@ -33,8 +33,11 @@ async function publish(gzip: string, load: string): Promise<void> {
   expectAnswer(await server("east").ask("config-publish", {}), "published");
 }
 
-async function count(filter: object): Promise<number> {
-  return expectAnswer(await server("east").ask("envoy-counts", filter), "envoy-counts").total;
+/** Waits until east counts so many envoys with this filter. */
+function counted(filter: object, count: number): Promise<void> {
+  const holds = async (): Promise<boolean> =>
+    expectAnswer(await server("east").ask("envoy-counts", filter), "envoy-counts").total === count;
+  return eventually(holds, patienceMs, () => `not ${count} envoys with ${JSON.stringify(filter)}`);
 }
 
 /** Version 2 changes a line on web3 and breaks db1. web4 is off and misses it, cache1 has no line, west is drained. */
@@ -46,13 +49,14 @@ beforeAll(async () => {
     await machine.enrollHere(await tokenOf(server("north"), hostname), patienceMs);
     machine.start(["run"], programs.vigo);
   }
-  await expect.poll(async () => [await count({}), await count({ policyState: "applied" })]).toEqual([4, 3]);
+  await counted({}, 4);
+  await counted({ policyState: "applied" }, 3);
   await machines.get(web4)?.end();
   await publish("on", "echo no table users; exit 3");
   expectAnswer(await server("east").ask("envoys-push", { names: [db1] }), "pushed");
   expectAnswer(await server("east").ask("drain", { bolt: "west" }), "drain");
-  const states = [{ status: "degraded" }, { reachability: "offline" }, { policyState: "pending" }];
-  await expect.poll(() => Promise.all(states.map(count))).toEqual([1, 1, 1]);
+  for (const state of [{ status: "degraded" }, { reachability: "offline" }, { policyState: "pending" }])
+    await counted(state, 1);
 });
 afterAll(async () => {
   for (const machine of machines.values()) await machine.end("SIGKILL");
