@@ -1,68 +1,82 @@
-/** The pages of a bolt, by their addresses. Each is a document of its own; scripts and styles come from the cache. */
+/**
+ * The pages of a bolt, by their addresses. Each is a document of its own; scripts and styles come from the cache. The
+ * first script has the overview and the list of envoys. The code of the other pages is fetched when they are opened.
+ */
 import { render, type JSX } from "preact";
 import { useEffect } from "preact/hooks";
 import { keepSession } from "./ask.ts";
-import { Bolt } from "./bolt.tsx";
-import { Bolts } from "./bolts.tsx";
-import { EnvoyPage } from "./envoy.tsx";
 import { Envoys } from "./envoys.tsx";
 import { FailingPage } from "./failures.tsx";
 import { watchKeys } from "./keys.tsx";
-import { LicensePage } from "./license.tsx";
 import { Overview } from "./overview.tsx";
-import { Policy } from "./policy.tsx";
-import { RunLink, Runs } from "./runs.tsx";
 import { printable } from "./printable.ts";
 import { applyTheme, Shell, status } from "./shell.tsx";
 import { SignIn } from "./sign-in.tsx";
-import { Access } from "./access.tsx";
-import { Enrollment } from "./enrollment.tsx";
 import { OpenOrder } from "./orders/action.tsx";
-import { Audit } from "./audit.tsx";
+import { Blank } from "./parts.tsx";
 
-function Page(): JSX.Element {
+async function loadPage(): Promise<JSX.Element> {
   const [first = "", second, third, fourth] = location.pathname
     .split("/")
     .slice(1)
     .map((part) => printable(decodeURIComponent(part)));
-  const name = status.value.value?.name;
-  useEffect(() => {
-    const title = document.querySelector("h1")?.textContent?.trim();
-    document.title = [title, name, "Vigo Spanner"].filter((part) => part !== undefined && part !== "").join(" · ");
-  });
   switch (first) {
     case "spanner":
-      return second === "bolts" && third !== undefined ? <Bolt id={third} isDrain={fourth === "drain"} /> : <Bolts />;
+      return second === "bolts" && third !== undefined
+        ? import("./bolt.tsx").then(({ Bolt }) => <Bolt id={third} isDrain={fourth === "drain"} />)
+        : import("./bolts.tsx").then(({ Bolts }) => <Bolts />);
     case "envoys":
-      return second === undefined ? <Envoys /> : <EnvoyPage id={second} />;
+      return second === undefined ? (
+        <Envoys />
+      ) : (
+        import("./envoy.tsx").then(({ EnvoyPage }) => <EnvoyPage id={second} />)
+      );
     case "runs":
       if (second === "failing") return <FailingPage />;
-      return second === undefined ? <Runs /> : <RunLink run={second} />;
+      return import("./runs.tsx").then(({ Runs, RunLink }) =>
+        second === undefined ? <Runs /> : <RunLink run={second} />,
+      );
     case "policy":
-      return <Policy />;
+      return import("./policy.tsx").then(({ Policy }) => <Policy />);
     case "enrollment":
-      return <Enrollment />;
+      return import("./enrollment.tsx").then(({ Enrollment }) => <Enrollment />);
     case "audit":
-      return <Audit />;
+      return import("./audit.tsx").then(({ Audit }) => <Audit />);
     case "access":
-      return <Access />;
+      return import("./access.tsx").then(({ Access }) => <Access />);
     case "license":
-      return <LicensePage />;
+      return import("./license.tsx").then(({ LicensePage }) => <LicensePage />);
     default:
       return <Overview />;
   }
 }
 
+function Frame({ page }: { page: JSX.Element }): JSX.Element {
+  const name = status.value.value?.name;
+  useEffect(() => {
+    const title = document.querySelector("h1")?.textContent?.trim();
+    document.title = [title, name, "Vigo Spanner"].filter((part) => part !== undefined && part !== "").join(" · ");
+  });
+  return (
+    <Shell>
+      {page}
+      <OpenOrder />
+    </Shell>
+  );
+}
+
+const notLoaded = (
+  <Blank title="This page could not be loaded.">
+    <p>Reload it when the server can be reached.</p>
+  </Blank>
+);
+
 applyTheme();
 watchKeys();
-const isSigningIn = location.pathname === "/sign-in";
-if (!isSigningIn) keepSession();
-const page = isSigningIn ? (
-  <SignIn />
-) : (
-  <Shell>
-    <Page />
-    <OpenOrder />
-  </Shell>
-);
-render(page, document.body);
+if (location.pathname === "/sign-in") render(<SignIn />, document.body);
+else {
+  keepSession();
+  void loadPage()
+    .catch(() => notLoaded)
+    .then((page) => render(<Frame page={page} />, document.body));
+}
