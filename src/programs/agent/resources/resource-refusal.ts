@@ -12,6 +12,12 @@ export interface ResourceRefusal extends Refusal {
   readonly output?: readonly string[];
 }
 
+/** The sentence and the last five lines of the output, on one line. */
+export function withLastWords({ message, output = [] }: ResourceRefusal): string {
+  const lines = output.map((line) => line.trim()).filter((line) => line !== "");
+  return lines.length === 0 ? message : `${message} It said: ${lines.slice(-5).join(" / ")}`;
+}
+
 /** Error codes of the disk itself; any other code is about the path. */
 const diskCodes = new Set(["ENOSPC", "EDQUOT", "EROFS", "EACCES", "EPERM", "EIO"]);
 

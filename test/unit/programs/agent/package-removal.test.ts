@@ -153,7 +153,7 @@ test.skipIf(!hasApt)("RS-25 what nothing needs any more stays, and so do essenti
   const machine = new AptMachine({ "lib 1.0": "", "shop 1.0": "Depends: lib", "base 1.0": "Essential: yes" }, settings);
   machine.apt("install", "shop", "base");
   expect(await machine.apply([gone("shop")])).toEqual(["changed: removed, it was 1.0"]);
-  expect((await machine.apply([gone("base")], true))[0]).toMatch(/^failed: PACKAGE_FAILED: .*[Ee]ssential/);
+  expect((await machine.apply([gone("base")], true))[0]).toMatch(/^failed: PACKAGE_FAILED: .*[Ee]ssential/su);
   expect(machine.installed()).toBe("base 1.0, lib 1.0");
 });
 

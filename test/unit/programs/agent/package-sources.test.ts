@@ -35,7 +35,7 @@ test.skipIf(!hasApt)("lists that explain why apt cannot do it are fetched again"
   const machine = new AptMachine({ "lib 2.0": "", "lib-dev 1.0": "Depends: lib (= 1.0)" });
   machine.offer("lib-dev 2.0", "Depends: lib (= 2.0)");
   const [foreseen] = await machine.apply([wanted("lib-dev")], true);
-  expect(foreseen).toMatch(/^unknown: a run fetches the lists of packages anew; .*apt-get cannot do it: /);
+  expect(foreseen).toMatch(/^unknown: a run fetches the lists of packages anew; .*apt-get cannot do it: .*lib-dev/);
   expect(await machine.apply([wanted("lib-dev")])).toEqual([installed]);
   expect(machine.installed()).toBe("lib 2.0, lib-dev 2.0");
 });
@@ -46,7 +46,7 @@ test.skipIf(!hasApt)("a package on hold is left at its version, and apt's reason
   machine.apt("install", "db=1.0");
   execFileSync("apt-mark", ["hold", "db"], { env: { ...process.env, ...machine.env }, stdio: "pipe" });
   const [told] = await machine.apply([a("package", { name: "db", version: "2.0" })]);
-  expect(told).toMatch(/^failed: PACKAGE_FAILED: .*Held packages .*; next: apt-mark showhold$/);
+  expect(told).toMatch(/^failed: PACKAGE_FAILED: .*; next: apt-mark showhold\n.*Held packages /su);
   expect([machine.installed(), updates()]).toEqual(["db 1.0", 0]);
 });
 
@@ -58,7 +58,7 @@ test.skipIf(!hasApt)("a source that does not answer keeps back no package of the
   const told = await machine.apply([wanted("late"), wanted("tool"), wanted("vendor-tool"), wanted("vendor-lib")]);
   expect(told.slice(0, 2)).toEqual([installed, installed]);
   for (const one of told.slice(2)) {
-    expect(one).toMatch(/^failed: PACKAGE_SOURCES: .*no-such-source.*\(vendor-(tool|lib)\); next: apt-get update$/);
+    expect(one).toMatch(/^failed: PACKAGE_SOURCES: .*\(vendor-(tool|lib)\); next: apt-get update\n.*no-such-source/su);
   }
   expect(updates()).toBe(1);
 });

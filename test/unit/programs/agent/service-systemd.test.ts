@@ -69,7 +69,7 @@ test.skipIf(!canRunSystemd)("what systemd cannot do is told with a code, and the
     "failed: SERVICE_UNKNOWN",
     "changed: start",
   ]);
-  expect(told[4]).toContain("systemctl start failed: it ended with code 1 and said: Job for broken.service failed");
+  expect(told[4]).toMatch(/systemctl start failed: it ended with code 1\b.*Job for broken\.service failed/su);
 });
 
 test.skipIf(!canRunSystemd)(

@@ -17,7 +17,7 @@ import {
   type PackagePlan,
 } from "./package-plan.ts";
 import type { ProgramResult } from "../commands/program.ts";
-import { Unforeseeable } from "../resource-refusal.ts";
+import { Unforeseeable, withLastWords } from "../resource-refusal.ts";
 import { ok, type CheckResult, type ResourceContext } from "../context.ts";
 import { packageName } from "../../../../core/policy/kinds/system.ts";
 
@@ -147,7 +147,9 @@ async function checkVersion(
     get preview() {
       if (foreseen === null) throw new Unforeseeable(current.state === "broken" ? needsRepair : needsNewLists);
       if (foreseen instanceof Refused && ensure === "present" && isForWantOfPackages(foreseen)) {
-        throw new Unforeseeable(`a run fetches the lists of packages anew; with these, ${foreseen.refusal.message}`);
+        throw new Unforeseeable(
+          `a run fetches the lists of packages anew; with these, ${withLastWords(foreseen.refusal)}`,
+        );
       }
       if (foreseen instanceof Refused) throw foreseen;
       return otherRemovals(foreseen).join("\n");
@@ -355,7 +357,9 @@ async function virtualRefusal(name: string, { apt }: ResourceContext): Promise<R
 /** Whether apt failed to resolve dependencies with the current lists, which newer lists may cure. */
 function isForWantOfPackages(caught: unknown): boolean {
   if (!(caught instanceof Refused) || caught.refusal.code !== "PACKAGE_FAILED") return false;
-  return /unmet dependencies|E: Unable to|no installation candidate|was not found/iu.test(caught.refusal.message);
+  return /unmet dependencies|E: Unable to|no installation candidate|was not found/iu.test(
+    withLastWords(caught.refusal),
+  );
 }
 
 /** Whether a download failed, as with `404 Not Found` when the source has replaced the version that the lists name. */
