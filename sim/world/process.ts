@@ -31,6 +31,7 @@ import type { Endpoint } from "./endpoint.ts";
 import { events, marks, nobody } from "./kinds.ts";
 import { CrashSignal, CrashTrigger } from "./crash-trigger.ts";
 import type { ProcessContext } from "./context.ts";
+import type { Policy } from "../../src/core/policy/policy.ts";
 
 /** The shortest duration of a sync, and the largest addition to it, µs. */
 const syncUs = 400;
@@ -131,6 +132,11 @@ export class SimProcess implements Endpoint {
       this.#lastStatus = { atUs, actions: this.#actions, status: this.bolt()?.view(this.#now()) ?? null };
     }
     return this.#lastStatus.status;
+  }
+
+  /** The policy that it serves, as `config pull` would give it; null if there is none. */
+  servedPolicy(): Policy | null {
+    return this.bolt()?.policy?.policy ?? null;
   }
 
   /** The part of `status` that is cheap enough to be read at every check. */

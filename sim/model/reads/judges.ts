@@ -115,7 +115,7 @@ function beginReading(
 ): (answer: AdminAnswer) => Reading {
   const fromUs = world.loop.nowUs;
   const before = membersOf(server);
-  const served = server.bolt()?.policy;
+  const served = server.servedPolicy();
   const down = world.processes.filter((one) => !one.isUp()).map((one) => ({ one, epoch: one.epoch() }));
   const downSinceUs = new Map(down.map(({ one }) => [one.id, outages.downSinceUs(one) ?? fromUs]));
   return (answer) => {
@@ -129,7 +129,7 @@ function beginReading(
         const status = world.byId(id)?.status();
         return status?.phase === "member" && status.digest === server.status()?.digest;
       });
-    const policy = served === server.bolt()?.policy ? served && served.policy : undefined;
+    const policy = served === server.servedPolicy() ? served : undefined;
     return {
       server,
       request,

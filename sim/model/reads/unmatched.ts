@@ -12,9 +12,9 @@ export function judgeEnrolled(
   server: SimProcess,
   reply: Extract<AgentReply, { type: "enrolled" }>,
 ): void {
-  const policy = server.bolt()?.policy?.policy;
+  const policy = server.servedPolicy();
   const { hostname } = reply.assignment.message;
-  const isUnmatched = policy !== undefined && resourcesFor(policy, hostname) === null;
+  const isUnmatched = policy !== null && resourcesFor(policy, hostname) === null;
   if (isUnmatched !== (reply.noPolicy === true))
     scene.fail("P4", server, `is wrong about whether ${hostname} has a line`);
 }

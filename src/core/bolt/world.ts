@@ -29,7 +29,8 @@ import type { Boot } from "./machine.ts";
 import { WallClock, wallAtStart, type WallImage } from "./wall-clock.ts";
 import type { DuplicateEnvoy } from "../protocol/duplicates.ts";
 import { noMoves } from "../protocol/moving.ts";
-import { noneUnserved } from "../protocol/unserved.ts";
+
+const noneUnserved: World["unserved"] = { named: () => [], first: () => [], leftBy: () => null, isFetching: () => false };
 
 /** The plain state behind a `SharedWorld`. */
 export interface WorldImage extends WallImage {

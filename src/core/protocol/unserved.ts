@@ -4,9 +4,7 @@
  */
 import type { FleetRow } from "../fleet-model/fleet-row.ts";
 import type { BoltId } from "../kernel/id.ts";
-import type { ExpectedEnvoy } from "./enrollment-tokens.ts";
 import type { Counters } from "./fleet.ts";
-import type { EnvoyLocation } from "./peer.ts";
 
 /** Why a bolt serves nobody. `dead`: it is fenced, and no stream to it is open. */
 export const goneReasons = ["dead", "removed", "left"] as const;
@@ -28,19 +26,6 @@ export interface UnservedReport {
   /** The first of all these. */
   readonly hostnames: readonly string[];
 }
-
-/** The unserved envoys, for other rooms. */
-export interface UnservedView {
-  /** Those with this hostname, key or beginning of a key. */
-  named(text: string): readonly EnvoyLocation[];
-  first(most: number): readonly ExpectedEnvoy[];
-  /** How many envoys wait once this bolt is gone; null if nothing is held of its fleet. */
-  leftBy(bolt: BoltId): number | null;
-  /** Whether a call or a load is under way that may bring further ones. */
-  isFetching(): boolean;
-}
-
-export const noneUnserved: UnservedView = { named: () => [], first: () => [], leftBy: () => null, isFetching: () => false };
 
 /** Envoys of a bolt that is gone, which its last signed fleet lacks or has in an older state. */
 export interface InheritedPage {

@@ -33,7 +33,7 @@ import type { Question } from "./gather.ts";
 import type { PeerSettings } from "../protocol/pair.ts";
 import type { CopyStatus } from "../protocol/copy.ts";
 import type { TinyLimit } from "../protocol/tiny-limits.ts";
-import type { UnservedView } from "../protocol/unserved.ts";
+import type { ExpectedEnvoy } from "../protocol/enrollment-tokens.ts";
 
 /** Identifies a call, outgoing or incoming, until it is answered. */
 export type CallId = number;
@@ -96,6 +96,17 @@ export interface Ahead {
   readonly machines: readonly { readonly hostname: Hostname; readonly version: number }[];
   /** The later versions that machines of any bolt have shown. */
   readonly versions: readonly HeldVersion[];
+}
+
+/** The unserved envoys, for other rooms. */
+export interface UnservedView {
+  /** Those with this hostname, key or beginning of a key. */
+  named(text: string): readonly EnvoyLocation[];
+  first(most: number): readonly ExpectedEnvoy[];
+  /** How many envoys wait once this bolt is gone; null if nothing is held of its fleet. */
+  leftBy(bolt: BoltId): number | null;
+  /** Whether a call or a load is under way that may bring further ones. */
+  isFetching(): boolean;
 }
 
 /** The shared state that every room may read. */
@@ -417,3 +428,4 @@ export interface JoinOrder {
   readonly tokenSeed: Secret;
   readonly page: number;
 }
+

@@ -1,11 +1,12 @@
 /** The page `/sign-in`, which identifies the server and takes a token. A link of `vigocli web` has a code after #. */
 import type { JSX, TargetedSubmitEvent } from "preact";
 import { useEffect, useState } from "preact/hooks";
-import type { SessionEnd, SignInFacts } from "../admin-api/web/page-orders.ts";
+import type { SignInFacts } from "../admin-api/web/page-orders.ts";
 import { RefusedByServer, signIn } from "./ask.ts";
 import { now } from "./live.ts";
 import { Cli, State } from "./parts.tsx";
 import { printable } from "./printable.ts";
+import type { SessionEnd } from "../admin-api/access/access-json.ts";
 
 const endTexts: Readonly<Record<SessionEnd, string>> = {
   idle: "no page was open for 15 minutes.",

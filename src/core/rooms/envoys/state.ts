@@ -39,7 +39,6 @@ import type { CopyContinuation, PairState } from "./standby/pair-state.ts";
 import type { RunContinuations, RunsState } from "./runs/runs-state.ts";
 import type { RemovalPage } from "../../fleet-model/removal-page.ts";
 import type { RemovalContinuations, RemovalsState } from "./removals/removals-state.ts";
-import type { SendingAway } from "./push/send-away.ts";
 
 /** A token that this bolt remembers until it expires: one it made, or revoked in place of its maker. */
 export interface KeptEnrollmentToken extends IssuedEnrollmentToken {
@@ -426,6 +425,12 @@ export interface RollbackPushState {
   readonly nextAt: Micros;
 }
 
+/** The agents that are still to be pushed, the last one next, and when that goes on. */
+export interface SendingAway {
+  readonly left: EnvoyId[];
+  dueAt: Micros;
+}
+
 /** All pushes: jobs by number. */
 export interface PushState {
   next: number;
@@ -460,3 +465,4 @@ export function refuseHandOver(
   const times = (room.moves.refused.get(envoy)?.times ?? 0) + 1;
   room.moves.refused.set(envoy, { why: refusal.code, until: after(ctx.world.now, refusalBackoff), times });
 }
+

@@ -7,12 +7,12 @@
  *
  * Only a few pages are read of each kind, so in a large fleet a series is known from its last runs alone.
  */
-import { isServedRow, type FleetKey, type FleetRow } from "../../fleet-model/fleet-row.ts";
+import { isServedRow, type FleetKey } from "../../fleet-model/fleet-row.ts";
 import type { FleetTree } from "../../fleet-model/fleet-tree.ts";
 import type { RunPosition } from "../../fleet-model/run.ts";
 import { failedIn, failuresOf, isTraced, tracedBack, type RunFailures } from "../../fleet-model/run-series.ts";
 import { append } from "../../kernel/collections.ts";
-import type { BoltId, EnvoyId } from "../../kernel/id.ts";
+import type { BoltId } from "../../kernel/id.ts";
 import { runPageMax } from "../../protocol/durable.ts";
 import { allEnvoys, envoyPageMax } from "../../protocol/envoys.ts";
 import type { PeerReply } from "../../protocol/peer.ts";
@@ -23,30 +23,12 @@ import { countFailing, keepFirst, noFailures } from "./failure-tally.ts";
 import { compareByPlacement, type SourcedRow } from "./merging.ts";
 import { heldFleets } from "./replicas.ts";
 import { positionOf } from "./runs.ts";
-import type { QueryContext, QueryRoom } from "./state.ts";
+import type { QueryContext, QueryRoom, RunReading } from "./state.ts";
 
-type Status = "failed" | "degraded";
+type Status = NonNullable<RunReading["status"]>;
 
 /** The most pages of one status that one bolt is asked for. */
 const pagesMax = 4;
-
-/** How far the runs of one bolt have been read. */
-export interface RunReading {
-  readonly call: CallId;
-  readonly bolt: BoltId;
-  /** Null while earlier runs are read, of any status. */
-  status: Status | null;
-  page: number;
-  /** The bolt's own rows of the envoys with that status; null for a copy. */
-  rows: ReadonlyMap<EnvoyId, FleetRow> | null;
-  /** The number of such rows of both statuses. */
-  listed: number;
-  /** Whether rows or pages were left unread. */
-  isCut: boolean;
-  readonly newest: Map<EnvoyId, FleetKey & Pick<PeerRun, "run">>;
-  /** What failed in the earlier runs of these envoys. */
-  readonly earlier: Map<EnvoyId, RunFailures[]>;
-}
 
 export function newReading(call: CallId, bolt: BoltId): RunReading {
   return {

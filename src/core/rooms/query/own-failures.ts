@@ -9,29 +9,16 @@ import { required } from "../../kernel/assert.ts";
 import type { EnvoyId } from "../../kernel/id.ts";
 import type { LoadPage } from "../../protocol/durable.ts";
 import type { PeerReply } from "../../protocol/peer.ts";
-import type { FailureQuery, FailureRow } from "../../protocol/runs.ts";
 import { limitOf } from "../../protocol/tiny-limits.ts";
 import type { CallId } from "../context.ts";
-import { countFailing, fittingRows, keepFirst, noFailures, type FailureTally } from "./failure-tally.ts";
+import { countFailing, fittingRows, keepFirst, noFailures } from "./failure-tally.ts";
 import * as refusals from "./refusals.ts";
 import { heldFleets } from "./replicas.ts";
-import { queryLimits, type QueryContext, type QueryRoom } from "./state.ts";
+import { queryLimits, type QueryContext, type QueryRoom, type FailureScan } from "./state.ts";
 import { takenOverFrom } from "./taken-over.ts";
 
 /** The envoys and resources that one step looks at. */
 const budget = 20_000;
-
-export interface FailureScan {
-  readonly isForPeer: boolean;
-  readonly query: FailureQuery;
-  /** The envoys still to be looked at, the last one next; null while the reasons are loaded. */
-  envoys: EnvoyId[] | null;
-  /** The number of failing envoys at the start. */
-  readonly failing: number;
-  readonly tally: FailureTally;
-  rows: readonly FailureRow[];
-  loads: number;
-}
 
 /** `isForPeer`: the call is a peer's, and else an operator's question that waits for this bolt's own reply. */
 export function scanFailures(

@@ -11,7 +11,7 @@ import type { FleetKey } from "../../fleet-model/fleet-row.ts";
 import { FleetTree } from "../../fleet-model/fleet-tree.ts";
 import type { EnvoyLocation } from "../../protocol/peer.ts";
 import type { Room, Handlers, RequestHandlers } from "../room.ts";
-import type { Fact, World } from "../context.ts";
+import type { Fact, World, UnservedView } from "../context.ts";
 import { findRows, reportFencedBolts, startRecovery, heldFleets, rowsAge } from "./replicas.ts";
 import { continueAll, hasScans, onParts } from "./pending-queries.ts";
 import { answerPart, showFailures } from "./requests.ts";
@@ -41,7 +41,7 @@ import { savedTables, storeTables } from "./stored-agent-tables.ts";
 import { continuePreparing, MachineCounter, startPreparing } from "./policy-states.ts";
 import type { BoltReport, MachineCounts } from "../../protocol/status.ts";
 import { answerFromCopy, askCopy, onCopiedName, onKeeperReply, readCopy } from "./copied-runs.ts";
-import type { UnservedReport, UnservedView } from "../../protocol/unserved.ts";
+import type { UnservedReport } from "../../protocol/unserved.ts";
 import { lastFleetOf } from "./unserved/inherited.ts";
 import {
   followGoneBolts,

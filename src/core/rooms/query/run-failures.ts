@@ -7,36 +7,18 @@ import { wholeRun, type SeriesStart } from "../../fleet-model/run-series.ts";
 import type { BoltId } from "../../kernel/id.ts";
 import type { AdminRequest } from "../../protocol/admin.ts";
 import type { EnvoySource } from "../../protocol/envoys.ts";
-import {
-  failureRowsMax,
-  type FailingEnvoy,
-  type FailingSince,
-  type FailurePart,
-  type FailureQuery,
-  type Publish,
-} from "../../protocol/runs.ts";
+import { failureRowsMax, type FailingEnvoy, type FailingSince, type FailurePart } from "../../protocol/runs.ts";
 import type { CallId, World } from "../context.ts";
 import type { MemberReply } from "../gather.ts";
 import { decodeEnvoyCursor, encodeEnvoyCursor } from "./cursors.ts";
 import { sourcesOf } from "./envoy-answers.ts";
 import { addResource, keepFirst, noFailures } from "./failure-tally.ts";
-import { askForCopiedRuns, askForRows, newReading, partOf, takeRuns, type RunReading } from "./failures-from-runs.ts";
+import { askForCopiedRuns, askForRows, newReading, partOf, takeRuns } from "./failures-from-runs.ts";
 import { strandedEnvoys } from "./missing-runs.ts";
 import { scanFailures } from "./own-failures.ts";
 import * as refusals from "./refusals.ts";
 import { hasAllRuns, liveSource, runPartOf } from "./runs.ts";
-import type { QueryContext, QueryRoom } from "./state.ts";
-
-/** A query for the failures of all bolts without an answer yet. */
-export interface PendingFailures {
-  readonly type: "failures";
-  readonly query: FailureQuery;
-  /** The publish that the query is about. */
-  readonly publish: Publish | null;
-  /** The number of failing envoys of each bolt, by the rows held here. */
-  readonly held: ReadonlyMap<BoltId, number>;
-  readonly readings: Map<BoltId, RunReading>;
-}
+import type { QueryContext, QueryRoom, PendingFailures } from "./state.ts";
 
 /** Asks all bolts for their failing resources. `counts` has their failing envoys by the rows held here. */
 export function readFailures(

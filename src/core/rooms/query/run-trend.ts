@@ -19,17 +19,10 @@ import { whyMissing, type MemberReply } from "../gather.ts";
 import { sourcesOf } from "./envoy-answers.ts";
 import { missingSource } from "./missing-runs.ts";
 import { liveSource } from "./runs.ts";
-import type { QueryContext, QueryRoom } from "./state.ts";
+import type { QueryContext, QueryRoom, PendingTrend } from "./state.ts";
 
 /** The most publishes in an answer: the newest. */
 const publishesMax = 200;
-
-export interface PendingTrend {
-  readonly type: "trend";
-  readonly span: TrendSpan;
-  /** The first hour of the first step. */
-  readonly from: number;
-}
 
 export function askTrend(room: QueryRoom, call: CallId, span: TrendSpan, ctx: QueryContext): void {
   const { steps, hours } = trendSpans[span];

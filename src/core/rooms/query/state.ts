@@ -5,15 +5,12 @@
 import type { AgentTable } from "../../fleet-model/agent-table.ts";
 import type { Delta, FleetHistory, HistoryImage, FleetVersion } from "../../fleet-model/fleet-history.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
-import type { FleetRow } from "../../fleet-model/fleet-row.ts";
+import type { FleetRow, FleetKey } from "../../fleet-model/fleet-row.ts";
 import type { Placement } from "../../fleet-model/placement.ts";
 import type { BoltId, EnvoyId } from "../../kernel/id.ts";
 import type { Micros } from "../../kernel/time.ts";
 import type { StoredRunQuery } from "../../protocol/durable.ts";
-import type { RunQuery, RunsView, PeerRun } from "../../protocol/runs.ts";
-import type { FailureScan } from "./own-failures.ts";
-import type { PendingFailures } from "./run-failures.ts";
-import type { PendingTrend } from "./run-trend.ts";
+import type { RunQuery, RunsView, PeerRun, FailureQuery, FailureRow, Publish, TrendSpan } from "../../protocol/runs.ts";
 import type { FleetRequest, SavedFleetCopy, SignedBeacon, TableRequest } from "../../protocol/fleet.ts";
 import type {
   EnvoyPage,
@@ -28,9 +25,10 @@ import type { ScanProgress } from "./envoy-scan.ts";
 import type { Tally } from "./row-tally.ts";
 import type { RowChange } from "../../fleet-model/fleet-tree.ts";
 import type { EnvoyRecord } from "../../fleet-model/record.ts";
-import type { InheritedRequest } from "../../protocol/unserved.ts";
-import type { Inherited } from "./unserved/inherited.ts";
-import type { Search } from "./unserved/inheriting.ts";
+import type { InheritedRequest, InheritedPage } from "../../protocol/unserved.ts";
+import type { FailureTally } from "./failure-tally.ts";
+import type { Health } from "../../fleet-model/run.ts";
+import type { RunFailures } from "../../fleet-model/run-series.ts";
 
 /** The part of gossip that this room reads. */
 export interface PeerBeacons {
@@ -158,6 +156,54 @@ export interface PendingRunQuery {
   readonly isOfAll: boolean;
 }
 
+export interface FailureScan {
+  readonly isForPeer: boolean;
+  readonly query: FailureQuery;
+  /** The envoys still to be looked at, the last one next; null while the reasons are loaded. */
+  envoys: EnvoyId[] | null;
+  /** The number of failing envoys at the start. */
+  readonly failing: number;
+  readonly tally: FailureTally;
+  rows: readonly FailureRow[];
+  loads: number;
+}
+
+/** How far the runs of one bolt have been read. */
+export interface RunReading {
+  readonly call: CallId;
+  readonly bolt: BoltId;
+  /** Null while earlier runs are read, of any status. */
+  status: "failed" | "degraded" | null;
+  page: number;
+  /** The bolt's own rows of the envoys with that status; null for a copy. */
+  rows: ReadonlyMap<EnvoyId, FleetRow> | null;
+  /** The number of such rows of both statuses. */
+  listed: number;
+  /** Whether rows or pages were left unread. */
+  isCut: boolean;
+  readonly newest: Map<EnvoyId, FleetKey & Pick<PeerRun, "run">>;
+  /** What failed in the earlier runs of these envoys. */
+  readonly earlier: Map<EnvoyId, RunFailures[]>;
+}
+
+/** A query for the failures of all bolts without an answer yet. */
+export interface PendingFailures {
+  readonly type: "failures";
+  readonly query: FailureQuery;
+  /** The publish that the query is about. */
+  readonly publish: Publish | null;
+  /** The number of failing envoys of each bolt, by the rows held here. */
+  readonly held: ReadonlyMap<BoltId, number>;
+  readonly readings: Map<BoltId, RunReading>;
+}
+
+export interface PendingTrend {
+  readonly type: "trend";
+  readonly span: TrendSpan;
+  /** The first hour of the first step. */
+  readonly from: number;
+}
+
 /** A query about the runs in the copy of a bolt, for an operator here or for a peer. */
 export interface CopiedRuns {
   readonly call: CallId;
@@ -186,6 +232,39 @@ export interface StoredReplica {
   readonly chunks: ReadonlyMap<string, readonly FleetRow[]>;
   /** When it was written; null: before this start. */
   readonly at: Micros | null;
+}
+
+/** What is inherited of one bolt. */
+export interface Inherited {
+  readonly pages: InheritedPage[];
+  /** How many of the pages were sent to the disk. */
+  stored: number;
+  /** Since when the bolt serves again; null while it is gone. */
+  backAt: Micros | null;
+}
+
+export const copyTables = ["health", "presence", "envoys"] as const;
+
+export interface CopyReading {
+  table: (typeof copyTables)[number];
+  readonly health: Map<EnvoyId, Health>;
+  readonly offline: Set<EnvoyId>;
+}
+
+/** The search for the envoys of one bolt. */
+export interface Search {
+  readonly begunAt: Micros;
+  /** The position of the copy that was read last; null before the first reading. */
+  position: number | null;
+  reading: CopyReading | null;
+  hasReadRecords: boolean;
+  /** The peers that have sent all that they have. */
+  readonly answered: BoltId[];
+  /** The peer that is being asked. */
+  asked: BoltId | null;
+  /** After a peer has failed to answer, none is asked before this time. The pause doubles, up to an interval. */
+  retryAt: Micros | null;
+  pause: Micros;
 }
 
 /** The last known fleets: on disk (stored-replicas.ts), and of bolts that send no beacons (pulling.ts). */

@@ -49,3 +49,7 @@ export const webSessionSchema = z
   })
   .meta({ id: "WebSession", description: "A browser that is signed in." });
 export type WebSessionJson = Json<typeof webSessionSchema>;
+
+/** Why a session ended. `unknown`: the server has no memory of it, as after a restart. */
+export type SessionEnd = "idle" | "old" | "expired" | "revoked" | "ended" | "crowded" | "unknown";
+

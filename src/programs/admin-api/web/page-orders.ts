@@ -1,6 +1,7 @@
 /** The orders that pages may give. Both the server and the pages read this table. */
 import type { Role } from "../../../core/protocol/access.ts";
 import type { VerbName } from "../verbs.ts";
+import type { SessionEnd } from "../access/access-json.ts";
 
 /**
  * How recently the user must have signed in to give an order. `recent`: within `recentSignInMs`. `new`: after the
@@ -59,9 +60,6 @@ export interface PageSession {
   /** The command that installs the agent from this server, up to the token. */
   readonly install: string;
 }
-
-/** Why a session ended. `unknown`: the server has no memory of it, as after a restart. */
-export type SessionEnd = "idle" | "old" | "expired" | "revoked" | "ended" | "crowded" | "unknown";
 
 /** What the sign-in page learns. `signedOut` is null unless the browser has the cookie of a session that ended. */
 export interface SignInFacts {

@@ -7,8 +7,7 @@
  */
 import { randomBytes } from "node:crypto";
 import { hashOf, type Caller } from "../access/caller.ts";
-import type { WebSessionJson } from "../access/access-json.ts";
-import type { SessionEnd } from "./page-orders.ts";
+import type { WebSessionJson, SessionEnd } from "../access/access-json.ts";
 
 export const webSessionLimits = {
   idleMs: 15 * 60_000,

@@ -2,17 +2,10 @@
  * A bolt that learns of its removal pushes its agents. Each then checks in, is told that the bolt is gone, and asks
  * another bolt at once, instead of at its next regular check-in (PL-26).
  */
-import { after, ofMs, type Micros } from "../../../kernel/time.ts";
-import type { EnvoyId } from "../../../kernel/id.ts";
+import { after, ofMs } from "../../../kernel/time.ts";
 import type { World } from "../../context.ts";
 import type { EnvoysContext, EnvoysRoom } from "../state.ts";
 import { pushTimeout } from "./push.ts";
-
-/** The agents that are still to be pushed, the last one next, and when that goes on. */
-export interface SendingAway {
-  readonly left: EnvoyId[];
-  dueAt: Micros;
-}
 
 /** Each adoption costs another bolt two writes and a signature, so a large fleet is sent away at this pace. */
 const agentsPerS = 500;

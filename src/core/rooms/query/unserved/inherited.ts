@@ -12,20 +12,10 @@ import { compareHeights } from "../../../fleet-model/placement.ts";
 import { Malformed } from "../../../kernel/bytes.ts";
 import { fromHex, toHex } from "../../../kernel/hex.ts";
 import { parseBoltId, type BoltId } from "../../../kernel/id.ts";
-import type { Micros } from "../../../kernel/time.ts";
 import type { Write } from "../../../protocol/durable.ts";
 import { inheritedLimits, type InheritedPage } from "../../../protocol/unserved.ts";
 import { whyNoWrites } from "../../storage.ts";
-import type { QueryContext, QueryRoom } from "../state.ts";
-
-/** What is inherited of one bolt. */
-export interface Inherited {
-  readonly pages: InheritedPage[];
-  /** How many of the pages were sent to the disk. */
-  stored: number;
-  /** Since when the bolt serves again; null while it is gone. */
-  backAt: Micros | null;
-}
+import type { QueryContext, QueryRoom, Inherited } from "../state.ts";
 
 /** A replica with the inherited rows. */
 export interface LastFleet {

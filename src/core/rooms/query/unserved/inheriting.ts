@@ -11,8 +11,8 @@
 import { fleetRow, isServedRow, type FleetRow, type FleetRowFields } from "../../../fleet-model/fleet-row.ts";
 import { canRise } from "../../../fleet-model/placement.ts";
 import { isEnrolling, placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
-import { noHealth, type Health } from "../../../fleet-model/run.ts";
-import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
+import { noHealth } from "../../../fleet-model/run.ts";
+import type { BoltId } from "../../../kernel/id.ts";
 import { mark } from "../../../kernel/mark.ts";
 import { after, micros, ofMs, type Micros } from "../../../kernel/time.ts";
 import { scanRecordsMax } from "../../../protocol/copy.ts";
@@ -22,33 +22,9 @@ import { inheritedLimits, type InheritedReply, type InheritedRequest } from "../
 import { isLost } from "../../../roster/view.ts";
 import type { CallOutcome, World } from "../../context.ts";
 import { goneBolts, lastDeparted, whyGone } from "../../gone-bolts.ts";
-import type { QueryContext, QueryRoom } from "../state.ts";
+import { type QueryContext, type QueryRoom, copyTables, type CopyReading, type Search } from "../state.ts";
 import { dropInherited, inherit, storeInherited } from "./inherited.ts";
 import { hasUnserved } from "./unserved.ts";
-
-/** The search for the envoys of one bolt. */
-export interface Search {
-  readonly begunAt: Micros;
-  /** The position of the copy that was read last; null before the first reading. */
-  position: number | null;
-  reading: CopyReading | null;
-  hasReadRecords: boolean;
-  /** The peers that have sent all that they have. */
-  readonly answered: BoltId[];
-  /** The peer that is being asked. */
-  asked: BoltId | null;
-  /** After a peer has failed to answer, none is asked before this time. The pause doubles, up to an interval. */
-  retryAt: Micros | null;
-  pause: Micros;
-}
-
-const copyTables = ["health", "presence", "envoys"] as const;
-
-interface CopyReading {
-  table: (typeof copyTables)[number];
-  readonly health: Map<EnvoyId, Health>;
-  readonly offline: Set<EnvoyId>;
-}
 
 const timeout = ofMs(5_000);
 const firstPause = ofMs(500);
