@@ -9,7 +9,7 @@ import { expectAnswer, foundTrial, type TrialServer } from "../../src/programs/t
 import { Workshop } from "../released/spanner.ts";
 import { patienceMs } from "../support/patience.ts";
 import { order, Pair, reloadPeers, setPeers, statusOf, until } from "../support/pair.ts";
-import { cli } from "../support/run-program.ts";
+import { cli, vigocli } from "../support/run-program.ts";
 import { tokenOf } from "../support/trial-agent.ts";
 import { TrialFleet } from "../support/trial-fleet.ts";
 import { askerOf, own } from "../support/web-server.ts";
@@ -116,12 +116,12 @@ test("JO-3 JO-4 JO-9 every order leaves a trace beside an older bolt, and a dele
   expect(ofWest(await exported(east, "--kind", "order"))).toEqual(ofWest(entries));
   const onDisk = await exported(east, "--from", west.dataDir, "--kind", "order");
   expect(onDisk.map(({ verb }) => verb)).toEqual(["join", "activate"]);
-  const compared = await cli(east, ["audit", "verify", "--from", west.dataDir]);
+  const compared = await vigocli(east, ["audit", "verify", "--from", west.dataDir]);
   expect([compared.code, compared.out]).toEqual([1, expect.stringMatching(/east to \d+ +entries are missing/u)]);
 });
 
 async function exported(at: TrialServer, ...options: string[]): Promise<EntryJson[]> {
-  const { code, out, err } = await cli(at, ["audit", "export", ...options]);
+  const { code, out, err } = await (options.includes("--from") ? vigocli : cli)(at, ["audit", "export", ...options]);
   expect(code, err).toBe(0);
   return out.split("\n").flatMap((line) => (line === "" ? [] : (JSON.parse(line) as EntryJson)));
 }
