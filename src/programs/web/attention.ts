@@ -34,7 +34,6 @@ const links: Readonly<Record<string, Notice["link"]>> = {
   policy: { to: "/policy", text: "View policy" },
   phase: { to: "/spanner", text: "View next steps" },
   fleet: { to: "/envoys?reachability=offline", text: "View envoys" },
-  "policy coverage": { to: "/envoys?policyState=no-policy", text: "View envoys" },
 };
 const shapes: Readonly<Record<Finding["result"], Shape>> = { failed: "fail", warning: "warn", ok: "moves" };
 
