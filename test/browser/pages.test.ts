@@ -64,8 +64,10 @@ async function shownCounts(page: Page): Promise<Record<string, number>> {
 
 async function toldCounts(at: TrialServer): Promise<Record<string, number>> {
   const { out } = await cli(at, ["envoys", "count", "-o", "json"]);
-  const { status, drift, reachability } = JSON.parse(out) as Record<string, Record<string, number>>;
-  const all = Object.entries({ ...status, ...drift, ...reachability });
+  const { status, drift, reachability, policyState } = JSON.parse(out) as Record<string, Record<string, number>>;
+  const states = Object.entries({ ...status, ...drift, ...reachability, ...policyState });
+  // The page has this one only while some envoy is in it.
+  const all = states.filter(([name, count]) => name !== "unknown" || count > 0);
   return Object.fromEntries(all.map(([name, count]) => [name.replace("-", " "), count]));
 }
 
