@@ -254,7 +254,7 @@ test("an envoy is replaced, and the next one removed", async () => {
 test("the audit log tells who gave each order, at whichever bolt", async () => {
   await ann.visit("/audit?since=1h");
   await ann.sees("Entries from 3 of 3 bolts");
-  await ann.sees("envoy-remove");
+  await ann.page.locator("tbody").getByText("envoy-remove").first().waitFor();
   await ann.expectSound();
   await bob.visit("/audit?actor=ann");
   await bob.page.getByLabel("Order or event").selectOption("rollback");
