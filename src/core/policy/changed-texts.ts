@@ -28,6 +28,9 @@ const unbounded: Bounds = { changes: Infinity, characters: Infinity };
 /** The bounds of an answer. */
 export const previewBounds: Bounds = { changes: changesMax, characters: 1_048_576 };
 
+/** The name of a change to a `line` resource: its crate and its file, and then its text. */
+const lineId = /^((?:[^ ]*: )?line .*?: )(.*)$/su;
+
 /** The changes from `before` to `after`, each with its old and new text. */
 export function changedTexts(before: Policy | null, after: Policy, bounds: Bounds = unbounded): ChangedText[] {
   const both = before === null ? [after] : [before, after];
@@ -78,15 +81,25 @@ export function shownTexts(
     const { before, after } = change;
     if (change.of === "file") return { ...change, isPrivate: closed.has(change.name) };
     const size = before.length + after.length;
-    // The id of a `line` resource contains its text, which may be a key.
-    const named = { ...change, name: hidePrivateKeys(change.name) };
+    // The id of a `line` resource contains its text, which may be a key, or a password that has become a secret.
+    const name = hidePrivateKeys(change.name).replace(lineId, (_, start: string, text: string) => start + mask(text));
+    const named = { ...change, name };
     if (size > left) return { ...named, before: "", after: "(too much to show)\n" };
     left -= size;
-    const from = mask(before);
-    const to = mask(after);
-    const isHidden = from === to && before !== after;
-    return { ...named, before: from, after: isHidden ? `${to}(what is hidden here has changed)\n` : to };
+    return { ...named, ...maskedSides(before, after, mask) };
   });
+}
+
+/** Both sides of a change without their secrets, and with a remark if they then look the same. */
+export function maskedSides(
+  before: string,
+  after: string,
+  mask: Secrecy["mask"],
+): Pick<ChangedText, "before" | "after"> {
+  const from = mask(before);
+  const to = mask(after);
+  const isHidden = from === to && before !== after;
+  return { before: from, after: isHidden ? `${to}(what is hidden here has changed)\n` : to };
 }
 
 /** The content of a file; only its size and digest if it is not given, is binary, or has a key. `side`: "DIGEST SIZE". */

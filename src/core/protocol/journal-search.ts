@@ -50,6 +50,11 @@ export function isFoundBy(
   return verbs.includes(verb) && !(verb === "config-release" && verbs === otherKind);
 }
 
+/** Whether this event quotes a policy or names callers, so that its detail is only for those who read the audit log. */
+export function isGuarded({ verb }: { readonly verb: string }): boolean {
+  return /^(?:policy-refused|file-|dry-run|entries-skipped)/u.test(verb);
+}
+
 /** The detail of the event `envoy-renamed`. It is on disk, and `renameIn` reads it. */
 export function renameText(key: EnvoyId, from: Hostname, to: Hostname): string {
   return `${from} is now ${to}, key ${key}`;

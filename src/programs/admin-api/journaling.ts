@@ -4,6 +4,7 @@ import type { Refusal } from "../../core/kernel/refusal.ts";
 import { secondUs } from "../../core/kernel/time.ts";
 import { hiddenText } from "../../core/policy/secrets.ts";
 import type { Actor } from "../../core/protocol/access.ts";
+import { isGuarded } from "../../core/protocol/journal-search.ts";
 import type { Order } from "../../core/protocol/journal.ts";
 import { orderInput } from "../../core/protocol/relayed-orders.ts";
 import type { AccessTokens } from "./access/access-tokens.ts";
@@ -63,21 +64,16 @@ export async function recordOrder(
   });
 }
 
-/** Events that quote a policy, or name callers. */
-const guarded = /^(?:policy-refused|file-|dry-run|entries-skipped)/u;
-
 /**
  * A page of the journal for a role that may not read the audit log: without orders, and without the details of
- * `guarded` events. The hashes of the chain are blanked too, since they would confirm a guess at what is hidden, and so
- * would a `guarded` event that a search for a machine has found.
+ * guarded events. The hashes of the chain are blanked too, since they would confirm a guess at what is hidden.
  */
 export function eventsOnly(answer: EntriesJson): EntriesJson {
   const { role } = verbs["audit-log"];
   const entries = answer.entries.flatMap((entry) => {
     const { names: _names, ...unnamed } = entry;
-    const isGuarded = guarded.test(entry.verb);
-    if (entry.kind !== "event" || (isGuarded && entry.matchedBy !== undefined)) return [];
-    const shown = isGuarded ? { ...unnamed, detail: `(shown to the role ${role})` } : entry;
+    if (entry.kind !== "event") return [];
+    const shown = isGuarded(entry) ? { ...unnamed, detail: `(shown to the role ${role})` } : entry;
     return [{ ...shown, previous: "", hash: "", text: "" }];
   });
   const notes = [`Orders are hidden: they are shown to the role ${role}.`, ...(answer.notes ?? [])];

@@ -132,12 +132,15 @@ function choose(name: string, text: string): void {
   show(new URLSearchParams(text === "" ? others : [...others, [name, text]]));
 }
 
-function Basis({ of: { bolts, withoutJournal, copies } }: { of: VerbAnswer<"audit-log"> }): JSX.Element {
-  const silent = bolts.filter(({ source }) => source === "missing").map(({ name }) => name);
+function Basis({ of }: { of: VerbAnswer<"audit-log"> }): JSX.Element {
+  const { bolts, complete, withoutJournal, copies } = of;
+  const read = bolts.filter(({ source }) => source !== "missing").length;
+  const silent = bolts.filter(({ source }) => source !== "live").map(({ name }) => name);
   return (
     <>
-      Entries from {bolts.length - silent.length} of {countText(bolts.length, "bolt")}, the newest first.{" "}
+      Entries from {read} of {countText(bolts.length, "bolt")}, the newest first.{" "}
       {silent.length > 0 && <b>{silent.join(", ")} did not respond. </b>}
+      {!complete && silent.length === 0 && <b>A bolt did not respond, so entries may be missing. </b>}
       {withoutJournal.length > 0 && <b>Too old to keep a log: {withoutJournal.join(", ")}.</b>}{" "}
       {copyNotes({ copies }).join(" ")}
     </>

@@ -7,7 +7,7 @@ import { parseBoltId, type BoltId } from "../../kernel/id.ts";
 import { done, type Outcome } from "../../kernel/refusal.ts";
 import { matches, parsePattern } from "../../pattern/glob.ts";
 import { fieldText } from "../../protocol/journal-chain.ts";
-import { isFoundBy, verbsOf, type EnvoyMatch, type SoughtEnvoy } from "../../protocol/journal-search.ts";
+import { isFoundBy, isGuarded, verbsOf, type EnvoyMatch, type SoughtEnvoy } from "../../protocol/journal-search.ts";
 import { journalLimits, type EntryReport, type JournalListRequest, type JournalQuery } from "../../protocol/journal.ts";
 import { findBolt } from "../../roster/names.ts";
 import type { World } from "../context.ts";
@@ -98,6 +98,8 @@ function boltsOf(entry: EntryReport, world: World): readonly string[] {
 
 function matchOf(entry: EntryReport, envoy: SoughtEnvoy, world: World): EnvoyMatch | null {
   const { hostname, key, bolt } = envoy;
+  // Every role may search events, and a match would confirm a guess at a hidden detail.
+  if (entry.kind === "event" && isGuarded(entry)) return null;
   // A push is relayed to every bolt, and each writes it down.
   if (entry.verb === "envoys-push" && entry.via !== null && bolt !== null && entry.bolt !== bolt) return null;
   const patterns = entry.input.flatMap(([name, value]) => (name === "pattern" ? [value.toLowerCase()] : []));

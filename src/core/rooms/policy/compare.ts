@@ -6,7 +6,14 @@
  */
 import { Malformed } from "../../kernel/bytes.ts";
 import { done, refused, type Outcome } from "../../kernel/refusal.ts";
-import { fileText, previewBounds, rawTexts, shownTexts, type ChangedText } from "../../policy/changed-texts.ts";
+import {
+  fileText,
+  maskedSides,
+  previewBounds,
+  rawTexts,
+  shownTexts,
+  type ChangedText,
+} from "../../policy/changed-texts.ts";
 import { decodePolicy } from "../../policy/codec.ts";
 import { changesMax } from "../../policy/difference.ts";
 import { filesOf } from "../../policy/file-source.ts";
@@ -97,7 +104,7 @@ function answerOrRead(room: PolicyRoom, comparison: Comparison, ctx: PolicyConte
   const texts = shownTexts(all, read.value, secrecy, previewBounds);
   if (comparison.unread === null && readsNext({ ...comparison, unread: filesToShow(texts, read.value) }, ctx)) return;
   const bytesOf = new Map(comparison.read.map(({ digest, bytes }) => [digest, bytes]));
-  const contentOf = (side: string): string => side && secrecy.mask(fileText(side, bytesOf.get(digestIn(side)) ?? null));
+  const contentOf = (side: string): string => side && fileText(side, bytesOf.get(digestIn(side)) ?? null);
   ctx.respond(call, {
     type: "policy-changes",
     version: report,
@@ -105,7 +112,7 @@ function answerOrRead(room: PolicyRoom, comparison: Comparison, ctx: PolicyConte
     changes: texts.map(({ what, of, name }) => ({ what, of, name })),
     more: Math.max(0, all.length - changesMax),
     texts: texts.map((one) =>
-      one.of === "file" ? { ...one, before: contentOf(one.before), after: contentOf(one.after) } : one,
+      one.of === "file" ? { ...one, ...maskedSides(contentOf(one.before), contentOf(one.after), secrecy.mask) } : one,
     ),
     ...(machine && own && { machine: { ...machine, lineBefore: own.lineBefore, lineAfter: own.lineAfter } }),
   });

@@ -2,6 +2,7 @@
  * Finds the person who published a version, for the field `by`. A version names only its bolt. The journal of that bolt
  * has the order, also if it runs an earlier release, and other bolts keep its entries when it is gone.
  */
+import { setTimeout } from "node:timers/promises";
 import { journalLimits, type EntryReport } from "../../../core/protocol/journal.ts";
 import { inTurns } from "../access/makers.ts";
 import type { AskBolt } from "../server-parts.ts";
@@ -11,6 +12,8 @@ type Version = VerbAnswer<"config-history">["versions"][number];
 
 /** A search that finds nothing is repeated after a pause, which doubles from the first of these to the second. */
 const pausesMs = { first: 2_000, longest: 300_000 } as const;
+/** An answer waits so long for the names. The history is in memory, and must not wait for a disk that hangs. */
+const namesWaitMs = 5_000;
 const pagesMax = 20;
 const rememberedMax = 10_000;
 
@@ -18,26 +21,34 @@ const rememberedMax = 10_000;
 export class Publishers {
   readonly #ask: AskBolt;
   readonly #known = new Map<string, { readonly by: string | null; readonly pauseMs: number; readonly atMs: number }>();
+  readonly #waitMs: number;
+  /** While a search is under way: resolves when it ends, or has been waited for long enough. */
+  #searching: Promise<void> | null = null;
 
-  constructor(ask: AskBolt) {
+  constructor(ask: AskBolt, waitMs: number = namesWaitMs) {
     this.#ask = ask;
+    this.#waitMs = waitMs;
   }
 
   /** The versions with `by`, which is null where no journal that can be read says it. */
   async addTo(versions: readonly Version[]): Promise<Version[]> {
+    // One search at a time; it may find these versions too.
+    if (this.#searching !== null) await this.#searching;
     if (this.#known.size > rememberedMax) this.#known.clear();
     const due = versions.filter((one) => {
       const known = this.#known.get(idOf(one));
       return known === undefined || (known.by === null && performance.now() >= known.atMs + known.pauseMs);
     });
-    const authors = [...new Set(due.map(({ author }) => author))];
-    await inTurns(authors, (bolt) =>
-      this.#search(
-        bolt,
-        due.filter(({ author }) => author === bolt),
-      ),
-    );
+    if (due.length > 0 && this.#searching === null) {
+      const search = this.#searchAll(due).finally(() => (this.#searching = null));
+      await (this.#searching = Promise.race([search, setTimeout(this.#waitMs, undefined, { ref: false })]));
+    }
     return versions.map((one) => ({ ...one, by: this.#known.get(idOf(one))?.by ?? null }));
+  }
+
+  async #searchAll(versions: readonly Version[]): Promise<void> {
+    const of = (bolt: string | null): Version[] => versions.filter(({ author }) => author === bolt);
+    await inTurns([...new Set(versions.map(({ author }) => author))], (bolt) => this.#search(bolt, of(bolt)));
   }
 
   /** Reads the orders of one bolt from the newest on, until it has those of these versions. */

@@ -100,9 +100,8 @@ test("AC-2 hidden orders are said to be hidden, and a search confirms no guess a
   await api.ask("drain", { bolt: "west" });
   east.execute({ type: "journal-record", draft: { kind: "event", verb: "policy-refused", detail: "it has hunter2" } });
   expect((await api.cli("events --verb drain", "operator")).err).toMatch(/Orders are hidden.*\nNo event fits/u);
-  expect(await api.ask("events", { envoy: "hunter2" }, "vic", "viewer")).toMatchObject({
-    entries: [],
-    ordersHidden: true,
-  });
-  expect((await api.ask("events", { envoy: "hunter2" })).entries).toHaveLength(1);
+  const guessed = (envoy: string) => api.ask("events", { envoy, bolt: "east" }, "vic", "viewer");
+  const right = await guessed("hunter2");
+  expect(right).toMatchObject({ entries: [], ordersHidden: true });
+  expect(JSON.stringify(right).replaceAll("hunter2", "hunter3")).toBe(JSON.stringify(await guessed("hunter3")));
 });

@@ -4,6 +4,7 @@ import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { encodePolicy } from "../../../../../src/core/policy/codec.ts";
 import { diffLimits, lineDiffs } from "../../../../../src/programs/admin-api/questions/line-diffs.ts";
+import { Publishers } from "../../../../../src/programs/admin-api/questions/publishers.ts";
 import { readOwnStacks } from "../../../../../src/programs/cli/authors/live.ts";
 import { checkIn } from "../../../../support/bench-agents.ts";
 import { BenchApi } from "../../../../support/bench-api.ts";
@@ -73,10 +74,29 @@ test("SC-8 a version's changes are shown in lines, as a whole and for one machin
 test("SC-8 an old version does not show in the open what is a secret today", async () => {
   const { api, publish } = spanner("east");
   const crate = (text: string): Files => ({ "envoys.vgo": '[{match: "*", crates: [a]}]', "configcrates/a.vgo": text });
-  await publish(crate("resources: [{file: /a, content: pw=hunter2-one}]"));
+  await publish(crate("resources: [{file: /a, content: pw=hunter2-one}, {line: PW=hunter2-one, in: /b}]"));
   await publish(crate("{secrets: {pw: hunter2-one}, resources: [{file: /a, content: 'pw={{ pw }}'}]}"));
   for (const line of ["config diff 1", "config diff 1 --envoy a.b.c"])
     expect((await api.cli(line)).out).toContain("pw=(secret)");
+  for (const line of ["config diff 1", "config diff 2", "config diff 2 -o json", "config diff 2 --envoy a.b.c"])
+    expect((await api.cli(line)).out).toMatch(/^(?![^]*hunter2)[^]*line \/b: PW=\(secret\)/u);
+});
+
+test("a source file in which only a secret has changed says so", async () => {
+  const { api, publish } = spanner("east");
+  for (const password of ["hunter2-one", "hunter2-two"]) await publish(stacks(1, password, "hello"));
+  const { diffs } = await api.ask("config-diff", { version: "2" });
+  expect(diffs?.find(({ of }) => of === "file")?.lines).toContain("+(what is hidden here has changed)");
+});
+
+test("the history is answered although the journal cannot be read, as on a disk that hangs, and asks for it once", async () => {
+  const { api, publish } = spanner("east");
+  await publish(stacks(1, "hunter2-one", "a"));
+  const { versions } = await api.ask("config-history");
+  let asked = 0;
+  const publishers = new Publishers(() => new Promise(() => asked++), 0);
+  for (let count = 0; count < 2; count++) expect(await publishers.addTo(versions)).toMatchObject([{ by: null }]);
+  expect(asked).toBe(1);
 });
 
 test("the lines of a diff are bounded, and those left out are counted", () => {
