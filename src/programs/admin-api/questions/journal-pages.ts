@@ -10,8 +10,8 @@ import type { AskBolt } from "../server-parts.ts";
 import type { CoreAnswer } from "../verb.ts";
 import { isOnlyLogged, whyNoResult, whyNoVerb } from "./journal-words.ts";
 
-/** The most pages that one answer is filled from. */
-const roundsMax = 50;
+/** The most pages that one answer is filled from; fewer if each waits for a bolt that does not answer. */
+const roundsMax = { complete: 50, partial: 3 } as const;
 /** Each key takes a question to all bolts, so only so many are looked up for one answer, and for so long. */
 const lookups = { keys: 200, atOnce: 4, forMs: 2_000, keptMs: 60_000, remembered: 10_000 } as const;
 const envoyInputs = ["envoy", "key", "names", "on"];
@@ -29,9 +29,9 @@ export class JournalPages {
     if (first.type !== "journal-entries") return first;
     let page = first;
     const entries = [...first.entries];
-    for (let round = 1; round < roundsMax && entries.length < request.limit; round++) {
+    for (let round = 1; round < roundsMax.complete && entries.length < request.limit; round++) {
       // The answer has to name the bolts that failed it, and each further page would wait for them again.
-      if (page.next === null || (!page.complete && entries.length > 0)) break;
+      if (page.next === null || (!page.complete && (entries.length > 0 || round >= roundsMax.partial))) break;
       const more = await this.#ask(user, { ...request, cursor: page.next, limit: request.limit - entries.length });
       if (more.type !== "journal-entries") break;
       entries.push(...more.entries);

@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import type { Actor } from "../../../../../src/core/protocol/access.ts";
 import { renameText } from "../../../../../src/core/protocol/journal-search.ts";
 import type { OrderInput } from "../../../../../src/core/protocol/journal.ts";
+import { JournalPages } from "../../../../../src/programs/admin-api/questions/journal-pages.ts";
 import { checkIn, hostOf } from "../../../../support/bench-agents.ts";
 import { BenchApi } from "../../../../support/bench-api.ts";
 import { Bench } from "../../../../support/bench.ts";
@@ -66,6 +67,17 @@ test("a page of a search is filled from behind many entries that only seem to fi
   write("pin", [["hostname", hostOf("db1")]]);
   for (let count = 0; count < 300; count++) write("envoys-push", [["pattern", "web*"]]);
   expect(await found({ envoy: "db1", order: "newest", limit: 1 })).toEqual(["old pin name"]);
+});
+
+test("a search does not wait for a silent bolt again and again", async () => {
+  const { east, west } = spanner();
+  west.crash();
+  const any = { bolt: null, kind: null, actor: null, verb: null, result: null, sinceMs: null, beforeMs: null };
+  const request = { type: "journal-list", ...any, cursor: null, isForward: false, limit: 1 } as const;
+  const page = east.execute(request);
+  let asked = 0;
+  const pages = new JournalPages(() => Promise.resolve({ ...page, entries: [], next: String(++asked) }));
+  expect(await pages.read(request, "ann")).toMatchObject({ complete: false, next: "3" });
 });
 
 test("what was done to a bolt is found in every journal, and drain finds a takeover", async () => {

@@ -141,6 +141,15 @@ test("AC-2 a machine's crates are explained, enrolled or not, as far as the role
   expect((await api.cli("config explain 0123456789ab")).err).toContain("ENVOY_UNKNOWN");
 });
 
+test("a standalone server explains a hostname that is not enrolled", async () => {
+  const { api, publish } = spanner();
+  await publish(stacks(1, "hunter2-one", "a"));
+  expect(await api.ask("config-explain", { envoy: "web9" })).toMatchObject({
+    machine: { state: "not enrolled" },
+    isMatched: true,
+  });
+});
+
 test.each([[[]], [["east", "west"]]])(
   "the history names who published or rolled back, also when that bolt is dead, among %j",
   async (names) => {
