@@ -106,7 +106,7 @@ async function allFindings(session: Session): Promise<Finding[]> {
   const at = rest.findIndex(({ check }) => check === "roster") + 1;
   const all = [...merged, ok("server", `${status.name} answers`), ...rest.toSpliced(at, 0, ...clocks, ...ports)];
   // Checks keep the positions in JSON that they were released with, so newer ones go last, in this order (RL-2).
-  const later = ["stacks", "convergence"];
+  const later = ["stacks", "convergence", "policy coverage", "backup", "access tokens", "enrollment tokens"];
   return all.sort((a, b) => later.indexOf(a.check) - later.indexOf(b.check));
 }
 
