@@ -6,8 +6,6 @@
  * commits does no more for it than one checkpoint.
  */
 import { rm } from "node:fs/promises";
-import { dirname } from "node:path";
-import { hasRoomFor } from "../os/files.ts";
 import { Refused, systemCode } from "../os/refused.ts";
 import { reserveBytesFor } from "../os/reserve.ts";
 import type { FileState } from "./file-guard.ts";
@@ -29,6 +27,9 @@ export interface ReadingParts {
   /** Checks the file in a new thread, and gives that thread's response. */
   readonly inspect: (path: string, reading: ReadingOptions) => Promise<StoreResponse | null>;
 }
+
+/** A standby pauses its copies below two reserves of free space (SB-11), and a reading must not cause that. */
+const reservesLeft = 3;
 
 const closed: Reading = { type: "unread", why: "it was closed" };
 
@@ -69,8 +70,8 @@ export class DiskReader {
   async #read(isPaced: boolean): Promise<Reading> {
     const state = await this.#parts.look();
     if (state === null) return closed;
-    const neededBytes = state.bytes + reserveBytesFor(state.space?.sizeBytes ?? 0);
-    if (!hasRoomFor(dirname(this.#scratch), neededBytes))
+    const neededBytes = state.bytes + reservesLeft * reserveBytesFor(state.space?.sizeBytes ?? 0);
+    if ((state.space?.freeBytes ?? Infinity) < neededBytes)
       return { type: "unread", why: `that needs ${Math.ceil(neededBytes / 1_048_576)} MiB of free space` };
     // A checkpoint would write the newest count into an older file, so a suspect file is first read as it is.
     if (state.foreignWrites !== this.#foreignWrites && state.fileCount !== null) {

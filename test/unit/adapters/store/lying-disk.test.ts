@@ -3,6 +3,9 @@ import { copyFileSync, mkdirSync, readFileSync, renameSync, rmSync, truncateSync
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { forgetLosses, judgeStart, tallyFile } from "../../../../src/adapters/backup/losses.ts";
+import { reserveBytesFor } from "../../../../src/adapters/os/reserve.ts";
+import { DiskReader } from "../../../../src/adapters/sqlite/disk-reading.ts";
+import { LiveCopy } from "../../../../src/adapters/sqlite/live-copy.ts";
 import type { SqliteStore } from "../../../../src/adapters/sqlite/store.ts";
 import { loadTally } from "../../../../src/adapters/sqlite/tally.ts";
 import { JournalWriter } from "../../../../src/core/bolt/journal-writer.ts";
@@ -125,6 +128,19 @@ test("ST-21 a reading finds a damaged run, a damaged setting, and an older file,
   });
   writeFileSync(path, readFileSync(join(dataDir, "older")), { flag: "r+" });
   expect([await database.read(false), await database.isMixed()]).toEqual([{ type: "older" }, true]);
+});
+
+test("ST-21 SB-11 a reading does not take the room that a standby's copies need to go on", async () => {
+  const path = join(tempFolder(), "vigo.db");
+  const sizeBytes = 2 ** 40;
+  const space = { sizeBytes, freeBytes: 4_096 + 2 * reserveBytesFor(sizeBytes) };
+  const reader = new DiskReader({
+    path,
+    copy: new LiveCopy(path, () => Promise.resolve(null)),
+    look: () => Promise.resolve({ fault: null, foreignWrites: 0, count: 0, fileCount: 0, bytes: 4_096, space }),
+    inspect: () => Promise.resolve(null),
+  });
+  expect(await reader.read(false)).toEqual({ type: "unread", why: "that needs 193 MiB of free space" });
 });
 
 test.each([
