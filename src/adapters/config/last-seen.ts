@@ -9,7 +9,7 @@ import { z } from "zod";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { parsePattern } from "../../core/pattern/glob.ts";
 import { overlap } from "../../core/pattern/overlap.ts";
-import { loadText, saveFile, secretFileMode } from "../os/files.ts";
+import { loadText } from "../os/files.ts";
 import { Refused } from "../os/refused.ts";
 import type { StatusJson } from "../status/status-json.ts";
 
@@ -24,23 +24,21 @@ export type LastSeen = z.output<typeof lastSeen>;
 /** The patterns of this bolt and of the other active ones. */
 export type Claims = NonNullable<LastSeen["claims"]>;
 
-const fileName = "last-seen.json";
 const limitBytes = 32 * 1_024 * 1_024;
 const nothing: LastSeen = { claims: null, drains: {} };
 const inactiveMarks: ReadonlySet<string> = new Set(["draining", "leaving", "orphaned", "fenced"]);
 
+export function lastSeenPath(dataDir: string): string {
+  return join(dataDir, "last-seen.json");
+}
+
 export function loadLastSeen(dataDir: string): LastSeen {
   try {
-    return lastSeen.safeParse(JSON.parse(loadText(join(dataDir, fileName), limitBytes) ?? "")).data ?? nothing;
+    return lastSeen.safeParse(JSON.parse(loadText(lastSeenPath(dataDir), limitBytes) ?? "")).data ?? nothing;
   } catch (caught) {
     if (caught instanceof Refused || caught instanceof SyntaxError) return nothing;
     throw caught;
   }
-}
-
-/** Throws `Refused` with the codes of storage. */
-export function saveLastSeen(dataDir: string, seen: LastSeen): void {
-  saveFile(join(dataDir, fileName), Buffer.from(JSON.stringify(seen)), secretFileMode);
 }
 
 /** Null for a server that is no member of a spanner. */

@@ -41,3 +41,32 @@ export async function saveInBackground(
     underWay.delete(path);
   }
 }
+
+/** A file with one writer, who does not wait for it. The newest content wins. */
+export class BackgroundFile {
+  readonly #path: string;
+  readonly #mode: number;
+  #waiting: Uint8Array | null = null;
+  #last: Promise<void> = Promise.resolve();
+
+  constructor(path: string, mode: number) {
+    this.#path = path;
+    this.#mode = mode;
+  }
+
+  save(bytes: Uint8Array): void {
+    const isQueued = this.#waiting !== null;
+    this.#waiting = bytes;
+    if (isQueued) return;
+    this.#last = this.#last.then(() => {
+      const newest = this.#waiting ?? bytes;
+      this.#waiting = null;
+      return saveInBackground(this.#path, newest, this.#mode, () => true);
+    });
+  }
+
+  /** Resolves once all that was given so far is on the disk, or has failed. */
+  settled(): Promise<void> {
+    return this.#last;
+  }
+}

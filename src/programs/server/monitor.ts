@@ -4,20 +4,22 @@
  */
 import { existsSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { loadLastBackups, saveLastBackups, withReport, type BackupReport } from "../../adapters/backup/last-backups.ts";
+import { lastBackupsPath, loadLastBackups, withReport, type BackupReport } from "../../adapters/backup/last-backups.ts";
 import type { BackupState, LastBackups } from "../../adapters/checks/backup-checks.ts";
 import {
   claimsOf,
+  lastSeenPath,
   loadLastSeen,
   overlapsOf,
-  saveLastSeen,
   type Claims,
   type LastSeen,
 } from "../../adapters/config/last-seen.ts";
 import type { ServerConfig } from "../../adapters/config/server-config.ts";
 import { certificateEnds, tlsFindings, type Certificates } from "../../adapters/crypto/tls-findings.ts";
+import { BackgroundFile } from "../../adapters/os/background-save.ts";
+import { secretFileMode } from "../../adapters/os/files.ts";
 import type { Log } from "../../adapters/os/log.ts";
-import { Refused, systemCode } from "../../adapters/os/refused.ts";
+import { systemCode } from "../../adapters/os/refused.ts";
 import { runChecks, type CheckFacts } from "../../adapters/checks/checks.ts";
 import { failedBy, reloadCommand, type Finding } from "../../adapters/status/finding.ts";
 import type { StatusJson } from "../../adapters/status/status-json.ts";
@@ -40,8 +42,6 @@ export interface MonitorOptions {
 
 export type Checked = Required<Pick<StatusJson, "findings" | "reloads">>;
 
-/** While a commit waits longer, last-seen.json waits too: its sync would stop the server for as long as the disk hangs. */
-const slowCommitMs = 1_000;
 /** Beside server.yaml. The backup timer of the package does nothing without it. */
 const passphraseName = "backup.pass";
 
@@ -50,8 +50,7 @@ export class Monitor {
   readonly #log: FindingLog;
   /** The content of last-seen.json: the patterns that bolts claim, running drains, and open warnings. */
   #seen: LastSeen;
-  #isSeenSaved = true;
-  #isDiskSlow = false;
+  readonly #seenFile: BackgroundFile;
   #tls: Certificates;
   #tlsChecked: { readonly stamp: string; readonly findings: readonly Finding[] } = { stamp: "", findings: [] };
   /** The patterns of server.yaml as it was last read. */
@@ -64,16 +63,19 @@ export class Monitor {
   #isChanging = false;
   #thresholds: ServerConfig["checks"];
   #backups: LastBackups;
+  readonly #backupsFile: BackgroundFile;
   #facts: CheckFacts = {};
 
   constructor(options: MonitorOptions) {
     this.#options = options;
     this.#seen = loadLastSeen(options.config.dataDir);
+    this.#seenFile = new BackgroundFile(lastSeenPath(options.config.dataDir), secretFileMode);
     this.#log = new FindingLog(options.log, options.onEvent, this.#seen.unended);
     this.#tls = options.tls;
     this.#patterns = options.config.patterns;
     this.#thresholds = options.config.checks;
     this.#backups = loadLastBackups(options.config.dataDir);
+    this.#backupsFile = new BackgroundFile(lastBackupsPath(options.config.dataDir), secretFileMode);
   }
 
   /** Runs all checks, logs what has changed since the last call, and returns the findings. */
@@ -81,7 +83,6 @@ export class Monitor {
     const { config, clockMs, facts } = this.#options;
     const nowMs = clockMs();
     const known = facts(status);
-    this.#isDiskSlow = (known.commitWaitMs ?? 0) > slowCommitMs;
     const patterns = this.#patternFindings(status);
     this.#facts = {
       ...known,
@@ -108,11 +109,10 @@ export class Monitor {
     return this.#facts;
   }
 
-  /** Throws `Refused` if the disk does not take the report, which then counts until the server stops. */
+  /** A report that the disk does not take counts until the server stops. */
   onBackup(report: BackupReport): void {
-    const { config, clockMs } = this.#options;
-    this.#backups = withReport(this.#backups, report, clockMs());
-    saveLastBackups(config.dataDir, this.#backups);
+    this.#backups = withReport(this.#backups, report, this.#options.clockMs());
+    this.#backupsFile.save(Buffer.from(JSON.stringify(this.#backups)));
   }
 
   /** Why the patterns of server.yaml cannot be claimed now; null when they can be, or already are. */
@@ -199,7 +199,7 @@ export class Monitor {
 
   /** Saves claims, drains and open warnings about envoys to last-seen.json, if they have changed. */
   remember(status: StatusJson): void {
-    const { config, clockMs, log } = this.#options;
+    const { clockMs } = this.#options;
     const drains = status.bolts
       .filter(({ marks }) => marks.includes("draining"))
       .map(({ id, incarnation }) => {
@@ -213,18 +213,15 @@ export class Monitor {
         ] as const;
       });
     const seen = { claims: claimsOf(status), drains: Object.fromEntries(drains), unended: this.#log.fleet.unended() };
-    if (JSON.stringify(seen) !== JSON.stringify(this.#seen)) {
-      this.#seen = seen;
-      this.#isSeenSaved = false;
-    }
-    if (this.#isSeenSaved || this.#isDiskSlow) return;
-    this.#isSeenSaved = true;
-    try {
-      saveLastSeen(config.dataDir, seen);
-    } catch (caught) {
-      if (!(caught instanceof Refused)) throw caught;
-      log.debug("what was seen last could not be written", { code: caught.refusal.code });
-    }
+    const text = JSON.stringify(seen);
+    if (text === JSON.stringify(this.#seen)) return;
+    this.#seen = seen;
+    this.#seenFile.save(Buffer.from(text));
+  }
+
+  /** Resolves once its files are written. They are saved in the background, so that a disk that hangs stops no check. */
+  async settled(): Promise<void> {
+    await Promise.all([this.#seenFile.settled(), this.#backupsFile.settled()]);
   }
 }
 

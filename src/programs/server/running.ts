@@ -265,6 +265,7 @@ export class RunningServer {
     this.#timer.set(undefined);
     if (this.#wallTimer !== null) clearInterval(this.#wallTimer);
     await Promise.all([this.#admin?.close(), this.#net.close(), this.#live.settled()]);
+    await this.monitor.settled();
   }
 
   #check(): void {

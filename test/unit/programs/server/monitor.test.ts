@@ -1,7 +1,8 @@
 /** The checks of a running server, and that log, metrics, status, doctor and the overview say the same of them. */
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
+import { loadLastSeen } from "../../../../src/adapters/config/last-seen.ts";
 import { createEd25519 } from "../../../../src/adapters/crypto/ed25519.ts";
 import { endOf } from "../../../../src/adapters/crypto/tls-findings.ts";
 import { createTlsKey, dayMs, keyPem } from "../../../../src/adapters/crypto/tls-key.ts";
@@ -43,23 +44,27 @@ async function server(pattern = "*.east.example.com") {
   const lines: string[] = [];
   const logs = createLoggers({ level: "info", format: "pretty", destination: { write: (line) => lines.push(line) } });
   const events: string[] = [];
-  const disk = { commitWaitMs: 0 };
-  const start = (): Monitor =>
-    new Monitor({
+  let last: Monitor | undefined;
+  onTestFinished(() => last?.settled());
+  const start = async (): Promise<Monitor> => {
+    await last?.settled();
+    last = new Monitor({
       config,
       tls,
       log: logs.of("bolt"),
       clockMs: () => clock.ms,
       hasInherited: () => false,
       onEvent: (verb) => events.push(verb),
-      facts: (status) => ({ ...links.facts(status, clock.ms), commitWaitMs: disk.commitWaitMs }),
+      facts: (status) => links.facts(status, clock.ms),
     });
-  const monitor = start();
+    return last;
+  };
+  const monitor = await start();
   const problems = (changes: Partial<StatusReport> = {}, by = monitor): string[] =>
     problemsOf(by.check(statusReport({ ...beside({}), ...changes })).findings).map(
       ({ check, result, says, next }) => `${check} ${result}: ${says}; ${next}`,
     );
-  return { folder, config, tls, clock, disk, links, lines, events, logs, start, monitor, problems };
+  return { folder, config, tls, clock, links, lines, events, logs, start, monitor, problems };
 }
 
 const like = (...forms: RegExp[]): unknown[] => forms.map((form): unknown => expect.stringMatching(form));
@@ -96,7 +101,10 @@ test("doctor, status, log, metrics and the overview have the same problems", asy
     "fleet",
     "convergence",
   ]);
-  expect(problemsOf((JSON.parse(doctor) as { findings: Finding[] }).findings)).toEqual(problems);
+  const { findings } = JSON.parse(doctor) as { findings: Finding[] };
+  expect(problemsOf(findings)).toEqual(problems);
+  // RL-2: a newer check does not take the position of a released one.
+  expect(findings.slice(-2).map(({ check }) => check)).toEqual(["convergence", "backup"]);
   expect(noticesOf(status).map(({ title }) => title)).toEqual(problems.map(({ title }) => title));
   for (const { check, result, says } of problems) {
     expect(table.replace(/\s+/gu, " ")).toContain(`${result}: ${checkName(check)}: ${says}`);
@@ -113,7 +121,7 @@ test("each stage of the license is logged once, again at a start, and so is its 
   const { problems, lines, start } = await server();
   for (const stage of ["within", "warning", "warning", "grace", "blocked", "blocked"] as const)
     problems(license(stage));
-  problems(license("blocked"), start());
+  problems(license("blocked"), await start());
   problems();
   expect(lines).toEqual(
     like(
@@ -147,23 +155,27 @@ test("the journal hears once of envoys that fail across restarts, and of the end
   const { problems, events, start } = await server();
   const failing = beside({ counters: { ...noEnvoys, envoys: 2, failed: 1 } });
   problems(failing);
-  const restarted = start();
+  const restarted = await start();
   problems(beside({ ageMs: null, counters: noEnvoys }), restarted);
   problems(failing, restarted);
   expect(events).toEqual(["check-warning"]);
-  problems({}, start());
-  problems({}, start());
+  problems({}, await start());
+  problems({}, await start());
   expect(events).toEqual(["check-warning", "check-ok"]);
 });
 
-test("last-seen.json is not written while the disk hangs, and is afterwards", async () => {
-  const { problems, disk, folder } = await server();
-  disk.commitWaitMs = 2_000;
+test("no check and no report of a backup waits for the disk, and the newest state is saved", async () => {
+  const { problems, monitor, folder } = await server();
+  const saved = (): boolean[] => ["last-seen.json", "backups.json"].map((name) => existsSync(join(folder, name)));
   problems();
-  expect(existsSync(join(folder, "last-seen.json"))).toBe(false);
-  disk.commitWaitMs = 0;
-  problems();
-  expect(existsSync(join(folder, "last-seen.json"))).toBe(true);
+  monitor.onBackup({ failure: null, isRegular: false });
+  expect(saved()).toEqual([false, false]);
+  // The first content is under way by now.
+  await Promise.resolve();
+  for (const pattern of ["a.example.com", "b.example.com"]) problems(beside({ patterns: [pattern] }));
+  await monitor.settled();
+  expect(saved()).toEqual([true, true]);
+  expect(loadLastSeen(folder).claims?.others).toMatchObject([{ patterns: ["b.example.com"] }]);
 });
 
 test("the ends of certificate and CA warn and then fail, and so do files that are not in use", async () => {
@@ -226,8 +238,9 @@ test("a drain is forgotten after an hour, restarts between or not, or when the d
   expect(problems(beside(drained))).toEqual([]);
   expect(problems(beside({ ...drained, incarnation: 2 }))).toEqual(forgotten);
   clock.ms += 3_600_000;
-  expect(problems(beside(drained), start())).toEqual(forgotten);
-  expect([problems(), problems(beside(drained))]).toEqual([[], []]);
+  const restarted = await start();
+  expect(problems(beside(drained), restarted)).toEqual(forgotten);
+  expect([problems({}, restarted), problems(beside(drained), restarted)]).toEqual([[], []]);
 });
 
 test("the clock that differs from most is named, also when it is this server's", async () => {
@@ -243,6 +256,7 @@ test("refused patterns stay an error until claimed, and are found while the serv
     like(/^patterns failed: .*of west-1 both match "db.west.example.com".*Still in use: \*.east/u),
   );
   expect([lines, monitor.standingPatterns()]).toEqual([like(/ error /u), own.patterns]);
+  await monitor.settled();
   const validate = (): ReturnType<typeof run> => run("config validate", undefined, { workingFolder: folder });
   expect((await validate()).err).toMatch(/^server.yaml:5:14 PATTERN_OVERLAP .*route explain db.west.example.com/mu);
   writeFileSync(join(folder, "last-seen.json"), "{");
@@ -253,20 +267,24 @@ test("refused patterns stay an error until claimed, and are found while the serv
 
 test("backups warn once they are set up: when there is none, when the last is old, and when it failed", async () => {
   const { problems, monitor, clock, folder, start } = await server();
-  const after = (hours: number): string[] => ((clock.ms += hours * 3_600_000), problems({}, start()));
+  const after = async (hours: number): Promise<string[]> => {
+    await monitor.settled();
+    clock.ms += hours * 3_600_000;
+    return problems({}, await start());
+  };
   monitor.onBackup({ failure: "BACKUP_FAILED: No room.", isRegular: false });
   expect(problems()).toEqual(like(/^backup warning: no good backup is known; the one of 2026.* No room/u));
-  expect(after(37)).toEqual([]);
+  expect(await after(37)).toEqual([]);
   rmSync(join(folder, "backups.json"));
   writeFileSync(join(folder, "backup.pass"), "");
-  expect(after(0)).toEqual(like(/^backup warning: no good backup is known.* systemctl start vigosrv-backup/u));
+  expect(await after(0)).toEqual(like(/^backup warning: no good backup is known.* systemctl start vigosrv-backup/u));
   monitor.onBackup({ failure: null, isRegular: true });
   // The timer does nothing without its passphrase, and that must not end the check.
   rmSync(join(folder, "backup.pass"));
-  expect(after(36)).toEqual([]);
-  expect(after(1)).toEqual(like(/^backup warning: the last good backup is of 2026-03-03T13.* every 36 h/u));
+  expect(await after(36)).toEqual([]);
+  expect(await after(1)).toEqual(like(/^backup warning: the last good backup is of 2026-03-03T13.* every 36 h/u));
   monitor.onBackup({ failure: null, isRegular: true });
-  expect(after(-37)).toEqual(like(/^backup warning: the last good/u));
+  expect(await after(-37)).toEqual(like(/^backup warning: the last good/u));
 });
 
 test("a reload applies the thresholds of server.yaml, unless it is refused", async () => {
