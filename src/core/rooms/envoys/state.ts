@@ -269,6 +269,8 @@ export interface Reconciliation {
   rememberUntil: Micros | null;
   /** Whether this bolt was fenced when it last looked at the roster. */
   wasFenced: boolean;
+  /** Whether it was removed, and has not been a member since. */
+  wasRemoved: boolean;
   /** When members are asked next; null while there is nothing to ask. */
   nextAt: Micros | null;
   /** When the next reconciliation with all members may begin. */

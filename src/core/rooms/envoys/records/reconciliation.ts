@@ -28,6 +28,7 @@ const reconciliationTimeout = ofMs(5_000);
 export const noReconciliation: Reconciliation = {
   rememberUntil: null,
   wasFenced: false,
+  wasRemoved: false,
   nextAt: null,
   restartAt: ofMs(0),
   restarts: false,
@@ -37,13 +38,18 @@ export const noReconciliation: Reconciliation = {
   answered: new Set(),
 };
 
-/** Starts a reconciliation when this bolt has been fenced, and another when the fence is lifted. */
+/**
+ * Starts a reconciliation when this bolt has been fenced, and another when the fence is lifted. So does a removal that is
+ * undone, because the bolt has sent its agents away meanwhile.
+ */
 export function followFence(room: EnvoysRoom, ctx: EnvoysContext): void {
-  const { self, roster, now, config } = ctx.world;
+  const { self, roster, now, config, phase } = ctx.world;
+  const { reconciliation } = room;
   const isFenced = self !== null && roster.view().fenced.has(self);
-  if (isFenced === room.reconciliation.wasFenced) return;
-  room.reconciliation.wasFenced = isFenced;
-  restartReconciliation(room.reconciliation, after(now, config.tier1Us), now);
+  const hasChanged = isFenced !== reconciliation.wasFenced || (reconciliation.wasRemoved && phase === "member");
+  reconciliation.wasFenced = isFenced;
+  reconciliation.wasRemoved = phase === "removed" || (reconciliation.wasRemoved && phase !== "member");
+  if (hasChanged) restartReconciliation(reconciliation, after(now, config.tier1Us), now);
 }
 
 /** Asks all members from that time on, also those that have answered before. */
