@@ -27,7 +27,7 @@ const unseenMachines = declareExcuse({
   name: "a drain does not wait for a machine that may never come",
   of: "P7",
   page: "LIMITS.md",
-  says: "A drain does not wait for a machine that a failover or a rename has sent to the bolt and that has not checked in there.",
+  says: "A drain does not wait for a machine that has not checked in at the bolt, if a failover or a rename has sent it there, or a bolt that cannot be reached.",
   shownBy: { none: "The bolt cannot know whether the machine has taken the placement." },
 });
 
@@ -120,7 +120,7 @@ export class DrainsJudge implements Judge {
     );
     const rewoundUs = history.rewinds.findLast((one) => one.server === server)?.atUs ?? -1;
     const remembered = machines.filter((envoy) => this.#placements.servedUs(envoy) > rewoundUs);
-    const known = remembered.filter((envoy) => !this.#isUnseen(envoy));
+    const known = remembered.filter((envoy) => !this.#isUnseen(envoy, server));
     if (known.length > counted)
       this.#scene.fail(
         "P7",
@@ -131,11 +131,16 @@ export class DrainsJudge implements Judge {
     else if (state === "drained" && machines.length > 0) this.#scene.excuse(forgottenMachines);
   }
 
-  /** Whether a failover, which begins at generation 0, or a rename has placed the machine, and it was not served so. */
-  #isUnseen(envoy: SimEnvoy): boolean {
+  /**
+   * Whether the machine was not served by its placement, and has that from a failover, which begins at generation 0, from
+   * a rename, or from a bolt to which the server has no stream.
+   */
+  #isUnseen(envoy: SimEnvoy, server: SimProcess): boolean {
+    const source = server.status()?.bolts.find(({ id }) => id === envoy.servedPlacement?.owner);
     const isRenamed =
       envoy.hostname !== envoy.enrollment.hostname && envoy.servedSaved?.receipt.message.hostname !== envoy.hostname;
-    return this.#placements.servedUs(envoy) === 0 && (envoy.placement()?.generation === 0 || isRenamed);
+    const isUntold = envoy.placement()?.generation === 0 || isRenamed || source?.linkUp === false;
+    return this.#placements.servedUs(envoy) === 0 && isUntold;
   }
 
   #judgeState(server: SimProcess, { state, left, underway }: MoveReport, fromUs: number): void {
