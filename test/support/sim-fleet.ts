@@ -43,7 +43,7 @@ export function listOrder(over: Partial<ListOrder> = {}): ListOrder {
 /**
  * Sends a request and runs the simulation until the answer comes, after the timeouts of missing bolts at the latest.
  */
-export function askSim({ run }: Verdict, on: string, request: AdminRequest, waitS = 10): AdminAnswer {
+export function askSim({ run }: Pick<Verdict, "run">, on: string, request: AdminRequest, waitS = 10): AdminAnswer {
   const { world } = run;
   const answers: AdminAnswer[] = [];
   world.ask(run.bolt(on), request, (answer) => answers.push(answer));
@@ -53,7 +53,7 @@ export function askSim({ run }: Verdict, on: string, request: AdminRequest, wait
   return answer;
 }
 
-export function listOf(verdict: Verdict, on: string, over: Partial<ListOrder> = {}): EnvoysAnswer {
+export function listOf(verdict: Pick<Verdict, "run">, on: string, over: Partial<ListOrder> = {}): EnvoysAnswer {
   const answer = askSim(verdict, on, listOrder(over));
   if (answer.type !== "envoys") throw new Error(JSON.stringify(answer));
   return answer;

@@ -1,6 +1,6 @@
 /**
  * Lets the bolt that took an order show its effect at once (QU-112). A replica lags by a heartbeat or two, and a push or
- * an admission takes effect only seconds later. So for two minutes after an order, the bolts that it concerns are
+ * a move takes effect only seconds later. So for two minutes after an order, the bolts that it concerns are
  * "watched": before a list or a count is answered from their replicas, those are refreshed. With each watched bolt:
  *
  *   a fresh beacon --another root--> the changes --> the agent table, if it is behind --> done

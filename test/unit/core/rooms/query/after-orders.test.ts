@@ -1,6 +1,7 @@
 /** What a bolt shows right after an order, with a heartbeat that is too slow to bring the news. */
 import { expect, test } from "vitest";
-import type { Verdict } from "../../../../../sim/scenario/play.ts";
+import { loadScenario } from "../../../../../sim/scenario/load.ts";
+import { playUntil, type Verdict } from "../../../../../sim/scenario/play.ts";
 import { decodePolicy, encodePolicy } from "../../../../../src/core/policy/codec.ts";
 import { policyContaining } from "../../../../../sim/scenario/publish.ts";
 import { readOrThrow } from "../../../../../src/core/kernel/bytes.ts";
@@ -78,4 +79,51 @@ test("QU-111 a bolt that has not got the new policy yet leaves none of its pendi
   while (versionAt("b1") === 1) world.run(world.loop.nowUs + 50);
   expect(versionAt("b2")).toBe(1);
   expect(hostsOf(verdict, { policyState: "pending" }, fanOut)).toHaveLength(4);
+});
+
+/** The machines that b1 lists from its copies three seconds after a step at 10m, and how many it counts. */
+function shownAfter(step: string): { listed: string[]; total: number | undefined } {
+  const lines = [
+    "name: slow",
+    "bolts: {count: 3, tier1: 60s, checkin: 1m}",
+    "steps:",
+    "  - {at: 0s, do: found, on: b1}",
+    "  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}",
+    '  - {at: 10s, do: enrol, on: [b1, b2], hostname: "web.{name}.example.com"}',
+    `  - ${step}`,
+  ];
+  const loaded = loadScenario(`${lines.join("\n")}\n`, "test.yaml");
+  if (!loaded.ok) throw new Error(JSON.stringify(loaded.problems));
+  const options = { seed: 1, inBytes: true, realCrypto: false, keepRecords: 0 };
+  const played = { run: playUntil(loaded.scenario, options, 603_000_000) };
+  const counts = askSim(played, "b1", { type: "envoy-counts", bolt: null, filter: allEnvoys, at: null });
+  const listed = listOf(played, "b1", { readPreference: local }).envoys.map(
+    ({ hostname, boltName, reachability }) => `${hostname.replace(".example.com", "")} ${reachability} at ${boltName}`,
+  );
+  return { listed, total: counts.type === "envoy-counts" ? counts.total : undefined };
+}
+
+test.each([
+  {
+    order: "replacement",
+    step: "{at: 10m, do: take-out, on: b1, envoy: web.b2.example.com, replace: true}",
+    listed: ["web.b1 online at b1"],
+  },
+  {
+    order: "move between two other bolts",
+    step: "{at: 10m, do: reassign, on: b1, envoy: web.b2.example.com, from: b2, to: b3}",
+    listed: ["web.b1 online at b1", "web.b2 online at b3"],
+  },
+  {
+    order: "drain of another bolt",
+    step: "{at: 10m, do: drain, on: b1, bolt: b2, to: b3}",
+    listed: ["web.b1 online at b1", "web.b2 online at b3"],
+  },
+  {
+    order: "rename",
+    step: "{at: 10m, do: rename, on: b1, envoys: web.b1.example.com, to: app.b3.example.com}",
+    listed: ["app.b3 online at b3", "web.b2 online at b2"],
+  },
+])("QU-112 the effect of a $order shows at once", ({ step, listed }) => {
+  expect(shownAfter(step)).toEqual({ listed, total: listed.length });
 });
