@@ -12,7 +12,7 @@ import { duplicateText, newKeyCommand } from "../../adapters/wording/duplicate-t
 import { fateText } from "../../adapters/wording/unserved-text.ts";
 import { Lacking } from "./run-parts.tsx";
 import { EnvoyActions } from "./orders/envoy-orders.tsx";
-import { EnvoyState } from "./counters.tsx";
+import { EnvoyState, isStatusCurrent } from "./counters.tsx";
 import { isBoltGone } from "./basis.tsx";
 import { EnvoyPolicy } from "./envoy-policy.tsx";
 import { EnvoyOrders } from "./subject-orders.tsx";
@@ -100,7 +100,7 @@ function Title({ of, about }: { of: Envoy; about: Live<Envoy> }): JSX.Element {
               <Name>{hostname}</Name>
             </span>
           </span>{" "}
-          <span class={unserved === undefined ? "" : "old"}>
+          <span class={isStatusCurrent(of.envoy) ? "" : "old"}>
             <EnvoyState of={status} />
           </span>{" "}
           {reachability === "offline" && <EnvoyState of={reachability} />}{" "}
@@ -204,7 +204,10 @@ function RunReport({ run }: { run: Run }): JSX.Element {
                   <State shape={resultShapes[result]}>{result}</State>
                 </td>
                 <td class="text">
-                  <b>{id}</b> {result === "failed" ? <code>{detail}</code> : <span class="muted">{detail}</span>}
+                  <b>
+                    <Name>{id}</Name>
+                  </b>{" "}
+                  {result === "failed" ? <code>{detail}</code> : <span class="muted">{detail}</span>}
                 </td>
               </tr>
             ))}
