@@ -382,7 +382,7 @@ function judgeShown(evidence: Evidence, reading: ReadingOf<"envoy-show", "envoy"
     agent: answer.agent,
   });
   const { source, maxAgeMs } = request.readPreference;
-  const isOfCopy = answer.bolts.some((one) => one.bolt === answer.envoy.bolt && one.source !== "live");
+  const isOfCopy = answer.bolts.some((one) => one.bolt === answer.envoy.bolt && one.source !== "live" && !one.isFinal);
   if (source === null && maxAgeMs === null && isOfCopy && reading.areAllThere && evidence.weather.isCalm(reading))
     evidence.scene.fail("P5", server, "shows one envoy from a copy, although its bolt would answer");
   judgePolicyState(evidence.scene, reading, answer.envoy);
