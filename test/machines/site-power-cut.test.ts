@@ -28,11 +28,12 @@ const orders = [
   ["network", "servers", "agents"],
 ] as const;
 
-/** Each machine with its placement. A bolt knows the agent's version only by a check-in since its own start. */
-function fleetAt(site: Site): string[] {
+/** Each machine with its placement, and whether its bolt has heard it since that moment. */
+function fleetAt(site: Site, sinceMs: number): string[] {
   const listed = site.cli("envoys", "list", "--source", "fanout", "-o", "json");
-  return (JSON.parse(listed) as { envoys: EnvoyJson[] }).envoys.map((one) => {
-    const contact = one.agent === null ? "not heard" : one.reachability;
+  const { envoys, lastSeen } = JSON.parse(listed) as { envoys: EnvoyJson[]; lastSeen: Record<string, number> };
+  return envoys.map((one) => {
+    const contact = (lastSeen[one.envoy] ?? 0) > sinceMs ? one.reachability : "not heard";
     return `${one.hostname} ${one.boltName} ${one.fence}.${one.generation} ${one.status} ${contact}`;
   });
 }
@@ -42,11 +43,11 @@ function boltsAt(site: Site): string[] {
   return bolts.map(({ name, marks }) => [name, ...marks.filter((mark) => mark !== "this bolt")].join());
 }
 
-async function untilWhole(sites: readonly [Site, ...Site[]]): Promise<void> {
+async function untilWhole(sites: readonly [Site, ...Site[]], sinceMs: number): Promise<void> {
   const options = { interval: 3_000, timeout: patienceMs };
   const names = sites.map(({ name }) => name);
   const fleet = names.map((name) => `web.${name}.example.com ${name} 0.1 converged online`);
-  await expect.poll(() => fleetAt(sites[0]), options).toEqual(fleet);
+  await expect.poll(() => fleetAt(sites[0], sinceMs), options).toEqual(fleet);
   for (const site of sites) await expect.poll(() => boltsAt(site), options).toEqual(names);
 }
 
@@ -87,10 +88,11 @@ test("after a power cut of the whole site all is as before, and no hand is neede
     network: () => plug(true),
   };
   parts.agents();
-  await untilWhole(sites);
+  await untilWhole(sites, 0);
   for (let cut = 0; cut < cuts; cut++) {
     plug(false);
     await Promise.all([...sites.map((site) => site.process), ...agents].map(kill));
+    const cutMs = Date.now();
     const order = required(orders[cut % orders.length], "an order");
     for (const part of order) {
       if (part !== order[0]) await sleep(gapMs);
@@ -98,7 +100,7 @@ test("after a power cut of the whole site all is as before, and no hand is neede
     }
     for (const site of sites) expect(site.process?.exitCode, site.log()).toBeNull();
     const backMs = performance.now();
-    await untilWhole(sites);
+    await untilWhole(sites, cutMs);
     const seconds = Math.round((performance.now() - backMs) / 1_000);
     process.stdout.write(`${order.join(", ")}: as before after ${seconds} s\n`);
   }
