@@ -5,6 +5,7 @@
 import { entryOf, type AgentTable } from "../../../fleet-model/agent-table.ts";
 import type { FleetHistory } from "../../../fleet-model/fleet-history.ts";
 import { fleetRow, isServedRow, type FleetKey, type FleetRow } from "../../../fleet-model/fleet-row.ts";
+import type { FleetTree } from "../../../fleet-model/fleet-tree.ts";
 import { isEnrolling, misplaced, placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
 import { comparePlacements, type Placement } from "../../../fleet-model/placement.ts";
 import { noHealth } from "../../../fleet-model/run.ts";
@@ -249,17 +250,27 @@ function rowOf({ ledger, served }: EnvoysRoom, envoy: EnvoyId, world: World): Fl
  * is another bolt that is fenced, or if the last known fleet of a fenced or departed bolt still lists the envoy.
  * Without the row, other bolts would go on listing the envoy and might adopt it.
  */
-function isFromDead(record: EnvoyRecord, { owner }: Placement, world: World): boolean {
+function isFromDead({ envoy }: EnvoyRecord, { owner }: Placement, world: World): boolean {
   const view = world.roster.view();
   const { fenced, admitted, members } = view;
   const departed = admitted.length === members.length ? [] : admitted.filter(({ id }) => hasDeparted(view, id));
   const hasRow = (bolt: BoltId): boolean => {
-    const row = bolt === world.self ? undefined : world.fleetOf(bolt)?.get(record);
-    return row !== undefined && isServedRow(row);
+    const fleet = bolt === world.self ? null : world.fleetOf(bolt);
+    return fleet !== null && servedKeysOf(fleet).has(envoy);
   };
   return (
     (owner !== world.self && fenced.has(owner)) || [...fenced.keys(), ...departed.map(({ id }) => id)].some(hasRow)
   );
+}
+
+/** A cache, because all tombstones are checked against the same fleets. */
+const servedKeys = new WeakMap<FleetTree, ReadonlySet<EnvoyId>>();
+
+/** A fleet finds its rows by hostname, and an envoy may have been renamed since. */
+function servedKeysOf(fleet: FleetTree): ReadonlySet<EnvoyId> {
+  const keys = servedKeys.get(fleet) ?? new Set([...fleet.rows()].filter(isServedRow).map(({ envoy }) => envoy));
+  servedKeys.set(fleet, keys);
+  return keys;
 }
 
 /** The row that announces a removal. Its generation is one higher, so that it outranks the envoy's last row. */

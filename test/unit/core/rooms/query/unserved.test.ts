@@ -105,6 +105,22 @@ test("FT-10 those of a removed bolt are at every bolt, keep their hostnames, and
   }
 });
 
+test("FT-10 a machine that is adopted, renamed and removed does not come back under its old name", () => {
+  const verdict = play([
+    "name: renamed and removed",
+    "settle: 1m",
+    "bolts: {count: 2, tier1: 5s, checkin: 10s}",
+    "steps:",
+    "  - {at: 0s, do: found, on: b1}",
+    "  - {at: 1s, do: admit, bolts: b2, by: b1}",
+    "  - {at: 10s, do: enrol, on: b2, hostname: web.b2.example.com}",
+    "  - {at: 40s, do: remove, on: b1, bolt: b2}",
+    "  - {at: 80s, do: rename, on: b1, envoys: web.b2.example.com, to: app.b1.example.com}",
+    "  - {at: 100s, do: take-out, on: b1, envoy: app.b1.example.com}",
+  ]);
+  expect([listed(verdict, "b1"), warning(verdict, "b1")]).toEqual([[], undefined]);
+});
+
 test("FT-10 a machine that was handed to a bolt after its last heartbeat is not lost with it", () => {
   const verdict = play([
     "name: handed over",
