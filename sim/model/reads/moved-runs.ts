@@ -1,5 +1,6 @@
 /** P4 for runs that move: which of them a machine's new bolt must have, and when an answer may say that some are missing. */
 import type { BoltId } from "../../../src/core/kernel/id.ts";
+import { epochMs } from "../../world/clock.ts";
 import type { Evidence } from "./fleet-truth.ts";
 import type { Acknowledged, Machine, Stay } from "./machine-log.ts";
 import type { ReadingOf } from "./readings.ts";
@@ -64,8 +65,23 @@ export function withoutLosses(evidence: Evidence, reading: Sourced, hasGaps: boo
   return { ...reading, areAllThere: reading.areAllThere && complete, answer: { complete, bolts } };
 }
 
-/** A page with all runs of one machine names the numbers that are missing between them, and no others. */
-export function judgeGaps({ scene }: Evidence, { server, request, answer }: ReadingOf<"runs", "runs">): void {
+/** The runs of one machine that the manual says are kept. */
+export const runsOfEnvoy = 100;
+
+/** Whether a run that came at this time is beyond the retention by some clock. */
+function mayHaveExpired({ scene }: Evidence, heldMs: number, { server, toUs }: Sourced): boolean {
+  const offsetsUs = Object.values(scene.scenario.bolts.each).map(({ clock }) => clock ?? 0);
+  const aheadUs = scene.history.events.reduce<number>(
+    (sum, one) => ("fault" in one && one.fault === "clock-jump" ? sum + Math.max(0, one.by) : sum),
+    Math.max(0, ...offsetsUs),
+  );
+  return toUs + aheadUs - 1_000 * (heldMs - epochMs) > 0.85 * server.config.retentionUs;
+}
+
+/** A page with all runs of one machine names the numbers of kept runs that are missing between them, and no others. */
+export function judgeGaps(evidence: Evidence, reading: ReadingOf<"runs", "runs">): void {
+  const { scene } = evidence;
+  const { server, request, answer } = reading;
   const { envoy, number, status, sinceMs, beforeMs } = request.query;
   const isOfOne = envoy !== null && [request.bolt, number, status, sinceMs, beforeMs].every((one) => one === null);
   const numbers = answer.runs.map((run) => run.number);
@@ -74,6 +90,11 @@ export function judgeGaps({ scene }: Evidence, { server, request, answer }: Read
     scene.fail("P4", server, "names runs as missing that are not");
   const isWhole = isOfOne && request.cursor === null && answer.next === null && answer.complete;
   const isOneKey = answer.runs.every((run) => run.envoy === answer.runs[0]?.envoy);
-  if (isWhole && isOneKey && Math.max(...numbers) - Math.min(...numbers) >= new Set(numbers).size)
+  const dropped = Math.max(...numbers) - runsOfEnvoy;
+  const lacksNext = answer.runs.some(({ number: one, heldMs }) => {
+    const next = Math.min(...numbers.filter((other) => other > one));
+    return next !== Infinity && next - 1 > Math.max(one, dropped) && !mayHaveExpired(evidence, heldMs, reading);
+  });
+  if (isWhole && isOneKey && lacksNext)
     scene.fail("P4", server, "lacks runs between those of a machine, and says complete");
 }

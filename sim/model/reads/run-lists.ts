@@ -10,7 +10,7 @@ import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { startUsOf, statusBy, takeOutsOf, type Evidence } from "./fleet-truth.ts";
 import type { Acknowledged, Machine } from "./machine-log.ts";
-import { cameAlong, judgeGaps, withoutLosses } from "./moved-runs.ts";
+import { cameAlong, judgeGaps, runsOfEnvoy, withoutLosses } from "./moved-runs.ts";
 import { groupBy, lastOf, readingsOf, spanOf, walksOf, type Reading, type ReadingOf, type Walk } from "./readings.ts";
 import { heirAmong } from "./removed-machines.ts";
 import { judgeSources, type Sourced } from "./sources.ts";
@@ -47,9 +47,6 @@ const expiredEarly = declareExcuse({
   says: "A run expires early if its bolt's clock was behind when it came, or if the clocks of that bolt and of a machine that reports to it are both ahead.",
   shownBy: ["clock", "clock of NAME"],
 });
-
-/** The retention that the manual states. */
-const runsOfEnvoy = 100;
 
 const anyRun = { status: null, sinceMs: null, beforeMs: null };
 

@@ -8,6 +8,7 @@ import { isFailing } from "../../fleet-model/run.ts";
 import { memoized } from "../../kernel/collections.ts";
 import type { BoltId } from "../../kernel/id.ts";
 import { toMs } from "../../kernel/time.ts";
+import { runsOfEnvoyMax } from "../../protocol/durable.ts";
 import type { EnvoySource } from "../../protocol/envoys.ts";
 import type { RunGap, RunQuery, RunReport } from "../../protocol/runs.ts";
 import { nameOf } from "../../roster/names.ts";
@@ -75,9 +76,10 @@ export function departedWithRuns(
 
 /**
  * The numbers that are missing between the runs of one envoy on a page of all its runs. A page is ordered by time, so
- * if others follow or precede it and the machine's clock went back, the numbers say nothing.
+ * if others follow or precede it and the machine's clock went back, the numbers say nothing. A former bolt may keep
+ * older runs than the present one does, so the numbers of runs that are due to be dropped are not missing.
  */
-export function gapsIn(runs: readonly RunReport[], query: RunQuery, isLastPage: boolean): RunGap[] {
+export function gapsIn(runs: readonly RunReport[], query: RunQuery, isLastPage: boolean, world: World): RunGap[] {
   const { envoy, number, status, sinceMs, beforeMs, after } = query;
   if (envoy === null || [number, status, sinceMs, beforeMs].some((filter) => filter !== null)) return [];
   const listed = after === null ? runs : [after, ...runs];
@@ -85,8 +87,19 @@ export function gapsIn(runs: readonly RunReport[], query: RunQuery, isLastPage: 
   const numbers = listed.map((run) => run.number);
   const falling = numbers.toSorted((a, b) => b - a);
   if ((after !== null || !isLastPage) && falling.some((one, at) => one !== numbers[at])) return [];
+  const expired = runs.filter(({ heldMs }) => heldMs < world.wallMs - toMs(world.config.retentionUs));
+  const oldestKept = Math.max(falling[0] ?? 0, lastRunOf(runs, world)) - runsOfEnvoyMax + 1;
   return falling.flatMap((one, at) => {
     const below = falling[at + 1] ?? one;
-    return one - below > 1 ? [{ from: below + 1, to: one - 1 }] : [];
+    const from = Math.max(below + 1, oldestKept);
+    return from < one && expired.every((run) => run.number !== below) ? [{ from, to: one - 1 }] : [];
   });
+}
+
+/** The number of the newest run of the listed envoy by the fleets held here, since it may be on an earlier page. */
+function lastRunOf(runs: readonly RunReport[], world: World): number {
+  const { envoy, hostname = null } = runs.find((run) => run.hostname !== null) ?? {};
+  if (envoy === undefined || hostname === null) return 0;
+  const rows = world.roster.view().members.map(({ id }) => world.fleetOf(id)?.get({ envoy, hostname }));
+  return Math.max(0, ...rows.map((row) => row?.lastRun ?? 0));
 }

@@ -214,7 +214,7 @@ export function answerRuns(
   const departed = pending.isOfAll ? departedWithRuns(room, pending.query, replies, world) : [];
   const others = parts.filter(({ source }) => departed.every(({ bolt }) => bolt !== source.bolt));
   // While a bolt is silent, it may have the runs that lie between those of the others.
-  const gaps = pending.isOfAll && complete ? gapsIn(reports, pending.query, next === null) : [];
+  const gaps = pending.isOfAll && complete ? gapsIn(reports, pending.query, next === null, world) : [];
   ctx.respond(call, {
     type: "runs",
     runs: reports,

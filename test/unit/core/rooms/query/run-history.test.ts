@@ -171,6 +171,52 @@ test("numbers that are missing between the runs of a machine are named, and a se
   expect(sinceOf(verdict, "b2")).toEqual([["file:/a", runOf(6).startedMs, 1, false]]);
 });
 
+test("runs that the new bolt has dropped are not missing, although the former one keeps older ones", () => {
+  const verdict = three();
+  failFor(verdict, 3);
+  drain(verdict, "b1");
+  for (let number = 4; number <= 110; number++) {
+    report(verdict, web1, "b2", runOf(number));
+    advance(verdict, 0.3);
+  }
+  advance(verdict, 10);
+  const query = { envoy: web1, number: null, status: null, sinceMs: null, beforeMs: null, limit: 100 };
+  const { next } = answerTo(verdict, "b3", { type: "runs", bolt: null, query, cursor: null });
+  const rest = answerTo(verdict, "b3", { type: "runs", bolt: null, query, cursor: next });
+  expect(rest).toMatchObject({ complete: true, runs: [{ number: 3 }, { number: 2 }, { number: 1 }] });
+  expect(runsOf(verdict, "b3").complete).toBe(true);
+});
+
+test("numbers after an expired run are not missing", () => {
+  const verdict = three();
+  for (const number of [1, 5]) report(verdict, web1, "b1", runOf(number));
+  expect(runsOf(verdict, "b2").gaps).toEqual([{ from: 2, to: 4 }]);
+  verdict.run.bolt("b2").clock.jump(31 * 86_400_000);
+  advance(verdict, 40);
+  expect(runsOf(verdict, "b2")).toMatchObject({ complete: true, runs: [{ number: 5 }, { number: 1 }] });
+});
+
+test("the runs of a removed primary come from the copy at its standby", () => {
+  const verdict = three(4, "{b3: {peers: {standby: b2}}}");
+  const hostnames = [1, 2, 3, 4].map((n) => `web${n}.b1.example.com`);
+  for (const envoy of hostnames)
+    askSim(verdict, "b1", { type: "reassign", envoy, from: "b1", to: "b3", dryRun: false });
+  advance(verdict, 10);
+  for (const hostname of hostnames) for (const number of [1, 2, 3]) report(verdict, hostname, "b3", runOf(number));
+  advance(verdict, 5);
+  verdict.run.bolt("b3").crash(false);
+  const removal = askSim(verdict, "b1", { type: "remove", bolt: "b3", cut: null, recovery: null, dryRun: false });
+  expect(removal.type).not.toBe("refused");
+  advance(verdict, 120);
+  const keptBy = (bolt: string): number => {
+    const query = { envoy: null, number: null, status: null, sinceMs: null, beforeMs: null, limit: 200 };
+    return answerTo(verdict, "b1", { type: "runs", bolt, query, cursor: null }).runs.length;
+  };
+  expect(keptBy("b1") + keptBy("b2")).toBe(12);
+  for (const on of ["b1", "b2"])
+    expect(runsOf(verdict, on, null)).toMatchObject({ complete: true, runs: { length: 12 } });
+});
+
 test("failing envoys are listed by resource and by the start of their failure, page by page", () => {
   const verdict = three(5);
   for (const n of [1, 2, 3, 4]) report(verdict, `web${n}.b1.example.com`, "b1", failingRun(1, ["file:/a"]));
