@@ -272,7 +272,7 @@ test("OR-5 a bolt dies in an order, is failed over, and returns; another is remo
   await server("west").end("SIGKILL");
   await mend();
   await ann.visit("/audit");
-  await ann.sees("west did not respond");
+  await ann.sees("west does not answer");
   await ann.visit("/spanner");
   await ann.order("Stop rebalance", "No more moves start.");
   await ann.visit(await pageOf("west"));
