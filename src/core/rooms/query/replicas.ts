@@ -367,7 +367,7 @@ export function listedFleet(room: QueryRoom, bolt: BoltId, world: World): FleetH
 function withInherited(moves: readonly RowChange[], inherited: readonly RowChange[]): readonly RowChange[] {
   if (moves.length === 0 || inherited.length === 0) return moves.length === 0 ? inherited : moves;
   const moving = new Set(moves.map(({ before, after }) => (after ?? before)?.envoy));
-  return [...moves, ...inherited.filter(({ after }) => !moving.has(after?.envoy))];
+  return [...moves, ...inherited.filter(({ before, after }) => !moving.has((after ?? before)?.envoy))];
 }
 
 /** Below the version in any beacon. */

@@ -11,7 +11,7 @@ import { FleetTree, type RowChange } from "../../../fleet-model/fleet-tree.ts";
 import { compareHeights } from "../../../fleet-model/placement.ts";
 import { Malformed } from "../../../kernel/bytes.ts";
 import { fromHex, toHex } from "../../../kernel/hex.ts";
-import { parseBoltId, type BoltId } from "../../../kernel/id.ts";
+import { parseBoltId, type BoltId, type EnvoyId } from "../../../kernel/id.ts";
 import type { Write } from "../../../protocol/durable.ts";
 import { inheritedLimits, type InheritedPage } from "../../../protocol/unserved.ts";
 import { whyNoWrites } from "../../storage.ts";
@@ -73,10 +73,25 @@ function withPages(merge: Merge, pages: readonly InheritedPage[]): Merge {
 function changesOf({ tree, replica, enrolled }: Omit<Merge, "changes">): RowChange[] {
   const shared = new Set(replica.chunks);
   const rows = tree.chunks.flatMap((chunk) => (shared.has(chunk) ? [] : chunk.rows));
-  return rows.flatMap((after) => {
-    const before = replica.get(after) ?? null;
-    return before === after || enrolled.has(after) ? [] : [{ before, after }];
+  const renamed = formerNames(tree);
+  return [...new Set([...rows, ...renamed])].flatMap((row): RowChange[] => {
+    const before = replica.get(row) ?? null;
+    if (renamed.has(row)) return before === null ? [] : [{ before, after: null }];
+    return before === row || enrolled.has(row) ? [] : [{ before, after: row }];
   });
+}
+
+/** Rows are found by hostname, so a renamed envoy has two if only one source knows of the rename. These are the older. */
+function formerNames(tree: FleetTree): ReadonlySet<FleetRow> {
+  const last = new Map<EnvoyId, FleetRow>();
+  const former = new Set<FleetRow>();
+  for (const row of tree.rows()) {
+    const other = last.get(row.envoy);
+    const isLast = other === undefined || compareHeights(row, other) > 0;
+    if (isLast) last.set(row.envoy, row);
+    if (other !== undefined) former.add(isLast ? other : row);
+  }
+  return former;
 }
 
 function newsIn(page: InheritedPage, { tree, enrolled }: Omit<LastFleet, "changes">): InheritedPage {

@@ -191,6 +191,24 @@ test("FT-10 SB-40 a promoted standby lists its copy, a third bolt too, and a rep
   for (const on of ["b1", "b2", "b4"]) expect(listed(verdict, on)).toEqual(["web1 b4", "web2 removed", "web3 removed"]);
 });
 
+test("FT-10 a machine that only the copy knows as renamed is listed and counted once", () => {
+  const verdict = play([
+    "name: renamed after the last heartbeat",
+    "settle: 4m",
+    "bolts: {count: 2, tier1: 60s, checkin: 20s, each: {b1: {peers: {standby: b2, sync: one}}, b2: {patterns: []}}}",
+    "steps:",
+    "  - {at: 0s, do: found, on: b1}",
+    "  - {at: 1s, do: admit, bolts: b2, by: b1}",
+    "  - {at: 30s, do: enrol, on: b1, hostname: web.b1.example.com}",
+    "  - {at: 300s, do: rename, on: b1, envoys: web.b1.example.com, to: app.b1.example.com}",
+    '  - {at: 302s, fault: agent-crash, envoys: "*"}',
+    "  - {at: 302s, fault: power-cut, bolt: b1}",
+    "  - {at: 310s, do: promote, on: b2}",
+  ]);
+  const counts = askSim(verdict, "b2", { type: "envoy-counts", bolt: null, filter: allEnvoys, at: null });
+  expect([listed(verdict, "b2"), counts]).toMatchObject([["app dead"], { total: 1 }]);
+});
+
 test("a standby warns of the machines that it still serves for a primary that takes machines", () => {
   const verdict = playLines(
     pair("30s", "  - {at: 115s, do: remove, on: b1, bolt: b3}", "  - {at: 260s, do: admit, bolts: b4, by: b1}"),
