@@ -105,6 +105,10 @@ function remove(bolt: BoltJson): Order<"remove"> {
           <b>{name} will be removed for good;</b> its key can never come back.
           {counters.envoys > 0 && ` Other bolts will take over its ${countText(counters.envoys, "envoy")}.`}
         </p>
+        <p>
+          Of its audit log, what other bolts have witnessed stays. Its enrollment tokens are cancelled, unless its
+          standby has taken over: after a theft, revoke those.
+        </p>
         <Silent names={notAsked} />
       </>
     ),

@@ -75,6 +75,7 @@ test("a search does not wait for a silent bolt again and again", async () => {
   const any = { bolt: null, kind: null, actor: null, verb: null, result: null, sinceMs: null, beforeMs: null };
   const request = { type: "journal-list", ...any, cursor: null, isForward: false, limit: 1 } as const;
   const page = east.execute(request);
+  if (page.type !== "journal-entries") throw new Error(page.type);
   let asked = 0;
   const pages = new JournalPages(() => Promise.resolve({ ...page, entries: [], next: String(++asked) }));
   expect(await pages.read(request, "ann")).toMatchObject({ complete: false, next: "3" });
