@@ -17,7 +17,7 @@ function fleet(source: EnvoySource["source"] = "live"): Answers {
     const envoys = all.filter((one) => one.hostname.startsWith(hostname?.slice(0, -1) ?? ""));
     const placement = { fence: 0, generation: 1, owner: east };
     const place = { bolt: east, name: "east-1", placement, state: "served", misplaced: null } as const;
-    const found = envoy ? { envoy: envoy.envoy, hostname: envoy.hostname, ...place } : null;
+    const found = envoy ? { envoy: envoy.envoy, hostname: envoy.hostname, placedBy: envoy.placedBy, ...place } : null;
     if (verb === "envoys") return json({ type: "envoys", envoys, next: null, ...basis });
     if (verb === "expected") return json({ type: "expected", envoys: [], more: false, missing: [] });
     if (verb === "runs") return json({ type: "runs", runs: [], next: null, complete: true, bolts });
