@@ -64,8 +64,10 @@ test("EN-3 the owner dies after it has written and before it answers the bolt th
   for (const moment of ["before-write", "after-sync"]) {
     const verdict = playLines([
       ...three,
+      // The token is made early, so that the enrollment is the next write of b3, which keeps the journal of b1.
+      '  - {at: 10s, do: make-token, on: b1, as: early, hostnames: "*"}',
       `  - {at: 29s, fault: crash-at-write, bolt: b3, moment: ${moment}, until: 30500ms}`,
-      enroll("30s", "b1", "web.b3.example.com"),
+      "  - {at: 30s, do: enrol-with, via: b1, hostname: web.b3.example.com, enrollment_token: early}",
       "  - {at: 30600ms, do: pin, on: b1, hostname: web.b3.example.com, to: b2}",
       "settle: 120s",
     ]);

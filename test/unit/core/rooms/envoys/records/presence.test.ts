@@ -112,7 +112,8 @@ test("an orderly end brings everything to disk, in batches", () => {
   const { bench, bolt } = north();
   for (let number = 0; number < 1_500; number++) checkIn(bolt, `web${number}`);
   const effects = Bolt.restore(bolt.machine.image()).step({ type: "stop", grace: ofMs(minute) }, bench.now);
-  const sizes = effects.flatMap((effect) => (effect.type === "store" ? [effect.writes.length] : []));
+  const batches = effects.flatMap((effect) => (effect.type === "store" ? [effect.writes] : []));
+  const sizes = batches.filter(([first]) => first?.type === "presence").map(({ length }) => length);
   expect(sizes).toEqual([1_000, 500]);
   bolt.driver.stop(ofMs(minute));
   bench.settle();
