@@ -30,7 +30,12 @@ import { WallClock, wallAtStart, type WallImage } from "./wall-clock.ts";
 import type { DuplicateEnvoy } from "../protocol/duplicates.ts";
 import { noMoves } from "../protocol/moving.ts";
 
-const noneUnserved: World["unserved"] = { named: () => [], first: () => [], leftBy: () => null, isFetching: () => false };
+const noneUnserved: World["unserved"] = {
+  named: () => [],
+  first: () => [],
+  leftBy: () => null,
+  isFetching: () => false,
+};
 
 /** The plain state behind a `SharedWorld`. */
 export interface WorldImage extends WallImage {

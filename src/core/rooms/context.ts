@@ -428,4 +428,3 @@ export interface JoinOrder {
   readonly tokenSeed: Secret;
   readonly page: number;
 }
-

@@ -467,4 +467,3 @@ export function refuseHandOver(
   const times = (room.moves.refused.get(envoy)?.times ?? 0) + 1;
   room.moves.refused.set(envoy, { why: refusal.code, until: after(ctx.world.now, refusalBackoff), times });
 }
-

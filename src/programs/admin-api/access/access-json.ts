@@ -52,4 +52,3 @@ export type WebSessionJson = Json<typeof webSessionSchema>;
 
 /** Why a session ended. `unknown`: the server has no memory of it, as after a restart. */
 export type SessionEnd = "idle" | "old" | "expired" | "revoked" | "ended" | "crowded" | "unknown";
-
