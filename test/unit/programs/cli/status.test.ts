@@ -65,7 +65,7 @@ test("status says what is off: marks, isolation, contests, alarms, multicast, fo
 });
 
 test("the envoys of a dead bolt, which others adopt, are told apart and not counted twice", async () => {
-  const dead = boltReport({ marks: ["stale", "link down", "fenced"] });
+  const dead = boltReport({ marks: ["stale", "link down", "fenced"], linkUp: false });
   const { out } = await runAt("spanner status", () => statusAnswer({ bolts: [boltReport({ id: east }), dead] }));
   expect(out).toMatch(/^envoys: +12: 11 converged, 1 failed\nfenced: +west-1 is out and had 12 envoys; /mu);
   const back = boltReport({ marks: ["fenced"] });

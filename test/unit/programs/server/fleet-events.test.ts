@@ -17,7 +17,7 @@ function here(counters: Partial<Counters>): BoltReport {
 }
 
 function there(counters: Partial<Counters>, marks: BoltReport["marks"] = []): BoltReport {
-  return boltReport({ marks, counters: { ...noEnvoys, envoys: 10, ...counters } });
+  return boltReport({ marks, linkUp: !marks.includes("stale"), counters: { ...noEnvoys, envoys: 10, ...counters } });
 }
 
 function convergenceOf(...bolts: BoltReport[]): Finding | undefined {
@@ -71,7 +71,7 @@ test("envoys warn that no line matches, and so do a server's own while no policy
 test.each(["failed", "degraded"])("the pages lead from the warning to the envoys that are %s", (state) => {
   const status = statusReport({ bolts: [here({}), there({ [state]: 1 })] });
   const notices = noticesOf({ ...status, findings: runChecks(status, {}) });
-  expect(notices).toMatchObject([{ title: "Envoys are failing", link: { to: `/envoys?status=${state}` } }]);
+  expect(notices).toMatchObject([{ title: "Envoys are failing", link: { to: "/envoys?status=failed,degraded" } }]);
 });
 
 test("the journal hears that envoys begin to fail, that twice as many do, and that it has ended", () => {

@@ -24,8 +24,8 @@ test("FT-111 every copy has each agent, since when it is offline, and roughly wh
       const earlierMs = (asked.lastSeen?.[envoy] ?? NaN) - (held.lastSeen?.[envoy] ?? NaN);
       expect(held.roughlySeen?.includes(envoy)).toBe(boltName !== on && hostname !== gone);
       expect(offlineSinceMs).toBe(hostname === gone ? asked.lastSeen?.[envoy] : undefined);
-      // Three check-in intervals, and the age of the copy.
-      expect(earlierMs >= 0 && earlierMs < 30_000).toBe(true);
+      // Three check-in intervals, and the age of the copy. Two readings of one check-in may be rounded differently.
+      expect(earlierMs >= -1 && earlierMs < 30_000).toBe(true);
     }
   }
   const { vector: at } = listOf(verdict, "b1", { readPreference: fanOut });

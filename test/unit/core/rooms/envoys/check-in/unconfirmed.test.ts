@@ -85,7 +85,8 @@ test("an operator sees who waits and admits one key, at any bolt", () => {
   for (const key of ["late", "thief"]) ask(north, key, "late");
   expect([north.status().unconfirmed?.length, east.status().unconfirmed]).toEqual([2, undefined]);
   const waiting = { hostname: hostOf("late"), why: "unconfirmed", boltName: "west" };
-  expect(east.execute({ type: "expected" })).toMatchObject({ envoys: [waiting, waiting] });
+  const unserved = { hostname: hostOf("web"), unserved: "removed" };
+  expect(east.execute({ type: "expected" })).toMatchObject({ envoys: [waiting, waiting, unserved] });
   expect([admit(east, hostOf("late")), admit(east, hostOf("db"))]).toEqual(["ENVOY_AMBIGUOUS", "ENVOY_UNKNOWN"]);
   expect([admit(north, envoyOf("late"), true), ask(north, "late")]).toEqual(["envoy-admitted", "ENVOY_UNCONFIRMED"]);
   expect([admit(east, envoyOf("late")), admit(east, envoyOf("thief"))]).toEqual([
