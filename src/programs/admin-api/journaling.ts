@@ -66,13 +66,14 @@ export async function recordOrder(
 
 /**
  * A page of the journal for a role that may not read the audit log: without orders, and without the details of
- * guarded events. The hashes of the chain are blanked too, since they would confirm a guess at what is hidden.
+ * guarded events. The hashes of the chain are blanked too, since they would confirm a guess at what is hidden, and so
+ * would a guarded event that a search for a machine has found.
  */
 export function eventsOnly(answer: EntriesJson): EntriesJson {
   const { role } = verbs["audit-log"];
   const entries = answer.entries.flatMap((entry) => {
     const { names: _names, ...unnamed } = entry;
-    if (entry.kind !== "event") return [];
+    if (entry.kind !== "event" || (isGuarded(entry) && entry.matchedBy !== undefined)) return [];
     const shown = isGuarded(entry) ? { ...unnamed, detail: `(shown to the role ${role})` } : entry;
     return [{ ...shown, previous: "", hash: "", text: "" }];
   });

@@ -98,8 +98,8 @@ function boltsOf(entry: EntryReport, world: World): readonly string[] {
 
 function matchOf(entry: EntryReport, envoy: SoughtEnvoy, world: World): EnvoyMatch | null {
   const { hostname, key, bolt } = envoy;
-  // Every role may search events, and a match would confirm a guess at a hidden detail.
-  if (entry.kind === "event" && isGuarded(entry)) return null;
+  // Every role may search events, and a match would confirm a guess at a hidden detail. A dry run names only its machine.
+  if (entry.kind === "event" && isGuarded(entry) && entry.verb !== "dry-run") return null;
   // A push is relayed to every bolt, and each writes it down.
   if (entry.verb === "envoys-push" && entry.via !== null && bolt !== null && entry.bolt !== bolt) return null;
   const patterns = entry.input.flatMap(([name, value]) => (name === "pattern" ? [value.toLowerCase()] : []));

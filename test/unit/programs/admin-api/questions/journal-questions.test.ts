@@ -117,4 +117,7 @@ test("AC-2 hidden orders are said to be hidden, and a search confirms no guess a
   const right = await guessed("hunter2");
   expect(right).toMatchObject({ entries: [], ordersHidden: true });
   expect(JSON.stringify(right).replaceAll("hunter2", "hunter3")).toBe(JSON.stringify(await guessed("hunter3")));
+  east.execute({ type: "journal-record", draft: { kind: "event", verb: "dry-run", detail: `on ${hostOf("db1")}` } });
+  expect((await guessed("db1")).entries).toEqual([]);
+  expect((await api.ask("events", { envoy: "db1", verb: "dry-run" })).entries).toHaveLength(1);
 });
