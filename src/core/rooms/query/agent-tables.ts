@@ -23,6 +23,8 @@ const callsMax = 2_048;
 const requestsMax = 512;
 /** For how many intervals others are asked for the table of a bolt that is not linked. */
 const roundsMax = 8;
+/** Entries without a row that a relayed table may have beyond a quarter of its fleet. */
+const relayedSurplusMax = 256;
 /** The bytes of a part besides its entries, and the least in which an entry fits. */
 const partBytes = 48;
 const leastBytes = 512;
@@ -129,8 +131,12 @@ function takePart(room: QueryRoom, peer: BoltId, { author, incarnation }: TableR
   if (above !== before.serial && (above > 0 || peer !== author)) return false;
   if ((entries[0]?.serial ?? Infinity) <= above || (entries.at(-1)?.serial ?? above) > serial) return false;
   let table = withEntries(above === 0 ? noAgents : before, entries, serial);
-  if (part.version === fleet.version.version && table.byKey.length > 1.25 * fleet.tree.size) {
+  const surplus = table.byKey.length - 1.25 * fleet.tree.size;
+  // A relay's table may be ahead of the version that it names, so its latest entries may be for rows still to come.
+  const mayDrop = peer === author ? surplus > 0 : surplus > relayedSurplusMax && typeof held?.version === "number";
+  if (part.version === fleet.version.version && mayDrop) {
     const served = new Set(Array.from(fleet.tree.rows(), ({ envoy }) => entryKeyOf(envoy)));
+    if (peer !== author) for (const { key } of entries) served.add(key);
     table = keepingOnly(table, (key) => served.has(key));
   }
   // A version that no beacon has shown yet is not believed.
