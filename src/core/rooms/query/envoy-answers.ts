@@ -98,7 +98,10 @@ function pageAnswer(
   const called = new Set(
     answerSources.bolts.flatMap(({ bolt, source }) => (source === "live" && bolt !== world.self ? bolt : [])),
   );
-  const envoys = rows.map((one) => {
+  // A bolt that was called may know other pins and patterns than this one.
+  const isPlacedAsAsked = ({ row, bolt }: SourcedRow): boolean =>
+    filter.misplaced === null || isMisplaced(row, bolt, world.roster.routing()) === filter.misplaced;
+  const envoys = rows.filter(isPlacedAsAsked).map((one) => {
     const { row, bolt } = one;
     if (caller.type !== "admin" || caller.isAtVersions) return reportOf(one, states, world);
     const known = called.has(bolt) ? toldOf(row, pages.get(bolt)) : detailOf(room, bolt, row, world);
