@@ -55,13 +55,16 @@ function convergenceFinding(bolts: readonly FleetPart[]): Finding {
 /** Such envoys count as converged or as without data, so no other check shows them. */
 export function coverageFindings(status: StatusJson, versions: readonly VersionState[] | undefined): Finding[] {
   const { machines } = status;
-  const isNoneLive = versions?.every(({ isLive }) => !isLive) === true;
-  const count = machines?.noPolicy ?? (isNoneLive ? ownWithoutPolicy(status) : 0);
+  const count = machines?.noPolicy ?? (versions === undefined ? 0 : ownWithoutPolicy(status));
   if (count === 0) return [];
   const warning = { check: "policy coverage", result: "warning", title: "Envoys have no policy", count } as const;
   if (machines === undefined) {
-    const says = `no policy is live for ${countText(count, "envoy")} of this server`;
-    return [{ ...warning, says, next: "vigocli config publish" }];
+    const own = `${countText(count, "envoy")} of this server`;
+    const live = versions?.findLast(({ isLive }) => isLive)?.version;
+    if (live === undefined)
+      return [{ ...warning, says: `no policy is live for ${own}`, next: "vigocli config publish" }];
+    const says = `version ${live} has not arrived here, so there is no policy for ${own}`;
+    return [{ ...warning, says, next: "vigocli config status; start a bolt that has it, or publish it again" }];
   }
   const { noPolicyHostnames: names } = machines;
   const more = count > names.length ? ` and ${count - names.length} more` : "";
