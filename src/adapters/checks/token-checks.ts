@@ -30,14 +30,8 @@ export const noticeMaxMs = 14 * dayMs;
 const tokensNamed = 3;
 
 /** How long before its end a token is said to end soon: a quarter of its life, within bounds. */
-export function noticeMs(token: Life): number {
-  const quarterMs = (token.expiresMs - token.madeMs) / 4;
-  return isForOneJob(token) ? quarterMs : Math.min(noticeMaxMs, Math.max(noticeMinMs, quarterMs));
-}
-
-/** Such a token is meant to end, so only its holder hears of that. */
-function isForOneJob({ madeMs, expiresMs }: Life): boolean {
-  return expiresMs - madeMs <= hourMs;
+export function noticeMs({ madeMs, expiresMs }: Life): number {
+  return Math.min(noticeMaxMs, Math.max(noticeMinMs, (expiresMs - madeMs) / 4));
 }
 
 /** `nowMs` is the time by which tokens end, which does not go back with the clock. */
@@ -62,13 +56,13 @@ function accessFindings(tokens: readonly DatedToken[], nowMs: number): Finding[]
 }
 
 /**
- * A token that was in use until its end has locked somebody out, so its warning lasts as long again, unless it was made
- * for a day or less.
+ * A token for less than an hour is for one job. One that was in use until its end has locked somebody out, so its
+ * warning lasts as long again, unless it was made for a day or less.
  */
 function needsRotating(token: DatedToken, nowMs: number): boolean {
   const { madeMs, expiresMs, lastUsedMs } = token;
   const notice = noticeMs(token);
-  if (expiresMs > nowMs) return !isForOneJob(token) && expiresMs - nowMs <= notice;
+  if (expiresMs > nowMs) return expiresMs - madeMs >= hourMs && expiresMs - nowMs <= notice;
   const wasInUse = lastUsedMs !== null && expiresMs - lastUsedMs <= notice;
   return expiresMs - madeMs > dayMs && wasInUse && nowMs - expiresMs <= notice;
 }
