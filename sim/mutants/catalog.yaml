@@ -457,16 +457,6 @@ outside:
 
 # Also chosen without reading an oracle.
 promises:
-  machine-without-line-is-applied:
-    bug: "P4: a machine that no line matches is shown as having applied its policy."
-    in: src/core/fleet-model/policy-state.ts
-    replace: if (catalog === undefined) return "no-policy";
-    with: if (catalog === undefined) return "applied";
-  agent-table-is-fetched-once:
-    bug: "P4: a copy never learns of later agents, nor since when a machine is offline."
-    in: src/core/rooms/query/agent-tables.ts
-    replace: if (above !== before.serial && (above > 0 || peer !== author)) return false;
-    with: if (above > 0 || above !== before.serial) return false;
   relayed-removal-loses-cut:
     bug: "Breaks: bolt remove --cut ROW undoes all that the bolt signed after that row, also when a younger bolt forwards the request to an older one."
     in: src/core/rooms/membership/remove.ts
@@ -741,6 +731,49 @@ subtle:
     in: src/core/agent/assignments.ts
     replace: list.message.rank > (saved.fallback?.message.rank ?? 0)
     with: saved.fallback === null
+  machine-without-line-is-applied:
+    bug: "P4: a machine that no line matches is shown as having applied its policy."
+    in: src/core/fleet-model/policy-state.ts
+    replace: if (catalog === undefined) return "no-policy";
+    with: if (catalog === undefined) return "applied";
+  agent-table-is-fetched-once:
+    bug: "P4: a copy never learns of later agents, nor since when a machine is offline."
+    in: src/core/rooms/query/agent-tables.ts
+    replace: if (above !== before.serial && (above > 0 || peer !== author)) return false;
+    with: if (above > 0 || above !== before.serial) return false;
+  removed-bolt-takes-its-machines:
+    bug: "P5: the machines of a removed bolt are in no list until they ask another bolt."
+    about: reads
+    in: src/core/rooms/query/unserved/unserved.ts
+    replace: if (tree !== undefined && tree.size > 0) gone.set(bolt, tree);
+    with: if (tree !== undefined && whyGone(bolt, world) === "dead") gone.set(bolt, tree);
+  unserved-hostname-is-free:
+    bug: "P6: another key is enrolled under the hostname of a machine whose bolt is gone."
+    about: reads
+    in: src/core/rooms/envoys/enrollment/enrollment.ts
+    replace: ", ...world.unserved.named(hostname)]"
+    with: "]"
+  brief-tokens-warn:
+    bug: "P10: the check `enrollment tokens` warns of a token that was made for minutes."
+    about: enrollment
+    in: src/core/rooms/envoys/enrollment/lasting-tokens.ts
+    replace: count === 1 || expiresMs - madeMs <= occasionMaxMs
+    with: count === 1
+  keeper-misses-witnessed-entries:
+    bug: "P9: a witness does not keep the entries that it has checked, so the orders of a removed bolt are in no list."
+    in: src/core/rooms/journal/keeping.ts
+    replace: if (!keepersOf(bolt, world).some((id) => id === world.self)) return;
+    with: if (head.seq > 0 || !keepersOf(bolt, world).some((id) => id === world.self)) return;
+  former-bolts-not-listed:
+    bug: "P9: the audit log leaves out the bolts that have left or were removed, without a word."
+    in: src/core/rooms/journal/state.ts
+    replace: "...own, ...former])]);"
+    with: "...own])]);"
+  tokens-of-former-bolts-not-listed:
+    bug: "P6: the enrollment tokens of a bolt that has left or was removed drop out of the list."
+    in: src/core/rooms/envoys/enrollment/kept-tokens.ts
+    replace: "!isMemberKey(bolt, world) || silent.includes(bolt);"
+    with: "silent.includes(bolt);"
 
 # The last draw by someone who had read neither oracles nor this file, two for each promise.
 blind:
@@ -844,46 +877,13 @@ blind:
     in: src/core/bolt/journal-writer.ts
     replace: "writes: [...writes, ...writesOf(record)], drafts });"
     with: "writes: [...writes, ...writesOf(record).slice(0, 1)], drafts });"
-  removed-bolt-takes-its-machines:
-    bug: "P5: the machines of a removed bolt are in no list until they ask another bolt."
-    about: reads
-    in: src/core/rooms/query/unserved/unserved.ts
-    replace: if (tree !== undefined && tree.size > 0) gone.set(bolt, tree);
-    with: if (tree !== undefined && whyGone(bolt, world) === "dead") gone.set(bolt, tree);
-  unserved-hostname-is-free:
-    bug: "P6: another key is enrolled under the hostname of a machine whose bolt is gone."
-    about: reads
-    in: src/core/rooms/envoys/enrollment/enrollment.ts
-    replace: ", ...world.unserved.named(hostname)]"
-    with: "]"
   duplicate-mark-never-ends:
     bug: "P10: the check `envoy NAME` goes on warning of two machines with one key long after the clone is gone."
     in: src/core/rooms/envoys/check-in/duplicates.ts
     replace: "known.flatMap(({ duplicate, until }) => (until > now ? [duplicate] : []))"
     with: "known.flatMap(({ duplicate, since }) => (since <= now ? [duplicate] : []))"
-  brief-tokens-warn:
-    bug: "P10: the check `enrollment tokens` warns of a token that was made for minutes."
-    about: enrollment
-    in: src/core/rooms/envoys/enrollment/lasting-tokens.ts
-    replace: count === 1 || expiresMs - madeMs <= occasionMaxMs
-    with: count === 1
   unheard-machines-not-watched:
     bug: "P10: a machine that dies while its bolt is down or restarts stays online for ever, and the check `fleet` never warns."
     in: src/core/rooms/envoys/records/presence.ts
     replace: if (!entry.isOffline) this.#watch(entry);
     with: if (!entry.isOffline && entry.seenAt !== never) this.#watch(entry);
-  keeper-misses-witnessed-entries:
-    bug: "P9: a witness does not keep the entries that it has checked, so the orders of a removed bolt are in no list."
-    in: src/core/rooms/journal/keeping.ts
-    replace: if (!keepersOf(bolt, world).some((id) => id === world.self)) return;
-    with: if (head.seq > 0 || !keepersOf(bolt, world).some((id) => id === world.self)) return;
-  former-bolts-not-listed:
-    bug: "P9: the audit log leaves out the bolts that have left or were removed, without a word."
-    in: src/core/rooms/journal/state.ts
-    replace: "...own, ...former])]);"
-    with: "...own])]);"
-  tokens-of-former-bolts-not-listed:
-    bug: "P6: the enrollment tokens of a bolt that has left or was removed drop out of the list."
-    in: src/core/rooms/envoys/enrollment/kept-tokens.ts
-    replace: "!isMemberKey(bolt, world) || silent.includes(bolt);"
-    with: "silent.includes(bolt);"
