@@ -118,6 +118,12 @@ test("JO-3 JO-4 JO-9 every order leaves a trace beside an older bolt, and a dele
   expect(onDisk.map(({ verb }) => verb)).toEqual(["join", "activate"]);
   const compared = await vigocli(east, ["audit", "verify", "--from", west.dataDir]);
   expect([compared.code, compared.out]).toEqual([1, expect.stringMatching(/east to \d+ +entries are missing/u)]);
+
+  // A damaged file is named, without the advice to restore the server.
+  const cut = join(west.dataDir, "cut.db");
+  writeFileSync(cut, readFileSync(join(west.dataDir, "db", "vigo.db")).subarray(0, 5_000));
+  const damaged = await vigocli(east, ["audit", "export", "--from", cut]);
+  expect(damaged.err).toMatch(/DATABASE_DAMAGED.*cut\.db.*name another copy/su);
 });
 
 async function exported(at: TrialServer, ...options: string[]): Promise<EntryJson[]> {

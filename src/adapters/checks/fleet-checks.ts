@@ -21,7 +21,13 @@ const boltsNamed = 5;
 /** Checks the envoys of all bolts, by the bolts' last heartbeats, and the unserved ones by their last state. */
 export function fleetFindings(status: StatusJson, facts: FleetFacts): Finding[] {
   const parts = fleetParts(status);
-  return sumOf(parts, "envoys") === 0 ? [] : [offlineFinding(parts, facts), convergenceFinding(parts)];
+  const { moving = 0 } = status;
+  if (sumOf(parts, "envoys") + moving === 0) return [];
+  const uncounted = moving === 0 ? "" : `; not counted: ${countText(moving, "moving envoy")} (vigocli envoys expected)`;
+  return [offlineFinding(parts, facts), convergenceFinding(parts)].map((one) => ({
+    ...one,
+    says: one.says + uncounted,
+  }));
 }
 
 function offlineFinding(bolts: readonly FleetPart[], facts: FleetFacts): Finding {

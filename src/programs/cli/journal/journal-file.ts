@@ -172,7 +172,14 @@ async function readDatabase(path: string, scratch: string): Promise<JournalFile>
   const copy = join(scratch, "journal.db");
   for (const end of ["", "-wal"])
     if (existsSync(path + end)) copyFileSync(path + end, copy + end, constants.COPYFILE_FICLONE);
-  const { store, saved, close } = await openSqliteStore(copy, { verifier: createEd25519() });
+  const { store, saved, close } = await openSqliteStore(copy, { verifier: createEd25519() }).catch(
+    (caught: unknown) => {
+      if (refusalIn(caught).code !== "DATABASE_DAMAGED") throw caught;
+      // The usual advice is to restore the server's own database, which this is not.
+      const next = "name another copy of it, or a backup";
+      throw new Refused({ code: "DATABASE_DAMAGED", message: "This database is damaged.", value: path, next });
+    },
+  );
   try {
     const roster = Roster.create();
     roster.merge(saved.rows);
