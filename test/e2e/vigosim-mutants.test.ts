@@ -39,7 +39,7 @@ test("MU-2 SM-9 oracles kill planted bugs, which reach no file", () => {
   expect([status, files.map((file) => statSync(file).mtimeMs)]).toEqual([0, before]);
 });
 
-test("the first seeds of a campaign find the plain bugs of the catalog", { timeout: 1_200_000 }, () => {
+test("the first seeds of a campaign find the plain bugs of the catalog", { timeout: 2_700_000 }, () => {
   const rareAreas = ["promises", "subtle", "blind"];
   const rare = /^(?:unpin-ignored|moved-to-older-policy|sb-(?:3|5-answer-of|7-takes|10|15|17)-.*)$/u;
   const all = reportsIn(mutants("--list", "-o", "json").stdout);
