@@ -198,9 +198,17 @@ function pinOf(socket: TLSSocket): string {
   return createHash("sha256").update(key).digest("hex");
 }
 
+/** Other JSON may come from a proxy, or from the HTTP library of a server that is stopping. */
 function answerIn(text: string): AnswerJson {
+  const json = jsonIn(text);
+  // The cast trusts the server with the fields of an answer.
+  if (typeof json === "object" && json !== null && "answer" in json) return json as AnswerJson;
+  throw new ClientRefused({ code: "ANSWER_INVALID", message: "The server sent JSON that is no answer.", value: text });
+}
+
+function jsonIn(text: string): unknown {
   try {
-    return JSON.parse(text) as AnswerJson;
+    return JSON.parse(text);
   } catch {
     throw new ClientRefused({ code: "ANSWER_INVALID", message: "The server's answer is not JSON.", value: text });
   }
