@@ -4,7 +4,7 @@
  * Each server is then asked for its sources one after the other.
  */
 import { required } from "../../kernel/assert.ts";
-import { compareText } from "../../kernel/collections.ts";
+import { compareText, append } from "../../kernel/collections.ts";
 import type { BoltId } from "../../kernel/id.ts";
 import type { JournalQuery, Testimony, JournalCopy, Shelf } from "../../protocol/journal.ts";
 import type { PeerRequest } from "../../protocol/peer.ts";
@@ -41,9 +41,9 @@ export function surveyOf(replies: readonly MemberReply[]): Survey {
   for (const { bolt: by, reply } of replies.toSorted((a, b) => compareText(a.bolt, b.bolt))) {
     if (reply?.type !== "testimonies") continue;
     for (const shelf of reply.shelves.filter(({ bolt }) => bolt !== by))
-      shelves.set(shelf.bolt, [...(shelves.get(shelf.bolt) ?? []), { bolt: shelf.bolt, server: by, shelf }]);
+      append(shelves, shelf.bolt, { bolt: shelf.bolt, server: by, shelf });
     for (const one of reply.testimonies.filter(({ bolt }) => bolt !== by))
-      testimonies.set(one.bolt, [...(testimonies.get(one.bolt) ?? []), { ...one, by }]);
+      append(testimonies, one.bolt, { ...one, by });
   }
   return { replies: new Map(replies.map((one) => [one.bolt, one])), shelves, testimonies };
 }
@@ -120,7 +120,7 @@ export function readSources(
 
 export function byServer(sources: readonly Source[]): Map<BoltId, Source[]> {
   const servers = new Map<BoltId, Source[]>();
-  for (const source of sources) servers.set(source.server, [...(servers.get(source.server) ?? []), source]);
+  for (const source of sources) append(servers, source.server, source);
   return servers;
 }
 

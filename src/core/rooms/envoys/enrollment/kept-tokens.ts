@@ -19,6 +19,7 @@ import { whyNoWrites } from "../../storage.ts";
 import { forgottenUses } from "../removals/token-uses.ts";
 import type { EnvoysContext, EnvoysRoom, TokenNotes } from "../state.ts";
 import { openTokens, savedEnrollmentTokens, tokensSetting } from "./token-store.ts";
+import { wholeUpTo } from "../../copy-keeper.ts";
 
 const settingName = "vouchers-of-others";
 const timeout = ofMs(5_000);
@@ -211,8 +212,8 @@ export function onCopiedTokens(room: EnvoysRoom, primary: BoltId, page: LoadPage
   followPrimaries(room, ctx);
 }
 
-function upToMsOf(bolt: BoltId, { copy }: World): number | undefined {
-  const upToMs = copy?.kept.find(({ primary }) => primary === bolt)?.whole?.upToMs;
+function upToMsOf(bolt: BoltId, world: World): number | undefined {
+  const upToMs = wholeUpTo(bolt, world);
   return upToMs === undefined ? undefined : Math.floor(upToMs);
 }
 
