@@ -160,7 +160,7 @@ function isPresent({ servedUs, vanishedUs }: Contact, { server, around }: Look):
 
 /** Whether the machine must count as offline by now. Only the time counts in which the bolt could hear it. */
 function isOverdue({ heardUs, servedUs, gapUs, spreadUs, vanishedUs }: Contact, { server, around }: Look): boolean {
-  const listenedUs = around.unchangedUs(server);
+  const listenedUs = around.listenedUs(server);
   const isAfter = (sinceUs: number, spanUs: number): boolean =>
     Math.min(around.nowUs - sinceUs, listenedUs) > spanUs * (1 + slackShare) + slackUs;
   const hasEnded = vanishedUs !== null && heardUs <= vanishedUs && around.nowUs - servedUs < listenedUs;

@@ -23,6 +23,8 @@ export class Surroundings {
     readonly isWaiting: boolean;
     readonly sinceUs: number;
   }[] = [];
+  /** The last moment at which the fault `slow` held each server. */
+  readonly #slowedUs: number[] = [];
   /** The interval of heartbeats that each server last started with, and the reloads of its last process. */
   readonly #startIntervalsUs: number[] = [];
   readonly #reloads: { readonly sent: SentRequest; readonly intervalUs: number }[][] = [];
@@ -101,6 +103,7 @@ export class Surroundings {
         this.#changedUs = Math.max(this.#changedUs, nowUs);
         isTroubled = true;
       }
+      if (server.processor?.isSlowed() === true) this.#slowedUs[server.index] = nowUs;
       // A processor that is behind without a fault is as good as one with it.
       if (!isPaused && server.isSlow()) this.#faults.add("slow");
       isTroubled ||= server.isSlow() || server.disk.fault !== "none" || server.disk.slowUs > 0 || server.copies.isFull;
@@ -121,6 +124,11 @@ export class Surroundings {
   /** How long the server has been running, paused or off. */
   unchangedUs(server: SimProcess): number {
     return this.nowUs - (this.#lives[server.index]?.sinceUs ?? this.nowUs);
+  }
+
+  /** How long the server has been able to hear its agents. One that is slowed may stand still like a paused one. */
+  listenedUs(server: SimProcess): number {
+    return Math.min(this.unchangedUs(server), this.nowUs - (this.#slowedUs[server.index] ?? 0));
   }
 
   /** How long no fault has begun or ended, and no server has started or stopped. */

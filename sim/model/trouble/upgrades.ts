@@ -61,7 +61,7 @@ interface Process {
   readonly startedUs: number;
   readonly version: string;
   readonly machines: Map<EnvoyId, Dealings>;
-  /** A server that is stopping refuses every request. */
+  /** A server that is stopping answers every new request with BUSY. */
   isStopping: boolean;
 }
 
@@ -96,7 +96,7 @@ export class Upgrades implements Judge {
   onBoltReply(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void {
     const process = this.#processes.get(by);
     // A primary whose start waits for its standby refuses everything, and knows nothing of the process before it.
-    if (process?.epoch !== by.epoch() || (process.isStopping && reply.type === "refused")) return;
+    if (process?.epoch !== by.epoch() || (process.isStopping && reply.type === "wait")) return;
     const dealings = this.#dealings(by, envoy.id);
     const target = process.version;
     if (request.type === "check-in" && (reply.type === "same" || reply.type === "policy")) {
