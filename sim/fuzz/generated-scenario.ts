@@ -152,7 +152,7 @@ export function generateScenario(about: Topic, seed: number): GeneratedScenario 
     servers: actors.servers.length,
     members: world.members,
     shaping,
-    settings: [...settings, ...plans.flatMap((plan) => plan.bolts ?? [])],
+    settings: [...settings, ...plans.flatMap((plan) => [plan.bolts ?? [], plan.boltsFor?.(groups) ?? []].flat())],
     runSettings: [...runSettings, ...plans.flatMap((plan) => plan.run ?? [])],
     faultsMs: [beginMs, faultsEndMs],
     activates,

@@ -5,6 +5,8 @@ import type { BoltSettings, RunSettings } from "./world-plan.ts";
 export interface ThemePlan {
   /** They replace the settings that the seed has drawn. */
   readonly bolts?: BoltSettings;
+  /** Settings that have to fit the events, once all of these are drawn. */
+  readonly boltsFor?: (groups: readonly EventGroup[]) => BoltSettings;
   readonly run?: RunSettings;
   /** Groups that the scenario has in any case, such as a first publish. Shrinking may remove them. */
   readonly groups?: readonly EventGroup[];

@@ -8,6 +8,7 @@ import {
   momentText,
   type EventGenerator,
   type EventGroup,
+  type EventInput,
   type GeneratorContext,
 } from "../event-group.ts";
 import type { Theme } from "../theme.ts";
@@ -54,26 +55,33 @@ function crowd({ actors, random, world }: GeneratorContext): EventGroup {
   return [{ atMs: 20_000, event: { do: "enrol", on: "b1", envoys, hostname: "crowd{n}.b1.example.com" } }];
 }
 
-/** Costs with which one bolt could still carry all machines. */
-function drawCosts({ actors, random, world }: GeneratorContext): NonNullable<BoltSettings["costs"]> {
-  const agents = actors.envoys.size + newcomers;
-  const cost = (spanMs: number, percents: readonly number[]): string =>
-    `${Math.min(costUsMax, Math.floor((10 * spanMs * random.pick(percents)) / agents))}us`;
-  const roundMs = connectMs + (2 * world.checkinMs) / 3;
-  const request = (): string => cost(world.checkinMs, [1, 5, 15]);
-  return {
-    connection: cost(roundMs, [20, 60, 150, 200]),
+/** Costs with which one bolt could still carry all machines, also those of an enrollment that is ordered twice. */
+function drawCosts({ actors, random, world }: GeneratorContext): (groups: readonly EventGroup[]) => BoltSettings {
+  const planned = actors.envoys.size + newcomers;
+  const share = (spanMs: number, percents: readonly number[]): number => 10 * spanMs * random.pick(percents);
+  const request = (): number => share(world.checkinMs, [1, 5, 15]);
+  const ofAllAgentsUs = {
+    connection: share(connectMs + (2 * world.checkinMs) / 3, [20, 60, 150, 200]),
     checkin: request(),
     report: request(),
     enrollment: request(),
     adoption: request(),
     catalog: request(),
   };
+  return (groups) => {
+    const started = groups.flat().reduce((sum, { event }) => sum + machinesOf(event), 0);
+    const cost = (us: number): string => `${Math.min(costUsMax, Math.floor(us / Math.max(planned, started)))}us`;
+    return { costs: Object.fromEntries(Object.entries(ofAllAgentsUs).map(([name, us]) => [name, cost(us)])) };
+  };
+}
+
+function machinesOf(event: EventInput): number {
+  return "do" in event && event.do === "enrol" ? (event.envoys ?? 1) : 0;
 }
 
 export const loadTheme: Theme = (context) => {
   const groups = [crowd(context)];
   // Without costs, a bolt gets its processor with its first fault `slow`.
-  const bolts = context.random.percent(85) ? { costs: drawCosts(context) } : {};
-  return { bolts, groups, events: [slowBolt, slowBolt, slowBolt, slowAgents, herd, herd, publish] };
+  const costs = context.random.percent(85) ? { boltsFor: drawCosts(context) } : {};
+  return { ...costs, groups, events: [slowBolt, slowBolt, slowBolt, slowAgents, herd, herd, publish] };
 };

@@ -1,5 +1,6 @@
 /** Random scenarios: fair, the same for the same seed, and small once they have failed. */
 import { expect, test } from "vitest";
+import { connectMs } from "../../../src/core/agent/delays.ts";
 import {
   generateScenario,
   scenarioText,
@@ -9,6 +10,7 @@ import {
 } from "../../../sim/fuzz/generated-scenario.ts";
 import type { EventGroup } from "../../../sim/fuzz/event-group.ts";
 import { shrink, failureKeyOf } from "../../../sim/fuzz/shrink.ts";
+import { agentsStartedBy } from "../../../sim/scenario/bounds.ts";
 import { faultForms } from "../../../sim/scenario/fault-forms.ts";
 import { loadScenario } from "../../../sim/scenario/load.ts";
 
@@ -51,6 +53,15 @@ test("seeds draw every fault, every shape of world, and runs in bytes", () => {
   const shapes = many.map(({ bolts: { each } }) => `${each["b1"]?.standalone === true} ${each["b1"]?.peers?.standby}`);
   expect(new Set(shapes)).toEqual(new Set(["false undefined", "true undefined", "false b2", "true b2"]));
   expect(new Set(many.map(({ bytes }) => bytes))).toEqual(new Set([true, undefined]));
+});
+
+test("the handshakes of all agents take a bolt at most two rounds, however often their enrollment is ordered", () => {
+  const loads = Array.from({ length: 200 }, (_, seed) => loadGenerated(generateScenario("load", seed)));
+  for (const { bolts, steps } of loads) {
+    const agents = steps.reduce((sum, step) => sum + agentsStartedBy(step), 0);
+    const roundUs = 1_000 * connectMs + (2 * bolts.checkin) / 3;
+    expect(agents * (bolts.costs?.connection ?? 0)).toBeLessThanOrEqual(2 * roundUs);
+  }
 });
 
 test("shrinking leaves the events and settings that a failure needs, and the repairs of their group", async () => {
