@@ -18,6 +18,8 @@ const confusing: ReadonlySet<string> = new Set(["agent-clone", "agent-rename", "
 export interface Giving {
   readonly by: SimProcess;
   readonly atUs: number;
+  /** Whether the machine came to this bolt, or back to it, only after the last wave had opened. */
+  readonly isLate: boolean;
   /** Set if it was the candidate's: the name of that version, and the wave that the bolt showed as open. */
   readonly staged: { readonly key: string; readonly turn: number } | null;
 }

@@ -36,6 +36,8 @@ export class Rollout {
   readonly halts = new Map<string, SeenHalt>();
   /** The latest wave that a bolt has shown as open; one more than the plan has once it was shown as finished. */
   opened = 1;
+  /** When a bolt first showed the last wave as open. */
+  lastOpenedUs: number = Infinity;
   /** The latest wave in which a bolt has given it to a machine. */
   given = 1;
   readonly #scene: Scene;

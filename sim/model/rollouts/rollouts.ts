@@ -74,7 +74,10 @@ export class Rollouts implements Judge {
     const rollout = given === null ? undefined : this.of(given);
     const sight = rollout && (live?.rollout === rollout ? live : { server: by, rollout, brief: undefined, halts: [] });
     const staged = given && sight?.brief ? { key: keyOf(given), turn: sight.brief.wave } : null;
-    course.givings.set(reply.catalog.fingerprint, { by, atUs: this.#scene.world.loop.nowUs, staged });
+    const atUs = this.#scene.world.loop.nowUs;
+    const cameUs = course.service?.by === by ? course.service.sinceUs : atUs;
+    const isLate = cameUs > (rollout?.lastOpenedUs ?? Infinity);
+    course.givings.set(reply.catalog.fingerprint, { by, atUs, isLate, staged });
     if (sight !== undefined) for (const judge of this.judges) judge.onGiven?.(sight, course);
   }
 

@@ -31,6 +31,14 @@ const clonePassed = declareExcuse({
   shownBy: ["bolt NAME"],
 });
 
+const cameLate = declareExcuse({
+  name: "a rollout finishes without a machine that came during its last wave",
+  of: "R1",
+  page: "policy/rollouts.md",
+  says: "The rollout may finish before the bake of that machine ends, since it could otherwise never finish in a fleet that keeps growing.",
+  shownBy: ["convergence"],
+});
+
 /** The clock of a bolt may be a tenth fast. */
 const bakeShare = 0.88;
 
@@ -45,6 +53,7 @@ export class Waves implements RolloutJudge {
 
   onSight({ server, rollout, brief }: Sight): void {
     const open = brief?.wave ?? rollout.lastWave + 1;
+    if (open === rollout.lastWave) rollout.lastOpenedUs = Math.min(rollout.lastOpenedUs, this.#scene.world.loop.nowUs);
     if (open <= rollout.opened) return;
     rollout.opened = open;
     this.#judgeEarlier(server, rollout);
@@ -141,7 +150,8 @@ export class Waves implements RolloutJudge {
     if (giving === undefined || rollout.mayBeLeftOut(giving.by)) return "ordered";
     if (course.service !== null && rollout.mayBeLeftOut(course.service.by)) return "ordered";
     if (this.#hasClone(giving.by)) return clonePassed;
-    return this.#hasForgotten(giving.by, rollout, giving.atUs) ? giverRestored : null;
+    if (this.#hasForgotten(giving.by, rollout, giving.atUs)) return giverRestored;
+    return giving.isLate ? cameLate : null;
   }
 
   /** Whether others may have gone on without this bolt. */
