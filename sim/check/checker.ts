@@ -89,7 +89,10 @@ export class Checker {
   /** The digest of each set of rows that a roster has held, by `setName`. */
   readonly #digests = new Map<string, string>();
   /** The roster of each bolt as it was after its last step. */
-  readonly #seen = new Map<SimProcess, { readonly epoch: number; readonly size: number; readonly digest: string }>();
+  readonly #seen = new Map<
+    SimProcess,
+    { readonly epoch: number; readonly genesis: RowId | null; readonly size: number; readonly digest: string }
+  >();
   /** Bolts whose roster has changed since their last periodic check. */
   readonly #changed = new Set<SimProcess>();
   /** Whether a bolt has done anything since its last periodic check, by its index. */
@@ -344,10 +347,13 @@ export class Checker {
     const seen = this.#seen.get(process);
     const epoch = process.epoch();
     if (seen?.epoch === epoch && seen.size === roster.size() && seen.digest === roster.digest()) return;
-    if (seen?.epoch === epoch && seen.size > roster.size()) {
+    const { genesis } = roster.view();
+    // A server that moves to another spanner gives up the rows of its own.
+    const hasMoved = seen !== undefined && genesis !== null && seen.genesis !== null && seen.genesis !== genesis;
+    if (seen?.epoch === epoch && seen.size > roster.size() && !hasMoved) {
       this.#report(process, [["I6", `a roster shrank from ${seen.size} to ${roster.size()} rows`]]);
     }
-    this.#seen.set(process, { epoch, size: roster.size(), digest: roster.digest() });
+    this.#seen.set(process, { epoch, genesis, size: roster.size(), digest: roster.digest() });
     this.#changed.add(process);
     if (roster.view().byId.get(process.id)?.standing.status === "removed") this.#removed.add(process);
     for (const fenced of roster.view().fenced.keys()) this.#everFenced.add(fenced);
