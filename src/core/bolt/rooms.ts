@@ -170,7 +170,7 @@ export class Rooms {
     world.isRolloutStuck = (): boolean => this.rollouts.isStuck(world);
     world.standaloneActs = (): readonly RecordedAct[] => this.rollouts.standaloneActs();
     world.unheardEnvoys = (): number => this.envoys.unheard();
-    world.hasPublishedAlone = (): boolean => this.policy.hasPublishedAlone();
+    world.firstPublishedAlone = (): number | null => this.policy.firstPublishedAlone();
     world.isBarred = (tree): boolean => this.policy.isBarred(tree);
     world.withdrawnVersions = (): readonly number[] => this.policy.withdrawn(world);
     const peers: PeerReports = {

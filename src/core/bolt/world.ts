@@ -93,7 +93,7 @@ export class SharedWorld implements World {
   isRolloutStuck: () => boolean = () => false;
   standaloneActs: World["standaloneActs"] = () => [];
   unheardEnvoys: () => number = () => 0;
-  hasPublishedAlone: () => boolean = () => false;
+  firstPublishedAlone: () => number | null = () => null;
   isBarred: World["isBarred"] = () => false;
   withdrawnVersions: () => readonly number[] = () => [];
   fleetOf: (bolt: BoltId) => FleetTree | null = () => null;

@@ -170,8 +170,8 @@ export interface World {
   ahead(): Ahead;
   /** The number of served envoys that are not offline, and have not checked in at this process. */
   unheardEnvoys(): number;
-  /** Whether this process has published a version as a standalone server. */
-  hasPublishedAlone(): boolean;
+  /** The number of the first version that this process has published as a standalone server. */
+  firstPublishedAlone(): number | null;
   /** Whether this bolt holds the policy with this digest, and its authors keep it from being served. */
   isBarred(tree: string): boolean;
   /** The numbers of the recent versions that rollbacks have withdrawn. */

@@ -108,11 +108,12 @@ export function isAhead({ version, published }: HeldVersion, world: World): bool
 }
 
 /**
- * Whether a standalone server has published since its start. Nobody else publishes for its machines, so all that they
- * hold is older, whatever its number.
+ * Whether a standalone server has published this version since its start. Nobody else publishes for its machines, so
+ * all that they hold is older, whatever its number. By default it is the served version, which is still the one from
+ * before while a new one is read from the disk.
  */
-export function isLastWordHere(world: World): boolean {
-  return isStandalone(world.roster.view()) && world.hasPublishedAlone();
+export function isLastWordHere(world: World, version = world.policy?.version ?? 0): boolean {
+  return isStandalone(world.roster.view()) && version >= (world.firstPublishedAlone() ?? Infinity);
 }
 
 /**

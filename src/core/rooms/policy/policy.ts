@@ -117,7 +117,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
     return {
       held: new Map(policies.map(({ digest, bytes }) => [digest, bytes.length])),
       standaloneHistory: savedHistory(settings),
-      hasPublishedAlone: false,
+      firstPublishedAlone: null,
       isWritingUnasked: false,
       restateAt: null,
       publishing: new Map(),
@@ -240,7 +240,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
         },
         standalone: ({ call, version }) => {
           room.standaloneHistory = [...room.standaloneHistory, version];
-          room.hasPublishedAlone = true;
+          room.firstPublishedAlone ??= version.version;
           onPublished(room, call, version, ctx);
           this.#update(ctx);
         },
@@ -405,8 +405,8 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
     return policy !== null && missingFiles(this.#room.files, policy.digest).length > 0;
   }
 
-  hasPublishedAlone(): boolean {
-    return this.#room.hasPublishedAlone;
+  firstPublishedAlone(): number | null {
+    return this.#room.firstPublishedAlone;
   }
 
   isBarred(tree: string): boolean {

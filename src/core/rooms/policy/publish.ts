@@ -224,7 +224,7 @@ function finish(room: PolicyRoom, call: CallId, request: PublishRequest, checked
       ...(behind === null ? {} : { behind }),
       ...displacedField(displaced),
       ...rollbackField(rollback),
-      ...(!isLive && isStandaloneServer(world) ? {} : unheardField(room, world)),
+      ...(!isLive && isStandaloneServer(world) ? {} : unheardField(room, version, world)),
       ...(dryRun ? { preview: previewOf(room, policy, request, { isLive, texts: report.texts }, world) } : {}),
       isNew: !isLive,
       dryRun,
@@ -290,8 +290,8 @@ function displacedField(displaced: readonly number[]): { readonly displaced?: re
 }
 
 /** `unheard`: machines that may hold a later version than this bolt knows of, and would keep it (PO-103). */
-function unheardField({ authors }: PolicyRoom, world: World): { readonly unheard?: number } {
-  const unheard = authors.held?.isOn === true || isLastWordHere(world) ? 0 : world.unheardEnvoys();
+function unheardField({ authors }: PolicyRoom, version: number, world: World): { readonly unheard?: number } {
+  const unheard = authors.held?.isOn === true || isLastWordHere(world, version) ? 0 : world.unheardEnvoys();
   return unheard === 0 ? {} : { unheard };
 }
 
@@ -385,7 +385,7 @@ export function onPublished(
   }
   const told = { ...version, tree, ...difference, unseen, ...(behind === null ? {} : { behind }) };
   const answer = { ...told, ...displacedField(pending.displaced), ...rollbackField(pending.rollback) };
-  const unheard = unheardField(room, ctx.world);
+  const unheard = unheardField(room, version.version, ctx.world);
   answerPublished(room.files, call, { type: "published", ...answer, ...unheard, isNew: true, dryRun: false }, ctx);
 }
 

@@ -298,8 +298,8 @@ export interface PolicyState {
   readonly unservable: ReadonlyMap<string, string>;
   /** The history of the standalone server, or the policy that it served last; oldest first. */
   readonly standaloneHistory: readonly PolicyVersion[];
-  /** This process has added a version to that history. */
-  readonly hasPublishedAlone: boolean;
+  /** The number of the first version that this process has added to that history. */
+  readonly firstPublishedAlone: number | null;
   /** A POLICY row that no operator ordered is being written: the first of a spanner founded here, or a restatement. */
   readonly isWritingUnasked: boolean;
   /** When the live version is restated for older bolts, if that is still needed then. */
@@ -412,7 +412,7 @@ export interface PolicyRoom {
   readonly held: Map<string, number>;
   readonly unservable: Map<string, string>;
   standaloneHistory: readonly PolicyVersion[];
-  hasPublishedAlone: boolean;
+  firstPublishedAlone: number | null;
   isWritingUnasked: boolean;
   restateAt: Micros | null;
   readonly publishing: Map<CallId, PendingPublish>;
