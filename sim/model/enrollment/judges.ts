@@ -28,7 +28,7 @@ export function enrollmentJudges(scene: Scene): Judge[] {
   function onEnrollmentReply(machine: Machine, by: SimProcess, request: Enroll, reply: AgentReply): void {
     const refusal = "refusal" in reply && reply.refusal.code !== enrollmentUncertain ? reply.refusal : null;
     if (refusal !== null) for (const judge of [tokens, hostnames]) judge.onRefusal(machine, by, request, refusal);
-    tokens.onAsked(machine, request, refusal !== null && !request.again);
+    tokens.onAsked(machine, request, refusal !== null && machines.isFirstTry(machine, request));
     const admission = machines.onReply(machine, request, reply);
     if (admission !== null)
       for (const judge of [tokens, hostnames, removals, licenses, strangers]) judge.onAdmission(admission, by);

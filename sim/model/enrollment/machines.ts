@@ -37,6 +37,8 @@ export interface Machine {
   readonly envoy: SimEnvoy;
   /** Since when it may have been asking for what it has not got; null while it asks for nothing. */
   askingSinceUs: number | null;
+  /** Whether another machine has had its key. */
+  isCloned: boolean;
   /** The hostnames that it has asked for, and those of them that a bolt has given it. */
   readonly asked: Set<string>;
   readonly given: Set<string>;
@@ -90,12 +92,18 @@ export class Machines {
     const { envoys, loop } = this.#scene.world;
     for (let at = Math.min(envoys.length, machinesMax) - 1; at >= 0; at--) {
       const envoy = envoys[at];
-      if (envoy === undefined || this.#byKey.get(envoy.id)?.envoy === envoy) break;
-      if (this.#byKey.has(envoy.id)) continue;
+      if (envoy === undefined) break;
+      const known = this.#byKey.get(envoy.id);
+      if (known?.envoy === envoy) break;
+      if (known !== undefined) {
+        known.isCloned = true;
+        continue;
+      }
       const names = { asked: new Set([envoy.enrollment.hostname.toLowerCase()]), given: new Set<string>() };
       this.#byKey.set(envoy.id, {
         envoy,
         askingSinceUs: this.#enteredUs,
+        isCloned: false,
         ...names,
         enrolledUs: -1,
         removal: null,
@@ -133,6 +141,12 @@ export class Machines {
     return asked.size > 1 || envoy.askedNames.length > 0;
   }
 
+  /** Whether no earlier request with this key can have succeeded. An agent knows nothing of those of its clone. */
+  isFirstTry(machine: Machine, request: Enroll): boolean {
+    this.enter();
+    return !request.again && !machine.isCloned;
+  }
+
   /** Notes the reply to a request to enroll, and gives the admission if it is one. */
   onReply(machine: Machine, request: Enroll, reply: AgentReply): Admission | null {
     const { world } = this.#scene;
@@ -141,7 +155,7 @@ export class Machines {
     machine.asked.add(request.hostname.toLowerCase());
     machine.last = { request, reply, atUs: nowUs };
     const isUncertain = "refusal" in reply && reply.refusal.code === enrollmentUncertain;
-    if (reply.type !== "enrolled" && !isUncertain && !request.again) machine.askingSinceUs = nowUs;
+    if (reply.type !== "enrolled" && !isUncertain && this.isFirstTry(machine, request)) machine.askingSinceUs = nowUs;
     if (reply.type !== "enrolled" && !isUncertain) return null;
     if (request.renames === undefined) {
       machine.enrolledUs = nowUs;
