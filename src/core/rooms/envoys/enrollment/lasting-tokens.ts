@@ -20,6 +20,8 @@ export function lastingTokens(room: EnvoysRoom, world: World): IssuedEnrollmentT
   const byPattern = new Map<string, IssuedEnrollmentToken>();
   for (const token of openTokens(room, world).toReversed()) {
     const { id, pattern, count, madeMs, expiresMs } = token;
+    // The token of another bolt stays on this list when its revocation here could not be stored.
+    if (token.issuer !== undefined) continue;
     if (count === 1 || expiresMs - madeMs <= occasionMaxMs) continue;
     if (expiresMs <= (byPattern.get(pattern)?.expiresMs ?? 0)) continue;
     const isSpent = room.ledger.usesOf(id) + forgottenUses(room, id, world) >= count;
