@@ -25,7 +25,13 @@ import { failedLaterWrite, failedWrite } from "../storage.ts";
 import { checkIn, serveRecorded, storeAllPresence, storePresence } from "./check-in/check-in.ts";
 import { waitReply } from "./check-in/replies.ts";
 import { onRunFailed, onRunStored, takeReport } from "./check-in/reported-runs.ts";
-import { beginRemembering, isRemembering, rememberFleet, tellRemoved } from "./records/forgotten-fleet.ts";
+import {
+  beginRemembering,
+  isRemembering,
+  onFleetRemembered,
+  rememberFleet,
+  tellRemoved,
+} from "./records/forgotten-fleet.ts";
 import { askCopies } from "./standby/copy-lookup.ts";
 import { applyDrain, continueDrain } from "./moves/drain.ts";
 import { endpointsOf } from "./check-in/endpoints.ts";
@@ -366,9 +372,10 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
           answerStored(room, answer, entry, ctx);
           enforce(room, ctx);
         },
-        arrived: ({ records }) => {
+        arrived: ({ records, isRemembered = false }) => {
           for (const record of records)
             this.#enter({ record, assignment: this.#assignment(record.envoy) ?? null }, ctx);
+          if (isRemembered) onFleetRemembered(room, ctx.world);
           handOver.checkArrivalsSooner(room, records.length, ctx);
           enforce(room, ctx);
         },

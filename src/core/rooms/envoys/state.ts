@@ -163,7 +163,12 @@ export interface EnvoysContinuations {
       }
     | RunContinuations["store"]
     | { readonly type: "push-stored"; readonly job: number; readonly envoys: readonly EnvoyId[] }
-    | { readonly type: "arrived"; readonly records: readonly EnvoyRecord[] }
+    | {
+        readonly type: "arrived";
+        readonly records: readonly EnvoyRecord[];
+        /** Whether they are taken back from the fleet that peers remember. */
+        readonly isRemembered?: boolean;
+      }
     | RemovalContinuations["store"];
   readonly call:
     | {

@@ -40,9 +40,14 @@ export function rememberFleet(room: EnvoysRoom, rows: readonly FleetRow[], ctx: 
   if (records.length === 0 || storeFailed !== null) return void (room.reconciliation.rememberUntil = null);
   for (const record of records) room.writing.add(record);
   const writes = records.map((record) => ({ type: "envoy", record, assignment: null }) as const);
-  ctx.store(writes, [], { type: "arrived", records });
+  ctx.store(writes, [], { type: "arrived", records, isRemembered: true });
   // Writes complete in order, so these are done before any that an agent could cause now.
   room.reconciliation.rememberUntil = null;
+}
+
+/** Members are asked only about records on disk, so a round that began during the write has left these out. */
+export function onFleetRemembered({ reconciliation }: EnvoysRoom, { now }: World): void {
+  restartReconciliation(reconciliation, now, now);
 }
 
 /** Has the rows of removed envoys made anew, because the last fleet of a dead bolt would bring them back (PL-19). */
