@@ -54,7 +54,10 @@ export class DamageShown {
     if (input.type !== "start") return;
     if (server.disk.isDamaged) this.#scene.fail("P10", server, "has started on a damaged database");
     const tail = this.#tails.get(server.name);
-    if (tail !== undefined && input.boot.saved.rows.length > 0) tail.isShort ||= server.disk.count < tail.commits;
+    if (tail === undefined || tail.isShort) return;
+    // An empty database has a check of its own, and the commits of the one that follows it are counted anew.
+    if (input.boot.saved.rows.length === 0) this.#tails.delete(server.name);
+    else tail.isShort = server.disk.count < tail.commits;
   }
 
   judge(look: Look): void {
