@@ -3,7 +3,7 @@
  * option that the release lacks is refused, and a list that its answers lack is empty.
  */
 import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts";
-import type { EnvoyReport } from "../../src/core/protocol/envoys.ts";
+import type { EnvoyFilter, EnvoyReport } from "../../src/core/protocol/envoys.ts";
 
 const fieldsOfThen = `actor address after at beforeMs bolt bound bundle by choice comment consent count cursor cut descending draft
   dryRun envoy filter former from genesis hostname invite isForward key kind leaveBehind leaver limit linkLocal
@@ -25,9 +25,13 @@ export function requestOfThen(request: AdminRequest): AdminRequest {
 
 function hasLaterOption(request: AdminRequest): boolean {
   if (request.type === "journal-list" && request.envoy !== undefined) return true;
-  if ("filter" in request && (request.filter.policyState !== null || Object.values(request.filter).some(Array.isArray)))
-    return true;
+  if (request.type === "envoy-counts" && request.by !== undefined) return true;
+  if ("filter" in request && isLaterFilter(request.filter)) return true;
   return Object.entries(request).some(([field, value]) => !knownFields.has(field) && (value ?? false) !== false);
+}
+
+function isLaterFilter(filter: EnvoyFilter): boolean {
+  return filter.policyState !== null || filter.facts !== undefined || Object.values(filter).some(Array.isArray);
 }
 
 export function answerOfToday(answer: AdminAnswer): AdminAnswer {

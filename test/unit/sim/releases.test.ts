@@ -50,6 +50,8 @@ test("a bolt of the earlier release is not given an option that it would overloo
   for (const later of [
     { ...count, unserved: true },
     { ...count, filter },
+    { ...count, filter: { ...allEnvoys, facts: "release=13" } },
+    { ...count, by: ["release"] as const },
   ])
     expect(requestOfThen(later).type).not.toBe(count.type);
 });
