@@ -16,8 +16,9 @@ export interface Case {
   readonly of: Culprit;
   /**
    * Matches the name of a step, fault or request that the run must have had. One that met a server of the earlier
-   * release also counts as `NAME there`, a refusal as `refused NAME: CODE`,
-   * and the publish of a policy that the release cannot read as `a later level`.
+   * release also counts as `NAME there`, a refusal as `refused NAME: CODE`, the publish of a policy that the release
+   * cannot read as `a later level`, and the downgrade of a server that has lost its disk and is still empty as
+   * `going back without a database`.
    */
   readonly after?: RegExp;
 }

@@ -7,17 +7,15 @@ import { earlierExcuse, type Case, type EarlierExcuse } from "./earlier-excuse.t
 const fault = (name: string, says: string, ...cases: Case[]): EarlierExcuse =>
   earlierExcuse("reference/excuses.md", `a fault of ab8d57b0: ${name}`, says, ...cases);
 
+const lostDatabase = /^(?:(?:lose-disk|wipe) there|going back without a database)/u;
+
 export const knownFaults: readonly EarlierExcuse[] = [
   // Machines
   fault(
     "a lost disk loses machines",
     "A server that has lost its database does not say so, and may leave its machines unserved for good.",
-    { finds: /^I1 \S+ is served by nobody/u, of: "its owner", after: /^(?:lose-disk|wipe) there/u },
-    {
-      finds: /^I8 (?:does not count|counts \S+ which is not there)/u,
-      of: "its bolt",
-      after: /^(?:lose-disk|wipe) there/u,
-    },
+    { finds: /^I1 \S+ is served by nobody/u, of: "its owner", after: lostDatabase },
+    { finds: /^I8 (?:does not count|counts \S+ which is not there)/u, of: "its bolt", after: lostDatabase },
   ),
   fault(
     "a restored bolt refuses a machine that came back",
@@ -74,6 +72,11 @@ export const knownFaults: readonly EarlierExcuse[] = [
     "drained too early",
     "A bolt calls itself drained while machines that have not arrived elsewhere depend on it.",
     { finds: /^P7 is drained with/u, of: "its bolt" },
+  ),
+  fault(
+    "a machine between two bolts is not missed",
+    "A machine that was handed over and never arrives is not counted as offline.",
+    { finds: /^P10 counts 0 of \d+ moving machines as offline/u, of: "its bolt, still" },
   ),
   fault(
     "the state of a drain is wrong",

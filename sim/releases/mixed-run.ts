@@ -49,10 +49,18 @@ function isMatch(patternText: string, hostnameText: string): boolean {
   return pattern.ok && hostname.ok && matches(pattern.value, hostname.value);
 }
 
+interface Install {
+  readonly id: BoltId;
+  readonly atUs: number;
+  readonly isEarlier: boolean;
+  /** Whether the database of the server was empty then. */
+  readonly isEmpty: boolean;
+}
+
 class MixedRun implements Installer {
   readonly #world: SimWorld;
   readonly #builds: Readonly<Record<ReleaseName, Build>>;
-  readonly #installs: { readonly id: BoltId; readonly atUs: number; readonly isEarlier: boolean }[] = [];
+  readonly #installs: Install[] = [];
   /** The agents that have had the earlier release at some time. */
   readonly #earlierAgents = new Set<EnvoyId>();
 
@@ -65,7 +73,13 @@ class MixedRun implements Installer {
     if (server.installed === this.#builds[release]) return false;
     server.installed = this.#builds[release];
     server.config = { ...server.config, softwareVersion: versions[release] };
-    this.#installs.push({ id: server.id, atUs: this.#world.loop.nowUs, isEarlier: release === earlierRelease });
+    const isEmpty = server.disk.saved().rows.length === 0;
+    this.#installs.push({
+      id: server.id,
+      atUs: this.#world.loop.nowUs,
+      isEarlier: release === earlierRelease,
+      isEmpty,
+    });
     return true;
   }
 
@@ -106,7 +120,11 @@ class MixedRun implements Installer {
     };
     const ofEvents = events.flatMap((event) => {
       const server = this.#world.processes.find(({ name }) => "bolt" in event && name === event.bolt);
-      return namesOf("do" in event ? event.do : event.fault, server, event.at);
+      const name = "do" in event ? event.do : event.fault;
+      const goesBackEmpty = ({ id, atUs, isEarlier, isEmpty }: Install): boolean =>
+        id === server?.id && atUs > event.at && isEarlier && isEmpty;
+      const isInherited = (name === "lose-disk" || name === "wipe") && this.#installs.some(goesBackEmpty);
+      return [...namesOf(name, server, event.at), ...(isInherited ? ["going back without a database"] : [])];
     });
     const ofRequests = requests.flatMap(({ request, to, sentUs, answer }) => [
       ...namesOf(request.type, to, sentUs),
