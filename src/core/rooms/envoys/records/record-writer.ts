@@ -78,12 +78,12 @@ export function writeRecords(room: EnvoysRoom, records: readonly EnvoyRecord[], 
   ctx.store(writes, [], { type: "arrived", records });
 }
 
-/** Whether the last assignment is of the current placement, and has the current endpoint of this bolt. */
-export function hasCurrentAssignment({ record, assignment }: LedgerEntry, { self, config }: World): boolean {
+/** Whether the last assignment is of the current placement, and has the current endpoint and spanner of this bolt. */
+export function hasCurrentAssignment({ record, assignment }: LedgerEntry, { self, config, roster }: World): boolean {
   if (assignment === null || !isSamePlacement(assignment.message.placement, placementOf(record))) return false;
-  const { placement, addresses, tlsPin } = assignment.message;
+  const { genesis, placement, addresses, tlsPin } = assignment.message;
   const isHere = tlsPin === config.tlsPin && addresses.join() === config.addresses.grpc.join();
-  return placement.owner !== self || isHere;
+  return placement.owner !== self || (isHere && genesis === roster.view().genesis);
 }
 
 function assignmentOf(
