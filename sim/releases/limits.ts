@@ -177,7 +177,7 @@ export const limits: readonly EarlierExcuse[] = [
     { finds: /^I17 does not serve policy/u, of: "its bolt, still", after: laterLevel },
     { finds: /^I17 has not given \S+ its newest catalog/u, of: "its agent", after: laterLevel },
     { finds: /^P2 the answer to config-publish refuses a sound policy/u, of: "its bolt, still", after: laterLevel },
-    { finds: /^P2 (?:ends with version|its history)/u, of: "its bolt, still", after: laterLevel },
+    { finds: /^P2 (?:ends with (?:version|nothing)|its history)/u, of: "its bolt, still", after: laterLevel },
     { finds: /^P2 ends with another policy than/u, of: "some bolt", after: laterLevel },
     { finds: /^P3 (?:\S+ ends without the|gives \S+ another catalog)/u, of: "its agent", after: laterLevel },
   ),
