@@ -115,8 +115,13 @@ export class Told implements Judge {
     const isKnown = ({ stints }: Course): boolean => (stints[0]?.sinceUs ?? Infinity) < nowUs - this.#lagUs();
     if (!all.every((course) => isKnown(course) && rollout.changes(course) !== null)) return;
     const changed = all.filter((course) => rollout.changes(course) === true);
-    if (preview.leftOut.length > 0 && this.#scene.world.processes.every((one) => one.isUp()))
-      return fail("P2", `leaves out ${preview.leftOut.join(", ")} without a cause`);
+    const { processes } = this.#scene.world;
+    // A bolt of the earlier release cannot read a plan.
+    const wronged = preview.leftOut.filter(
+      (name) => !processes.some((one) => one.name === name && one.build.isEarlier),
+    );
+    if (wronged.length > 0 && processes.every((one) => one.isUp()))
+      return fail("P2", `leaves out ${wronged.join(", ")} without a cause`);
     if (preview.unchanged !== all.length - changed.length) return fail("P2", "miscounts the unchanged machines");
     for (const [at, { machines, hostnames }] of preview.waves.entries()) {
       const own = changed.filter((course) => rollout.waveOf(course) === at + 1).map(({ hostname }) => hostname);
