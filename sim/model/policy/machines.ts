@@ -34,6 +34,14 @@ const fileLost = declareExcuse({
   shownBy: ["policy"],
 });
 
+const foundedAfterGoingBack = declareExcuse({
+  name: "a machine goes back when a server of ab8d57b0 is in another spanner than its staged version",
+  of: "R4",
+  page: "operating/upgrading.md",
+  says: "A machine does not keep a version of another spanner, so upgrade a standalone server that has gone back before it founds or joins one, or gets a standby.",
+  shownBy: { none: "`status -o wide` shows who has the earlier release." },
+});
+
 const otherSpanner = declareExcuse({
   name: "a machine goes back when a restored server is in another spanner than its version",
   of: "P3",
@@ -199,6 +207,8 @@ export class Machines implements Judge {
     if (!publications.replace(had, gets) || to.isOrdered) return;
     if (had.some((one) => publications.mayBeVoid(one) || !acceptsFrom(to.by, one.sent.to))) return;
     if (from.spanner !== to.spanner && this.#scene.history.rewinds.length > 0) return this.#scene.excuse(otherSpanner);
+    if (from.spanner !== to.spanner && to.by.build.isEarlier && publications.contentOf(from.served.tree)?.plan)
+      return this.#scene.excuse(foundedAfterGoingBack);
     const promise = [from, to].some(({ served }) => publications.contentOf(served.tree)?.plan) ? "R4" : "P3";
     this.#scene.fail(promise, to.by, `${envoy.hostname} goes back from ${described(had)} to ${described(gets)}`);
   }
@@ -211,10 +221,15 @@ export class Machines implements Judge {
     if (served === undefined || placement?.owner !== by.id || placement !== envoy.placement()) return;
     if (fence !== placement.fence || generation !== placement.generation + 1 || history.rewinds.length > 0) return;
     const target = world.byId(owner);
-    const there = target?.status()?.policy ?? null;
-    if (target === undefined || there === null || served.row === null) return;
+    if (target === undefined || served.row === null) return;
     const had = publications.behind(served);
-    if (publications.replace(had, publications.behind(there)) && !had.some((one) => publications.mayBeVoid(one)))
+    const isOlder = (one: SimProcess): boolean => {
+      const there = one.status()?.policy ?? null;
+      return there !== null && publications.replace(had, publications.behind(there));
+    };
+    // Any server that runs with the target's key may have taken the offer.
+    const copies = world.processes.filter((one) => one.id === owner && one.isUp());
+    if ([target, ...copies].every(isOlder) && !had.some((one) => publications.mayBeVoid(one)))
       this.#scene.fail("P3", by, `hands ${envoy.hostname} to ${target.name}, which serves an older version`);
   }
 
