@@ -43,7 +43,7 @@ const cutNotGathered = declareExcuse({
   name: "a dry run of a removal does not collect the bolt's last rows",
   of: "P1",
   page: "reference/scripting.md",
-  says: "The dry run of `spanner bolt remove` asks no other bolt, so the removal may get a later cut or another signer, or be refused.",
+  says: "The dry run of `spanner bolt remove` asks no other bolt, so the removal may get a later cut or another signer, or be refused. The number of machines that it leaves waiting may change too.",
   shownBy: { none: "The answer to the order says it." },
 });
 
@@ -157,7 +157,7 @@ export class NoChange implements Judge {
     else if (
       answer.type === "refused"
         ? order.hasAskedElder
-        : order.hasAskedMembers && /^in removed\.(?:cut|by)/u.test(difference)
+        : order.hasAskedMembers && /^in removed\.(?:cut|by|waiting)/u.test(difference)
     )
       this.#scene.excuse(cutNotGathered);
     else if (order.preview?.type === "removals-undone" && wordOf(answer) === "CUT_INVALID" && !this.#isRemoved(sent))
@@ -277,7 +277,7 @@ function wordOf(answer: AdminAnswer): string {
 
 /** The fields that only one of the two answers fills, or that tell of the carrying out. */
 const outcomeFields =
-  /(?:^|\.)(?:dryRun|endpoints|notAsked|waiting|unheard|preview|invite\.state|rollout-ordered\.rollout|pause-ordered\.(?:pauses|left)\.\d+\.(?:id|untilMs|state)|published\.pauses|report\.(?:stragglers|counts|envoys\.\d+))$/u;
+  /(?:^|\.)(?:dryRun|endpoints|notAsked|unheard|preview|invite\.state|rollout-ordered\.rollout|pause-ordered\.(?:pauses|left)\.\d+\.(?:id|untilMs|state)|published\.pauses|report\.(?:stragglers|counts|envoys\.\d+))$/u;
 
 /** The path of the first field that differs. A dry run has null for what does not exist yet, such as a row. */
 function differingField(dry: unknown, real: unknown, path: string): string | null {

@@ -79,6 +79,14 @@ test("SM-9 P1 a refusal of an order that another bolt has carried out is reporte
   expect(violationsOf([pin], flatter)).toContain("otherwise than its dry run: pinned after");
 });
 
+test("SM-9 P1 a removal that asks nobody and leaves more machines waiting than its dry run said is reported", () => {
+  const remove = "at: 22s, do: remove, on: b1, bolt: b2, dry_run: first";
+  const miscount = answering((answer) =>
+    answer.type === "removed" && answer.dryRun ? { ...answer, waiting: 7 } : answer,
+  );
+  expect(violationsOf([remove], miscount)).toContain("otherwise than its dry run: in removed.waiting");
+});
+
 test.each<[string, string[], (run: ScenarioRun) => void]>([
   ["takes b2 for stale after", [], showingBolts(() => ({ staleAfterMs: 180_000 }))],
   [
