@@ -246,7 +246,14 @@ test("an envoy is replaced, and the next one removed", async () => {
   agent.start(["run"], programs.vigo);
   await expectServedBy("west");
   await bob.visit(envoyPage);
-  await bob.order("Remove", "is out of the fleet", { name: hostname });
+  await bob.begin("Remove");
+  // On a busy machine, a key can close the result before the browser has drawn it.
+  await bob.page.evaluate(`{
+    const dialog = document.querySelector("dialog[open]");
+    const close = () => dialog.textContent.includes("is out of the fleet") && dialog.dispatchEvent(new Event("close"));
+    new MutationObserver(close).observe(dialog, { childList: true, subtree: true });
+  }`);
+  await bob.submit(hostname);
   await bob.page.waitForURL("**/envoys");
   await expect.poll(() => agent.log()).toContain("ENVOY_REMOVED");
 });

@@ -62,7 +62,7 @@ export class PageAdmin {
   }
 
   /** `name`: to type, for what cannot be undone. */
-  async confirm(result: string | RegExp, name?: string): Promise<void> {
+  async submit(name?: string): Promise<void> {
     const submit = this.form.locator("[type=submit]");
     if (name !== undefined) {
       await this.form.getByLabel("Sign in again").fill(this.#token);
@@ -70,6 +70,10 @@ export class PageAdmin {
       await this.form.getByLabel(`Type ${name} to confirm`).fill(name);
     }
     await submit.click();
+  }
+
+  async confirm(result: string | RegExp, name?: string): Promise<void> {
+    await this.submit(name);
     await this.sees(result);
   }
 

@@ -1,12 +1,11 @@
 /** The page `/envoys/{key}`: one envoy, its last run, and the runs before. */
 import type { JSX } from "preact";
-import { useMemo } from "preact/hooks";
 import { countText } from "../../adapters/wording/amount-text.ts";
 import type { Shape } from "../../adapters/status/bolt-state.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { ask } from "./ask.ts";
 import { commandFor } from "./command.ts";
-import { live, type Live } from "./live.ts";
+import { useLive, type Live } from "./live.ts";
 import { Age, Cli, Facts, Head, Headings, Loading, Mix, Name, Part, State, Trouble, Waiting } from "./parts.tsx";
 import { duplicateText, newKeyCommand } from "../../adapters/wording/duplicate-text.ts";
 import { fateText } from "../../adapters/wording/unserved-text.ts";
@@ -27,9 +26,9 @@ type Run = VerbAnswer<"run-show">["run"];
 
 export function EnvoyPage({ id }: { id: string }): JSX.Element {
   const chosen = new URLSearchParams(location.search).get("run");
-  const envoy = useMemo(() => live(() => ask("envoy-show", { envoy: id })), [id]);
-  const run = useMemo(() => live(() => ask("run-show", { envoy: id, number: chosen })), [id, chosen]);
-  const runs = useMemo(() => live(() => ask("runs", { envoy: id, limit: historyRows })), [id]);
+  const envoy = useLive(() => ask("envoy-show", { envoy: id }), id);
+  const run = useLive(() => ask("run-show", { envoy: id, number: chosen }), `${id} ${chosen}`);
+  const runs = useLive(() => ask("runs", { envoy: id, limit: historyRows }), id);
   const current = envoy.value.value;
   if (current === null) {
     const cli = commandFor("vigocli envoys show", id);

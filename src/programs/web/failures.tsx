@@ -1,13 +1,13 @@
 /** What fails now: the resources, for the overview, and the page `/runs/failing` with the envoys. Both ask all bolts. */
 import type { JSX } from "preact";
-import { useEffect, useMemo } from "preact/hooks";
+import { useMemo } from "preact/hooks";
 import { reasonText, resourceText } from "../../adapters/wording/run-text.ts";
 import type { FailingSince } from "../../core/protocol/runs.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { ask } from "./ask.ts";
 import { optionText } from "./command.ts";
 import { linkOf } from "./counters.tsx";
-import { live } from "./live.ts";
+import { useLive } from "./live.ts";
 import { Blank, Head, Headings, Name, Part, Trouble, Waiting, amountOf, countOf } from "./parts.tsx";
 import { printable } from "./printable.ts";
 import { Lacking, RunChoices } from "./run-parts.tsx";
@@ -28,8 +28,7 @@ export function Failures({
   isExpected: boolean;
   rows?: number;
 }): JSX.Element | null {
-  const answer = useMemo(() => live(() => ask("run-failures", {}), isExpected ? everyMs : calmEveryMs), [isExpected]);
-  useEffect(() => answer.leave, [answer]);
+  const answer = useLive(() => ask("run-failures", {}), String(isExpected), isExpected ? everyMs : calmEveryMs);
   const current = answer.value.value;
   if (current === null ? !isExpected : current.failing === 0) return null;
   const others = (current?.failures.length ?? 0) - rows;
@@ -100,10 +99,7 @@ export function FailingPage(): JSX.Element {
   const [resource = null, since = null, cursor = null] = ["resource", "since", "cursor"].map((name) =>
     chosen.get(name),
   );
-  const answer = useMemo(
-    () => live(() => ask("run-failing", { resource, since, cursor, limit: pageRows }), everyMs),
-    [],
-  );
+  const answer = useLive(() => ask("run-failing", { resource, since, cursor, limit: pageRows }), "", everyMs);
   const current = answer.value.value;
   const publish = current?.publish ?? null;
   return (

@@ -1,12 +1,11 @@
 /** The page `/license`: what counts against the license, and whether more machines may enroll. */
 import type { JSX } from "preact";
-import { useMemo } from "preact/hooks";
 import type { Shape } from "../../adapters/status/bolt-state.ts";
 import { timeAdvice, timeWarning } from "../../adapters/wording/license-time.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { ask } from "./ask.ts";
 import { boltPath } from "./attention.ts";
-import { live, type Live } from "./live.ts";
+import { useLive, type Live } from "./live.ts";
 import { Age, Cli, Facts, Head, Headings, Part, State, Trouble, Waiting, countOf, momentText } from "./parts.tsx";
 import { When } from "./when.tsx";
 
@@ -20,7 +19,7 @@ const stages: Readonly<Record<License["stage"], readonly [word: string, shape: S
 };
 
 export function LicensePage(): JSX.Element {
-  const license = useMemo(() => live(async () => (await ask("licence", {})).licence), []);
+  const license = useLive(async () => (await ask("licence", {})).licence, "");
   const current = license.value.value;
   const [word, shape] = current === null ? ["", "none" as const] : stages[current.stage];
   return (
@@ -99,7 +98,7 @@ function ByBolt({ license }: { license: Live<License> }): JSX.Element {
 
 /** The fingerprint of this server, which the authority needs to issue a license. */
 function Renewal(): JSX.Element {
-  const fingerprint = useMemo(() => live(() => ask("license-fingerprint", {}), 600_000), []);
+  const fingerprint = useLive(() => ask("license-fingerprint", {}), "", 600_000);
   const current = fingerprint.value.value;
   return (
     <Part title="New license" note="issued for this fingerprint, which is safe to mail">

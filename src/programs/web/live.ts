@@ -5,7 +5,7 @@
  * hidden page asks nothing. After a failure the last answer stays, with its age.
  */
 import { signal, type ReadonlySignal } from "@preact/signals";
-import { useEffect, useMemo } from "preact/hooks";
+import { useLayoutEffect, useMemo } from "preact/hooks";
 import { RefusedByServer, askBy } from "./ask.ts";
 import { Feed, type Followed } from "./feed.ts";
 
@@ -53,7 +53,8 @@ export function useLive<Value>(
   pauseMs: number | null = null,
 ): Live<Value> {
   const answer = useMemo(() => live(question, pauseMs), [key]);
-  useEffect(() => answer.leave, [answer]);
+  // Asking begins while rendering, so it has to end also for a part that goes before it was ever drawn.
+  useLayoutEffect(() => answer.leave, [answer]);
   return answer;
 }
 

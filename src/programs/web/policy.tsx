@@ -3,7 +3,6 @@
  * what one machine gets. A rollout stands above them all.
  */
 import type { JSX } from "preact";
-import { useMemo } from "preact/hooks";
 import { countText } from "../../adapters/wording/amount-text.ts";
 import { publisherText, unknownPublisherText } from "../../adapters/wording/explanation-text.ts";
 import { appliedText, unmatchedText } from "../../adapters/wording/applied-text.ts";
@@ -14,7 +13,7 @@ import { boltPath } from "./attention.ts";
 import { commandFor, optionText } from "./command.ts";
 import { linkOf } from "./counters.tsx";
 import { EnvoyPolicy } from "./envoy-policy.tsx";
-import { live, useLive, type Live } from "./live.ts";
+import { useLive, type Live } from "./live.ts";
 import { chosenMachine, MachineField } from "./machine-field.tsx";
 import { Blank, Cli, Facts, Head, Headings, Part, State, Trouble, Waiting } from "./parts.tsx";
 import { printable } from "./printable.ts";
@@ -33,8 +32,8 @@ type Serving = VerbAnswer<"config-status">;
 type Version = VerbAnswer<"config-history">["versions"][number];
 
 export function Policy(): JSX.Element {
-  const serving = useMemo(() => live(() => ask("config-status", {}), statusEveryMs), []);
-  const history = useMemo(() => live(() => ask("config-history", {})), []);
+  const serving = useLive(() => ask("config-status", {}), "", statusEveryMs);
+  const history = useLive(() => ask("config-history", {}), "");
   const current = serving.value.value;
   const versions = history.value.value?.versions ?? null;
   const chosen = printable(view.value.get("version")) ?? chosenIn(versions ?? []);

@@ -1,11 +1,10 @@
 /** Whether failure is rising: charts of the failing envoys over the last day and week, each also as a table. */
 import type { JSX } from "preact";
-import { useMemo } from "preact/hooks";
 import { trendText, versionsIn } from "../../adapters/wording/run-text.ts";
 import type { TrendSpan } from "../../core/protocol/runs.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { ask } from "./ask.ts";
-import { live } from "./live.ts";
+import { useLive } from "./live.ts";
 import { Part, Trouble, countOf, momentText } from "./parts.tsx";
 import { Lacking } from "./run-parts.tsx";
 import { Table } from "./table.tsx";
@@ -33,7 +32,7 @@ export function Trend(): JSX.Element {
 }
 
 function Span({ span }: { span: TrendSpan }): JSX.Element {
-  const answer = useMemo(() => live(() => ask("run-trend", { span }), everyMs), [span]);
+  const answer = useLive(() => ask("run-trend", { span }), span, everyMs);
   const current = answer.value.value;
   return (
     <figure class="trend">

@@ -4,7 +4,7 @@
  * and sign in again.
  */
 import type { JSX, TargetedSubmitEvent } from "preact";
-import { useEffect, useId, useRef, useState } from "preact/hooks";
+import { useId, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { pageOrders, type PageOrder } from "../../admin-api/web/page-orders.ts";
 import { Cli, State } from "../parts.tsx";
 import { printable } from "../printable.ts";
@@ -169,7 +169,8 @@ function Ended<Verb extends PageOrder>({
   onClose,
 }: FormProps<Verb> & { stage: Stage<Verb> }): JSX.Element {
   const result = useRef<HTMLDivElement>(null);
-  useEffect(() => {
+  // A plain effect waits for the next frame. It would never run if the result were closed before that.
+  useLayoutEffect(() => {
     result.current?.focus();
     // When the result is closed, leave a page whose subject the order has removed.
     return () => void (order.leadsTo !== undefined && location.assign(order.leadsTo));
