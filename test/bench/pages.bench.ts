@@ -128,7 +128,9 @@ async function measureAnswers(report: Report, east: TrialServer, offset: number)
 async function signedIn(browser: Browser, east: TrialServer): Promise<Page> {
   const context = await browser.newContext({ ignoreHTTPSErrors: true, viewport: { width: 1400, height: 900 } });
   const page = await context.newPage();
-  await page.goto((await cli(east, ["web"])).out.trim());
+  const { code, out, err } = await cli(east, ["web"]);
+  if (code !== 0) throw new Error(err);
+  await page.goto(out.trim());
   await page.getByRole("heading", { name: "Overview", level: 1 }).waitFor();
   return page;
 }

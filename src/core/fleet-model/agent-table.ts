@@ -9,7 +9,7 @@
  * Each change gets the next serial number. Who holds the table up to a serial needs only the entries above it. Nothing
  * announces that an entry is gone: an entry counts only while the fleet has a row for it. A table is immutable.
  */
-import { compareText, sorted } from "../kernel/collections.ts";
+import { compareText, countLeading, sorted } from "../kernel/collections.ts";
 import type { EnvoyId } from "../kernel/id.ts";
 import { isSameSoftware, type Software } from "./agent.ts";
 import { isSameFacts, type PackedFacts } from "./packed-facts.ts";
@@ -107,7 +107,7 @@ export function withEntries(table: AgentTable, entries: readonly AgentEntry[], s
       if (kept !== undefined) byKey.push(kept);
     }
   };
-  for (const entry of sorted(entries, (a, b) => compareText(a.key, b.key) || a.serial - b.serial)) {
+  for (const entry of sorted(entries, (a, b) => compareText(a.key, b.key) || bySerial(a, b))) {
     keepUpTo(placeOf(table.byKey, entry.key));
     const before = table.byKey[from]?.key === entry.key ? table.byKey[from++] : undefined;
     const replaced = byKey.at(-1)?.key === entry.key ? byKey.pop() : before;
@@ -142,24 +142,32 @@ export function completed(table: AgentTable): AgentTable {
   return byKey.length === table.byKey.length ? table : { ...table, byKey };
 }
 
-/** The entries above a serial in rising order, and how many had to be looked at. */
+/** The widest search in these entries. It is a cache, so that a table is sorted once and not for each of its pages. */
+const searches = new WeakMap<
+  readonly AgentEntry[],
+  { readonly above: number; readonly found: readonly AgentEntry[] }
+>();
+
+/** The entries above a serial in rising order, and the most that have to be looked at. */
 export function entriesAbove(
   { byKey, recent, recentAbove }: AgentTable,
   serial: number,
 ): { readonly entries: readonly AgentEntry[]; readonly cost: number } {
-  const searched = serial >= recentAbove ? recent : byKey;
-  const entries = searched.filter((entry) => entry.serial > serial).sort((a, b) => a.serial - b.serial);
-  return { entries, cost: searched.length };
+  const isAbove = (entry: AgentEntry): boolean => entry.serial > serial;
+  if (serial >= recentAbove) return { entries: recent.filter(isAbove).sort(bySerial), cost: recent.length };
+  let search = searches.get(byKey);
+  if (search === undefined || search.above > serial) {
+    search = { above: serial, found: byKey.filter(isAbove).sort(bySerial) };
+    searches.set(byKey, search);
+  }
+  return { entries: search.found.slice(countLeading(search.found, (entry) => !isAbove(entry))), cost: byKey.length };
+}
+
+function bySerial(a: AgentEntry, b: AgentEntry): number {
+  return a.serial - b.serial;
 }
 
 /** The number of entries before a key. */
 function placeOf(byKey: readonly AgentEntry[], key: string): number {
-  let low = 0;
-  let high = byKey.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((byKey[middle]?.key ?? key) < key) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return countLeading(byKey, (entry) => entry.key < key);
 }

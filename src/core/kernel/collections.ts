@@ -43,6 +43,19 @@ export function memoized<Key extends object, Value>(compute: (key: Key) => Value
   return (key) => results.get(key) ?? remember(results, key, compute(key));
 }
 
+/** The number of items that pass the test, by binary search. Those that pass must come before all others. */
+export function countLeading<T>(items: readonly T[], passes: (item: T) => boolean): number {
+  let low = 0;
+  let high = items.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    const item = items[middle];
+    if (item !== undefined && passes(item)) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
 /** Caches the results of a pure function of a text. The cache is emptied when it has `limit` entries. */
 export function memoizedByText<Value>(limit: number, compute: (text: string) => Value): (text: string) => Value {
   const results = new Map<string, Value>();

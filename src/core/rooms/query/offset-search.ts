@@ -13,7 +13,7 @@
 import { compareKeys, type FleetRow, type FleetKey } from "../../fleet-model/fleet-row.ts";
 import { chunkRowsMax, type FleetTree } from "../../fleet-model/fleet-tree.ts";
 import { required } from "../../kernel/assert.ts";
-import { sorted } from "../../kernel/collections.ts";
+import { countLeading, sorted } from "../../kernel/collections.ts";
 import type { EnvoyFilter, EnvoyQuery, EnvoySort } from "../../protocol/envoys.ts";
 import { comparePositions, positionOf, sortValueOf } from "./envoy-scan.ts";
 import { stateOf, withoutStates, type Grouping, type GroupOf } from "./row-tally.ts";
@@ -139,13 +139,7 @@ function rowAt({ query, rank, from, below }: OffsetRequest, fleets: readonly Cou
       return sum + (sums[place]?.[chunk] ?? 0) + (isAll ? end : before);
     }, 0);
   const starts = startsOf(fleets);
-  let low = 0;
-  let high = starts.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (countBefore(required(starts[middle], "no chunk begins here")) <= index) low = middle + 1;
-    else high = middle;
-  }
+  const low = countLeading(starts, (key) => countBefore(key) <= index);
   const start = required(starts[low - 1], "the first chunk begins before every row");
   const rows = fleets.flatMap((fleet) =>
     rowsBetween(fleet.tree, start, starts[low] ?? null).filter((row) => isCounted(fleet, row)),
@@ -177,14 +171,7 @@ function rowsBetween(tree: FleetTree, from: FleetKey, below: FleetKey | null): r
 
 /** The number of these ordered rows before a key. */
 function placeIn(rows: readonly FleetRow[], key: FleetKey): number {
-  let low = 0;
-  let high = rows.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (compareKeys(required(rows[middle], "no row at this place"), key) < 0) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return countLeading(rows, (row) => compareKeys(row, key) < 0);
 }
 
 /** Prefix sums: for each chunk the counted rows in all chunks before it, and finally the total. */

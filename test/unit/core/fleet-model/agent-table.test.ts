@@ -66,3 +66,16 @@ test("of a large table the disk gets the agents that are offline, and a damaged 
   const stored = storedTables(new Map([["agent-tables", `${text}\nother 1 ff`]]));
   expect(stored.map((one) => one.table.byKey.filter(({ withinMs }) => withinMs === 0).length)).toEqual([50]);
 });
+
+test("a table is searched once for all its pages, in whatever order peers ask for them", () => {
+  const all = Array.from({ length: 2_000 }, (_, at) => entry((7 * at) % 2_000, at + 1));
+  const whole = withEntries(noAgents, all, all.length);
+  let reads = 0;
+  const byKey = new Proxy(whole.byKey, { get: (list, name) => (reads++, Reflect.get(list, name) as unknown) });
+  const expectAbove = (serial: number): void =>
+    expect(entriesAbove({ ...whole, byKey }, serial).entries).toEqual(all.slice(serial));
+  [900, 1_200, 0].forEach(expectAbove);
+  reads = 0;
+  [300, 1, 1_500, 0, 1_999].forEach(expectAbove);
+  expect(reads).toBeLessThan(all.length);
+});
