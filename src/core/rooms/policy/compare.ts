@@ -28,7 +28,6 @@ import { secrecyOf } from "../../policy/secrecy.ts";
 import type { FileOutcome } from "../../protocol/files.ts";
 import type { PolicyRequest } from "../../protocol/policy.ts";
 import type { CallId } from "../context.ts";
-import { keyOf } from "../rollout-acts.ts";
 import { acceptedOf, historyOf, type PolicyVersion } from "./history.ts";
 import { isLargeWithServed } from "./large.ts";
 import { refuse } from "./publish.ts";
@@ -104,9 +103,7 @@ export function onChangesFound(room: PolicyRoom, found: Found, comparison: Compa
   const { call, version, before } = comparison;
   if (!found.ok) return refuse(call, found.refusal, ctx);
   if ("unread" in found.value) return void readsNext({ ...comparison, ...found.value }, ctx);
-  // The history may have been made anew while the disk was read, and reports know a version by its object.
-  const listed = historyOf(ctx.world, room.standaloneHistory).find((one) => keyOf(one) === keyOf(version));
-  const [report] = versionReports(room, ctx.world, [listed ?? version]);
+  const [report] = versionReports(room, ctx.world, [version]);
   if (report === undefined) return;
   ctx.respond(call, { type: "policy-changes", version: report, before: before?.version ?? null, ...found.value });
 }

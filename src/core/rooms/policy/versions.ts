@@ -6,6 +6,7 @@ import type { VersionReport, SignatureReport } from "../../protocol/policy.ts";
 import type { NamedVersion, StatusReport } from "../../protocol/status.ts";
 import { nameOf } from "../../roster/names.ts";
 import type { World } from "../context.ts";
+import { keyOf } from "../rollout-acts.ts";
 import { acceptedOf, historyOf, type PolicyVersion } from "./history.ts";
 import * as refusals from "./refusals.ts";
 import type { PolicyRoom } from "./state.ts";
@@ -56,19 +57,21 @@ export function historyAnswer(room: PolicyRoom, world: World): Extract<AdminAnsw
 export function versionReports(room: PolicyRoom, world: World, versions: readonly PolicyVersion[]): VersionReport[] {
   const history = historyOf(world, room.standaloneHistory);
   const live = countingVersions(room, world).at(-1);
-  const later = new Set(history.slice(live === undefined ? 0 : history.indexOf(live) + 1));
-  const rivals = new Set(rivalsOf(room, world));
-  return versions.map((version) =>
-    extended(withoutStage(version), {
+  const later = new Set(history.slice(live === undefined ? 0 : history.indexOf(live) + 1).map(keyOf));
+  const rivals = new Set(rivalsOf(room, world).map(keyOf));
+  const liveKey = live && keyOf(live);
+  return versions.map((version) => {
+    const key = keyOf(version);
+    return extended(withoutStage(version), {
       authorName: version.author === null ? null : nameOf(world, version.author),
-      isLive: version === live,
-      ...(rivals.has(version) ? { isRival: true } : {}),
+      isLive: key === liveKey,
+      ...(rivals.has(key) ? { isRival: true } : {}),
       isHeld: room.held.has(version.tree) && missingFiles(room.files, version.tree).length === 0,
-      ...(version === live ? lackOf(room, version) : {}),
+      ...(key === liveKey ? lackOf(room, version) : {}),
       refusedFor: room.unservable.get(version.tree) ?? null,
-      ...signaturesOf(room, version, later.has(version)),
-    }),
-  );
+      ...signaturesOf(room, version, later.has(key)),
+    });
+  });
 }
 
 function withoutStage({ stage: _stage, ...version }: PolicyVersion): Omit<PolicyVersion, "stage"> {
