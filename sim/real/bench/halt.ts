@@ -1,6 +1,7 @@
 /**
- * Measures the time from the order to halt a rollout until every bolt says that it is halted. Each bolt is a real server
- * with its own process and database. They are asked over their API again and again, so the figures include a question.
+ * Measures the time from the order to halt a rollout until every bolt knows of it. Each bolt is a real server with its own
+ * process and database. The moment is taken from their logs, because asking them all meanwhile would slow them down.
+ * Afterwards each has to confirm the halt over its API.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { required } from "../../../src/core/kernel/assert.ts";
@@ -12,8 +13,9 @@ import { eachOf, enrollmentToken, prepareServers, restart } from "./setup.ts";
 
 const patienceMs = 120_000;
 const askEveryMs = 20;
-/** Orders are rare: the pause between them keeps flood protection out of the figures. */
-const betweenMs = 300;
+const readEveryMs = 200;
+/** A server logs ten halts a minute at most. The pause also keeps flood protection out of the figures. */
+const betweenMs = 6_000;
 
 export async function benchHalt(report: Report, { bolts, halts }: { bolts: number; halts: number }): Promise<void> {
   const names = repeated(bolts, (at) => (at === 0 ? "east" : `bolt${at}`));
@@ -29,26 +31,36 @@ export async function benchHalt(report: Report, { bolts, halts }: { bolts: numbe
   await allSay(servers, "running");
   const tookMs: number[] = [];
   const answeredMs: number[] = [];
-  const askingMs: number[] = [];
   for (let round = 0; round < halts; round++) {
     const server = required(servers[round % bolts], "a server is missing");
     await sleep(betweenMs);
-    const beganMs = performance.now();
+    const beganMs = Date.now();
     expectAnswer(await server.ask("rollout-halt", {}), "rollout-ordered");
-    answeredMs.push(performance.now() - beganMs);
+    answeredMs.push(Date.now() - beganMs);
+    tookMs.push((await lastHaltMs(servers, beganMs)) - beganMs);
     await allSay(servers, "halted");
-    const knownMs = performance.now();
-    tookMs.push(knownMs - beganMs);
-    await allSay(servers, "halted");
-    askingMs.push(performance.now() - knownMs);
     expectAnswer(await server.ask("rollout-resume", {}), "rollout-ordered");
     await allSay(servers, "running");
   }
   report(`halt_to_${bolts}_ms_p50`, quantileOf(tookMs, 0.5), "ms");
   report(`halt_to_${bolts}_ms_max`, quantileOf(tookMs, 1), "ms");
-  // These two are parts of that time: until the order is answered, and for one question to every bolt.
   report("halt_answered_ms_p50", quantileOf(answeredMs, 0.5), "ms");
-  report("halt_asking_ms_p50", quantileOf(askingMs, 0.5), "ms");
+}
+
+/** Waits until every server has logged a halt since that moment, and returns when the last one did. */
+async function lastHaltMs(servers: readonly TrialServer[], sinceMs: number): Promise<number> {
+  for (const server of servers) {
+    const hasLogged = (): Promise<boolean> => Promise.resolve(loggedHaltMs(server) >= sinceMs);
+    await eventually(hasLogged, patienceMs, () => `${server.name} has logged no halt`, readEveryMs);
+  }
+  return Math.max(...servers.map(loggedHaltMs));
+}
+
+/** The time of the newest halt in the whole lines of a server's log; 0 without one. */
+function loggedHaltMs(server: TrialServer): number {
+  const lines = server.log().split("\n").slice(0, -1);
+  const line = lines.findLast((one) => one.includes('"rollout-halted"'));
+  return line === undefined ? 0 : Date.parse((JSON.parse(line) as { time: string }).time);
 }
 
 async function allLinked(servers: readonly TrialServer[]): Promise<void> {
