@@ -60,7 +60,7 @@ export function listOf(verdict: Pick<Verdict, "run">, on: string, over: Partial<
 }
 
 /** Advances the simulation. */
-export function advance({ run: { world } }: Verdict, seconds: number): void {
+export function advance({ run: { world } }: Pick<Verdict, "run">, seconds: number): void {
   world.run(world.loop.nowUs + seconds * 1_000_000);
 }
 

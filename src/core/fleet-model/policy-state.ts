@@ -7,7 +7,7 @@
  */
 import { memoized } from "../kernel/collections.ts";
 import { countFor } from "../policy/expansion.ts";
-import { lineCatalog, type LivePolicy } from "../policy/live.ts";
+import type { LivePolicy } from "../policy/live.ts";
 import type { PolicyLine } from "../policy/policy.ts";
 import { isServedRow, type FleetRow } from "./fleet-row.ts";
 import type { ServedRollout } from "./rollout.ts";
@@ -88,7 +88,7 @@ function isSameState(a: FleetRow, b: FleetRow): boolean {
 /** The catalog of all lines with the same crates and variables. */
 export interface WantedCatalog {
   /** The number of its resources, which is what its fingerprint costs. */
-  readonly resources: number;
+  readonly resources: () => number;
   /** Computed on first use. */
   readonly fingerprint: () => string;
 }
@@ -96,6 +96,8 @@ export interface WantedCatalog {
 /** What a policy wants of all machines. */
 export interface Wanted {
   readonly catalogs: readonly WantedCatalog[];
+  /** The places in `catalogs` of those that the state of a row depends on. */
+  readonly placesFor: (row: FleetRow) => readonly number[];
   readonly states: PolicyStates;
 }
 
@@ -117,21 +119,26 @@ function wantedDuring({ staged, base }: ServedRollout, ofCandidate: Wanted): Wan
     const isBehind = ofBase?.states.ofRow(row) === "pending" && row.policyVersion <= (staged.base?.version ?? 0);
     return isBehind ? "pending" : "waiting";
   });
-  return { catalogs: [...ofCandidate.catalogs, ...(ofBase?.catalogs ?? [])], states };
+  const placesFor = (row: FleetRow): readonly number[] => [
+    ...ofCandidate.placesFor(row),
+    ...(ofBase?.placesFor(row) ?? []).map((place) => ofCandidate.catalogs.length + place),
+  ];
+  return { catalogs: [...ofCandidate.catalogs, ...(ofBase?.catalogs ?? [])], placesFor, states };
 }
+
+type PlacedCatalog = WantedCatalog & { readonly place: number };
 
 const wantedByPolicy: (live: LivePolicy) => Wanted = memoized((live: LivePolicy) => {
   const crates = new Map(live.policy.crates.map((crate) => [crate.name, crate]));
-  const byContent = new Map<string, WantedCatalog>();
-  const byLine = new Map<PolicyLine | undefined, WantedCatalog>();
+  const byContent = new Map<string, PlacedCatalog>();
+  const byLine = new Map<PolicyLine | undefined, PlacedCatalog>();
   for (const line of live.policy.lines) {
     const content = JSON.stringify([line.crates, line.variables]);
-    let fingerprint: string | undefined;
     const catalog = byContent.get(content) ?? {
-      resources: line.crates
-        .flatMap((name) => crates.get(name) ?? [])
-        .reduce((sum, crate) => sum + countFor(crate, line), 0),
-      fingerprint: () => (fingerprint ??= lineCatalog(live.policy, line).fingerprint),
+      place: byContent.size,
+      resources: () =>
+        line.crates.flatMap((name) => crates.get(name) ?? []).reduce((sum, crate) => sum + countFor(crate, line), 0),
+      fingerprint: () => live.fingerprintOf(line),
     };
     byContent.set(content, catalog);
     byLine.set(line, catalog);
@@ -139,7 +146,11 @@ const wantedByPolicy: (live: LivePolicy) => Wanted = memoized((live: LivePolicy)
   const states = new PolicyStates(({ hostname, fingerprint }) => {
     const catalog = byLine.get(live.lineFor(hostname));
     if (catalog === undefined) return "no-policy";
-    return catalog.fingerprint() === fingerprint ? "applied" : "pending";
+    return fingerprint !== "" && catalog.fingerprint() === fingerprint ? "applied" : "pending";
   });
-  return { catalogs: [...byContent.values()], states };
+  const placesFor = ({ hostname }: FleetRow): readonly number[] => {
+    const catalog = byLine.get(live.lineFor(hostname));
+    return catalog === undefined ? [] : [catalog.place];
+  };
+  return { catalogs: [...byContent.values()], placesFor, states };
 });

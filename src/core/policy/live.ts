@@ -109,6 +109,13 @@ export class LivePolicy {
     return line === undefined ? "" : (this.#fingerprints.get(line) ?? this.#makeCatalog(line).fingerprint);
   }
 
+  /** The fingerprint of a line's catalog. The catalog is not kept, since its machines may be those of other bolts. */
+  fingerprintOf(line: PolicyLine): string {
+    const fingerprint = this.#fingerprints.get(line) ?? lineCatalog(this.policy, line).fingerprint;
+    this.#fingerprints.set(line, fingerprint);
+    return fingerprint;
+  }
+
   /** The level that the agent of a hostname needs to read its catalog (SK-4). */
   levelFor(hostname: Hostname): number {
     if (this.level === 1) return 1;

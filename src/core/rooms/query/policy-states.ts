@@ -1,7 +1,7 @@
 /**
- * Keeps the policy states of all envoys ready (QU-111), and counts them for the status. After a publish a bolt needs the
- * fingerprint of every catalog, and has to look up every hostname. A small spanner does that at once. A large one takes
- * many steps, between which check-ins are answered, and until the last of them every state is `unknown`.
+ * Keeps the policy states of all envoys ready (QU-111), and counts them for the status. After a publish a bolt has to
+ * look up every hostname, and needs the fingerprints of their catalogs. A small spanner does that at once. A large one
+ * takes many steps, between which check-ins are answered, and until the last of them every state is `unknown`.
  */
 import { FleetTree } from "../../fleet-model/fleet-tree.ts";
 import { isServedRow, type FleetRow } from "../../fleet-model/fleet-row.ts";
@@ -11,14 +11,17 @@ import type { BoltId, EnvoyId } from "../../kernel/id.ts";
 import type { MachineCounts } from "../../protocol/status.ts";
 import { nameOf } from "../../roster/names.ts";
 import type { World } from "../context.ts";
-import { whyGone } from "../gone-bolts.ts";
+import { goneBolts, whyGone } from "../gone-bolts.ts";
+import { queueCatalogs, workOutCatalogs } from "./needed-catalogs.ts";
+import { policyNotWorkedOut } from "./refusals.ts";
 import { heldFleet } from "./replicas.ts";
-import { queryLimits, type QueryRoom } from "./state.ts";
+import { queryLimits, type QueryContext, type QueryRoom } from "./state.ts";
 import { takenOverFrom } from "./taken-over.ts";
+import { lastFleetOf } from "./unserved/inherited.ts";
 import { unservedFleets } from "./unserved/unserved.ts";
 
-/** What a resource of a catalog and a row take of the budget of a step. */
-const costs = { resource: 10, row: 4 } as const;
+/** What a row takes of the budget of a step. */
+const rowCost = 4;
 /** The status names so many machines without a policy. */
 const namedMax = 3;
 
@@ -29,32 +32,49 @@ export function policyStatesOf({ preparing }: QueryRoom, { policy, rollout }: Wo
 
 /** Called at the start, and for each new policy. */
 export function startPreparing(room: QueryRoom, world: World): void {
-  room.preparing = { catalogs: 0, chunks: 0 };
+  room.preparing = { chunks: 0 };
+  room.neededCatalogs = { seen: new Set(), queued: [] };
   continuePreparing(room, world);
 }
 
-/** Does the work of one step: first catalogs, then the chunks of all fleets. */
+/** Does the work of one step. If a pass over all fleets finds new catalogs, they are worked out for a further pass. */
 export function continuePreparing(room: QueryRoom, world: World): void {
-  const { preparing } = room;
+  const { preparing, neededCatalogs: needed } = room;
   room.preparing = null;
   if (preparing === null || world.policy === null) return;
-  const { catalogs, states } = wantedBy(world.policy, world.rollout);
-  const done = { ...preparing };
+  const wanted = wantedBy(world.policy, world.rollout);
+  const chunks = [
+    ...world.roster.view().members.map(({ id }) => heldFleet(room, id, world)),
+    ...goneBolts(world).map((bolt) => lastFleetOf(room, bolt)),
+  ].flatMap((fleet) => fleet?.tree.chunks ?? []);
+  let done = preparing.chunks;
   let left = queryLimits.budget;
-  for (const catalog of catalogs.slice(done.catalogs)) {
-    if (left <= 0) break;
-    catalog.fingerprint();
-    left -= costs.resource * (1 + catalog.resources);
-    done.catalogs++;
+  while (left > 0) {
+    const chunk = chunks[done];
+    if (chunk === undefined) {
+      if (needed.queued.length === 0) return;
+      left = workOutCatalogs(needed, wanted, left);
+      if (needed.queued.length === 0) done = 0;
+    } else {
+      queueCatalogs(needed, wanted, chunk.rows);
+      if (needed.queued.length === 0) wanted.states.ofChunk(chunk);
+      left -= rowCost * chunk.rows.length;
+      done++;
+    }
   }
-  const chunks = world.roster.view().members.flatMap(({ id }) => heldFleet(room, id, world)?.tree.chunks ?? []);
-  for (const chunk of chunks.slice(done.chunks)) {
-    if (left <= 0) break;
-    states.ofChunk(chunk);
-    left -= costs.row * chunk.rows.length;
-    done.chunks++;
+  room.preparing = { chunks: done };
+}
+
+/** Refuses the queries by policy state that were under way when the preparing began, since they would miss rows. */
+export function refuseWhilePreparing({ preparing, queries }: QueryRoom, ctx: QueryContext): void {
+  if (preparing === null) return;
+  for (const [number, { caller, request }] of queries) {
+    if (request.type === "envoy") continue;
+    const { filter } = request.type === "counts" ? request : request.query;
+    if (filter.policyState === null) continue;
+    queries.delete(number);
+    ctx.refuse(caller.call, policyNotWorkedOut);
   }
-  if (done.catalogs < catalogs.length || done.chunks < chunks.length) room.preparing = done;
 }
 
 type Fleets = ReadonlyMap<BoltId, FleetTree>;

@@ -39,7 +39,7 @@ import type { SavedFleetCopy } from "../../protocol/fleet.ts";
 import { answerTables, onTablesPulled } from "./agent-tables.ts";
 import { onRefreshed, readAfterRefresh, refresh, watch, watchedMax } from "./refreshing.ts";
 import { savedTables, storeTables } from "./stored-agent-tables.ts";
-import { continuePreparing, MachineCounter, startPreparing } from "./policy-states.ts";
+import { continuePreparing, MachineCounter, refuseWhilePreparing, startPreparing } from "./policy-states.ts";
 import type { BoltReport, MachineCounts } from "../../protocol/status.ts";
 import { answerFromCopy, askCopy, onCopiedName, onKeeperReply, readCopy } from "./copied-runs.ts";
 import type { UnservedReport } from "../../protocol/unserved.ts";
@@ -73,6 +73,7 @@ export class Query implements Room<QueryContinuations, QueryState> {
       ownRuns,
       failureScans: new Map(clonePlain(state.failureScans)),
       preparing: state.preparing,
+      neededCatalogs: clonePlain(state.neededCatalogs),
       ...copyOfTables(state.agentTables),
       refreshing: clonePlain(state.refreshing),
       replicas: new Map(replicas),
@@ -92,6 +93,7 @@ export class Query implements Room<QueryContinuations, QueryState> {
       nextQuery: 1,
       failureScans: new Map(),
       preparing: null,
+      neededCatalogs: { seen: new Set<number>(), queued: [] },
       agentTables: {
         ...savedTables(settings),
         tablePull: null,
@@ -223,6 +225,7 @@ export class Query implements Room<QueryContinuations, QueryState> {
       stored: { replicas: () => onReplicasWritten(room, ctx) },
       notStored: { replicas: () => onReplicasWritten(room, ctx) },
       due: () => {
+        refuseWhilePreparing(room, ctx);
         continuePreparing(room, world);
         continueAll(room, ctx);
         continueFailureScans(room, ctx);
@@ -341,6 +344,7 @@ export class Query implements Room<QueryContinuations, QueryState> {
     });
     const pulls = {
       preparing: this.#room.preparing,
+      neededCatalogs: clonePlain(this.#room.neededCatalogs),
       agentTables: copyOfTables(this.#room),
       refreshing: clonePlain(this.#room.refreshing),
       nextPullAt,

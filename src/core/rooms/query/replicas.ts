@@ -28,6 +28,7 @@ import { startTally } from "./row-tally.ts";
 import { scanStart } from "./envoy-scan.ts";
 import { versionText } from "./cursors.ts";
 import { queryLimits, type QueryRoom, type LocalScan, type QueryContext } from "./state.ts";
+import { prepareForRows } from "./needed-catalogs.ts";
 import { lastFleetOf } from "./unserved/inherited.ts";
 import { hasUnserved } from "./unserved/unserved.ts";
 
@@ -225,6 +226,7 @@ export function applyChanges(
   if (tree.root() !== proof.message.fleet.root) return false;
   if (held === undefined) return replaceReplica(room, author, received.version, tree, proof, world);
   held.history.advance(received.version, changes, world.now, tree);
+  prepareForRows(room, received.rows, world);
   confirm(room, author, proof, world);
   return true;
 }
@@ -240,6 +242,7 @@ export function replaceReplica(
 ): boolean {
   if (tree.root() !== proof.message.fleet.root) return false;
   room.replicas.set(author, { history: FleetHistory.begin(version, tree), proof, confirmedAt: world.now });
+  prepareForRows(room, tree.rows(), world);
   confirm(room, author, proof, world);
   return true;
 }

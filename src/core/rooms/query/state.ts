@@ -376,10 +376,16 @@ export interface Refreshing {
   readonly next: WaitingRead[];
 }
 
-/** How many catalogs and chunks of rows have been worked out for a new policy (policy-states.ts). */
+/** How many chunks of rows have been looked up in the policy (policy-states.ts). */
 export interface Preparing {
-  readonly catalogs: number;
   readonly chunks: number;
+}
+
+/** The catalogs that rows have needed under the present policy, by their places in `Wanted.catalogs`. */
+export interface NeededCatalogs {
+  readonly seen: Set<number>;
+  /** Those that are not worked out yet. */
+  readonly queued: number[];
 }
 
 /** The room as plain state. */
@@ -388,6 +394,7 @@ export interface QueryState {
   readonly nextQuery: number;
   readonly failureScans: ReadonlyMap<CallId, FailureScan>;
   readonly preparing: Preparing | null;
+  readonly neededCatalogs: NeededCatalogs;
   readonly agentTables: AgentTables;
   readonly refreshing: Refreshing;
   readonly replicas: ReadonlyMap<BoltId, ReplicaImage>;
@@ -433,6 +440,7 @@ export interface QueryRoom extends AgentTables {
   readonly refreshing: Refreshing;
   /** Null once the policy states of all envoys are known. */
   preparing: Preparing | null;
+  neededCatalogs: NeededCatalogs;
   readonly replicas: Map<BoltId, Replica>;
   readonly lastFleets: LastFleets;
   /** The time of the next pull; null while this bolt is in no spanner. */

@@ -17,6 +17,7 @@ import type { Write } from "../../../protocol/durable.ts";
 import { inheritedLimits, type InheritedPage } from "../../../protocol/unserved.ts";
 import { whyNoWrites } from "../../storage.ts";
 import type { QueryContext, QueryRoom, Inherited } from "../state.ts";
+import { prepareForRows } from "../needed-catalogs.ts";
 
 /** A replica with the inherited rows. */
 export interface LastFleet {
@@ -112,6 +113,7 @@ function newsIn(page: InheritedPage, { tree, enrolled }: Omit<LastFleet, "change
 export function inherit(room: QueryRoom, bolt: BoltId, offered: InheritedPage, ctx: QueryContext): void {
   const { rows, enrolled } = newsIn(offered, lastFleetOf(room, bolt) ?? { ...nothing, tree: FleetTree.empty });
   if (rows.length + enrolled.length === 0) return;
+  prepareForRows(room, rows, ctx.world);
   const inherited = room.lastFleets.inherited.get(bolt) ?? { pages: [], stored: 0, backAt: null };
   room.lastFleets.inherited.set(bolt, inherited);
   const pages = [
