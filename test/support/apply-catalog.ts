@@ -21,6 +21,10 @@ const examples: { readonly [Name in KindName]?: Partial<ResourceOf<Name>> } = {
   health: { name: "health", run: "true", tries: 1 },
   archive: { path: "/app" },
   sysctl: { name: "net.ipv4.ip_forward", value: "1" },
+  paths: { name: "/srv/**" },
+  mount: { name: "/mnt" },
+  locale: { name: "en_US.UTF-8" },
+  users: { name: "system" },
 };
 
 /** A resource of the kind. */

@@ -5,7 +5,14 @@ import { namesUsedBy } from "./fill.ts";
 import type { Crate, Policy } from "./policy.ts";
 import type { KindName } from "./resource.ts";
 
-export const irreversibleKinds: ReadonlySet<KindName> = new Set(["package", "command", "user", "group", "archive"]);
+export const irreversibleKinds: ReadonlySet<KindName> = new Set([
+  "package",
+  "command",
+  "user",
+  "users",
+  "group",
+  "archive",
+]);
 
 type Variables = readonly (readonly [name: string, value: string])[];
 

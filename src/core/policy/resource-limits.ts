@@ -25,4 +25,7 @@ export const resourceLimits = {
   timeoutS: 3_600,
   /** The time for a download, unless its resource gives another. */
   downloadS: 600,
+  /** Entries of `except`. */
+  exceptions: 256,
+  mountOptions: 64,
 } as const;

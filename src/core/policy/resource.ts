@@ -7,9 +7,11 @@ import { required } from "../kernel/assert.ts";
 import { accountKinds } from "./kinds/accounts.ts";
 import { fileKinds } from "./kinds/files.ts";
 import type { Kind } from "./kinds/kind.ts";
+import { mount } from "./kinds/mount.ts";
+import { paths } from "./kinds/paths.ts";
 import { systemKinds } from "./kinds/system.ts";
 
-const declared = [...fileKinds, ...systemKinds, ...accountKinds];
+const declared = [...fileKinds, ...systemKinds, ...accountKinds, paths, mount];
 
 export type Resource = ReturnType<(typeof declared)[number]["create"]>;
 export type KindName = Resource["kind"];
@@ -27,6 +29,10 @@ export type UserResource = ResourceOf<"user">;
 export type GroupResource = ResourceOf<"group">;
 export type ArchiveResource = ResourceOf<"archive">;
 export type SysctlResource = ResourceOf<"sysctl">;
+export type PathsResource = ResourceOf<"paths">;
+export type MountResource = ResourceOf<"mount">;
+export type LocaleResource = ResourceOf<"locale">;
+export type UsersResource = ResourceOf<"users">;
 
 export type FileSource = NonNullable<FileResource["source"]>;
 

@@ -3,7 +3,7 @@ import { Refused, systemCode } from "../../adapters/os/refused.ts";
 import { sha256Hex } from "../../core/kernel/digest.ts";
 import { fileLimits } from "../../core/policy/file-source.ts";
 import { irreversibleKinds } from "../../core/policy/irreversible.ts";
-import { isRightsOnly, resourceId, type Resource } from "../../core/policy/resource.ts";
+import { isRightsOnly, resourceId, type KindName, type Resource } from "../../core/policy/resource.ts";
 import { pathOf } from "../../core/policy/subject.ts";
 import type { EntryNote, KeptState, OldEntry } from "./kept-state.ts";
 import { isRefreshable } from "./resources/behaviors.ts";
@@ -22,6 +22,17 @@ export interface KeepingOptions {
 }
 
 type Change = CheckResult & { type: "differs" };
+
+/** The most paths of one change that are noted. Each note is synced to the disk by itself. */
+const entriesMax = 1_000;
+
+/** The kinds that keep lines in a file which others edit too. */
+const editingKinds: ReadonlySet<KindName> = new Set(["line", "mount", "locale"]);
+
+/** Whether its changes leave the content of files alone. */
+function changesOnlyRights(resource: Resource): boolean {
+  return isRightsOnly(resource) || (resource.kind === "paths" && resource.ensure === "present");
+}
 
 export class Keeping {
   readonly #kept: KeptState;
@@ -44,15 +55,21 @@ export class Keeping {
    */
   keep(id: string, resource: Resource, change: Change): string | null {
     this.#fresh = [];
-    if (irreversibleKinds.has(resource.kind) || (change.serviceBefore ?? pathOf(resource)) === null) return null;
+    if (irreversibleKinds.has(resource.kind) || (change.serviceBefore ?? change.leaves ?? pathOf(resource)) === null)
+      return null;
     try {
       this.#kept.open(this.#options.key);
       this.#before ??= new Set(this.#options.before().map((one) => JSON.stringify(one)));
       // The repair of drift by a resource that the version leaves as it was is none of its doing.
       const isDrift = this.#before.has(JSON.stringify(resource));
       if (resource.kind === "service" && !isDrift) this.#keepService(id, resource.name, change);
-      for (const entry of change.leaves ?? [])
-        if (!isDrift || this.#kept.notes().has(entry.path)) this.#keepEntry(id, resource, entry, change);
+      const entries = (change.leaves ?? []).filter(({ path }) => !isDrift || this.#kept.notes().has(path));
+      if (entries.length > entriesMax) return `it cannot be taken back: it changes more than ${entriesMax} paths`;
+      for (const entry of entries) this.#keepEntry(id, resource, entry, change);
+      if (change.mountChange !== undefined && !isDrift && !this.#kept.notes().has(id)) {
+        const { at, from } = change.mountChange;
+        this.#kept.save({ id, place: this.#kept.notes().size, at, mount: from });
+      }
       return null;
     } catch (caught) {
       return `it cannot be taken back: ${refusalOf(pathOf(resource) ?? id, caught).message.replace(/\.$/u, "")}`;
@@ -112,8 +129,8 @@ export class Keeping {
     if (earlier === undefined) this.#fresh.push(note);
     // Others write the content of such a file, so one that was made empty is removed only while it is.
     const digests = earlier === undefined && old.kind === "absent" ? ["", sha256Hex("")] : earlier?.digests;
-    if (isRightsOnly(resource)) return this.#kept.save(digests === undefined ? note : { ...note, digests });
-    if (resource.kind !== "line" || entry.kind !== "file" || entry.bytes === null) return this.#kept.save(note);
+    if (changesOnlyRights(resource)) return this.#kept.save(digests === undefined ? note : { ...note, digests });
+    if (!editingKinds.has(resource.kind) || entry.kind !== "file" || entry.bytes === null) return this.#kept.save(note);
     const current = this.#at(path, digestAt) ?? "";
     const isOwn = earlier?.digests?.includes(current) ?? true;
     // The change may fail or be cut off, so the present content counts too.
@@ -122,7 +139,7 @@ export class Keeping {
 
   /** The entry as it was before the version. `noted`: what an earlier change has kept of it. */
   #firstOf(path: string, resource: Resource, noted: OldEntry | undefined): OldEntry {
-    if (noted !== undefined && (noted.kind !== "rights" || isRightsOnly(resource))) return noted;
+    if (noted !== undefined && (noted.kind !== "rights" || changesOnlyRights(resource))) return noted;
     const now = this.#at(path, (at) => this.#oldOf(at, resource)) ?? { kind: "absent" };
     return noted !== undefined && now.kind === "file" ? { ...now, rights: noted.rights } : now;
   }
@@ -133,7 +150,7 @@ export class Keeping {
     if (status.isSymbolicLink()) return { kind: "symlink", target: linkTarget(at), uid: status.uid, gid: status.gid };
     const rights = { mode: status.mode & modeBits, uid: status.uid, gid: status.gid };
     if (status.isDirectory()) return { kind: "directory", rights };
-    if (isRightsOnly(resource)) return { kind: "rights", rights };
+    if (changesOnlyRights(resource)) return { kind: "rights", rights };
     const inPlace = "inPlace" in resource && resource.inPlace === true;
     // A larger file gets no copy at all, and a refusal of its own.
     if (status.size <= fileLimits.bytes) this.#kept.reserve(at.path, status.size);

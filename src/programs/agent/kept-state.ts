@@ -1,5 +1,5 @@
 /**
- * What a version in a rollout has replaced on this machine: files, folders, links, settings and the states of services
+ * What a version in a rollout has replaced on this machine: files, folders, links, settings, mounts and services
  * (src/core/agent/guard.ts says when). Each is noted in the folder `kept` of the state directory before its first change:
  *
  *   key            the guard that the notes are for
@@ -24,6 +24,7 @@ import { sha256Hex } from "../../core/kernel/digest.ts";
 import type { Resource } from "../../core/policy/resource.ts";
 import type { ServiceState } from "./resources/context.ts";
 import type { KernelSetting } from "./resources/kernel/kernel-setting.ts";
+import type { Mount } from "./resources/kernel/mounting.ts";
 import type { Rights } from "./resources/files/entry.ts";
 import type { OldFile } from "./resources/files/file-copy.ts";
 
@@ -57,7 +58,13 @@ export interface ServiceNote extends Noted, ServiceState {
   readonly name: string;
 }
 
-export type KeptNote = EntryNote | ServiceNote;
+export interface MountNote extends Noted {
+  readonly at: string;
+  /** What was mounted there; null for nothing. */
+  readonly mount: Mount | null;
+}
+
+export type KeptNote = EntryNote | ServiceNote | MountNote;
 
 const noteBytesMax = 8_388_608;
 /** The most bytes of all copies together, so that a rollout cannot fill the disk of the state directory. */
@@ -105,7 +112,7 @@ export class KeptState {
     return tries;
   }
 
-  /** By subject, which is a path or the id of a service. A note that cannot be read is left out. */
+  /** By subject, which is a path or the id of a service or mount. A note that cannot be read is left out. */
   notes(): ReadonlyMap<string, KeptNote> {
     return this.#loaded();
   }

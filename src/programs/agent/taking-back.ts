@@ -1,17 +1,18 @@
 /**
  * Undoes what a guarded version has changed (kept-state.ts), at the start of a run of the earlier catalog:
  *
- *   stop, disable and mask the services that it started -> put entries back, the last first -> refresh what they notified
- *   -> unmask, start and enable the services that it stopped
+ *   stop, disable and mask the services that it started -> put entries and mounts back, the last first
+ *   -> refresh what they notified -> unmask, start and enable the services that it stopped
  *
  * Every step can be repeated, so a run that is cut off leaves the rest to the next. Whatever the run's own catalog says
  * of a service, or has to refresh, is left to that catalog.
  */
 import { systemCode } from "../../adapters/os/refused.ts";
+import { fstabPath } from "../../core/policy/kinds/mount.ts";
 import { resourceId, type Resource, type ServiceResource } from "../../core/policy/resource.ts";
 import type { Verdict } from "./apply-report.ts";
 import { digestAt, withId } from "./keeping.ts";
-import type { EntryNote, KeptState, ServiceNote } from "./kept-state.ts";
+import type { EntryNote, KeptState, MountNote, ServiceNote } from "./kept-state.ts";
 import { isRefreshable } from "./resources/behaviors.ts";
 import type { ResourceContext } from "./resources/context.ts";
 import {
@@ -26,6 +27,7 @@ import {
 import { loadCopy, putCopyBack } from "./resources/files/file-copy.ts";
 import { MissingFolder, type EntryLocation } from "./resources/files/file-tree.ts";
 import { putSettingBack } from "./resources/kernel/kernel-setting.ts";
+import { announceFstab, changeMount } from "./resources/kernel/mounting.ts";
 import type { PendingRefreshes } from "./resources/pending-refreshes.ts";
 import { refusalLine, refusalOf } from "./resources/resource-refusal.ts";
 
@@ -62,7 +64,17 @@ export async function takeBack(kept: KeptState, run: UndoingRun): Promise<void> 
   // The unit of a service that did not run may be gone in a moment.
   for (const { id, running } of services) if (running === false && !own.has(id)) notified.delete(id);
   run.refreshes.add([...notified.keys()]);
-  restoreAll(entries.toReversed(), kept, run);
+  // A mount decides which files its paths lead to, so entries are put back between the mounts, as they were changed.
+  let later: EntryNote[] = [];
+  for (const note of notes.toReversed()) {
+    if ("path" in note) later.push(note);
+    if (!("mount" in note)) continue;
+    restoreAll(later, kept, run);
+    later = [];
+    run.report(note.id, isGivenUp ? leftOut : await restoreMount(note, run.ctx));
+  }
+  restoreAll(later, kept, run);
+  if (run.ctx.tree.root === null && entries.some(({ path }) => path === fstabPath)) await announceFstab(run.ctx.run);
   const others = [...notified].flatMap(([id, one]) => {
     const ours = own.get(id);
     return ours !== undefined && isRefreshable(ours) ? [] : [refreshOf(one)];
@@ -90,6 +102,16 @@ function refreshOf(resource: Resource): Resource {
   if (alone.kind !== "service") return alone;
   const { masked: _masked, ...service } = alone;
   return { ...service, running: null, enabled: null };
+}
+
+async function restoreMount({ at, mount }: MountNote, ctx: ResourceContext): Promise<Verdict> {
+  try {
+    await changeMount({ at, to: mount }, ctx.run);
+    const state = mount === null ? "unmounted" : "mounted as it was";
+    return { result: "changed", detail: `${at} is ${state}, since the version that changed it is taken back` };
+  } catch (caught) {
+    return { result: "failed", detail: refusalLine(refusalOf(at, caught)) };
+  }
 }
 
 /** One that fails is tried again after the others, which may have freed the disk. If it fails then, its copy stays. */

@@ -1,9 +1,9 @@
-/** The kinds of resources for accounts: user and group. A field that is left out stays as it is on the machine. */
+/** The kinds of resources for accounts: user, group, and all users of a sort. A field that is left out stays as it is on the machine. */
 import { resourceLimits } from "../resource-limits.ts";
 import { optIn, optional, required } from "./field.ts";
 import { kind } from "./kind.ts";
 import { account, common, ensure } from "./shared-fields.ts";
-import { absolutePath, integer, list, nameMatching, nonEmpty, text, type TextTest } from "./value.ts";
+import { absolutePath, choice, flag, integer, list, nameMatching, nonEmpty, text, type TextTest } from "./value.ts";
 
 /** Names of users and groups that no tool takes for a number or an option. */
 export const accountName = /^[A-Za-z_][A-Za-z0-9_.-]{0,31}$/;
@@ -22,6 +22,30 @@ const keepsRoot = {
   at: "ensure",
   holds: (one: Readonly<Record<"name" | "ensure", string>>) => one.ensure === "present" || one.name !== "root",
   message: "Root is never removed.",
+} as const;
+
+const days = integer(0, 99_999, "a number of days");
+
+const passwordFields = {
+  passwordLocked: optional(flag, {
+    number: 14,
+    level: 5,
+    about: "Whether its password is locked. Logins by key go on.",
+  }),
+  passwordMinDays: optional(days, { number: 15, level: 5, about: "Days until a password may be changed again." }),
+  passwordMaxDays: optional(days, { number: 16, level: 5, about: "Days until a password expires; 99999 is never." }),
+};
+
+type Ageing = Readonly<Partial<Record<"passwordMinDays" | "passwordMaxDays", number | undefined>>>;
+
+function canChangeInTime({ passwordMinDays = 0, passwordMaxDays = Infinity }: Ageing): boolean {
+  return passwordMaxDays > 0 && passwordMinDays <= passwordMaxDays;
+}
+
+const ageingRule = {
+  at: "passwordMaxDays",
+  holds: canChangeInTime,
+  message: "A password would expire before it may be changed; give at least 1 day, and at least `password_min_days`.",
 } as const;
 
 const user = kind("user", {
@@ -60,9 +84,12 @@ const user = kind("user", {
     }),
     system,
     exclusiveKeys: optIn({ number: 13, about: "Also removes the keys that others added." }),
+    ...passwordFields,
   },
+  clashIn: (merged) => (canChangeInTime(merged) ? null : "passwordMaxDays"),
   rules: [
     keepsRoot,
+    ageingRule,
     {
       at: "exclusiveKeys",
       holds: (one) => !one.exclusiveKeys || one.authorizedKeys !== undefined,
@@ -88,4 +115,38 @@ const group = kind("group", {
   rules: [keepsRoot],
 });
 
-export const accountKinds = [user, group] as const;
+const users = kind("users", {
+  number: 16,
+  level: 5,
+  about: "What holds for all local users of a sort, whoever has created them. Root is of neither sort.",
+  fields: {
+    name: required(choice(["system", "regular"]), {
+      number: 1,
+      about: "Those of programs, below UID_MIN of /etc/login.defs, or those of people, from there to UID_MAX.",
+    }),
+    except: optional(list(nonEmpty(), resourceLimits.exceptions), {
+      number: 5,
+      merge: "exact",
+      about: "Names of users that are left alone.",
+    }),
+    shell: optional(absolutePath(fitsPasswd), { number: 10, about: "Their login shell, such as /usr/sbin/nologin." }),
+    ...passwordFields,
+    ...common,
+  },
+  clashIn: (merged) => (canChangeInTime(merged) ? null : "passwordMaxDays"),
+  rules: [
+    ageingRule,
+    {
+      at: "name",
+      holds: (one) => (one.shell ?? one.passwordLocked ?? one.passwordMinDays ?? one.passwordMaxDays) !== undefined,
+      message: "Give what these users should have: `shell`, `password_locked` or the days of their passwords.",
+    },
+    {
+      at: "passwordLocked",
+      holds: (one) => one.passwordLocked !== false,
+      message: "That would open every account that somebody has locked; unlock each with its own `user`.",
+    },
+  ],
+});
+
+export const accountKinds = [user, group, users] as const;

@@ -293,6 +293,12 @@ const line = kind("line", {
       level: 5,
       about: "Whether the lines below are the rest of the setting and go with it, where the file leaves that open.",
     }),
+    ifMissing: optional(choice(["create", "skip"]), {
+      number: 10,
+      level: 5,
+      merge: "exact",
+      about: "Whether a missing file is made (the default) or passed over.",
+    }),
     inPlace,
     check: optional(nonEmpty(), { number: 4, level: 2, about: aboutCheck }),
     wholeCheck,

@@ -1,4 +1,4 @@
-/** The kinds of resources that install and run programs: command, package, service, cron job, health and sysctl. */
+/** The kinds of resources that install and run programs: command, package, service, cron job, health, sysctl, locale. */
 import { compareText } from "../../kernel/collections.ts";
 import { resourceLimits } from "../resource-limits.ts";
 import { isSchedule } from "../schedule.ts";
@@ -285,4 +285,21 @@ const sysctl = kind("sysctl", {
   file: sysctlPath,
 });
 
-export const systemKinds = [command, debianPackage, service, cron, health, sysctl] as const;
+export const localeName = /^[A-Za-z][\w.@-]{0,63}$/u;
+
+const locale = kind("locale", {
+  number: 15,
+  level: 5,
+  about: "A locale that programs can use.",
+  fields: {
+    name: required(nonEmpty(nameMatching(localeName, "A locale is named as en_US.UTF-8 is.")), {
+      number: 1,
+      about: "Its name in /usr/share/i18n/SUPPORTED, such as en_US.UTF-8.",
+      whenFilled: nameMatching(localeName, "this is not the name of a locale."),
+    }),
+    ensure,
+    ...common,
+  },
+});
+
+export const systemKinds = [command, debianPackage, service, cron, health, sysctl, locale] as const;

@@ -5,12 +5,13 @@
  * "package nginx comes first and may make /etc/nginx"; null means that there is none.
  */
 import { readdirSync } from "node:fs";
-import { basename } from "node:path";
+import { basename, dirname } from "node:path";
 import type { Trait } from "../../../core/kernel/errors/kinds.ts";
 import type { RefusalCode } from "../../../core/kernel/refusal.ts";
 import { errorOf, hasTrait } from "../../../core/kernel/errors/catalog.ts";
 import { isRightsOnly, resourceId, type CommandResource, type Resource } from "../../../core/policy/resource.ts";
 import type { CheckResult } from "../resources/context.ts";
+import { startOf } from "../resources/files/path-search.ts";
 import { foldersAbove, pathOf } from "../../../core/policy/subject.ts";
 import { unlessRefused, type PlannedTree } from "./planned-tree.ts";
 import { isConstant, pathsIn, readsOnlyNamed, wordsIn } from "./shell-text.ts";
@@ -26,7 +27,7 @@ const settings: ReadonlyMap<Trait, readonly string[]> = new Map([
 
 const accountFiles = ["passwd", "shadow", "group", "gshadow", "subuid", "subgid"].map((name) => `/etc/${name}`);
 
-type Effects = Pick<CheckResult & { type: "differs" }, "leaves" | "packages">;
+type Effects = Pick<CheckResult & { type: "differs" }, "leaves" | "packages" | "mountChange">;
 
 export class Doubts {
   readonly #tree: PlannedTree;
@@ -42,24 +43,29 @@ export class Doubts {
    * id of the latest such resource.
    */
   readonly #named = new Map<string, string>();
+  /** The folders at which a file system would come or go, each with the id of its resource. */
+  readonly #mounts = new Map<string, string>();
 
   constructor(tree: PlannedTree) {
     this.#tree = tree;
   }
 
   /** Takes note of a resource that would or might change. */
-  add(resource: Resource, { leaves = [], packages }: Effects = {}): void {
+  add(resource: Resource, { leaves = [], packages, mountChange }: Effects = {}): void {
     if (resource.kind === "health") return;
     const id = resourceId(resource);
     this.#last.any = id;
+    if (resource.kind === "paths") return;
     if (pathOf(resource) !== null && resource.kind !== "archive" && resource.kind !== "sysctl") return;
     this.#last.unseen = id;
     if (resource.kind === "archive") {
       this.#unseen.add(id);
       this.#named.set(resource.path, id);
     }
+    if (mountChange !== undefined && (mountChange.from === null || mountChange.to === null))
+      for (const index of [this.#mounts, this.#named]) index.set(mountChange.at, id);
     if (resource.kind === "service") this.#last.service = id;
-    if (resource.kind === "user" || resource.kind === "group") {
+    if (resource.kind === "user" || resource.kind === "users" || resource.kind === "group") {
       const folders = leaves.filter(({ kind }) => kind === "directory").map(({ path }) => path);
       // Useradd fills a new home.
       const copies = skeletonNames().flatMap((name) => folders.map((folder) => `${folder}/${name}`));
@@ -103,6 +109,14 @@ export class Doubts {
   ofCheck(resource: Resource, differs: boolean): string | null {
     if (resource.kind === "command") return this.#ofCommand(resource);
     if (resource.kind === "health") return mayDo(this.#last.any, "change what it finds");
+    const place = this.#mounts.size === 0 ? null : placeOf(resource);
+    const mount = place === null ? undefined : [...foldersAbove(place), place].findLast((one) => this.#mounts.has(one));
+    if (mount !== undefined) return mayDo(this.#mounts.get(mount), `change what is in ${mount}`);
+    if (resource.kind === "paths" || resource.kind === "users") {
+      // Packages bring files and users of their own.
+      const related = this.#related(resource, placeOf(resource));
+      return mayDo(related ?? this.#last.install ?? this.#last.command, "change what it finds");
+    }
     if ("path" in resource) {
       const { kind, path, ensure } = resource;
       if (!differs || kind === "line" || isRightsOnly(resource)) return this.#ofPath(resource, path);
@@ -160,6 +174,12 @@ export class Doubts {
     const name = names.find((one) => this.#named.has(one));
     return name === undefined ? dependsOn.find((id) => this.#unseen.has(id)) : this.#named.get(name);
   }
+}
+
+/** The path at or below which a resource looks at files. */
+function placeOf(resource: Resource): string | null {
+  if (resource.kind === "paths") return startOf(resource.name);
+  return resource.kind === "mount" ? dirname(resource.name) : pathOf(resource);
 }
 
 function skeletonNames(): readonly string[] {

@@ -32,6 +32,8 @@ export class PlannedTree implements Tree {
   readonly #disk: Tree;
   /** The planned entries, by their paths with links resolved. */
   readonly #entries = new Map<string, Planned>();
+  /** The same by their folders and names. */
+  readonly #byFolder = new Map<string, Map<string, Planned>>();
   /** All folders with a planned entry somewhere below. */
   readonly #above = new Set<string>();
   /** The status of paths on the disk, read once each. */
@@ -80,6 +82,22 @@ export class PlannedTree implements Tree {
     return this.#disk.inFolder(met === this.#met ? path : folder, start);
   }
 
+  folderStatus(path: string): Stats {
+    return this.#folderStatus(this.requireFolder(path));
+  }
+
+  list(path: string, wants: (name: string) => boolean): Map<string, Stats | null> {
+    const folder = this.requireFolder(path);
+    const entries = this.#isNew(folder) ? new Map<string, Stats | null>() : this.#disk.list(folder, wants);
+    for (const [name, { status, doubt }] of this.#inside(folder)) {
+      if (!wants(name)) continue;
+      this.#doubt ??= doubt;
+      if (status === null) entries.delete(name);
+      else entries.set(name, status);
+    }
+    return entries;
+  }
+
   /** The path of a folder without links. Throws as `within` does. */
   requireFolder(path: string): string {
     return this.#folderAt(this.shown(path), path);
@@ -93,7 +111,14 @@ export class PlannedTree implements Tree {
     if (doubt === null && !staysFolder && !this.#entries.has(folder)) accessSync(this.#real(folder), constants.W_OK);
     const bytes = "bytes" in change && change.bytes !== null ? Buffer.from(change.bytes) : null;
     const status = this.#statusAfter(change, this.#folderStatus(folder));
-    this.#entries.set(place, { status, bytes, doubt, hidesDisk: !staysFolder || this.#isNew(place) });
+    // A search tells by this where another file system begins.
+    if (status !== null) status.dev = (this.#statusAt(place) ?? this.#folderStatus(folder)).dev;
+    const planned = { status, bytes, doubt, hidesDisk: !staysFolder || this.#isNew(place) };
+    this.#entries.set(place, planned);
+    this.#byFolder.set(
+      folder,
+      (this.#byFolder.get(folder) ?? new Map<string, Planned>()).set(basename(place), planned),
+    );
     for (const above of ["/", ...foldersAbove(place)]) this.#above.add(above);
   }
 
@@ -183,9 +208,8 @@ export class PlannedTree implements Tree {
     return this.#entries.get(folder)?.hidesDisk === true;
   }
 
-  #inside(folder: string): ReadonlyMap<string, PlannedEntry> {
-    const inside = [...this.#entries].filter(([place]) => dirname(place) === folder);
-    return new Map(inside.map(([place, entry]) => [basename(place), entry]));
+  #inside(folder: string): ReadonlyMap<string, Planned> {
+    return this.#byFolder.get(folder) ?? new Map();
   }
 
   #real(place: string): string {
@@ -200,6 +224,7 @@ export class PlannedTree implements Tree {
       mode: typeBits[change.kind] | mode,
       uid: uid ?? process.geteuid?.() ?? 0,
       gid: gid ?? ((folder.mode & setGroupId) === 0 ? (process.getegid?.() ?? 0) : folder.gid),
+      nlink: 1,
       size: "bytes" in change ? (change.bytes?.length ?? 0) : 0,
     });
   }

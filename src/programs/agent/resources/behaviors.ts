@@ -4,6 +4,7 @@ import type { KindName, Resource, ResourceOf } from "../../../core/policy/resour
 import { foldersAbove } from "../../../core/policy/subject.ts";
 import { checkGroup } from "./accounts/group.ts";
 import { checkUser } from "./accounts/user.ts";
+import { checkUsers } from "./accounts/users.ts";
 import { checkCommand } from "./commands/command.ts";
 import { checkHealth } from "./commands/health.ts";
 import type { CheckResult, ResourceContext } from "./context.ts";
@@ -11,6 +12,7 @@ import { checkDirectory } from "./files/directory.ts";
 import { checkFileRights } from "./files/file-rights.ts";
 import { rendered } from "./files/file-template.ts";
 import { checkFile } from "./files/file.ts";
+import { startOf } from "./files/path-search.ts";
 import { checkSourcedFile } from "./files/sourced-file.ts";
 import { checkSymlink } from "./files/symlink.ts";
 import { checkSysctl } from "./kernel/sysctl.ts";
@@ -53,6 +55,16 @@ const behaviors: { readonly [Name in KindName]: Behavior<ResourceOf<Name>> } = {
   health: { check: checkHealth },
   archive: { check: async (archive, ctx) => (await import("./downloads/archive.ts")).checkArchive(archive, ctx) },
   sysctl: { check: checkSysctl },
+  paths: {
+    check: async (paths, ctx) => (await import("./files/paths.ts")).checkPaths(paths, ctx),
+    neededFolder: ({ name }) => startOf(name),
+  },
+  mount: {
+    check: async (mount, ctx) => (await import("./kernel/mount.ts")).checkMount(mount, ctx),
+    neededFolder: ({ name }) => foldersAbove(name).at(-1) ?? null,
+  },
+  locale: { check: async (locale, ctx) => (await import("./packages/locale.ts")).checkLocale(locale, ctx) },
+  users: { check: checkUsers },
 };
 
 function behaviorOf({ kind }: Resource): Behavior<Resource> {

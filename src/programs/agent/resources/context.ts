@@ -15,11 +15,12 @@ import type { RunProgram } from "./commands/program.ts";
 import type { Download, SourceCache } from "./files/source-cache.ts";
 import type { UncheckedFiles } from "./files/unchecked-files.ts";
 import type { KernelSetting } from "./kernel/kernel-setting.ts";
+import type { MountChange } from "./kernel/mounting.ts";
 import type { RunSecrets } from "../run-secrets.ts";
 import type { Ensure } from "../../../core/policy/kinds/shared-fields.ts";
 
 /** The files of the machine; in a dry run as earlier resources would have left them. */
-export type Tree = Pick<FileTree, "root" | "shown" | "within" | "inFolder">;
+export type Tree = Pick<FileTree, "root" | "shown" | "within" | "inFolder" | "list" | "folderStatus">;
 
 export interface ResourceContext {
   readonly tree: Tree;
@@ -67,6 +68,8 @@ export type CheckResult =
       readonly serviceBefore?: ServiceState;
       /** The setting of the kernel that the change replaces. */
       readonly settingBefore?: KernelSetting | undefined;
+      /** What the change does to the mounts of the running machine. */
+      readonly mountChange?: MountChange | undefined;
       readonly apply: () => void | Promise<void>;
       /** A dry run calls this instead of `apply`, so that later resources see the accounts as they would be. */
       readonly pretend?: () => void;

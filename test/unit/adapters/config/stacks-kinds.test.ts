@@ -40,6 +40,12 @@ test.for([
   "{package: [aa, bb]}",
   "{package: aa, ensure: absent, purge: true}",
   "{sysctl: vm.swappiness, value: 10}",
+  "{paths: /srv/**, mode: go-w}",
+  "{mount: /x, device: tmpfs, type: tmpfs, options: [size=1G]}",
+  "{locale: en_US.UTF-8}",
+  "{users: system, password_locked: true}",
+  "{user: anna, password_max_days: 90}",
+  "{line: a, in: /x, if_missing: skip}",
 ])("%s needs an agent of level 5", (resource) => {
   expect(served(resource).levelFor(host)).toBe(5);
 });
@@ -119,4 +125,36 @@ test("what leaves the policy is named with its removal, and an archive as irreve
   ]);
   expect(left(`{package: aa}, ${advice.join()}`)).toEqual([]);
   expect(atOnce(irreversibleChanges(null, before.policy))).toEqual(["a: archive /a", "a: package aa", "a: package bb"]);
+});
+
+test.for([
+  ["{paths: /srv/**.log, mode: go-w}", "** as a whole name"],
+  ["{paths: /srv/*, mode: +x}", "A mode is octal"],
+  ["{paths: /srv/*}", "Give what the paths should have"],
+  ["{paths: /srv/*, ensure: absent, only: directories}", "never a folder"],
+  ['{paths: "{{ empty }}/**", owner: app}', "begin it with a folder"],
+  ["{paths: /srv/*, mode: go-w}, {paths: /srv/*, mode: g+w}", "differ in `mode`"],
+  ["{mount: /x, device: tmpfs}", "both its `device` and its `type`"],
+  ['{mount: /x, options: ["nodev,nosuid"]}', "Each item is one option"],
+  ['{mount: /x, options: ["password=a"]}', "credentials="],
+  ['{mount: /x, options: ["{{ empty }}"]}', "not one option"],
+  ["{mount: /x, options: [ro]}, {mount: /x, options: [rw]}", "differ in `options`"],
+  ["{mount: /, ensure: absent}", "The root file system"],
+  ["{locale: en US}", "A locale is named"],
+  ["{users: all, shell: /bin/sh}", "regular"],
+  ["{users: regular, password_locked: false}", "unlock each"],
+  ["{user: anna, password_min_days: 9, password_max_days: 8}", "would expire before"],
+])("%s is refused", ([resources = "", words]) => {
+  expect(told(read(resources, 'variables: {empty: ""}'))).toContain(words);
+});
+
+test("a mount and a locale that leave the policy are named, and rights and options are not", () => {
+  const before = served(`{mount: /x, device: tmpfs, type: tmpfs}, {mount: /y, options: [nodev]}, {locale: de_DE},
+    {paths: /srv/*, mode: go-w, only: files}, {paths: /srv/*, mode: g+w, only: directories}, {users: system, shell: /bin/false}`);
+  const { stays } = leavingOf(before, served("").policy, new Map([[host, true]]));
+  expect(stays.resources.map(({ removeWith }) => removeWith)).toEqual([
+    "- {locale: de_DE, ensure: absent}",
+    "- {mount: /x, ensure: absent}",
+  ]);
+  expect(atOnce(irreversibleChanges(null, before.policy))).toEqual(["a: users system"]);
 });

@@ -263,6 +263,8 @@ export function loginNumber(key: string): number | undefined {
 /** The fields of a line of a shadow file. A group has only a password there. */
 export interface Shadow {
   readonly password: string;
+  /** Days until it may be changed again; empty: at once. */
+  readonly minDays: string;
   /** Days for which a password is good; empty: for ever. */
   readonly maxDays: string;
   /** The day on which the account ends, counted from 1970; empty: never. */
@@ -278,8 +280,8 @@ export function shadowOf(kind: AccountKind, name: string): Shadow | null | undef
     `\n${text}`.split(`\n${name}:`, 2)[1]?.split("\n", 1)[0]?.split(":");
   const shadow = fieldsIn(textOf(files[kind].path))?.[0] === "x" ? textOf(files[kind].shadow) : "";
   if (shadow === "") return undefined;
-  const [password, , , maxDays = "", , , expiry = ""] = fieldsIn(shadow) ?? [];
-  return password === undefined ? null : { password, maxDays, expiry };
+  const [password, , minDays = "", maxDays = "", , , expiry = ""] = fieldsIn(shadow) ?? [];
+  return password === undefined ? null : { password, minDays, maxDays, expiry };
 }
 
 /** Whether the shadow file has a line of an account that is gone from its table. */

@@ -15,14 +15,13 @@ import { comingNumber, loginNumber, shadowOf, unknownRefusal, type User } from "
 import { checkKeys, keysObjection } from "./authorized-keys.ts";
 import { ok, type CheckResult, type ResourceContext } from "../context.ts";
 import { checkPolicyKeysGone } from "./former-keys.ts";
+import { agelessDays, checkPassword } from "./password.ts";
 import { keyFilesRemark } from "./sshd-refusals.ts";
 import { checkReopened, checkRemoval } from "./user-removal.ts";
 import { checkHome, homeStatus, newHome, noHome } from "./user-home.ts";
 
 const noLogin = "/usr/sbin/nologin";
 const firstOrdinaryGid = 1_000;
-/** The default maximum age of a password in login.defs, which means "never expires". */
-const agelessDays = 99_999;
 
 export async function checkUser(resource: UserResource, ctx: ResourceContext): Promise<CheckResult> {
   requireManageable(resource.name, ctx);
@@ -47,7 +46,8 @@ export async function checkUser(resource: UserResource, ctx: ResourceContext): P
   const rest = current === null ? ok : await checkUserRest(resource, current, ctx);
   const isHomeTold = rest.type === "differs" && rest.leaves?.some(({ path }) => path === user.home) === true;
   const home = isHomeTold ? ok : checkHome(current === null ? { ...resource, home: user.home } : resource, user, ctx);
-  const all = inTurn([rest, account, home, checkKeys(resource, user, ctx)]);
+  const password = current === null ? ok : checkPassword(resource, name, ctx);
+  const all = inTurn([rest, account, password, home, checkKeys(resource, user, ctx)]);
   const objection = keysObjection(resource, user, ctx) ?? groups.objection;
   const remark = keyFilesRemark(resource, user);
   if (all.type === "ok") {
@@ -68,6 +68,7 @@ export async function checkUser(resource: UserResource, ctx: ResourceContext): P
       // The uid and gid of a new user are known only now.
       const made = await ctx.accounts.user(name);
       if (made === null) throw unknownRefusal("user", name);
+      await settle(checkPassword(resource, made.name, ctx));
       await settle(checkHome(resource, made, ctx));
       await settle(checkKeys(resource, made, ctx));
     },
@@ -217,7 +218,10 @@ function correction(
 }
 
 /** Checks the fields again here, because variables filled in after the publish may have made them invalid. */
-function requireFields({ home, shell, comment }: UserResource, current: User | null): void {
+export function requireFields(
+  { home, shell, comment }: Pick<UserResource, "home" | "shell" | "comment">,
+  current: User | null,
+): void {
   const bad =
     [home, shell, comment].find((text) => text !== undefined && /[:\p{Cc}]/u.test(text)) ??
     [home, shell].find((path) => path?.startsWith("/") === false);

@@ -302,7 +302,7 @@ export function requireEmpty(location: EntryLocation): void {
   throw new Refused({ code: "FOLDER_NOT_EMPTY", message, value: path, next: `ls -A ${quoted(path)}` });
 }
 
-function hasEntries(location: EntryLocation): boolean {
+export function hasEntries(location: EntryLocation): boolean {
   const planned = location.plannedInside?.();
   if ([...(planned?.values() ?? [])].some(({ status }) => status !== null)) return true;
   if (location.planned?.hidesDisk === true) return false;

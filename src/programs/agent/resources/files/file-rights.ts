@@ -57,7 +57,7 @@ export async function rightsOfNewFile(line: Resource, ctx: ResourceContext): Pro
 }
 
 /** As with chown, a program that gets another owner no longer runs as its owner, unless the policy says so. */
-function rightsOf(wanted: WantedRights, current: Stats): Rights {
+export function rightsOf(wanted: WantedRights, current: Stats): Rights {
   const rights = rightsFor(wanted, current, newFileMode);
   const isGiven = rights.uid !== current.uid || rights.gid !== current.gid;
   return isGiven && wanted.mode === null ? { ...rights, mode: rights.mode & ~setIdBits } : rights;
@@ -66,7 +66,10 @@ function rightsOf(wanted: WantedRights, current: Stats): Rights {
 function isMadeByLaterLine(file: FileResource, catalog: readonly Resource[]): boolean {
   return catalog
     .slice(catalog.indexOf(file) + 1)
-    .some((one) => one.kind === "line" && one.ensure === "present" && pathOf(one) === pathOf(file));
+    .some(
+      (one) =>
+        one.kind === "line" && one.ensure === "present" && one.ifMissing !== "skip" && pathOf(one) === pathOf(file),
+    );
 }
 
 /** A dry run needs the content only for the lines of the policy in this file. */

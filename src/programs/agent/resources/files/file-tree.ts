@@ -13,6 +13,7 @@ import {
   existsSync,
   fstatSync,
   lstatSync,
+  opendirSync,
   openSync,
   readlinkSync,
   realpathSync,
@@ -177,6 +178,36 @@ export class FileTree {
    */
   inFolder<T>(path: string, start: (folder: string) => T): T {
     return this.#walk(path, path, ({ folders }) => start(`${currentFolder(folders).systemPath}/.`));
+  }
+
+  /** The status of the folder at the path, links followed. Throws as `within` does. */
+  folderStatus(path: string): Stats {
+    return this.#walk(path, path, ({ folders }) => statusOf(currentFolder(folders)));
+  }
+
+  /**
+   * The entries of a folder whose names `wants` accepts, without the agent's own state. A name that is no UTF-8 cannot
+   * be reached, and has null for its status. Throws as `within` does.
+   */
+  list(path: string, wants: (name: string) => boolean): Map<string, Stats | null> {
+    return this.#walk(path, path, ({ folders, isOwn }) => {
+      if (isOwn) throw ownPath(path);
+      const { systemPath } = currentFolder(folders);
+      const entries = new Map<string, Stats | null>();
+      const folder = opendirSync(`${systemPath}/.`);
+      try {
+        for (let entry = folder.readSync(); entry !== null; entry = folder.readSync()) {
+          const { name } = entry;
+          if (!wants(name)) continue;
+          const status = lstatSync(`${systemPath}/${name}`, { throwIfNoEntry: false });
+          if (status === undefined ? name.includes("\ufffd") : !this.#stateEntries.has(entryId(status)))
+            entries.set(name, status ?? null);
+        }
+      } finally {
+        folder.closeSync();
+      }
+      return entries;
+    });
   }
 
   /** Opens the way to `folder`, or reuses the held one, and calls `use` with it. `path` is only for error messages. */

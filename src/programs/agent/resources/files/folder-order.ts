@@ -56,8 +56,14 @@ function earlierOf(resources: readonly Resource[]): Earlier {
   const entries = resources.filter((one): one is Entry => "path" in one);
   const made = byPath(entries.filter((one) => one.ensure === "present" && kindOf(one).isFolder === true));
   const removed = byPath(entries.filter(({ kind, ensure }) => ensure === "absent" && kind === "directory"));
+  const mounts = new Map(
+    resources.flatMap((one) => (one.kind === "mount" && one.ensure === "present" ? [[one.name, resourceId(one)]] : [])),
+  );
   for (const one of resources) {
     const id = resourceId(one);
+    // A `directory` at a mount point is about the file system that is mounted there.
+    for (const path of mounts.size === 0 ? [] : neededFolders(one))
+      for (const mount of nearest(mounts, "path" in one ? [...path, one.path] : path)) add(id, mount);
     if ("path" in one && one.ensure === "absent") {
       for (const folder of nearest(removed, foldersAbove(one.path))) add(folder, id);
     } else {

@@ -22,6 +22,7 @@ const namedLinesMax = 10;
 export async function checkLine(resource: LineResource, ctx: ResourceContext): Promise<CheckResult> {
   requireOneLine(resource);
   const { path, ensure } = resource;
+  if (resource.ifMissing === "skip" && checkPath(ctx, path, "absent", (at) => at && statusOf(at)) === null) return ok;
   const isNew = ensure === "present" && ctx.tree.within(path, statusOf) === null;
   const wanted = isNew ? await rightsOfNewFile(resource, ctx) : unchangedRights;
   return checkPath<CheckResult>(ctx, path, ensure, (location) => {

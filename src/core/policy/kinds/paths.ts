@@ -1,0 +1,70 @@
+/** The kind `paths`: the rights of all files and folders that a pattern matches on the machine, or their absence. */
+import { resourceLimits } from "../resource-limits.ts";
+import { optional, required } from "./field.ts";
+import { kind } from "./kind.ts";
+import { account, common, ensure } from "./shared-fields.ts";
+import { absolutePath, choice, list, text } from "./value.ts";
+
+const pattern = absolutePath({
+  accepts: (path) => path !== "/" && path.split("/").every((name) => name === "**" || !name.includes("**")),
+  message: "A pattern has * for a part of a name, and ** as a whole name for all below a folder, as in /srv/**/*.log.",
+});
+
+/** Octal, or changes as chmod writes them. Each change says whom it is for, so no umask has a part in it. */
+export const modeChange = /^(?:[0-7]{3,4}|[ugoa]+[-+=][rwxXst]*(?:,[ugoa]+[-+=][rwxXst]*)*)$/u;
+
+interface Reach extends Partial<Record<"mode" | "owner" | "group", string | undefined>> {
+  readonly name: string;
+  readonly ensure: string;
+}
+
+/**
+ * Whether a pattern begins at the root and does more than take away set-id bits or writing for others. That would ruin
+ * a machine, and an empty variable before the first slash is enough to write it.
+ */
+export function isSweeping({ name, ensure, mode = "", owner, group }: Reach): boolean {
+  const onlyTightens = mode.split(",").every((change) => /^(?:[ugoa]+-s|o-w)$/u.test(change));
+  return /^\/+[^/]*\*/u.test(name) && (ensure === "absent" || !onlyTightens || (owner ?? group) !== undefined);
+}
+
+export const sweepingText =
+  "A pattern with * in its first name may only take away set-id bits (a-s) or writing for others (o-w); begin it with a folder.";
+
+export const paths = kind("paths", {
+  number: 13,
+  level: 5,
+  about: "The mode and owner of all files and folders that a pattern matches, or the absence of such files.",
+  fields: {
+    name: required(pattern, { number: 1, about: "A path with * for a part of a name, and ** for all below a folder." }),
+    only: optional(choice(["files", "directories"]), { number: 5, about: "Leaves the other sort alone." }),
+    except: optional(list(pattern, resourceLimits.exceptions), {
+      number: 6,
+      merge: "exact",
+      about: "Patterns of paths that are left alone, with all that lies below them.",
+    }),
+    mode: optional(
+      text({ pattern: modeChange, message: 'A mode is octal, as "0644", or a change, as go-w or u=rwX,go=rX.' }),
+      { number: 7, about: 'Octal in quotes, or changes as for chmod: "0644", go-w, u=rwX,go=rX.' },
+    ),
+    owner: optional(account, { number: 8, account: "user", about: "A user; left as it is unless given." }),
+    group: optional(account, { number: 9, account: "group", about: "A group; left as it is unless given." }),
+    ensure,
+    ...common,
+  },
+  rules: [
+    {
+      at: "name",
+      holds: (one) => (one.ensure === "absent") === ((one.mode ?? one.owner ?? one.group) === undefined),
+      message: "Give what the paths should have, as `mode`, `owner` or `group`, or else `ensure: absent`.",
+    },
+    {
+      at: "only",
+      holds: (one) => one.ensure === "present" || one.only !== "directories",
+      message: "A pattern removes files and links, and never a folder.",
+    },
+    { at: "name", holds: (one) => !isSweeping(one), message: sweepingText },
+  ],
+  // Files and folders of one tree often get different modes.
+  id: ({ name, only }) => (only === undefined ? name : `${name} (${only})`),
+  undo: () => null,
+});

@@ -1,0 +1,116 @@
+/**
+ * Finds the entries that a pattern matches. `*` stands for any part of one name, and `**` for any number of names, also
+ * none. Links are followed only before the first wildcard, `**` stays on its file system, and a search is bounded.
+ */
+import type { Stats } from "node:fs";
+import { setImmediate as turn } from "node:timers/promises";
+import { Refused } from "../../../../adapters/os/refused.ts";
+import type { Tree } from "../context.ts";
+import { statusOf } from "./entry.ts";
+import { MissingFolder } from "./file-tree.ts";
+
+export const searchLimits = { names: 1_000_000, depth: 100 } as const;
+/** The agent's timers and signals get their turn after so many names. */
+const namesPerTurn = 5_000;
+
+/** The ways in which a pattern can go on below a folder: each is the list of the names that are still to be matched. */
+type Rests = readonly (readonly string[])[];
+
+export interface Search {
+  readonly pattern: string;
+  /** Patterns of entries that are neither reported nor entered. */
+  readonly except: readonly string[];
+  /** Gets the content of a folder before the folder itself. The status is null for a name that is no UTF-8. */
+  readonly onMatch: (path: string, status: Stats | null) => void;
+}
+
+/** The folder in which all matches lie, or which is itself the first. */
+export function startOf(pattern: string): string {
+  const star = pattern.indexOf("*");
+  return pattern.slice(0, pattern.lastIndexOf("/", star < 0 ? undefined : star)) || "/";
+}
+
+/** Throws `Refused` (PATHS_TOO_MANY), and as the tree does. A folder that is missing has no matches. */
+export async function search(tree: Tree, { pattern, except, onMatch }: Search): Promise<void> {
+  let names = 0;
+  let turnAt = namesPerTurn;
+  const visit = async (folder: string, own: Stats, rests: Rests, spared: Rests, depth: number): Promise<void> => {
+    if (depth > searchLimits.depth) throw tooMany(`lies more than ${searchLimits.depth} folders deep`, pattern);
+    const wants = (name: string): boolean => {
+      if (++names > searchLimits.names) throw tooMany(`has more than ${searchLimits.names} entries`, pattern);
+      return rests.some(([first]) => first !== undefined && fits(first, name));
+    };
+    const entries = unlessMissing(() => tree.list(folder, wants)) ?? new Map<string, Stats | null>();
+    if (names >= turnAt) turnAt = await turn(names + namesPerTurn);
+    for (const [name, status] of [...entries].sort(([a], [b]) => (a < b ? -1 : 1))) {
+      const sparedBelow = after(spared, name);
+      if (isMatched(sparedBelow)) continue;
+      const isFolder = status?.isDirectory() === true;
+      const isMounted = isFolder && status.dev !== own.dev;
+      const below = after(isMounted ? rests.filter(([first]) => first !== "**") : rests, name);
+      const path = `${folder === "/" ? "" : folder}/${name}`;
+      if (isFolder && below.some(({ length }) => length > 0)) await visit(path, status, below, sparedBelow, depth + 1);
+      if (isMatched(below)) onMatch(path, status);
+    }
+  };
+  const start = startOf(pattern);
+  const rests = namesOf(start).reduce(after, closed([namesOf(pattern)]));
+  let spared = closed(except.map(namesOf));
+  for (const name of namesOf(start)) if (!isMatched(spared)) spared = after(spared, name);
+  const own = isMatched(spared) ? null : unlessMissing(() => tree.folderStatus(start));
+  if (own === null) return;
+  await visit(start, own, rests, spared, 0);
+  const itself = isMatched(rests) && start !== "/" ? tree.within(start, statusOf) : null;
+  if (itself !== null) onMatch(start, itself);
+}
+
+function namesOf(path: string): readonly string[] {
+  return path.split("/").filter((name) => name !== "");
+}
+
+function isMatched(rests: Rests): boolean {
+  return rests.some(({ length }) => length === 0);
+}
+
+/** The ways that are left below the entry of this name. */
+function after(rests: Rests, name: string): Rests {
+  if (rests.length === 0) return rests;
+  const fitting = rests.filter(([first]) => first !== undefined && fits(first, name));
+  return closed(fitting.map((rest) => (rest[0] === "**" ? rest : rest.slice(1))));
+}
+
+/** Adds the ways in which `**` stands for no name. Each way is kept once, so their number stays below that of the names. */
+function closed(rests: Rests): Rests {
+  const all = new Map(rests.map((rest) => [rest.join("/"), rest]));
+  // A loop over a map also visits what is added on the way.
+  for (const rest of all.values()) if (rest[0] === "**") all.set(rest.slice(1).join("/"), rest.slice(1));
+  return [...all.values()];
+}
+
+/** Takes the first place for each part between stars, which needs no backtracking. */
+function fits(glob: string, name: string): boolean {
+  if (!glob.includes("*")) return glob === name;
+  const [first = "", ...parts] = glob.split("*");
+  const last = parts.pop() ?? "";
+  let at = first.length;
+  for (const part of parts) {
+    const found = name.indexOf(part, at);
+    if (found < 0) return false;
+    at = found + part.length;
+  }
+  return name.startsWith(first) && name.endsWith(last) && at <= name.length - last.length;
+}
+
+function unlessMissing<T>(look: () => T): T | null {
+  try {
+    return look();
+  } catch (caught) {
+    if (caught instanceof MissingFolder) return null;
+    throw caught;
+  }
+}
+
+export function tooMany(what: string, pattern: string): Refused {
+  const message = `What this pattern leads through ${what}, so nothing was changed; narrow it, or give \`except\`.`;
+  return new Refused({ code: "PATHS_TOO_MANY", message, value: pattern });
+}
