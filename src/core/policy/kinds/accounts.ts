@@ -1,4 +1,7 @@
-/** The kinds of resources for accounts: user, group, and all users of a sort. A field that is left out stays as it is on the machine. */
+/**
+ * The kinds of resources for accounts: user, group, and all users of a sort. A field that is left out stays as it is on
+ * the machine.
+ */
 import { resourceLimits } from "../resource-limits.ts";
 import { optIn, optional, required } from "./field.ts";
 import { kind } from "./kind.ts";
@@ -115,6 +118,9 @@ const group = kind("group", {
   rules: [keepsRoot],
 });
 
+/** Wider than `accountName`, since others have created these users. */
+const oneUser = /^[^\s,:|*]+$/u;
+
 const users = kind("users", {
   number: 16,
   level: 5,
@@ -124,11 +130,18 @@ const users = kind("users", {
       number: 1,
       about: "Those of programs, below UID_MIN of /etc/login.defs, or those of people, from there to UID_MAX.",
     }),
-    except: optional(list(nonEmpty(), resourceLimits.exceptions), {
-      number: 5,
-      merge: "exact",
-      about: "Names of users that are left alone.",
-    }),
+    except: optional(
+      list(
+        nonEmpty(nameMatching(oneUser, "Each item names one user, as in [git, postgres].")),
+        resourceLimits.exceptions,
+      ),
+      {
+        number: 5,
+        merge: "exact",
+        about: "Names of users that are left alone.",
+        whenFilled: nameMatching(oneUser, "this is not the name of one user; write a list, as [git, postgres]."),
+      },
+    ),
     shell: optional(absolutePath(fitsPasswd), { number: 10, about: "Their login shell, such as /usr/sbin/nologin." }),
     ...passwordFields,
     ...common,

@@ -3,7 +3,7 @@ import { resourceLimits } from "../resource-limits.ts";
 import { optional, required, withDefault } from "./field.ts";
 import { kind } from "./kind.ts";
 import { common, ensure } from "./shared-fields.ts";
-import { absolutePath, choice, flag, list, nameMatching, nonEmpty } from "./value.ts";
+import { absolutePath, choice, flag, hasAllNames, list, nameMatching, nonEmpty } from "./value.ts";
 
 export const fstabPath = "/etc/fstab";
 
@@ -16,12 +16,17 @@ export const mountForms = {
 
 const hasNoPassword = (option: string): boolean => !/^(?:pass|password2?|secret)=./u.test(option);
 
+const agree = (options: readonly string[]): boolean => new Set(options.map(settingOf)).size === new Set(options).size;
+
+/** The folders that the system mounts by itself, and cannot do without. */
+const ofSystem = /^\/(?:(?:proc|sys|dev)(?:\/|$)|run(?:\/lock)?$)/u;
+
 export const mount = kind("mount", {
   number: 14,
   level: 5,
   about: "A file system that is mounted, now and after each start of the machine.",
   fields: {
-    name: required(absolutePath(), { number: 1, about: "The folder where it is mounted." }),
+    name: required(absolutePath(), { number: 1, about: "The folder where it is mounted.", whenFilled: hasAllNames }),
     device: optional(nonEmpty(nameMatching(mountForms.device, "A device is one line, and begins with no # or -.")), {
       number: 5,
       merge: "exact",
@@ -81,9 +86,15 @@ export const mount = kind("mount", {
       holds: (one) => one.name !== "/" || (one.ensure === "present" && one.device === undefined),
       message: "The root file system only takes further `options`.",
     },
+    {
+      at: "options",
+      holds: (one) => agree(one.options),
+      message: "Two of these options exclude each other, as ro and rw do; keep one.",
+    },
   ],
-  clashIn: ({ options }) => (new Set(options.map(settingOf)).size < new Set(options).size ? "options" : null),
-  undo: ({ name, device }) => (device === undefined ? null : { mount: name, ensure: "absent" }),
+  clashIn: ({ options }) => (agree(options) ? null : "options"),
+  undo: ({ name, device }) =>
+    device === undefined ? null : { mount: name, ensure: "absent", ...(ofSystem.test(name) && { now: false }) },
 });
 
 /** What an option decides. Two options with the same answer exclude each other, as `ro` and `rw` do. */

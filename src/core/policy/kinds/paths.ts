@@ -3,44 +3,59 @@ import { resourceLimits } from "../resource-limits.ts";
 import { optional, required } from "./field.ts";
 import { kind } from "./kind.ts";
 import { account, common, ensure } from "./shared-fields.ts";
-import { absolutePath, choice, list, text } from "./value.ts";
+import { absolutePath, choice, hasAllNames, list, text } from "./value.ts";
 
-const pattern = absolutePath({
-  accepts: (path) => path !== "/" && path.split("/").every((name) => name === "**" || !name.includes("**")),
-  message: "A pattern has * for a part of a name, and ** as a whole name for all below a folder, as in /srv/**/*.log.",
-});
+const pattern = absolutePath(
+  {
+    accepts: (path) => path !== "/" && path.split("/").every((name) => name === "**" || !name.includes("**")),
+    message:
+      "A pattern has * for a part of a name, and ** as a whole name for all below a folder, as in /srv/**/*.log.",
+  },
+  {
+    // Taken as plain characters, these would match nothing, and an exception with them would spare nothing.
+    accepts: (path) => !/\?|\[[^[\]]+\]|\{[^{},]*,[^{}]*\}/u.test(path),
+    message: "A pattern has no other wildcards than * and **; write * for ? and [ab], and use `each` for {a,b}.",
+  },
+);
 
 /** Octal, or changes as chmod writes them. Each change says whom it is for, so no umask has a part in it. */
 export const modeChange = /^(?:[0-7]{3,4}|[ugoa]+[-+=][rwxXst]*(?:,[ugoa]+[-+=][rwxXst]*)*)$/u;
 
-interface Reach extends Partial<Record<"mode" | "owner" | "group", string | undefined>> {
+interface Reach extends Partial<Record<"mode" | "owner" | "group" | "only", string | undefined>> {
   readonly name: string;
   readonly ensure: string;
 }
 
 /**
- * Whether a pattern begins at the root and does more than take away set-id bits or writing for others. That would ruin
- * a machine, and an empty variable before the first slash is enough to write it.
+ * Whether a pattern begins at the root and does more than take away set-id bits or writing for others from files.
+ * That would ruin a machine, and an empty variable before the first slash is enough to write it.
  */
-export function isSweeping({ name, ensure, mode = "", owner, group }: Reach): boolean {
-  const onlyTightens = mode.split(",").every((change) => /^(?:[ugoa]+-s|o-w)$/u.test(change));
+export function isSweeping({ name, ensure, mode = "", owner, group, only }: Reach): boolean {
+  const onlyTightens = only === "files" && mode.split(",").every((change) => /^(?:[ugoa]+-s|o-w)$/u.test(change));
   return /^\/+[^/]*\*/u.test(name) && (ensure === "absent" || !onlyTightens || (owner ?? group) !== undefined);
 }
 
 export const sweepingText =
-  "A pattern with * in its first name may only take away set-id bits (a-s) or writing for others (o-w); begin it with a folder.";
+  "A pattern with * in its first name may only take away set-id bits (a-s) or writing for others (o-w), with `only: files`; begin it with a folder.";
+
+const givesSetId = /^[2-7]\d{3}$|[+=][rwxXt]*s/u;
 
 export const paths = kind("paths", {
   number: 13,
   level: 5,
   about: "The mode and owner of all files and folders that a pattern matches, or the absence of such files.",
   fields: {
-    name: required(pattern, { number: 1, about: "A path with * for a part of a name, and ** for all below a folder." }),
+    name: required(pattern, {
+      number: 1,
+      about: "A path with * for a part of a name, and ** for all below a folder.",
+      whenFilled: hasAllNames,
+    }),
     only: optional(choice(["files", "directories"]), { number: 5, about: "Leaves the other sort alone." }),
     except: optional(list(pattern, resourceLimits.exceptions), {
       number: 6,
       merge: "exact",
       about: "Patterns of paths that are left alone, with all that lies below them.",
+      whenFilled: hasAllNames,
     }),
     mode: optional(
       text({ pattern: modeChange, message: 'A mode is octal, as "0644", or a change, as go-w or u=rwX,go=rX.' }),
@@ -63,6 +78,11 @@ export const paths = kind("paths", {
       message: "A pattern removes files and links, and never a folder.",
     },
     { at: "name", holds: (one) => !isSweeping(one), message: sweepingText },
+    {
+      at: "mode",
+      holds: (one) => one.only === "directories" || !givesSetId.test(one.mode ?? ""),
+      message: "Any file that gets there would run as its owner or group; say `only: directories`, or name one `file`.",
+    },
   ],
   // Files and folders of one tree often get different modes.
   id: ({ name, only }) => (only === undefined ? name : `${name} (${only})`),

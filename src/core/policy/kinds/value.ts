@@ -69,6 +69,12 @@ export function absolutePath(...checks: readonly TextCheck[]): Value<string> {
   return text({ pattern, message }, ...checks);
 }
 
+/** For a path whose variables are filled in. Without its last name, say, it would reach all of the folder above. */
+export const hasAllNames: TextTest = {
+  accepts: (path) => path === "/" || !/\/\.{0,2}(?:\/|$)/u.test(path),
+  message: "this path has an empty name, `.` or `..`; give each variable a value, without a / at its ends.",
+};
+
 export function oneLine(...checks: readonly TextCheck[]): Value<string> {
   // eslint-disable-next-line no-control-regex -- no line of a text file may contain a zero byte
   return text({ pattern: /^[^\n\r\u0000]+$/u, message: "This is one line, and not empty." }, ...checks);

@@ -134,6 +134,16 @@ test.for([
   ["{paths: /srv/*, ensure: absent, only: directories}", "never a folder"],
   ['{paths: "{{ empty }}/**", owner: app}', "begin it with a folder"],
   ["{paths: /srv/*, mode: go-w}, {paths: /srv/*, mode: g+w}", "differ in `mode`"],
+  ['{paths: "/srv/{{ empty }}/**", ensure: absent}', "an empty name"],
+  ["{paths: /**, mode: o-w}", "`only: files`"],
+  ['{paths: /srv/**, mode: "2775"}', "`only: directories`"],
+  ["{paths: /srv/**, mode: u+s, only: files}", "`only: directories`"],
+  ['{paths: "/srv/*.{a,b}", mode: go-w}', "no other wildcards"],
+  ['{paths: /srv/*, ensure: absent, except: ["/srv/[ab]"]}', "no other wildcards"],
+  ['{paths: "/srv/a?", mode: go-w}', "no other wildcards"],
+  ['{mount: "/srv/{{ empty }}", ensure: absent}', "an empty name"],
+  ["{mount: /x, options: [ro, rw]}", "exclude each other"],
+  ['{users: system, shell: /bin/false, except: ["git, postgres"]}', "one user"],
   ["{mount: /x, device: tmpfs}", "both its `device` and its `type`"],
   ['{mount: /x, options: ["nodev,nosuid"]}', "Each item is one option"],
   ['{mount: /x, options: ["password=a"]}', "credentials="],
@@ -157,4 +167,10 @@ test("a mount and a locale that leave the policy are named, and rights and optio
     "- {mount: /x, ensure: absent}",
   ]);
   expect(atOnce(irreversibleChanges(null, before.policy))).toEqual(["a: users system"]);
+});
+
+test("nobody is advised to unmount what the system itself has mounted", () => {
+  const before = served("{mount: /dev/shm, device: tmpfs, type: tmpfs}");
+  const { stays } = leavingOf(before, served("").policy, new Map([[host, true]]));
+  expect(stays.resources[0]?.removeWith).toBe("- {mount: /dev/shm, ensure: absent, now: false}");
 });
