@@ -111,8 +111,9 @@ export class PlannedTree implements Tree {
     if (doubt === null && !staysFolder && !this.#entries.has(folder)) accessSync(this.#real(folder), constants.W_OK);
     const bytes = "bytes" in change && change.bytes !== null ? Buffer.from(change.bytes) : null;
     const status = this.#statusAfter(change, this.#folderStatus(folder));
-    // A search tells by this where another file system begins.
-    if (status !== null) status.dev = (this.#statusAt(place) ?? this.#folderStatus(folder)).dev;
+    // A search tells by these where another file system begins, and which folders are the same.
+    const { dev, ino } = this.#statusAt(place) ?? { dev: this.#folderStatus(folder).dev, ino: -1 - this.#entries.size };
+    if (status !== null) Object.assign(status, { dev, ino });
     const planned = { status, bytes, doubt, hidesDisk: !staysFolder || this.#isNew(place) };
     this.#entries.set(place, planned);
     this.#byFolder.set(

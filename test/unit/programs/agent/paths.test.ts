@@ -1,8 +1,9 @@
 /** The rights of all that a pattern matches, on real files. */
 import { execFileSync } from "node:child_process";
-import { chmodSync, mkdirSync, statSync, writeFileSync } from "node:fs";
+import fs, { chmodSync, mkdirSync, statSync, writeFileSync } from "node:fs";
+import { syncBuiltinESMExports } from "node:module";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import type { Resource } from "../../../../src/core/policy/resource.ts";
 import { changedMode } from "../../../../src/programs/agent/resources/files/mode-change.ts";
 import { accountsMachine } from "../../../support/accounts-machine.ts";
@@ -88,7 +89,7 @@ test("an entry that is refused keeps no other from being changed, and then fails
 
 test("a search is bounded, spares the agent's state, and does not sweep the root", async () => {
   const { root, run, sh } = rootWith(
-    `mkdir -p deep/${"d/".repeat(101)}; mkdir -m 755 var var/state; touch var/state/key`,
+    `umask 22; mkdir -p deep/${"d/".repeat(101)}; mkdir -m 755 var var/state; touch var/state/key`,
   );
   const bad = [paths("/deep/**", { mode: "go-w" }), paths("//**", { mode: "0644" }), paths("/var/*", { mode: "w" })];
   expect(await run(...bad)).toEqual(["failed PATHS_TOO_MANY", "failed PATH_BAD", "failed MODE_BAD"]);
@@ -120,4 +121,98 @@ test("a line with `if_missing: skip` makes no file", async () => {
   const { run, modes } = rootWith("touch there");
   const lines = ["/there", "/missing", "/no/folder"].map((path) => a("line", { path, ifMissing: "skip" }));
   expect([await run(...lines), modes()]).toEqual([["changed", "ok", "ok"], "there 666"]);
+});
+
+/** Calls one function right before, and one right after the first time that a file of this name is opened. */
+function aroundOpening(name: string, before: () => unknown, after: () => unknown): void {
+  const { openSync } = fs;
+  const end = (): void => {
+    spy.mockRestore();
+    syncBuiltinESMExports();
+  };
+  const spy = vi.spyOn(fs, "openSync").mockImplementation((path, ...rest) => {
+    if (!String(path).endsWith(`/${name}`)) return openSync(path, ...rest);
+    end();
+    before();
+    const descriptor = openSync(path, ...rest);
+    after();
+    return descriptor;
+  });
+  syncBuiltinESMExports();
+  onTestFinished(end);
+}
+
+test.for([
+  ["file", "touch srv/mine; install -m 604 /dev/null other", "mv other srv/mine", "true", "srv/mine 604"],
+  ["folder", "mkdir srv/mine; mkdir -m 700 other", "mv -T other srv/mine", "true", "srv/mine 700"],
+  ["hard link", "touch srv/mine; install -m 604 /dev/null other", "ln -f other srv/mine", "rm srv/mine", "other 604"],
+] as const)(
+  "a %s that takes the place of another does not get its rights",
+  async ([sort, made, before, after, left]) => {
+    const { root, sh, modes } = rootWith(`mkdir srv; ${made}`);
+    const swap = (): void =>
+      aroundOpening(
+        "mine",
+        () => sh(before),
+        () => sh(after),
+      );
+    // The check opens a folder once before the change does.
+    if (sort === "folder") aroundOpening("mine", () => null, swap);
+    else swap();
+    await resultsIn(root, [paths("/srv/*", { mode: "go-w" })]);
+    expect(modes()).toContain(left);
+  },
+);
+
+test("a hard link opens nothing, also once its folder is closed, and is left alone in a sticky folder", async () => {
+  const { modes, run } = rootWith(`mkdir srv; mkdir -m 1777 tmp; mkdir -m 755 bin; touch bin/a; ln bin/a bin/b
+    install -m 600 /dev/null secret; ln secret srv/a; install -m 4755 /dev/null sudo; ln sudo tmp/a`);
+  const open = paths("/srv/**", { mode: "go=rX" });
+  expect([await run(open), await run(open)]).toEqual([["changed"], ["failed PATH_UNSAFE"]]);
+  expect(await run(paths("/tmp/*", { mode: "a-s" }), paths("/bin/*", { mode: "go-w" }))).toEqual([
+    "failed PATH_UNSAFE",
+    "changed",
+  ]);
+  expect(modes()).toMatch(/bin\/b 644,secret 600,.*sudo 4755/u);
+});
+
+test("where patterns overlap the later one wins, and the second run is quiet", async () => {
+  const { modes, run } = rootWith("mkdir -m 755 srv srv/keys; touch srv/a srv/keys/b srv/keys/c.pub");
+  const all = [
+    paths("/srv/**", { mode: "u=rwX,go=rX" }),
+    paths("/srv/keys/**", { mode: "go=", except: ["/**/*.pub"] }),
+  ];
+  expect(await run(...all)).toEqual(["changed", "changed"]);
+  expect(await run(...all)).toEqual(["ok", "ok"]);
+  expect(modes()).toBe("srv 755,srv/a 644,srv/keys 700,srv/keys/b 600,srv/keys/c.pub 644");
+});
+
+test("an exception holds under another name of its folder, as /bin is one of /usr/bin", async () => {
+  const { modes, run } = rootWith(`mkdir -m 755 usr usr/bin; ln -s usr/bin bin
+    for name in sudo other; do install -m 4755 /dev/null usr/bin/$name; done`);
+  const says = { only: "files", mode: "a-s", except: ["/bin/sudo"] };
+  expect(await run(paths("/**", says), paths("/usr/bin/*", says))).toEqual(["changed", "ok"]);
+  expect(modes()).toContain("usr/bin/other 755,usr/bin/sudo 4755");
+});
+
+test("one folder that is too deep keeps no other from being changed", async () => {
+  const { run } = rootWith(`umask 22; mkdir -p home/${"d/".repeat(101)}; touch home/.netrc`);
+  const gone = paths("/home/**/.netrc", { ensure: "absent" });
+  expect([await run(gone), await run(gone)]).toEqual([["changed"], ["failed PATHS_TOO_MANY"]]);
+});
+
+test("a name that a variable has left empty does not widen a pattern", async () => {
+  const { run } = rootWith("mkdir srv; touch srv/data");
+  expect(await run(paths("/srv//**", { ensure: "absent" }))).toEqual(["failed PATH_BAD"]);
+});
+
+test("a `file` without content does not pass its mode on to a hard link that takes its place", async () => {
+  const { root, sh, modes } = rootWith("mkdir srv; touch srv/mine; install -m 604 /dev/null other");
+  aroundOpening(
+    "mine",
+    () => sh("ln -f other srv/mine"),
+    () => sh("rm srv/mine"),
+  );
+  await resultsIn(root, [a("file", { path: "/srv/mine", mode: "0660", rightsOnly: true })]);
+  expect(modes()).toContain("other 604");
 });

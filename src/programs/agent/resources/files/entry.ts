@@ -214,10 +214,11 @@ export function makeEntryFolder(location: EntryLocation, rights: Rights): void {
 
 /**
  * Sets mode and owner of a folder. Files with content are replaced instead: one with a second hard link may belong to
- * someone else. Throws as `requireSafeFolderRights` does.
+ * someone else. Throws as `requireSafeFolderRights` does. See `isReplaced` for `seen`.
  */
-export function setFolderRights(location: EntryLocation, rights: Rights): void {
+export function setFolderRights(location: EntryLocation, rights: Rights, seen?: Stats): void {
   withEntry(location, constants.O_RDONLY | constants.O_DIRECTORY, (descriptor) => {
+    if (isReplaced(seen, fstatSync(descriptor))) return;
     requireSafeRights(location, descriptor, rights);
     setRights(descriptor, rights);
     fsyncSync(descriptor);
@@ -225,9 +226,10 @@ export function setFolderRights(location: EntryLocation, rights: Rights): void {
 }
 
 /** Sets mode and owner of a file whose content is not the policy's. Throws as `requireSafeFileRights` does. */
-export function setFileRights(location: EntryLocation, rights: Rights): void {
+export function setFileRights(location: EntryLocation, rights: Rights, seen?: Stats): void {
   withEntry(location, constants.O_RDONLY, (descriptor) => {
     const status = fstatSync(descriptor);
+    if (isReplaced(seen, status)) return;
     if (!status.isFile()) throw pathTaken(location, kindOf(status), "file");
     requireSafeFileRights(location, status, rights);
     // The new owner and group never have the old mode, if that is wider.
@@ -235,6 +237,11 @@ export function setFileRights(location: EntryLocation, rights: Rights): void {
     setRights(descriptor, rights);
     fsyncSync(descriptor);
   });
+}
+
+/** Rights that were worked out for the entry `seen` must not go to another; that one is left to the next run. */
+function isReplaced(seen: Stats | undefined, opened: Stats): boolean {
+  return seen !== undefined && (["dev", "ino", "uid", "gid", "mode"] as const).some((key) => seen[key] !== opened[key]);
 }
 
 /**

@@ -45,7 +45,7 @@ export async function checkFileRights(resource: FileResource, ctx: ResourceConte
       type: "differs",
       summary: differences.join("; "),
       leaves: [{ kind: "file", path, rights, bytes: contentFor(location, current, ctx) }],
-      apply: () => ctx.tree.within(path, (at) => setFileRights(at, rights)),
+      apply: () => ctx.tree.within(path, (at) => setFileRights(at, rights, current)),
     };
   });
 }

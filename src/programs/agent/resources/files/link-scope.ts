@@ -44,7 +44,7 @@ export function isInScope(reach: LinkScope, reached: Stats): boolean {
 }
 
 /** Whether other users may write in a trusted user's folder. Access lists show in the bits of the group. */
-function isOpen({ mode, gid }: Stats): boolean {
+export function isOpen({ mode, gid }: Stats): boolean {
   const isOwnGroup = gid === 0 || (process.geteuid?.() !== 0 && gid === process.getegid?.());
   return (mode & 0o002) !== 0 || ((mode & 0o020) !== 0 && !isOwnGroup && !isEmpty(gid));
 }

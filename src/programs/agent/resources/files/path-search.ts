@@ -3,11 +3,14 @@
  * none. Links are followed only before the first wildcard, `**` stays on its file system, and a search is bounded.
  */
 import type { Stats } from "node:fs";
+import { dirname } from "node:path/posix";
 import { setImmediate as turn } from "node:timers/promises";
 import { Refused } from "../../../../adapters/os/refused.ts";
+import { unlessRefused } from "../../dry-run/planned-tree.ts";
 import type { Tree } from "../context.ts";
 import { statusOf } from "./entry.ts";
 import { MissingFolder } from "./file-tree.ts";
+import { entryId } from "./state-entries.ts";
 
 export const searchLimits = { names: 1_000_000, depth: 100 } as const;
 /** The agent's timers and signals get their turn after so many names. */
@@ -22,6 +25,8 @@ export interface Search {
   readonly except: readonly string[];
   /** Gets the content of a folder before the folder itself. The status is null for a name that is no UTF-8. */
   readonly onMatch: (path: string, status: Stats | null) => void;
+  /** Gets a folder below the start that cannot be searched, with the error. The search goes on without it. */
+  readonly onFailure: (folder: string, caught: unknown) => void;
 }
 
 /** The folder in which all matches lie, or which is itself the first. */
@@ -31,37 +36,101 @@ export function startOf(pattern: string): string {
 }
 
 /** Throws `Refused` (PATHS_TOO_MANY), and as the tree does. A folder that is missing has no matches. */
-export async function search(tree: Tree, { pattern, except, onMatch }: Search): Promise<void> {
+export async function search(tree: Tree, { pattern, except, onMatch, onFailure }: Search): Promise<void> {
+  const exceptions = new Exceptions(tree, except);
   let names = 0;
   let turnAt = namesPerTurn;
   const visit = async (folder: string, own: Stats, rests: Rests, spared: Rests, depth: number): Promise<void> => {
-    if (depth > searchLimits.depth) throw tooMany(`lies more than ${searchLimits.depth} folders deep`, pattern);
+    if (depth > searchLimits.depth) throw tooMany(`lies more than ${searchLimits.depth} folders deep`, folder);
     const wants = (name: string): boolean => {
-      if (++names > searchLimits.names) throw tooMany(`has more than ${searchLimits.names} entries`, pattern);
+      if (++names > searchLimits.names)
+        throw tooMany(`has more than ${searchLimits.names} entries, so nothing was changed`, pattern);
       return rests.some(([first]) => first !== undefined && fits(first, name));
     };
     const entries = unlessMissing(() => tree.list(folder, wants)) ?? new Map<string, Stats | null>();
     if (names >= turnAt) turnAt = await turn(names + namesPerTurn);
     for (const [name, status] of [...entries].sort(([a], [b]) => (a < b ? -1 : 1))) {
-      const sparedBelow = after(spared, name);
+      const sparedBelow = exceptions.after(spared, name, status);
       if (isMatched(sparedBelow)) continue;
       const isFolder = status?.isDirectory() === true;
       const isMounted = isFolder && status.dev !== own.dev;
       const below = after(isMounted ? rests.filter(([first]) => first !== "**") : rests, name);
       const path = `${folder === "/" ? "" : folder}/${name}`;
-      if (isFolder && below.some(({ length }) => length > 0)) await visit(path, status, below, sparedBelow, depth + 1);
+      if (isFolder && below.some(({ length }) => length > 0))
+        await visit(path, status, below, sparedBelow, depth + 1).catch((caught: unknown) => {
+          if (names > searchLimits.names) throw caught;
+          onFailure(path, caught);
+        });
       if (isMatched(below)) onMatch(path, status);
     }
   };
   const start = startOf(pattern);
   const rests = namesOf(start).reduce(after, closed([namesOf(pattern)]));
-  let spared = closed(except.map(namesOf));
-  for (const name of namesOf(start)) if (!isMatched(spared)) spared = after(spared, name);
+  const spared = exceptions.below(start);
   const own = isMatched(spared) ? null : unlessMissing(() => tree.folderStatus(start));
   if (own === null) return;
   await visit(start, own, rests, spared, 0);
   const itself = isMatched(rests) && start !== "/" ? tree.within(start, statusOf) : null;
   if (itself !== null) onMatch(start, itself);
+}
+
+/** Tells, without a search, whether one would report the entry at a path. */
+export function matcher(
+  tree: Tree,
+  pattern: string,
+  except: readonly string[],
+): (path: string, isFolder: boolean) => boolean {
+  const exceptions = new Exceptions(tree, except);
+  const rests = closed([namesOf(pattern)]);
+  const deviceOf = (folder: string): number | undefined => folderAt(tree, folder)?.dev;
+  const fixed = namesOf(pattern).indexOf("**");
+  return (path, isFolder) => {
+    const names = namesOf(path);
+    if (!isMatched(names.reduce(after, rests)) || isMatched(exceptions.below(path))) return false;
+    if (fixed < 0 || fixed === names.length) return true;
+    return deviceOf(`/${names.slice(0, fixed).join("/")}`) === deviceOf(isFolder ? path : dirname(path));
+  };
+}
+
+/** An exception also holds where links give its folder another name: /bin/sudo spares /usr/bin/sudo. */
+class Exceptions {
+  readonly #tree: Tree;
+  readonly #all: Rests;
+  /** What follows the start of each exception, by the identity of that folder. */
+  readonly #byFolder = new Map<string, Rests>();
+
+  constructor(tree: Tree, patterns: readonly string[]) {
+    this.#tree = tree;
+    this.#all = closed(patterns.map(namesOf));
+    for (const pattern of patterns) {
+      const start = startOf(pattern);
+      const status = folderAt(tree, start);
+      if (status === null) continue;
+      const id = entryId(status);
+      this.#byFolder.set(id, [...(this.#byFolder.get(id) ?? []), namesOf(pattern.slice(start.length))]);
+    }
+  }
+
+  /** The ways that are left below an entry, from those of its folder. */
+  after(rests: Rests, name: string, status: Stats | null): Rests {
+    const own = status?.isDirectory() === true ? this.#byFolder.get(entryId(status)) : undefined;
+    return own === undefined ? after(rests, name) : closed([...after(rests, name), ...own]);
+  }
+
+  /** The ways that are left below a path. They are matched if it or a folder above it is spared. */
+  below(path: string): Rests {
+    let rests = this.#all;
+    let folder = "";
+    for (const name of rests.length === 0 ? [] : namesOf(path)) {
+      folder += `/${name}`;
+      if (!isMatched(rests)) rests = this.after(rests, name, folderAt(this.#tree, folder));
+    }
+    return rests;
+  }
+}
+
+function folderAt(tree: Tree, path: string): Stats | null {
+  return unlessRefused(() => unlessMissing(() => tree.folderStatus(path)));
 }
 
 function namesOf(path: string): readonly string[] {
@@ -110,7 +179,7 @@ function unlessMissing<T>(look: () => T): T | null {
   }
 }
 
-export function tooMany(what: string, pattern: string): Refused {
-  const message = `What this pattern leads through ${what}, so nothing was changed; narrow it, or give \`except\`.`;
-  return new Refused({ code: "PATHS_TOO_MANY", message, value: pattern });
+function tooMany(what: string, value: string): Refused {
+  const message = `What this pattern leads through ${what}; narrow it, or give \`except\`.`;
+  return new Refused({ code: "PATHS_TOO_MANY", message, value });
 }

@@ -4,12 +4,14 @@
  * that is refused keeps no other from being changed, and fails the resource once nothing else is left to do.
  */
 import type { Stats } from "node:fs";
+import { dirname } from "node:path/posix";
 import { setImmediate as turn } from "node:timers/promises";
 import { Refused, systemCode } from "../../../../adapters/os/refused.ts";
 import { countText } from "../../../../adapters/wording/amount-text.ts";
 import { append, memoized } from "../../../../core/kernel/collections.ts";
-import { escapeUnsafe } from "../../../../core/kernel/text.ts";
+import { escapeUnsafe, quoted } from "../../../../core/kernel/text.ts";
 import { isSweeping, modeChange, sweepingText } from "../../../../core/policy/kinds/paths.ts";
+import { hasAllNames } from "../../../../core/policy/kinds/value.ts";
 import { resourceLimits } from "../../../../core/policy/resource-limits.ts";
 import { fieldOf, type PathsResource, type Resource } from "../../../../core/policy/resource.ts";
 import { pathOf } from "../../../../core/policy/subject.ts";
@@ -23,14 +25,16 @@ import {
   requireSafeFolderRights,
   setFileRights,
   setFolderRights,
+  setIdBits,
   statusOf,
   type Rights,
 } from "./entry.ts";
 import { rightsOf } from "./file-rights.ts";
 import type { EntryLocation } from "./file-tree.ts";
+import { isOpen } from "./link-scope.ts";
 import { changedMode } from "./mode-change.ts";
 import { requireSettableRights, rightsDifferences, rightsFor, wantedRights } from "./ownership.ts";
-import { search } from "./path-search.ts";
+import { matcher, search, startOf } from "./path-search.ts";
 
 /** The most entries that one run changes for one pattern; the next run goes on. */
 const changesMax = 50_000;
@@ -41,9 +45,8 @@ const changesPerTurn = 100;
 type Need = (path: string, status: Stats) => Rights | "removal" | null;
 
 export async function checkPaths(resource: PathsResource, ctx: ResourceContext): Promise<CheckResult> {
-  const pattern = ctx.tree.shown(resource.name);
-  requireSound({ ...resource, name: pattern });
-  const needOf = await needsOf(resource, ctx);
+  requireSound(resource);
+  const needOf = await withLaterPatterns(resource, ctx);
   const changes: { readonly left: EntryChange; readonly told: string }[] = [];
   const objections = new Objections();
   let waiting = 0;
@@ -57,7 +60,8 @@ export async function checkPaths(resource: PathsResource, ctx: ResourceContext):
       changes.push({ left, told: need === "removal" ? "removed" : rightsDifferences(need, status).join("; ") });
     });
   };
-  await search(ctx.tree, { pattern, except: resource.except ?? [], onMatch });
+  const onFailure = (folder: string, caught: unknown): void => objections.add(new Refused(refusalOf(folder, caught)));
+  await search(ctx.tree, { pattern: resource.name, except: resource.except ?? [], onMatch, onFailure });
   if (changes.length === 0) return objections.throwFirst() ?? ok;
   const lines = changes.slice(0, shownMax).map(({ left, told }) => escapeUnsafe(`${left.path}: ${told}`));
   const andMore = (shown: number): string[] =>
@@ -67,7 +71,9 @@ export async function checkPaths(resource: PathsResource, ctx: ResourceContext):
     const failures = new Objections();
     for (const [at, { left }] of changes.entries()) {
       if (at % changesPerTurn === 0) await turn();
-      failures.attempt(left.path, () => checkPath(ctx, left.path, "absent", (entry) => entry && mend(entry, needOf)));
+      failures.attempt(left.path, () =>
+        checkPath(ctx, left.path, "absent", (entry) => entry && mend(entry, needOf, ctx)),
+      );
     }
     failures.throwFirst();
   };
@@ -82,7 +88,10 @@ export async function checkPaths(resource: PathsResource, ctx: ResourceContext):
 
 /** Variables that were filled in after the publish may have made the fields invalid. */
 function requireSound(resource: PathsResource): void {
-  const { name, mode } = resource;
+  const { name, mode, except = [] } = resource;
+  const partial = [name, ...except].find((pattern) => !hasAllNames.accepts(pattern));
+  if (partial !== undefined)
+    throw new Refused({ code: "PATH_BAD", message: `On this machine ${hasAllNames.message}`, value: partial });
   if (isSweeping(resource)) throw new Refused({ code: "PATH_BAD", message: sweepingText, value: name });
   if (mode === undefined || modeChange.test(mode)) return;
   throw new Refused({ code: "MODE_BAD", message: "A mode is octal, as 0644, or a change, as go-w.", value: mode });
@@ -94,6 +103,45 @@ const namedIn = memoized((catalog: readonly Resource[]): ReadonlyMap<string, rea
   for (const one of catalog) append(named, pathOf(one) ?? "", one);
   return named;
 });
+
+/**
+ * An entry that needs a change gets at once what later patterns would make of it. So two patterns do not undo each other
+ * in every run, and what the later one closes is never open in between.
+ */
+async function withLaterPatterns(resource: PathsResource, ctx: ResourceContext): Promise<Need> {
+  const own = await needsOf(resource, ctx);
+  const later: Need[] = [];
+  for (const other of ctx.catalog.slice(ctx.catalog.indexOf(resource) + 1)) {
+    if (other.kind !== "paths" || other.ensure === "absent" || !mayOverlap(resource.name, other.name)) continue;
+    try {
+      requireSound(other);
+      const needOf = await needsOf(other, ctx);
+      const matches = matcher(ctx.tree, other.name, other.except ?? []);
+      later.push((path, status) => (matches(path, status.isDirectory()) ? needOf(path, status) : null));
+    } catch (caught) {
+      // That resource tells its own failure.
+      if (!(caught instanceof Refused)) throw caught;
+    }
+  }
+  return (path, status) => {
+    let rights = own(path, status);
+    if (rights === null || rights === "removal") return rights;
+    for (const needOf of later) {
+      const mode: number = (status.mode & ~modeBits) | rights.mode;
+      const next = needOf(path, Object.assign(Object.create(status) as Stats, rights, { mode }));
+      if (next !== null && next !== "removal") rights = next;
+    }
+    return hasRights(status, rights) ? null : rights;
+  };
+}
+
+function mayOverlap(pattern: string, other: string): boolean {
+  return pattern.startsWith(startOf(other)) || other.startsWith(startOf(pattern));
+}
+
+function hasRights(status: Stats, { mode, uid, gid }: Rights): boolean {
+  return mode === (status.mode & modeBits) && uid === status.uid && gid === status.gid;
+}
 
 /** What a resource says of one path comes before what a pattern says, so the two never undo each other. */
 async function needsOf(resource: PathsResource, ctx: ResourceContext): Promise<Need> {
@@ -113,8 +161,7 @@ async function needsOf(resource: PathsResource, ctx: ResourceContext): Promise<N
     const given = isFolder ? rightsFor(owners, status, 0) : rightsOf(owners, status);
     const rights =
       mode !== undefined && isFree("mode") ? { ...given, mode: changedMode(given.mode, mode, isFolder) } : given;
-    const isSame = rights.mode === (status.mode & modeBits) && rights.uid === status.uid && rights.gid === status.gid;
-    return isSame ? null : rights;
+    return hasRights(status, rights) ? null : rights;
   };
 }
 
@@ -127,6 +174,7 @@ function planned(at: EntryLocation, status: Stats, rights: Rights | "removal", c
     requireSafeFolderRights(at, rights);
     return { kind: "directory", path, rights };
   }
+  requireSafeLinks(at, status, rights, ctx);
   requireSafeFileRights(at, status, rights);
   // A dry run needs the content only where another resource looks at it.
   const isRead =
@@ -134,12 +182,28 @@ function planned(at: EntryLocation, status: Stats, rights: Rights | "removal", c
   return { kind: "file", path, rights, bytes: isRead ? readEntry(at, status.size).bytes : (at.planned?.bytes ?? null) };
 }
 
+/**
+ * A file with several names may lie outside of the pattern too, and a user may have linked it here before its folder
+ * was closed. So it only loses what no file needs to be read or run, and only where no user can add a name now.
+ */
+function requireSafeLinks(at: EntryLocation, status: Stats, rights: Rights, { tree }: ResourceContext): void {
+  if (status.nlink <= 1) return;
+  const onlyLoses = hasRights(status, { ...rights, mode: rights.mode | (status.mode & (setIdBits | 0o022)) });
+  if (onlyLoses && !at.isExposed() && !isOpen(tree.folderStatus(dirname(at.path)))) return;
+  const message =
+    "This file has a second name, which may lie outside of the pattern; give `except`, or change it by hand.";
+  throw new Refused({ code: "PATH_UNSAFE", message, value: at.path, next: `ls -li ${quoted(at.path)}` });
+}
+
 /** The entry is looked at anew, since another may have taken its place after the check. */
-function mend(at: EntryLocation, needOf: Need): void {
+function mend(at: EntryLocation, needOf: Need, ctx: ResourceContext): void {
   const status = statusOf(at);
   const need = status && needOf(at.path, status);
-  if (need === "removal") removeEntry(at, "file");
-  else if (need !== null) (status?.isDirectory() === true ? setFolderRights : setFileRights)(at, need);
+  if (status === null || need === null) return;
+  if (need === "removal") return removeEntry(at, "file");
+  if (status.isDirectory()) return setFolderRights(at, need, status);
+  requireSafeLinks(at, status, need, ctx);
+  setFileRights(at, need, status);
 }
 
 function unreadable(path: string): Refused {
