@@ -5,7 +5,7 @@ import { fileLimits } from "../../core/policy/file-source.ts";
 import { irreversibleKinds } from "../../core/policy/irreversible.ts";
 import { isRightsOnly, resourceId, type KindName, type Resource } from "../../core/policy/resource.ts";
 import { pathOf } from "../../core/policy/subject.ts";
-import type { EntryNote, KeptState, OldEntry } from "./kept-state.ts";
+import type { EntryNote, KeptState, MountNote, OldEntry } from "./kept-state.ts";
 import { isRefreshable } from "./resources/behaviors.ts";
 import type { CheckResult, EntryChange, ResourceContext, ServiceState } from "./resources/context.ts";
 import { modeBits } from "./resources/files/attributes.ts";
@@ -13,6 +13,7 @@ import { digestOfEntry, linkTarget, statusOf } from "./resources/files/entry.ts"
 import { loadCopy, saveCopy } from "./resources/files/file-copy.ts";
 import { MissingFolder, type EntryLocation } from "./resources/files/file-tree.ts";
 import { liveValue } from "./resources/kernel/kernel-setting.ts";
+import { mountAt } from "./resources/kernel/mounting.ts";
 import { refusalOf } from "./resources/resource-refusal.ts";
 
 export interface KeepingOptions {
@@ -42,6 +43,7 @@ export class Keeping {
   #byId: ReadonlyMap<string, Resource> | undefined;
   /** The notes that the last call of `keep` has begun. */
   #fresh: EntryNote[] = [];
+  #freshMount: MountNote | undefined;
 
   constructor(kept: KeptState, options: KeepingOptions, ctx: ResourceContext) {
     this.#kept = kept;
@@ -55,6 +57,7 @@ export class Keeping {
    */
   keep(id: string, resource: Resource, change: Change): string | null {
     this.#fresh = [];
+    this.#freshMount = undefined;
     if (irreversibleKinds.has(resource.kind) || (change.serviceBefore ?? change.leaves ?? pathOf(resource)) === null)
       return null;
     try {
@@ -68,7 +71,8 @@ export class Keeping {
       for (const entry of entries) this.#keepEntry(id, resource, entry, change);
       if (change.mountChange !== undefined && !isDrift && !this.#kept.notes().has(id)) {
         const { at, from } = change.mountChange;
-        this.#kept.save({ id, place: this.#kept.notes().size, at, mount: from });
+        this.#freshMount = { id, place: this.#kept.notes().size, at, mount: from };
+        this.#kept.save(this.#freshMount);
       }
       return null;
     } catch (caught) {
@@ -82,6 +86,8 @@ export class Keeping {
    */
   forgetUnchanged(): void {
     try {
+      const fresh = this.#freshMount;
+      if (fresh?.mount === null && mountAt(fresh.at) === null) this.#kept.forget(fresh.id);
       for (const note of this.#fresh.toReversed()) {
         if (this.#at(note.path, (at) => this.#isAsNoted(at, note)) === false) return;
         this.#kept.forget(note.path);

@@ -1,4 +1,5 @@
 /** Mounts: in a root, and with real file systems in a mount namespace of the test's own. */
+import { randomUUID } from "node:crypto";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -13,7 +14,8 @@ const tmpfs = (name: string, ...options: string[]) => a("mount", { name, device:
 async function machineWithMnt() {
   const machine = await accountsMachine();
   machine.sh("mount -t tmpfs -o mode=755 none /mnt; echo '# mine' > /etc/fstab");
-  const state = (): string => machine.sh("findmnt -Rrno TARGET,VFS-OPTIONS /mnt | tail -n +2; tail -n +2 /etc/fstab");
+  const state = (): string =>
+    machine.sh("findmnt -Rrno TARGET,VFS-OPTIONS /mnt | tail -n +2 | sort; tail -n +2 /etc/fstab");
   return { ...machine, state };
 }
 
@@ -98,4 +100,55 @@ test.skipIf(!isRoot)("the guard takes back a new mount, new options and an unmou
   const told = await machine.guarded("undo");
   expect(told.filter(({ result }) => result !== "changed")).toEqual([]);
   expect([machine.state(), machine.sh("ls /mnt")]).toEqual([before, "a\nb"]);
+});
+
+test("a name that a variable has left empty reaches neither the root nor the folder above", async () => {
+  const root = tempFolder();
+  mkdirSync(join(root, "etc"));
+  writeFileSync(join(root, "etc/fstab"), "/dev/a / ext4\n/dev/b /srv ext4\n");
+  const all = ["/", "/srv/"].map((name) => a("mount", { name, ensure: "absent" }));
+  expect(await resultsIn(root, all)).toEqual(["failed MOUNT_BAD", "failed MOUNT_BAD"]);
+});
+
+test.skipIf(!isRoot)("further options lift no restriction that they do not name", async () => {
+  const machine = await machineWithMnt();
+  machine.sh(`mkdir /mnt/a; echo 'tmpfs /mnt/a tmpfs rw,noexec,exec' >> /etc/fstab
+    mount -t tmpfs -o ro,nosuid tmpfs /mnt/a`);
+  const add = (option: string) => machine.run(a("mount", { name: "/mnt/a", options: [option] }));
+  expect([await add("nodev"), await add("nodev")]).toEqual([["changed"], ["ok"]]);
+  expect(machine.state()).toContain("/mnt/a ro,nosuid,nodev,relatime\n");
+  await add("suid");
+  machine.sh("mount -o remount,ro,nosuid /mnt/a");
+  expect(await add("suid")).toEqual(["changed"]);
+  expect(machine.state()).toContain("/mnt/a ro,nodev,relatime\n");
+});
+
+test.skipIf(!isRoot)("a mistyped device or type is not stored for a disk that is mounted already", async () => {
+  const machine = await machineWithMnt();
+  const uuid = randomUUID();
+  machine.sh(`cd /mnt; mkdir a; truncate -s 8M disk; mkfs.ext4 -q -U ${uuid} disk; mount -o loop disk a`);
+  const store = (device: string, type = "ext4") => machine.run(a("mount", { name: "/mnt/a", device, type }));
+  for (const device of [`UUID=${randomUUID()}`, "/dev/no-such-disk", "sdb1", "/etc/passwd"])
+    expect(await store(device), device).toEqual(["failed MOUNT_CONFLICT"]);
+  expect(await store("/mnt/disk", "ext3")).toEqual(["failed MOUNT_CONFLICT"]);
+  for (const device of ["/mnt/disk", machine.sh("findmnt -no SOURCE /mnt/a"), `UUID=${uuid}`])
+    expect([await store(device), await store(device)], device).toEqual([["changed"], ["ok"]]);
+});
+
+test.skipIf(!isRoot)("no entry is stored whose folder or source another user could replace by a link", async () => {
+  const machine = await machineWithMnt();
+  machine.sh(`cd /mnt; mkdir -m 1777 tmp; mkdir -p tmp/x home/in/x; chown 7 tmp/x home; ln -s /etc home/share
+    mount -t tmpfs tmpfs home/in/x`);
+  const bound = a("mount", { name: "/mnt/b", device: "/mnt/home/share", type: "none", options: ["bind"] });
+  for (const one of [tmpfs("/mnt/tmp/x"), tmpfs("/mnt/home/in/x"), bound])
+    expect.soft(await machine.run(one), one.name).toEqual(["failed PATH_UNSAFE"]);
+});
+
+test.skipIf(!isRoot)("the guard does not unmount what its version has failed to mount", async () => {
+  const machine = await machineWithMnt();
+  machine.sh("mkdir /mnt/a");
+  await machine.guarded("keep", tmpfs("/mnt/a", "size=much"));
+  machine.sh("mount -t tmpfs tmpfs /mnt/a");
+  await machine.guarded("undo");
+  expect(machine.state()).toBe("/mnt/a rw,relatime");
 });
