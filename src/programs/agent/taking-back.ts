@@ -75,6 +75,8 @@ export async function takeBack(kept: KeptState, run: UndoingRun): Promise<void> 
   }
   restoreAll(later, kept, run);
   if (run.ctx.tree.root === null && entries.some(({ path }) => path === fstabPath)) await announceFstab(run.ctx.run);
+  const locale = entries.find(({ id }) => id.startsWith("locale "));
+  if (locale !== undefined && run.ctx.tree.root === null && !isGivenUp) await restoreLocales(locale, run);
   const others = [...notified].flatMap(([id, one]) => {
     const ours = own.get(id);
     return ours !== undefined && isRefreshable(ours) ? [] : [refreshOf(one)];
@@ -102,6 +104,16 @@ function refreshOf(resource: Resource): Resource {
   if (alone.kind !== "service") return alone;
   const { masked: _masked, ...service } = alone;
   return { ...service, running: null, enabled: null };
+}
+
+/** A database does not start without its locale, so one that is listed again is also generated again. */
+async function restoreLocales({ id, path }: EntryNote, run: UndoingRun): Promise<void> {
+  const { generateLocales } = await import("./resources/packages/locale.ts");
+  try {
+    await generateLocales(path, ["--keep-existing"], run.ctx);
+  } catch (caught) {
+    run.report(id, { result: "failed", detail: refusalLine(refusalOf(path, caught)) });
+  }
 }
 
 async function restoreMount({ at, mount }: MountNote, ctx: ResourceContext): Promise<Verdict> {

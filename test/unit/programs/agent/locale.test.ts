@@ -43,3 +43,11 @@ test.skipIf(!canGenerate)("a locale is generated, and the guard puts the list ba
   expect(await machine.run({ ...german, ensure: "absent" })).toEqual(["changed"]);
   expect(machine.sh("LC_ALL=C locale -a")).not.toContain("de_DE");
 });
+
+test.skipIf(!canGenerate)("the guard generates a locale again that its version has removed", async () => {
+  const machine = await accountsMachine();
+  machine.sh("mount -t tmpfs none /usr/lib/locale; echo 'de_DE ISO-8859-1' > /etc/locale.gen; locale-gen");
+  await machine.guarded("keep", a("locale", { name: "de_DE", ensure: "absent" }));
+  await machine.guarded("undo");
+  expect(machine.sh("LC_ALL=C locale -a")).toContain("de_DE");
+});

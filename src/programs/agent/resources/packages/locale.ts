@@ -33,13 +33,22 @@ export async function checkLocale({ name, ensure }: LocaleResource, ctx: Resourc
   if (edit.type === "ok" && (await isCompiled())) return ok;
   const apply = async (): Promise<void> => {
     if (edit.type === "differs") await edit.apply();
-    const words = ["locale-gen", ...(ensure === "absent" ? [] : ["--keep-existing"])] as const;
-    requireSuccess(await ctx.run(words, { timeoutS, isChange: true }), "LOCALE_FAILED", "locale-gen failed", name);
+    await generateLocales(name, ensure === "absent" ? [] : ["--keep-existing"], ctx);
     if (ensure === "absent" || (await isCompiled())) return;
     const message = `locale-gen has not made this locale; look at its line in ${listPath}.`;
     throw new Refused({ code: "LOCALE_FAILED", message, value: name, next: "locale-gen" });
   };
   return { ...edit, type: "differs", summary: ensure === "absent" ? "removed" : "generated", apply };
+}
+
+/** Throws `Refused` (LOCALE_FAILED) with this `subject`. */
+export async function generateLocales(
+  subject: string,
+  options: readonly string[],
+  ctx: ResourceContext,
+): Promise<void> {
+  const result = await ctx.run(["locale-gen", ...options], { timeoutS, isChange: true });
+  requireSuccess(result, "LOCALE_FAILED", "locale-gen failed", subject);
 }
 
 /** The name as the C library compares it: `en_US.UTF-8` is `en_US.utf8`. */
