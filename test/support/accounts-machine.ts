@@ -12,6 +12,8 @@ import { joinedFile } from "./typescript-thread.ts";
 export interface AccountsMachine {
   readonly folder: string;
   readonly home: string;
+  /** The process of the agent's engine. */
+  readonly pid: number | undefined;
   /** The results, as `changed` or `failed KEYS_UNSAFE`. */
   readonly apply: (resources: readonly Resource[], dryRun?: boolean) => Promise<string[]>;
   /** The same, after a dry run that has to foretell them. */
@@ -76,7 +78,7 @@ export async function accountsMachine(...own: readonly "--net"[]): Promise<Accou
     };
   };
   const guarded: AccountsMachine["guarded"] = (guard, ...resources) => order(resources, false, guard);
-  return { folder, guarded, home: `${folder}/alice`, apply, run, details, sh, occupy };
+  return { folder, pid: agent.pid, guarded, home: `${folder}/alice`, apply, run, details, sh, occupy };
 }
 
 export function keyOf(letter: string): string {

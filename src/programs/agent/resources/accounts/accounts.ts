@@ -263,6 +263,8 @@ export function loginNumber(key: string): number | undefined {
 /** The fields of a line of a shadow file. A group has only a password there. */
 export interface Shadow {
   readonly password: string;
+  /** The day of its last change, counted from 1970; empty: it does not age. */
+  readonly changed: string;
   /** Days until it may be changed again; empty: at once. */
   readonly minDays: string;
   /** Days for which a password is good; empty: for ever. */
@@ -280,8 +282,25 @@ export function shadowOf(kind: AccountKind, name: string): Shadow | null | undef
     `\n${text}`.split(`\n${name}:`, 2)[1]?.split("\n", 1)[0]?.split(":");
   const shadow = fieldsIn(textOf(files[kind].path))?.[0] === "x" ? textOf(files[kind].shadow) : "";
   if (shadow === "") return undefined;
-  const [password, , minDays = "", maxDays = "", , , expiry = ""] = fieldsIn(shadow) ?? [];
-  return password === undefined ? null : { password, minDays, maxDays, expiry };
+  return shadowIn(fieldsIn(shadow) ?? []);
+}
+
+/** As `shadowOf`, for many users from one reading of the files. A password that /etc/passwd itself locks is null. */
+export function userShadows(): (name: string) => Shadow | null | undefined {
+  const [users, shadows] = [files.user.path, files.user.shadow].map((path) => {
+    const rows = (textOf(path).match(/[^\n]+/gu) ?? []).map((line) => line.split(":"));
+    // The first line of a name counts.
+    return new Map(rows.toReversed().map(([name, ...fields]) => [name, fields]));
+  });
+  return (name) => {
+    const [password = ""] = users?.get(name) ?? [];
+    if (/^[!*]/u.test(password)) return null;
+    return password !== "x" || shadows?.size === 0 ? undefined : shadowIn(shadows?.get(name) ?? []);
+  };
+}
+
+function shadowIn([password, changed = "", minDays = "", maxDays = "", , , expiry = ""]: Row): Shadow | null {
+  return password === undefined ? null : { password, changed, minDays, maxDays, expiry };
 }
 
 /** Whether the shadow file has a line of an account that is gone from its table. */

@@ -6,7 +6,7 @@ import { escapeUnsafe } from "../../../../core/kernel/text.ts";
 import type { UserResource, UsersResource } from "../../../../core/policy/resource.ts";
 import { ok, type CheckResult, type ResourceContext } from "../context.ts";
 import { changeBy, inTurn, requireManageable } from "./account-tools.ts";
-import { loginNumber, type User } from "./accounts.ts";
+import { loginNumber, userShadows, type User } from "./accounts.ts";
 import { checkPassword, passwordFields, type PasswordRules } from "./password.ts";
 import { requireFields } from "./user.ts";
 
@@ -20,11 +20,15 @@ export function checkUsers(resource: UsersResource, ctx: ResourceContext): Check
   const [min, max] =
     resource.name === "system" ? [1, firstRegular - 1] : [firstRegular, loginNumber("UID_MAX") ?? 60_000];
   const declared = new Map(ctx.catalog.flatMap((one) => (one.kind === "user" ? [[one.name, one] as const] : [])));
+  const shadows = userShadows();
   const changes = ctx.accounts.localUsers().flatMap((user) => {
     const { name, uid } = user;
     const own = declared.get(name);
     if (uid < min || uid > max || resource.except?.includes(name) === true || own?.ensure === "absent") return [];
-    const change = inTurn([checkShell(resource, own, user, ctx), checkPassword(rulesFor(resource, own), name, ctx)]);
+    const change = inTurn([
+      checkShell(resource, own, user, ctx),
+      checkPassword(rulesFor(resource, own), name, ctx, shadows),
+    ]);
     return change.type === "ok" ? [] : [{ ...change, summary: escapeUnsafe(`${name}: ${change.summary}`) }];
   });
   const all = inTurn(changes);
