@@ -26,7 +26,7 @@ import { isNotationName } from "../../core/policy/variable-value.ts";
 import { excessOf } from "../../core/policy/weight.ts";
 import type { Complaint, Path, Problem } from "../yaml/problem.ts";
 import { Declarations, sectionedFiles, type Declaration } from "./stacks-conflicts.ts";
-import { noValue } from "./stacks-values.ts";
+import { awaitsValue, noValue } from "./stacks-values.ts";
 import { twoFieldsText } from "../../core/policy/kinds/shared-fields.ts";
 import { isWanted, withoutCondition } from "../../core/policy/conditions/selection.ts";
 
@@ -99,12 +99,19 @@ const known: ReadonlySet<string> = new Set(envoyVariables);
 
 const noLine: PolicyLine = { match: "", crates: [], variables: [] };
 
-/** Problems of a crate that no line uses. */
+/** Problems of a crate that no line uses. Its variables need no values yet, and without them its ids may be unknown. */
 export function unusedCrateProblems(read: LoadedCrate, ids: ReadonlySet<string>): Problem[] {
   const items = itemsOf([read], noLine);
   const given = items.filter(isGiven);
-  const problems = [...read.strayBraces, ...conflictProblems(given), ...nameProblems(given, [])];
-  return [...problems, ...relationProblems(items, (name) => ids.has(name))];
+  const ofNames = nameProblems(given, []);
+  const isOpen = ({ id, resource }: Item): boolean => [id, ...relationsOf(resource)].some((one) => one.includes("{{"));
+  const hasAllIds = (ofNames.length === 0 || !items.some(isOpen)) && read.crate.expansion === undefined;
+  return [
+    ...read.strayBraces,
+    ...conflictProblems(given),
+    ...ofNames.filter((problem) => !awaitsValue(problem)),
+    ...(hasAllIds ? relationProblems(items, (name) => ids.has(name)) : []),
+  ];
 }
 
 /**

@@ -22,6 +22,7 @@ import { variableOf } from "../template/template-values.ts";
 import type { Problem } from "../yaml/problem.ts";
 import { slipsOfTest, slipsOfWhole, type Slip } from "./condition-slips.ts";
 import { loadCrate, type LoadedCrate } from "./stacks-check.ts";
+import { namesOfCondition } from "./stacks-entries.ts";
 
 /** The files of stacks/ as they were read. */
 interface ReadStacks {
@@ -54,12 +55,15 @@ export function resolveConditions(stacks: ReadStacks, sources: readonly SourceFi
     };
     const lines = linesOf.get(name) ?? [{ match: "", crates: [], variables: [] }];
     const known = new Set([loaded.crate, ...lines].flatMap(({ variables }) => variables.map(([one]) => one)));
+    // A crate that no line has needs no values yet.
+    const awaited = linesOf.has(name) ? [] : unknownIn(loaded.crate, known);
+    for (const one of awaited) known.add(one);
     const resources = loaded.crate.resources.map((resource, at) =>
       found.size < slipsMax ? bound(resource, known, stacks.secrets.names, (slips) => tell(at, slips)) : resource,
     );
     const crate = { ...loaded.crate, resources };
     const isRefused = (): boolean => [...found.values()].some(({ isWarning }) => isWarning === undefined);
-    if (!isRefused()) checkValues(crate, lines, tell);
+    if (!isRefused() && awaited.length === 0) checkValues(crate, lines, tell);
     for (const slip of [...found.values()].slice(0, slipsMax))
       (slip.isWarning ? warnings : problems).push(place(loaded, slip.resource, slip));
     if (isRefused()) {
@@ -68,6 +72,14 @@ export function resolveConditions(stacks: ReadStacks, sources: readonly SourceFi
     } else crates.set(name, loadCrate(crate, loaded.problemAt));
   }
   return problems;
+}
+
+/** The variables without a value that the conditions of a crate use. */
+function unknownIn({ resources }: Crate, known: ReadonlySet<string>): string[] {
+  return resources
+    .flatMap(({ when }) => namesOfCondition({ when }).map((name) => name.split(".")))
+    .filter((steps) => variableOf(steps, (one) => known.has(one)) === undefined)
+    .flatMap(([first = ""]) => (first === "envoy" || first === "item" ? [] : first));
 }
 
 /** The resource with the variables of its condition. Those that it has already, such as its item, stay. */

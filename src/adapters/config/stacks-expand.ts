@@ -17,6 +17,7 @@ import { resourceId, type Resource } from "../../core/policy/resource.ts";
 import type { Notation } from "../../core/policy/variable-value.ts";
 import { Template, TemplateFault } from "../template/template.ts";
 import type { Path, Problem } from "../yaml/problem.ts";
+import { ItemKeys } from "./item-keys.ts";
 import { loadCrate, problemsMax, textsOf, type LoadedCrate } from "./stacks-check.ts";
 import { mentionsOf, namesOfCondition, type Written } from "./stacks-entries.ts";
 import type { StacksFiles } from "./stacks-files.ts";
@@ -24,6 +25,7 @@ import { itemsOf, itemText, make, type Entry, type Fault, type Made, type Making
 import type { StacksNotations } from "./stacks-notations.ts";
 import { writtenId, writtenKindOf } from "./stacks-resources.ts";
 import {
+  awaitsValue,
   beginningsOf,
   isItemName,
   isOfMachine,
@@ -77,8 +79,14 @@ interface Shared {
   readonly usesOfLines: Uses;
   readonly problems: Problem[];
   /** What is left of `expansionLimits`. */
-  readonly left: Record<"resources" | "characters" | "differences", number>;
+  readonly left: Record<"resources" | "characters" | "differences" | "steps", number>;
+  readonly warnings: Problem[];
+  /** Called before an entry makes its resources; it may throw `Enough`. Null while resources are only counted. */
+  readonly beforeMaking: (() => void) | null;
 }
+
+/** Resources are counted ahead only beyond this many, so that a usual policy is gone through once. */
+const uncounted = { resources: 2_000, perLine: 4 } as const;
 
 const noNames: ReadonlySet<string> = new Set();
 
@@ -91,6 +99,7 @@ class Enough extends Error {
 export function expandCrates(stacks: ReadStacks, files: StacksFiles, notations: StacksNotations): Problem[] {
   const { crates, unread } = stacks;
   const usesOfLines = usesIn(stacks.lines.map(({ line }) => line));
+  let countAt = expansionLimits.resources - uncounted.resources - uncounted.perLine * stacks.lines.length;
   const shared: Shared = {
     files,
     notations,
@@ -98,6 +107,16 @@ export function expandCrates(stacks: ReadStacks, files: StacksFiles, notations: 
     usesOfLines,
     problems: [],
     left: { ...expansionLimits },
+    warnings: stacks.warnings,
+    // Counting is far quicker than making, so a policy that passes a limit is refused before that work.
+    beforeMaking: () => {
+      if (shared.left.resources > countAt) return;
+      countAt = -Infinity;
+      const counting = { ...shared, left: { ...expansionLimits }, beforeMaking: null };
+      const totals = new Map<string, number>();
+      for (const { loaded, written } of needing)
+        new CrateExpansion(loaded, written, counting).count(linesOf.get(loaded.crate.name) ?? [], totals);
+    },
   };
   for (const { crate, problemAt } of crates.values()) stacks.warnings.push(...defaultWarnings(crate, problemAt, []));
   for (const { line, problemAt, at } of stacks.lines) stacks.warnings.push(...defaultWarnings(line, problemAt, [at]));
@@ -186,6 +205,9 @@ interface Varying extends Entry {
   readonly byValues: Map<string, readonly MadeFrom[]>;
   /** Its resources by their text, so that equal ones are kept once. */
   readonly distinct: Map<string, MadeFrom>;
+  readonly itemKeys: ItemKeys;
+  /** How many faults it has had, equal ones included. Past `problemsMax` no further item is made. */
+  faulty: number;
 }
 
 /** The lines that agree in all values that matter to a crate. `own` has the entries that these values reach. */
@@ -215,6 +237,9 @@ class CrateExpansion {
   /** The entry whose resources are being made. */
   #current: Varying | undefined;
   #isNeeded: boolean;
+  #hasLines = true;
+  /** While resources are only counted, their lists stay empty. This has the length that each would have. */
+  readonly #counts = new Map<readonly MadeFrom[] | undefined, number>();
 
   constructor(loaded: LoadedCrate, written: UnexpandedCrate, shared: Shared) {
     const { crate, problemAt } = loaded;
@@ -230,7 +255,8 @@ class CrateExpansion {
       secrets: shared.secrets,
       reachOf: memoizedByText(1_000, (name) => this.#reach([name])),
       usual: new Map(),
-      spend: (count) => this.#spend(required(this.#current, "a value is made for no entry"), "characters", count),
+      spend: (count, what) =>
+        this.#spend(required(this.#current, "a value is made for no entry"), what ?? "characters", count),
     };
     this.#isNeeded = written.resources.includes(undefined);
     for (const [at, entry] of written.entries.entries())
@@ -241,6 +267,35 @@ class CrateExpansion {
   /** Null if the crate turns out to need no expansion. */
   expand(lines: readonly PlacedLine[]): { readonly loaded: LoadedCrate; readonly made: readonly MadeFrom[] } | null {
     if (this.#varying.size === 0) return null;
+    const groups = this.#groupsOf(lines);
+    for (const { at, itemKeys } of this.#varying.values())
+      for (const one of itemKeys.warnings())
+        this.#shared.warnings.push(this.#loaded.problemAt(["resources", at, "when"], one));
+    return this.#isNeeded ? this.#laidOut(groups, lines) : null;
+  }
+
+  /** Throws `Enough` if the items pass a limit. `totals` has those of the crates so far, by the match of each line. */
+  count(lines: readonly PlacedLine[], totals: Map<string, number>): void {
+    const groups = this.#groupsOf(lines);
+    const entries = [...this.#varying.values()];
+    const countOf = (entry: Varying, own?: Alike["own"]): number =>
+      this.#counts.get(own?.get(entry) ?? entry.byValues.get("")) ?? 0;
+    const usual = entries.reduce((sum, entry) => sum + countOf(entry), 0);
+    for (const { matches, own } of this.#hasLines ? groups : []) {
+      const count = [...own.keys()].reduce((sum, entry) => sum + countOf(entry, own) - countOf(entry), usual);
+      for (const match of new Set(matches)) {
+        const total = (totals.get(match) ?? 0) + count;
+        totals.set(match, total);
+        if (total <= resourceLimits.resources) continue;
+        const largest = entries.reduce((a, b) => (countOf(b, own) > countOf(a, own) ? b : a));
+        const excess = `With this, the line ${match} has ${total} resources, and a machine gets at most ${resourceLimits.resources}`;
+        this.#stop(largest, `${excess}. Shorten its lists, or loop over one in a template.`);
+      }
+    }
+  }
+
+  #groupsOf(lines: readonly PlacedLine[]): readonly Alike[] {
+    this.#hasLines = lines.length > 0;
     const groups = new Map<string, Alike>();
     /** The entries that every line so far has had values for. The others have been made with the defaults. */
     let unmade = [...this.#varying.values()];
@@ -262,7 +317,7 @@ class CrateExpansion {
       groups.set(key, { matches: [placed?.line.match ?? ""], own });
       this.#isNeeded ||= scope.hasExpanded;
     }
-    return this.#isNeeded ? this.#laidOut([...groups.values()], lines) : null;
+    return [...groups.values()];
   }
 
   #add(written: Written, at: number): void {
@@ -290,6 +345,8 @@ class CrateExpansion {
       shapers,
       byValues: new Map(),
       distinct: new Map(),
+      itemKeys: new ItemKeys(written),
+      faulty: 0,
     };
     this.#varying.set(at, entry);
     for (const name of reached) append(this.#reaching, name, entry);
@@ -384,15 +441,22 @@ class CrateExpansion {
     };
     const making: Making = { scope, files: this.#shared.files, spend: this.#values.spend, namesOfTemplate, idsOfAll };
     this.#current = entry;
-    const items = itemsOf(entry, scope);
-    if ("path" in items) this.#tell(entry, items);
-    else this.#spend(entry, "resources", Math.max(1, items.length));
-    const resources = ("path" in items ? [] : items).flatMap((item) => {
+    const found = itemsOf(entry, scope);
+    const items = "path" in found ? [] : found;
+    this.#spend(entry, "resources", Math.max(1, items.length));
+    const resources: MadeFrom[] = [];
+    this.#spend(entry, "steps", items.length * entry.all.length);
+    const { beforeMaking } = this.#shared;
+    if (beforeMaking === null) this.#counts.set(resources, items.length);
+    else if ("path" in found) this.#tell(entry, found);
+    else beforeMaking();
+    for (const item of beforeMaking === null ? [] : items) {
+      if (entry.faulty > problemsMax) break;
+      entry.itemKeys.see(item, scope);
       const made = make(entry, item, making);
-      if ("resource" in made) return this.#kept(entry, made);
-      for (const fault of made) this.#tell(entry, fault);
-      return [];
-    });
+      if ("resource" in made) resources.push(this.#kept(entry, made));
+      else for (const fault of made) this.#tell(entry, fault);
+    }
     entry.byValues.set(key, resources);
     return resources;
   }
@@ -406,20 +470,25 @@ class CrateExpansion {
   }
 
   #spend(entry: Varying, what: keyof Shared["left"], count: number): void {
-    const path = "each" in entry.written ? ["each"] : [];
     const isTooLong = what === "resources" && count > resourceLimits.resources;
     if (!isTooLong && (this.#shared.left[what] -= count) >= 0) return;
     const message = isTooLong
       ? `This makes ${count} resources, and a machine gets at most ${resourceLimits.resources}.`
       : `With this resource, \`each\` and variables make more than ${expansionLimits[what]} ${what === "differences" ? "differences from the defaults" : what} for all different ` +
         "lines together. Let more lines share their values, or loop over a list in one template.";
-    this.#tell(entry, { path, message });
+    this.#stop(entry, message);
+  }
+
+  #stop(entry: Varying, message: string): never {
+    this.#tell(entry, { path: "each" in entry.written ? ["each"] : [], message });
     throw new Enough();
   }
 
-  #tell({ at }: Varying, { path, ...complaint }: Fault): void {
+  #tell(entry: Varying, { path, ...complaint }: Fault): void {
+    if (!this.#hasLines && awaitsValue(complaint)) return;
+    entry.faulty++;
     const { problems } = this.#shared;
-    const problem = this.#loaded.problemAt(["resources", at, ...path], complaint);
+    const problem = this.#loaded.problemAt(["resources", entry.at, ...path], complaint);
     if (this.#told.size < this.#told.add(JSON.stringify(problem)).size) problems.push(problem);
     if (problems.length >= problemsMax) throw new Enough();
   }

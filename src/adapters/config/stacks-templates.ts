@@ -140,7 +140,9 @@ class StacksTemplates {
       const template = new Template(text, "exact");
       const uses = template.uses().map((use) => ({ ...use, name: variableOf(use.path, (name) => known.has(name)) }));
       const unknown = uses.filter(({ name, isOwn }) => name === undefined && !isOwn).slice(0, unknownMax);
-      for (const use of unknown) this.problems.push(problemAt(use, unknownComplaint(use.path.join("."), known)));
+      // A crate that no line has needs no values yet.
+      for (const use of this.#lines.has(crate.name) ? unknown : [])
+        this.problems.push(problemAt(use, unknownComplaint(use.path.join("."), known)));
       // A name that the template defines itself (`isOwn`), such as a loop variable, may also be a variable that only
       // some lines set, for another crate. Such a name is listed only if every machine has a value for it.
       const isEverywhere = (name: string): boolean =>

@@ -40,7 +40,7 @@ export interface Origin {
   readonly placeOf: (path: Path) => string;
   readonly notation: () => Notation;
   /** It stands in a resource, where a variable may have a default. */
-  readonly isInResource?: true;
+  readonly isInResource?: true | undefined;
 }
 
 /** What keeps a value from being found. */
@@ -121,8 +121,8 @@ export interface CrateValues {
   readonly reachOf: (name: string) => ReadonlySet<string>;
   /** The values that no variable of their line has had a part in. */
   readonly usual: Map<string, Worked>;
-  /** Counts the characters of a value that was worked out, and throws when they are too many. */
-  readonly spend: (characters: number) => void;
+  /** Counts the characters or steps of a value that was worked out, and throws when they are too many. */
+  readonly spend: (count: number, what?: "steps") => void;
 }
 
 export class Scope {
@@ -172,22 +172,23 @@ export class Scope {
       throw new ValueFault({ message: `The value at ${place()} must be a text; put it in quotes.`, value: written });
     let size = 0;
     const inner = (key: string | number, notation: () => Notation): Origin => ({
-      ...origin,
+      isInResource: origin.isInResource,
       placeOf: (path) => origin.placeOf([key, ...path]),
       notation,
     });
     if (isList(written)) {
-      const items = written.flatMap((one, at) => {
+      const items: Value[] = [];
+      for (const [at, one] of written.entries()) {
         const value = this.evaluate(
           one,
           inner(at, () => partsOf(origin.notation())[at] ?? 0),
           item,
         );
-        if (value === undefined) return [];
+        if (value === undefined) continue;
         const isJoined = value.type === "list" && typeof one === "string";
         this.#requireRoom((size += value.size + (isJoined ? 0 : 3)), origin);
-        return isJoined ? value.items : value;
-      });
+        for (const part of isJoined ? value.items : [value]) items.push(part);
+      }
       return { type: "list", items, size, place };
     }
     const keys = Object.keys(written);
@@ -273,8 +274,7 @@ export class Scope {
     if (!isNameOfDefault(fallback)) return textValue(fallback, place);
     const other = this.#find(fallback, item);
     if (other.type !== "missing") return other;
-    const message = "No variable has the name of this default; put it in quotes if it is a text.";
-    throw new ValueFault(other.fault?.() ?? { message, value: whole });
+    throw new ValueFault(other.fault?.() ?? { message: noDefaultText, value: whole });
   }
 
   #isEmpty(value: Value): boolean {
@@ -324,6 +324,7 @@ export class Scope {
     if (this.#pending.includes(name)) throw this.#ring(name, origin.placeOf([]));
     this.#requireShort(1, name, origin);
     this.#ofCrate.spend(written.length);
+    this.#ofCrate.spend(written.match(/\{\{|["\]}],|\[/gu)?.length ?? 0, "steps");
     const outer = this.#chain;
     this.#chain = 0;
     this.#pending.push(name);
@@ -377,6 +378,14 @@ export class Scope {
 /** A checkout lacks the files that are kept out of git. */
 export const sharedAdvice = "If it is a shared one, its file is missing from secrets/ or variables/.";
 
+const noValueText = "This variable has no value";
+const noDefaultText = "No variable has the name of this default; put it in quotes if it is a text.";
+
+/** Whether a line could mend this by giving a variable. That is no mistake of a crate that no line has. */
+export function awaitsValue({ message }: Pick<Complaint, "message">): boolean {
+  return message.startsWith(noValueText) || message === noDefaultText;
+}
+
 /** `linePlace`: where the line stands that gives it none. */
 export function noValue(name: string, known: readonly string[], linePlace?: string): Complaint {
   const value = `{{ ${name} }}`;
@@ -384,7 +393,7 @@ export function noValue(name: string, known: readonly string[], linePlace?: stri
     return { message: "Only a resource with `each` has an item, and only in its own fields.", value };
   const suggestion = closestWord(name, known);
   const line = linePlace === undefined ? "of envoys.vgo" : `at ${linePlace}`;
-  const message = `This variable has no value, neither in the crate nor in the line ${line}. ${sharedAdvice}`;
+  const message = `${noValueText}, neither in the crate nor in the line ${line}. ${sharedAdvice}`;
   return { message, value, ...(suggestion === undefined ? {} : { suggestion }) };
 }
 

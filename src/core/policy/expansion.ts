@@ -27,6 +27,8 @@ export const expansionLimits = {
   characters: 67_108_864,
   /** Resources that lines get or lack by their own values, and the entries that these reach, for all different lines. */
   differences: 4_000_000,
+  /** Variables that are put in, and parts of lists and maps that are worked out. They cost time even when empty. */
+  steps: 4_000_000,
   /** Variables of which each uses the next. */
   chain: 64,
   /** Size of a variable that is a list or a map, as JSON. */

@@ -570,3 +570,51 @@ test("EX-106 each new list, and what is new under a condition, gets a canary tha
   expect(canariesOf(first, version("y", "y", "x"))).toEqual(["a", "b"]);
   expect(canariesOf(first, version("x", "x", "y"))).toEqual(["c", "d"]);
 });
+
+test("a condition on a key that no item has gets a warning", () => {
+  const warningsOf = (key: string): string[] => {
+    const crate = `resources: [{user: "{{ item.name }}", each: "{{ team }}", when: item.${key}}]`;
+    const result = read(crate, lineOf("a", "team: [{name: a}]") + lineOf("b", "team: [{name: b, admin: no}]"));
+    return (result.ok ? result.warnings : result.problems).map(problemText);
+  };
+  expect(warningsOf("admin")).toEqual([]);
+  expect(warningsOf("amdin")).toEqual([expect.stringMatching(/c.vgo:1:\d+ .*No item has this key.*item\.admin/su)]);
+});
+
+test.each([
+  '{file: /f, content: "{{ v }}"}',
+  '{file: /f, template: true, content: "{{ v }}"}',
+  "{user: u, when: v > 1}",
+  '{user: "{{ item }}", each: "{{ v }}"}',
+  '{user: u, uid: "{{ v }}"}, {group: g, depends_on: [user u]}',
+  '{user: u, shell: "{{ v.shell }}", when: v.shell}',
+  '{user: "{{ w | default: v }}"}',
+])("a crate needs its values only once a line has it: %s", (resources) => {
+  const crate = `resources: [${resources}]`;
+  expect(policyFault(policyOf(crate, '- {match: "*", crates: []}'))).toBeNull();
+  expect(problemsOf(crate)).toMatch(/has no value|No variable has/u);
+});
+
+const longList = `l: [${times(5_000, String).join()}]`;
+const numbered = (count: number): string => times(count, (at) => lineOf(`h${at}`, `n: ${at + 1}`)).join("");
+
+// Only a publish that makes these resources finds their wrong `uid`.
+test.each([
+  ["250000 resources", '{user: "u{{ item }}", uid: "x{{ n }}", each: "{{ l }}"}', numbered(51)],
+  ["at most 20000", times(5, () => '{user: u, uid: "x{{ item }}", each: "{{ l }}"}').join(), everywhere],
+  ["4000000 steps", `{user: u, uid: "x${"{{ item }}".repeat(801)}", each: "{{ l }}"}`, everywhere],
+])("EX-105 the limit of %s is found by counting, before the resources are made", (words, resources, lines) => {
+  const told = problemsOf(`variables: {${longList}}\nresources: [${resources}]`, lines);
+  expect(told.split("\n").slice(0, 2)).toEqual([expect.stringContaining(words)]);
+});
+
+test("EX-105 a value of many parts counts them for each line that has a part in it", () => {
+  const crate = `variables: {a: {s: u, l: ["{{ n }}"${",x".repeat(15_000)}]}}\nresources: [{user: "{{ a.s }}", uid: "{{ n }}"}]`;
+  expect(problemsOf(crate, numbered(300))).toContain("4000000 steps");
+});
+
+test("EX-105 one mistake that thousands of items repeat ends their entry", () => {
+  const items = `${"{},".repeat(1_000)}{shell: wrong}`;
+  const crate = `variables: {n: x}\nresources: [{user: u, uid: "{{ n }}", shell: "{{ item.shell | default: omit }}", each: [${items}]}]`;
+  expect(problemsOf(crate).split("\n")).toEqual([expect.stringContaining("uid")]);
+});

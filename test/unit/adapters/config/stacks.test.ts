@@ -202,7 +202,7 @@ test("what leads nowhere, is there twice, waits for itself or has no value is to
   ]);
   expect(
     problemsOf({ envoys: "[]", a: "resources: [{file: /x, content: '{{ none }}', notify: [service z]}]" }),
-  ).toHaveLength(2);
+  ).toEqual([expect.stringContaining("no resource of this name")]);
   const across = { a: "resources: [{file: /x, content: x, notify: [service z]}]", b: "resources: [{service: z}]" };
   expect(problemsOf({ envoys, ...across })).toEqual([]);
 });
