@@ -54,6 +54,10 @@ async function enrolledMachine(suite: Suite): Promise<{ sh: RootShell; publish: 
     pg_databases: [{ name: "shop" }],
     pg_grants: [{ database: "shop", right: "create", kind: "schema", name: "public", to: "shop" }],
     hard_own_kernel: false,
+    hard_own_mounts: true,
+    hard_root_ages: true,
+    hard_one_root: true,
+    hard_only_set_id: ["/usr/bin/sudo", "/usr/sbin/unix_chkpwd"],
   };
   const publish = (password: string): void => {
     const line = { match: "*", crates, variables, secrets: { password } };
@@ -68,7 +72,10 @@ test.each([
   ["trixie", 17],
 ] as const)("on %s the services of four crates work, and a second run changes nothing", async (suite, postgres) => {
   const { sh, publish } = await enrolledMachine(suite);
-  sh(`useradd -m anna; useradd -m bob; echo bob:sesame | chpasswd; touch /home/bob/.rhosts
+  sh(`echo 'tmpfs /home tmpfs mode=755 0 0' >> /etc/fstab; mount /home
+    printf '[defaults]\\ncrypt_style = md5\\n[files]\\n' > /etc/libuser.conf
+    echo root:sesame | chpasswd; touch /root/.netrc; useradd --non-unique --uid 0 toor
+    useradd -m anna; useradd -m bob; echo bob:sesame | chpasswd; touch /home/bob/.rhosts
     useradd --system --shell /bin/sh --password x legacy; install -m 777 /dev/null /usr/local/bin/open`);
   publish("it's the first");
   expect(sh("vigo run --dry-run")).toContain(" 0 failed");
@@ -94,8 +101,17 @@ test.each([
   const sudo = (password: string): string => sh(`echo ${password} | runuser -u bob -- sudo -Skp '' whoami || true`);
   expect([sudo("sesame"), sudo("wrong")]).toEqual(["root", expect.stringContaining("Sorry")]);
   expect(sh("faillock --user bob")).toContain("sudo");
-  expect(sh("stat -c %a /usr/local/bin/open /home/bob; find /home -name .rhosts")).toBe("755\n700");
+  expect(sh("stat -c %a /usr/local/bin/open /home/bob; find /home /root -name .rhosts -o -name .netrc")).toBe(
+    "755\n700",
+  );
   expect(sh("getent passwd legacy; getent shadow legacy bob")).toMatch(/nologin\nlegacy:!.*\nbob:.*:7:365:/u);
+  expect(sh("grep -E '^(root|toor):' /etc/shadow | cut -d: -f1,4,5")).toBe("root:7:365");
+  expect(sh("find /usr -type f -perm /6000 | sort")).toBe("/usr/bin/sudo\n/usr/sbin/unix_chkpwd");
+  expect(sh("cat /etc/libuser.conf")).toBe("[defaults]\ncrypt_style = sha512\n[files]");
+  for (const table of ["--kernel", "--fstab"])
+    expect(sh(`for at in /proc /dev/shm /home; do findmnt ${table} -no OPTIONS $at; done`)).toMatch(
+      /hidepid=.*\n.*noexec.*\n.*nosuid,nodev/u,
+    );
   expect(sh("find /etc/systemd/system -lname /dev/null")).toBe("/etc/systemd/system/ctrl-alt-del.target");
 
   publish("the second");
