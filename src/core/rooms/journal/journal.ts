@@ -18,6 +18,7 @@ import type { JournalContext, JournalContinuations, JournalState } from "./state
 import { answerVerdicts, checkPage, readChains, verifyJournals } from "./verifying.ts";
 import {
   followAsStandIn,
+  followIfDisplaced,
   onFollowed,
   onHead,
   onTold,
@@ -88,6 +89,7 @@ export class Journal implements Room<JournalContinuations, JournalState> {
           if (state.tellAt === null && untoldWitnesses(state, this.#head(), ctx.world).length > 0)
             tellSoon(state, ctx.world);
           if (rows.length === 0) return;
+          followIfDisplaced(state, rows, ctx);
           for (const bolt of state.testimonies.keys()) keeping.keepWitnessed(state, bolt, null, ctx);
           this.#offerSoon(ctx.world);
         },

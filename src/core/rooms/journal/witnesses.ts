@@ -19,6 +19,7 @@ import {
   type Testimony,
 } from "../../protocol/journal.ts";
 import type { PeerReply } from "../../protocol/peer.ts";
+import type { SignedRow } from "../../roster/row.ts";
 import type { CallOutcome, World } from "../context.ts";
 import { keeperCount } from "../keepers.ts";
 import { ownEntries } from "./shelves.ts";
@@ -119,6 +120,21 @@ export function followAsStandIn(state: JournalState, bolt: BoltId, ctx: JournalC
   if (held === undefined || state.following.has(bolt)) return;
   const regular = membersAfter(bolt, ctx.world).slice(0, keeperCount);
   if (!regular.some((id) => id === ctx.world.self)) follow(state, bolt, held, ctx);
+}
+
+/**
+ * A bolt that was away may learn only after its streams have opened that others have taken its place as a witness.
+ * Each admission moves it back by one place at most, and a removal by any number, since its cut may bring members back.
+ */
+export function followIfDisplaced(state: JournalState, rows: readonly SignedRow[], ctx: JournalContext): void {
+  const { world } = ctx;
+  const kinds = rows.map(({ message }) => message.body.kind);
+  const places = kinds.includes("remove") ? Infinity : kinds.filter((kind) => kind === "admit").length;
+  if (places === 0) return;
+  for (const bolt of state.testimonies.keys()) {
+    const displaced = world.links.has(bolt) ? membersAfter(bolt, world).slice(keeperCount, keeperCount + places) : [];
+    if (displaced.some((id) => id === world.self)) followAsStandIn(state, bolt, ctx);
+  }
 }
 
 /** Asks the bolt for its entries after the head that is held here; `onFollowed` gets them. */
