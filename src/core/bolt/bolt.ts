@@ -337,6 +337,7 @@ export class Bolt implements Machine<BoltImage> {
     if (up) this.#world.links.add(peer);
     else this.#world.links.delete(peer);
     this.#rooms.gossip.onLink(peer, up, why, this.#rooms.contexts.gossip);
+    if (!up && this.#world.roster.waitingCount() > 0) this.#outbox.fact({ type: "unlinked" });
   }
 
   /**

@@ -302,6 +302,8 @@ export type Fact =
   | { readonly type: "ordered"; readonly bolts: readonly BoltId[] }
   /** A stream with this member has opened. */
   | { readonly type: "linked"; readonly bolt: BoltId }
+  /** A stream has closed while rows wait for others, which it might have brought. */
+  | { readonly type: "unlinked" }
   /** A complete copy is kept here, and no stream to its primary is open. Repeated when either may have changed. */
   | { readonly type: "primary-away" }
   /** The set of dead bolts changed, or what is held of their fleets. */

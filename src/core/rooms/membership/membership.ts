@@ -142,6 +142,7 @@ export class Membership implements Room<MembershipContinuations, MembershipState
         publish: (fact) => onPublish(fact, room, ctx),
         "journal-handed-on": (fact) => queueLeave(fact, room, ctx),
         "missing-rows": () => this.#conclude(ctx),
+        unlinked: () => this.#conclude(ctx),
       },
     };
   }
