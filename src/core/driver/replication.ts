@@ -106,8 +106,18 @@ export class Replication {
   stopWaiting(peers: PeerSettings): void {
     // Before the start, a reload that turns the waiting on again also applies at once.
     const canWait = peers.sync === "one" && peers.standby !== null && this.#start === null;
-    if (!this.isWaiting() || canWait || this.#isRestoring()) return;
+    if (canWait) return this.#resumeWaiting();
+    if (!this.isWaiting() || this.#isRestoring()) return;
     this.#configure(peers.standby === null ? peers : { ...this.store.peers, sync: peers.sync });
+    this.follow(this.#plan);
+    this.#parts.onChange();
+  }
+
+  /** Ends what `stopWaiting` has applied of a refused reload. The reload that takes it back may be refused too. */
+  #resumeWaiting(): void {
+    const { peers } = this.#plan;
+    if (peers.sync !== "one" || peers.standby === null || peers === this.store.peers) return;
+    this.#configure(peers);
     this.follow(this.#plan);
     this.#parts.onChange();
   }
