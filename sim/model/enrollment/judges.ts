@@ -1,5 +1,5 @@
 /** The judges of P6, and P2 for enrollments, removals of machines and revocations. */
-import { enrollmentUncertain, envoyTakenOut, type AgentReply } from "../../../src/core/fleet-model/agent.ts";
+import { envoyTakenOut, mayHaveEnrolled, type AgentReply } from "../../../src/core/fleet-model/agent.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Judge, Scene } from "../judge.ts";
 import { Clocks } from "./clocks.ts";
@@ -26,7 +26,7 @@ export function enrollmentJudges(scene: Scene): Judge[] {
   const hostnames = new Hostnames(facts);
 
   function onEnrollmentReply(machine: Machine, by: SimProcess, request: Enroll, reply: AgentReply): void {
-    const refusal = "refusal" in reply && reply.refusal.code !== enrollmentUncertain ? reply.refusal : null;
+    const refusal = "refusal" in reply && !mayHaveEnrolled(reply.refusal) ? reply.refusal : null;
     if (refusal !== null) for (const judge of [tokens, hostnames]) judge.onRefusal(machine, by, request, refusal);
     tokens.onAsked(machine, request, refusal !== null && machines.isFirstTry(machine, request));
     const admission = machines.onReply(machine, request, reply);

@@ -2,7 +2,7 @@
  * What is known of each machine from the replies that its agent got: which hostnames it asked for and was given, with
  * which tokens, and which orders may have taken it out.
  */
-import { enrollmentUncertain, type AgentReply, type AgentRequest } from "../../../src/core/fleet-model/agent.ts";
+import { mayHaveEnrolled, type AgentReply, type AgentRequest } from "../../../src/core/fleet-model/agent.ts";
 import {
   enrollmentTokenId,
   type Assignment,
@@ -154,7 +154,7 @@ export class Machines {
     const { removal, askingSinceUs } = machine;
     machine.asked.add(request.hostname.toLowerCase());
     machine.last = { request, reply, atUs: nowUs };
-    const isUncertain = "refusal" in reply && reply.refusal.code === enrollmentUncertain;
+    const isUncertain = "refusal" in reply && mayHaveEnrolled(reply.refusal);
     if (reply.type !== "enrolled" && !isUncertain && this.isFirstTry(machine, request)) machine.askingSinceUs = nowUs;
     if (reply.type !== "enrolled" && !isUncertain) return null;
     if (request.renames === undefined) {

@@ -18,8 +18,8 @@ import { ofMs, toMs, type Micros } from "../kernel/time.ts";
 import { Random } from "../kernel/random.ts";
 import {
   boltGone,
-  enrollmentUncertain,
   envoyTakenOut,
+  mayHaveEnrolled,
   notAMember,
   retryMsMax,
   type AgentReply,
@@ -337,7 +337,7 @@ export class Agent implements AgentMachine {
         return this.#onShow(contact, now);
       case "wait":
       case "refused":
-        if (reply.refusal.code === enrollmentUncertain) this.#mayBeEnrolled = true;
+        if (mayHaveEnrolled(reply.refusal)) this.#mayBeEnrolled = true;
         if (this.#enrollment.phase === "enrolled") {
           if (contact.isFallback) return this.#onFallbackRefusal(reply, this.#enrollment.saved, now);
           return this.#onOwnerRefusal(reply, this.#enrollment.saved, now);

@@ -28,6 +28,11 @@ import type { ToldPauses } from "./pauses.ts";
 /** Refusal: the agent may have been enrolled or not; its next request is marked as repeated. */
 export const enrollmentUncertain = "ENROLMENT_UNCERTAIN";
 
+/** Whether the agent may be on record in spite of this refusal, because an answer was lost or a sync has failed. */
+export function mayHaveEnrolled({ code }: Refusal): boolean {
+  return code === enrollmentUncertain || code === "STORAGE_UNCERTAIN";
+}
+
 /** Refusal: the bolt is out of the spanner, so its agents turn to other bolts (PL-26). */
 export const boltGone = "BOLT_GONE";
 
