@@ -163,12 +163,18 @@ export class Tokens {
       // A request that has got no reply may have been carried out.
       const mayHaveAsked = machine.askingSinceUs !== null && (isOwn || machine.given.size > 0);
       if (machine === asker)
-        uses += machine.given.size > 0 ? names.size : [...names].filter((one) => one !== hostname).length;
+        uses += this.#mayHaveSpent(machine) ? names.size : [...names].filter((one) => one !== hostname).length;
       else if (!this.#isFreed(machine))
         uses +=
           Math.max(names.size, Number(mayHaveAsked)) + Number(mayHaveAsked && names.size > 0 && machine.given.size > 0);
     }
     return uses;
+  }
+
+  /** Whether it was enrolled before. One that never got the answer loses its use too when it is removed. */
+  #mayHaveSpent(machine: Machine): boolean {
+    const isRemoval = ({ request }: SentRequest): boolean => request.type === "take-out" && request.kind === "remove";
+    return machine.given.size > 0 || this.#facts.machines.takeOutsOf(machine).some(isRemoval);
   }
 
   /** The uses that still count: `envoys replace` gives one back. */
