@@ -36,7 +36,7 @@ import { askCopies } from "./standby/copy-lookup.ts";
 import { applyDrain, continueDrain } from "./moves/drain.ts";
 import { endpointsOf } from "./check-in/endpoints.ts";
 import * as tokens from "./enrollment/enrollment-tokens.ts";
-import { enrollAgent } from "./enrollment/enrollment.ts";
+import { enrollAgent, enrolledReply } from "./enrollment/enrollment.ts";
 import { lastingTokens } from "./enrollment/lasting-tokens.ts";
 import { markFallbackStale, onFallbackSigned, savedFallback } from "./check-in/fallback-list.ts";
 import * as handOver from "./moves/hand-over.ts";
@@ -393,6 +393,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
         rebalance: (move) => moving.onMoveStored(room, move, ctx),
         rebalanced: () => moving.onRebalanceEnded(room),
         fallback: (_, [item]) => onFallbackSigned(room, item?.type === "fallback" ? item.fallback : null),
+        "first-fallback": ({ call, assignment }) => ctx.respond(call, enrolledReply(room, "enrolled", assignment, ctx)),
       },
       notStored: {
         ...removals.notStored,
@@ -417,6 +418,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
         // The rebalance stays on disk, and ends after the next start.
         rebalanced: () => undefined,
         fallback: () => onFallbackSigned(room, null),
+        "first-fallback": ({ call, assignment }) => ctx.respond(call, enrolledReply(room, "enrolled", assignment, ctx)),
       },
     };
   }

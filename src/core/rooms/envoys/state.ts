@@ -7,7 +7,7 @@ import type { AgentReply } from "../../fleet-model/agent.ts";
 import type { EnvoyRecord } from "../../fleet-model/record.ts";
 import type { CheckInDetails } from "../../fleet-model/rollout.ts";
 import type { Health, Run } from "../../fleet-model/run.ts";
-import type { SignedFallback } from "../../fleet-model/statement.ts";
+import type { SignedAssignment, SignedFallback } from "../../fleet-model/statement.ts";
 import type { BoltId, EnvoyId, RowId } from "../../kernel/id.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
 import { after, ofMs, type Micros } from "../../kernel/time.ts";
@@ -154,6 +154,7 @@ export interface EnvoysContinuations {
     | { readonly type: "rebalance"; readonly rebalance: Rebalance | null; readonly caller: MoveCaller }
     | { readonly type: "rebalanced" }
     | { readonly type: "fallback" }
+    | { readonly type: "first-fallback"; readonly call: CallId; readonly assignment: SignedAssignment }
     | {
         readonly type: "run";
         readonly call: CallId;

@@ -95,7 +95,7 @@ export function onRelayedEnrollment(
   ctx: EnvoysContext,
 ): void {
   if (outcome.ok && outcome.reply.type === "enrolled") {
-    return ctx.respond(call, enrolledReply(room, "enrolled", outcome.reply.assignment, ctx));
+    return answerEnrolled(room, call, "enrolled", outcome.reply.assignment, ctx);
   }
   const refused = outcome.ok && outcome.reply.type === "refused" ? outcome.reply.refusal : null;
   const name = nameOf(ctx.world, owner);
@@ -103,6 +103,24 @@ export function onRelayedEnrollment(
   if (isUncertain) mark("a relayed enrollment got no answer");
   const refusal = refused ?? (isUncertain ? refusals.ownerSilent(name) : refusals.ownerUnavailable(name));
   ctx.respond(call, refusedReply("enrolled", refusal));
+}
+
+/**
+ * Answers an enrollment that needs no write here. The first fallback list since the start may still be on its way to
+ * the disk. The agent then waits for it behind an empty commit, because without a list it could not find an owner that
+ * has moved or died.
+ */
+function answerEnrolled(
+  room: EnvoysRoom,
+  call: CallId,
+  type: EnrollmentReply,
+  assignment: SignedAssignment,
+  ctx: EnvoysContext,
+): void {
+  const reply = enrolledReply(room, type, assignment, ctx);
+  const awaitsList = type === "enrolled" && room.fallback.list === null && room.fallback.isSigning;
+  if (awaitsList && whyNoWrites(ctx.world) === null) ctx.store([], [], { type: "first-fallback", call, assignment });
+  else ctx.respond(call, reply);
 }
 
 /** The reply after an enrollment; agents get the fallback list with it, or at one of their first check-ins. */
@@ -140,8 +158,7 @@ export function answerKnown(
   }
   const entry = required(room.ledger.get(envoy), "a known envoy has no record");
   const { record, assignment } = entry;
-  if (assignment !== null && hasCurrentAssignment(entry, ctx.world))
-    ctx.respond(call, enrolledReply(room, type, assignment, ctx));
+  if (assignment !== null && hasCurrentAssignment(entry, ctx.world)) answerEnrolled(room, call, type, assignment, ctx);
   else writeRecord(room, record, true, { type, call }, ctx);
 }
 
