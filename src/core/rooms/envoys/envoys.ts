@@ -63,7 +63,7 @@ import {
   followFence,
   noReconciliation,
   continueReconciliation,
-  reconcileOnce,
+  onServedElsewhere,
   reconcileUnheard,
 } from "./records/reconciliation.ts";
 import { followRemoval, sendAway } from "./push/send-away.ts";
@@ -331,7 +331,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
           checkDeadFleets(room, ctx);
         },
         "primary-away": () => fetchLeft(room, ctx),
-        "served-elsewhere": () => reconcileOnce(room, ctx),
+        "served-elsewhere": (fact) => onServedElsewhere(room, fact, ctx),
         recorded: ({ checkIns }) => serveRecorded(room, checkIns, ctx),
         "rolled-back": ({ before }) => this.#rollbackPush.begin(room, before, ctx.world.now),
         linked: ({ bolt }) => {

@@ -14,7 +14,7 @@ import * as moving from "./moves/rebalance.ts";
 import * as refusals from "./refusals.ts";
 import { onRelayedRename, renameForPeer } from "./check-in/rename.ts";
 import type { EnvoysContext, EnvoysContinuations, EnvoysRoom } from "./state.ts";
-import { answerTaken, onTaken } from "./records/reconciliation.ts";
+import { answerTaken, onReceipts, onTaken } from "./records/reconciliation.ts";
 import { onTakeOutLookedUp, onTakeOutReply, takeOut, takeOutHere } from "./records/take-out.ts";
 import { answerTokenEnvoys, findTokenEnvoys, listTokenEnvoys, replyWithCopied } from "./enrollment/token-envoys.ts";
 import * as unconfirmed from "./check-in/unconfirmed.ts";
@@ -160,6 +160,7 @@ export function replyHandlers(room: EnvoysRoom, ctx: EnvoysContext): Outcomes["c
       "relayed-drain": (relayed, outcome) => moving.onRelayedDrain(outcome, relayed, ctx),
       "relayed-revoke": (relayed, outcome) => tokens.onRelayedRevoke(room, outcome, relayed, ctx),
       reconciliation: ({ bolt }, outcome) => onTaken(room, outcome, bolt, ctx),
+      receipts: (_, outcome) => onReceipts(room, outcome, ctx),
       "taken-out": ({ job, bolt }, outcome) => onTakeOutReply(room, outcome, job, bolt, ctx),
       offer: (offer, outcome) => handOver.onOffered(outcome, offer, room, ctx),
       "moves-told": (_, outcome) => onMovesTold(room, outcome, ctx),

@@ -179,6 +179,7 @@ export interface EnvoysContinuations {
         readonly dryRun: boolean;
       }
     | { readonly type: "reconciliation"; readonly bolt: BoltId }
+    | { readonly type: "receipts" }
     | { readonly type: "relayed-drain"; readonly call: CallId; readonly bolt: BoltId; readonly isStart: boolean }
     | { readonly type: "relayed-enrollment"; readonly call: CallId; readonly owner: BoltId }
     | {

@@ -225,7 +225,8 @@ export function reportServedElsewhere(
 ): void {
   const isOurs = ({ envoy, fence, generation }: FleetRow): boolean =>
     isMoved({ fence, generation }) && room.ownFleet.servesBelow(envoy, { fence, generation, owner });
-  if (rows.some(isOurs)) ctx.offer({ type: "served-elsewhere" });
+  const taken = rows.filter(isOurs).map(({ envoy }) => envoy);
+  if (taken.length > 0) ctx.offer({ type: "served-elsewhere", at: { bolt: owner, envoys: taken } });
   const envoys = rows
     .filter((row) => isMoved(row) && (room.ownFleet.hostnameOf(row.envoy) ?? row.hostname) !== row.hostname)
     .map(({ envoy, hostname, fence, generation }) => ({ envoy, hostname, placement: { fence, generation, owner } }));

@@ -15,7 +15,7 @@ import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
 import { after, micros, ofMs, type Micros } from "../../../kernel/time.ts";
 import { takenMax, type PeerReply } from "../../../protocol/peer.ts";
 import { limitOf } from "../../../protocol/tiny-limits.ts";
-import type { CallId, CallOutcome, World } from "../../context.ts";
+import type { CallId, CallOutcome, Fact, World } from "../../context.ts";
 import type { EnvoysContext, EnvoysRoom, Reconciliation } from "../state.ts";
 import { arrivedState, removedRecord } from "./placement-transitions.ts";
 import { writeRecords } from "./record-writer.ts";
@@ -64,6 +64,27 @@ export function reconcileOnce({ reconciliation }: EnvoysRoom, { world }: EnvoysC
   reconciliation.restarts = true;
   const at = Math.max(after(world.now, world.config.tier1Us), reconciliation.restartAt);
   reconciliation.nextAt = micros(Math.min(at, reconciliation.nextAt ?? at));
+}
+
+/**
+ * Plans a round for envoys that another bolt lists. If the last round was too recent for that, their new bolt is asked
+ * about one page of them at once, so that they are not counted twice for a whole tier-2 interval.
+ */
+export function onServedElsewhere(
+  room: EnvoysRoom,
+  { at }: Extract<Fact, { type: "served-elsewhere" }>,
+  ctx: EnvoysContext,
+): void {
+  const { now, config, links } = ctx.world;
+  reconcileOnce(room, ctx);
+  if (at === undefined || !links.has(at.bolt) || room.reconciliation.restartAt <= after(now, config.tier1Us)) return;
+  const envoys = at.envoys.slice(0, takenMax);
+  ctx.call({ bolt: at.bolt }, { type: "reconcile-envoys", envoys }, reconciliationTimeout, { type: "receipts" });
+}
+
+/** Takes the reply to a question between two rounds. If none came, the next round asks again. */
+export function onReceipts(room: EnvoysRoom, outcome: CallOutcome, ctx: EnvoysContext): void {
+  if (outcome.ok && outcome.reply.type === "reconcile-envoys") storeTaken(room, outcome.reply, ctx);
 }
 
 /**
@@ -136,11 +157,14 @@ export function onTaken(room: EnvoysRoom, outcome: CallOutcome, bolt: BoltId, ct
   if (next === undefined) return;
   // A member that does not reply is asked again in an interval.
   if (!outcome.ok || outcome.reply.type !== "reconcile-envoys") return void room.reconciliation.awaited.delete(bolt);
-  const { receipts, out } = outcome.reply;
+  storeTaken(room, outcome.reply, ctx);
+  askPage(room.reconciliation, bolt, next, ctx);
+}
+
+function storeTaken(room: EnvoysRoom, { receipts, out }: Taken, ctx: EnvoysContext): void {
   const gone = receipts.flatMap((receipt) => movedRecord(room, receipt, ctx));
   const records = [...gone, ...out.flatMap((one) => tombstone(room, one))];
   if (ctx.world.storeFailed === null) writeRecords(room, records, ctx);
-  askPage(room.reconciliation, bolt, next, ctx);
 }
 
 /** The new record of an envoy whose agent has a higher placement at another bolt. */

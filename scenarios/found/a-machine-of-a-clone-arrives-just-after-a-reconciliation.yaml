@@ -1,0 +1,71 @@
+name: a machine of a clone arrives just after a reconciliation
+about: A clone of b1 has handed a machine over. b1 asks b4 a moment too early, and must ask again once b4 lists the machine.
+seed: 99203795
+bolts: {count: 4, tier1: 10s, tier2: 300s, checkin: 4s, stale_after: 40s, tiny: [whole-fleet, fleet-commit, exchanges], each: {}}
+settle: 3m6s
+steps:
+  - {at: 100ms, do: found, on: b1}
+  - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}
+  - {at: 20s, do: enrol, on: b1, envoys: 20, hostname: "crowd{n}.b1.example.com"}
+  - {at: 33s, do: enrol, on: b4, envoys: 3, hostname: "web{n}.b4.example.com", dry_run: first}
+  - {at: 1m, fault: slow, bolt: b1, speed: 1%, until: 1m8s73ms}
+  - {at: 1m2s935ms, fault: flood, bolt: b2, rows: 30}
+  - {at: 1m2s938ms, fault: crash-at-effect, bolt: b4, number: 37, until: 2m25s932ms}
+  - {at: 1m31s51ms, fault: power-cut, bolt: b3, until: 2m59s443ms}
+  - {at: 2m5s246ms, fault: clone, bolt: b1, as: clone-125246}
+  - {at: 2m11s448ms, fault: agent-slow, envoys: "*", by: 300ms, until: 2m41s617ms}
+  - {at: 2m11s492ms, do: enrol, on: b2, envoys: 3, hostname: "at131492-{n}.b1.example.com", dry_run: first}
+  - {at: 2m14s170ms, fault: clock-jump, bolt: b3, by: -10m}
+  - {at: 2m14s191ms, fault: agent-slow, envoys: web2.b4.example.com, by: 4s, until: 3m1s400ms}
+  - {at: 2m14s916ms, fault: move, bolts: b2}
+  - {at: 2m14s942ms, fault: move, bolts: b2}
+  - {at: 2m18s100ms, fault: move, bolts: b2}
+  - {at: 2m24s86ms, do: reassign, on: b1, envoy: crowd5.b1.example.com, from: b1, to: b3}
+  - {at: 2m24s90ms, fault: agent-restart, envoys: "*"}
+  - {at: 2m24s96ms, fault: agent-restart, envoys: "*"}
+  - {at: 2m44s187ms, fault: power-cut, bolt: b1, until: 5m29s219ms}
+  - {at: 2m44s188ms, do: where, on: b2, hostname: crowd15.b1.example.com}
+  - {at: 2m44s188ms, do: explain-route, on: b2, hostname: crowd15.b1.example.com}
+  - {at: 2m44s188ms, do: list-pins, on: b2, dry_run: first}
+  - {at: 2m48s860ms, fault: agent-slow, envoys: "*", by: 4s, until: 3m723ms}
+  - {at: 2m49s16ms, fault: agent-restart, envoys: "*"}
+  - {at: 2m49s16ms, fault: restart, bolt: b2}
+  - {at: 2m51s435ms, fault: slow, bolt: b2, speed: 10%, until: 3m23s303ms}
+  - {at: 2m51s582ms, fault: one-way, from: b4, to: b3, until: 4m15s215ms}
+  - {at: 2m52s206ms, fault: flood, bolt: b4, rows: 30}
+  - {at: 3m9s269ms, fault: clone, bolt: b4, as: clone-189269}
+  - {at: 3m14s373ms, do: reassign, on: b2, envoy: crowd14.b1.example.com, from: b1, to: b4, dry_run: first}
+  - {at: 3m15s335ms, do: rebalance, on: b4, rate: 1}
+  - {at: 3m15s791ms, do: rebalance-order, on: b4, order: stop, dry_run: first}
+  - {at: 3m16s929ms, fault: power-cut, bolt: clone-125246}
+  - {at: 3m20s261ms, do: rebalance, on: b3, rate: 1}
+  - {at: 3m20s869ms, do: rebalance-order, on: b2, order: status, dry_run: first}
+  - {at: 3m24s687ms, fault: agent-restart, envoys: "*"}
+  - {at: 3m35s268ms, fault: move, bolts: b4}
+  - {at: 3m35s299ms, fault: isolate, bolts: b3, until: 4m40s791ms}
+  - {at: 3m35s336ms, fault: move, bolts: b2}
+  - {at: 3m55s873ms, do: takeover, on: b1, bolt: b3}
+  - {at: 4m6s739ms, fault: clock-drift, bolt: b1, ppm: 2784, until: 4m52s594ms}
+  - {at: 4m7s11ms, fault: stream-cut, from: b1, until: 5m55s}
+  - {at: 4m18s44ms, fault: power-cut, bolt: clone-189269}
+  - {at: 4m34s354ms, do: reassign, on: b4, envoy: crowd14.b1.example.com, from: b4, to: b1, dry_run: first}
+  - {at: 4m34s378ms, fault: flood, bolt: b4, rows: 300}
+  - {at: 4m34s409ms, do: pin, on: b4, hostname: web1.b1.example.com, to: b3, dry_run: first}
+  - {at: 4m34s409ms, do: pin, on: b4, hostname: web1.b2.example.com, to: b4, dry_run: first}
+  - {at: 4m34s409ms, do: pin, on: b4, hostname: web2.b2.example.com, to: b4, dry_run: first}
+  - {at: 4m34s409ms, do: pin, on: b4, hostname: web3.b2.example.com, to: b1, dry_run: first}
+  - {at: 4m34s409ms, do: pin, on: b4, hostname: web1.b3.example.com, to: b4}
+  - {at: 4m34s409ms, do: pin, on: b4, hostname: web1.b4.example.com, to: b3, dry_run: first}
+  - {at: 4m34s409ms, do: pin, on: b4, hostname: web2.b4.example.com, to: b3, dry_run: first}
+  - {at: 4m34s409ms, do: pin, on: b4, hostname: web3.b4.example.com, to: b3}
+  - {at: 4m35s342ms, do: rebalance, on: b4, rate: 1, dry_run: first}
+  - {at: 4m36s996ms, do: rebalance-order, on: b1, order: status}
+  - {at: 4m38s104ms, fault: move, bolts: b2}
+  - {at: 4m38s143ms, fault: crash-at-effect, bolt: b2, number: 38, until: 5m55s}
+  - {at: 4m48s427ms, do: return, on: b3, bolt: b3}
+  - {at: 5m55s1ms, fault: power-cut, bolt: clone-125246}
+  - {at: 5m55s1ms, fault: power-cut, bolt: clone-189269}
+  - {at: 6m25s, do: return, on: b3, bolt: b3, dry_run: first}
+  - {at: 6m40s, do: repair, activate: true}
+  - {at: 6m55s, do: repair, activate: true}
+  - {at: 7m10s, do: repair, activate: true}
