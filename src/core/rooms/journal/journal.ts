@@ -11,7 +11,7 @@ import type { Handlers, OutcomeHandlers, Room } from "../room.ts";
 import { failedWrite } from "../storage.ts";
 import { dueOffers, handOn, handOnNext, offerShelves, onOffered, takeOffer } from "./handing-on.ts";
 import * as keeping from "./keeping.ts";
-import { answerList, listEntries, readPages, takePage } from "./listing.ts";
+import { listEntries, onPagesRead, readPages, takePage } from "./listing.ts";
 import { savedShelves, shelfById } from "./shelves.ts";
 import { readShelf } from "./sources.ts";
 import type { JournalContext, JournalContinuations, JournalState } from "./state.ts";
@@ -153,7 +153,7 @@ export class Journal implements Room<JournalContinuations, JournalState> {
       },
       gathered: {
         survey: (question, call, replies) => readPages(state, call, question, replies, ctx),
-        list: (listing, call) => answerList(call, listing, ctx),
+        list: (listing, call) => onPagesRead(state, call, listing, ctx),
         testimonies: (asked, call, replies) => readChains(state, call, asked, replies, ctx),
         chains: (verification, call) => answerVerdicts(state, call, verification, ctx),
         "handing-on": ({ successor, keepers }, call) =>

@@ -44,6 +44,7 @@ import {
   type Listing,
   type ListQuestion,
   type Source,
+  type Survey,
 } from "./state.ts";
 
 /** The page of one source, and how many of its records are in the answer. */
@@ -79,7 +80,16 @@ export function readPages(
   replies: readonly MemberReply[],
   ctx: JournalContext,
 ): void {
-  const survey = surveyOf(replies);
+  readSurveyed(state, call, question, surveyOf(replies), ctx);
+}
+
+function readSurveyed(
+  state: JournalState,
+  call: CallId,
+  question: ListQuestion,
+  survey: Survey,
+  ctx: JournalContext,
+): void {
   const sources = question.bolts.flatMap((bolt) => {
     const main = liveSource(bolt, survey) ?? keptSource(bolt, survey);
     return [...(main === null ? [] : [main]), ...supersededSources(bolt, main, survey)];
@@ -107,10 +117,22 @@ export function takePage(
 }
 
 /**
+ * Answers once all servers are done. One may have failed after the survey had chosen it. The pages are then read once
+ * more, so that keepers stand in for it as for a server that was silent from the beginning (JO-101).
+ */
+export function onPagesRead(state: JournalState, call: CallId, listing: Listing, ctx: JournalContext): void {
+  const { survey, pages, isRepeated } = listing;
+  const failed = new Map(pages.flatMap(({ answered }) => (answered.reply === null ? [[answered.bolt, answered]] : [])));
+  if (failed.size === 0 || survey.shelves.size === 0 || isRepeated === true) return answerList(call, listing, ctx);
+  const remaining = surveyOf([...survey.replies.values()].map((one) => failed.get(one.bolt) ?? one));
+  readSurveyed(state, call, { ...listing, isRepeated: true }, { ...remaining, testimonies: survey.testimonies }, ctx);
+}
+
+/**
  * Merges the pages into the answer, with two cursors: `next` continues this listing, and `follow` reads forward, for a
  * caller that waits for new entries.
  */
-export function answerList(call: CallId, listing: Listing, ctx: JournalContext): void {
+function answerList(call: CallId, listing: Listing, ctx: JournalContext): void {
   const { world } = ctx;
   const { isForward } = listing.request;
   const byName = (a: BoltId, b: BoltId): number =>

@@ -84,6 +84,8 @@ export interface ListQuestion {
   readonly bolts: readonly BoltId[];
   /** The last entry number listed of each source, by the prefix of its bolt's key; of its head if it is superseded. */
   readonly positions: ReadonlyMap<string, number>;
+  /** Set when the pages are read a second time, without the servers that failed in the first. */
+  readonly isRepeated?: true;
 }
 
 export interface Listing extends ListQuestion, Reading {
