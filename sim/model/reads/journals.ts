@@ -98,6 +98,15 @@ function isWhole(server: SimProcess): boolean {
   });
 }
 
+/** Whether a later page of a list that goes back in time has read a copy that ends before this entry, and says so. */
+function isBeyondCopy([{ request }, ...later]: Walk<Page>, { id }: SimProcess, seq: number): boolean {
+  const copies = request.isForward ? [] : later.flatMap(({ answer }) => answer.copies);
+  return copies.some(
+    ({ bolt, kept, missing }) =>
+      bolt === id && kept !== null && kept.to < seq && missing.some(({ from, to }) => from <= seq && seq <= (to ?? 0)),
+  );
+}
+
 export class JournalJudge {
   readonly #scene: Scene;
   readonly #due: Due[] = [];
@@ -269,8 +278,9 @@ export class JournalJudge {
         listed.some((entry) => sha256Hex(entry.text) !== entry.hash || !entry.text.includes(`"verb":"${entry.verb}"`))
       )
         fail("has an entry that is not its text");
+      const isLeftOut = (seq: number): boolean => !listed.some((one) => one.seq === seq) && isBeyondCopy(walk, server, seq);
       const fitting = entriesOn(server)
-        .filter((entry) => fitsRequest(request, entry))
+        .filter((entry) => fitsRequest(request, entry) && !isLeftOut(entry.seq))
         .map(({ seq }) => seq);
       if (!request.isForward) fitting.reverse();
       const start = request.isForward ? 0 : fitting.indexOf(listed[0]?.seq ?? 0);

@@ -189,7 +189,7 @@ function basisOf(listing: Listing, chosen: readonly BoltId[], parts: readonly Pa
     former.some((bolt) => keepersOf(bolt, world).some(isSilent));
   const copies = [
     ...former.filter((bolt) => keptOf(bolt) === null).map((bolt) => copyOf(bolt, null, survey, world)),
-    ...shelves.map((source) => copyOf(source.bolt, source, survey, world)),
+    ...shelves.map((source) => copyOf(source.bolt, source, survey, world, lastUnlisted(source, listing))),
   ];
   return {
     complete:
@@ -198,6 +198,11 @@ function basisOf(listing: Listing, chosen: readonly BoltId[], parts: readonly Pa
     withoutJournal: chosen.filter(hasNone).map((bolt) => boltName(world, bolt)),
     copies,
   };
+}
+
+/** The newest entry that an earlier page has left for this one, perhaps from a longer source; 0 if none is known. */
+function lastUnlisted(source: Source, { request, positions }: ListQuestion): number {
+  return request.isForward ? 0 : (positions.get(prefixOf(source)) ?? 1) - 1;
 }
 
 function hasMore({ records, taken, more }: Part): boolean {

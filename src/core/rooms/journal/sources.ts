@@ -80,11 +80,14 @@ export function isSuperseded({ shelf }: Source): boolean {
   return (shelf?.sharedUpTo ?? null) !== null;
 }
 
-/** Says what was read in place of a journal. `source` is null if nothing was. */
-export function copyOf(bolt: BoltId, source: Source | null, survey: Survey, world: World): JournalCopy {
+/**
+ * Says what was read in place of a journal. `source` is null if nothing was. The journal has at least `known` entries,
+ * whatever the witnesses say.
+ */
+export function copyOf(bolt: BoltId, source: Source | null, survey: Survey, world: World, known = 0): JournalCopy {
   const standing = world.roster.view().byId.get(bolt)?.standing.status ?? "orphaned";
   const about = { bolt, name: boltName(world, bolt), standing };
-  const witnessed = Math.max(0, ...(survey.testimonies.get(bolt) ?? []).map(({ head }) => head.seq));
+  const witnessed = Math.max(0, known, ...(survey.testimonies.get(bolt) ?? []).map(({ head }) => head.seq));
   const shelf = source?.shelf ?? null;
   if (source === null || shelf === null)
     return { ...about, kept: null, isSuperseded: false, missing: [{ from: 1, to: witnessed || null }] };
