@@ -107,6 +107,13 @@ function isBeyondCopy([{ request }, ...later]: Walk<Page>, { id }: SimProcess, s
   );
 }
 
+/** Whether the page is about a former bolt alone, and a member that may keep its journal may not have answered. */
+function mayLackKeeper({ weather }: Evidence, page: Page): boolean {
+  const { request, answer, areAllThere } = page;
+  const isOfFormer = request.bolt !== null && answer.bolts.length === 0 && answer.copies.length > 0;
+  return isOfFormer && !(areAllThere && weather.isCalm(page));
+}
+
 export class JournalJudge {
   readonly #scene: Scene;
   readonly #due: Due[] = [];
@@ -194,7 +201,7 @@ export class JournalJudge {
   judge(evidence: Evidence, readings: readonly Reading[]): void {
     for (const server of this.#scene.world.processes.slice(0, serversMax)) this.#judgeOrders(evidence, server);
     const pages = readingsOf(readings, "journal-list", "journal-entries");
-    for (const page of pages) judgeSources(evidence, "P9", page);
+    for (const page of pages) judgeSources(evidence, "P9", page, mayLackKeeper(evidence, page));
     const walks = walksOf(pages, ({ request, answer }) => (request.isForward ? answer.follow : answer.next));
     for (const walk of walks) {
       this.#judgeWalk(evidence, walk);
@@ -278,7 +285,8 @@ export class JournalJudge {
         listed.some((entry) => sha256Hex(entry.text) !== entry.hash || !entry.text.includes(`"verb":"${entry.verb}"`))
       )
         fail("has an entry that is not its text");
-      const isLeftOut = (seq: number): boolean => !listed.some((one) => one.seq === seq) && isBeyondCopy(walk, server, seq);
+      const isLeftOut = (seq: number): boolean =>
+        !listed.some((one) => one.seq === seq) && isBeyondCopy(walk, server, seq);
       const fitting = entriesOn(server)
         .filter((entry) => fitsRequest(request, entry) && !isLeftOut(entry.seq))
         .map(({ seq }) => seq);

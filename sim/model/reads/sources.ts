@@ -18,7 +18,13 @@ export type Sourced = Reading<
 /** So long the last heartbeat of a bolt may be on its way, in a stream that is cut and comes back. */
 const underWayUs = 10_000_000;
 
-export function judgeSources({ scene, weather }: Evidence, promise: PromiseId, reading: Sourced): void {
+/** `mayLackOthers` says that the answer also rests on servers that it does not name, and one of them may have failed. */
+export function judgeSources(
+  { scene, weather }: Evidence,
+  promise: PromiseId,
+  reading: Sourced,
+  mayLackOthers = false,
+): void {
   const { server, request, answer, members, silent } = reading;
   const fail = (text: string): void => scene.fail(promise, server, `an answer to ${request.type} ${text}`);
   const named = answer.bolts.map(({ bolt }) => bolt);
@@ -34,7 +40,8 @@ export function judgeSources({ scene, weather }: Evidence, promise: PromiseId, r
     if ((source === "missing") !== (ageMs === null)) fail("gives an age without rows, or rows without an age");
     if (source === "missing" && answer.complete && members.includes(bolt)) fail("lacks a bolt, and says complete");
   }
-  if (!answer.complete && answer.bolts.every(({ source }) => source === "live")) fail("is all live, and says partial");
+  if (!answer.complete && !mayLackOthers && answer.bolts.every(({ source }) => source === "live"))
+    fail("is all live, and says partial");
   if (!answer.complete && isOfNow && reading.areAllThere && weather.isCalm(reading))
     fail("is partial while all is well");
 }
