@@ -144,10 +144,10 @@ function claimBars(patterns: readonly string[], here: Sight): Bars {
 
 function leaveBars({ successor }: Request<"leave">, here: Sight): Bars {
   const { list, server } = here;
-  if (successor === null)
-    return { ENVOYS_HERE: list.members.length > 1 && (reportOf(here, server.id)?.counters.envoys ?? 0) > 0 };
+  const hasEnvoys = (reportOf(here, server.id)?.counters.envoys ?? 0) > 0;
+  if (successor === null) return { ENVOYS_HERE: list.members.length > 1 && hasEnvoys };
   const wasAdmitted = list.seats.has(successor.key) || list.all("admit").some(({ body }) => body.key === successor.key);
-  return { ENVOYS_HERE: false, ALREADY_MEMBER: wasAdmitted || undefined };
+  return { ENVOYS_HERE: list.members.length === 1 && hasEnvoys, ALREADY_MEMBER: wasAdmitted || undefined };
 }
 
 function removalBars({ cut, recovery }: Request<"remove">, target: Seat, { here }: Situation): Bars {

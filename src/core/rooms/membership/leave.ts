@@ -52,7 +52,13 @@ function whyNotNow(successor: Successor | null, { state: { change } }: Membershi
 
 function leaveRefusal(successor: Successor | null, world: World): Refusal | null {
   if (!isMember(world)) return refusals.notAMember(standingOf(world).phase);
-  return whyNoWrites(world) ?? (successor === null ? envoysRefusal(world) : successorRefusal(successor.key, world));
+  if (successor === null) return whyNoWrites(world) ?? envoysRefusal(world);
+  return whyNoWrites(world) ?? successorRefusal(successor.key, world) ?? lastMemberRefusal(world);
+}
+
+/** Another member has to invite the successor, and to take the agents, which do not know the successor's key. */
+function lastMemberRefusal({ counters, roster }: World): Refusal | null {
+  return roster.view().members.length === 1 && counters.envoys > 0 ? refusals.successorOutOfReach : null;
 }
 
 /**

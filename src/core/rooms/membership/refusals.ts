@@ -56,6 +56,12 @@ export function envoysHere(count: number): Refusal {
   return { code: "ENVOYS_HERE", message, next: "vigocli spanner bolt drain, then leave; or leave to a successor" };
 }
 
+export const successorOutOfReach: Refusal = {
+  code: "ENVOYS_HERE",
+  message: "This is the only bolt, so nobody could invite its successor or lead its envoys there.",
+  next: "join another bolt first; or make a backup, and restore it on the new server",
+};
+
 /** The next step after a removal. A removed key never returns, but its server may join with a new key. */
 export const newKey: string = errorOf("REMOVED").next;
 
