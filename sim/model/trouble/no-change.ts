@@ -64,6 +64,8 @@ interface Order {
   /** The last step of each server for this order or its dry run, and whether other steps came between them. */
   readonly lastSteps: Map<SimProcess, number>;
   isDisturbed: boolean;
+  /** For a leave after its dry run, the rows that its server had. It is checked again once the journal is handed on. */
+  readonly rowsAtLeave: number | undefined;
   /** Whether a server has asked a spanner to admit it, or a bolt has offered an envoy to another. */
   hasAskedReceiver: boolean;
   /** Whether a removal has asked other bolts for the rows of its target, or was passed on to an elder. */
@@ -94,6 +96,7 @@ export class NoChange implements Judge {
       preview: dry?.sent.answer ?? null,
       lastSteps: dry?.lastSteps ?? new Map<SimProcess, number>(),
       isDisturbed: dry !== null && (dry.isDisturbed || this.#isBesideAnother(sent)),
+      rowsAtLeave: dry !== null && sent.request.type === "leave" ? sent.to.status()?.rows : undefined,
       hasAskedReceiver: false,
       hasAskedMembers: false,
       hasAskedElder: false,
@@ -144,6 +147,8 @@ export class NoChange implements Judge {
     const isForeseen = answer.type === "refused" && answer.refusal.code === order.knownRefusal && !order.isDisturbed;
     if (isForeseen && order.preview !== null && order.preview.type !== "refused")
       this.#fail(order, `is refused with ${order.knownRefusal}, which its dry run knew and did not say`);
+    if (answer.type === "refused" && order.rowsAtLeave !== undefined)
+      order.isDisturbed ||= sent.to.status()?.rows !== order.rowsAtLeave;
     const difference = order.preview === null || order.isDisturbed ? null : differenceOf(order.preview, answer);
     if (difference === null) return;
     if (answer.type === "refused" && order.hasAskedReceiver) this.#scene.excuse(targetNotAsked);
