@@ -138,9 +138,10 @@ export const authorSteps = [
           const trust = envoy.authors?.trust;
           const list = authors.lists.get(trust?.list ?? "");
           if (trust === undefined || list === undefined || list.need === 0) return reply;
-          const { nextMs, spreadMs, fallback, wantsRun, push } = reply;
+          const { nextMs, spreadMs, fallback, wantsRun, wantsFacts, push } = reply;
           const offer = forgedOffer(authors, step.offer, list, trust);
-          return { type: "policy", version: 999, nextMs, spreadMs, fallback, wantsRun, push, ...offer };
+          const kept = { nextMs, spreadMs, fallback, wantsRun, push, ...(wantsFacts && { wantsFacts }) };
+          return { type: "policy", version: 999, ...kept, ...offer };
         };
       }
     },
