@@ -69,8 +69,16 @@ export const agentStranded = declareExcuse({
   name: "an agent knows no member",
   of: "I1",
   page: "reference/limits.md",
-  says: "Agents are not given the addresses of bolts that are declared dead. An agent that knows none of the remaining members needs `vigo enroll --again`.",
+  says: "Agents are not given the addresses of bolts that are declared dead or removed, although a return or a cut may bring those back. An agent that knows none of the remaining members needs `vigo enroll --again`.",
   shownBy: { none: "The agent reaches no server that could tell." },
+});
+
+export const addressesOutdated = declareExcuse({
+  name: "all members have changed their addresses",
+  of: "I1",
+  page: "operating/network.md",
+  says: "An agent that knows no present address of any server cannot learn the new one.",
+  shownBy: ["fleet"],
 });
 
 export const agentAtClone = declareExcuse({

@@ -13,6 +13,7 @@ import type { SimProcess } from "../world/process.ts";
 import type { Watch } from "../world/context.ts";
 import type { SimWorld } from "../world/world.ts";
 import {
+  addressesOutdated,
   agentAtClone,
   agentStranded,
   agentUnconfirmed,
@@ -34,6 +35,7 @@ import {
   hasLostItsName,
   isStranded,
   knowsOnlyClones,
+  knowsOnlyOldAddresses,
   machinesApart,
   Placements,
   waitsByRule,
@@ -284,14 +286,18 @@ export class Checker {
       if (waitsByRule(envoy, envoys, healthy)) this.excuse(agentUnconfirmed);
       if (hasLostItsName(envoy, healthy)) this.excuse(hostnameTaken);
     }
-    const stranded = new Set(near.filter((envoy) => isStranded(envoy, healthy, this.#everFenced)));
+    const wereOut = new Set([...this.#everFenced, ...Array.from(this.#removed, ({ id }) => id)]);
+    const stranded = new Set(near.filter((envoy) => isStranded(envoy, healthy, wereOut)));
     const unserved = (some: readonly SimEnvoy[]): Finding[] =>
       Placements.atEnd(some, healthy, loop.nowUs, quietUs, processes);
     if (unserved([...stranded]).length > 0) this.excuse(agentStranded);
     const due = near.filter((envoy) => !stranded.has(envoy));
     const lost = new Set(due.filter((envoy) => knowsOnlyClones(envoy, processes)));
     if (unserved([...lost]).length > 0) this.excuse(agentAtClone);
-    for (const [oracle, text] of unserved(due.filter((envoy) => !lost.has(envoy)))) this.fail(oracle, "", text);
+    const others = due.filter((envoy) => !lost.has(envoy));
+    const behind = new Set(others.filter((envoy) => knowsOnlyOldAddresses(envoy, healthy)));
+    if (unserved([...behind]).length > 0) this.excuse(addressesOutdated);
+    for (const [oracle, text] of unserved(others.filter((envoy) => !behind.has(envoy)))) this.fail(oracle, "", text);
     const unapplied = policyFindings(world, healthy, quietUs, (excuse) => this.excuse(excuse));
     for (const [process, finding] of unapplied) this.#report(process, [finding]);
     const counting = healthy.filter((process) => !isGone(process) && !isShutOut(process, healthy));

@@ -172,19 +172,16 @@ function isExcused(
 }
 
 /**
- * Whether the agent knows no bolt that is still a member, while one of those was fenced, or was admitted after
- * the agent's fallback list was signed. Such bolts are on no list, so only `vigo enroll --again` helps then.
+ * Whether the agent knows no bolt that is still a member, while one of those was fenced, was removed until a cut
+ * undid that, or was admitted after the agent's fallback list was signed. Such bolts are on no list, so only
+ * `vigo enroll --again` helps then.
  */
-export function isStranded(
-  { saved }: SimEnvoy,
-  healthy: readonly SimProcess[],
-  wereFenced: ReadonlySet<BoltId>,
-): boolean {
+export function isStranded({ saved }: SimEnvoy, healthy: readonly SimProcess[], wereOut: ReadonlySet<BoltId>): boolean {
   if (saved === null || saved.fallback === null) return false;
   const known = [saved.receipt.message.placement.owner, ...saved.fallback.message.endpoints.map(({ bolt }) => bolt)];
   const members = healthy.filter((process) => process.status()?.phase === "member");
   const { rank } = saved.fallback.message;
-  const isUnlisted = (member: SimProcess): boolean => wereFenced.has(member.id) || admissionRank(member) > rank;
+  const isUnlisted = (member: SimProcess): boolean => wereOut.has(member.id) || admissionRank(member) > rank;
   return !members.some(({ id }) => known.includes(id)) && members.some(isUnlisted);
 }
 
@@ -211,6 +208,18 @@ export function machinesApart(
   });
   const names = new Set<string>(touched.flatMap(({ id, hostname }) => [id, hostname]));
   return new Set(envoys.filter(({ id, hostname }) => names.has(id) || names.has(hostname)));
+}
+
+/** Whether the agent's fallback list names every running member, and each of them has got another address since. */
+export function knowsOnlyOldAddresses({ saved }: SimEnvoy, healthy: readonly SimProcess[]): boolean {
+  if (saved === null || saved.fallback === null) return false;
+  const { endpoints } = saved.fallback.message;
+  const known = [saved.assignment.message, ...endpoints].flatMap(({ addresses }) => addresses);
+  const isMember = (process: SimProcess): boolean => ["member", "standalone"].includes(process.status()?.phase ?? "");
+  const hasMoved = ({ id, config }: SimProcess): boolean =>
+    endpoints.some(({ bolt, addresses }) => bolt === id && addresses.length > 0) &&
+    !config.addresses.grpc.some((at) => known.includes(at));
+  return healthy.every((one) => hasMoved(one) || !isMember(one)) && healthy.some(isMember);
 }
 
 /** Whether the agent was told the address of a clone, and has the right address of no running member. */
