@@ -3,12 +3,13 @@
  * costs load a bolt as thousands would. The costs stay within what the manual says a bolt can carry (docs/testbed/load.md).
  */
 import { connectMs } from "../../../src/core/agent/delays.ts";
+import { agentsStartedBy } from "../../scenario/bounds.ts";
+import { eventSchema } from "../../scenario/grammar.ts";
 import {
   momentAfter,
   momentText,
   type EventGenerator,
   type EventGroup,
-  type EventInput,
   type GeneratorContext,
 } from "../event-group.ts";
 import type { Theme } from "../theme.ts";
@@ -69,14 +70,11 @@ function drawCosts({ actors, random, world }: GeneratorContext): (groups: readon
     catalog: request(),
   };
   return (groups) => {
-    const started = groups.flat().reduce((sum, { event }) => sum + machinesOf(event), 0);
+    const steps = groups.flat().map(({ atMs, event }) => eventSchema.parse({ at: momentText(atMs), ...event }));
+    const started = steps.reduce((sum, step) => sum + agentsStartedBy(step), 0);
     const cost = (us: number): string => `${Math.min(costUsMax, Math.floor(us / Math.max(planned, started)))}us`;
     return { costs: Object.fromEntries(Object.entries(ofAllAgentsUs).map(([name, us]) => [name, cost(us)])) };
   };
-}
-
-function machinesOf(event: EventInput): number {
-  return "do" in event && event.do === "enrol" ? (event.envoys ?? 1) : 0;
 }
 
 export const loadTheme: Theme = (context) => {
