@@ -302,12 +302,14 @@ export type Fact =
   | { readonly type: "ordered"; readonly bolts: readonly BoltId[] }
   /** A stream with this member has opened. */
   | { readonly type: "linked"; readonly bolt: BoltId }
+  /** A stream has closed while rows wait for others, which it might have brought. */
+  | { readonly type: "unlinked" }
   /** A complete copy is kept here, and no stream to its primary is open. Repeated when either may have changed. */
   | { readonly type: "primary-away" }
   /** The set of dead bolts changed, or what is held of their fleets. */
   | { readonly type: "dead-bolts" }
   /** Another bolt reports a higher placement for an envoy that this bolt serves. */
-  | { readonly type: "served-elsewhere" }
+  | { readonly type: "served-elsewhere"; readonly at?: { readonly bolt: BoltId; readonly envoys: readonly EnvoyId[] } }
   /** Another bolt reports envoys that are on record here under other hostnames. */
   | { readonly type: "renamed"; readonly envoys: readonly (FleetKey & { readonly placement: Placement })[] }
   /** These rows are missing here, and rows in memory are waiting for them. */

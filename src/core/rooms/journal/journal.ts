@@ -11,13 +11,14 @@ import type { Handlers, OutcomeHandlers, Room } from "../room.ts";
 import { failedWrite } from "../storage.ts";
 import { dueOffers, handOn, handOnNext, offerShelves, onOffered, takeOffer } from "./handing-on.ts";
 import * as keeping from "./keeping.ts";
-import { answerList, listEntries, readPages, takePage } from "./listing.ts";
+import { listEntries, onPagesRead, readPages, takePage } from "./listing.ts";
 import { savedShelves, shelfById } from "./shelves.ts";
 import { readShelf } from "./sources.ts";
 import type { JournalContext, JournalContinuations, JournalState } from "./state.ts";
 import { answerVerdicts, checkPage, readChains, verifyJournals } from "./verifying.ts";
 import {
   followAsStandIn,
+  followIfDisplaced,
   onFollowed,
   onHead,
   onTold,
@@ -88,6 +89,7 @@ export class Journal implements Room<JournalContinuations, JournalState> {
           if (state.tellAt === null && untoldWitnesses(state, this.#head(), ctx.world).length > 0)
             tellSoon(state, ctx.world);
           if (rows.length === 0) return;
+          followIfDisplaced(state, rows, ctx);
           for (const bolt of state.testimonies.keys()) keeping.keepWitnessed(state, bolt, null, ctx);
           this.#offerSoon(ctx.world);
         },
@@ -151,7 +153,7 @@ export class Journal implements Room<JournalContinuations, JournalState> {
       },
       gathered: {
         survey: (question, call, replies) => readPages(state, call, question, replies, ctx),
-        list: (listing, call) => answerList(call, listing, ctx),
+        list: (listing, call) => onPagesRead(state, call, listing, ctx),
         testimonies: (asked, call, replies) => readChains(state, call, asked, replies, ctx),
         chains: (verification, call) => answerVerdicts(state, call, verification, ctx),
         "handing-on": ({ successor, keepers }, call) =>
