@@ -1,12 +1,12 @@
 /**
  * R2, and R3 for what holds a version up. Once faults and orders are over, a rollout goes from wave to wave in the time
- * that the manual gives it, or its status names what holds it. That has to be true: a bolt that is away, a canary that
- * is not well, a machine that is still silent or is slow, or a freeze.
+ * that the manual gives it, or its status names what holds it. That has to be true: a bolt that is away or serves another
+ * version, a canary that is not well, a machine that is still silent or is slow, or a freeze.
  */
 import type { SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
 import { signedPauseUs } from "../policy/patience.ts";
-import type { Publications } from "../policy/publications.ts";
+import { keyOf, type Publications } from "../policy/publications.ts";
 import type { Surroundings } from "../trouble/surroundings.ts";
 import type { Courses } from "./courses.ts";
 import type { Rollout } from "./rollout.ts";
@@ -59,7 +59,10 @@ export class Progress implements RolloutJudge {
       ({ why, hostnames, machines }) => why === "silent" && machines === hostnames.length && hostnames.every(isWell),
     );
     const bolts = server.status()?.bolts ?? [];
-    const near = bolts.find(({ id, name }) => heldBy.includes(name) && this.#around.fellowOf(server, id) !== null);
+    const near = bolts.find(({ id, name }) => {
+      const served = heldBy.includes(name) ? this.#around.fellowOf(server, id)?.status.policy : null;
+      return served ? keyOf(served) === keyOf(rollout.served) : false;
+    });
     const fit = unfitCanaries.find(isWell);
     const prompt = overdue.find(
       (hostname) => this.#courses.named(hostname)?.envoy.isSlow() === false && isWell(hostname),

@@ -66,7 +66,9 @@ const brief = {
   waveCount: z.number(),
   startedMs: z.number(),
   halts: z.array(haltSchema).describe("The first twenty that stand, oldest first."),
-  heldBy: strings.describe("The first bolts that have to pass the wave, and cannot be reached or are too old."),
+  heldBy: strings.describe(
+    "The first bolts that have to pass the wave, and cannot be reached, are too old or do not report this version.",
+  ),
   unfitCanaries: strings.describe("Canaries that cannot give good news. A new publish chooses others."),
   frozenBy: strings.exactOptional().describe("The freezes that came after the publish, while it waits for them."),
   overdue: strings.exactOptional().describe("The first machines whose run of it does not end, or is not reported."),

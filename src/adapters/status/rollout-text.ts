@@ -72,7 +72,9 @@ export function haltText({ why, bolt, hostnames, machines }: HaltJson): string {
 export function holdTexts({ heldBy, unfitCanaries, frozenBy, overdue }: RolloutBriefJson): string[] {
   const unfit = namesText(unfitCanaries.slice(0, 3), unfitCanaries.length);
   return [
-    ...(heldBy.length > 0 ? [`it waits for ${heldBy.join(", ")}, which cannot be reached or is too old`] : []),
+    ...(heldBy.length > 0
+      ? [`it waits for ${heldBy.join(", ")}, which cannot be reached, is too old or does not report this version`]
+      : []),
     ...(unfitCanaries.length > 0 ? [`it waits for the canary ${unfit}, which is off, gone or unable to tell`] : []),
     ...(frozenBy === undefined ? [] : [`it waits for the end of the freeze ${frozenBy.join(", ")}`]),
     ...(overdue === undefined ? [] : [`it waits for ${overdue.join(", ")}, whose run does not end or is not reported`]),
@@ -109,7 +111,7 @@ export function nextStepOf(rollout: RolloutBriefJson): string | null {
   if (late !== undefined)
     return `find out with vigo status on ${late} whether the version makes its run hang; vigocli envoys hold goes on without it`;
   if (bolt === undefined) return null;
-  return `find out whether the version has harmed ${bolt}; vigocli rollout skip ${bolt} goes on without it`;
+  return `find out with vigocli config status what ${bolt} serves, and whether the version has harmed it; vigocli rollout skip ${bolt} goes on without it`;
 }
 
 /** The waves that a publish foresees, as lines of a label and a text. */

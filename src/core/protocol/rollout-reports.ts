@@ -75,6 +75,8 @@ export interface ReportsReply {
   readonly reports: readonly SignedReport[];
   /** Whether policies that the caller publishes apply at the called bolt. */
   readonly acceptsCaller: boolean;
+  /** The called bolt serves no unfinished version, so its last report will not change. */
+  readonly isIdle?: true;
 }
 
 export function encodeReport(report: Report): Uint8Array {

@@ -100,7 +100,7 @@ export interface RolloutBrief {
   readonly startedMs: number;
   /** The first twenty, oldest first. */
   readonly halts: readonly HaltReport[];
-  /** The names of the first bolts that have to pass the wave, and to which no stream is open or that are too old. */
+  /** The names of the first bolts that have to pass the wave, and have no stream, are too old or serve another version. */
   readonly heldBy: readonly string[];
   /** The canaries that hold it because they are unfit. A new publish chooses others. */
   readonly unfitCanaries: readonly Hostname[];

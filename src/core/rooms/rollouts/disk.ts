@@ -20,6 +20,7 @@ const pageMax = 32;
 export function savedState(settings: ReadonlyMap<string, string>): RolloutsState {
   const state: RolloutsState = {
     followed: "",
+    followedAt: null,
     progress: JSON.parse(settings.get(progressSetting) ?? "null") as SavedProgress | null,
     watches: new Map(),
     waiters: new Map(),

@@ -82,6 +82,7 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
             type: "rollout-reports",
             reports: reportsOf(state, wanted),
             acceptsCaller: accepts(world, from),
+            ...(world.rollout === null && { isIdle: true }),
           });
         },
       },
@@ -92,6 +93,8 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
           if (reply?.type !== "rollout-reports") return;
           state.tooOld.delete(bolt);
           if (takeReports(room, reply.reports, world)) this.#reconsider(world);
+          const held = state.reports.get(bolt);
+          if (held !== undefined) held.isIdle = reply.isIdle === true;
         },
       },
       stored: {
@@ -199,6 +202,7 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
     }
     state.waiters.clear();
     state.recovered.clear();
+    state.followedAt = ctx.world.now;
     Object.assign(state, { followed, unsorted: machines.all(), own: null, ramp: null, passedAllAt: null });
   }
 

@@ -70,6 +70,8 @@ export interface SavedProgress {
 export interface HeldReport {
   readonly report: Report;
   readonly signed: SignedReport;
+  /** Its bolt has said since that it serves no unfinished version. */
+  isIdle?: boolean;
 }
 
 /** The pace of one wave: since when this bolt has been giving it, and to how many machines. */
@@ -84,6 +86,8 @@ export interface Ramp {
 export interface RolloutsState {
   /** Identifies the candidate and the base that `waiters` and the waves of watches refer to; empty without a rollout. */
   followed: string;
+  /** Since when this process has followed them. */
+  followedAt: Micros | null;
   progress: SavedProgress | null;
   readonly watches: Map<EnvoyId, Watch>;
   readonly waiters: Map<EnvoyId, Waiter>;

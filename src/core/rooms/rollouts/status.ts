@@ -1,7 +1,7 @@
 /** Tells operators of a rollout, from the rows and reports that this bolt holds. Nothing here changes state. */
 import type { StagedVersion, Version, VersionFor } from "../../fleet-model/rollout.ts";
 import type { BoltId } from "../../kernel/id.ts";
-import { toMs } from "../../kernel/time.ts";
+import { secondUs, toMs } from "../../kernel/time.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
 import { bakeOf, toleratedIn, type Plan } from "../../policy/plan.ts";
 import type { Progress } from "../../protocol/rollout-reports.ts";
@@ -31,9 +31,11 @@ import type { RolloutsState } from "./state.ts";
 
 const haltsNamed = 20;
 const namedMax = 10;
+/** A bolt has so long to hear of a candidate, to fetch it and to report of it. */
+const firstReport = { heartbeats: 2, moreUs: 10 * secondUs } as const;
 
 export function briefOf(scene: Scene): RolloutBrief {
-  const { room, rollout, orders, world } = scene;
+  const { rollout, orders, world } = scene;
   const unfit = canariesOf(scene).filter(({ state }) => state === "unfit");
   const isFrozen = heededBolts(scene).some((bolt) => progressOf(scene, bolt)?.isFrozen === true);
   const frozenBy = (isFrozen ? world.pauses().freezes() : [])
@@ -49,15 +51,22 @@ export function briefOf(scene: Scene): RolloutBrief {
     startedMs: rollout.version.wallMs,
     halts: orders.halts.slice(0, haltsNamed).map((halt) => haltReport(halt, world)),
     heldBy: namesOf(
-      holdingBolts(scene).filter(
-        (bolt) => bolt !== world.self && (!world.links.has(bolt) || room.state.tooOld.has(bolt)),
-      ),
+      holdingBolts(scene).filter((bolt) => bolt !== world.self && !takesPart(scene, bolt)),
       world,
     ).slice(0, namedMax),
     unfitCanaries: unfit.map(({ hostname }) => hostname),
     ...(frozenBy.length > 0 && { frozenBy }),
     ...(overdue.length > 0 && { overdue: overdue.toSorted().slice(0, namedMax) }),
   };
+}
+
+/** Whether further reports of the candidate can be expected from another bolt. */
+function takesPart(scene: Scene, bolt: BoltId): boolean {
+  const { tooOld, reports, followedAt } = scene.room.state;
+  const { links, now, config } = scene.world;
+  if (!links.has(bolt) || tooOld.has(bolt)) return false;
+  if (progressOf(scene, bolt) !== undefined) return reports.get(bolt)?.isIdle !== true;
+  return now - (followedAt ?? now) <= firstReport.heartbeats * config.tier1Us + firstReport.moreUs;
 }
 
 /** The first wave that has not passed, or the last one. A bolt that has restarted remembers what it saw pass. */

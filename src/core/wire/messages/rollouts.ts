@@ -4,7 +4,7 @@ import { inDomain } from "../../kernel/digest.ts";
 import { idBytes } from "../../kernel/id.ts";
 import { decodeReport, reportDomain, reportLimits, type SignedReport } from "../../protocol/rollout-reports.ts";
 import { codec, type Codec, type MessageCodec } from "../codec.ts";
-import { flag, list } from "../fields.ts";
+import { flag, list, trueOrAbsent } from "../fields.ts";
 import { SealedSchema, type Sealed } from "../gen/parts_pb.ts";
 import * as wire from "../gen/spanner_pb.ts";
 import { boltId } from "./parts.ts";
@@ -31,5 +31,5 @@ export const reports: Codec<Request<"rollout-reports">, wire.RolloutReports> = c
 
 export const reportsReply: Codec<Reply<"rollout-reports">, wire.RolloutReportsReply> = codec(
   wire.RolloutReportsReplySchema,
-  { reports: list(report, reportLimits.reports), acceptsCaller: flag },
+  { reports: list(report, reportLimits.reports), acceptsCaller: flag, isIdle: trueOrAbsent },
 );
