@@ -107,7 +107,7 @@ export class Courses implements Judge {
     if (known === undefined && this.#all.size < followedMax) this.#all.set(envoy, new Course(envoy));
     else if (known !== undefined && act === "starts to enroll" && envoy.saved !== null) known.isConfused = true;
     else return;
-    const namesakes = this.all().filter(({ hostname }) => hostname === envoy.hostname);
+    const namesakes = this.all().filter((one) => one.hostname === envoy.hostname || one.envoy.id === envoy.id);
     if (namesakes.length > 1) this.#confuse((one) => namesakes.includes(one));
   }
 

@@ -12,11 +12,8 @@ import { hasSteps, signedPauseUs } from "../policy/patience.ts";
 import type { Publications } from "../policy/publications.ts";
 import type { Surroundings } from "../trouble/surroundings.ts";
 import type { Course, Courses } from "./courses.ts";
-import type { Rollout, SeenHalt } from "./rollout.ts";
+import { listedMax, type Rollout, type SeenHalt } from "./rollout.ts";
 import type { RolloutJudge, Sight } from "./rollouts.ts";
-
-/** A status lists so many halts. */
-const listedMax = 20;
 
 /** What a bolt has shown of one rollout. */
 interface Shown {
@@ -79,6 +76,8 @@ export class Halts implements RolloutJudge {
       const shown = harm && service && this.#shown.get(service.by);
       if (!harm || shown?.atUs !== nowUs || shown.sight.brief?.state !== "running") continue;
       const { rollout, server } = shown.sight;
+      // A bolt that is out of the spanner serves no machine, and can write no halt.
+      if (server.status()?.phase === "removed") continue;
       const giving = rollout.stintOf(course)?.giving;
       if (shown.sinceUs > nowUs - withinUs || giving?.by !== server || giving.staged === null) continue;
       if (envoy.placement()?.owner !== server.id || rollout.plan.tolerate.amount > 0 || rollout.mayBeHeld(course))

@@ -17,6 +17,9 @@ const unseenUs = 1_100_000;
 const heardUs = 120_000_000;
 const publishUs = 7_000_000;
 
+/** A status lists so many halts. */
+export const listedMax = 20;
+
 export interface SeenHalt {
   readonly report: HaltReport;
   /** When each server first showed it. */
@@ -34,6 +37,8 @@ export class Rollout {
   /** All that bolts may have meant by the number of its base. Null is none, and undefined an unknown one. */
   readonly bases = new Set<Policy | null | undefined>();
   readonly halts = new Map<string, SeenHalt>();
+  /** The machines of all halts at a bolt that was told to resume while its status could not list them all. */
+  readonly resumedUnlisted = new Set<string>();
   /** The latest wave that a bolt has shown as open; one more than the plan has once it was shown as finished. */
   opened = 1;
   /** When a bolt first showed the last wave as open. */
@@ -145,6 +150,7 @@ export class Rollout {
 
   /** Whether a resume may have gone on in spite of this machine. */
   mayBeExcused({ hostname }: Course): boolean {
+    if (this.resumedUnlisted.has(hostname) && this.orders("rollout-resume").length > 0) return true;
     const mayName = ({ report: { hostnames, machines } }: SeenHalt): boolean =>
       machines > hostnames.length || hostnames.some((one) => one === hostname);
     return [...this.halts.values()].some((halt) => mayName(halt) && this.mayBeResumed(halt));

@@ -13,7 +13,7 @@ import type { Judge, Scene } from "../judge.ts";
 import { watchedMax } from "../policy/patience.ts";
 import { keyOf, type Publications } from "../policy/publications.ts";
 import type { Course, Courses } from "./courses.ts";
-import { Rollout, type SeenHalt } from "./rollout.ts";
+import { listedMax, Rollout, type SeenHalt } from "./rollout.ts";
 
 /** A bolt that serves a version with waves. `brief` is undefined once that is finished there. */
 export interface Sight {
@@ -55,7 +55,9 @@ export class Rollouts implements Judge {
   }
 
   onRequest({ request, to }: SentRequest): void {
-    if (request.type.startsWith("rollout-")) this.look(to);
+    const sight = request.type.startsWith("rollout-") ? this.look(to) : undefined;
+    if (request.type === "rollout-resume" && !request.dryRun && sight?.halts.length === listedMax)
+      for (const hostname of haltedByRows(sight)) sight.rollout.resumedUnlisted.add(hostname);
   }
 
   onAnswer({ request, to }: SentRequest, answer: AdminAnswer): void {
@@ -117,4 +119,12 @@ export class Rollouts implements Judge {
     for (const one of base === null ? [null] : publications.contentsNumbered(base)) rollout.bases.add(one);
     return rollout;
   }
+}
+
+/** The machines that the halts among the rows of a bolt name. */
+function haltedByRows({ server, rollout: { served } }: Sight): string[] {
+  const rows = served.row === null ? [] : (server.bolt()?.roster.index.actsOf(served.row) ?? []);
+  return rows.flatMap(({ message: { body } }) =>
+    body.kind === "rollout" && body.act.type === "halt" ? body.act.machines.map(({ hostname }) => hostname) : [],
+  );
 }
