@@ -11,6 +11,8 @@ import { isMatch } from "../policy/catalog-twin.ts";
 
 /** A larger fleet is judged by its first machines. */
 const followedMax = 2_000;
+/** A machine is offline after 2.5 check-in intervals, by a clock that may be a tenth fast. */
+const offlineAfter = 2.25;
 /** After these faults, bolts know a machine as another than it is. */
 const confusing: ReadonlySet<string> = new Set(["agent-clone", "agent-rename", "agent-old-image"]);
 
@@ -18,7 +20,7 @@ const confusing: ReadonlySet<string> = new Set(["agent-clone", "agent-rename", "
 export interface Giving {
   readonly by: SimProcess;
   readonly atUs: number;
-  /** Whether the machine came to this bolt, or back to it, only after the last wave had opened. */
+  /** Whether the machine came to this bolt, or back to it, only after the bolt had closed the last wave. */
   readonly isLate: boolean;
   /** Set if it was the candidate's: the name of that version, and the wave that the bolt showed as open. */
   readonly staged: { readonly key: string; readonly turn: number } | null;
@@ -44,6 +46,10 @@ export class Course {
   askedUs = 0;
   /** The process that served it last, and since when that has served each check-in of one agent's process. */
   service: { readonly by: SimProcess; readonly lives: string; readonly sinceUs: number; lastUs: number } | null = null;
+  /** Its placement at the last check-in, and whether a freeze or a hold was on it then. */
+  standing: { readonly placement: string; readonly isPaused: boolean } | null = null;
+  /** Whether that check-in was its first since it enrolled, moved, was offline, or was frozen or held. */
+  hasArrived = false;
   /** Whether it was cloned, renamed, restored, enrolled again or taken out. */
   isConfused = false;
 
@@ -121,6 +127,13 @@ export class Courses implements Judge {
       if (stint !== undefined) stint.failedUs = nowUs;
     }
     if (reply.type !== "same" && reply.type !== "policy") return;
+    if (request.type === "check-in") {
+      const { service, standing } = course;
+      const placement = `${request.held.fence} ${request.held.generation} ${by.index}`;
+      const wasOffline = nowUs - (service?.lastUs ?? 0) > offlineAfter * this.#scene.scenario.bolts.checkin;
+      course.hasArrived = wasOffline || standing?.placement !== placement || standing.isPaused;
+      course.standing = { placement, isPaused: (reply.pauses?.pauses.length ?? 0) > 0 };
+    }
     if (course.service?.by === by && this.steadyUs(course) > 0) course.service.lastUs = nowUs;
     else course.service = { by, lives: livesOf(envoy, by), sinceUs: nowUs, lastUs: nowUs };
   }

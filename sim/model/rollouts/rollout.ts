@@ -41,8 +41,8 @@ export class Rollout {
   readonly resumedUnlisted = new Set<string>();
   /** The latest wave that a bolt has shown as open; one more than the plan has once it was shown as finished. */
   opened = 1;
-  /** When a bolt first showed the last wave as open. */
-  lastOpenedUs: number = Infinity;
+  /** The machines that last came to their bolt, or back to it, after that had closed the last wave. */
+  readonly latecomers = new Set<Course>();
   /** The latest wave in which a bolt has given it to a machine. */
   given = 1;
   readonly #scene: Scene;

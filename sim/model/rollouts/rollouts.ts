@@ -69,7 +69,8 @@ export class Rollouts implements Judge {
   }
 
   onBoltReply(envoy: SimEnvoy, by: SimProcess, _request: AgentRequest, reply: AgentReply): void {
-    const course = reply.type === "policy" ? this.#courses.of(envoy) : undefined;
+    const course = reply.type === "policy" || reply.type === "same" ? this.#courses.of(envoy) : undefined;
+    if (course?.hasArrived === true) this.#noteArrival(course, by);
     if (reply.type !== "policy" || reply.catalog === null || course === undefined) return;
     const live = this.look(by);
     const given = this.#publications.givenBy(by, reply);
@@ -77,8 +78,7 @@ export class Rollouts implements Judge {
     const sight = rollout && (live?.rollout === rollout ? live : { server: by, rollout, brief: undefined, halts: [] });
     const staged = given && sight?.brief ? { key: keyOf(given), turn: sight.brief.wave } : null;
     const atUs = this.#scene.world.loop.nowUs;
-    const cameUs = course.service?.by === by ? course.service.sinceUs : atUs;
-    const isLate = cameUs > (rollout?.lastOpenedUs ?? Infinity);
+    const isLate = rollout?.latecomers.has(course) === true;
     course.givings.set(reply.catalog.fingerprint, { by, atUs, isLate, staged });
     if (sight !== undefined) for (const judge of this.judges) judge.onGiven?.(sight, course);
   }
@@ -103,6 +103,14 @@ export class Rollouts implements Judge {
     const sight = { server, rollout, brief, halts };
     for (const judge of this.judges) judge.onSight?.(sight);
     return sight;
+  }
+
+  #noteArrival(course: Course, server: SimProcess): void {
+    const { rollout, brief } = this.look(server) ?? {};
+    if (rollout === undefined) return;
+    const status = brief?.wave === rollout.lastWave ? server.bolt()?.rolloutStatus() : null;
+    if (status?.waitingFor.includes(server.name) === false) rollout.latecomers.add(course);
+    else rollout.latecomers.delete(course);
   }
 
   #begin(served: ServedPolicy, base: number | null): Rollout | undefined {

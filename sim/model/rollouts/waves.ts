@@ -32,7 +32,7 @@ const clonePassed = declareExcuse({
 });
 
 const cameLate = declareExcuse({
-  name: "a rollout finishes without a machine that came during its last wave",
+  name: "a rollout finishes without a machine that came after its bolt had closed the last wave",
   of: "R1",
   page: "policy/rollouts.md",
   says: "The rollout may finish before the bake of that machine ends, since it could otherwise never finish in a fleet that keeps growing.",
@@ -53,7 +53,6 @@ export class Waves implements RolloutJudge {
 
   onSight({ server, rollout, brief }: Sight): void {
     const open = brief?.wave ?? rollout.lastWave + 1;
-    if (open === rollout.lastWave) rollout.lastOpenedUs = Math.min(rollout.lastOpenedUs, this.#scene.world.loop.nowUs);
     if (open <= rollout.opened) return;
     rollout.opened = open;
     this.#judgeEarlier(server, rollout);
