@@ -30,7 +30,9 @@ test("a halt shows with its cause, and the rollout is resumed, halted, freed of 
   expectAnswer(await east.ask("config-publish", { message: "a greeting" }), "published");
   await ann.sees("Halted in wave 1 of 3");
   await ann.sees(/failed: .*greeting\.sh.*CHECK_FAILED/u);
-  expect(await ann.page.locator(".waves > li").first().innerText()).toMatch(/1 canary.*halted by west.*1 failed/su);
+  expect(await ann.page.locator(".waves > li").first().innerText()).toMatch(
+    /1 canary.*halted by \w+\.west.*1 failed/su,
+  );
   await ann.expectSound();
   await ann.page.setViewportSize({ width: 390, height: 844 });
   await ann.expectSound();

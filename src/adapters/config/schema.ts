@@ -124,7 +124,9 @@ export const serverFile = z.strictObject({
     .prefault({}),
   peers: peersSection.prefault({}).describe("A standby for this server; both sides name each other."),
   checkin: z
-    .strictObject({ interval: interval("24h").prefault("5m").describe("How often agents check in.") })
+    .strictObject({
+      interval: interval("24h").prefault("5m").describe("How often agents check in, from `200ms` to `24h`."),
+    })
     .prefault({}),
   database: z
     .strictObject({

@@ -45,14 +45,21 @@ export function leftOutText(wave: Pick<WaveJson, "off" | "failingBefore" | "paus
   return counts.flatMap(([count, what]) => (count > 0 ? `${count} ${what}` : [])).join(", ");
 }
 
-/** `passed 13:51 UTC`, `halted by west-1` */
+/** `passed 13:51 UTC`, `halted by web7.example.com` */
 export function waveStateText(wave: WaveJson, number: number, { halts }: RolloutJson, nowMs: number): string {
   const { state, passedMs, healthy, given } = wave;
-  const bolts = [...new Set(halts.filter((halt) => halt.wave === number).map(({ bolt }) => bolt))];
-  if (state === "halted" && bolts.length > 0) return `halted by ${namesText(bolts.slice(0, 2), bolts.length)}`;
+  const own = halts.filter((halt) => halt.wave === number);
+  if (state === "halted" && own.length > 0) return `halted by ${causersText(own)}`;
   if (state === "running" && given > healthy) return `running, bake ${spanText(wave.bakeMs)}`;
   if (state !== "passed") return state;
   return `passed${passedMs === null ? "" : ` ${clockText(passedMs, nowMs)}`}${healthy === 0 ? ", without a witness" : ""}`;
+}
+
+/** Several halts may name one machine, and each names only its first ones. */
+function causersText(halts: readonly HaltJson[]): string {
+  const [first, ...others] = new Set(halts.flatMap(({ hostnames }) => hostnames));
+  if (first === undefined) return "an operator";
+  return others.length > 0 || halts.some(({ machines }) => machines > 1) ? `${first} and others` : first;
 }
 
 const troubleTexts: Readonly<Record<Exclude<HaltJson["why"], "order">, string>> = {

@@ -1,7 +1,7 @@
 /** Envoys as table rows, with lines below the table for the sources of an answer. */
 import type { EnvoyJson, SourceJson } from "../status/envoy-json.ts";
 import { ageText, countText, shortId } from "../wording/amount-text.ts";
-import { policyRemarks } from "../wording/applied-text.ts";
+import { policyRemark } from "../wording/applied-text.ts";
 import type { Tone } from "./colors.ts";
 import type { Column, HeadingLine } from "./listing.ts";
 import { ageColumn } from "./moments.ts";
@@ -55,7 +55,7 @@ export function envoyColumns(
 
 /** For scripts, the policy state adds no blank, which would shift the later columns. */
 function remarkOf(
-  { misplaced, agent, duplicate, moving, policyState, unserved, pauses }: EnvoyJson,
+  { misplaced, agent, duplicate, moving, policyState, status, unserved, pauses }: EnvoyJson,
   isForPeople: boolean,
 ): string {
   const lost = unserved && unservedText(unserved).replaceAll(" ", isForPeople ? " " : "-");
@@ -64,7 +64,7 @@ function remarkOf(
     ...(agent?.isTooOld === true ? ["agent too old"] : []),
   ];
   if (duplicate !== undefined) remarks.push(`duplicate (${duplicate.addresses.join(" and ")})`);
-  const ofPolicy = policyState === undefined || moving !== undefined ? null : policyRemarks[policyState];
+  const ofPolicy = policyState === undefined || moving !== undefined ? null : policyRemark(policyState, status);
   const words = [...pauseWords(pauses), ofPolicy].map((word) => (isForPeople ? word : word?.replaceAll(" ", "-")));
   const parts = [remarks.join(", "), ...words];
   return parts.filter(Boolean).join(isForPeople ? ", " : ",") || "-";

@@ -1,15 +1,21 @@
 /** How far the live policy has got, in the words of the terminal and the pages. */
 import type { PolicyState, PolicyStateCounts } from "../../core/fleet-model/policy-state.ts";
+import { isFailing, type EnvoyStatus } from "../../core/fleet-model/run.ts";
 import { countText, namesText } from "./amount-text.ts";
 
 /** A machine's state; null for `applied`, which needs no remark. */
-export const policyRemarks: Readonly<Record<PolicyState, string | null>> = {
+const policyRemarks: Readonly<Record<PolicyState, string | null>> = {
   applied: null,
   pending: "pending",
   "no-policy": "no policy",
   unknown: "policy not known",
   waiting: "waits for its wave",
 };
+
+/** A failing machine may have had its wave and taken the version back, which its row does not tell. */
+export function policyRemark(state: PolicyState, status: EnvoyStatus): string | null {
+  return state === "waiting" && isFailing(status) ? "without the new version" : policyRemarks[state];
+}
 
 /** "applied on 2 of 6 machines; 3 pending, 1 with no policy". */
 export function appliedText(counts: PolicyStateCounts): string {

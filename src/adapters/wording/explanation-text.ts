@@ -26,7 +26,7 @@ export function unseenText(version: number): string {
 }
 
 export function waitsForText({ version, wave }: { readonly version: number; readonly wave: number }): string {
-  return `Version ${version} is being rolled out, and this machine gets it in wave ${wave}.`;
+  return `Version ${version} is being rolled out, and this machine of wave ${wave} has not got it or has taken it back.`;
 }
 
 /** The line of a machine in a version and in the one before it, by their patterns. */

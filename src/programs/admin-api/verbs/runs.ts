@@ -30,7 +30,10 @@ const runSchema = z
     tookMs: z.number(),
     heldMs: z.number(),
     policyVersion: z.number(),
-    refusedPolicy: z.number().exactOptional().describe("A later version, which the agent was too old to read."),
+    refusedPolicy: z
+      .number()
+      .exactOptional()
+      .describe("A version that the agent has refused or taken back; the outcome `policy` says why."),
     fingerprint: z.string(),
     counts: z.object({ ok: z.number(), changed: z.number(), failed: z.number(), skipped: z.number() }),
     error: z.string().nullable(),

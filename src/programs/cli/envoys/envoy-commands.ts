@@ -253,7 +253,7 @@ function factsOf(
 
 const appliedTexts = {
   applied: "yes",
-  waiting: "waiting: a rollout is under way, and it keeps its version until its wave",
+  waiting: "waiting: a rollout is under way, and it has not got the new version or has taken it back",
   pending: "pending: it has not run what the live policy gives it",
   "no-policy": "no policy: no line matches its hostname, so it is left as it is",
   unknown: "not known",

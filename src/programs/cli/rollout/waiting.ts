@@ -81,7 +81,11 @@ async function waitForMachines(session: Session, version: number): Promise<void>
     const unknown = await some({ policyState: "unknown" });
     if (unknown.envoys.length > 0) return { progress: "Waiting for the server to work out who has it." };
     const pending = await some({ policyState: "pending", reachability: "online" });
-    return pending.envoys.length === 0 ? { result: pending } : { progress: `Waiting for ${hostnamesIn(pending)}.` };
+    if (pending.envoys.length > 0) return { progress: `Waiting for ${hostnamesIn(pending)}.` };
+    const failing = await some({ status: ["failed", "degraded"], reachability: "online" });
+    const envoys = await refusingEarlier(session, failing, version);
+    if (envoys.length === 0) return { result: pending };
+    return { progress: `Waiting for ${hostnamesIn({ ...failing, envoys, next: null })}.` };
   });
   if (!last.complete) throw unanswered(missingIn(last));
   session.note(`The online machines have version ${version}.`);
@@ -89,6 +93,24 @@ async function waitForMachines(session: Session, version: number): Promise<void>
   if (off.envoys.length > 0) session.note(`Offline, and without it until back: ${hostnamesIn(off)}.`);
   const failing = await some({ status: ["failed", "degraded"] });
   if (failing.envoys.length > 0) session.note(`Failing: ${hostnamesIn(failing)}; vigocli runs failures says why.`);
+}
+
+/**
+ * The machines whose last run refuses a version before this one. A machine that has taken a version back runs the base
+ * already, so an abort does not make it pending. Only its next run tells how it is.
+ */
+async function refusingEarlier(
+  session: Session,
+  { envoys }: Answer<"envoys">,
+  version: number,
+): Promise<Answer<"envoys">["envoys"]> {
+  const refusing = [];
+  for (const one of envoys.filter(({ policyState }) => policyState === "applied")) {
+    const answer = await session.ask("runs", { envoy: one.envoy, limit: 1 }).catch(refusalIn);
+    const run = "runs" in answer ? answer.runs[0] : undefined;
+    if ((run?.refusedPolicy ?? version) < version) refusing.push(one);
+  }
+  return refusing;
 }
 
 function hostnamesIn({ envoys, next }: Answer<"envoys">): string {

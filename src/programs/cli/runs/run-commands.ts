@@ -185,7 +185,7 @@ function factsOf(run: RunJson): readonly HeadingLine[] {
     ["started", `${wallText(run.startedMs)} by its own clock, took ${run.tookMs} ms`],
     ["received", wallText(run.heldMs)],
     ["policy", `${run.policyVersion} (${run.fingerprint})`],
-    ...(run.refusedPolicy === undefined ? [] : [["too new for it", `policy ${run.refusedPolicy}`] as const]),
+    ...(run.refusedPolicy === undefined ? [] : [["refused", `policy ${run.refusedPolicy}`] as const]),
     ["resources", `${ok} ok, ${changed} changed, ${failed} failed, ${skipped} skipped`],
     ["error", run.error ?? "-"],
     ["kept by", run.boltName],

@@ -7,7 +7,7 @@ import type { RolloutStatus } from "../../../../src/core/protocol/rollouts.ts";
 import { ClientRefused } from "../../../../src/programs/admin-api/client.ts";
 import { verbs } from "../../../../src/programs/admin-api/verbs.ts";
 import { policySaying, released } from "../../../support/authors.ts";
-import { envoyReport, json, runAt, statusReport, type Run } from "../../../support/cli-world.ts";
+import { envoyReport, json, runAt, runReport, statusReport, type Run } from "../../../support/cli-world.ts";
 import { haltedRollout } from "../../../support/sample-rollout.ts";
 
 const running: RolloutStatus = { ...haltedRollout, state: "running", halts: [] };
@@ -20,7 +20,7 @@ test("the status of a halt has the waves, the cause and the way back", async () 
     "",
     "WAVE  MACHINES                   APPLIED  HEALTHY  FAILED  SILENT  LEFT OUT  STATE",
     "1     2 canaries                 2        2        0       0       0         passed 00:21 UTC",
-    "2     412 in *.west.example.com  38       30       2       0       3 off     halted by west-1",
+    "2     412 in *.west.example.com  38       30       2       0       3 off     halted by web7.west.example.com and others",
     "3     3199 (the rest)            0        0        0       0       0         not begun",
     "",
     'web7.west.example.com and 1 more failed: service nginx: unknown directive "ssl_sesion_cache"\\u001b[2J',
@@ -108,6 +108,26 @@ test("--wait does not end with 0 while the server cannot tell which machines hav
     { pause: async () => false },
   );
   expect(`${code} ${err}`).toMatch(/^5 .*work out who has it/su);
+});
+
+test("--wait waits for the next run of a machine that had taken the aborted version back", async () => {
+  const told = { version: 13, row: null, tree: "ab", isNew: true, unseen: null, dryRun: false, changes: [], more: 0 };
+  const page = { next: null, complete: true, vector: "", bolts: [] };
+  const sick = { ...envoyReport(1), status: "degraded", policyState: "applied" } as const;
+  let hasRun = false;
+  const { code, err } = await runAt(
+    "rollout abort --wait",
+    (verb, input) => {
+      if (verb === "rollout-abort") return json({ type: "published", ...told });
+      if (verb === "runs") return json({ type: "runs", runs: [{ ...runReport(1), refusedPolicy: 12 }], ...page });
+      if (verb !== "envoys") return json({ type: "policy-status", live: null, bolts: [], complete: true });
+      const envoys = !hasRun && JSON.stringify(input).includes("degraded") ? [sick] : [];
+      return json({ type: "envoys", envoys, ...page });
+    },
+    { pause: async () => (hasRun = true) },
+  );
+  expect(`${code} ${err}`).toMatch(/^0 .*Waiting for .*have version 13/su);
+  expect(err).not.toContain("Failing");
 });
 
 test("a rollback, which would reach all machines at once, does not take --staged", async () => {

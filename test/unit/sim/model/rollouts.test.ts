@@ -113,6 +113,12 @@ test("SM-9 a machine must not get a version before its wave, and a wave must not
   expect(violations(showing({ wave: 2 }), 80)).toMatch(/R1 opens wave 2 .* has had it for only/u);
 });
 
+test("SM-9 a machine that enrolls while the last wave is open at its bolt has to bake", () => {
+  const enrol = '{at: 100s, do: enrol, on: b1, envoys: 1, hostname: "late{n}.b1.example.com"}';
+  const found = violations(showing({ wave: 2 }), 150, "plan: {waves: [rest], bake: 60s}", "1m", enrol);
+  expect(found).toMatch(/R1 finishes .* late1.* has had it for only/u);
+});
+
 test("SM-9 a machine that a version harms has to halt it, and the halt has to stand", () => {
   expect(violations(showing({}), 80, failing)).toMatch(/R1 ends the halt .* without a resume/u);
   expect(violations(showing({}), 59, failing, "3m")).toContain(`though ${first} suffers the harm fails`);
