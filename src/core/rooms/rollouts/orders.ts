@@ -1,5 +1,5 @@
 /** Takes the orders of operators to halt, to resume, and to go on without a bolt. Any bolt does, also one that is cut off. */
-import { done, refused, type Outcome } from "../../kernel/refusal.ts";
+import { done, refused, type Outcome, type Refusal } from "../../kernel/refusal.ts";
 import { noRollout, type RolloutRequest } from "../../protocol/rollouts.ts";
 import { findBolt } from "../../roster/names.ts";
 import { rolloutRowLimits, type Act } from "../../roster/rollout-rows.ts";
@@ -21,12 +21,19 @@ export function takeOrder(scene: Scene | null, call: CallId, order: Order, ctx: 
   const acts = actsFor(scene, order);
   if (!acts.ok) return ctx.refuse(call, acts.refusal);
   const isNew = acts.value.length > 0;
-  const noWrites = isNew ? whyNoWrites(scene.world) : null;
+  const noWrites = isNew ? whyNoAct(scene) : null;
   if (noWrites !== null) return ctx.refuse(call, noWrites);
   const { dryRun } = order;
   if (!isNew || dryRun) return ctx.respond(call, { type: "rollout-ordered", rollout: statusOf(scene), isNew, dryRun });
   scene.room.state.ordered.set(call, statusOf(scene));
   for (const [at, act] of acts.value.entries()) writeAct(scene, act, at === acts.value.length - 1 ? call : null, ctx);
+}
+
+/** A dry run has to be refused like the row that the order would write. */
+function whyNoAct({ rollout, world }: Scene): Refusal | null {
+  if (rollout.version.row === null || world.phase === "member") return whyNoWrites(world);
+  const message = `This server is ${world.phase}; only a member of a spanner takes orders for its rollout.`;
+  return { code: "NOT_A_MEMBER", message, next: "give the order at another bolt" };
 }
 
 function actsFor(scene: Scene, order: Order): Outcome<readonly Act[]> {
