@@ -16,6 +16,8 @@ import type { Crate, PolicyLine } from "./policy.ts";
 export interface Change {
   readonly name: string;
   readonly variant: string;
+  /** The name of a change beside which this one needs no mention. */
+  readonly partOf?: string;
 }
 
 /** A machine that could be a canary. The lowest `rank` is chosen first. */
@@ -89,7 +91,9 @@ export class ChangeGroups {
     const lost = had.filter((name) => !line.crates.includes(name));
     const changes = [
       ...line.crates.flatMap((name) =>
-        before !== undefined && had.includes(name) ? this.#changesIn(name, before, line) : this.#gainOf(name, line),
+        before !== undefined && had.includes(name)
+          ? this.#changesIn(name, before, line)
+          : this.#gainOf(name, before, line),
       ),
       ...lost.flatMap((name) => crateChange(name, "removed")),
     ];
@@ -97,28 +101,36 @@ export class ChangeGroups {
     return changes.length === 0 && isReordered ? [{ name: "the list of crates", variant: "" }] : changes;
   }
 
-  #gainOf(name: string, line: PolicyLine): readonly Change[] {
-    const crate = this.#crates[1].get(name);
+  #gainOf(name: string, before: PolicyLine | undefined, line: PolicyLine): readonly Change[] {
+    const [old, crate] = this.#crates.map((crates) => crates.get(name));
+    if (crate === undefined) return crateChange(name, "added");
+    const values = this.#newValues([...(old?.variables ?? []), ...(before?.variables ?? [])], crate, line, false);
     return [
       ...crateChange(name, "added"),
-      ...(crate === undefined ? [] : metBy(line, crate, this.#allConditions(crate))),
+      ...values.map((value) => ({ ...value, partOf: `crate ${name}` })),
+      ...metBy(line, crate, this.#allConditions(crate)),
     ];
   }
 
   #changesIn(name: string, before: PolicyLine, line: PolicyLine): readonly Change[] {
     const [old, crate] = this.#crates.map((crates) => crates.get(name));
     if (old === undefined || crate === undefined) return [];
-    const oldValues = new Map([...old.variables, ...before.variables]);
     const isSame = contentFor(old, before) === contentFor(crate, line);
-    // The resources no longer name the variables that the publish has put in, such as the list of an `each`.
-    const isUsed = (variable: string): boolean =>
-      this.#namesOf(crate).has(variable) || (!isSame && crate.expansion?.variables.includes(variable) === true);
-    const values = [...new Map([...crate.variables, ...line.variables])]
-      .filter(([variable, value]) => oldValues.get(variable) !== value && isUsed(variable))
-      .map(([variable, value]) => ({ name: `${name}: ${variable}`, variant: value }));
+    const values = this.#newValues([...old.variables, ...before.variables], crate, line, isSame);
     return isSame
       ? values
       : [...crateChange(name, "changed"), ...values, ...metBy(line, crate, this.#newConditions(crate))];
+  }
+
+  /** `isSame`: the machine had the crate with the same resources. */
+  #newValues(had: PolicyLine["variables"], crate: Crate, line: PolicyLine, isSame: boolean): readonly Change[] {
+    const oldValues = new Map(had);
+    // The resources no longer name the variables that the publish has put in, such as the list of an `each`.
+    const isUsed = (variable: string): boolean =>
+      this.#namesOf(crate).has(variable) || (!isSame && crate.expansion?.variables.includes(variable) === true);
+    return [...new Map([...crate.variables, ...line.variables])]
+      .filter(([variable, value]) => oldValues.get(variable) !== value && isUsed(variable))
+      .map(([variable, value]) => ({ name: `${crate.name}: ${variable}`, variant: value }));
   }
 }
 
@@ -200,5 +212,7 @@ export function* chooseCanaries(groups: readonly ChangeGroup[], count: number, b
 const namedMax = 10;
 
 function namesOf(changes: readonly Change[]): readonly string[] {
-  return [...new Set(changes.map(({ name }) => name))].slice(0, namedMax);
+  const all = new Set(changes.map(({ name }) => name));
+  const told = changes.filter(({ partOf }) => partOf === undefined || !all.has(partOf));
+  return [...new Set(told.map(({ name }) => name))].slice(0, namedMax);
 }
