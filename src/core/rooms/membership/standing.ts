@@ -54,14 +54,18 @@ function exitByWaitingRow({ self, roster, links }: World): Standing | undefined 
   const waiting = roster.waitingRows();
   const cutOff = waiting.find(({ message }) => cutsOff(message, own, roster));
   if (cutOff !== undefined) return orphanedBy(cutOff.message.id);
+  const isStaying = ({ id }: Member): boolean =>
+    !waiting.some(
+      ({ message: { origin, body } }) => origin === view.recoveryKey && body.kind === "remove" && body.target === id,
+    );
   for (const { message } of waiting) {
     const { id, origin, body } = message;
     if (body.kind === "leave" && origin === self && links.size === 0) return { phase: "left", why: leftText };
     if (body.kind !== "remove" || body.target !== self || !isElder(view, origin, own)) continue;
-    const remover = origin === view.recoveryKey ? view.members.find((one) => one !== own)?.id : origin;
+    const remover = origin === view.recoveryKey ? view.members.find(isStaying)?.id : origin;
     // If the remover is a member, only a stream to it brings the missing rows: other streams may lead to bolts that
     // were removed too, and lack the same rows. If it is not, any stream will do. For the recovery key, the oldest
-    // other member stands in as the remover.
+    // member that it has not removed stands in as the remover.
     if (remover !== undefined && isMemberKey(view, remover) ? links.has(remover) : links.size > 0) continue;
     return { phase: "removed", why: `Removed by ${nameIn(view, origin)} (row ${id.slice(0, 12)}).` };
   }
