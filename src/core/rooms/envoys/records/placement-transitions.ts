@@ -97,6 +97,7 @@ export function decidePlacement(
       return decideByOwner(record, presented, context);
     case "granted":
       if (order === 0) return acceptReceipt(record, presented);
+      if (order < 0 && hasComeRound(record, record.state, presented, context)) return placedOnRecord;
       return order > 0 || hasLeftGrant(presented.held, record.state)
         ? followAgent(record, presented, context)
         : remindOfGrant(record, record.state, presented, context);
@@ -150,6 +151,19 @@ function followAgent(record: EnvoyRecord, presented: PresentedPlacement, context
     presented,
     context,
   );
+}
+
+/**
+ * Whether the envoy was handed on from here and back before its agent arrived. The agent is given the later placement
+ * (PL-7), since the bolt that handed it back waits for that one.
+ */
+function hasComeRound(
+  record: EnvoyRecord,
+  grant: Granted,
+  { held, hostname }: PresentedPlacement,
+  { self }: PlacementContext,
+): boolean {
+  return grant.how === "offered" && held.owner === self && record.hostname === hostname;
 }
 
 /** Whether the agent has taken another placement since the grant, which is void then even if it is higher. */
