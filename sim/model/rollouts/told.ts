@@ -11,7 +11,7 @@ import type { SentRequest } from "../history.ts";
 import type { Audit, Judge, Scene } from "../judge.ts";
 import { fingerprintFor } from "../policy/catalog-twin.ts";
 import { hasMoves, isCalmSince, spareUs } from "../policy/patience.ts";
-import type { Publications } from "../policy/publications.ts";
+import { keyOf, type Publications } from "../policy/publications.ts";
 import type { Course, Courses } from "./courses.ts";
 import { changedIds } from "./plan-twin.ts";
 import type { Rollout } from "./rollout.ts";
@@ -171,7 +171,9 @@ export class Told implements Judge {
     const changed = all.filter((course) => rollout.changes(course) === true);
     const stints = changed.flatMap((course) => {
       const stint = rollout.stintOf(course);
+      const served = course.service?.by.status()?.policy;
       const isSure =
+        (!served || keyOf(served) === keyOf(rollout.served)) &&
         rollout.wasFailing(course) === false &&
         !rollout.mayBeHeld(course) &&
         this.#courses.steadyUs(course) > this.#lagUs();
