@@ -1705,7 +1705,7 @@ export type Status = {
       readonly machines: number;
       /** The first failure of the first machine, or the operator's reason; may be empty. */ readonly detail: string;
     }>;
-    /** The first bolts that have to pass the wave, and cannot be reached or are too old. */ readonly heldBy: ReadonlyArray<string>;
+    /** The first bolts that have to pass the wave, and cannot be reached, are too old or do not report this version. */ readonly heldBy: ReadonlyArray<string>;
     /** Canaries that cannot give good news. A new publish chooses others. */ readonly unfitCanaries: ReadonlyArray<string>;
     /** The freezes that came after the publish, while it waits for them. */ readonly frozenBy?: ReadonlyArray<string>;
     /** The first machines whose run of it does not end, or is not reported. */ readonly overdue?: ReadonlyArray<string>;
