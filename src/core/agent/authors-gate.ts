@@ -79,7 +79,9 @@ export class Gate {
     if (signed === null) return work;
     const { version, catalog: bytes } = signed;
     const catalog = bytes === null ? null : { bytes, fingerprint: catalogFingerprint(bytes) };
-    return { queue: [], last: null, ...work, policy: { version, catalog } };
+    const replaced = work?.policy ?? null;
+    const isOther = replaced?.catalog?.fingerprint !== catalog?.fingerprint;
+    return { queue: [], last: null, ...work, policy: { version, catalog }, ...(isOther && { replaced }) };
   }
 
   /**

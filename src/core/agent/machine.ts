@@ -83,6 +83,8 @@ export interface SavedWork {
   readonly queue: readonly Run[];
   /** The run reported last. */
   readonly last: Run | null;
+  /** Never on disk: the policy of the saved work, if a start has put a later signed one in its place. */
+  readonly replaced?: HeldPolicy | null;
 }
 
 /** The settings with which a new agent enrolls. */

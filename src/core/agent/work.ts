@@ -41,6 +41,8 @@ export class Work {
   /** The policy of its bolt, when this agent cannot read it. */
   #refused: RefusedPolicy | null = null;
   #guard: Guard | null = null;
+  /** What was saved, if a crash came between the writes of a policy and of its guard; until an answer or a run. */
+  #torn: SavedWork | null = null;
   #queue: readonly Run[];
   /** The run reported last. */
   #last: Run | null;
@@ -79,6 +81,7 @@ export class Work {
     this.#last = saved?.last ?? null;
     // A crash, or an agent of an earlier release, may have saved another policy without its guard.
     if (saved?.guard?.fingerprint === this.fingerprint()) this.#guard = new Guard(saved.guard, true);
+    else if (saved?.guard !== undefined || saved?.replaced !== undefined) this.#torn = saved;
     this.#dropUnsignedGuard();
   }
 
@@ -123,6 +126,37 @@ export class Work {
    * spanner of its placement.
    */
   onServed(reply: Served, genesis?: RowId): readonly AgentEffect[] {
+    if (this.#torn === null) return this.#takeReply(reply, genesis);
+    const { guard } = this.#torn;
+    const mended = this.#guardReplaced(reply);
+    const effects = this.#takeReply(reply, genesis);
+    // The guard was saved and its policy was not, which the bolt has now given again.
+    const isAhead = guard?.fingerprint === this.fingerprint() && (guard.phase === "new" || guard.phase === "aborted");
+    if (!isAhead || this.#hasAuthors) return [...mended, ...effects];
+    this.#guard = new Guard(guard, false);
+    return [...effects.filter(({ type }) => type !== "save-work"), this.#keep()];
+  }
+
+  /** A signed policy is saved before its guard. After a crash between the two, the guard follows it now. */
+  #guardReplaced(reply?: Served): readonly AgentEffect[] {
+    const { guard, replaced: held } = this.#torn ?? {};
+    this.#torn = null;
+    if (held === undefined || this.#policy === null) return noEffects;
+    const isOfHeld = guard?.isSigned === true && guard.fingerprint === held?.catalog?.fingerprint;
+    this.#guard = guardAfter(isOfHeld ? new Guard(guard, true) : null, {
+      held,
+      next: this.#policy,
+      terms: reply?.guard,
+      withdrawn: (reply?.type === "policy" ? reply.withdrawn : undefined) ?? [],
+      lastRun: this.#queue.at(-1) ?? this.#last,
+      hasAuthors: true,
+      // Nothing on the disk vouches for it any more.
+      isHeldSigned: false,
+    });
+    return this.#guard === null ? noEffects : [this.#keep()];
+  }
+
+  #takeReply(reply: Served, genesis?: RowId): readonly AgentEffect[] {
     const { checked } = reply;
     this.#hasAuthors = checked !== undefined;
     this.#dropUnsignedGuard();
@@ -318,6 +352,7 @@ export class Work {
   applyIfDue(now: Micros, interval: Micros): AgentEffect[] {
     const due = this.dueAt(interval);
     if (due === undefined || due > now || this.#policy === null) return [];
+    if (this.#torn !== null) return [...this.#guardReplaced(), ...this.applyIfDue(now, interval)];
     const target = this.#target() ?? this.#policy;
     const { catalog, version } = target;
     if (catalog === null) return [];

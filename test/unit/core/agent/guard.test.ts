@@ -198,3 +198,26 @@ test("with authors on, the guard goes back to no catalog that they have not sign
   };
   expect([true, false].map((wasSigned) => beforeIf(wasSigned) === "1".repeat(32))).toEqual([true, false]);
 });
+
+test("a signed candidate is guarded, although a crash came before its guard was saved", () => {
+  const site = new Site();
+  const work = required(site.work, "nothing is saved");
+  site.work = { ...work, policy: { version: 2, catalog: catalog("b") }, replaced: work.policy };
+  site.stage(2, "b");
+  site.restart();
+  site.pass(2 * intervalMs);
+  expect(site.runs).toEqual(["1 plain", "b keep"]);
+});
+
+test("an abort takes the version back, although a crash came between the writes of its guard and its policy", () => {
+  const site = new Site();
+  site.stage(2, "b");
+  site.pass(2 * intervalMs);
+  const work = required(site.work, "nothing is saved");
+  const guard = required(work.guard, "there is no guard");
+  site.work = { ...work, guard: { ...guard, fingerprint: catalog("1").fingerprint, phase: "aborted" } };
+  site.served = { version: 3, digit: "1", withdrawn: [2] };
+  site.restart();
+  site.pass(2 * intervalMs);
+  expect(site.runs.slice(0, 3)).toEqual(["1 plain", "b keep", "1 undo"]);
+});
