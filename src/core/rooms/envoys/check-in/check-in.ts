@@ -127,7 +127,14 @@ export function serve(
   const isCurrent = isAhead || (isSame && !lacksMark && (release === null || !lacksRelease(release, software)));
   // A paused machine with another catalog than the live one needs its guard if that is because of an abort.
   const isKeptBack = paused?.keeps === true && policy === null && seen.fingerprint !== fingerprint;
-  const guard = offer !== null ? offer.guard : isAhead ? guardElsewhere(details) : isKeptBack ? guardGoesOn : undefined;
+  const guard =
+    offer !== null
+      ? offer.guard
+      : isAhead || live === null
+        ? guardElsewhere(details)
+        : isKeptBack
+          ? guardGoesOn
+          : undefined;
   if (isCurrent && !wantsRun && push === 0 && fallback === null && guard === undefined && paused === null)
     return ctx.respond(call, wantsFacts ? { ...unchanged, wantsFacts } : unchanged);
   const served: ServedReply = {
