@@ -108,7 +108,7 @@ async function refusingEarlier(
   for (const one of envoys.filter(({ policyState }) => policyState === "applied")) {
     const answer = await session.ask("runs", { envoy: one.envoy, limit: 1 }).catch(refusalIn);
     const run = "runs" in answer ? answer.runs[0] : undefined;
-    if ((run?.refusedPolicy ?? version) < version) refusing.push(one);
+    if (run?.number === one.lastRun && (run.refusedPolicy ?? version) < version) refusing.push(one);
   }
   return refusing;
 }

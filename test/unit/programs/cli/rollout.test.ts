@@ -112,8 +112,8 @@ test("--wait does not end with 0 while the server cannot tell which machines hav
 
 test("--wait waits for the next run of a machine that had taken the aborted version back", async () => {
   const told = { version: 13, row: null, tree: "ab", isNew: true, unseen: null, dryRun: false, changes: [], more: 0 };
-  const page = { next: null, complete: true, vector: "", bolts: [] };
-  const sick = { ...envoyReport(1), status: "degraded", policyState: "applied" } as const;
+  const page = { next: null, complete: true, bolts: [] };
+  const sick = { ...envoyReport(1), status: "degraded", policyState: "applied", lastRun: 1 } as const;
   let hasRun = false;
   const { code, err } = await runAt(
     "rollout abort --wait",
@@ -122,7 +122,7 @@ test("--wait waits for the next run of a machine that had taken the aborted vers
       if (verb === "runs") return json({ type: "runs", runs: [{ ...runReport(1), refusedPolicy: 12 }], ...page });
       if (verb !== "envoys") return json({ type: "policy-status", live: null, bolts: [], complete: true });
       const envoys = !hasRun && JSON.stringify(input).includes("degraded") ? [sick] : [];
-      return json({ type: "envoys", envoys, ...page });
+      return json({ type: "envoys", envoys, vector: "", ...page });
     },
     { pause: async () => (hasRun = true) },
   );
