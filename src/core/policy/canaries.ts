@@ -116,18 +116,18 @@ export class ChangeGroups {
     const [old, crate] = this.#crates.map((crates) => crates.get(name));
     if (old === undefined || crate === undefined) return [];
     const isSame = contentFor(old, before) === contentFor(crate, line);
-    const values = this.#newValues([...old.variables, ...before.variables], crate, line, isSame);
+    const values = this.#newValues([...old.variables, ...before.variables], crate, line, !isSame);
     return isSame
       ? values
       : [...crateChange(name, "changed"), ...values, ...metBy(line, crate, this.#newConditions(crate))];
   }
 
-  /** `isSame`: the machine had the crate with the same resources. */
-  #newValues(had: PolicyLine["variables"], crate: Crate, line: PolicyLine, isSame: boolean): readonly Change[] {
+  /** `withExpanded`: the variables that the publish has put in count too. */
+  #newValues(had: PolicyLine["variables"], crate: Crate, line: PolicyLine, withExpanded: boolean): readonly Change[] {
     const oldValues = new Map(had);
     // The resources no longer name the variables that the publish has put in, such as the list of an `each`.
     const isUsed = (variable: string): boolean =>
-      this.#namesOf(crate).has(variable) || (!isSame && crate.expansion?.variables.includes(variable) === true);
+      this.#namesOf(crate).has(variable) || (withExpanded && crate.expansion?.variables.includes(variable) === true);
     return [...new Map([...crate.variables, ...line.variables])]
       .filter(([variable, value]) => oldValues.get(variable) !== value && isUsed(variable))
       .map(([variable, value]) => ({ name: `${crate.name}: ${variable}`, variant: value }));
