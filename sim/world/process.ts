@@ -7,6 +7,7 @@
 import type { Bolt } from "../../src/core/bolt/bolt.ts";
 import type { Boot, Keyring } from "../../src/core/bolt/machine.ts";
 import type { LicenseReport } from "../../src/core/protocol/license.ts";
+import type { RolloutStatus } from "../../src/core/protocol/rollouts.ts";
 import type { StatusReport } from "../../src/core/protocol/status.ts";
 import { Bug } from "../../src/core/kernel/assert.ts";
 import { extended } from "../../src/core/kernel/collections.ts";
@@ -159,6 +160,11 @@ export class SimProcess implements Endpoint {
       this.#lastStatus = { atUs, actions: this.#actions, status: this.bolt()?.view(this.#now()) ?? null };
     }
     return this.#lastStatus.status;
+  }
+
+  /** The answer to `rollout status`. Only a server that shows a rollout may be asked. */
+  rolloutStatus(): RolloutStatus | null {
+    return this.bolt()?.rolloutStatus() ?? null;
   }
 
   /** The policy that it serves, as `config pull` would give it; null if there is none. */

@@ -37,7 +37,7 @@ export class Rollout {
   /** All that bolts may have meant by the number of its base. Null is none, and undefined an unknown one. */
   readonly bases = new Set<Policy | null | undefined>();
   readonly halts = new Map<string, SeenHalt>();
-  /** The machines of all halts at a bolt that was told to resume while its status could not list them all. */
+  /** The machines that were in trouble when a bolt was told to resume whose status could not list all halts. */
   readonly resumedUnlisted = new Set<string>();
   /** The latest wave that a bolt has shown as open; one more than the plan has once it was shown as finished. */
   opened = 1;

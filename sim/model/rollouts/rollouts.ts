@@ -57,7 +57,8 @@ export class Rollouts implements Judge {
   onRequest({ request, to }: SentRequest): void {
     const sight = request.type.startsWith("rollout-") ? this.look(to) : undefined;
     if (request.type === "rollout-resume" && !request.dryRun && sight?.halts.length === listedMax)
-      for (const hostname of haltedByRows(sight)) sight.rollout.resumedUnlisted.add(hostname);
+      for (const course of this.#courses.all())
+        if (this.#isTroubled(sight.rollout, course)) sight.rollout.resumedUnlisted.add(course.hostname);
   }
 
   onAnswer({ request, to }: SentRequest, answer: AdminAnswer): void {
@@ -105,10 +106,17 @@ export class Rollouts implements Judge {
     return sight;
   }
 
+  /** Whether a halt could name the machine: it has run the version, and has failed, is harmed or is not heard. */
+  #isTroubled(rollout: Rollout, course: Course): boolean {
+    const stint = rollout.stintOf(course);
+    if (stint === undefined) return false;
+    return stint.failedUs !== null || course.envoy.machine.harms().length > 0 || this.#courses.steadyUs(course) === 0;
+  }
+
   #noteArrival(course: Course, server: SimProcess): void {
     const { rollout, brief } = this.look(server) ?? {};
     if (rollout === undefined) return;
-    const status = brief?.wave === rollout.lastWave ? server.bolt()?.rolloutStatus() : null;
+    const status = brief?.wave === rollout.lastWave ? server.rolloutStatus() : null;
     if (status?.waitingFor.includes(server.name) === false) rollout.latecomers.add(course);
     else rollout.latecomers.delete(course);
   }
@@ -127,12 +135,4 @@ export class Rollouts implements Judge {
     for (const one of base === null ? [null] : publications.contentsNumbered(base)) rollout.bases.add(one);
     return rollout;
   }
-}
-
-/** The machines that the halts among the rows of a bolt name. */
-function haltedByRows({ server, rollout: { served } }: Sight): string[] {
-  const rows = served.row === null ? [] : (server.bolt()?.roster.index.actsOf(served.row) ?? []);
-  return rows.flatMap(({ message: { body } }) =>
-    body.kind === "rollout" && body.act.type === "halt" ? body.act.machines.map(({ hostname }) => hostname) : [],
-  );
 }
