@@ -17,6 +17,9 @@ const unseenUs = 1_100_000;
 const heardUs = 120_000_000;
 const publishUs = 7_000_000;
 
+/** A status lists so many halts. */
+export const listedMax = 20;
+
 export interface SeenHalt {
   readonly report: HaltReport;
   /** When each server first showed it. */
@@ -34,10 +37,12 @@ export class Rollout {
   /** All that bolts may have meant by the number of its base. Null is none, and undefined an unknown one. */
   readonly bases = new Set<Policy | null | undefined>();
   readonly halts = new Map<string, SeenHalt>();
+  /** The machines that were in trouble when a bolt was told to resume whose status could not list all halts. */
+  readonly resumedUnlisted = new Set<string>();
   /** The latest wave that a bolt has shown as open; one more than the plan has once it was shown as finished. */
   opened = 1;
-  /** When a bolt first showed the last wave as open. */
-  lastOpenedUs: number = Infinity;
+  /** The machines that last came to their bolt, or back to it, after that had closed the last wave. */
+  readonly latecomers = new Set<Course>();
   /** The latest wave in which a bolt has given it to a machine. */
   given = 1;
   readonly #scene: Scene;
@@ -145,6 +150,7 @@ export class Rollout {
 
   /** Whether a resume may have gone on in spite of this machine. */
   mayBeExcused({ hostname }: Course): boolean {
+    if (this.resumedUnlisted.has(hostname) && this.orders("rollout-resume").length > 0) return true;
     const mayName = ({ report: { hostnames, machines } }: SeenHalt): boolean =>
       machines > hostnames.length || hostnames.some((one) => one === hostname);
     return [...this.halts.values()].some((halt) => mayName(halt) && this.mayBeResumed(halt));

@@ -13,7 +13,7 @@ import type { Judge, Scene } from "../judge.ts";
 import { watchedMax } from "../policy/patience.ts";
 import { keyOf, type Publications } from "../policy/publications.ts";
 import type { Course, Courses } from "./courses.ts";
-import { Rollout, type SeenHalt } from "./rollout.ts";
+import { listedMax, Rollout, type SeenHalt } from "./rollout.ts";
 
 /** A bolt that serves a version with waves. `brief` is undefined once that is finished there. */
 export interface Sight {
@@ -55,7 +55,10 @@ export class Rollouts implements Judge {
   }
 
   onRequest({ request, to }: SentRequest): void {
-    if (request.type.startsWith("rollout-")) this.look(to);
+    const sight = request.type.startsWith("rollout-") ? this.look(to) : undefined;
+    if (request.type === "rollout-resume" && !request.dryRun && sight?.halts.length === listedMax)
+      for (const course of this.#courses.all())
+        if (this.#isTroubled(sight.rollout, course)) sight.rollout.resumedUnlisted.add(course.hostname);
   }
 
   onAnswer({ request, to }: SentRequest, answer: AdminAnswer): void {
@@ -67,7 +70,8 @@ export class Rollouts implements Judge {
   }
 
   onBoltReply(envoy: SimEnvoy, by: SimProcess, _request: AgentRequest, reply: AgentReply): void {
-    const course = reply.type === "policy" ? this.#courses.of(envoy) : undefined;
+    const course = reply.type === "policy" || reply.type === "same" ? this.#courses.of(envoy) : undefined;
+    if (course?.hasArrived === true) this.#noteArrival(course, by);
     if (reply.type !== "policy" || reply.catalog === null || course === undefined) return;
     const live = this.look(by);
     const given = this.#publications.givenBy(by, reply);
@@ -75,8 +79,7 @@ export class Rollouts implements Judge {
     const sight = rollout && (live?.rollout === rollout ? live : { server: by, rollout, brief: undefined, halts: [] });
     const staged = given && sight?.brief ? { key: keyOf(given), turn: sight.brief.wave } : null;
     const atUs = this.#scene.world.loop.nowUs;
-    const cameUs = course.service?.by === by ? course.service.sinceUs : atUs;
-    const isLate = cameUs > (rollout?.lastOpenedUs ?? Infinity);
+    const isLate = rollout?.latecomers.has(course) === true;
     course.givings.set(reply.catalog.fingerprint, { by, atUs, isLate, staged });
     if (sight !== undefined) for (const judge of this.judges) judge.onGiven?.(sight, course);
   }
@@ -101,6 +104,21 @@ export class Rollouts implements Judge {
     const sight = { server, rollout, brief, halts };
     for (const judge of this.judges) judge.onSight?.(sight);
     return sight;
+  }
+
+  /** Whether a halt could name the machine: it has run the version, and has failed, is harmed or is not heard. */
+  #isTroubled(rollout: Rollout, course: Course): boolean {
+    const stint = rollout.stintOf(course);
+    if (stint === undefined) return false;
+    return stint.failedUs !== null || course.envoy.machine.harms().length > 0 || this.#courses.steadyUs(course) === 0;
+  }
+
+  #noteArrival(course: Course, server: SimProcess): void {
+    const { rollout, brief } = this.look(server) ?? {};
+    if (rollout === undefined) return;
+    const status = brief?.wave === rollout.lastWave ? server.rolloutStatus() : null;
+    if (status?.waitingFor.includes(server.name) === false) rollout.latecomers.add(course);
+    else rollout.latecomers.delete(course);
   }
 
   #begin(served: ServedPolicy, base: number | null): Rollout | undefined {

@@ -45,14 +45,21 @@ export function leftOutText(wave: Pick<WaveJson, "off" | "failingBefore" | "paus
   return counts.flatMap(([count, what]) => (count > 0 ? `${count} ${what}` : [])).join(", ");
 }
 
-/** `passed 13:51 UTC`, `halted by west-1` */
+/** `passed 13:51 UTC`, `halted by web7.example.com` */
 export function waveStateText(wave: WaveJson, number: number, { halts }: RolloutJson, nowMs: number): string {
   const { state, passedMs, healthy, given } = wave;
-  const bolts = [...new Set(halts.filter((halt) => halt.wave === number).map(({ bolt }) => bolt))];
-  if (state === "halted" && bolts.length > 0) return `halted by ${namesText(bolts.slice(0, 2), bolts.length)}`;
+  const own = halts.filter((halt) => halt.wave === number);
+  if (state === "halted" && own.length > 0) return `halted by ${causersText(own)}`;
   if (state === "running" && given > healthy) return `running, bake ${spanText(wave.bakeMs)}`;
   if (state !== "passed") return state;
   return `passed${passedMs === null ? "" : ` ${clockText(passedMs, nowMs)}`}${healthy === 0 ? ", without a witness" : ""}`;
+}
+
+/** Several halts may name one machine, and each names only its first ones. */
+function causersText(halts: readonly HaltJson[]): string {
+  const [first, ...others] = new Set(halts.flatMap(({ hostnames }) => hostnames));
+  if (first === undefined) return "an operator";
+  return others.length > 0 || halts.some(({ machines }) => machines > 1) ? `${first} and others` : first;
 }
 
 const troubleTexts: Readonly<Record<Exclude<HaltJson["why"], "order">, string>> = {
@@ -72,7 +79,9 @@ export function haltText({ why, bolt, hostnames, machines }: HaltJson): string {
 export function holdTexts({ heldBy, unfitCanaries, frozenBy, overdue }: RolloutBriefJson): string[] {
   const unfit = namesText(unfitCanaries.slice(0, 3), unfitCanaries.length);
   return [
-    ...(heldBy.length > 0 ? [`it waits for ${heldBy.join(", ")}, which cannot be reached or is too old`] : []),
+    ...(heldBy.length > 0
+      ? [`it waits for ${heldBy.join(", ")}, which cannot be reached, is too old or does not report this version`]
+      : []),
     ...(unfitCanaries.length > 0 ? [`it waits for the canary ${unfit}, which is off, gone or unable to tell`] : []),
     ...(frozenBy === undefined ? [] : [`it waits for the end of the freeze ${frozenBy.join(", ")}`]),
     ...(overdue === undefined ? [] : [`it waits for ${overdue.join(", ")}, whose run does not end or is not reported`]),
@@ -109,7 +118,7 @@ export function nextStepOf(rollout: RolloutBriefJson): string | null {
   if (late !== undefined)
     return `find out with vigo status on ${late} whether the version makes its run hang; vigocli envoys hold goes on without it`;
   if (bolt === undefined) return null;
-  return `find out whether the version has harmed ${bolt}; vigocli rollout skip ${bolt} goes on without it`;
+  return `find out with vigocli config status what ${bolt} serves, and whether the version has harmed it; vigocli rollout skip ${bolt} goes on without it`;
 }
 
 /** The waves that a publish foresees, as lines of a label and a text. */
