@@ -262,7 +262,7 @@ function History(props: { runs: Live<VerbAnswer<"runs">>; at: number; keeper: st
 
 const policyTexts = {
   applied: "applied",
-  waiting: "waiting: a rollout is under way, and it keeps its version until its wave",
+  waiting: "waiting: a rollout is under way, and it has not got the new version or has taken it back",
   pending: "pending: it has not run what the live policy gives it",
   "no-policy": "none: no line matches its hostname",
   unknown: "unknown",
