@@ -54,7 +54,7 @@ function healthOf(number: number, envoy: EnvoyId, nowMs: number): Write[] {
   const status = part < 2 ? "failed" : part < 10 ? "degraded" : "converged";
   const startedMs = nowMs - (number % 10_080) * 60_000;
   const failed = status === "failed" ? 12 : status === "degraded" ? 1 : 0;
-  const fingerprint = "";
+  const fingerprint = "ab".repeat(16);
   const health: Health = {
     status,
     drift: part === 50 ? "changed" : "none",

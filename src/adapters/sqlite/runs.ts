@@ -8,6 +8,8 @@ import type { Connection, Value } from "./binding.ts";
 import { DamagedRecord } from "./columns.ts";
 import { readRun } from "./records.ts";
 
+const batchMax = 4_096;
+
 /** A page of runs. Damaged records are left out, and later runs take their places. */
 export function loadRuns(
   connection: Connection,
@@ -18,10 +20,11 @@ export function loadRuns(
   const { sql, values } = selection(query);
   const select = connection.prepare(sql);
   const runs: StoredRun[] = [];
-  for (let offset = 0; ; offset += wanted) {
-    const found = select.all(...values, wanted, offset);
+  // SQLite walks past the whole offset each time, and commits wait meanwhile. So the batches grow among damaged runs.
+  for (let offset = 0, size = wanted; ; offset += size, size = Math.min(2 * size, batchMax)) {
+    const found = select.all(...values, size, offset);
     runs.push(...found.flatMap((columns) => heldRun(columns)));
-    if (runs.length >= wanted || found.length < wanted)
+    if (runs.length >= wanted || found.length < size)
       return { page: runPage(runs, query), hasDamagedRuns: runs.length < offset + found.length };
   }
 }
