@@ -174,6 +174,11 @@ function addShow(group: Command, host: CliHost): void {
   });
 }
 
+function refusalLabel({ outcomes }: RunJson): string {
+  const isTooNew = outcomes.some(({ id, detail }) => id === "policy" && detail.startsWith("POLICY_TOO_NEW"));
+  return isTooNew ? "too new for it" : "refused";
+}
+
 function factsOf(run: RunJson): readonly HeadingLine[] {
   const { ok, changed, failed, skipped } = run.counts;
   return [
@@ -185,7 +190,7 @@ function factsOf(run: RunJson): readonly HeadingLine[] {
     ["started", `${wallText(run.startedMs)} by its own clock, took ${run.tookMs} ms`],
     ["received", wallText(run.heldMs)],
     ["policy", `${run.policyVersion} (${run.fingerprint})`],
-    ...(run.refusedPolicy === undefined ? [] : [["refused", `policy ${run.refusedPolicy}`] as const]),
+    ...(run.refusedPolicy === undefined ? [] : [[refusalLabel(run), `policy ${run.refusedPolicy}`] as const]),
     ["resources", `${ok} ok, ${changed} changed, ${failed} failed, ${skipped} skipped`],
     ["error", run.error ?? "-"],
     ["kept by", run.boltName],

@@ -400,3 +400,13 @@ test("envoys count --by shows a row for each combination of values", async () =>
   expect(asked).toMatchObject([{ input: { by: "system,release" } }]);
   expect(out).toMatch(/^SYSTEM +RELEASE +ENVOYS\ndebian +12 +2\n[^]*3 envoys, of which 1 have rarer values/u);
 });
+
+test.each([
+  ["POLICY_TOO_NEW", "too new for it"],
+  ["POLICY_OLDER", "refused"],
+])("a version that a run declines with %s is shown as %s", async (code, label) => {
+  const outcomes = [{ id: "policy", result: "failed", detail: `${code}: It keeps version 11.` }] as const;
+  const run = runReport(4, { outcomes, refusedPolicy: 12 });
+  const { out } = await runAt("runs show web-1 4", () => json({ type: "run", run, complete: true, bolts: [live] }));
+  expect(out).toMatch(new RegExp(`^${label}: +policy 12$`, "mu"));
+});
