@@ -5,7 +5,7 @@
 import type { Boot, Input, Keyring, CopyPlan } from "../bolt/machine.ts";
 import { wallFloorOf } from "../bolt/wall-clock.ts";
 import type { BoltId } from "../kernel/id.ts";
-import { after, ofMs, type Micros } from "../kernel/time.ts";
+import { after, between, ofMs, toMs, type Micros } from "../kernel/time.ts";
 import type { StandbyContact } from "./ports.ts";
 
 const patience = ofMs(10_000);
@@ -25,6 +25,8 @@ export class HeldStart {
   #wall: readonly Input[] = [];
   /** For each connected peer, its `link` input and the messages since. */
   readonly #ofPeers = new Map<BoltId, Input[]>();
+  /** For each connected peer, its last beacon and when that came. Without it the peer would look stale at the start. */
+  readonly #beacons = new Map<BoltId, { readonly input: Extract<Input, { type: "message" }>; readonly at: Micros }>();
 
   constructor(boot: Boot, plan: CopyPlan, contact: StandbyContact | null, now: Micros) {
     this.#own = [{ type: "start", boot }];
@@ -40,14 +42,17 @@ export class HeldStart {
     this.keyring = needsContact ? { ...keyring, genesis: contact.genesis, peers: [contact.standby] } : keyring;
   }
 
-  /** Keeps an input until the start. Beacons and datagrams are dropped, since gossip repeats them anyway. */
-  hold(input: Input): void {
+  /** Keeps an input until the start. Datagrams are dropped, since gossip repeats them anyway. */
+  hold(input: Input, now: Micros): void {
     if (input.type === "link") {
+      this.#beacons.delete(input.peer);
       if (input.up) this.#ofPeers.set(input.peer, [input]);
       else this.#ofPeers.delete(input.peer);
     } else if (input.type === "message") {
       const held = input.from === null ? undefined : this.#ofPeers.get(input.from);
-      if (held !== undefined && held.length < heldMax && input.message.type !== "beacon") held.push(input);
+      if (input.from === null || held === undefined) return;
+      if (input.message.type === "beacon") this.#beacons.set(input.from, { input, at: now });
+      else if (held.length < heldMax) held.push(input);
     } else if (input.type === "wall" && input.isTrusted === true) this.#own.push(input);
     else if (input.type === "wall") this.#wall = [input];
     else if (input.type === "request" && "admin" in input.request) {
@@ -58,7 +63,10 @@ export class HeldStart {
     }
   }
 
-  inputs(): readonly Input[] {
-    return [...this.#own.toSpliced(1, 0, ...this.#wall), ...[...this.#ofPeers.values()].flat()];
+  inputs(now: Micros): readonly Input[] {
+    const beacons = [...this.#beacons.values()].map(({ input, at }) => {
+      return { ...input, heldMs: input.heldMs + Math.ceil(toMs(between(at, now))) };
+    });
+    return [...this.#own.toSpliced(1, 0, ...this.#wall), ...[...this.#ofPeers.values()].flat(), ...beacons];
   }
 }

@@ -160,7 +160,7 @@ export class Replication {
       ports.stopped();
     } else if (input.type !== "request" || peers !== undefined || admin?.type === "journal-record") {
       // A reload and an entry of the journal are answered now, and carried out after the start.
-      this.#start?.hold(input);
+      this.#start?.hold(input, ports.clock.now());
       const reloaded = { type: "reconfigured", claimed: false, dryRun: false } as const;
       if (input.type === "request") respond(input.call, peers === undefined ? { type: "journal-recorded" } : reloaded);
     } else respond(input.call, refusedAnswer("agent" in input.request, refusal));
@@ -298,7 +298,7 @@ export class Replication {
   #begin(start: HeldStart): void {
     this.#start = null;
     const { feed, ports } = this.#parts;
-    const [first, ...held] = start.inputs();
+    const [first, ...held] = start.inputs(ports.clock.now());
     if (first !== undefined) feed(first);
     this.#report(this.#summary());
     for (const input of held) feed(input.type === "wall" ? { ...input, wallMs: ports.clock.wallMs() } : input);

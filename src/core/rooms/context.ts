@@ -296,7 +296,7 @@ export type Fact =
   | { readonly type: "jump"; readonly above: number }
   /** An agent has accepted this placement at this bolt, and is served from now on. */
   | { readonly type: "arrived"; readonly envoy: FleetKey; readonly placement: Placement }
-  /** An envoy has left this bolt or reached it by a hand-over. */
+  /** An envoy has left this bolt, or has reached it by a hand-over. */
   | { readonly type: "moved" }
   /** An order or an envoy was passed on, which may change the fleets of these bolts. */
   | { readonly type: "ordered"; readonly bolts: readonly BoltId[] }

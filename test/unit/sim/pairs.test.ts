@@ -25,6 +25,11 @@ test("SM-3 a primary gets its lost database back, also in bytes", () => {
   expect(play(shippedScenario("standby/disk-lost.yaml"), { ...options, inBytes: true }).violations).toEqual([]);
 });
 
+test("a standby counts each machine once within seconds after its primary has come back", () => {
+  const run = playUntil(shippedScenario("standby/counted-once-after-a-comeback.yaml"), options, 608_000_000);
+  expect(run.bolt("b2").status()?.bolts).toMatchObject([{ counters: { envoys: 0 } }, { counters: { envoys: 3 } }]);
+});
+
 test("SM-9 I14 a copy with a record that its primary never had is reported", () => {
   const run = playUntil(shippedScenario("standby/disk-lost.yaml"), options, 30_000_000);
   const pair = required(run.pairs[0], "the scenario has no pair");

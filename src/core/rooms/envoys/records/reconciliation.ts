@@ -23,6 +23,8 @@ import { writeRecords } from "./record-writer.ts";
 type Taken = Extract<PeerReply, { type: "reconcile-envoys" }>;
 
 const reconciliationTimeout = ofMs(5_000);
+/** A fenced bolt waits only for its links, because its adopted envoys count twice until it has asked. */
+const fencedWait = ofMs(2_000);
 
 /** The state without a reconciliation. */
 export const noReconciliation: Reconciliation = {
@@ -49,7 +51,8 @@ export function followFence(room: EnvoysRoom, ctx: EnvoysContext): void {
   const hasChanged = isFenced !== reconciliation.wasFenced || (reconciliation.wasRemoved && phase === "member");
   reconciliation.wasFenced = isFenced;
   reconciliation.wasRemoved = phase === "removed" || (reconciliation.wasRemoved && phase !== "member");
-  if (hasChanged) restartReconciliation(reconciliation, after(now, config.tier1Us), now);
+  const wait = isFenced ? micros(Math.min(fencedWait, config.tier1Us)) : config.tier1Us;
+  if (hasChanged) restartReconciliation(reconciliation, after(now, wait), now);
 }
 
 /** Asks all members from that time on, also those that have answered before. */
