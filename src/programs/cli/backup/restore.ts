@@ -217,7 +217,12 @@ function finish(
   if (!needsLicense) return;
   const effect = mode === "spanner" ? "does not start" : "runs on the free tier";
   session.complain(`Warning: no license in the backup is good on this machine; without one the server ${effect}.`);
-  session.note(`As ${owner.name}: vigocli license fingerprint, have a license issued, vigocli license install FILE`);
+  const prepare = `vigocli spanner prepare --spanner-id ${quoted(config.spannerId)} --authority-key authority.key`;
+  session.note(
+    mode === "spanner"
+      ? `Before you start it, fetch the authority.key that has licensed the other bolts, and run: ${prepare}`
+      : `As ${owner.name}: vigocli license fingerprint, have a license issued, vigocli license install FILE`,
+  );
 }
 
 /** Whether the server could not start here, or would fall back to the free tier although the backup has licenses. */

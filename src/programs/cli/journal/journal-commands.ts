@@ -4,6 +4,7 @@ import { Refused } from "../../../adapters/os/refused.ts";
 import { jsonLine } from "../../../adapters/terminal/output-formats.ts";
 import { refusalText } from "../../../adapters/terminal/refusal-text.ts";
 import { copyNotes } from "../../../adapters/wording/journal-text.ts";
+import { wallText } from "../../../core/kernel/time.ts";
 import { eventWords, orderWords, whyNoResult, whyNoVerb } from "../../admin-api/questions/journal-words.ts";
 import type { EntryJson } from "../../admin-api/verbs/journal.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
@@ -219,11 +220,13 @@ async function verifyJournals(session: Session, options: FilterOptions & FileOpt
   for (const note of copyNotes({ copies })) session.note(note);
   const named = (state: string): string[] => journals.filter((one) => one.state === state).map(({ name }) => name);
   if (!intact) {
+    const lastMs = Math.max(...journals.flatMap(({ breaks }) => breaks.map(({ wallMs }) => wallMs)));
+    const again = `vigocli audit verify --since ${wallText(lastMs + 1_000)}`;
     throw new Refused({
       code: "JOURNAL_BROKEN",
       message: "A journal is not as it was written: a backup was restored, or somebody changed the database.",
       value: named("broken").join(", "),
-      next: "after a restore or lost writes, vigocli audit verify --since a later time; otherwise treat that server as broken into",
+      next: `after a restore or lost writes, run ${again} on every bolt; otherwise treat that server as broken into`,
     });
   }
   if (named("missing").length > 0) throw unanswered(named("missing"));
