@@ -67,6 +67,7 @@ export async function joinPrograms(root: string): Promise<string[]> {
     plugins: [keepPlaces(buildDir)],
   };
   const scripts = scriptFolders.flatMap((folder) => scriptBuilds(buildDir, outdir, folder));
+  scripts.push(...servedLauncherBuilds(buildDir, outdir));
   const builds = [together, ...scripts, ...libraryBuilds(buildDir, outdir), ...viewerBuilds(root, outdir)].map(
     (options) => build({ ...common, ...options, metafile: true }),
   );
@@ -98,6 +99,14 @@ function scriptBuilds(buildDir: string, outdir: string, folder: string): BuildOp
     { entryPoints: [join(from, "launcher.js")], outfile: join(to, "main.js"), format: "esm" },
     { entryPoints: [join(from, "main.js")], outfile: join(to, "program.cjs"), ...script },
   ];
+}
+
+/** The launcher of the agent that servers hand out. As CommonJS it spares each start Node's loader of ES modules. */
+function servedLauncherBuilds(buildDir: string, outdir: string): BuildOptions[] {
+  const entry = join(buildDir, "src/programs/agent/launcher.js");
+  const outfile = join(outdir, "src/programs/agent/launcher.cjs");
+  if (!existsSync(entry)) return [];
+  return [{ entryPoints: [entry], outfile, format: "cjs", define: { "import.meta.url": "__filename" } }];
 }
 
 /** The library is one file that shares no chunk, so that it can load a changed copy of itself. */

@@ -26,12 +26,12 @@ const compress = promisify(gzip);
 /** Rejects with the system's error when a file of the installation is missing. */
 export async function makeAgentPackage(top: string = installation): Promise<AgentPackage> {
   const files = new Map<string, TarFile>();
-  for (const file of ["main.js", "program.cjs"]) {
-    const name = `${launched}/${file}`;
+  for (const [packed, file] of Object.entries({ "main.js": "launcher.cjs", "program.cjs": "program.cjs" })) {
+    const name = `${launched}/${packed}`;
     files.set(name, { name, bytes: await readFile(join(top, "src", "programs", "agent", file)) });
   }
   files.set("LICENSES", { name: "LICENSES", bytes: await readFile(join(top, "LICENSES")) });
-  const manifest = { name: "vigo", private: true, type: "module" };
+  const manifest = { name: "vigo", private: true, type: "commonjs" };
   files.set("package.json", { name: "package.json", bytes: Buffer.from(`${JSON.stringify(manifest, null, 2)}\n`) });
   const sorted = [...files.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
   const bytes = await compress(tarOf(sorted), { level: 6 });
