@@ -12,7 +12,7 @@
 import { required } from "../kernel/assert.ts";
 import { Writer } from "../kernel/bytes.ts";
 import { shortDigest } from "../kernel/digest.ts";
-import { sorted } from "../kernel/collections.ts";
+import { countLeading, sorted } from "../kernel/collections.ts";
 import { encodeUtf8 } from "../kernel/utf8.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import { compareKeys, isMoved, type FleetKey, type FleetRow } from "./fleet-row.ts";
@@ -160,14 +160,8 @@ export class FleetTree {
 
   rowAt(place: number): FleetRow | undefined {
     const starts = this.#chunkStarts();
-    let low = 0;
-    let high = starts.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (required(starts[middle], "no chunk at this place") <= place) low = middle + 1;
-      else high = middle;
-    }
-    return this.chunks[low - 1]?.rows[place - (starts[low - 1] ?? 0)];
+    const chunk = countLeading(starts, (start) => start <= place) - 1;
+    return this.chunks[chunk]?.rows[place - (starts[chunk] ?? 0)];
   }
 
   /** Rows after that key, or from the beginning, in order. */
@@ -233,15 +227,7 @@ export class FleetTree {
 
   /** The last chunk that begins at or before this key; -1 when none does. */
   chunkOf(key: FleetKey): number {
-    let low = 0;
-    let high = this.chunks.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      const chunk = required(this.chunks[middle], "no chunk at this place");
-      if (compareKeys(chunk.first(), key) <= 0) low = middle + 1;
-      else high = middle;
-    }
-    return low - 1;
+    return countLeading(this.chunks, (chunk) => compareKeys(chunk.first(), key) <= 0) - 1;
   }
 
   /** The first chunk of the segment that this chunk is in. */

@@ -4,6 +4,7 @@
  */
 import { isMoved, type FleetRow } from "../../fleet-model/fleet-row.ts";
 import { comparePlacements } from "../../fleet-model/placement.ts";
+import { countLeading } from "../../kernel/collections.ts";
 import type { BoltId, EnvoyId } from "../../kernel/id.ts";
 import { mark } from "../../kernel/mark.ts";
 import type { EnvoyPage, EnvoyPosition, EnvoySort } from "../../protocol/envoys.ts";
@@ -108,15 +109,8 @@ function completeUntil(
 
 /** Inserts a head into the sorted heads. */
 function insert(heads: Head[], head: Head, compare: (a: Head, b: Head) => number): void {
-  let low = 0;
-  let high = heads.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    const other = heads[middle];
-    if (other !== undefined && compare(other, head) <= 0) low = middle + 1;
-    else high = middle;
-  }
-  heads.splice(low, 0, head);
+  const place = countLeading(heads, (other) => compare(other, head) <= 0);
+  heads.splice(place, 0, head);
 }
 
 function sourcedRow({ row, bolt }: Head): SourcedRow {
