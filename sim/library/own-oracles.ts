@@ -16,6 +16,9 @@ interface Added {
 }
 
 const sentenceMax = 2_000;
+const occasions = z.custom((given) => typeof given === "string" && /^(?:event$|end$|\d)/u.test(given), {
+  error: 'This must be "event", "end", or an interval such as "1s".',
+});
 
 /** Whether the simulator's own violations can have this name. */
 export function isBuiltIn(oracle: string): boolean {
@@ -36,6 +39,7 @@ export class OwnOracles {
     argument("check", anyFunction, check);
     if (isBuiltIn(name) || this.#added.some((one) => one.name === name))
       throw wrongCall("Another oracle has this name already.", "give it a name of its own");
+    argument("every", occasions, every);
     const everyUs = every === "event" ? 0 : every === "end" ? Infinity : argument("every", span("1ms"), every);
     this.#added.push({ name, check, everyUs, dueUs: dueAfter(nowUs, everyUs), said: null });
   }

@@ -31,7 +31,14 @@ export const unsavedFile = "scenario.yaml";
 export function scriptOf(given: unknown, added = ""): Script {
   const content = frozenCopy(given);
   const loaded = loadScenarioContent(content, unsavedFile);
-  if (!loaded.ok) throw invalid(loaded.problems.map((one) => ({ ...one, path: without(added, one.path) })));
+  const refusalOf = (problems: readonly Problem[]): SimError =>
+    invalid(problems.map((one) => ({ ...one, path: without(added, one.path) })));
+  if (!loaded.ok) throw refusalOf(loaded.problems);
+  // Nobody would see the warning about a state of `holds`. A policy that it names may yet be published.
+  const slips = loaded.warnings.filter(
+    ({ path }) => path.startsWith(`${added}.`) && /\.(?:check|refused|is)$/u.test(path),
+  );
+  if (slips.length > 0) throw refusalOf(slips);
   // No id of a file has a space.
   const steps = loaded.scenario.steps.map((event, at) =>
     "do" in event && event.id === undefined ? { ...event, id: `step ${at}` } : event,

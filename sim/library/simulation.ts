@@ -73,6 +73,11 @@ function simulationOf(stepper: Stepper): Simulation {
       stepper.requireFree("runUntil");
       const limitUs = within === undefined ? undefined : course.nowUs + argument("within", time, within);
       if (typeof goal === "function") return runUntil(() => stepper.holds(goal), limitUs);
+      if (!["string", "number", "undefined"].includes(typeof goal))
+        throw wrongCall(
+          "The goal is neither a moment nor a function.",
+          "for a state, pass (world) => world.holds(state)",
+        );
       const goalUs = argument("goal", time, goal);
       runTo(Math.min(goalUs, limitUs ?? goalUs));
       return course.nowUs >= goalUs;

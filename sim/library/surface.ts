@@ -86,7 +86,7 @@ export interface World {
   readonly nowMs: number;
   bolt(name: string): Bolt;
   bolts(): readonly Bolt[];
-  /** The checks of `vigocli doctor` at a bolt, without those of files and certificates; none while it is down. */
+  /** The checks of `vigocli doctor` at a bolt, without those of configuration files; none while it is down. */
   doctor(bolt: string): NonNullable<Status["findings"]>;
   /** A machine that a step has yet to start is down and empty. */
   machine(hostname: string): Machine;

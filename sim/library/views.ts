@@ -10,6 +10,7 @@ import { micros } from "../../src/core/kernel/time.ts";
 import { matches, parsePattern } from "../../src/core/pattern/glob.ts";
 import { parseHostname } from "../../src/core/pattern/hostname.ts";
 import { isAbsent } from "../../src/core/policy/merge.ts";
+import { kinds } from "../../src/core/policy/resource.ts";
 import { servingBolts } from "../check/placements.ts";
 import { stateOf } from "../scenario/expectations.ts";
 import type { Scenario } from "../scenario/grammar.ts";
@@ -30,6 +31,9 @@ import { scriptOf } from "./script.ts";
 import type { Bolt, Machine, Order, Resource, Run, SimError, World } from "./surface.ts";
 
 const text = z.string();
+const resourceId = text.refine((id) => kinds.some(({ name }) => id.startsWith(`${name} `)), {
+  error: "The id of a resource begins with its kind, as in file /etc/motd.",
+});
 /** An oracle asks for the same few states again and again, and checking one checks the whole scenario. */
 const statesKept = 1_000;
 
@@ -57,7 +61,7 @@ export function worldOf(course: Course): World {
     },
     machines: (pattern) => matching(world().envoys, pattern).map((envoy) => machineOf(envoy, world())),
     resource: (hostname, id) =>
-      resourceOf(envoyNamed(course, hostname), argument("id", text, id), course.script.scenario.folders),
+      resourceOf(envoyNamed(course, hostname), argument("id", resourceId, id), course.script.scenario.folders),
     orders: () => ordersOf(course),
     holds: (state) =>
       holds(observe(course.playing.run), loadedState(JSON.stringify(argument("state", z.looseObject({}), state)))),

@@ -4,7 +4,7 @@
  */
 import type { Complaint, Path } from "../../src/adapters/yaml/problem.ts";
 import { boltsMax } from "../world/link-conditions.ts";
-import { stateOf } from "./expectations.ts";
+import { periodOf, stateOf } from "./expectations.ts";
 import type { Fault } from "./fault-forms.ts";
 import type { Scenario, ScenarioEvent } from "./grammar.ts";
 import { sitesOf } from "./sites.ts";
@@ -35,7 +35,12 @@ export function checkTimes(scenario: Scenario, complain: Complain, warn: Complai
   const endUs = endOf(scenario);
   scenario.expect.forEach((expectation, at) => {
     const state = stateOf(expectation);
-    const checkedUs = "at" in expectation ? expectation.at : endUs;
+    const { from = 0, until = Infinity } = periodOf(expectation);
+    if (until <= from) {
+      const message = `An expectation ends after it begins, and this one begins at ${from / 1e6}s.`;
+      complain(["expect", at, "until"], { message, value: `${until / 1e6}s` });
+    }
+    const checkedUs = "at" in expectation ? expectation.at : Math.min(until, endUs);
     if (checkedUs > endUs) {
       const message = `The run ends at ${endUs / 1e6}s, before this is checked; raise settle or check earlier.`;
       warn(["expect", at, "at"], { message, value: `${checkedUs / 1e6}s` });

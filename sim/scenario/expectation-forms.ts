@@ -3,6 +3,8 @@
  *
  *   always / never: at every check         within T after heal: T after the last fault, and at the end
  *   finally: at the end                    sometimes: at some check         at: at that moment
+ *
+ * `from` and `until` limit the checks of always, never and sometimes.
  */
 import { z } from "zod";
 import { parseDuration } from "../../src/adapters/yaml/units.ts";
@@ -169,11 +171,16 @@ const afterHeal: z.ZodType<Micros, string> = z.string().transform((text, context
   return z.NEVER;
 });
 
+const period = {
+  from: moment.optional().describe("Earlier checks do not count."),
+  until: moment.optional().describe("Later checks do not count."),
+};
+
 /** The moments at which a state has to hold. */
 export const expectationForms = [
-  z.strictObject({ always: stateSchema }),
-  z.strictObject({ never: stateSchema }),
-  z.strictObject({ sometimes: stateSchema }),
+  z.strictObject({ always: stateSchema, ...period }),
+  z.strictObject({ never: stateSchema, ...period }),
+  z.strictObject({ sometimes: stateSchema, ...period }),
   z.strictObject({ finally: stateSchema }),
   z.strictObject({ at: moment, expect: stateSchema }),
   z.strictObject({ within: afterHeal, expect: stateSchema }),

@@ -30,7 +30,7 @@ export class Expectations {
   readonly #tracked: TrackedExpectation[];
 
   /**
-   * With `wasFalse`, every state counts as having been false once. A run on real processes passes true, because the
+   * With `wasFalse`, every awaited state counts as having been false once. A run on real processes passes true, because the
    * simulated run of the same scenario already checks that no state held from the beginning.
    */
   constructor(all: readonly Expectation[], run: ObservedRun, fail: (text: string) => void, wasFalse = false) {
@@ -39,19 +39,26 @@ export class Expectations {
     // An expectation may quote a secret.
     const { mask } = secrecyOf([...(run.folders?.values() ?? [])].map(({ policy }) => policy));
     this.#tracked = all.map((expectation) => {
-      return { expectation, state: stateOf(expectation), text: mask(textOf(expectation)), wasFalse, wasTrue: false };
+      return {
+        expectation,
+        state: stateOf(expectation),
+        text: mask(textOf(expectation) + periodText(expectation)),
+        wasFalse: wasFalse && isAwaited(expectation),
+        wasTrue: false,
+      };
     });
   }
 
   /** Checks all expectations now. */
-  check(): void {
+  check(nowUs: number): void {
     for (const tracked of this.#tracked) {
       const { expectation, state, text } = tracked;
-      if (isSettled(tracked)) continue;
+      const { from = 0, until = Infinity } = periodOf(expectation);
+      if (isSettled(tracked) || nowUs < from || nowUs > until) continue;
       const isTrue = holds(this.#run, state);
       if (isTrue) tracked.wasTrue = true;
       else tracked.wasFalse = true;
-      if ("always" in expectation && !isTrue) this.#fail(`no longer holds: ${text}${reasonText(this.#run, state)}`);
+      if ("always" in expectation && !isTrue) this.#fail(`no longer holds: ${text}${actualText(this.#run, state)}`);
       if ("never" in expectation && isTrue) this.#fail(`came about: ${text}`);
     }
   }
@@ -59,7 +66,10 @@ export class Expectations {
   /** The verdicts at the end of the run. */
   finish(): void {
     for (const { expectation, state, text, wasFalse, wasTrue } of this.#tracked) {
-      if ("sometimes" in expectation && !wasTrue) this.#fail(`never came about: ${text}`);
+      if ("at" in expectation) continue;
+      if (!wasTrue && !wasFalse) this.#fail(`no check fell into its time, so it proves nothing: ${text}`);
+      else if ("sometimes" in expectation && !wasTrue)
+        this.#fail(`never came about: ${text}${actualText(this.#run, state).replace("; ", "; at the end, ")}`);
       if (!isAwaited(expectation)) continue;
       if (!holds(this.#run, state)) this.#fail(`does not hold at the end: ${text}${actualText(this.#run, state)}`);
       else if (!wasFalse) this.#fail(`held from the beginning, so it proves nothing: ${text}`);
@@ -153,9 +163,10 @@ function unservedText(run: ObservedRun): string {
   return `; nobody serves ${unserved.slice(0, 3).join(", ")}${more}`;
 }
 
-/** Whether further checks cannot change the result. */
+/** Whether further checks cannot change the result. One that failed again and again would crowd out the others. */
 function isSettled({ expectation, wasFalse, wasTrue }: TrackedExpectation): boolean {
-  if ("sometimes" in expectation) return wasTrue;
+  if ("always" in expectation) return wasFalse;
+  if ("sometimes" in expectation || "never" in expectation) return wasTrue;
   return "at" in expectation || (wasFalse && isAwaited(expectation));
 }
 
@@ -165,6 +176,17 @@ export function stateOf(expectation: Expectation): State {
   if ("sometimes" in expectation) return expectation.sometimes;
   if ("finally" in expectation) return expectation.finally;
   return expectation.expect;
+}
+
+/** The part of the run to which an expectation is limited, µs. Both ends belong to it. */
+export function periodOf(expectation: Expectation): { from?: number | undefined; until?: number | undefined } {
+  return "expect" in expectation || "finally" in expectation ? {} : expectation;
+}
+
+function periodText(expectation: Expectation): string {
+  const { from, until } = periodOf(expectation);
+  const ends = Object.entries({ from, until }).flatMap(([end, us]) => (us === undefined ? [] : `${end} ${us / 1e6}s`));
+  return ends.length === 0 ? "" : ` (${ends.join(" ")})`;
 }
 
 function valueText(value: unknown): string {

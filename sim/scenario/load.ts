@@ -9,7 +9,7 @@ import { readYaml, type YamlFile } from "../../src/adapters/yaml/read-yaml.ts";
 import { complaintLimit } from "../../src/adapters/yaml/yaml-source.ts";
 import { boltsMax } from "../world/link-conditions.ts";
 import { checkServers, checkSums, checkTimes } from "./bounds.ts";
-import { stateOf } from "./expectations.ts";
+import { periodOf, stateOf } from "./expectations.ts";
 import type { Expectation, State } from "./expectation-forms.ts";
 import { scenarioSchema, type Scenario, type ScenarioEvent } from "./grammar.ts";
 import { Hostnames } from "./hostnames.ts";
@@ -20,6 +20,7 @@ import { readFolders } from "./folders.ts";
 import { isLinkFault } from "./link-faults.ts";
 import { checkPolicies, policyNames } from "./policy-checks.ts";
 import { sitesOf } from "./sites.ts";
+import { checkWords, isCode } from "./state-words.ts";
 import { unknown } from "./unknown-name.ts";
 import { checkReleases } from "./releases.ts";
 import { withSynonym } from "./synonyms.ts";
@@ -148,6 +149,8 @@ function checkNames(scenario: Scenario, complain: Complain, warn: Complain): voi
     checkPairUse(scenario, event, ["steps", step], complain);
     if (!("do" in event && expectedToFail.has(event.id))) checkEnvoys(event, ["steps", step], hostnames, complain);
   });
+  const newNames = scenario.steps.flatMap((step) => ("do" in step && step.do === "set-name" ? step.name : []));
+  const names = { bolts: [...known.bolts.keys(), ...newNames], policies };
   scenario.expect.forEach((expectation, at) => {
     // `when` is the key under which the expectation has its state: `always`, `finally`, `expect` and so on.
     const [when, state] = Object.entries(expectation).find(([, value]) => typeof value === "object") ?? [];
@@ -155,6 +158,7 @@ function checkNames(scenario: Scenario, complain: Complain, warn: Complain): voi
     checkFields(state as object, ["expect", at, when], known, firstCheckedAt(expectation), complain);
     checkEnvoys(stateOf(expectation), ["expect", at, when], hostnames, complain);
     checkPairUse(scenario, stateOf(expectation), ["expect", at, when], complain);
+    checkWords(stateOf(expectation), names, (field, complaint) => warn(["expect", at, when, field], complaint));
     const choice = choiceIn(stateOf(expectation), [...known.bolts.keys()], policies);
     if (choice === null) return;
     for (const name of choice.given.filter((one) => !choice.known.includes(one)))
@@ -166,10 +170,6 @@ function checkNames(scenario: Scenario, complain: Complain, warn: Complain): voi
 function stepsExpectedToFail({ expect }: Scenario): ReadonlySet<string | undefined> {
   const states = expect.filter((one) => !("never" in one)).map(stateOf);
   return new Set(states.flatMap((state) => ("answer" in state && state.is.some(isCode) ? state.answer : [])));
-}
-
-function isCode(answer: string): boolean {
-  return /^[A-Z_]+$/u.test(answer);
 }
 
 function checkEnvoys(holder: ScenarioEvent | State, path: Path, hostnames: Hostnames, complain: Complain): void {
@@ -239,6 +239,8 @@ function keepEarliest(names: Map<string, DefinedAt>, name: string, definedAt: De
 /** The earliest moment at which an expectation is checked. `always` may name an invite before it is minted. */
 function firstCheckedAt(expectation: Expectation): DefinedAt {
   if ("at" in expectation) return { at: expectation.at, step: Infinity };
+  const { from } = periodOf(expectation);
+  if (from !== undefined) return { at: from, step: Infinity };
   return "finally" in expectation || "within" in expectation ? end : beginning;
 }
 

@@ -127,7 +127,7 @@ export function beginPlay(scenario: Scenario, options: PlayOptions): Playing {
   const everyUs = Math.max(checkEveryUs * slowdown, Math.ceil(endUs / checksMax));
   // The first check comes after all servers have started and before any step has had an effect.
   world.run(0);
-  expectations.check();
+  expectations.check(0);
   let atUs = everyUs;
   /** Plays until the next check and makes it. False if none is due until that moment. */
   const checkBy = (untilUs: number): boolean => {
@@ -135,7 +135,7 @@ export function beginPlay(scenario: Scenario, options: PlayOptions): Playing {
     world.run(atUs);
     checker.check();
     run.model.check();
-    expectations.check();
+    expectations.check(atUs);
     options.onCheck?.(atUs, run);
     atUs += everyUs;
     return true;

@@ -3,6 +3,8 @@
  * a typo does not find it.
  */
 import type { Problem } from "../../src/adapters/yaml/problem.ts";
+import { faultSchema } from "./fault-forms.ts";
+import { stepSchema } from "./steps.ts";
 
 const faults: Readonly<Record<string, string>> = {
   netsplit: "partition",
@@ -43,10 +45,19 @@ const faults: Readonly<Record<string, string>> = {
 };
 const steps: Readonly<Record<string, string>> = { init: "found", create: "found", add: "admit", evict: "remove" };
 
-/** The problem with our name added, when its value is a synonym of one. */
+/** The problem with our name added, when its value is a synonym of one, or a fault given as a step or the reverse. */
 export function withSynonym(problem: Problem): Problem {
   const { path, value, suggestion } = problem;
   const names = path.endsWith(".fault") ? faults : path.endsWith(".do") ? steps : {};
   const ours = Object.entries(names).find(([other]) => value?.toLowerCase().replaceAll("_", "-") === `"${other}"`)?.[1];
-  return suggestion !== undefined || ours === undefined ? problem : { ...problem, suggestion: ours };
+  const meant = ours === undefined ? underOtherKey(problem) : (suggestion ?? ours);
+  return meant === undefined ? problem : { ...problem, suggestion: meant };
+}
+
+function underOtherKey({ path, value = "" }: Problem): string | undefined {
+  if (!/\.(?:do|fault)$/u.test(path)) return undefined;
+  const [key, schema] = path.endsWith(".do") ? ["fault", faultSchema] : ["do", stepSchema];
+  const word = value.slice(1, -1);
+  const issues = schema.safeParse({ [key]: word }).error?.issues ?? [];
+  return issues.some((issue) => issue.path[0] === key) ? undefined : `${key}: ${word}`;
 }

@@ -1251,12 +1251,18 @@ export type Fault = {
 export type Expectation = (
   | {
       readonly always: State;
+      /** Earlier checks do not count. */ readonly from?: string;
+      /** Later checks do not count. */ readonly until?: string;
     }
   | {
       readonly never: State;
+      /** Earlier checks do not count. */ readonly from?: string;
+      /** Later checks do not count. */ readonly until?: string;
     }
   | {
       readonly sometimes: State;
+      /** Earlier checks do not count. */ readonly from?: string;
+      /** Later checks do not count. */ readonly until?: string;
     }
   | {
       readonly finally: State;

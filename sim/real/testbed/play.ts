@@ -7,7 +7,7 @@ import type { RealNetwork } from "../../cli/report.ts";
 import { endOf, healedAt } from "../../scenario/bounds.ts";
 import type { LogEntry } from "../../scenario/event-log.ts";
 import { eventText } from "../../scenario/event-text.ts";
-import { Expectations } from "../../scenario/expectations.ts";
+import { Expectations, periodOf } from "../../scenario/expectations.ts";
 import type { Scenario } from "../../scenario/grammar.ts";
 import type { Verdict } from "../../scenario/play.ts";
 import { refusalsOf, strictViolations } from "../../scenario/refusals.ts";
@@ -89,7 +89,9 @@ class Referee {
     const { scenario, schedule } = this.#run;
     await this.#look();
     this.#plan();
-    const moments = scenario.expect.flatMap((one) => ("at" in one ? one.at : []));
+    const moments = scenario.expect.flatMap((one) =>
+      "at" in one ? one.at : (periodOf(one).until ?? periodOf(one).from ?? []),
+    );
     const busyUntilUs = Math.max(endOf(scenario) - scenario.settle, ...moments);
     const isWatched = needsEveryLook(scenario);
     let quiet = 0;
@@ -99,7 +101,7 @@ class Referee {
       // A server deletes its reserve of disk space when the disk is full, so the disk has to be filled again.
       for (const { disk } of this.#run.servers.values()) if (disk?.isFull === true) disk.fill();
       if (atUs <= busyUntilUs && !isWatched) continue;
-      await this.#look();
+      await this.#look(atUs);
       quiet = atUs > busyUntilUs && this.#isSettled() ? quiet + 1 : 0;
       if (quiet === quietChecks) return this.#expectations.finish();
     }
@@ -128,9 +130,9 @@ class Referee {
       schedule.at(atUs, () => this.#waitFor(isMet).then(judge));
   }
 
-  async #look(): Promise<void> {
+  async #look(atUs = this.#run.schedule.nowUs): Promise<void> {
     await this.#observer.look();
-    this.#expectations.check();
+    this.#expectations.check(atUs);
   }
 
   /** Polls the servers until the condition holds, or the grace period is over. */

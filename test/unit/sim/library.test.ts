@@ -157,3 +157,12 @@ test.each<[() => unknown, RegExp]>([
 ])("a wrong call is refused: %#", (call, message) => {
   expect(call).toThrow(message);
 });
+
+test.each<[string, (sim: Simulation) => unknown]>([
+  ["Did you mean database?", (sim) => sim.holds({ on: "b1", check: "databse", is: "ok" })],
+  ["begins with its kind", (sim) => sim.resource(web, "/etc/scenario")],
+  ["world.holds(state)", (sim) => sim.runUntil({ that: "every envoy served" } as never)],
+  ['"event", "end"', (sim) => sim.oracle("mine", () => null, "events")],
+])("a slip is answered with: %s", (text, call) => {
+  expect(() => call(start(fleet))).toThrow(text);
+});
