@@ -168,6 +168,9 @@ test("JO-103 EN-102 orders and tokens are the same after a primary is deleted, p
   await Promise.all([reloadPeers(standby, "standby_of: [three]"), fleet.start("three")]);
   await pair.join(third, standby);
   await expect.poll(() => listsAt(third), patiently).toEqual(before);
+  const { install } = expectAnswer(await third.ask("token-create", { pattern: "*", dryRun: true }), "voucher");
+  expect(await order(third, "envoys token list")).toContain(`before the token with: ${install ?? "?"}`);
+  expect(await order(third, "audit verify")).toMatch(/^the former one /mu);
   expect([await enroll("after"), await enroll("spent")]).toEqual([true, false]);
   const [newest] = expectAnswer(await third.ask("token-list", {}), "vouchers").vouchers;
   await order(third, `envoys token revoke ${newest?.id ?? ""} --yes`);

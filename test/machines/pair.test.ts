@@ -70,11 +70,16 @@ test("a fleet is switched over and back, and a lost primary replaced, with no wo
   expect(before).toContain("never.example.com");
   await pair.kill(primary);
   rmSync(primary.dataDir, { recursive: true });
+  await expect.poll(async () => (await cli(standby, ["envoys", "list"])).err).toContain("No answer from one,");
   await refuse(standby, "server promote", "CONFIRMATION_NEEDED");
   said.push(await pair.promote(), (await cli(standby, ["doctor"])).out);
   await pair.servedBy(standby);
   await expect.poll(() => listAt(standby)).toBe(before);
   expect(await order(standby, "envoys list")).toMatch(/^never.* bolt dead/mu);
+  expect(await order(standby, "envoys list")).not.toContain("No answer from");
+  const pushed = await cli(standby, ["force-push", "--pattern", "ne*"]);
+  expect(pushed.out).toMatch(/^not asked: +never.example.com$/mu);
+  expect(await order(standby, "peer status")).toContain("peer remove one --recovery-key-file FILE");
   await refuse(standby, "peer return", "NO_ANSWER");
   await refuse(standby, "peer remove one --yes", "REMOVE_NEEDS_ELDER");
   said.push(await order(standby, `peer remove one --recovery-key-file ${pair.recoveryFile} --yes`));
@@ -89,7 +94,7 @@ test("a fleet is switched over and back, and a lost primary replaced, with no wo
   await pair.copied();
   for (const server of [primary, standby]) await expect.poll(() => listAt(server)).toBe(grown);
   said.push(await order(standby, "peer status"), await order(primary, "doctor"));
-  expect(said.at(-1)).toMatch(/^unserved +warning .*2 machines of one, which was removed/mu);
+  expect(said.at(-1)).toMatch(/^unserved +warning .*2 machines of the former one, which was removed/mu);
   const other = new TrialAgent("never.example.com");
   await expect(other.enrollHere(await tokenOf(primary, "*"), patienceMs)).rejects.toThrow("IDENTITY_CONFLICT");
   await off[0]?.vigo("run", "--once");

@@ -24,9 +24,11 @@ export function fleetFindings(status: StatusJson, facts: FleetFacts): Finding[] 
   const moving = (status.moving ?? 0) - (status.overdue?.envoys ?? 0);
   if (sumOf(parts, "envoys") + moving === 0) return [];
   const uncounted = moving === 0 ? "" : `; not counted: ${countText(moving, "moving envoy")} (vigocli envoys expected)`;
-  return [offlineFinding(parts, facts), convergenceFinding(parts)].map((one) => ({
+  const unserved = sumOf(status.unserved ?? [], "envoys");
+  const dated = unserved === 0 ? "" : `; counted as last known: ${countText(unserved, "unserved envoy")}`;
+  return [offlineFinding(parts, facts), convergenceFinding(parts, status.machines?.pending ?? 0)].map((one) => ({
     ...one,
-    says: one.says + uncounted,
+    says: one.says + dated + uncounted,
   }));
 }
 
@@ -47,11 +49,12 @@ function offlineFinding(bolts: readonly FleetPart[], facts: FleetFacts): Finding
 }
 
 /** Unlike a machine that is off, a single one that fails needs a person. */
-function convergenceFinding(bolts: readonly FleetPart[]): Finding {
+function convergenceFinding(bolts: readonly FleetPart[], pending: number): Finding {
   const check = "convergence";
   const all = countText(sumOf(bolts, "envoys"), "envoy");
   const states = (["failed", "degraded"] as const).filter((state) => sumOf(bolts, state) > 0);
-  if (states.length === 0) return ok(check, `${sumOf(bolts, "converged")} of ${all} converged`);
+  const behind = pending === 0 ? "" : ` in their last run; ${pending} yet to apply the live policy`;
+  if (states.length === 0) return ok(check, `${sumOf(bolts, "converged")} of ${all} converged${behind}`);
   const count = sumOf(bolts, "failed") + sumOf(bolts, "degraded");
   const parts = states.map((state) => `${sumOf(bolts, state)} ${state} (${placesOf(bolts, state)})`);
   const says = `${count} of ${all} could not apply the policy: ${parts.join(", ")}`;

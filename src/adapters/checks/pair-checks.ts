@@ -69,9 +69,10 @@ function linkFinding(
   if (isAwaited) return ok(check, "connecting");
   const why = facts.troubles?.get(bolt ?? "")?.why;
   const canTakeOver = role === "primary" && state === "paired" && seen?.marks.includes("fenced") !== true;
+  const hasElder = status.bolts.some(({ order, linkUp }) => linkUp !== false && order < (seen?.order ?? Infinity));
   const otherwise = canTakeOver
     ? `to take over: vigocli server promote ${name}`
-    : `if it is lost: vigocli peer remove ${name}`;
+    : `if it is lost: vigocli peer remove ${name}${hasElder ? "" : " --recovery-key-file FILE"}`;
   const says = `its link is down${why === undefined ? "" : ` (${why})`}`;
   const found = warning(check, `The ${check} cannot be reached`, says, `start vigosrv on ${name}; ${otherwise}`);
   return { ...found, result: "failed" };

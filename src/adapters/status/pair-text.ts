@@ -33,7 +33,10 @@ export function primaryLines(status: StatusJson, primary: PrimaryJson): readonly
   if (primary.state !== "paired") return [first];
   const asked: Line = ["asked here", `${primary.asking} of its machines since the link went down`];
   const { room, coming } = seatsFor(status, primary);
-  const license: Line = ["license", `room for ${countText(room, "machine")}, ${coming} to come`];
+  const basis = isCopyUnread(status, primary)
+    ? " by its last heartbeat; a promotion adds any newer ones from the copy"
+    : "";
+  const license: Line = ["license", `room for ${countText(room, "machine")}, ${coming} to come${basis}`];
   // Only the check knows what the disk has done to a copy that has not stopped.
   const failed = status.findings?.find(
     ({ check, result }) => check === `copy of ${primary.name}` && result === "failed",
@@ -42,11 +45,19 @@ export function primaryLines(status: StatusJson, primary: PrimaryJson): readonly
   return [first, ...(primary.asking === 0 ? [] : [asked]), ["its copy", kept], license];
 }
 
+/** Whether the copy of an unreachable primary may have machines that lists lack. They are read at a promotion. */
+export function isCopyUnread(status: StatusJson, { bolt, copy }: PrimaryJson): boolean {
+  const seen = boltIn(status, bolt);
+  return seen?.linkUp === false && !seen.marks.includes("fenced") && (copy?.whole ?? null) !== null;
+}
+
 /** The seats that this server's own license has left, and the machines that a promotion would bring. */
 export function seatsFor(status: StatusJson, { bolt }: PrimaryJson): { room: number; coming: number } {
   const envoysOf = (key: string | null): number => boltIn(status, key)?.counters.envoys ?? 0;
   const { nodes, stage } = status.licence;
-  const coming = Math.max(0, envoysOf(bolt) - (status.adopted?.[bolt ?? ""] ?? 0));
+  const waiting = status.unserved?.find((one) => one.bolt === bolt);
+  const byHeartbeat = Math.max(0, envoysOf(bolt) - (status.adopted?.[bolt ?? ""] ?? 0));
+  const coming = waiting === undefined ? byHeartbeat : waiting.counters.envoys + waiting.enrolled;
   // A license that blocks enrollments although seats are free has expired.
   const hasEnded = stage === "blocked" && status.licence.counted < nodes;
   return { room: hasEnded ? 0 : Math.max(0, nodes - envoysOf(status.self)), coming };

@@ -5,7 +5,7 @@ import { policyRemark } from "../wording/applied-text.ts";
 import type { Tone } from "./colors.ts";
 import type { Column, HeadingLine } from "./listing.ts";
 import { ageColumn } from "./moments.ts";
-import { fateText, unservedText } from "../wording/unserved-text.ts";
+import { fateText, formerText, unservedText } from "../wording/unserved-text.ts";
 import { pauseWords } from "../wording/pause-text.ts";
 
 /** For an unknown agent version: its bolt has not told it. */
@@ -22,7 +22,14 @@ const rowColumns: readonly Column<EnvoyJson>[] = [
   { name: "BOLT", of: ({ boltName }) => boltName },
   { name: "STATUS", of: ({ status }) => status, tone: envoyTone },
   { name: "DRIFT", of: ({ drift }) => drift, tone: ({ drift }) => (drift === "none" ? undefined : "warning") },
-  { name: "REACHABILITY", of: ({ reachability }) => reachability, tone: reachabilityTone },
+  {
+    name: "REACHABILITY",
+    of: ({ reachability }) => reachability,
+    // Without its bolt, nobody would notice that a machine has gone offline.
+    brief: ({ reachability, unserved }) =>
+      unserved !== undefined && reachability === "online" ? "unknown" : reachability,
+    tone: reachabilityTone,
+  },
   ageColumn("LAST RUN", ({ lastRunMs }) => (lastRunMs === 0 ? null : lastRunMs)),
   remarkColumn,
   { name: "KEY", wide: true, of: ({ envoy }) => shortId(envoy) },
@@ -102,7 +109,10 @@ function reachabilityTone({ reachability }: EnvoyJson): Tone | undefined {
 
 /** One line for each bolt whose rows are not live. */
 export function sourceLines(bolts: readonly SourceJson[], what = "envoys"): readonly HeadingLine[] {
-  return bolts.filter(({ source }) => source !== "live").map((bolt) => [bolt.source, sourceText(bolt, what)]);
+  return bolts
+    .filter(({ source }) => source !== "live")
+    .map((bolt) => (bolt.isFinal === true ? { ...bolt, name: formerText(bolt.name) } : bolt))
+    .map((bolt) => [bolt.source, sourceText(bolt, what)]);
 }
 
 function sourceText({ name, source, ageMs, why }: SourceJson, what: string): string {

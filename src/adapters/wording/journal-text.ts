@@ -46,6 +46,7 @@ interface KeptToken {
   readonly keptBy?: string;
   readonly asOfMs?: number;
   readonly heir?: string;
+  readonly isRevoked?: boolean;
   readonly cancelled?: Exclude<Copy["standing"], "member">;
 }
 
@@ -53,7 +54,9 @@ interface KeptToken {
 export function tokenNotes({
   vouchers,
   copies = [],
+  install,
 }: {
+  readonly install?: string | undefined;
   readonly vouchers: readonly KeptToken[];
   readonly copies?: readonly {
     readonly bolt: string;
@@ -67,9 +70,13 @@ export function tokenNotes({
     .map(({ bolt, name, keptBy, asOfMs }) => ({ issuer: bolt, issuerName: name, keptBy, asOfMs }));
   const kept = [...vouchers, ...ofCopies].filter(({ keptBy }) => keptBy !== undefined);
   const each = new Map(kept.toReversed().map((one: KeptToken) => [`${one.issuer} ${one.heir ?? ""}`, one]));
-  return [...each.values()].map(({ issuer, issuerName, keptBy = "", asOfMs = 0, heir, cancelled }) => {
+  const notes = [...each.values()].map(({ issuer, issuerName, keptBy = "", asOfMs = 0, heir, cancelled }) => {
     const from = `The tokens of ${issuerName} (${shortId(issuer)}) come from the copy at ${keptBy}, as of ${wallText(asOfMs)}.`;
     if (cancelled !== undefined) return `${from} It ${standingTexts[cancelled]}, so they are cancelled.`;
     return heir === undefined ? from : `${from} Its standby ${heir} has inherited them, so they stay good.`;
   });
+  const isInherited = vouchers.some(({ heir, isRevoked }) => heir !== undefined && isRevoked !== true);
+  if (install === undefined || !isInherited) return notes;
+  const why = "The curl line that came with an inherited token works only at the server that made it.";
+  return [...notes, `${why} Replace what stands before the token with: ${install}`];
 }

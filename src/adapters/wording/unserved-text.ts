@@ -14,9 +14,14 @@ const fates: Readonly<Record<Unserved, string>> = {
   left: "has left",
 };
 
-/** For a sentence, such as "west, which was removed". */
+/** A bolt that is out. Its replacement may have the same name. */
+export function formerText(name: string): string {
+  return `the former ${name}`;
+}
+
+/** For a sentence, such as "the former west, which was removed". */
 export function fateText(name: string, why: Unserved): string {
-  return `${name}, which ${fates[why]}`;
+  return `${why === "removed" || why === "left" ? formerText(name) : name}, which ${fates[why]}`;
 }
 
 /** What the removal of a bolt leaves behind. A server of an earlier release does not say. */

@@ -54,7 +54,7 @@ export function Enrollment(): JSX.Element {
         )}
       </Section>
       <Section title="Enrollment tokens" of={tokens}>
-        {({ vouchers, missing, more, copies }) => (
+        {({ vouchers, missing, more, copies, install }) => (
           <>
             <Silent names={missing} />
             <Table
@@ -62,7 +62,7 @@ export function Enrollment(): JSX.Element {
               columns={tokenColumns}
               empty="No tokens."
             />
-            {tokenNotes({ vouchers, copies }).map((note) => (
+            {tokenNotes({ vouchers, copies, install }).map((note) => (
               <p key={note} class="muted">
                 {note}
               </p>

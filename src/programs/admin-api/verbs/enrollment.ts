@@ -94,6 +94,7 @@ export const enrollmentVerbs = {
       copies: z
         .array(z.object({ bolt: z.string(), name: z.string(), keptBy: z.string(), asOfMs: z.number() }))
         .describe("The dead bolts whose tokens and uses come from the copy at their standby."),
+      install: z.string().exactOptional().describe("The bootstrap line of this server, up to the token."),
     }),
     request: () => ({ type: "token-list" }),
     from: "token-list",

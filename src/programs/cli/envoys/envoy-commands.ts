@@ -3,6 +3,7 @@
  */
 import { Option, type Command } from "commander";
 import type { SourceJson } from "../../../adapters/status/envoy-json.ts";
+import { isCopyUnread } from "../../../adapters/status/pair-text.ts";
 import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
 import { countLine, envoyColumns, sourceLines, whereText } from "../../../adapters/terminal/envoy-listing.ts";
 import type { Column, HeadingLine } from "../../../adapters/terminal/listing.ts";
@@ -155,7 +156,7 @@ async function showList(session: Session, options: ListOptions): Promise<Listed>
   const unasked = new Set(bolts.flatMap(({ bolt, source, why }) => (source === "cache" && why === null ? bolt : [])));
   const isUntold = envoys.some(({ envoy, bolt, moving }) => unasked.has(bolt) && !(envoy in lastSeen) && !moving);
   if (session.isTable && session.options.headers && isUntold && options.at === undefined)
-    session.note("A ? is not in this bolt's copies, as for a bolt of 0.1.0; --source fanout asks all bolts.");
+    session.note("A ? is a value that the machine's bolt has not told this one; --source fanout asks all bolts.");
   if (envoys.some(({ duplicate }) => duplicate !== undefined))
     session.note(`A duplicate is one key on two machines. Next, ${duplicateAdvice}`);
   if (envoys.some(({ unserved }) => (unserved ?? "silent") !== "silent")) session.note(unservedNote);
@@ -283,6 +284,7 @@ async function noteExpected(session: Session, { envoys, next }: Listed): Promise
   const answer = await session.ask("expected", {}).catch(refusalIn);
   if ("code" in answer)
     return session.note(`Whether others are on the way to a bolt was not answered: ${answer.code}.`);
+  if (answer.missing.length > 0) await noteUnreadCopies(session);
   const listed = new Set(envoys.map(({ envoy }) => envoy));
   // A moving envoy may be on a later page of the list, so it counts as not listed only when there is no further page.
   const others = answer.envoys.filter(({ envoy, why }) => !listed.has(envoy) && (next === null || why !== "moved"));
@@ -292,6 +294,17 @@ async function noteExpected(session: Session, { envoys, next }: Listed): Promise
   session.note(
     `${count} ${others.length === 1 ? "has" : "have"} ${what} but not checked in yet: vigocli envoys expected`,
   );
+}
+
+/** At a standby that is not promoted yet, a list that lacks machines would look like a loss of data. */
+async function noteUnreadCopies(session: Session): Promise<void> {
+  const answer = await session.ask("status", {}).catch(refusalIn);
+  if ("code" in answer) return;
+  const { status } = answer;
+  for (const { name } of status.pair?.primaries.filter((one) => isCopyUnread(status, one)) ?? [])
+    session.note(
+      `No answer from ${name}, so machines are as of its last heartbeat; a promotion adds any newer ones from the copy.`,
+    );
 }
 
 function addEnvoysExpected(envoys: Command, host: CliHost): void {

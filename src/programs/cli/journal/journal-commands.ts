@@ -215,7 +215,7 @@ async function verifyJournals(session: Session, options: FilterOptions & FileOpt
       ? await session.ask("audit-verify", { bolt: bolt ?? null, sinceMs })
       : await (await import("./journal-file.ts")).verifyFile(session, { ...options, from });
   const json = (rows: typeof journals): Outputs["audit verify"] => ({ intact, complete, journals: rows, copies });
-  session.show({ rows: journals, columns: verdictColumns, nameOf: ({ name }) => name, json });
+  session.show({ rows: journals, columns: verdictColumns(copies), nameOf: ({ name }) => name, json });
   for (const note of copyNotes({ copies })) session.note(note);
   const named = (state: string): string[] => journals.filter((one) => one.state === state).map(({ name }) => name);
   if (!intact) {

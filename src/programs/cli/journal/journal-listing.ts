@@ -1,4 +1,6 @@
 /** Entries of journals and the verdicts on them, as tables and as CSV. */
+import { formerText } from "../../../adapters/wording/unserved-text.ts";
+import type { Answer } from "../session.ts";
 import { shortId } from "../../../adapters/wording/amount-text.ts";
 import { csvRow } from "../../../adapters/wording/csv-text.ts";
 import { matchText, readableInput, withNames } from "../../../adapters/wording/entry-text.ts";
@@ -95,8 +97,14 @@ function remarkOf({ state, why, breaks, witnesses, entries }: VerdictJson): stri
   return texts.join("; ");
 }
 
-export const verdictColumns: readonly Column<VerdictJson>[] = [
-  { name: "BOLT", of: ({ name }) => name },
+/** `copies` tells which bolts are out, since a replacement may have the same name. */
+export function verdictColumns(copies: Answer<"audit-verify">["copies"] = []): readonly Column<VerdictJson>[] {
+  const former = new Set(copies.flatMap(({ bolt, standing }) => (standing === "member" ? [] : bolt)));
+  const brief = ({ bolt, name }: VerdictJson): string => (former.has(bolt) ? formerText(name) : name);
+  return [{ name: "BOLT", of: ({ name }) => name, brief }, ...chainColumns];
+}
+
+const chainColumns: readonly Column<VerdictJson>[] = [
   { name: "JOURNAL", of: ({ state }) => state },
   {
     name: "ENTRIES",

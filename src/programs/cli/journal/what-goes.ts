@@ -2,11 +2,32 @@
 import { countText } from "../../../adapters/wording/amount-text.ts";
 import { copyNotes } from "../../../adapters/wording/journal-text.ts";
 import { quoted } from "../../../core/kernel/text.ts";
+import { wallText } from "../../../core/kernel/time.ts";
 import { refusalIn, type Session } from "../session.ts";
 
-export const whatRemovalTakes =
+const withoutHeir =
   "Of its journal only what other servers have witnessed would stay, so run vigocli audit export first. " +
   "Its enrollment tokens would be cancelled, unless its standby has taken over.";
+
+/** A promoted standby with a whole copy knows that more stays. `bolt` is a name or a key. */
+async function whatRemovalTakes(session: Session, bolt: string): Promise<string> {
+  const answer = await session.ask("status", {}).catch(refusalIn);
+  if ("code" in answer) return withoutHeir;
+  const { status } = answer;
+  const primary = status.pair?.primaries.find((one) => one.name === bolt || one.bolt === bolt);
+  const whole = primary?.copy?.whole ?? null;
+  const seen = status.bolts.find(({ id }) => id === primary?.bolt);
+  if (whole === null || seen?.linkUp !== false || !seen.marks.includes("fenced")) return withoutHeir;
+  const kept = `the copy at ${status.name} has them, which is up to ${wallText(whole.upToMs)}`;
+  return `Its journal and its enrollment tokens would stay as far as ${kept}.`;
+}
+
+/** `key` names the bolt's key at the beginning of a sentence. */
+export async function confirmRemoval(session: Session, bolt: string, key: string): Promise<void> {
+  if (session.options.yes === true) return;
+  const takes = session.host.canConfirm ? await whatRemovalTakes(session, bolt) : "";
+  await session.confirm(`Remove ${bolt} for good? ${key} can never come back. ${takes}`, false);
+}
 
 export const whatCutTakes =
   "A bolt that it admitted after the cut is out of the spanner with it, and that bolt's machines are not listed. " +
@@ -29,7 +50,7 @@ export function noteHandedOn(session: Session, keepers: readonly string[] = []):
 
 /** After a removal: what is left of that bolt's journal and tokens. A question that fails here fails no removal. */
 export async function noteWhatIsLeft(session: Session, bolt: string, isDryRun: boolean): Promise<void> {
-  if (isDryRun) return session.note(whatRemovalTakes);
+  if (isDryRun) return session.note(await whatRemovalTakes(session, bolt));
   try {
     for (const note of copyNotes(await session.ask("audit-log", { bolt, limit: 1 }))) session.note(note);
     const made = (await session.ask("token-list", {})).vouchers.filter(({ issuer }) => issuer === bolt);

@@ -29,7 +29,7 @@ import { askStatus } from "./status.ts";
 import type { CliHost } from "../host.ts";
 import { nameOf } from "../../../adapters/status/trouble-text.ts";
 import type { InviteJson } from "../../admin-api/verbs/members.ts";
-import { noteWhatIsLeft, whatCutTakes, whatRemovalTakes } from "../journal/what-goes.ts";
+import { confirmRemoval, noteWhatIsLeft, whatCutTakes } from "../journal/what-goes.ts";
 import { joinAgain } from "./join-again.ts";
 import { commaSeparated, momentOf, repeated } from "../option-values.ts";
 import { addBoltPush } from "../runs/push-commands.ts";
@@ -327,8 +327,7 @@ export async function removeBolt(session: Session, bolt: string, options: Remove
   const { cut, recoveryKeyFile, dryRun } = options;
   const key = recoveryKeyFile === undefined ? null : loadRecoveryKey(recoveryKeyFile, session.host);
   // With a recovery key, removeByRecoveryKey asks for the confirmation itself.
-  if (key === null)
-    await session.confirm(`Remove ${bolt} for good? Its key can never come back. ${whatRemovalTakes}`, dryRun);
+  if (key === null && !dryRun) await confirmRemoval(session, bolt, "Its key");
   const input = { bolt, cut: cut.length === 0 ? null : [...cut], dryRun };
   return key === null ? session.ask("remove", input) : removeByRecoveryKey(session, input, key, options);
 }

@@ -13,7 +13,7 @@ import type { Signer } from "../../../core/wire/signatures.ts";
 import { digitsAfter, unquoted } from "../../../core/kernel/pasted-text.ts";
 import type { CliHost } from "../host.ts";
 import type { Answer, Session } from "../session.ts";
-import { whatRemovalTakes } from "../journal/what-goes.ts";
+import { confirmRemoval } from "../journal/what-goes.ts";
 import { fileInput } from "../bounded-input.ts";
 
 export interface RecoveryKey extends Signer {
@@ -76,10 +76,7 @@ export async function removeByRecoveryKey(
   const { payload, notAsked } = drafted;
   const bytes = new Uint8Array(Buffer.from(payload, "hex"));
   const target = targetIn(bytes, removal);
-  await session.confirm(
-    `Remove ${removal.bolt} for good? Its key ${target} can never come back. ${whatRemovalTakes}`,
-    false,
-  );
+  await confirmRemoval(session, removal.bolt, `Its key ${target}`);
   const signature = toHex(key.sign(inDomain(rowDomain, bytes)));
   return { ...(await session.ask("remove-signed", { payload, signature })), notAsked };
 }

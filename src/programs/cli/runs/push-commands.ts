@@ -17,7 +17,7 @@ import {
   type DryRunFields,
 } from "../actions.ts";
 import type { CliHost } from "../host.ts";
-import type { Answer, Session } from "../session.ts";
+import { refusalIn, type Answer, type Session } from "../session.ts";
 import { envoyNames, nameForOrder } from "../envoys/envoy-names.ts";
 import { notePaused } from "../pauses/pause-commands.ts";
 
@@ -27,7 +27,13 @@ export interface Outputs {
   readonly "spanner bolt push": PushedJson;
 }
 
-type PushedJson = Pushed["report"] & Pick<Pushed, "missing"> & DryRunFields;
+type PushedJson = Pushed["report"] & Pick<Pushed, "missing"> & DryRunFields & { readonly notAsked?: NotAsked };
+
+/** The first machines that match the pattern and have lost their bolt. Left out without any. */
+interface NotAsked {
+  readonly hostnames: readonly string[];
+  readonly more: boolean;
+}
 
 type Pushed = Answer<"envoys-push">;
 type Envoy = Pushed["report"]["envoys"][number];
@@ -56,8 +62,20 @@ function addTo(command: Command, words: string, host: CliHost): void {
     // Short names are expanded, except when there are more than the server takes: it refuses the request then anyway.
     for (const name of names) envoys.push(names.length > pushLimits.names ? name : await nameForOrder(session, name));
     const input = { names: envoys, pattern: pattern ?? null, dryRun };
-    await show(session, await session.ask("envoys-push", input));
+    const pushed = await session.ask("envoys-push", input);
+    await show(session, pushed, pattern === undefined ? null : await findNotAsked(session, pattern, pushed));
   });
+}
+
+/** Each bolt matches a pattern against its own envoys, so no report has the unserved. A failure here fails no push. */
+async function findNotAsked(session: Session, hostname: string, { report }: Pushed): Promise<NotAsked | null> {
+  const listed = await session
+    .ask("envoys", { hostname, unserved: "true", source: "local", limit: 10 })
+    .catch(refusalIn);
+  if ("code" in listed) return null;
+  const asked = new Set(report.envoys.map(({ envoy }) => envoy));
+  const left = listed.envoys.filter(({ envoy, unserved }) => unserved !== undefined && !asked.has(envoy));
+  return left.length === 0 ? null : { hostnames: left.map((one) => one.hostname), more: listed.next !== null };
 }
 
 export function addBoltPush(group: Command, host: CliHost): void {
@@ -67,7 +85,7 @@ export function addBoltPush(group: Command, host: CliHost): void {
     .argument("<bolt>");
   withExample(command, "vigocli spanner bolt push west-1");
   attachMutation(command, host, async (session, { dryRun }, [bolt = ""]) => {
-    await show(session, await session.ask("bolt-push", { bolt, dryRun }));
+    await show(session, await session.ask("bolt-push", { bolt, dryRun }), null);
   });
 }
 
@@ -87,7 +105,7 @@ const columns: readonly Column<Envoy>[] = [
 ];
 
 /** Shows the result for each envoy. Missing bolts and unknown names end the command with an error. */
-async function show(session: Session, { report, missing, dryRun }: Pushed): Promise<void> {
+async function show(session: Session, { report, missing, dryRun }: Pushed, notAsked: NotAsked | null): Promise<void> {
   const { delivered, queued, unreachable } = report.counts;
   const all = delivered + queued + unreachable;
   const would = `apply policy on ${countText(all, "envoy")}`;
@@ -99,16 +117,21 @@ async function show(session: Session, { report, missing, dryRun }: Pushed): Prom
   ];
   const heading = [...(dryRun ? dryRunLine(more) : counted)];
   if (report.envoys.length < all) heading.push(["not listed", countText(all - report.envoys.length, "envoy")]);
+  if (notAsked !== null) heading.push(["not asked", `${notAsked.hostnames.join(", ")}${notAsked.more ? ", ..." : ""}`]);
   showReport<Envoy>(session, {
     rows: report.envoys,
     columns: dryRun ? columns.filter(({ name }) => name !== "RESULT") : columns,
     nameOf: ({ hostname }) => hostname,
-    json: () => ({ ...report, missing, ...more }),
+    json: () => ({ ...report, missing, ...more, ...(notAsked !== null && { notAsked }) }),
     heading,
   });
   session.note(
     dryRun ? dryRunNote(would) : `Asked ${countText(all, "envoy")} to apply policy; delivered to ${delivered}.`,
   );
+  if (notAsked !== null)
+    session.note(
+      "Those not asked have lost their bolt, and get the live policy when they next check in: vigocli envoys list --unserved",
+    );
   await notePaused(session, report.envoys);
   throwIfPartial({ report, missing });
 }

@@ -28,7 +28,10 @@ test("the second order names the removed key, the cut and the time, and its mach
 
 test("a dry run is one in both orders, and says who stays out", async () => {
   const { code, err, asked } = await runAt(`${line} --dry-run`, undone({ ...web, isNameTaken: true }));
-  expect([code, asked]).toMatchObject([0, [{ input: { dryRun: true } }, { input: { dryRun: true, sinceMs: null } }]]);
+  expect([code, asked]).toMatchObject([
+    0,
+    [{ input: { dryRun: true } }, { input: { dryRun: true, sinceMs: null } }, { verb: "status" }],
+  ]);
   expect(err).toContain("stays out");
   expect(err).toContain("that bolt's machines are not listed");
 });

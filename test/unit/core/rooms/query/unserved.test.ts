@@ -83,7 +83,7 @@ test("FT-10 those of a removed bolt are at every bolt, keep their hostnames, and
       total: 3,
     });
     expect(expected(verdict, on)).toEqual(["web1 moved removed", "web2 moved removed"]);
-    expect(warning(verdict, on)).toContain("2 machines of b3, which was removed");
+    expect(warning(verdict, on)).toContain("2 machines of the former b3, which was removed");
   }
   expect(listed(verdict, "b1", { unserved: true })).toEqual(["web1 removed", "web2 removed"]);
   expect(listed(verdict, "b1", { unserved: false })).toHaveLength(1);
