@@ -59,6 +59,9 @@ test("GR-3 a standalone server keeps its key in a spanner, and server.yaml gets 
   edit(east, "mode: standalone", "mode: spanner");
   edit(east, "spanner_id: trial", "spanner_id: other");
   expect((await refusedStart(east)).err).toContain("Next: spanner_id: trial in server.yaml");
+  const prepare = (id: string) => cli(east, ["spanner", "prepare", "--spanner-id", id]);
+  expect((await prepare("other")).err).toMatch(/^SPANNER_CHANGED.*--spanner-id trial/u);
+  expect((await prepare("trial")).code).toBe(0);
 });
 
 test("GR-2 GR-5 PO-14 from one server to two: agents and policy come along, and go where they belong", async () => {

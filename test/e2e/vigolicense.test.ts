@@ -152,3 +152,9 @@ test("a private key that others could read is refused, and bad usage shows where
     expect(run(folder, ...args)).toMatchObject({ code: 0, err: "", out: expect.stringContaining("Usage:") as string });
   }
 });
+
+test("a repeated keygen says how to get authority.pub back", () => {
+  const folder = authorityFolder();
+  expect(run(folder, "keygen", "--out", "a.key").err).toContain("vigolicense pubkey a.key > authority.pub");
+  expect(run(folder, "pubkey", "a.key").out).toBe(readFileSync(join(folder, "authority.pub"), "utf8"));
+});

@@ -146,8 +146,9 @@ export function readStacks(
   const sources = [...files].sort((a, b) => compareText(a.path, b.path));
   const read = readFiles(sources, shownAs, stacksFiles, found);
   const isSplit = sources.some(({ path }) => nameIn(linesFolder, path) !== undefined);
+  const ifEmpty = sources.length === 0 ? " If a policy is published already, vigocli config pull fetches it." : "";
   if (!isSplit && !sources.some(({ path }) => path === linesPath))
-    addProblem(linesPath, "This file is missing: it says which envoys get which crates.");
+    addProblem(linesPath, `This file is missing: it says which envoys get which crates.${ifEmpty}`);
   else if (read.lines.length > policyLimits.lines)
     addProblem(linesPath, `A policy has at most ${policyLimits.lines} entries with \`match\`. ${smallerPolicy}`);
   else if (read.crates.size > policyLimits.crates)

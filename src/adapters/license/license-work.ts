@@ -75,8 +75,15 @@ export interface Inspected {
 /** Makes an authority: the private key into a new file of mode 0600; returns the text of `authority.pub`. */
 export function makeAuthority(out: string, { signatures }: LicenseTools): string {
   const key = signatures.generate(new Uint8Array(randomBytes(32)));
-  writeNewFile(out, Buffer.from(authoritySecretText(key.seed)), secretFileMode);
+  // A shell that repeats `keygen > authority.pub` has emptied that file by now.
+  const ifExists = `if it is your authority, this writes its public key again: vigolicense pubkey ${quoted(out)} > authority.pub`;
+  writeNewFile(out, Buffer.from(authoritySecretText(key.seed)), secretFileMode, ifExists);
   return authorityText(key.publicKey);
+}
+
+/** The text of `authority.pub` for the private key in this file. */
+export function publicKeyText(path: string, { signatures }: LicenseTools): string {
+  return authorityText(signatures.generate(readSecret(path)).publicKey);
 }
 
 /** Issues a license: into a new file, or returned when no `out` is given (then the text is for stdout). */
@@ -188,7 +195,8 @@ function readFingerprint(text: string): MachineFingerprint | null {
 function readSecret(path: string): Uint8Array {
   requireSecretMode(path);
   const text = loadText(path, 1_024);
-  if (text === undefined) throw noFile(path, "vigolicense keygen --out FILE");
+  const next = "fetch the key that issued your other licenses; only if there are none: vigolicense keygen --out FILE";
+  if (text === undefined) throw noFile(path, next);
   return valueOf(parseAuthoritySecret(text), path);
 }
 
@@ -203,14 +211,14 @@ export function readAuthority(path: string, signatures: SignatureScheme): string
 }
 
 /** Creates a file that must not exist yet. Afterwards it is complete and on disk, or not there at all. */
-function writeNewFile(path: string, bytes: Uint8Array, mode: number): void {
+function writeNewFile(path: string, bytes: Uint8Array, mode: number, ifExists = `ls -l ${quoted(path)}`): void {
   let descriptor: number;
   try {
     descriptor = openSync(path, "wx", mode);
   } catch (caught) {
     if (systemCode(caught) !== "EEXIST") throw unwritable(path, caught);
     const message = "There is such a file already; it is left as it is.";
-    throw new Refused({ code: "FILE_EXISTS", message, value: path, next: `ls -l ${quoted(path)}` });
+    throw new Refused({ code: "FILE_EXISTS", message, value: path, next: ifExists });
   }
   try {
     writeAll(descriptor, bytes);

@@ -267,5 +267,8 @@ function outcomeOf(answer: Response["answer"]): { result: string; row?: string |
   if (answer.type === "refused") return { result: answer.refusal.code, detail: answer.refusal.message };
   const isPartial = ("missing" in answer && answer.missing.length > 0) || ("complete" in answer && !answer.complete);
   const row = "row" in answer && typeof answer.row === "string" ? answer.row : null;
-  return { result: isPartial ? "partial" : "done", row };
+  const result = isPartial ? "partial" : "done";
+  // Only the operator's answer has `missing`. A name that one peer does not know may be another's envoy.
+  const unknown = answer.type === "pushed" && "missing" in answer ? answer.report.unknown : [];
+  return unknown.length === 0 ? { result, row } : { result, row, detail: `not found: ${unknown.join(", ")}` };
 }

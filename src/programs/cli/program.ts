@@ -70,7 +70,10 @@ export function buildProgram(host: CliHost, typed: readonly string[] = []): Comm
   const spanner = root
     .command("spanner")
     .description("The spanner this server belongs to: found it, show its state, change its members.")
-    .addHelpText("after", "\nExample:\n  vigocli spanner status\n  vigocli spanner bolt invite --ttl 24h > invite.txt");
+    .addHelpText(
+      "after",
+      "\nExample:\n  vigocli spanner status\n  vigocli spanner bolt invite --ttl 24h --out invite.txt",
+    );
   addStatus(spanner, host);
   addMemberCommands(spanner, host);
   addBoltCommands(spanner, host);
@@ -102,7 +105,7 @@ const rootHelp = `
 From two servers to a spanner:
   vigocli spanner prepare --help                          on both; then restart them
   vigocli spanner init                                    on the first server
-  vigocli spanner bolt invite --ttl 24h > invite.txt      on the first server
+  vigocli spanner bolt invite --ttl 24h --out invite.txt  on the first server
   vigocli spanner bolt join --code-file invite.txt        on the second server
   vigocli spanner status                                  on either
 

@@ -18,6 +18,7 @@ import {
   inspectLicense,
   issueLicense,
   makeAuthority,
+  publicKeyText,
   type Inspected,
   type IssueOptions,
   type LicenseTools,
@@ -46,6 +47,7 @@ The way that keeps authority.key off the servers:
   vigocli license install east.lic --authority authority.pub  on the server`,
     );
   addKeygen(root);
+  addPubkey(root);
   addIssue(root);
   addInspect(root);
   readTypedValues(root);
@@ -61,6 +63,14 @@ function addKeygen(root: Command): void {
       process.stdout.write(makeAuthority(out, tools));
       note(`The private key is in ${sanitizeForTerminal(out)}; whoever has it can issue licenses.`);
     });
+}
+
+function addPubkey(root: Command): void {
+  root
+    .command("pubkey")
+    .description("Print the text of authority.pub again.")
+    .argument("<file>", "the authority's private key, as keygen made it")
+    .action((file: string) => void process.stdout.write(publicKeyText(file, tools)));
 }
 
 function addIssue(root: Command): void {

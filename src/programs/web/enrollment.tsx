@@ -3,6 +3,7 @@ import type { JSX } from "preact";
 import { shortId } from "../../adapters/wording/amount-text.ts";
 import { fateText } from "../../adapters/wording/unserved-text.ts";
 import { tokenNotes } from "../../adapters/wording/journal-text.ts";
+import { tokenState, usedNotes, usesText } from "../../adapters/wording/token-text.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { ask } from "./ask.ts";
 import { commandFor } from "./command.ts";
@@ -59,10 +60,10 @@ export function Enrollment(): JSX.Element {
             <Silent names={missing} />
             <Table
               rows={vouchers.filter(({ isRevoked }) => showsAll || !isRevoked)}
-              columns={tokenColumns}
+              columns={tokenColumns(missing)}
               empty="No tokens."
             />
-            {tokenNotes({ vouchers, copies }).map((note) => (
+            {[...tokenNotes({ vouchers, copies }), ...usedNotes(vouchers)].map((note) => (
               <p key={note} class="muted">
                 {note}
               </p>
@@ -110,11 +111,11 @@ const inviteColumns: readonly Column<Invite>[] = [
   ["Actions", (invite) => invite.state === "open" && <RevokeInvite of={invite} />, "end"],
 ];
 
-const tokenColumns: readonly Column<Token>[] = [
+const tokenColumns = (missing: readonly string[]): readonly Column<Token>[] => [
   ["Hostnames", ({ pattern }) => <Name>{pattern}</Name>],
   id,
-  ["State", ({ isRevoked, cancelled }) => stateOf(cancelled ? "cancelled" : isRevoked ? "revoked" : "open"), "word"],
-  ["Used", ({ used, count }) => `${used ?? "–"} of ${count}`, "mid"],
+  ["State", (token) => stateOf(tokenState(token)), "word"],
+  ["Used", (token) => `${usesText(token, missing)} of ${token.count}`, "mid"],
   expires,
   createdBy,
   ["Created on", ({ issuerName }) => issuerName, "mid"],

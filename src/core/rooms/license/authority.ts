@@ -48,5 +48,9 @@ export function parseAuthoritySecret(text: string): Outcome<Uint8Array> {
   const seed = secretIn(text);
   if (seed !== undefined) return done(fromHex(seed));
   const message = "This is not the private key of a license authority.";
-  return refused({ code: "AUTHORITY_CORRUPT", message, next: "vigolicense keygen --out FILE makes one." });
+  return refused({
+    code: "AUTHORITY_CORRUPT",
+    message,
+    next: "name the file that vigolicense keygen wrote with --out, usually authority.key",
+  });
 }

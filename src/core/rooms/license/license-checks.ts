@@ -215,8 +215,11 @@ function timeCheck({ issuedMs, expiresMs }: License, { nowMs }: LicenseContext):
 
 function refusalOf(verdicts: readonly LicenseVerdict[]): Refusal {
   const code = "LICENSE_REFUSED";
-  const next =
-    "whoever runs the spanner issues its licenses, with their own authority: vigolicense keygen --out authority.key, once; then vigocli spanner prepare --spanner-id NAME --authority-key authority.key";
+  const key =
+    verdicts.length === 0
+      ? "whoever runs the spanner issues its licenses: fetch its authority.key, or for a new spanner run vigolicense keygen --out authority.key"
+      : "fetch the authority.key that issued this spanner's licenses";
+  const next = `${key}; then vigocli spanner prepare --spanner-id NAME --authority-key authority.key`;
   const rule = "Spanner mode needs a commercial license bound to this machine";
   if (verdicts.length === 0) return { code, message: `${rule}; none is installed.`, next };
   const told = verdicts.slice(0, 3).map(({ license, checks }) => {

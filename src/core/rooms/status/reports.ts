@@ -111,7 +111,9 @@ function possibleChanges(
   hostname: Hostname,
 ): readonly string[] {
   if (owned === undefined) {
-    return [`A bolt whose spanner.patterns in server.yaml match "${hostname}" would own it.`];
+    return [
+      `A bolt whose spanner.patterns in server.yaml match "${hostname}", and overlap no other bolt's, would own it.`,
+    ];
   }
   const next = others.find((claim) => claim.owner.state === "active");
   const nextOwner = next === undefined ? "no bolt" : `${next.owner.name} (pattern "${next.pattern.text}")`;

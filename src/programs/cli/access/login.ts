@@ -1,5 +1,6 @@
 /** `login`: saves pin or CA and token of a remote server, after one successful request with them (CL-6). */
 import type { Command } from "commander";
+import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { ClientRefused, type TlsTarget, type Trust } from "../../admin-api/client.ts";
@@ -7,7 +8,7 @@ import { unquoted } from "../../../core/kernel/pasted-text.ts";
 import { attachMutation, showOutcome, withExample, type DryRunFields, type MutationOptions } from "../actions.ts";
 import type { CliHost } from "../host.ts";
 import { serverArgument } from "./login-commands.ts";
-import { loginFor, loginPath, serverUrls, setDefaultServer, storeLogin } from "./logins.ts";
+import { defaultServer, loginFor, loginPath, serverUrls, setDefaultServer, storeLogin } from "./logins.ts";
 import { badUsage, fieldsOf, type Session } from "../session.ts";
 import { chosenServer } from "../target.ts";
 import { fileInput } from "../bounded-input.ts";
@@ -37,14 +38,18 @@ export function addLogin(root: Command, host: CliHost): void {
     const { target, name, key } = await firstAnswering(targetsOf(serverArgument(session, url), options, host), session);
     const { server } = target;
     const path = loginPath(host, server);
+    const replacing =
+      options.tokenFile !== undefined && existsSync(path) ? ", in place of the earlier login there" : "";
     if (!options.dryRun) {
+      const before = defaultServer(host) ?? server;
       storeLogin(path, target);
       setDefaultServer(host, server);
+      if (before !== server) session.note(`The login at ${before} stays, but now needs --server.`);
     }
     const next = chosenServer({}, host) === server ? "vigocli" : `vigocli --server ${server}`;
     showOutcome(session, {
-      would: `keep trust and token of ${server} in ${path}`,
-      done: `Kept in ${path}. Next: ${next} spanner status`,
+      would: `keep trust and token of ${server} in ${path}${replacing}`,
+      done: `Kept in ${path}${replacing}. Next: ${next} spanner status`,
       facts: Object.entries({ server, name, key: key ?? "-" }),
       json: { server, name, key },
       name: server,

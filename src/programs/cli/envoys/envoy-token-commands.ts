@@ -1,8 +1,14 @@
 /** `envoys token`: create, list, trace and revoke the tokens that agents enroll with. */
+import { basename } from "node:path";
 import type { Command } from "commander";
 import { enrollmentTokenId } from "../../../core/fleet-model/statement.ts";
-import { shortId } from "../../../adapters/wording/amount-text.ts";
+import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
 import { tokenNotes } from "../../../adapters/wording/journal-text.ts";
+import { tokenState, usedNotes, usesText } from "../../../adapters/wording/token-text.ts";
+import { quoted } from "../../../core/kernel/text.ts";
+import { parsePattern } from "../../../core/pattern/glob.ts";
+import { overlap } from "../../../core/pattern/overlap.ts";
+import { askStatus } from "../members/status.ts";
 import { wallText } from "../../../core/kernel/time.ts";
 import { enrollmentTokenLimits } from "../../../core/protocol/enrollment-tokens.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
@@ -22,7 +28,7 @@ import {
   type Mutation,
   type MutationOptions,
 } from "../actions.ts";
-import { badUsage, type Answer, type Session } from "../session.ts";
+import { badUsage, refusalIn, type Answer, type Session } from "../session.ts";
 import type { CliHost } from "../host.ts";
 import { compareText } from "../../../core/kernel/collections.ts";
 import { askForSecret, noteShortName } from "../access/secret-output.ts";
@@ -42,14 +48,14 @@ interface CreateOptions extends MutationOptions {
 
 export function addEnvoyTokenCommands(envoys: Command, host: CliHost): void {
   const group = envoys.command("token").description("Tokens that let agents enroll.");
-  withExample(group, "vigocli envoys token create '*.east.example.com' --count 50 --ttl 7d > token.txt");
+  withExample(group, "vigocli envoys token create '*.east.example.com' --count 50 --ttl 7d --out token.txt");
   const create = group
     .command("create")
     .description(
       "Make an enrollment token. Only its text goes to stdout: anyone who has it may enroll matching hostnames.",
     )
     .argument("<hostname>", "a hostname, or a pattern of hostnames, that may enroll with it")
-    .option("--count <n>", "how many agents it lets in at each owner; a hostname has one", "1")
+    .option("--count <n>", "how many machines each bolt lets in with it", "1")
     .option(
       "--ttl <duration>",
       `how long it may be used, ${enrollmentTokenLimits.lifetime.min} to ${enrollmentTokenLimits.lifetime.max}`,
@@ -59,7 +65,7 @@ export function addEnvoyTokenCommands(envoys: Command, host: CliHost): void {
   withExample(
     create,
     "vigocli envoys token create web1.east.example.com",
-    "vigocli envoys token create '*.east.example.com' --count 50 --ttl 7d > token.txt",
+    "vigocli envoys token create '*.east.example.com' --count 50 --ttl 7d --out token.txt",
   );
   attachMutation<CreateOptions>(create, host, createToken);
   addList(group, host);
@@ -69,12 +75,22 @@ export function addEnvoyTokenCommands(envoys: Command, host: CliHost): void {
 
 type Token = Answer<"token-list">["vouchers"][number];
 
-const columns: readonly Column<Token>[] = [
+const tokenColumns = (missing: readonly string[]): readonly Column<Token>[] => [
   { name: "ID", of: ({ id }) => shortId(id) },
-  { name: "STATE", of: stateOf, tone: (token) => (token.isRevoked ? "quiet" : "good") },
+  {
+    name: "STATE",
+    of: tokenState,
+    tone: (token) => (tokenState(token) === "open" ? "good" : "quiet"),
+    released: { name: "STATE", of: (token) => tokenState({ ...token, used: null }) },
+  },
   { name: "HOSTNAMES", of: ({ pattern }) => pattern },
   { name: "COUNT", of: ({ count }) => String(count), sortKey: ({ count }) => count },
-  { name: "USED", of: ({ used }) => String(used ?? "-"), sortKey: ({ used }) => used },
+  {
+    name: "USED",
+    of: (token) => usesText(token, missing),
+    sortKey: ({ used }) => used,
+    released: { name: "USED", of: (token) => usesText(token, []) },
+  },
   {
     name: "BOLT",
     of: ({ issuerName }) => issuerName,
@@ -93,8 +109,8 @@ function addList(group: Command, host: CliHost): void {
   attachList(list, host, async (session) => {
     const answer = await session.ask("token-list", {});
     const { vouchers, more, missing } = answer;
-    session.show({ rows: vouchers, columns, nameOf: ({ id }) => id, json: (rows) => rows });
-    for (const note of tokenNotes(answer)) session.note(note);
+    session.show({ rows: vouchers, columns: tokenColumns(missing), nameOf: ({ id }) => id, json: (rows) => rows });
+    for (const note of [...tokenNotes(answer), ...usedNotes(vouchers)]) session.note(note);
     if (more) session.note("These are the newest; a bolt has made more.");
     if (missing.length > 0) throw unanswered(missing);
   });
@@ -168,9 +184,16 @@ function termsOf(text: string): NonNullable<VerbInput<"token-revoke">["terms"]> 
   return { id: enrollmentTokenId(signed), issuer, pattern, count, expiresMs };
 }
 
-function stateOf({ isRevoked, cancelled }: Token): string {
-  if (cancelled !== undefined) return "cancelled";
-  return isRevoked ? "revoked" : "open";
+/** The names of the bolts whose patterns share a hostname with this one; null outside a spanner, or if unknown. */
+async function ownersOf(session: Session, pattern: string): Promise<readonly string[] | null> {
+  const status = await askStatus(session).catch(refusalIn);
+  const wanted = parsePattern(pattern);
+  if ("code" in status || status.mode !== "spanner" || !wanted.ok) return null;
+  const isShared = (text: string): boolean => {
+    const claimed = parsePattern(text);
+    return claimed.ok && overlap(wanted.value, claimed.value) !== undefined;
+  };
+  return status.bolts.filter(({ patterns }) => patterns.some(isShared)).map(({ name }) => name);
 }
 
 async function createToken(session: Session, options: CreateOptions, [pattern = ""]: readonly string[]): Promise<void> {
@@ -185,13 +208,20 @@ async function createToken(session: Session, options: CreateOptions, [pattern = 
   const { voucher, doors, install } = answer;
   const json = { voucher, doors, token: shown, ...dryRunFields(dryRun, would) };
   if (!session.isTable) session.showFacts([], json, shown ?? voucher?.id ?? "");
+  const owners = await ownersOf(session, pattern);
+  if (owners?.length === 0) {
+    session.note(`Warning: no bolt's patterns match ${pattern}, so enrolling fails unless the hostname is pinned.`);
+    session.note("Check the name, or add it to spanner.patterns in server.yaml of a bolt, and reload that.");
+  }
   if (voucher === null) return session.note(dryRunNote(would));
-  const uses = voucher.count === 1 ? "one agent" : `${voucher.count} agents at each owner`;
+  const each = owners !== null && owners.length > 1 ? ` at each of the ${owners.length} bolts that it matches` : "";
+  const uses = `${countText(voucher.count, "machine")}${each}`;
   session.note(`Token ${shortId(voucher.id)} for ${pattern}: ${uses}, until ${wallText(voucher.expiresMs)}.`);
   session.note(keptIn === null ? "Hand it over like a password." : `It is in ${keptIn}.`);
   noteShortName(session, doors[0]?.addresses);
   const { authorsOption } = await import("../authors/live.ts");
-  const rest = `TEXT${await authorsOption(session)}`;
-  session.note(`Next, on the machine: vigo enroll --token ${rest}, then vigo run`);
-  if (install !== undefined) session.note(`Or, to install vigo there too: ${install} ${rest}`);
+  // Both lines end in --token so far.
+  const rest = `${keptIn === null ? " TEXT" : `-file ${quoted(basename(keptIn))}`}${await authorsOption(session)}`;
+  session.note(`Next, on the machine: vigo enroll --token${rest} && systemctl start vigo`);
+  if (install !== undefined) session.note(`Or, to install vigo there too: ${install}${rest}`);
 }

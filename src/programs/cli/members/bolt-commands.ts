@@ -23,13 +23,14 @@ import { addDrainCommands } from "../placement/drain-commands.ts";
 import { addBoltRuns } from "../runs/run-commands.ts";
 import { boundedInput, fileInput } from "../bounded-input.ts";
 import { addBoltEnvoys } from "../envoys/envoy-commands.ts";
-import { badUsage, type Answer, type Session } from "../session.ts";
+import { badUsage, refusalIn, type Answer, type Session } from "../session.ts";
 import { boltColumns, counterText, statusText } from "../../../adapters/terminal/status-listing.ts";
 import { askStatus } from "./status.ts";
 import type { CliHost } from "../host.ts";
 import { nameOf } from "../../../adapters/status/trouble-text.ts";
 import type { InviteJson } from "../../admin-api/verbs/members.ts";
 import { noteWhatIsLeft, whatCutTakes, whatRemovalTakes } from "../journal/what-goes.ts";
+import { explainSkippedRestart } from "./prepare.ts";
 import { joinAgain } from "./join-again.ts";
 import { commaSeparated, momentOf, repeated } from "../option-values.ts";
 import { addBoltPush } from "../runs/push-commands.ts";
@@ -139,7 +140,7 @@ function addInvite(group: Command, host: CliHost): void {
     .option("--out <file>", "write it to a new file (0600) instead of stdout");
   withExample(
     command,
-    "vigocli spanner bolt invite --ttl 2h > invite.txt",
+    "vigocli spanner bolt invite --ttl 2h --out invite.txt",
     "vigocli spanner bolt invite --for KEY --name west-1 --patterns '*.west.example.com'",
   );
   attachMutation<InviteOptions>(command, host, (session, options) => invite(session, options, noteJoin));
@@ -230,7 +231,7 @@ function addJoin(group: Command, host: CliHost): void {
   attachMutation<JoinOptions>(command, host, async (session, options) => {
     const { dryRun } = options;
     const join = await prepareJoin(session, options, "spanner bolt join");
-    const { bolt, sponsor, admit } = await join();
+    const { bolt, sponsor, admit } = await join().catch((caught: unknown) => explainJoinRefusal(session, caught));
     showOutcome(session, {
       would: "make this server join the spanner",
       done: "This server joins the spanner.",
@@ -244,6 +245,15 @@ function addJoin(group: Command, host: CliHost): void {
     });
     if (!dryRun) session.note("Next: vigocli spanner status");
   });
+}
+
+/** The sponsor's advice about an overlap is `route explain`, which only a member can follow. */
+function explainJoinRefusal(session: Session, caught: unknown): Promise<never> {
+  const refusal = refusalIn(caught);
+  if (refusal.code !== "PATTERN_OVERLAP" || refusal.next?.includes("route explain") !== true)
+    return explainSkippedRestart(session, caught);
+  const next = "vigocli spanner prepare with narrower --patterns (a * matches dots too); restart, and join again";
+  throw new Refused({ ...refusal, next });
 }
 
 /** `HOST` and `HOST:PORT` as the URL of a member. */

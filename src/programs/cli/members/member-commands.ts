@@ -19,7 +19,7 @@ import { noteHandedOn, whatLeavingTakes } from "../journal/what-goes.ts";
 import type { CliHost } from "../host.ts";
 import { badUsage, refusalIn, type Answer, type Session } from "../session.ts";
 import { askStatus } from "./status.ts";
-import { addPrepare } from "./prepare.ts";
+import { addPrepare, explainSkippedRestart } from "./prepare.ts";
 import { addRecoveryCommands } from "./recovery-commands.ts";
 import { makeRecoveryKey } from "./recovery-key.ts";
 import { keepable } from "./server-keys.ts";
@@ -101,7 +101,9 @@ export async function foundSpanner(session: Session, { dryRun, recoveryOut }: In
 }
 
 async function init(session: Session, options: InitOptions): Promise<void> {
-  const { key, ...founding } = await foundSpanner(session, options);
+  const { key, ...founding } = await foundSpanner(session, options).catch((caught: unknown) =>
+    explainSkippedRestart(session, caught),
+  );
   const { dryRun } = options;
   const { genesis } = founding;
   const spannerId = await spannerIdOf(session);
@@ -121,7 +123,7 @@ async function init(session: Session, options: InitOptions): Promise<void> {
   if (dryRun) return;
   session.note("Keep the recovery key offline; it is never shown again. With it any bolt can be removed, also when no");
   session.note("other bolt may do that.");
-  session.note("Next: vigocli spanner bolt invite > invite.txt");
+  session.note("Next: vigocli spanner bolt invite --out invite.txt");
 }
 
 /**

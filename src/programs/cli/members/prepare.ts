@@ -7,6 +7,7 @@ import { realpathSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import type { Command } from "commander";
 import { findServerConfig } from "../../../adapters/config/find-config.ts";
+import { claimsOf, loadLastSeen, overlapsOf } from "../../../adapters/config/last-seen.ts";
 import { readServerConfig, type ServerConfig } from "../../../adapters/config/server-config.ts";
 import { withBoltSettings, type BoltSettings } from "../../../adapters/config/spanner-section.ts";
 import { createEd25519 } from "../../../adapters/crypto/ed25519.ts";
@@ -16,6 +17,8 @@ import { issueLicense } from "../../../adapters/license/license-work.ts";
 import { saveFile } from "../../../adapters/os/files.ts";
 import { lockHolder } from "../../../adapters/os/lockfile.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
+import { reloadCommand } from "../../../adapters/status/finding.ts";
+import type { StatusJson } from "../../../adapters/status/status-json.ts";
 import { countText } from "../../../adapters/wording/amount-text.ts";
 import { wallText } from "../../../core/kernel/time.ts";
 import type { License } from "../../../core/rooms/license/terms.ts";
@@ -68,7 +71,10 @@ async function prepare(session: Session, options: PrepareOptions): Promise<void>
   const config = localConfig(session.options, session.host);
   const { file, text, bolt } = changedFile(session, config, options);
   const { spannerId, name, patterns } = bolt;
-  await requireNoOtherSpanner(session, config, spannerId);
+  const running = await runningStatus(session, config);
+  const own = await ownSpanner(running, config);
+  requireNoOtherSpanner(own, spannerId);
+  if (own !== null && options.patterns !== undefined) requireNoOverlap(running, config, patterns);
   const issued = await issuedLicense(session, { ...bolt, dataDir: config.dataDir, tls: config.tls }, options);
   const { id, nodes, expiresMs } = issued ?? installedLicense(session, config);
   if (!options.dryRun) {
@@ -91,6 +97,14 @@ async function prepare(session: Session, options: PrepareOptions): Promise<void>
     name,
   });
   if (options.dryRun) return;
+  if (running?.mode === "spanner" && running.phase === "member") {
+    const isRenamed = name !== running.name || options.hostname !== undefined;
+    return session.note(`Next: ${isRenamed ? "systemctl restart vigosrv" : reloadCommand}`);
+  }
+  if (config.mode === "standalone")
+    session.note(
+      "Its machines stay enrolled; enrollment tokens from before it founds or joins a spanner become invalid.",
+    );
   session.note("Next: restart it (systemctl restart vigosrv). If it is in no spanner yet, then give one of these:");
   session.note("  vigocli spanner init --recovery-out recovery.key    on the first server");
   session.note("  vigocli spanner bolt join --code-file invite.txt    on every other");
@@ -125,13 +139,51 @@ function changedFile(
   throw badUsage(`That gives no valid ${path}. ${message}`, value, help);
 }
 
-/** A member would not start under the id of another spanner. A stopped one says so itself, and changes nothing. */
-async function requireNoOtherSpanner(session: Session, { dataDir }: ServerConfig, spannerId: string): Promise<void> {
+/** Null when the server is stopped or does not answer. */
+async function runningStatus(session: Session, { dataDir }: ServerConfig): Promise<StatusJson | null> {
   const status = lockHolder(dataDir) === null ? null : await askStatus(session).catch(refusalIn);
-  if (status === null || "code" in status) return;
-  if (status.mode === "standalone" || status.phase === "unadmitted" || status.spannerId === spannerId) return;
-  const message = `This server belongs to the spanner ${status.spannerId}, and would not start in another.`;
-  throw new Refused({ code: "SPANNER_CHANGED", message, value: spannerId, next: `--spanner-id ${status.spannerId}` });
+  return status === null || "code" in status ? null : status;
+}
+
+/** The id of the spanner that this server belongs to; null if it is in none. */
+async function ownSpanner(status: StatusJson | null, config: ServerConfig): Promise<string | null> {
+  if (status !== null) return status.mode === "standalone" || status.phase === "unadmitted" ? null : status.spannerId;
+  // Imported on demand: it brings SQLite along.
+  const { storedSpannerId } = await import("../server/stopped-database.ts");
+  return storedSpannerId(config);
+}
+
+/** A member would not start under the id of another spanner. */
+function requireNoOtherSpanner(own: string | null, spannerId: string): void {
+  if (own === null || own === spannerId) return;
+  const message = `This server belongs to the spanner ${own}, and would not start in another.`;
+  throw new Refused({ code: "SPANNER_CHANGED", message, value: spannerId, next: `--spanner-id ${own}` });
+}
+
+/** A member would start with patterns that overlap another bolt's, but go on using its earlier ones. */
+function requireNoOverlap(status: StatusJson | null, { dataDir }: ServerConfig, patterns: readonly string[]): void {
+  const claims = status === null ? loadLastSeen(dataDir).claims : claimsOf(status);
+  const [overlap] = claims === null ? [] : overlapsOf(patterns, claims);
+  if (overlap === undefined) return;
+  const next = "give narrower --patterns (a * matches dots too), or first change those of the other bolt";
+  throw new Refused({ ...overlap, next });
+}
+
+/** Rethrows a refusal of `init` or `join`, with the true cause if the server was prepared and not restarted since. */
+export async function explainSkippedRestart(session: Session, caught: unknown): Promise<never> {
+  const { code } = refusalIn(caught);
+  if (code !== "NOT_IN_SPANNER_MODE" && code !== "WRONG_SPANNER") throw caught;
+  if ((await awaitsRestart(session).catch(refusalIn)) !== true) throw caught;
+  const message = "This server has not been restarted since the spanner was set in its server.yaml.";
+  throw new Refused({ ...refusalIn(caught), message, next: "systemctl restart vigosrv, then the same command again" });
+}
+
+/** Throws `Refused` for a server on another host, whose file cannot be read. */
+async function awaitsRestart(session: Session): Promise<boolean> {
+  const written = localConfig(session.options, session.host);
+  if (written.mode !== "spanner") return false;
+  const { mode, phase, spannerId } = await askStatus(session);
+  return mode === "standalone" || (phase === "unadmitted" && spannerId !== written.spannerId);
 }
 
 /** Null without --authority-key. Its id follows from the bolt's name, so a second run replaces the first license. */

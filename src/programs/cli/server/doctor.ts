@@ -67,7 +67,7 @@ export function addDoctor(root: Command, host: CliHost): void {
     });
     if (healthy) return;
     const message = `${failed.length} of ${findings.length} checks failed.`;
-    const value = failed.map(({ check }) => check).join(", ");
+    const value = failed.map(({ check }) => (session.isTable ? checkName(check) : check)).join(", ");
     throw new Refused({ code: "CHECKS_FAILED", message, value, next: "see the column NEXT" });
   });
 }

@@ -182,7 +182,7 @@ function keysOf({ config, requireOwn, mayBeRedirected }: LocalServer): Omit<TlsT
   });
   if (token !== undefined) return { trust: { pin }, token };
   requireOwn(null);
-  throw noServer(adminTokenPath(config.dataDir), "admin token");
+  throw noServer(config, adminTokenPath(config.dataDir), "admin token");
 }
 
 /** https://host:port of the local API. */
@@ -197,9 +197,10 @@ function localUrl({ apiListen: { host, port } }: ServerConfig): string {
 }
 
 /** The pin of the local certificate. */
-export function localPin({ tls: { certFile } }: ServerConfig, check?: StatusCheck): string {
+export function localPin(config: ServerConfig, check?: StatusCheck): string {
+  const { certFile } = config.tls;
   const pem = loadText(certFile, pemLimitBytes, check);
-  if (pem === undefined) throw noServer(certFile, "certificate");
+  if (pem === undefined) throw noServer(config, certFile, "certificate");
   try {
     return pinOf(pem);
   } catch (caught) {
@@ -208,8 +209,10 @@ export function localPin({ tls: { certFile } }: ServerConfig, check?: StatusChec
   }
 }
 
-function noServer(path: string, what: string): Refused {
+function noServer({ file }: ServerConfig, path: string, what: string): Refused {
   const message = `No server has run here yet: there is no ${what} of it.`;
-  const next = "start vigosrv, or name its --config, or vigocli login URL --pin SHA256 --token-file FILE";
+  const start = "start vigosrv, or name its --config";
+  const login = "vigocli login URL --pin SHA256 --token-file FILE";
+  const next = file === null ? `${login}; for a server on this host, ${start}` : `${start}, or ${login}`;
   return new Refused({ code: "NO_LOCAL_SERVER", message, value: path, next });
 }

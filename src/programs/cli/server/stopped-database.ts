@@ -1,9 +1,12 @@
-/** The check of `doctor` for a server that does not answer: whether it could start on its database. */
+/** What the database of a stopped server tells: whether it could start on it, and in which spanner. */
 import { randomUUID } from "node:crypto";
 import { existsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { hasTrait } from "../../../core/kernel/errors/catalog.ts";
+import type { SavedState } from "../../../core/protocol/durable.ts";
+import { pairId } from "../../../core/roster/pairs.ts";
+import { isStandaloneGenesis } from "../../../core/roster/view.ts";
 import { hasStandby, loadCopyOf, withWaysBack } from "../../../adapters/backup/database-health.ts";
 import { loadMemberMark } from "../../../adapters/config/member-mark.ts";
 import type { ServerConfig } from "../../../adapters/config/server-config.ts";
@@ -37,8 +40,7 @@ async function databaseFinding(config: ServerConfig): Promise<Finding | null> {
     // database has no roster rows, and no restored database is waiting, then the database was lost.
     const mark = loadMemberMark(dataDir);
     if (mark === null && !existsSync(folder)) return null;
-    const scratch = join(tmpdir(), `vigo-doctor-${randomUUID()}`);
-    const { rows } = await withScratch(scratch, () => loadCopyOf(folder, scratch));
+    const rows = await storedRows(folder);
     if (mark === null || rows.length > 0 || existsSync(join(folder, "vigo.db.restored"))) return null;
     const message = "This server has lost its database.";
     const next = hasStandby(config)
@@ -53,4 +55,24 @@ async function databaseFinding(config: ServerConfig): Promise<Finding | null> {
     const next = "run this as root or the server's user, with room for a copy of the database in TMPDIR";
     return { check, result: "warning", says: `was not checked: ${refusal.message}`, next };
   }
+}
+
+/** The id of the spanner that a stopped server belongs to; null if it is in none, or its database cannot be read. */
+export async function storedSpannerId({ dataDir }: ServerConfig): Promise<string | null> {
+  try {
+    if (lockHolder(dataDir) !== null || loadMemberMark(dataDir) === null) return null;
+    const rows = await storedRows(join(dataDir, "db"));
+    const founding = rows.find(({ message }) => message.body.kind === "genesis")?.message;
+    if (founding?.body.kind !== "genesis") return null;
+    const { spannerId, recoveryKey } = founding.body;
+    return spannerId === pairId || isStandaloneGenesis(founding.origin, recoveryKey) ? null : spannerId;
+  } catch (caught) {
+    if (caught instanceof Refused) return null;
+    throw caught;
+  }
+}
+
+async function storedRows(folder: string): Promise<SavedState["rows"]> {
+  const scratch = join(tmpdir(), `vigo-doctor-${randomUUID()}`);
+  return (await withScratch(scratch, () => loadCopyOf(folder, scratch))).rows;
 }

@@ -47,7 +47,7 @@ export function addPeerCommands(root: Command, host: CliHost): void {
   const peer = root.command("peer").description("This server and its standby, as peers in server.yaml names them.");
   withExample(
     peer,
-    "vigocli peer invite > invite.txt",
+    "vigocli peer invite --out invite.txt",
     "vigocli peer join --code-file invite.txt",
     "vigocli peer status",
   );
@@ -93,7 +93,7 @@ function addInvite(peer: Command, host: CliHost): void {
     .option("--ttl <duration>", "how long it may be used, 1m to 30d", "24h")
     .option("--out <file>", "write it to a new file (0600) instead of stdout")
     .option("--recovery-out <file>", "write the recovery key to a new file (0600) instead of showing it");
-  withExample(command, "vigocli peer invite --recovery-out /media/usb/recovery.key > invite.txt");
+  withExample(command, "vigocli peer invite --recovery-out /media/usb/recovery.key --out invite.txt");
   attachMutation<PeerInviteOptions>(command, host, inPairWords(invitePeer));
 }
 

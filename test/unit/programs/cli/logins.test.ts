@@ -91,3 +91,11 @@ test("CL-6 a server's answer does not choose what a login saves", async () => {
   await run(`login a.test ${credentials}`, () => Object.assign({ target }, identity), host);
   expect((await run("logins -o name", undefined, host)).out).toBe("https://a.test:8443\n");
 });
+
+test("a login says which one it replaces, and a host without any is told to log in", async () => {
+  const host = await laptop("a.test");
+  const again = await run(`login a.test ${credentials}`, () => identity, host);
+  expect(again.out + again.err).toContain("in place of the earlier login");
+  expect((await run(`login b.test ${credentials}`, () => identity, host)).err).toContain("a.test:8443 stays");
+  expect((await run(`envoys list --data-dir ${tempFolder()}`)).err).toContain("Next: vigocli login");
+});

@@ -18,7 +18,7 @@ import { withBoltSettings } from "../../../../src/adapters/config/spanner-sectio
 import { lockDataDir } from "../../../../src/adapters/os/lockfile.ts";
 import { authoritySecretText, authorityText } from "../../../../src/core/rooms/license/authority.ts";
 import type { MachineFingerprint } from "../../../../src/core/rooms/license/machine.ts";
-import { run, statusAnswer, type Answers } from "../../../support/cli-world.ts";
+import { boltReport, east, json, run, statusAnswer, type Answers } from "../../../support/cli-world.ts";
 import { authorityKey, signedFile, strangerKey } from "../../../support/licenses.ts";
 import { serverFolder } from "../../../support/server-folder.ts";
 
@@ -51,7 +51,7 @@ test.each([
   [prepare, 4, "whoever runs the spanner issues its licenses"],
   [`${withKey} --dry-run`, 0, "nothing was changed"],
   [`${prepare} --nodes 5`, 2, "belong to --authority-key"],
-  [`${prepare} --authority-key absent.key`, 2, "vigolicense keygen"],
+  [`${prepare} --authority-key absent.key`, 2, "fetch the key that issued your other licenses"],
   [`${withKey} --expires 2020-01-01`, 2, "expired already"],
   [`${withKey} --patterns a..b`, 2, "spanner.patterns[0]"],
   [`${withKey} --name East_1`, 2, "spanner.name"],
@@ -81,6 +81,43 @@ test("the id of a running member is not changed, and that of a server that waits
   onTestFinished(() => lock.release());
   expect((await cli(withKey, () => statusAnswer())).err).toContain("SPANNER_CHANGED");
   expect((await cli(withKey, () => statusAnswer({ phase: "unadmitted" }))).code).toBe(0);
+});
+
+test("a member is refused patterns that overlap another bolt's, and takes others by a reload", async () => {
+  const { at, cli, yaml } = await server();
+  expect((await cli(withKey)).err).toContain("enrollment tokens from before");
+  const lock = lockDataDir(at("data"));
+  onTestFinished(() => lock.release());
+  const before = yaml();
+  const member = () =>
+    statusAnswer({ spannerId: "prod", bolts: [boltReport({ id: east, patterns: [] }), boltReport()] });
+  expect((await cli(`${prepare} --patterns db*.example.com`, member)).err).toMatch(/^PATTERN_OVERLAP.*of west-1/u);
+  expect(yaml()).toBe(before);
+  expect((await cli(`${prepare} --patterns db1.example.com`, member)).err).toMatch(/^Next: systemctl reload vigosrv/mu);
+});
+
+test.each([
+  ["init", "NOT_IN_SPANNER_MODE", { mode: "standalone" }, "systemctl restart vigosrv"],
+  ["bolt join --code x", "NOT_IN_SPANNER_MODE", { mode: "standalone" }, "systemctl restart vigosrv"],
+  ["bolt join --code x", "WRONG_SPANNER", { spannerId: "prd" }, "systemctl restart vigosrv"],
+  ["bolt join --code x", "WRONG_SPANNER", { spannerId: "prod" }, "route explain"],
+  ["bolt join --code x", "PATTERN_OVERLAP", { spannerId: "prod" }, "vigocli spanner prepare"],
+] as const)("after prepare, %s with %s at %o advises %s", async (line, code, running, next) => {
+  const { cli } = await server();
+  await cli(withKey);
+  const refused = json({ type: "refused", refusal: { code, message: "No.", next: "route explain" }, row: null });
+  const status = statusAnswer({ phase: "unadmitted", ...running });
+  const { err } = await cli(`spanner ${line}`, (verb) => (verb === "status" ? status : refused));
+  expect(err).toMatch(new RegExp(`^${code}.*Next: ${next}`, "u"));
+});
+
+test("a bolt with the license of another machine is not told to make a second authority", async () => {
+  const { at, cli } = await server();
+  await cli(withKey);
+  writeFileSync(at("data/license/own-east-1.lic"), signedFile({}));
+  const { out, err } = await cli("doctor");
+  expect(out).toMatch(/^license +failed.*fetch the authority\.key/mu);
+  expect(err).toMatch(/Value: ".*license/u);
 });
 
 test("server.yaml keeps its link and mode, and the server's user can read what root writes", async () => {

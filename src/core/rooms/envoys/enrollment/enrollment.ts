@@ -220,7 +220,10 @@ export function judgeIssuer(
   { roster }: World,
 ): Refusal | null {
   const view = roster.view();
-  if (genesis !== view.genesis) return refusals.enrollmentTokenRefused("it is of another spanner");
+  if (genesis !== view.genesis)
+    return refusals.enrollmentTokenRefused(
+      "it is of another spanner, or from before its server entered a spanner or a pair",
+    );
   return view.byId.has(issuer) ? null : refusals.enrollmentTokenIssuerUnknown;
 }
 

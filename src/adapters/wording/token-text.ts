@@ -1,0 +1,26 @@
+/** What terminal and pages say about enrollment tokens. */
+
+interface Token {
+  readonly count: number;
+  readonly used: number | null;
+  readonly isRevoked: boolean;
+  readonly cancelled?: string;
+}
+
+export function tokenState({ count, used, isRevoked, cancelled }: Token): "cancelled" | "revoked" | "used" | "open" {
+  if (cancelled !== undefined) return "cancelled";
+  if (isRevoked) return "revoked";
+  return (used ?? 0) >= count ? "used" : "open";
+}
+
+/** The bolts in `missing` did not answer, and may have counted further uses. */
+export function usesText({ used }: Token, missing: readonly string[]): string {
+  return used === null ? "-" : `${used}${missing.length > 0 ? "+" : ""}`;
+}
+
+/** A token that has reached its count is not void (EN-2), and its state must not suggest that. */
+export function usedNotes(tokens: readonly Token[]): string[] {
+  const note =
+    "A used token has reached its count. Each bolt counts for itself, so only revoking ends it at all bolts.";
+  return tokens.some((token) => tokenState(token) === "used") ? [note] : [];
+}

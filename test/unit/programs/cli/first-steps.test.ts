@@ -1,0 +1,59 @@
+/** What vigocli tells somebody who adds the first machines and bolts. */
+import { expect, test } from "vitest";
+import { BenchApi } from "../../../support/bench-api.ts";
+import { Bench } from "../../../support/bench.ts";
+import { east, json, run, runAt } from "../../../support/cli-world.ts";
+import { tempFolder } from "../../../support/temp-folder.ts";
+
+function spanner(): BenchApi {
+  const bench = new Bench("east", "west");
+  const api = new BenchApi(bench, bench.bolt("east"));
+  bench.bolt("west");
+  bench.link();
+  return api;
+}
+
+test("a new token says how many bolts count it, and warns if none owns its hostnames", async () => {
+  const api = spanner();
+  for (const rest of ["db1.nowhere.test", "db2.nowhere.test --dry-run"])
+    expect((await api.cli(`envoys token create ${rest}`)).err).toContain("no bolt's patterns match");
+  const { err } = await api.cli("envoys token create * --count 50 --out token.txt");
+  expect(err).not.toContain("no bolt's");
+  expect(err).toContain("50 machines at each of the 2 bolts");
+  expect(err).toMatch(/--token-file token.txt && systemctl start vigo\n.* --token-file token.txt\n/u);
+});
+
+test("a token at its count is listed as used, and the filters of earlier releases still find it", async () => {
+  const terms = { id: "ab".repeat(32), pattern: "a.test", count: 1, madeMs: 0, expiresMs: 1, isRevoked: false };
+  const tokens = [{ ...terms, issuer: east, issuerName: "east", used: 1 }];
+  const list = json({ type: "token-list", tokens, more: false, missing: ["west"], copies: [] });
+  const { out } = await runAt("envoys token list --filter state=open --filter used=1", () => list);
+  expect(out).toMatch(/ used +a.test +1 +1\+ /u);
+});
+
+test("the journal names the envoys that a push did not find, however many", async () => {
+  const api = spanner();
+  const others = Array.from({ length: 99 }, (_, at) => `${"a".repeat(60)}.${"b".repeat(60)}.n${at}.test`);
+  expect((await api.cli(`force-push db1.test ${others.join(" ")}`)).err).toContain("ENVOY_UNKNOWN");
+  expect((await api.cli("audit log -o json")).out).toContain("not found: db1.test");
+  await api.cli("force-push db2.test");
+  expect((await api.cli("audit log")).out).toContain("not found: db2.test");
+});
+
+test("an empty stacks folder points to config pull", async () => {
+  const { err } = await spanner().cli(`config publish --dry-run --stacks ${tempFolder()}`);
+  expect(err).toContain("vigocli config pull fetches it");
+});
+
+test("no example redirects a secret into a file that others can read", async () => {
+  for (const words of [
+    "",
+    "spanner",
+    "spanner bolt invite",
+    "peer",
+    "peer invite",
+    "envoys token",
+    "envoys token create",
+  ])
+    expect((await run(`${words} --help`)).out).not.toMatch(/> \w+\.txt/u);
+});
