@@ -12,7 +12,7 @@ import {
 import { managedFile, writeTrialStacks } from "../../src/programs/trial/trial-policy.ts";
 import { patienceMs } from "../support/patience.ts";
 import { refusedStart } from "../support/refused-start.ts";
-import { cli, expectRefusalLine } from "../support/run-program.ts";
+import { cli, expectRefusalLine, vigocli } from "../support/run-program.ts";
 import { TrialAgent, metricOf, tokenOf } from "../support/trial-agent.ts";
 import { TrialFleet } from "../support/trial-fleet.ts";
 
@@ -59,7 +59,7 @@ test("GR-3 a standalone server keeps its key in a spanner, and server.yaml gets 
   edit(east, "mode: standalone", "mode: spanner");
   edit(east, "spanner_id: trial", "spanner_id: other");
   expect((await refusedStart(east)).err).toContain("Next: spanner_id: trial in server.yaml");
-  const prepare = (id: string) => cli(east, ["spanner", "prepare", "--spanner-id", id]);
+  const prepare = (id: string) => vigocli(east, ["spanner", "prepare", "--spanner-id", id]);
   expect((await prepare("other")).err).toMatch(/^SPANNER_CHANGED.*--spanner-id trial/u);
   expect((await prepare("trial")).code).toBe(0);
 });

@@ -15,7 +15,7 @@ function spanner(): BenchApi {
 
 test("a new token says how many bolts count it, and warns if none owns its hostnames", async () => {
   const api = spanner();
-  for (const rest of ["db1.nowhere.test", "db2.nowhere.test --dry-run"])
+  for (const rest of ["db1.nowhere.test", "db*.nowhere.test --dry-run"])
     expect((await api.cli(`envoys token create ${rest}`)).err).toContain("no bolt's patterns match");
   const { err } = await api.cli("envoys token create * --count 50 --out token.txt");
   expect(err).not.toContain("no bolt's");
