@@ -11,7 +11,6 @@ import { endProcess } from "../../adapters/terminal/end-process.ts";
 import { usageText } from "../../adapters/terminal/usage-text.ts";
 import { refusalText } from "../../adapters/terminal/refusal-text.ts";
 import { quoted, sanitizeForTerminal } from "../../core/kernel/text.ts";
-import { shortId } from "../../adapters/wording/amount-text.ts";
 import { parseDuration } from "../../adapters/yaml/units.ts";
 import { toMs } from "../../core/kernel/time.ts";
 import { connectMs } from "../../core/agent/delays.ts";
@@ -180,7 +179,7 @@ async function renameHere(hostname: string | undefined, options: EnrollFlags): P
   const { rename } = await import("./identity.ts");
   const { from, place } = await rename(await askOptionsOf(options, hostname));
   const { hostname: to, placement, addresses } = place.assignment.message;
-  const where = `at ${addresses.join(", ")} (bolt ${shortId(placement.owner)})`;
+  const where = `at ${placement.owner} (${addresses.join(", ")})`;
   process.stdout.write(from === to ? `${to} has this name already.\n` : `${from} is now ${to}, ${where}.\n`);
   if (options.next) process.stderr.write(`Next: start its service again, or vigo run${folderFlagsText(options)}\n`);
   return exitCodes.done;
@@ -200,7 +199,7 @@ async function enrollHere(options: EnrollFlags): Promise<ExitCode> {
   const place = await (options.newKey === true ? enrollWithNewKey(asked) : enroll({ ...asked, isReenrollment }));
   const { placement, addresses } = place.assignment.message;
   process.stdout.write(
-    `${place.receipt.message.hostname} is enrolled at ${addresses.join(", ")} (bolt ${shortId(placement.owner)}).\n`,
+    `${place.receipt.message.hostname} is enrolled at ${placement.owner} (${addresses.join(", ")}).\n`,
   );
   if (options.next) process.stderr.write(`Next: ${startText(options)}\n`);
   return exitCodes.done;
