@@ -20,7 +20,7 @@ import type { RunSecrets } from "../run-secrets.ts";
 import type { Ensure } from "../../../core/policy/kinds/shared-fields.ts";
 
 /** The files of the machine; in a dry run as earlier resources would have left them. */
-export type Tree = Pick<FileTree, "root" | "shown" | "within" | "inFolder" | "list" | "folderStatus">;
+export type Tree = Pick<FileTree, "root" | "shown" | "within" | "inFolder" | "list" | "folderStatus" | "requireFolder">;
 
 export interface ResourceContext {
   readonly tree: Tree;

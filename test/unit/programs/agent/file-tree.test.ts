@@ -155,7 +155,8 @@ test("RS-9 the last name is not followed, and what is of another kind is left al
   expect(readFileSync(join(root, "file"), "utf8")).toBe("mine");
   const told = await outcomeIn(root, a("file", { path: "/link" }));
   expect(told?.detail).toBe(
-    "PATH_TAKEN: A symbolic link is in the place of a file; name the path it leads to, or move it away. (/link); " +
+    "PATH_TAKEN: A symbolic link is in the place of a file; use `symlink` for the link itself, " +
+      "name the path it leads to, or move it away. (/link); " +
       "next: ls -ld /link",
   );
 });

@@ -45,7 +45,7 @@ test("a pattern reaches hidden names and any depth, and follows no link after a 
   const { modes, run } = rootWith(`mkdir -m 755 srv; mkdir -p srv/a/b srv/keep out; mkfifo srv/pipe
     touch srv/.x srv/a/b/y.log srv/keep/z out/secret; ln -s ../out srv/link; ln -s ../out/secret srv/l2; ln -s srv via`);
   const all = [paths("/via/**", { mode: "go-w", except: ["/via/k*"] }), paths("/srv/**/*.l*g", { mode: "0600" })];
-  expect(await run(...all)).toEqual(["changed", "changed"]);
+  expect(await run(...all)).toEqual(["changed", "ok"]);
   expect(modes()).toBe(
     "out 777,out/secret 666,srv 755,srv/.x 644,srv/a 755,srv/a/b 755,srv/a/b/y.log 600,srv/keep 777,srv/keep/z 666,srv/pipe 666",
   );
@@ -215,4 +215,34 @@ test("a `file` without content does not pass its mode on to a hard link that tak
   );
   await resultsIn(root, [a("file", { path: "/srv/mine", mode: "0660", rightsOnly: true })]);
   expect(modes()).toContain("other 604");
+});
+
+const mergedUsr = "umask 22; mkdir -p usr/bin; ln -s usr/bin bin; touch usr/bin/a usr/bin/b";
+
+test.for([
+  ["/bin/*", "/usr/bin/*"],
+  ["/usr/bin/*", "/bin/*"],
+  ["/bin/*", "/usr/**"],
+  ["/usr/**", "/bin/**"],
+] as const)("%s yields to a later %s, though a link gives their folder two names", async ([first, second]) => {
+  const { run, modes } = rootWith(mergedUsr);
+  const all = [
+    paths(first, { mode: "0750", only: "files" }),
+    paths(second, { mode: "0700", only: "files", except: ["/bin/b"] }),
+  ];
+  expect(await run(...all)).toEqual(["changed", "ok"]);
+  expect(modes()).toBe("usr 755,usr/bin 755,usr/bin/a 700,usr/bin/b 750");
+  expect(await run(...all)).toEqual(["ok", "ok"]);
+});
+
+test.for([
+  ["/bin/*", "/usr/bin/a"],
+  ["/usr/bin/*", "/bin/a"],
+] as const)("%s neither changes nor removes what the policy has as %s", async ([pattern, path]) => {
+  const { run, modes } = rootWith(mergedUsr);
+  for (const says of [{ mode: "0700" }, { ensure: "absent" }]) {
+    await run(a("file", { path, mode: "0644" }), paths(pattern, says));
+    expect(modes()).toContain("usr/bin/a 644");
+  }
+  expect(modes()).not.toContain("usr/bin/b");
 });

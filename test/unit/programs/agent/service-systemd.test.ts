@@ -298,3 +298,17 @@ test.skipIf(!canRunSystemd)("masking another name of a target leaves the target 
   expect(told).toEqual(["changed: mask", expect.stringMatching(/^failed: SERVICE_FAILED/u)]);
   expect(masks()).toBe("keys.target");
 });
+
+test.skipIf(!canRunSystemd)("a reload fails if the service says so in its status, as HAProxy does", async () => {
+  const machine = await SystemdMachine.start();
+  const reload = `ExecReload=/bin/sh -c 'systemd-notify --status="$$(cat /run/status)"'`;
+  const text = unit("/bin/sh -c 'sleep 1000 &'", `Type=forking\nNotifyAccess=all\n${reload}\n`);
+  machine.ask("sh", "-c", `printf %s "$0" > ${unitPath("probe")}; systemctl start probe`, text);
+  const reloadWith = (content: string) =>
+    machine.apply([
+      a("file", { path: "/run/status", content, notify: ["service probe"] }),
+      service({ reload: true }),
+    ])[1];
+  expect(reloadWith("Reload failed!")).toMatch(/^failed: SERVICE_FAILED/u);
+  expect(reloadWith("Ready.")).toBe("changed: reload");
+});

@@ -406,7 +406,10 @@ const kindNames: { readonly [K in EntryKind]: string } = {
 };
 
 function pathTaken(location: EntryLocation, current: EntryKind, wanted: EntryKind): Refused {
-  const advice = current === "symlink" ? "name the path it leads to, or move it away" : "move it away first";
+  const advice =
+    current === "symlink"
+      ? "use `symlink` for the link itself, name the path it leads to, or move it away"
+      : "move it away first";
   const message = `${kindNames[current]} is in the place of ${kindNames[wanted]}; ${advice}.`;
   const sentence = message.charAt(0).toUpperCase() + message.slice(1);
   return new Refused({

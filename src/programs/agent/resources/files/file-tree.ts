@@ -185,6 +185,11 @@ export class FileTree {
     return this.#walk(path, path, ({ folders }) => statusOf(currentFolder(folders)));
   }
 
+  /** The path of a folder without links. Throws as `within` does. */
+  requireFolder(path: string): string {
+    return this.#walk(path, path, ({ folders }) => this.#realPath(currentFolder(folders), "."));
+  }
+
   /**
    * The entries of a folder whose names `wants` accepts, without the agent's own state. A name that is no UTF-8 cannot
    * be reached, and has null for its status. Throws as `within` does.

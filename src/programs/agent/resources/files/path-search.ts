@@ -3,7 +3,7 @@
  * none. Links are followed only before the first wildcard, `**` stays on its file system, and a search is bounded.
  */
 import type { Stats } from "node:fs";
-import { dirname } from "node:path/posix";
+import { dirname, join } from "node:path/posix";
 import { setImmediate as turn } from "node:timers/promises";
 import { Refused } from "../../../../adapters/os/refused.ts";
 import { unlessRefused } from "../../dry-run/planned-tree.ts";
@@ -33,6 +33,18 @@ export interface Search {
 export function startOf(pattern: string): string {
   const star = pattern.indexOf("*");
   return pattern.slice(0, pattern.lastIndexOf("/", star < 0 ? undefined : star)) || "/";
+}
+
+/** The path of a folder without links; as it is written if there is no way to it. */
+export function realFolder(tree: Tree, path: string): string {
+  return unlessRefused(() => unlessMissing(() => tree.requireFolder(path))) ?? path;
+}
+
+/** A path in the folder `from`, as it is called where that folder has the name `to`; null if it lies elsewhere. */
+export function rebased(path: string, from: string, to: string): string | null {
+  if (from !== "/" && path !== from && !path.startsWith(`${from}/`)) return null;
+  if (from === to) return path;
+  return join(to, path.slice(from.length));
 }
 
 /** Throws `Refused` (PATHS_TOO_MANY), and as the tree does. A folder that is missing has no matches. */

@@ -4,7 +4,7 @@
  * that is refused keeps no other from being changed, and fails the resource once nothing else is left to do.
  */
 import type { Stats } from "node:fs";
-import { dirname } from "node:path/posix";
+import { basename, dirname, join } from "node:path/posix";
 import { setImmediate as turn } from "node:timers/promises";
 import { Refused, systemCode } from "../../../../adapters/os/refused.ts";
 import { countText } from "../../../../adapters/wording/amount-text.ts";
@@ -34,7 +34,7 @@ import type { EntryLocation } from "./file-tree.ts";
 import { isOpen } from "./link-scope.ts";
 import { changedMode } from "./mode-change.ts";
 import { requireSettableRights, rightsDifferences, rightsFor, wantedRights } from "./ownership.ts";
-import { matcher, search, startOf } from "./path-search.ts";
+import { matcher, realFolder, rebased, search, startOf } from "./path-search.ts";
 
 /** The most entries that one run changes for one pattern; the next run goes on. */
 const changesMax = 50_000;
@@ -47,6 +47,7 @@ type Need = (path: string, status: Stats) => Rights | "removal" | null;
 export async function checkPaths(resource: PathsResource, ctx: ResourceContext): Promise<CheckResult> {
   requireSound(resource);
   const needOf = await withLaterPatterns(resource, ctx);
+  const namedAs = namedFinder(ctx);
   const changes: { readonly left: EntryChange; readonly told: string }[] = [];
   const objections = new Objections();
   let waiting = 0;
@@ -56,7 +57,7 @@ export async function checkPaths(resource: PathsResource, ctx: ResourceContext):
     if (need === null) return;
     if (changes.length === changesMax) return void waiting++;
     objections.attempt(path, () => {
-      const left = ctx.tree.within(path, (at) => planned(at, status, need, ctx));
+      const left = ctx.tree.within(path, (at) => planned(at, status, need, namedAs(path) !== undefined, ctx));
       changes.push({ left, told: need === "removal" ? "removed" : rightsDifferences(need, status).join("; ") });
     });
   };
@@ -97,12 +98,26 @@ function requireSound(resource: PathsResource): void {
   throw new Refused({ code: "MODE_BAD", message: "A mode is octal, as 0644, or a change, as go-w.", value: mode });
 }
 
-/** The resources that name one path each, by that path. */
+/** The resources that name one path each, by the last name of that path. */
 const namedIn = memoized((catalog: readonly Resource[]): ReadonlyMap<string, readonly Resource[]> => {
   const named = new Map<string, Resource[]>();
-  for (const one of catalog) append(named, pathOf(one) ?? "", one);
+  for (const one of catalog) append(named, basename(pathOf(one) ?? ""), one);
   return named;
 });
+
+/** Finds the resources that name an entry, also through a link: /bin/su is /usr/bin/su. */
+function namedFinder({ tree, catalog }: ResourceContext): (path: string) => readonly Resource[] | undefined {
+  const realOf = (path: string): string => join(realFolder(tree, dirname(path)), basename(path));
+  const byRealPath = memoized((namesakes: readonly Resource[]) => {
+    const named = new Map<string, Resource[]>();
+    for (const one of namesakes) append(named, realOf(pathOf(one) ?? ""), one);
+    return named;
+  });
+  return (path) => {
+    const namesakes = namedIn(catalog).get(basename(path));
+    return namesakes && byRealPath(namesakes).get(realOf(path));
+  };
+}
 
 /**
  * An entry that needs a change gets at once what later patterns would make of it. So two patterns do not undo each other
@@ -111,13 +126,25 @@ const namedIn = memoized((catalog: readonly Resource[]): ReadonlyMap<string, rea
 async function withLaterPatterns(resource: PathsResource, ctx: ResourceContext): Promise<Need> {
   const own = await needsOf(resource, ctx);
   const later: Need[] = [];
+  const start = startOf(resource.name);
+  const real = realFolder(ctx.tree, start);
   for (const other of ctx.catalog.slice(ctx.catalog.indexOf(resource) + 1)) {
-    if (other.kind !== "paths" || other.ensure === "absent" || !mayOverlap(resource.name, other.name)) continue;
+    if (other.kind !== "paths" || other.ensure === "absent") continue;
+    const otherStart = startOf(other.name);
+    const otherReal = realFolder(ctx.tree, otherStart);
+    if (!real.startsWith(otherReal) && !otherReal.startsWith(real)) continue;
     try {
       requireSound(other);
       const needOf = await needsOf(other, ctx);
       const matches = matcher(ctx.tree, other.name, other.except ?? []);
-      later.push((path, status) => (matches(path, status.isDirectory()) ? needOf(path, status) : null));
+      later.push((path, status) => {
+        const theirs = rebased(rebased(path, start, real) ?? path, otherReal, otherStart);
+        if (theirs === null || !matches(theirs, status.isDirectory())) return null;
+        // A pattern that starts at a link reaches what is in the folder, but not the folder itself.
+        const isLink =
+          theirs === otherStart && theirs !== "/" && ctx.tree.within(theirs, statusOf)?.isSymbolicLink() === true;
+        return isLink ? null : needOf(theirs, status);
+      });
     } catch (caught) {
       // That resource tells its own failure.
       if (!(caught instanceof Refused)) throw caught;
@@ -135,10 +162,6 @@ async function withLaterPatterns(resource: PathsResource, ctx: ResourceContext):
   };
 }
 
-function mayOverlap(pattern: string, other: string): boolean {
-  return pattern.startsWith(startOf(other)) || other.startsWith(startOf(pattern));
-}
-
 function hasRights(status: Stats, { mode, uid, gid }: Rights): boolean {
   return mode === (status.mode & modeBits) && uid === status.uid && gid === status.gid;
 }
@@ -147,9 +170,9 @@ function hasRights(status: Stats, { mode, uid, gid }: Rights): boolean {
 async function needsOf(resource: PathsResource, ctx: ResourceContext): Promise<Need> {
   const { only, mode, owner = null, group = null, ensure } = resource;
   const { uid, gid } = await wantedRights({ mode: null, owner, group }, ctx);
-  const named = namedIn(ctx.catalog);
+  const namedAs = namedFinder(ctx);
   return (path, status) => {
-    const own = named.get(path);
+    const own = namedAs(path);
     const isFolder = status.isDirectory();
     if (ensure === "absent")
       return (status.isFile() || status.isSymbolicLink()) && own === undefined ? "removal" : null;
@@ -166,7 +189,13 @@ async function needsOf(resource: PathsResource, ctx: ResourceContext): Promise<N
 }
 
 /** The entry as the change leaves it. Throws `Refused` if the change would be refused. */
-function planned(at: EntryLocation, status: Stats, rights: Rights | "removal", ctx: ResourceContext): EntryChange {
+function planned(
+  at: EntryLocation,
+  status: Stats,
+  rights: Rights | "removal",
+  isNamed: boolean,
+  ctx: ResourceContext,
+): EntryChange {
   const { path } = at;
   if (rights === "removal") return { kind: "absent", path };
   requireSettableRights(path, rights, status);
@@ -177,8 +206,7 @@ function planned(at: EntryLocation, status: Stats, rights: Rights | "removal", c
   requireSafeLinks(at, status, rights, ctx);
   requireSafeFileRights(at, status, rights);
   // A dry run needs the content only where another resource looks at it.
-  const isRead =
-    at.planned === undefined && namedIn(ctx.catalog).has(path) && status.size <= resourceLimits.sourceBytes;
+  const isRead = at.planned === undefined && isNamed && status.size <= resourceLimits.sourceBytes;
   return { kind: "file", path, rights, bytes: isRead ? readEntry(at, status.size).bytes : (at.planned?.bytes ?? null) };
 }
 

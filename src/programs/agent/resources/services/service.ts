@@ -138,8 +138,11 @@ async function finishUnmasking(unit: Unit, name: string, ctx: ResourceContext): 
 async function requireAlive(resource: ServiceResource, before: Unit, ctx: ResourceContext): Promise<void> {
   const ageMs = before.isStartedUnseen ? steadyMs.unseen - steadyMs.told : 0;
   const unit = await watch(resource, { ...before, ageMs }, ctx);
-  if (unit.isActive && !unit.hasFailed && !unit.awaitsRestart) return;
-  const message = "The service ended right after its reload.";
+  const isAlive = unit.isActive && !unit.hasFailed && !unit.awaitsRestart;
+  if (isAlive && !unit.saysReloadFailed) return;
+  const message = isAlive
+    ? "The service still runs, but says that its reload failed."
+    : "The service ended right after its reload.";
   throw new Refused({ code: "SERVICE_FAILED", message, value: resource.name, next: journalOf(resource.name) });
 }
 

@@ -29,6 +29,7 @@ const properties = [
   "Restart",
   "ActiveEnterTimestampMonotonic",
   "CanReload",
+  "StatusText",
 ];
 
 export interface Unit {
@@ -44,6 +45,8 @@ export interface Unit {
   readonly isDone: boolean;
   readonly isOneShot: boolean;
   readonly canReload: boolean;
+  /** HAProxy tells this only by its status line, while systemd counts the reload as done. */
+  readonly saysReloadFailed: boolean;
   /** Its program has ended, and systemd is about to start it again. */
   readonly awaitsRestart: boolean;
   /** A one-shot unit in the middle of its work. */
@@ -125,6 +128,7 @@ function unitOf(value: Value, name: string): Unit {
     isOneShot,
     awaitsRestart,
     canReload: value("CanReload") === "yes",
+    saysReloadFailed: value("StatusText").startsWith("Reload failed"),
     isActive: isOwn || ["active", "reloading", "activating", "refreshing"].includes(state),
     hasFailed: !isOwn && (state === "failed" || (awaitsRestart && !isWell)),
     isDone: isOneShot && state === "inactive" && isWell && hasEnded,
