@@ -4,7 +4,6 @@
  * that bolts fill in, measure and compare them like any other text. A "line" is an entry of envoys.vgo.
  */
 import { append, memoized } from "../../core/kernel/collections.ts";
-import { closestWord } from "../../core/kernel/text.ts";
 import {
   ConditionFault,
   parseCondition,
@@ -22,6 +21,7 @@ import { variableOf } from "../template/template-values.ts";
 import type { Problem } from "../yaml/problem.ts";
 import { slipsOfTest, slipsOfWhole, type Slip } from "./condition-slips.ts";
 import { loadCrate, type LoadedCrate } from "./stacks-check.ts";
+import { meantVariable, unknownFact } from "./stacks-habits.ts";
 import { namesOfCondition } from "./stacks-entries.ts";
 
 /** The files of stacks/ as they were read. */
@@ -123,12 +123,8 @@ const slipsOfText = memoized((condition: Condition): readonly Slip[] => {
 });
 
 function unknownName(name: string, at: number, known: ReadonlySet<string>): Slip {
-  if (name.startsWith("envoy.")) {
-    const suggestion = closestWord(name, envoyVariables);
-    const hint = suggestion === undefined ? { allowed: envoyVariables.join(", ") } : { suggestion };
-    return { message: "A machine has no fact of this name.", value: name, at, ...hint };
-  }
-  const suggestion = ofMachine.has(`envoy.${name}`) ? `envoy.${name}` : closestWord(name, [...known, ...ofMachine]);
+  if (name.startsWith("envoy.")) return { ...unknownFact(name), at };
+  const suggestion = ofMachine.has(`envoy.${name}`) ? `envoy.${name}` : meantVariable(name, [...known, ...ofMachine]);
   const message = "No variable has this name; give it a default in the crate, or put it in quotes if it is a text.";
   return { message, value: name, at, ...(suggestion === undefined ? {} : { suggestion }) };
 }

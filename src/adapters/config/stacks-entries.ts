@@ -12,6 +12,7 @@ import type { Problem } from "../yaml/problem.ts";
 import { readYaml, type YamlFile, type YamlOptions } from "../yaml/read-yaml.ts";
 import { textsOf } from "./stacks-check.ts";
 import type { StacksFiles } from "./stacks-files.ts";
+import { withAdvice } from "./stacks-habits.ts";
 import { withListAsEach, writtenPath } from "./stacks-lists.ts";
 import {
   eachItems,
@@ -55,7 +56,7 @@ export function readCrate(
     open.size > 0 && isMap(value)
       ? { ...value, resources: entries.map((one) => (open.has(one) ? undefined : one)) }
       : value;
-  const read = readYaml(text, { ...options, before, schema: z.preprocess(withoutOpen, crateFile) });
+  const read = readYaml(text, { ...options, before, reword: withAdvice, schema: z.preprocess(withoutOpen, crateFile) });
   if (!read.ok) return read;
   const problemAt: WrittenCrate["problemAt"] = (path, complaint) =>
     read.problemAt(writtenPath(path, asWritten), complaint);

@@ -25,12 +25,12 @@ import { itemsOf, itemText, make, type Entry, type Fault, type Made, type Making
 import type { StacksNotations } from "./stacks-notations.ts";
 import { writtenId, writtenKindOf } from "./stacks-resources.ts";
 import {
+  hasFilter,
   awaitsValue,
   beginningsOf,
   isItemName,
   isOfMachine,
   isPlain,
-  referencesIn,
   Scope,
   type CrateValues,
   type Owner,
@@ -118,8 +118,8 @@ export function expandCrates(stacks: ReadStacks, files: StacksFiles, notations: 
         new CrateExpansion(loaded, written, counting).count(linesOf.get(loaded.crate.name) ?? [], totals);
     },
   };
-  for (const { crate, problemAt } of crates.values()) stacks.warnings.push(...defaultWarnings(crate, problemAt, []));
-  for (const { line, problemAt, at } of stacks.lines) stacks.warnings.push(...defaultWarnings(line, problemAt, [at]));
+  for (const { crate, problemAt } of crates.values()) stacks.warnings.push(...filterWarnings(crate, problemAt, []));
+  for (const { line, problemAt, at } of stacks.lines) stacks.warnings.push(...filterWarnings(line, problemAt, [at]));
   const needing = [...crates.values()].flatMap((loaded) => {
     const written = required(stacks.unexpanded.get(loaded.crate.name), "a crate was never read");
     const isPlainly = usesOfLines.size === 0 && loaded.crate.variables.every(([, value]) => isPlain(value));
@@ -149,14 +149,12 @@ export function expandCrates(stacks: ReadStacks, files: StacksFiles, notations: 
   return shared.problems;
 }
 
-/** A value may be meant for another program that has such defaults, so this is no refusal. */
-function defaultWarnings({ variables }: Crate | PolicyLine, problemAt: ProblemAt, above: Path): Problem[] {
-  const message = "A default works only in a resource; in a value it stays as text, with its braces.";
+/** A value may be meant for another program that has such filters, so this is no refusal. */
+function filterWarnings({ variables }: Crate | PolicyLine, problemAt: ProblemAt, above: Path): Problem[] {
+  const message =
+    "A default works only in a resource, and other filters only in a template; in a value it stays as text, with its braces.";
   return variables.flatMap(([name, value]) =>
-    value.includes("default:") &&
-    referencesIn(value.replaceAll('\\"', '"')).some(({ fallback }) => fallback !== undefined)
-      ? problemAt([...above, "variables", name], { message })
-      : [],
+    hasFilter(value) ? problemAt([...above, "variables", name], { message }) : [],
   );
 }
 

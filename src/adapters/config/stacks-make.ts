@@ -14,6 +14,7 @@ import { hasBraces, isFilled, namesOfCondition, type Mentions, type Written } fr
 import type { StacksFiles } from "./stacks-files.ts";
 import { formSchema, resourceOf, standInFor, type WrittenKind } from "./stacks-resources.ts";
 import {
+  hasFilter,
   isItemName,
   isOfMachine,
   notText,
@@ -75,6 +76,10 @@ export function itemsOf(entry: Entry, scope: Scope): readonly (Value | undefined
     refuseFacts(value.text);
     // An unknown name is the better complaint.
     refuseFacts(scope.filled(value.text));
+    if (hasFilter(value.text)) {
+      const message = "`each` takes a list or a map as it is, with no filter but default; `when` picks some items.";
+      throw new ValueFault({ message, value: each });
+    }
     throw new ValueFault({
       message: `This needs a list or a map, and the value at ${value.place()} is a text; write it as [a, b].`,
       value: each,

@@ -13,12 +13,13 @@ import type { Complaint, Path, Problem } from "../yaml/problem.ts";
 import type { LoadedCrate } from "./stacks-check.ts";
 import type { StacksFiles } from "./stacks-files.ts";
 import { accessReviewers } from "./stacks-review-access.ts";
+import { lineReviewer } from "./stacks-review-lines.ts";
 import { runReviewers } from "./stacks-review-runs.ts";
 import { templateReviewers } from "./stacks-review-templates.ts";
 import type { Reviewer } from "./stacks-reviewer.ts";
 import { isWanted } from "../../core/policy/conditions/selection.ts";
 
-const reviewers: readonly Reviewer[] = [...accessReviewers, ...runReviewers, ...templateReviewers];
+const reviewers: readonly Reviewer[] = [...accessReviewers, ...runReviewers, ...templateReviewers, lineReviewer];
 
 export interface Review {
   readonly refusals: readonly Problem[];

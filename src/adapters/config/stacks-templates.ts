@@ -8,7 +8,6 @@
  * in the same way. A "line" is an entry of envoys.vgo, which may override a crate's variables.
  */
 import { append } from "../../core/kernel/collections.ts";
-import { closestWord } from "../../core/kernel/text.ts";
 import { linesGetting } from "../../core/policy/expansion.ts";
 import { factVariables } from "../../core/policy/facts.ts";
 import { envoyVariables, escapeBraces, namesIn, unescapeBraces } from "../../core/policy/fill.ts";
@@ -16,15 +15,17 @@ import { policyLimits, type Crate, type PolicyLine, type SourceFile } from "../.
 import type { FileResource, Resource } from "../../core/policy/resource.ts";
 import { cratesFolder } from "../../core/policy/validity.ts";
 import { notationName } from "../../core/policy/variable-value.ts";
+import { jinjaAdvice } from "../template/jinja-advice.ts";
 import { Template, TemplateFault, type Place } from "../template/template.ts";
 import { variableOf } from "../template/template-values.ts";
 import { createProblem, type Complaint, type Problem } from "../yaml/problem.ts";
 import { loadCrate, problemsMax, type LoadedCrate } from "./stacks-check.ts";
 import type { MadeFrom } from "./stacks-expand.ts";
+import { meantVariable, unknownFact } from "./stacks-habits.ts";
 import { plainly, type StacksNotations } from "./stacks-notations.ts";
 import { variablesOf } from "./stacks-schema.ts";
-import { Trials, type Audience, type Verdict } from "./stacks-trials.ts";
-import { sharedAdvice, type Packed } from "./stacks-values.ts";
+import { restOfTag, Trials, type Audience, type Verdict } from "./stacks-trials.ts";
+import { isOfMachine, sharedAdvice, type Packed } from "./stacks-values.ts";
 import { linesWanting } from "./stacks-conditions.ts";
 
 /** How many unknown variables are reported for one template. */
@@ -170,7 +171,9 @@ class StacksTemplates {
       });
     } catch (caught) {
       if (!(caught instanceof TemplateFault)) throw caught;
-      this.problems.push(problemAt(caught.place, { message: `This template cannot be rendered: ${caught.message}.` }));
+      const advice = jinjaAdvice(caught, restOfTag(text, caught.place)) ?? "";
+      const message = `This template cannot be rendered: ${caught.message}. ${advice}`.trimEnd();
+      this.problems.push(problemAt(caught.place, { message }));
       return ({ file }) => file;
     }
   }
@@ -228,7 +231,8 @@ function isTemplate(resource: Resource): resource is FileResource {
 }
 
 function unknownComplaint(name: string, known: ReadonlySet<string>): Complaint {
-  const suggestion = closestWord(name, [...known]);
+  if (isOfMachine(name)) return unknownFact(name);
+  const suggestion = name.startsWith("loop.") ? `for${name}` : meantVariable(name, [...known]);
   const message = `This variable has no value, neither in the crate nor in the line of envoys.vgo. ${sharedAdvice}`;
   return { message, value: name, ...(suggestion === undefined ? {} : { suggestion }) };
 }

@@ -162,6 +162,8 @@ class Trial {
   readonly #asksMachine: boolean;
   /** Whether an `envoy.*` value may reach a filter under another name, through `assign` or `capture`. */
   readonly #passesOn: boolean;
+  /** Whether an `envoy.*` variable may decide which parts are rendered. */
+  readonly #branches: boolean;
   /** How many pairs of a set of values and a machine have been tried. */
   #count = 0;
 
@@ -173,6 +175,7 @@ class Trial {
     this.#asksMachine = withoutPrinted(text).includes("envoy.");
     this.#passesOn =
       tagsIn(text).some((tag) => /^\{%-?\s*(?:assign.*envoy\.|capture)/su.test(tag)) && text.includes("envoy.");
+    this.#branches = tagsIn(text).some((tag) => tag.startsWith("{%") && tag.includes("envoy."));
     this.#exact = new Template(text, "exact");
     this.#first = new Template(text, "first");
   }
@@ -191,6 +194,8 @@ class Trial {
     // If the template cannot distinguish machines, one machine stands for all.
     const isAlike = !isPassedOn && !this.#asksMachine;
     const machines = isAlike ? [envoyValues("", sampleFacts, "linux", "")] : machinesFor(text, set);
+    // The machines here are made up, so a fault that their names cause says little about real ones.
+    const isOfValues = ({ place }: TemplateFault): boolean => !isPassedOn && !restOfTag(text, place).includes("envoy.");
     const faults: TemplateFault[] = [];
     for (const one of machines) {
       if (this.steps > stepsMax) return false;
@@ -201,18 +206,26 @@ class Trial {
       if (typeof exact === "string") this.#noteQuoted(exact, set);
       if (typeof exact === "string" && this.verdict.isExact) continue;
       const first = outcomeOf(this.#first, variables);
-      if (first === exact || (typeof first !== "string" && typeof exact !== "string")) continue;
+      if (first === exact) continue;
+      if (typeof first !== "string" && typeof exact !== "string") {
+        if (isOfValues(exact)) this.#noteFaultOfBoth(exact);
+        continue;
+      }
       this.verdict = { ...this.verdict, isExact: true };
       if (exact instanceof TemplateFault) faults.push(exact);
     }
     const [fault] = faults;
     if (fault === undefined) return true;
     const isEverywhere = faults.length === machines.length;
-    // The machines here are made up, so a fault that their names cause says little about real ones.
-    const isOfValues = !isPassedOn && !restOfTag(text, fault.place).includes("envoy.");
-    if (isEverywhere && isOfValues) throw fault;
-    if (isEverywhere || isOfValues) this.verdict = { ...this.verdict, doubt: this.verdict.doubt ?? fault };
+    if (isEverywhere && isOfValues(fault)) throw fault;
+    if (isEverywhere || isOfValues(fault)) this.verdict = { ...this.verdict, doubt: this.verdict.doubt ?? fault };
     return true;
+  }
+
+  /** A fault of both renderings does not decide between them. Behind a branch, no real machine may come to it. */
+  #noteFaultOfBoth(fault: TemplateFault): void {
+    if (!this.#branches) throw fault;
+    this.verdict = { ...this.verdict, doubt: this.verdict.doubt ?? fault };
   }
 
   #noteQuoted(output: string, { untyped }: ValueSet): void {
@@ -233,7 +246,7 @@ function withoutPrinted(text: string): string {
   return fillText(text, () => "");
 }
 
-function restOfTag(text: string, { line, column }: Place): string {
+export function restOfTag(text: string, { line, column }: Place): string {
   const [rest = ""] = (text.split("\n")[line - 1] ?? "").slice(column - 1).split(/[%}]\}/u, 1);
   return rest;
 }

@@ -17,6 +17,7 @@ import {
   type VariableValue,
 } from "../../core/policy/variable-value.ts";
 import type { Complaint, Path } from "../yaml/problem.ts";
+import { meantVariable, unknownFact } from "./stacks-habits.ts";
 
 /** `FILE:LINE:COLUMN`. It is found only for a problem, since that parses the file again. */
 export type Place = () => string;
@@ -77,6 +78,11 @@ export function referencesIn(text: string, pattern: RegExp = reference): Referen
   return [...text.matchAll(pattern)].flatMap(([whole, name, fallback]) =>
     name === undefined ? [] : { whole, name, fallback },
   );
+}
+
+/** Whether a text has a variable with a filter, as in `{{ name | upper }}`. */
+export function hasFilter(text: string): boolean {
+  return text.includes("|") && /\{\{\s*[a-z][\w.-]*\s*\|/u.test(text.replaceAll("{{{{", ""));
 }
 
 /** Whether a bolt could fill this in, if it names a plain variable. */
@@ -391,7 +397,8 @@ export function noValue(name: string, known: readonly string[], linePlace?: stri
   const value = `{{ ${name} }}`;
   if (isItemName(name))
     return { message: "Only a resource with `each` has an item, and only in its own fields.", value };
-  const suggestion = closestWord(name, known);
+  if (isOfMachine(name)) return { ...unknownFact(name), value };
+  const suggestion = meantVariable(name, known);
   const line = linePlace === undefined ? "of envoys.vgo" : `at ${linePlace}`;
   const message = `${noValueText}, neither in the crate nor in the line ${line}. ${sharedAdvice}`;
   return { message, value, ...(suggestion === undefined ? {} : { suggestion }) };

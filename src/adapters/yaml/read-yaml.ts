@@ -34,6 +34,8 @@ export interface YamlOptions<T> {
    * the same path or anything inside it.
    */
   readonly before?: (value: unknown) => readonly PathComplaint[];
+  /** Adds advice to a complaint that only this kind of file can give. */
+  readonly reword?: (complaint: PathComplaint) => PathComplaint;
 }
 
 /** A file that was read. */
@@ -50,7 +52,7 @@ export type YamlResult<T> = YamlFile<T> | { readonly ok: false; readonly problem
 
 /** The file's value, or all that is wrong with it, in the order of its lines. Never throws, whatever the text. */
 export function readYaml<T>(text: string, reading: YamlOptions<T>): YamlResult<T> {
-  const { file, schema, code = "CONFIG_INVALID", before } = reading;
+  const { file, schema, code = "CONFIG_INVALID", before, reword } = reading;
   const parsed = parse(text, reading);
   if (!parsed.ok) {
     return { ok: false, problems: parsed.complaints.map((one) => createProblem(code, file, one.place, one.path, one)) };
@@ -61,7 +63,13 @@ export function readYaml<T>(text: string, reading: YamlOptions<T>): YamlResult<T
   const late = judged.ok ? [] : judged.complaints.filter(({ path }) => !early.some((one) => isWithin(path, one.path)));
   const problems = [...early, ...late.map(withCause)].slice(0, complaintLimit).map((complaint) => {
     const { path, isKey } = complaint;
-    return createProblem(code, file, isKey ? source.positionOfKey(path) : source.positionOf(path), path, complaint);
+    return createProblem(
+      code,
+      file,
+      isKey ? source.positionOfKey(path) : source.positionOf(path),
+      path,
+      reword?.(complaint) ?? complaint,
+    );
   });
   if (judged.ok && problems.length === 0) return { ok: true, value: judged.value, ...placesIn(text, code, reading) };
   return { ok: false, problems: problems.sort((a, b) => a.line - b.line || a.column - b.column) };

@@ -211,7 +211,12 @@ class YamlReader {
       lineCounter: this.#lines,
     });
     const documents = [...composer.compose(this.#tokens(), true, this.#text.length)];
-    for (const { errors } of documents) for (const { pos } of errors.slice(0, 1)) this.#stopAtNoBreakSpace(pos[0]);
+    for (const { errors } of documents) {
+      for (const { pos, code } of errors.slice(0, 1)) {
+        this.#stopAtNoBreakSpace(pos[0]);
+        this.#stopAtTab(pos[0], code);
+      }
+    }
     const linesWithVariable = new Set<number>();
     for (const document of documents) {
       // Warnings are about tags, which `#refuseProperties` refuses with their position.
@@ -243,7 +248,9 @@ class YamlReader {
     const found = /\{\{\s*[a-z][\w.-]*\s*(?:\}\}|\|)/u.exec(unquoted);
     if (found === null || from + found.index > errorAt + 1) return false;
     told.add(line);
-    const message = 'YAML reads { as the start of a map, so put this whole value in quotes, as in "{{ name }}".';
+    const message = /\bwhen: +$/u.test(unquoted.slice(0, found.index))
+      ? "A condition names its variables without braces: `port == 80`."
+      : 'YAML reads { as the start of a map, so put this whole value in quotes, as in "{{ name }}".';
     this.#complain(message, from + found.index, []);
     return true;
   }
@@ -255,6 +262,14 @@ class YamlReader {
     const found = /(?:^ *-?|:)\u00a0/mu.exec(near);
     if (found === null) return;
     this.#stop(noBreakSpace, from + found.index + found[0].length - 1);
+  }
+
+  /** A tab ends a text or a list of several lines, and the parser then complains of what follows from that. */
+  #stopAtTab(errorAt: number, code: string): void {
+    const from = this.#lines.lineStarts[this.#place(errorAt).line - 1] ?? 0;
+    const indent = /^ *\t/u.exec(this.#text.slice(from))?.[0];
+    if (indent === undefined || (errorAt > from + indent.length && !code.endsWith("INDENT"))) return;
+    this.#stop("Tabs are not allowed as indentation; replace this tab with spaces.", from + indent.length - 1);
   }
 
   /** Lines are counted before anything can be refused, so that every refusal has its place. */
