@@ -77,6 +77,13 @@ export class BenchMachine {
     if (this.fingerprint !== "") this.#run();
   }
 
+  /** Reports a run of this earlier catalog, as after its guard has taken the held version back. */
+  takeBack(fingerprint: string, policyVersion: number): void {
+    const last = required(this.#last, "it has made no run");
+    this.#last = { ...last, number: last.number + 1, fingerprint, policyVersion, refusedPolicy: this.#version };
+    this.#report(this.#last);
+  }
+
   #checkIn(): AgentReply {
     const { held, fingerprint, mark } = this;
     const shown = { held, fingerprint, reported: this.#noted, software: ownSoftware };

@@ -106,6 +106,9 @@ export const rolloutSchema = z
     waitingFor: strings.describe("The bolts that have yet to pass the wave."),
     leftOut,
     keeping: z.number().describe("The machines that it changes, and that have not been given it."),
+    takenBack: strings
+      .exactOptional()
+      .describe("Those named in `halts` that have taken the version back by themselves."),
   })
   .meta({ id: "Rollout", description: "How far a version has got on its way through the waves." });
 export type RolloutJson = Json<typeof rolloutSchema>;

@@ -97,11 +97,19 @@ export function remarksOf(rollout: RolloutJson): string[] {
   const isWaiting = state === "running" && holds.length === 0 && waitingFor.length > 0;
   return [
     ...halts.map((halt) => `${haltText(halt)}${halt.detail === "" ? "" : `: ${halt.detail}`}`),
+    ...takenBackTexts(rollout),
     ...holds.map((text) => `The rollout is held: ${text}.`),
     ...(isWaiting ? [`This wave has yet to pass at ${namesText(waitingFor.slice(0, 5), waitingFor.length)}.`] : []),
     ...(leftOut.length > 0 ? [`Left out, with their machines in the last wave: ${leftOut.join(", ")}.`] : []),
     ...(keeping > 0 ? [base === null ? `${keep} waiting.` : `${keep} version ${base}.`] : []),
   ];
+}
+
+function takenBackTexts({ takenBack, version }: RolloutJson): string[] {
+  if (takenBack === undefined) return [];
+  const names = namesText(takenBack.slice(0, 5), takenBack.length);
+  const [has, runs] = takenBack.length === 1 ? ["has", "runs"] : ["have", "run"];
+  return [`${names} ${has} already taken version ${version} back, and ${runs} the policy from before it.`];
 }
 
 /** What an operator has to do; null if nothing. */

@@ -114,7 +114,7 @@ export class Guard {
     const { phase, unheardMs, trials } = this.saved;
     if (phase === "trying" || (phase === "undoing" && isUndoing)) {
       mark("a machine took back the version that had cut it off");
-      this.#refuse(held, "reached no bolt until it had taken that back");
+      this.#refuse(held, "it reached no bolt while it had that version");
     } else if (phase === "undoing") this.#enter("new");
     else if (phase === "applied" && this.#isConnectionNew) this.#enter("proven", { trials: 0 });
     else if (unheardMs > 0 || trials > 0) this.#enter(phase, { trials: 0 });
@@ -170,7 +170,7 @@ export class Guard {
     const sick = sickIn(run).find(({ id }) => !sickBefore.includes(id));
     if (sick !== undefined) {
       mark("a machine took back the version that had made it unhealthy");
-      this.#refuse(held, `took it back, since ${sick.id} did not hold (${sick.detail.split("\n")[0]})`);
+      this.#refuse(held, `${sick.id} did not hold (${sick.detail.split("\n")[0]})`);
     } else if (phase === "new" || run.counts.changed > 0) {
       // The time without contact goes on, or a resource that changes in every run would keep the guard from acting.
       this.saved = { ...this.saved, phase: "applied" };
@@ -185,9 +185,9 @@ export class Guard {
     this.#enter("new", { trials: 0 });
   }
 
-  #refuse({ version }: HeldPolicy, what: string): void {
+  #refuse({ version }: HeldPolicy, why: string): void {
     const next = "vigocli rollout abort, or publish a fix; vigocli force-push tries it again";
-    const cause = `With version ${version} this machine ${what.slice(0, runLimits.errorBytes / 4)}`;
+    const cause = `This machine took version ${version} back, because ${why.slice(0, runLimits.errorBytes / 4)}`;
     this.#enter("refusing", { why: codedLine("POLICY_TAKEN_BACK", `${cause}. Next: ${next}`) });
   }
 

@@ -4,7 +4,7 @@ import { atOnce, eachInSlices, memoizedInSlices, type Sliced } from "../kernel/s
 import { encodeCatalog } from "./codec.ts";
 import { listedResources, type ListedResource } from "./expansion.ts";
 import { catalogFingerprint } from "./live.ts";
-import { planPath, type Plan } from "./plan.ts";
+import { defaultPlan, planPath, type Plan } from "./plan.ts";
 import { planText } from "./plan-review.ts";
 import type { Crate, Policy, PolicyLine } from "./policy.ts";
 import { lazyMaskOf, shownName } from "./secrecy.ts";
@@ -16,6 +16,8 @@ export interface PolicyChange {
   readonly of: "line" | "crate" | "resource" | "file" | "rendering" | "plan";
   /** A pattern, the name of a crate, `crate: resource`, or a path below stacks/. */
   readonly name: string;
+  /** Set for the plan that `--staged` has supplied, which is in no file. */
+  readonly isDefault?: boolean;
 }
 
 /** Maximum number of listed changes; `more` counts the others. */
@@ -48,7 +50,15 @@ export const allChangesInSlices: (before: Policy | null, after: Policy) => Slice
 
 /** The changes that people are shown: those of what machines get, and then that of the plan. */
 export function changesWithPlan(before: Policy | null, after: Policy): PolicyChange[] {
-  return [...allChanges(before, after), ...atOnce(changesOf("plan", planOf(before), planOf(after), planText))];
+  const ofPlan = atOnce(changesOf("plan", planOf(before), planOf(after), planText));
+  const isDefault = hasDefaultPlan(after.plan === undefined ? (before ?? after) : after);
+  return [...allChanges(before, after), ...ofPlan.map((change) => (isDefault ? { ...change, isDefault } : change))];
+}
+
+function hasDefaultPlan({ plan, sources }: Policy): boolean {
+  return (
+    plan !== undefined && planText(plan) === planText(defaultPlan) && !sources.some(({ path }) => path === planPath)
+  );
 }
 
 export function policyDifference(before: Policy | null, after: Policy): PolicyDifference {

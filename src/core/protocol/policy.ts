@@ -24,6 +24,9 @@ import type { Rollback } from "../roster/row.ts";
 import type { ChangedText } from "../policy/changed-texts.ts";
 import type { PausesBrief } from "./pauses.ts";
 
+/** What speaks against a version: a halt of its rollout stands, or an abort or a rollback has withdrawn it. */
+export type Setback = "halted" | "withdrawn";
+
 /** A published version of the policy. */
 export interface VersionReport {
   /** Null on a standalone server. */
@@ -35,6 +38,8 @@ export interface VersionReport {
   readonly comment: string;
   readonly wallMs: number;
   readonly rollback?: Rollback;
+  /** Left out without any. */
+  readonly setbacks?: readonly Setback[];
   /** Whether it is the last accepted version that may be served. */
   readonly isLive: boolean;
   /** Set if it and the live version were published without knowledge of each other. */
@@ -286,6 +291,8 @@ export type PolicyAnswer =
       /** Set for a policy with a plan that comes from a folder. */
       readonly planFit?: PlanFit;
       readonly rollback?: Rollback;
+      /** Those of the version that a rollback goes back to; left out without any. */
+      readonly setbacks?: readonly Setback[];
       readonly rollout?: RolloutPreview;
       readonly overtakes?: number;
       /** The freezes and holds that keep it from machines; left out without any. */
@@ -368,23 +375,24 @@ function changeLines(label: string, changes: readonly string[], more: number): s
 
 export function stacksBehind({ version, bolt, comment, withdrew, halted, isAfterBackup, from }: Elsewhere): Refusal {
   const value = comment === "" ? {} : { value: comment };
+  // The comment that a rollback gets by default says nothing new.
+  const said = /^(?:back to version \d+)?$/u.test(comment) ? "" : ` ("${comment}")`;
+  const force = "if they are good, add --force, which skips no waves";
   if (halted !== undefined)
     return {
       code: "ROLLOUT_UNDECIDED",
-      message: `The rollout of version ${version} is halted, and this publish would take its changes to further machines.`,
-      ...value,
+      message: `The rollout of version ${version}${said} is halted, and this publish would take its changes to further machines.`,
       details: changeLines("halted", halted.changes, halted.more),
-      next: "correct or undo these in stacks/, or vigocli rollout resume; --force publishes them",
+      next: `correct or undo the listed changes in stacks/, or vigocli rollout resume; ${force}`,
     };
   if (withdrew !== undefined) {
     const { by, changes, more } = withdrew;
     const who = by === null ? `at ${bolt}` : `by ${by} at ${bolt}`;
     return {
       code: "STACKS_BEHIND",
-      message: `Version ${withdrew.version} was rolled back ${who}, and stacks/ would bring back what it changed.`,
-      ...value,
+      message: `Version ${withdrew.version} was rolled back ${who}${said}, and stacks/ would bring back what it changed.`,
       details: changeLines("withdrawn", changes, more),
-      next: "correct or undo these in stacks/; --force publishes them; vigocli config pull undoes all your edits",
+      next: `correct or undo the listed changes in stacks/; ${force}; vigocli config pull undoes all your edits`,
     };
   }
   const source = from === undefined ? "" : from === "own" ? " from its own stacks/" : " from another machine's folder";

@@ -125,6 +125,8 @@ export interface RolloutStatus extends RolloutBrief {
   readonly leftOut: readonly string[];
   /** The machines that the version changes, and that have not been given it. */
   readonly keeping: number;
+  /** Those of the machines named in `halts` that have taken the version back by themselves; left out without any. */
+  readonly takenBack?: readonly Hostname[];
 }
 
 /** With `version`, an order is refused unless that is the number of the candidate. */

@@ -61,6 +61,8 @@ export interface AgentStatus {
   readonly policy: { readonly version: number; readonly fingerprint: string | null } | null;
   /** The policy that its bolt serves and this vigo cannot read: it goes on with the one before. */
   readonly refused: { readonly version: number; readonly why: string } | null;
+  /** The version that runs apply while the guard has taken `policy` back, 0 for none; else left out. */
+  readonly backOn?: number;
   /** Left out while authors are off. */
   readonly authors?: AuthorsStatus;
   /** Its holds, and the freeze that its bolt last named; left out without any. */
@@ -85,6 +87,9 @@ function statusOf(state: StateDir): AgentStatus {
   const pauses = state.holds.inForce();
   const run = work?.queue.at(-1) ?? work?.last ?? null;
   const policy = work?.policy ?? null;
+  const guard = work?.guard;
+  const isBack =
+    guard?.fingerprint === policy?.catalog?.fingerprint && (guard?.phase === "refusing" || guard?.phase === "trying");
   const assigned = place?.assignment.message ?? null;
   const door = place === null ? null : new OwnerEndpoints().owner(place);
   return {
@@ -101,6 +106,7 @@ function statusOf(state: StateDir): AgentStatus {
     fallback: (place?.fallback?.message.endpoints ?? []).map(({ bolt }) => bolt),
     policy: policy === null ? null : { version: policy.version, fingerprint: policy.catalog?.fingerprint ?? null },
     refused: state.loadRefusedPolicy(),
+    ...(isBack && { backOn: guard.before.version }),
     ...(authors.state === "off" ? {} : { authors }),
     ...(pauses.length > 0 && { pauses }),
     runsWaiting: work?.queue.length ?? 0,
@@ -109,7 +115,7 @@ function statusOf(state: StateDir): AgentStatus {
 }
 
 function tableOf(status: AgentStatus, isWide: boolean): string {
-  const { owner, placement, policy, refused, lastRun } = status;
+  const { owner, placement, refused, lastRun } = status;
   const facts: readonly (readonly [string, string])[] = [
     ["state", status.state],
     ["agent", status.process === null ? "does not run" : `runs, process ${status.process}`],
@@ -120,7 +126,7 @@ function tableOf(status: AgentStatus, isWide: boolean): string {
     ["owner", owner === null ? "-" : `${owner.bolt} at ${owner.addresses.join(", ")}`],
     ["placement", placement === null ? "-" : `fence ${placement.fence}, generation ${placement.generation}`],
     ["fallback", status.fallback.length === 0 ? "-" : status.fallback.join(", ")],
-    ["policy", policy === null ? "-" : `version ${policy.version}, catalog ${policy.fingerprint ?? "none"}`],
+    ["policy", policyText(status)],
     ...(status.authors === undefined ? [] : authorsFacts(status.authors)),
     ...(refused === null ? [] : [["refused", refused.why] as const]),
     ...(status.pauses ?? []).map((pause) => [pauseWord(pause), termsText(pause)] as const),
@@ -129,6 +135,12 @@ function tableOf(status: AgentStatus, isWide: boolean): string {
     ["version", status.version],
   ];
   return factsText(facts.filter(([label]) => isWide || label !== "placement"));
+}
+
+function policyText({ policy, backOn }: AgentStatus): string {
+  if (policy === null) return "-";
+  if (backOn === undefined) return `version ${policy.version}, catalog ${policy.fingerprint ?? "none"}`;
+  return `${backOn === 0 ? "none" : `version ${backOn}`}, since version ${policy.version} was taken back`;
 }
 
 /** `vigo authors`. */

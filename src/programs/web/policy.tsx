@@ -6,6 +6,7 @@ import type { JSX } from "preact";
 import { countText } from "../../adapters/wording/amount-text.ts";
 import { publisherText, unknownPublisherText } from "../../adapters/wording/explanation-text.ts";
 import { appliedText, unmatchedText } from "../../adapters/wording/applied-text.ts";
+import { changeName, setbackWarning } from "../../adapters/wording/publish-text.ts";
 import type { Shape } from "../../adapters/status/bolt-state.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { ask } from "./ask.ts";
@@ -202,6 +203,7 @@ function rollBack({ version: number, row, isLive, isHeld }: Version): Order<"con
 function RollbackPreview({ of }: { of: VerbAnswer<"config-rollback"> }): JSX.Element {
   const stays = of.leaving?.stays.resources ?? [];
   const behind = of.behind?.machines ?? [];
+  const warning = setbackWarning(of);
   return (
     <>
       <p>
@@ -209,10 +211,12 @@ function RollbackPreview({ of }: { of: VerbAnswer<"config-rollback"> }): JSX.Ele
           It will be published {of.rollout === undefined ? "to all machines" : "in waves"} as version {of.version}.
         </b>
       </p>
+      {warning !== null && <p class="state warn">{warning}</p>}
       {of.unseen !== null && <State shape="warn">Version {of.unseen} has not arrived here, and is not compared.</State>}
       <ChangeTable changes={of.changes} more={of.more} />
       {of.preview?.texts
         .filter(({ what, before, after }) => what !== "removed" && before !== after)
+        .map((one) => ({ ...one, name: changeName(one) }))
         .map(({ name, before, after }) => (
           <details key={name} class="texts">
             <summary>Contents of {name}</summary>
@@ -258,7 +262,7 @@ function History(props: { history: Live<VerbAnswer<"config-history">>; chosen: s
 }
 
 function HistoryRow(props: { of: Version; all: readonly Version[]; chosen: string | null }): JSX.Element {
-  const { version, wallMs, comment, isLive, refusedFor } = props.of;
+  const { version, wallMs, comment, isLive, refusedFor, setbacks } = props.of;
   const name = nameOf(props.of, props.all);
   const isChosen = name === props.chosen;
   return (
@@ -278,6 +282,11 @@ function HistoryRow(props: { of: Version; all: readonly Version[]; chosen: strin
           <When ms={wallMs} />, by {publisherText(props.of)}
         </small>
         {comment}
+        {setbacks !== undefined && (
+          <p>
+            <State shape="warn">{setbacks.join(", ")}</State>
+          </p>
+        )}
         {refusedFor !== null && (
           <p>
             <State shape="warn">Served by no bolt:</State> {refusedFor}

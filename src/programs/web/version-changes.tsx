@@ -2,6 +2,7 @@
 import type { JSX } from "preact";
 import { countText } from "../../adapters/wording/amount-text.ts";
 import { linesText, noChangeText, publisherText } from "../../adapters/wording/explanation-text.ts";
+import { changeName } from "../../adapters/wording/publish-text.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { ask } from "./ask.ts";
 import { commandFor, optionText } from "./command.ts";
@@ -63,7 +64,7 @@ export function ChangeTable(props: { changes: readonly Change[]; more: number; o
                   <>
                     {change.of}{" "}
                     <b>
-                      <Name>{change.name}</Name>
+                      <Name>{changeName(change)}</Name>
                     </b>
                   </>
                 )}

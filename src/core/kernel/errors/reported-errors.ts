@@ -162,7 +162,7 @@ export const reportedErrors = {
   REDIRECT_IGNORED: ["failed", "A simulated agent ignores a redirect, as its scenario says.", "nothing needs doing"],
   SERVICE_FAILED: [
     "failed",
-    "systemctl failed or did not answer.",
+    "A service ended right after its start or reload, or systemctl failed.",
     "systemctl status NAME",
     "package-may-mend",
     "service-settings",

@@ -125,7 +125,12 @@ function* findChanges(comparison: Comparison, live: Policy | null): Sliced<Found
   const bytesOf = new Map(comparison.read.map(({ digest, bytes }) => [digest, bytes]));
   const contentOf = (side: string): string => side && fileText(side, bytesOf.get(digestIn(side)) ?? null);
   return done({
-    changes: texts.map(({ what, of, name }) => ({ what, of, name })),
+    changes: texts.map(({ what, of, name, isDefault }) => ({
+      what,
+      of,
+      name,
+      ...(isDefault === true && { isDefault }),
+    })),
     more: Math.max(0, all.length - changesMax),
     texts: texts.map((one) =>
       one.of === "file" ? { ...one, ...maskedSides(contentOf(one.before), contentOf(one.after), secrecy.mask) } : one,

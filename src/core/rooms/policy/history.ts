@@ -46,6 +46,16 @@ export function newestServable(
   return accepted.findLast(({ tree }) => isServable(tree));
 }
 
+/** The version that a rollback to this number means. Of several, it is the one with the rollback's own `tree`. */
+export function rollbackTarget(
+  history: readonly PolicyVersion[],
+  to: number | undefined,
+  tree: string,
+): PolicyVersion | undefined {
+  const targets = history.filter(({ version }) => version === to);
+  return targets.findLast((one) => one.tree === tree) ?? targets.at(-1);
+}
+
 /** The version of the next policy. */
 export function nextVersion(history: readonly { readonly version: number }[]): number {
   return history.reduce((highest, { version }) => Math.max(highest, version), 0) + 1;

@@ -32,7 +32,7 @@ import { hasLargeFleet, isLargeWithServed } from "./large.ts";
 import { bytesToPublish, prepareLarge } from "./preparing.ts";
 import { momentOf, reportOf } from "./report.ts";
 import { orderDryRun } from "./dry-run-jobs.ts";
-import { acceptedOf, historyOf, nextVersion, keptPolicies, type PolicyVersion } from "./history.ts";
+import { acceptedOf, historyOf, nextVersion, keptPolicies, rollbackTarget, type PolicyVersion } from "./history.ts";
 import { validPolicy } from "./policy-cache.ts";
 import * as refusals from "./refusals.ts";
 import { askReaders, leftBehind } from "./left-behind.ts";
@@ -57,7 +57,7 @@ import { advanceHeld, initialAuthors, learnSigning, mayServe, whyNotSigned } fro
 import { baseOf, firstBaseWrites, noteForgottenSince, noteLacking, saveBase } from "./stacks-base.ts";
 import { answerPublished } from "./standby-files.ts";
 import { rivalsOf } from "./rivals.ts";
-import { findVersion } from "./versions.ts";
+import { findVersion, setbackFinder } from "./versions.ts";
 import { previewOf, whyBehind, whyNotAsMeant } from "./preview.ts";
 import { needsWithdrawnCheck, onCheckStep, startWithdrawnCheck, type CheckInput } from "./withdrawn-check.ts";
 import { draftStaging, isRestaged, planOf, type Staging } from "./staging.ts";
@@ -206,8 +206,10 @@ function finish(room: PolicyRoom, call: CallId, request: PublishRequest, checked
   const base = isFromFolder ? baseOf(room, request, policy, world) : null;
   const displaced = displacedBy(room, acceptedOf(world, history), filesOf(policy));
   const pauses = world.pauses().brief();
+  const target = rollbackTarget(history, rollback?.to, tree);
   const difference = {
     ...report.difference,
+    ...(target && setbackFinder(room, world)(target)),
     ...(isLive ? {} : rolloutFields(staging, request, world)),
     ...(pauses && { pauses }),
   };

@@ -23,7 +23,7 @@ import type { PausesView } from "../../protocol/pauses.ts";
 import type { World } from "../context.ts";
 import { lastDeparted, whyGone } from "../gone-bolts.ts";
 import { isDone, ordersOf } from "../rollout-acts.ts";
-import { historyOf } from "./history.ts";
+import { historyOf, rollbackTarget } from "./history.ts";
 import * as refusals from "./refusals.ts";
 import type { Census, PolicyRoom, PublishRequest, Survey } from "./state.ts";
 
@@ -45,8 +45,7 @@ export function planOf(
 ): Plan | null {
   if (policy.plan === undefined || request.staging === "now") return null;
   const { rollback } = request;
-  const targets = historyOf(world, room.standaloneHistory).filter(({ version }) => version === rollback?.to);
-  const target = targets.findLast((one) => one.tree === tree) ?? targets.at(-1);
+  const target = rollbackTarget(historyOf(world, room.standaloneHistory), rollback?.to, tree);
   if (rollback !== undefined && (target === undefined || isDone(target, world))) return null;
   const base = baseFor(world);
   return base !== null && allChanges(base.policy, policy).length === 0 ? null : policy.plan;

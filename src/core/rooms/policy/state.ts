@@ -46,7 +46,7 @@ export interface PolicyFetch {
   readonly receivedBytes: number;
 }
 
-export type RolloutFields = Pick<Published, "rollout" | "overtakes">;
+export type RolloutFields = Pick<Published, "rollout" | "overtakes" | "setbacks">;
 
 /** A policy that is being written to disk, with all that the answer to its publish needs. */
 export interface PendingPublish {

@@ -2,17 +2,18 @@
 import { extended } from "../../kernel/collections.ts";
 import { done, refused, type Outcome } from "../../kernel/refusal.ts";
 import type { AdminAnswer } from "../../protocol/admin.ts";
-import type { VersionReport, SignatureReport } from "../../protocol/policy.ts";
+import type { VersionReport, Setback, SignatureReport } from "../../protocol/policy.ts";
 import type { NamedVersion, StatusReport } from "../../protocol/status.ts";
 import { nameOf } from "../../roster/names.ts";
 import type { World } from "../context.ts";
-import { keyOf } from "../rollout-acts.ts";
+import { keyOf, ordersOf } from "../rollout-acts.ts";
 import { acceptedOf, historyOf, type PolicyVersion } from "./history.ts";
 import * as refusals from "./refusals.ts";
 import type { PolicyRoom } from "./state.ts";
 import { missingFiles } from "./kept-files.ts";
 import { mayBeServed, signatureReport } from "./authors.ts";
 import { rivalsOf } from "./rivals.ts";
+import { recentVersions, withdrawalsIn } from "./rollbacks.ts";
 
 /** Maximum number of versions in an answer. */
 const historyMax = 200;
@@ -60,10 +61,12 @@ export function versionReports(room: PolicyRoom, world: World, versions: readonl
   const later = new Set(history.slice(live === undefined ? 0 : history.indexOf(live) + 1).map(keyOf));
   const rivals = new Set(rivalsOf(room, world).map(keyOf));
   const liveKey = live && keyOf(live);
+  const setbacksOf = setbackFinder(room, world);
   return versions.map((version) => {
     const key = keyOf(version);
     return extended(withoutStage(version), {
       authorName: version.author === null ? null : nameOf(world, version.author),
+      ...setbacksOf(version),
       isLive: key === liveKey,
       ...(rivals.has(key) ? { isRival: true } : {}),
       isHeld: room.held.has(version.tree) && missingFiles(room.files, version.tree).length === 0,
@@ -72,6 +75,20 @@ export function versionReports(room: PolicyRoom, world: World, versions: readonl
       ...signaturesOf(room, version, later.has(key)),
     });
   });
+}
+
+/** Gives the field `setbacks` of a version. Withdrawals are looked for only as far back as a rollback can go. */
+export function setbackFinder(
+  room: PolicyRoom,
+  world: World,
+): (version: PolicyVersion) => Pick<VersionReport, "setbacks"> {
+  const withdrawn = new Set(withdrawalsIn(recentVersions(room, world)).map(({ version }) => keyOf(version)));
+  return (version) => {
+    const setbacks: Setback[] = [];
+    if (version.stage !== undefined && ordersOf(version, world).halts.length > 0) setbacks.push("halted");
+    if (withdrawn.has(keyOf(version))) setbacks.push("withdrawn");
+    return setbacks.length === 0 ? {} : { setbacks };
+  };
 }
 
 function withoutStage({ stage: _stage, ...version }: PolicyVersion): Omit<PolicyVersion, "stage"> {

@@ -1,5 +1,6 @@
 /** Tells operators of a rollout, from the rows and reports that this bolt holds. Nothing here changes state. */
 import type { StagedVersion, Version, VersionFor } from "../../fleet-model/rollout.ts";
+import { isFailing } from "../../fleet-model/run.ts";
 import type { BoltId } from "../../kernel/id.ts";
 import { secondUs, toMs } from "../../kernel/time.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
@@ -88,6 +89,7 @@ export function statusOf(scene: Scene): RolloutStatus {
     return wave < present ? "passed" : "not begun";
   };
   const members = world.roster.view().members.map(({ id }) => id);
+  const takenBack = takenBackBy(scene);
   return {
     ...briefOf(scene),
     ...identityOf(version, world),
@@ -99,7 +101,22 @@ export function statusOf(scene: Scene): RolloutStatus {
       world,
     ),
     keeping: reports.reduce((sum, { keeping }) => sum + keeping, 0),
+    ...(takenBack.length > 0 && { takenBack }),
   };
+}
+
+/**
+ * The named machines of halts whose last run is of the base again. Such a run has the refusal as a failure, which tells
+ * it from the run before the rollout in a fleet that is out of date. An agent that is too old has never had the version.
+ */
+function takenBackBy({ rollout, orders, world }: Scene): readonly Hostname[] {
+  const fleets = world.roster.view().members.flatMap(({ id }) => world.fleetOf(id) ?? []);
+  const halts = orders.halts.slice(0, haltsNamed).filter(({ act }) => !act.detail.includes("POLICY_TOO_NEW"));
+  const named = halts.flatMap(({ act }) => act.machines.slice(0, namedMax).map(({ hostname }) => hostname));
+  return [...new Set(named)].filter((hostname) => {
+    const rows = fleets.flatMap((fleet) => [...fleet.named(hostname)]);
+    return rows.length > 0 && rows.every((row) => isFailing(row.status) && rollout.isOfBase(hostname, row));
+  });
 }
 
 /** The candidate for a machine that it does not change, or that has run it by its bolt's fleet. Else the base. */

@@ -20,7 +20,8 @@ export function lineDiffs(texts: readonly ChangedText[]): LineDiff[] {
     const all = diffLines(text, room);
     const lines = all.slice(0, room);
     left -= lines.length;
-    return { what: text.what, of: text.of, name: text.name, lines, more: all.length - lines.length };
+    const { what, of, name, isDefault } = text;
+    return { what, of, name, ...(isDefault === true && { isDefault }), lines, more: all.length - lines.length };
   });
 }
 

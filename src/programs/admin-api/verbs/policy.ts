@@ -28,6 +28,10 @@ const changeSchema = z
     what: z.enum(["added", "removed", "changed"]),
     of: z.enum(["line", "crate", "resource", "file", "rendering", "plan"]),
     name: z.string().describe("A pattern, the name of a crate, `crate: resource`, or a path below stacks/."),
+    isDefault: z
+      .boolean()
+      .exactOptional()
+      .describe("Set for the plan that `staged` has supplied, which is in no file."),
   })
   .meta({ id: "Change", description: "One difference between two versions of the policy." });
 
@@ -35,6 +39,8 @@ const rollbackSchema = z.object({
   to: z.number().describe("The version that the rollback goes back to."),
   push: z.boolean().describe("Whether the machines that it changes are pushed."),
 });
+
+const setbacks = z.array(z.enum(["halted", "withdrawn"])).exactOptional();
 
 const signaturesSchema = z.object({
   state: z
@@ -61,6 +67,7 @@ const versionSchema = z
     comment: z.string(),
     wallMs: z.number(),
     rollback: rollbackSchema.exactOptional(),
+    setbacks: setbacks.describe("A halt of its rollout stands, or an abort or a rollback has withdrawn it."),
     isLive: z.boolean().describe("It is the last of the versions that this bolt accepts and may serve."),
     isRival: z
       .boolean()
@@ -195,6 +202,7 @@ export const publishedSchema = answer("published", {
   on: machineDryRunSchema.exactOptional().describe("Only in a dry run that names a machine."),
   preview: previewSchema.exactOptional().describe("Only in a dry run."),
   rollback: rollbackSchema.exactOptional(),
+  setbacks: setbacks.describe("Those of the version that a rollback goes back to; left out without any."),
   changes: z.array(changeSchema),
   more: z.number(),
   displaced: z

@@ -174,8 +174,15 @@ async function showHistory(session: Session): Promise<void> {
     {
       name: "STATE",
       of: stateOf,
-      tone: ({ isLive, isRival, refusedFor }) =>
-        isLive ? "good" : refusedFor !== null || isRival === true ? "warning" : undefined,
+      brief: (one) => [stateOf(one), ...(one.setbacks ?? [])].join(", "),
+      tone: ({ isLive, isRival, refusedFor, setbacks }) =>
+        setbacks !== undefined
+          ? "warning"
+          : isLive
+            ? "good"
+            : refusedFor !== null || isRival === true
+              ? "warning"
+              : undefined,
     },
     ...(versions.some(({ signatures }) => signatures !== undefined) ? [signedBy] : []),
     { name: "PERSON", of: ({ by }) => by ?? "", wide: true },

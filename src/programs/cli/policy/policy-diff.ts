@@ -1,6 +1,7 @@
 /** Diffs in the terminal: that of a publish, which an operator reads before confirming it, and that of a version. */
 import type { FileReader } from "../../../adapters/config/stacks-pull.ts";
 import { countText } from "../../../adapters/wording/amount-text.ts";
+import { changeName } from "../../../adapters/wording/publish-text.ts";
 import { sha256Hex } from "../../../core/kernel/digest.ts";
 import { escapeUnsafe } from "../../../core/kernel/text.ts";
 import { fileText, type ChangedText } from "../../../core/policy/changed-texts.ts";
@@ -29,7 +30,8 @@ export async function diffText(changes: readonly ChangedText[], readFile: FileRe
   // `what` says how a part of the policy changed, and `of` which kind of part it is. For a file, `before` and `after`
   // hold only its digest and size, so the content is fetched.
   for (const change of changes) {
-    const { what, of, name } = change;
+    const { what, of } = change;
+    const name = changeName(change);
     // An older server leaves private keys in its texts.
     const shown = async (side: string): Promise<string> =>
       of === "file" && side !== "" ? contentOf(change, side, readFile) : hidePrivateKeys(side);
@@ -44,12 +46,13 @@ export async function diffText(changes: readonly ChangedText[], readFile: FileRe
 }
 
 /** One change with its lines, each of which begins with its sign. */
-export function linesShown({ what, of, name, lines, more }: LineDiff): string {
+export function linesShown(diff: LineDiff): string {
+  const { what, of, lines, more } = diff;
   const lineText = (line: string): string =>
     line === "@" ? "      ...\n" : `    ${line.charAt(0)} ${escapeUnsafe(line.slice(1).replaceAll("\t", "\\t"))}\n`;
   const rest =
     more === 0 ? "" : `      (${countText(more, "line")} more; vigocli config pull VERSION --stacks DIR has all)\n`;
-  return `  ${escapeUnsafe(`${what} ${of} ${name}`)}\n${lines.map(lineText).join("")}${rest}`;
+  return `  ${escapeUnsafe(`${what} ${of} ${changeName(diff)}`)}\n${lines.map(lineText).join("")}${rest}`;
 }
 
 /** A file is read unless it is private or large. `named` is "DIGEST SIZE". */

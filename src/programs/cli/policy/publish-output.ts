@@ -24,6 +24,7 @@ import { diffText } from "./policy-diff.ts";
 import { refusalIn, type Answer, type Session } from "../session.ts";
 import { repeated } from "../option-values.ts";
 import { pauseLines } from "../../../adapters/wording/pause-text.ts";
+import { changeName, setbackWarning } from "../../../adapters/wording/publish-text.ts";
 
 export type Published = Answer<"config-publish">;
 
@@ -155,8 +156,10 @@ function behindOf({ behind }: Published): readonly HeadingLine[] {
     ["too old, with their machines", bolts.join(", ")],
     ["too old to read it", [...machines, ...(machines.length > 0 || unheard.length === 0 ? others : [])].join(", ")],
     [
-      "perhaps too old",
-      unheard.length === 0 ? "" : `${[...unheard, ...others].join(", ")} (not heard since their bolt started)`,
+      "agent version not known yet",
+      unheard.length === 0
+        ? ""
+        : `${[...unheard, ...others].join(", ")} (no check-in since their server started; only an outdated agent would keep the policy before)`,
     ],
     ["not asked", unknown.join(", ")],
   ];
@@ -185,8 +188,9 @@ function inWaves({ rollout }: Published): string {
   return rollout === undefined ? "" : ` in ${countText(rollout.waves.length, "wave")}`;
 }
 
-function warningsOf({ warnings = [] }: Published): readonly HeadingLine[] {
-  return warnings.map((text) => ["warning", text]);
+function warningsOf(published: Published): readonly HeadingLine[] {
+  const all = [...(published.warnings ?? []), setbackWarning(published)];
+  return all.filter((text) => text !== null).map((text) => ["warning", text]);
 }
 
 /** After a rollback: whether machines are pushed, and a reminder that stacks/ was not rolled back with the policy. */
@@ -312,6 +316,7 @@ export function showPublished(
       ...(published.on === undefined ? {} : { on: published.on }),
       ...(published.preview === undefined ? {} : { preview: published.preview }),
       ...(published.rollback === undefined ? {} : { rollback: published.rollback }),
+      ...(published.setbacks === undefined ? {} : { setbacks: published.setbacks }),
       ...(signatures === undefined ? {} : { signatures }),
     },
     name: String(version),
@@ -329,7 +334,7 @@ export function changesOf({
   changes,
   more,
 }: Pick<Published, "unseen" | "changes" | "more">): readonly HeadingLine[] {
-  const shown = changes.map(({ what, of, name }) => [`${what} ${of}`, name] as const);
+  const shown = changes.map((one) => [`${one.what} ${one.of}`, changeName(one)] as const);
   const others = more === 0 ? [] : [["more", `${countText(more, "change")} not shown`] as const];
   const why = `the live version ${unseen} has not reached this bolt, so changes against it are not shown; ask again`;
   return [...(unseen === null ? [] : [["unseen", why] as const]), ...shown, ...others];

@@ -8,6 +8,7 @@ import { statusText } from "../../../../src/programs/agent/status.ts";
 import type { StateDir } from "../../../../src/programs/agent/state-dir.ts";
 import type { AgentReply } from "../../../../src/core/fleet-model/agent.ts";
 import { encodeCatalog } from "../../../../src/core/policy/codec.ts";
+import { catalogFingerprint } from "../../../../src/core/policy/live.ts";
 import { createLoggers } from "../../../../src/adapters/os/log.ts";
 import { encodeAgentReply } from "../../../../src/core/wire/agent-frames.ts";
 import { signFallback } from "../../../../src/core/wire/statements.ts";
@@ -124,4 +125,18 @@ test("EV-15 a process that dies in a run leaves word of it, and the next one wai
   state.saveUnfinished(0);
   mkdirSync(join(state.folder, "unfinished", "x"), { recursive: true });
   expect(await lives()).toBe("asks, applies after 0");
+});
+
+test("the status names the version that runs after the guard has taken one back", () => {
+  const state = enrolled();
+  const bytes = encodeCatalog([]);
+  const catalog = { bytes, fingerprint: catalogFingerprint(bytes) };
+  const terms = { since: 3, silenceMs: 5_000, unheardMs: 0, trials: 0, why: "", sickBefore: [], isSigned: false };
+  const statusIn = (phase: "proven" | "refusing"): string => {
+    const guard = { ...terms, phase, fingerprint: catalog.fingerprint, before: { version: 2, catalog } };
+    state.saveWork({ policy: { version: 3, catalog }, queue: [], last: null, guard });
+    return statusText(state, "table");
+  };
+  expect(statusIn("proven")).toMatch(/policy: +version 3, catalog/u);
+  expect(statusIn("refusing")).toMatch(/policy: +version 2, since version 3 was taken back/u);
 });

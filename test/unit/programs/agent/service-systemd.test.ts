@@ -298,3 +298,40 @@ test.skipIf(!canRunSystemd)("masking another name of a target leaves the target 
   expect(told).toEqual(["changed: mask", expect.stringMatching(/^failed: SERVICE_FAILED/u)]);
   expect(masks()).toBe("keys.target");
 });
+
+test.skipIf(!canRunSystemd)(
+  "a failed service is told with its exit code and its new log, without secrets",
+  async () => {
+    const machine = await SystemdMachine.start();
+    const sockets =
+      "ListenStream=/run/systemd/journal/stdout\nListenDatagram=/run/systemd/journal/socket\nPassCredentials=yes";
+    const journald = unit("/lib/systemd/systemd-journald", "Type=notify\nStandardOutput=null\n");
+    const script = "seq 30; echo bad password hunter2hunter2; sleep 0.5; exit 3";
+    const told = machine.apply([
+      a("file", { path: "/etc/systemd/journald.conf", content: "[Journal]\nStorage=volatile\nReadKMsg=no\nAudit=\n" }),
+      a("file", {
+        path: "/etc/systemd/system/systemd-journald.socket",
+        content: `[Unit]\nDefaultDependencies=no\n[Socket]\n${sockets}\n`,
+      }),
+      a("file", { path: unitPath("systemd-journald"), content: journald }),
+      service({ name: "systemd-journald", running: true }),
+      a("file", { path: unitPath("ends"), content: unit("/bin/sh /run/fail") }),
+      a("file", { path: unitPath("job"), content: unit("/bin/sh /run/fail", "Type=oneshot\n") }),
+      a("file", {
+        path: unitPath("probe"),
+        content: unit("/bin/echo older", "Type=oneshot\nRemainAfterExit=yes\nExecReload=/bin/sh /run/fail\n"),
+      }),
+      service({ running: true }),
+    ]);
+    expect(told.join("\n")).not.toContain("failed");
+    const [, ends, job, reloaded] = machine.apply([
+      a("file", { path: "/run/fail", content: script, secrets: ["hunter2hunter2"], notify: ["service probe"] }),
+      service({ name: "ends", running: true }),
+      service({ name: "job", running: true }),
+      service({ reload: true }),
+    ]);
+    for (const one of [ends, job]) expect(one).toContain("Its program ended with code 3.");
+    for (const one of [ends, job, reloaded])
+      expect(one).toMatch(/\[11 earlier lines left out\]\n12\n.*\nbad password \(secret\)$/su);
+  },
+);

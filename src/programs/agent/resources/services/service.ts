@@ -10,6 +10,7 @@ import type { ServiceResource } from "../../../../core/policy/resource.ts";
 import { Refused } from "../../../../adapters/os/refused.ts";
 import { LongJob, requireSuccess, StillRunning } from "../commands/program-result.ts";
 import type { ProgramResult } from "../commands/program.ts";
+import { explainingFailure } from "./service-failure.ts";
 import { isMaskedByName, loadUnit, rememberDone, type Unit } from "./systemd-unit.ts";
 import { ok, type CheckResult, type ResourceContext } from "../context.ts";
 import { serviceName } from "../../../../core/policy/kinds/system.ts";
@@ -60,8 +61,10 @@ export async function checkService(
     enabled: stateBefore("enable", "disable"),
     masked: stateBefore("mask", "unmask"),
   };
-  if (!unit.isOwn || runningChanges.length === 0)
-    return { type: "differs", summary, serviceBefore, apply: () => runVerbs(resource, unit, verbs, ctx) };
+  const change = (): Promise<void> => runVerbs(resource, unit, verbs, ctx);
+  if (runningChanges.length === 0) return { type: "differs", summary, serviceBefore, apply: change };
+  if (!unit.isOwn)
+    return { type: "differs", summary, serviceBefore, apply: () => explainingFailure(unit.id, ctx, change) };
   return {
     type: "differs",
     summary: `${summary} after this run`,

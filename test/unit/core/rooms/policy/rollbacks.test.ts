@@ -150,7 +150,9 @@ test.each(["", "nginx is down"])("PO-30 a rollback of an earlier release counts,
   bolt.crash();
   bolt.write([historyWrite(savedHistory(bolt.disk.saved().settings).map(({ rollback: _mark, ...rest }) => rest))]);
   bolt.boot();
-  expect([publish(bolt, saying("bad", "edited")), publish(bolt, saying("better"))]).toEqual([byAnn, "published"]);
+  const who = `by ann at this server${comment === "" ? "" : ` ("${comment}")`}`;
+  expect(publish(bolt, saying("bad", "edited"))).toBe(refusedFor(2, who));
+  expect(publish(bolt, saying("better"))).toBe("published");
 });
 
 test("PO-30 a rollback at a bolt of an earlier release is known by its comment", () => {
@@ -176,9 +178,9 @@ test("PO-30 a rollback at another bolt names its person while that answers, and 
   const { bench, east, west } = spanner();
   rollBack(bench, west, 1, { comment: "nginx is down" });
   bench.run(1_000);
-  expect(publish(east, saying("bad", "edited"))).toBe(refusedFor(2, "by ann at west"));
+  expect(publish(east, saying("bad", "edited"))).toBe(refusedFor(2, 'by ann at west ("nginx is down")'));
   bench.setLink(east, west, false);
-  expect(publish(east, saying("bad", "edited"))).toBe(refusedFor(2, "at west"));
+  expect(publish(east, saying("bad", "edited"))).toBe(refusedFor(2, 'at west ("nginx is down")'));
   expect(publish(east, saying("better"))).toBe("published");
 });
 

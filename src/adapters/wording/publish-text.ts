@@ -1,0 +1,18 @@
+/** The changes of a version and what became of it, in the words of the terminal and the pages. */
+import type { PolicyChange } from "../../core/policy/difference.ts";
+import type { Published, Setback } from "../../core/protocol/policy.ts";
+
+export function changeName({ name, isDefault }: Pick<PolicyChange, "name" | "isDefault">): string {
+  return isDefault === true ? "the default waves of --staged" : name;
+}
+
+const setbackTexts: Readonly<Record<Setback, string>> = {
+  halted: "its rollout was halted",
+  withdrawn: "an abort or a rollback has withdrawn it",
+};
+
+/** The warning before a rollback to a version that had setbacks; null for any other publish. */
+export function setbackWarning({ rollback, setbacks }: Pick<Published, "rollback" | "setbacks">): string | null {
+  if (rollback === undefined || setbacks === undefined) return null;
+  return `Version ${rollback.to} may be a bad one: ${setbacks.map((one) => setbackTexts[one]).join(", and ")}.`;
+}
