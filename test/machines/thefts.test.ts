@@ -193,3 +193,14 @@ test("the authority's key makes licenses until servers have another authority", 
   await fleet.start("west");
   await joinAs("west");
 });
+
+test("a cut of the founder that would leave nobody is refused, and names the cut that keeps this server", async () => {
+  const { genesis } = JSON.parse(await type("spanner recovery show -o json", "west")) as { genesis: string };
+  await server("east").end("SIGKILL");
+  const remove = `spanner bolt remove east --recovery-key-file ${file("new.key")} --sign-here --yes --cut`;
+  const said = await refusal(`${remove} ${genesis}`, "west");
+  expect(said).toContain("CUT_INVALID");
+  expect(said).not.toContain("replacement of the recovery key");
+  await type(`${remove} ${/\(this server\) stays with --cut (\w+)/u.exec(said)?.[1]}`, "west");
+  expect(await type("spanner bolt list -o name", "west")).toBe("west\n");
+});

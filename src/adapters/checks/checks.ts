@@ -132,14 +132,19 @@ function journalFindings({ brokenJournals = [] }: CheckFacts): Finding[] {
   });
 }
 
-function phaseFinding({ name, mode, phase, phaseWhy, pair }: StatusJson): Finding {
+function phaseFinding({ name, mode, phase, phaseWhy, pair, bolts }: StatusJson): Finding {
   if (phase === "standalone") return ok("phase", pair !== undefined ? phase : "standalone: no spanner to check");
   if (phase === "member") return ok("phase", phase);
   const isOut = phase === "left" || phase === "removed";
   const anew = mode === "spanner" ? "vigocli spanner identity --new" : "start it on an empty data directory";
   const out = `to join again: stop vigosrv, then ${anew}`;
   const first = "vigocli spanner init, or vigocli spanner bolt join";
-  const next = isOut ? out : phase === "unadmitted" ? first : "vigocli spanner status";
+  const waitsForSeat = bolts.some(({ marks }) => marks.includes("this bolt") && marks.includes("orphaned"));
+  const isCutOff = phase === "orphaned" && mode === "spanner" && !waitsForSeat;
+  const back =
+    "on a member: vigocli spanner bolt invite --for KEY --name NAME --patterns PATTERNS, " +
+    "with what vigocli spanner identity shows here; then here: vigocli spanner bolt join --code-file FILE";
+  const next = isOut ? out : phase === "unadmitted" ? first : isCutOff ? back : "vigocli spanner status";
   const title = `${name} is ${phase === "orphaned" || phase === "leaving" ? phase : "in no spanner"}`;
   return { check: "phase", result: "warning", title, says: `${phase}: ${phaseWhy}`, next };
 }

@@ -66,7 +66,11 @@ function reachFinding(status: StatusJson, peers: readonly BoltJson[], facts: Spa
   const { name, isolated, multicastWorks } = status;
   if (isolated && peers.every(({ id }) => facts.awaited?.has(id) !== true)) {
     const says = "no other bolt is heard; while isolated it serves its own envoys, and what it shows of others is old";
-    const next = "check the network of this server (ip link, ip route), and that the other bolts run";
+    const linked = peers.find(({ linkUp }) => linkUp);
+    const next =
+      linked !== undefined
+        ? `vigocli doctor on ${linked.name}, which is connected but sends no heartbeats`
+        : "check the network of this server (ip link, ip route), and that the other bolts run";
     return { check: "isolation", result: "failed", title: `${name} is isolated`, says, next };
   }
   const check = "multicast";

@@ -8,6 +8,7 @@
 import type { BoltId, RowId } from "../kernel/id.ts";
 import type { Secret } from "../kernel/verified.ts";
 import type { PeerSettings, Promote, Promoted } from "./pair.ts";
+import type { CutPreview } from "./recovery.ts";
 
 /** The content of an invite, without its secret. */
 export interface Bundle {
@@ -155,6 +156,8 @@ export type MembershipAnswer =
       readonly notAsked: readonly string[];
       /** The envoys that it leaves without a bolt; null if nothing is held of its fleet. */
       readonly waiting?: number | null;
+      /** In a dry run with a cut whose rows are held here. */
+      readonly undoes?: CutPreview;
       readonly dryRun: boolean;
     }
   | { readonly type: "repointed"; readonly bolt: BoltId; readonly address: string; readonly dryRun: boolean }

@@ -46,3 +46,19 @@ export type RecoveryAnswer =
   | { readonly type: "recovery-replaced"; readonly key: BoltId; readonly row: RowId | null; readonly dryRun: boolean }
   /** The bytes of a REMOVE for the recovery key to sign. */
   | { readonly type: "removal-draft"; readonly payload: Uint8Array; readonly notAsked: readonly string[] };
+
+/** What a removal with the operator's own cut would undo, by the rows that the answering bolt holds. */
+export interface CutPreview {
+  /** The other bolts that would lose their admission, the oldest first. */
+  readonly bolts: readonly {
+    readonly bolt: BoltId;
+    readonly name: string;
+    readonly isThisServer: boolean;
+    /** The earliest cut that keeps its admission; null if that does not stem from the removed bolt. */
+    readonly keptBy: RowId | null;
+  }[];
+  readonly membersLeft: number;
+  /** The oldest of the `statementCount` rows that would lose their effect. */
+  readonly statements: readonly { readonly row: RowId; readonly signedMs: number; readonly says: string }[];
+  readonly statementCount: number;
+}

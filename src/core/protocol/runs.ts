@@ -266,3 +266,6 @@ export type RunsAnswer =
       readonly publishes: readonly Publish[];
     } & Omit<AnswerSources, "vector">)
   | ({ readonly type: "run"; readonly run: RunReport } & Omit<AnswerSources, "vector">);
+
+/** How the `why` of a source ends if that bolt has left or was removed. */
+export const notHandedOver = "its runs were not handed over";

@@ -30,7 +30,7 @@ import { orderPolicies, restatedBy, stageOf } from "./policy-order.ts";
 export const rowCountWarning = 100_000;
 
 /** Kinds of rows that are reported when they are undone. */
-const reportedKinds: ReadonlySet<Body["kind"]> = new Set([
+export const reportedKinds: ReadonlySet<Body["kind"]> = new Set([
   "admit",
   "claim",
   "mint",

@@ -10,7 +10,11 @@ export const membershipErrors = {
   BUNDLE_CORRUPT: ["invalid", "The text of the invite is incomplete or changed.", "copy the whole text again"],
   CEREMONY_UNDER_WAY: ["notYet", "Another change of the server's membership is under way.", "vigocli spanner status"],
   CLAIM_INVALID: ["invalid", "A name, pattern or address in server.yaml is not valid.", "vigocli config validate"],
-  CUT_INVALID: ["invalid", "The cut of the removal does not fit that bolt's log.", "vigocli spanner bolt show BOLT"],
+  CUT_INVALID: [
+    "invalid",
+    "The cut of the removal does not fit that bolt's log, or would leave no member.",
+    "vigocli spanner bolt show BOLT",
+  ],
   ENVOYS_HERE: ["conflict", "The bolt cannot leave while it serves envoys.", "vigocli spanner bolt drain BOLT"],
   FOREIGN_SPANNER: [
     "failed",
@@ -62,8 +66,8 @@ export const membershipErrors = {
   ],
   REMOVE_NEEDS_ELDER: [
     "forbidden",
-    "Only a bolt that was admitted earlier can remove this one, and none is reachable.",
-    "the same command with --recovery-key-file FILE",
+    "Only a bolt that was admitted earlier can remove this one, and none exists or is reachable.",
+    "the same command with --recovery-key-file FILE --sign-here",
   ],
   REMOVE_SELF: ["misused", "A bolt cannot remove itself.", "vigocli spanner leave"],
   REMOVE_UNCERTAIN: ["uncertain", "The bolt that was to do the removal did not answer.", "vigocli spanner status"],

@@ -82,6 +82,10 @@ function boundRefusal(bound: InviteBound, room: MembershipRoom, world: World): R
   const view = world.roster.view();
   const member = view.byId.get(bound.key);
   if (member?.standing.status === "removed") return refusals.removedKey(bound.key);
+  if (member?.standing.status === "member" && member.id !== world.self) {
+    const next = `if it calls itself orphaned: vigocli spanner bolt remove ${member.name}, then there vigocli spanner identity --new`;
+    return refusals.alreadyMember(`This bolt lists the key as a member: ${member.name}.`, next);
+  }
   if (member !== undefined) return refusals.alreadyMember(`The key is or was a member: ${member.name}.`);
   if (view.recoveryKeys.has(bound.key)) return refusals.keyRejected(bound.key, "it is the recovery key");
   const claimed = { name: bound.name, patterns: bound.patterns, addresses: { grpc: [], api: [] } };

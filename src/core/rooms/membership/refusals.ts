@@ -205,12 +205,14 @@ export function tooManyStatements(waitS: number): Refusal {
   };
 }
 
-export function removeNeedsElder(target: BoltId, name: string): Refusal {
+export function removeNeedsElder(target: BoltId, name: string, hasElders = true): Refusal {
   return {
     code: "REMOVE_NEEDS_ELDER",
-    message: `Only a bolt older than ${name} can remove it, and none is reachable.`,
+    message: hasElders
+      ? `Only a bolt older than ${name} can remove it, and none is reachable.`
+      : `No member is older than ${name}, so only the recovery key can remove it.`,
     value: target,
-    next: "the same command with --recovery-key-file FILE",
+    next: "the same command with --recovery-key-file FILE --sign-here",
   };
 }
 

@@ -44,6 +44,7 @@ import {
 import { answerRemoteOrder } from "./declare-dead.ts";
 import { encodeRow } from "../../roster/row-codec.ts";
 import { isWithinHeads } from "../../roster/ancestry.ts";
+import { previewCut } from "./cut-preview.ts";
 import { formerKeys } from "./recovery-key.ts";
 
 type RemoveRequest = Extract<AdminRequest, { type: "remove" }>;
@@ -65,15 +66,24 @@ export function onRemove(call: CallId, request: RemoveRequest, room: MembershipR
   if (refusal !== null) return refuse(requester, refusal, ctx);
   if (dryRun) {
     const by = recovery === null ? world.self : recovery.publicKey;
-    return ctx.respond(call, dryRunAnswer(target, by, cut ?? cutHeld(world.roster, target), world));
+    return ctx.respond(call, dryRunAnswer(target, by, cut, cutHeld(world.roster, target), world));
   }
   beginRemoval(requester, target, cut, recovery, room, ctx);
 }
 
-/** The answer to a dry run: the remover, and the cut as of now. */
-function dryRunAnswer(target: Member, by: BoltId | null, cut: readonly RowId[], world: World): AdminAnswer {
+/** The answer to a dry run: the remover, the `given` cut with what it undoes, or else the cut as of now. */
+function dryRunAnswer(
+  target: Member,
+  by: BoltId | null,
+  given: readonly RowId[] | null,
+  held: readonly RowId[],
+  world: World,
+): AdminAnswer {
+  const cut = given ?? held;
+  const canTell = given !== null && cutRefusal(world.roster, target, cut) === null;
+  const preview = canTell ? { undoes: previewCut(target.id, by, cut, world) } : {};
   const waiting = world.unserved.leftBy(target.id);
-  return { type: "removed", target: target.id, row: null, by, cut, notAsked: [], waiting, dryRun: true };
+  return { type: "removed", target: target.id, row: null, by, cut, notAsked: [], waiting, ...preview, dryRun: true };
 }
 
 /**
@@ -230,8 +240,8 @@ function askElder(
   const elders = older.map((member) => member.id).filter((id) => world.links.has(id));
   const [elder, ...others] = elders;
   if (elder === undefined)
-    return refuse({ type: "admin", call }, refusals.removeNeedsElder(target.id, target.name), ctx);
-  if (dryRun) return ctx.respond(call, dryRunAnswer(target, elder, cut ?? [], world));
+    return refuse({ type: "admin", call }, refusals.removeNeedsElder(target.id, target.name, older.length > 0), ctx);
+  if (dryRun) return ctx.respond(call, dryRunAnswer(target, elder, cut, [], world));
   callElder({ type: "elder", call, target: target.id, cut, elder, others }, ctx);
 }
 

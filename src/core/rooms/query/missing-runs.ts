@@ -10,7 +10,7 @@ import type { BoltId } from "../../kernel/id.ts";
 import { toMs } from "../../kernel/time.ts";
 import { runsOfEnvoyMax } from "../../protocol/durable.ts";
 import type { EnvoySource } from "../../protocol/envoys.ts";
-import type { RunGap, RunQuery, RunReport } from "../../protocol/runs.ts";
+import { notHandedOver, type RunGap, type RunQuery, type RunReport } from "../../protocol/runs.ts";
 import { nameOf } from "../../roster/names.ts";
 import { hasDeparted } from "../../roster/view.ts";
 import type { World } from "../context.ts";
@@ -33,7 +33,7 @@ export function missingSource(bolt: BoltId, why: string, world: World): EnvoySou
 
 function departedSource(bolt: BoltId, world: World): EnvoySource {
   const how = world.roster.view().byId.get(bolt)?.standing.status === "left" ? "has left" : "was removed";
-  return missingSource(bolt, `it ${how}, and its runs were not handed over`, world);
+  return missingSource(bolt, `it ${how}, and ${notHandedOver}`, world);
 }
 
 function summaryOf(rows: readonly FleetRow[]): Omit<Stranded, "source"> {

@@ -2,7 +2,6 @@
  * Builds three reports for operators: why a hostname routes to a bolt, the pins, and the statements that later rows
  * have undone.
  */
-import { assertNever } from "../../kernel/assert.ts";
 import type { BoltId, RowId } from "../../kernel/id.ts";
 import { compareText, sorted } from "../../kernel/collections.ts";
 import { done, refused, type Outcome } from "../../kernel/refusal.ts";
@@ -13,7 +12,7 @@ import type { PinReport, RouteReport } from "../../protocol/moves.ts";
 import type { UndoneReport } from "../../protocol/status.ts";
 import { nameIn, nameOf } from "../../roster/names.ts";
 import type { PatternOwner, Route, PinStatus, Routing } from "../../roster/routing.ts";
-import type { SignedRow } from "../../roster/row.ts";
+import { rowText } from "../../roster/row-text.ts";
 import type { World } from "../context.ts";
 
 const nearestShown = 3;
@@ -140,53 +139,4 @@ export function undoneReports(world: World): readonly UndoneReport[] {
       body?.kind === "admit" && view.orphans.has(body.key) ? `; the machines of ${body.name} are not listed` : "";
     return { row, by, says: `${says(row)}, undone by ${says(by)}${unlisted}` };
   });
-}
-
-function rowText({ message: { origin, body } }: SignedRow, name: (bolt: BoltId) => string): string {
-  switch (body.kind) {
-    case "genesis":
-      return `founding by ${name(origin)}`;
-    case "mint":
-      return `invite of ${name(origin)}`;
-    case "revoke":
-      return `withdrawal of an invite by ${name(origin)}`;
-    case "admit":
-      return `admission of ${body.name} by ${name(origin)}`;
-    case "claim":
-      return `claim of ${name(origin)} to its patterns`;
-    case "leave":
-      return `leave of ${name(origin)}`;
-    case "remove":
-      return `removal of ${name(body.target)} by ${name(origin)}`;
-    case "recovery":
-      return `replacement of the recovery key by ${name(origin)}`;
-    case "takeover":
-      return `failover of ${name(body.target)} by ${name(origin)}`;
-    case "return":
-      return `return of ${name(origin)}`;
-    case "policy":
-      return `policy ${body.version} of ${name(origin)}`;
-    case "rollback":
-      return `rollback to policy ${body.to} by ${name(origin)}`;
-    case "preface":
-      return `preface to a policy of ${name(origin)}`;
-    case "restatement":
-      return `restatement of policy ${body.version} by ${name(origin)}`;
-    case "stage":
-      return `waves of a policy of ${name(origin)}`;
-    case "rollout":
-      return `${body.act.type} of a rollout by ${name(origin)}`;
-    case "pause":
-      return `${body.begins?.kind ?? "end of a freeze or hold"} by ${name(origin)}`;
-    case "pin":
-      return body.bolt === null
-        ? `unpinning of ${body.hostname} by ${name(origin)}`
-        : `pin of ${body.hostname} to ${name(body.bolt)} by ${name(origin)}`;
-    case "standby":
-      return `choice of standby and primaries by ${name(origin)}`;
-    case "inert":
-      return `statement of ${name(origin)} of a kind that this build does not know`;
-    default:
-      return assertNever(body);
-  }
 }

@@ -13,6 +13,26 @@ import type { Verifier } from "../../../core/wire/signatures.ts";
 import { answer, verb } from "../verb.ts";
 import { bolt, cut, dryRun, hex, key, noInput, rowId, writtenRow } from "./fields.ts";
 
+const cutPreviewSchema = z.object({
+  bolts: z
+    .array(
+      z.object({
+        bolt: z.string(),
+        name: z.string(),
+        isThisServer: z.boolean(),
+        keptBy: z.string().nullable().describe("The earliest cut that keeps its admission."),
+      }),
+    )
+    .readonly()
+    .describe("The other bolts that lose their admission."),
+  membersLeft: z.number(),
+  statements: z
+    .array(z.object({ row: z.string(), signedMs: z.number(), says: z.string() }))
+    .readonly()
+    .describe("The oldest 100 of the rows that lose their effect."),
+  statementCount: z.number(),
+});
+
 export const removedSchema = answer("removed", {
   target: z.string(),
   by: z.string().nullable(),
@@ -23,6 +43,7 @@ export const removedSchema = answer("removed", {
     .nullable()
     .exactOptional()
     .describe("The machines that it leaves without a bolt; null if no list of them is held."),
+  undoes: cutPreviewSchema.exactOptional().describe("What the given cut undoes; only in a dry run."),
   ...writtenRow,
 });
 

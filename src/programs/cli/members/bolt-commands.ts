@@ -29,7 +29,8 @@ import { askStatus } from "./status.ts";
 import type { CliHost } from "../host.ts";
 import { nameOf } from "../../../adapters/status/trouble-text.ts";
 import type { InviteJson } from "../../admin-api/verbs/members.ts";
-import { noteWhatIsLeft, whatCutTakes, whatRemovalTakes } from "../journal/what-goes.ts";
+import { noteWhatIsLeft, whatRemovalTakes } from "../journal/what-goes.ts";
+import { askPreview, reviewCut } from "./cut-preview.ts";
 import { joinAgain } from "./join-again.ts";
 import { commaSeparated, momentOf, repeated } from "../option-values.ts";
 import { addBoltPush } from "../runs/push-commands.ts";
@@ -300,12 +301,18 @@ function addRemove(group: Command, host: CliHost): void {
     if (removalsSince !== undefined && cut.length === 0)
       throw badUsage("--removals-since needs --cut.", removalsSince, `vigocli spanner bolt show ${bolt}`);
     const sinceMs = momentOf(removalsSince, host.nowMs());
+    const preview = cut.length === 0 || dryRun ? undefined : await askPreview(session, bolt, cut, recoveryKeyFile);
+    if (cut.length > 0 && !dryRun) reviewCut(session, preview);
     const removed = await removeBolt(session, bolt, options);
+    if (cut.length > 0 && dryRun) reviewCut(session, removed.undoes);
+    const isOrphaned = preview?.bolts.some(({ isThisServer }) => isThisServer) === true;
     const undoing = { bolt: removed.target, cut: [...cut], sinceMs, dryRun };
     const undoneRemovals = cut.length === 0 ? null : await undoRemovals(session, undoing);
     showOutcome(session, {
       would: `remove ${bolt} from the spanner for good`,
-      done: `${bolt} is removed from the spanner; the others take its envoys over as they check in.`,
+      done: isOrphaned
+        ? `${bolt} is removed, and the cut has put this server out too. Next: vigocli doctor`
+        : `${bolt} is removed from the spanner; the others take its envoys over as they check in.`,
       facts: [
         ["bolt", removed.target],
         ["row", removed.row ?? "-"],
@@ -318,8 +325,7 @@ function addRemove(group: Command, host: CliHost): void {
       name: removed.target,
     });
     if (undoneRemovals !== null) noteUndone(session, undoneRemovals, dryRun);
-    if (cut.length > 0) session.note(whatCutTakes);
-    await noteWhatIsLeft(session, removed.target, dryRun);
+    if (!isOrphaned) await noteWhatIsLeft(session, removed.target, dryRun);
   });
 }
 

@@ -14,8 +14,9 @@ export async function undoRemovals(
     const { count, envoys } = await session.ask("removals-undo", input);
     return count === 0 ? null : { count, envoys };
   } catch (caught) {
-    const { message } = refusalIn(caught);
-    session.note(`Warning: removals of machines may not be undone; repeat this at an upgraded member. ${message}`);
+    const { code, message } = refusalIn(caught);
+    const where = code === "NOT_FOUND" ? "an upgraded member" : "a member, first with --dry-run";
+    session.note(`Warning: removals of machines may not be undone; repeat this at ${where}. ${message}`);
     return null;
   }
 }

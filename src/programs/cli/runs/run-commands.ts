@@ -12,8 +12,9 @@ import { compareText } from "../../../core/kernel/collections.ts";
 import { runPageMax } from "../../../core/protocol/durable.ts";
 import { wallText } from "../../../core/kernel/time.ts";
 import { ageColumn } from "../../../adapters/terminal/moments.ts";
-import { attachList, attachShow, missingIn, unanswered, withExample } from "../actions.ts";
+import { attachList, attachShow, withExample } from "../actions.ts";
 import type { CliHost } from "../host.ts";
+import { runsMissing } from "./missing-runs.ts";
 import { addFailures } from "./run-failures.ts";
 import type { Answer, Session } from "../session.ts";
 import { askByName, envoyNames, requireKnown } from "../envoys/envoy-names.ts";
@@ -24,6 +25,9 @@ export interface Outputs {
   readonly "spanner bolt runs": Answer<"runs">;
   readonly "runs show": Answer<"run-show">;
 }
+
+const untilExpired =
+  "add --since with a time after its machines moved; this ends when those runs would have expired (database.retention, 30 days unless set)";
 
 interface ListOptions {
   readonly bolt?: string;
@@ -100,7 +104,7 @@ async function showRuns(session: Session, options: ListOptions): Promise<void> {
     const message = `${gapsText(gaps)}: lost with the disk of a bolt, or never reported.`;
     throw new Refused({ code: "ANSWERS_MISSING", message, value: envoy ?? "" });
   }
-  if (!complete) throw unanswered(missingIn(answer));
+  if (!complete) throw runsMissing(answer, untilExpired);
 }
 
 /** Bolts take one status in a question, so several share the page, which ends where the first of their parts does. */
@@ -170,7 +174,7 @@ function addShow(group: Command, host: CliHost): void {
     const shown = await askByName(session, envoy, ask);
     const { run, complete, bolts } = shown;
     session.showFacts([...factsOf(run), ...sourceLines(bolts, "runs")], { run, complete, bolts }, nameOfRun(run));
-    if (!complete) throw unanswered(missingIn(shown));
+    if (!complete) throw runsMissing(shown, "vigocli runs list");
   });
 }
 

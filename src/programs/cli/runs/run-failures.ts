@@ -8,7 +8,8 @@ import { ageColumn, momentText } from "../../../adapters/terminal/moments.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { wallText } from "../../../core/kernel/time.ts";
 import type { FailingSince, TrendSpan } from "../../../core/protocol/runs.ts";
-import { attachList, missingIn, unanswered, withExample } from "../actions.ts";
+import { attachList, withExample } from "../actions.ts";
+import { runsMissing } from "./missing-runs.ts";
 import type { CliHost } from "../host.ts";
 import { momentOf } from "../option-values.ts";
 import type { Answer, Session } from "../session.ts";
@@ -103,7 +104,7 @@ async function showFailures(session: Session): Promise<void> {
     footing: sourceLines(bolts, "runs"),
   });
   if (more) session.note("Not all are counted: some resources are left out, or the runs of some envoys were not read.");
-  if (!complete) throw unanswered(missingIn(answer));
+  if (!complete) throw runsMissing(answer, "vigocli envoys expected");
 }
 
 async function showFailing(session: Session, options: FailingOptions): Promise<void> {
@@ -125,7 +126,7 @@ async function showFailing(session: Session, options: FailingOptions): Promise<v
   if (next !== null) session.note("There are more: a --limit of up to 100, or --cursor with the `next` of -o json.");
   if (more) session.note("Further envoys fail whose runs were not read: vigocli envoys list --failing has them all.");
   if (resource !== null && total === 0) session.note("vigocli runs failures names the resources that fail.");
-  if (!complete) throw unanswered(missingIn(answer));
+  if (!complete) throw runsMissing(answer, "vigocli envoys expected");
 }
 
 const barWidth = 20;

@@ -27,10 +27,10 @@ async function remove(draft: AdminAnswer, options: string, canConfirm = false) {
 }
 
 test.each([
-  ["the removal", draftOf(script.recover("b", cut)), "is removed", 4],
-  ["another bolt", draftOf(script.recover("a", cut)), "ANSWER_INVALID", 1],
-  ["another cut", draftOf(script.recover("b", [script.genesis])), "ANSWER_INVALID", 1],
-  ["another kind", draftOf(script.write("recovery", { kind: "takeover", target: keyOf("b") })), "ANSWER_INVALID", 1],
+  ["the removal", draftOf(script.recover("b", cut)), "is removed", 5],
+  ["another bolt", draftOf(script.recover("a", cut)), "ANSWER_INVALID", 2],
+  ["another cut", draftOf(script.recover("b", [script.genesis])), "ANSWER_INVALID", 2],
+  ["another kind", draftOf(script.write("recovery", { kind: "takeover", target: keyOf("b") })), "ANSWER_INVALID", 2],
 ])("KE-11 T62 the server answers with %s", async (_, draft, says, requests) => {
   const { err, ...sent } = await remove(draft, "--yes");
   expect(err).toContain(says);

@@ -21,7 +21,7 @@ function undone(...envoys: (typeof web)[]): Answers {
 test("the second order names the removed key, the cut and the time, and its machines are shown", async () => {
   const { code, out, err, asked } = await runAt(`${line} --removals-since 2026-03-01T12:00:00Z -o json`, undone(web));
   const input = { bolt: target, cut: [row], sinceMs: Date.UTC(2026, 2, 1, 12), dryRun: false };
-  expect([code, asked.slice(1, 2)]).toEqual([0, [{ verb: "removals-undo", input }]]);
+  expect([code, asked.slice(2, 3)]).toEqual([0, [{ verb: "removals-undo", input }]]);
   expect(JSON.parse(out)).toEqual({ ...removed, would: null, undoneRemovals: { count: 1, envoys: [web] } });
   expect(err).toContain("is let in again");
 });
@@ -73,4 +73,44 @@ test("no second order follows without a cut, or after a refusal; a time without 
     [false, 1],
     [false, 0],
   ]);
+});
+
+function puttingOut(membersLeft: number): Answers {
+  const bolts = [{ bolt: east, name: "east-1", isThisServer: true, keptBy: target }];
+  const statements = [{ row, signedMs: 0, says: "policy 2 of west-1" }];
+  const undoes = { bolts, membersLeft, statements, statementCount: 1 };
+  return (verb) =>
+    verb === "remove"
+      ? { answer: "removed", ...removed, undoes }
+      : { answer: "refused", refusal: { code: "NOT_A_MEMBER", message: "No." }, row: null };
+}
+
+test.each([
+  ["--yes", 0, "CUT_INVALID"],
+  ["--dry-run", 0, "CUT_INVALID"],
+  ["-o json", 1, "CONFIRMATION_NEEDED"],
+])("with %s and %d members left, what the cut undoes is shown before %s", async (option, left, refusal) => {
+  const { err, asked } = await runAt(line.replace("--yes", option), puttingOut(left));
+  expect(asked).toMatchObject([{ input: { dryRun: true } }]);
+  for (const text of ["policy 2 of west-1", `east-1 (this server) stays with --cut ${target}`, refusal])
+    expect(err).toContain(text);
+});
+
+test("a cut that puts this server out but leaves a member is carried out, and says so", async () => {
+  const { code, err } = await runAt(line, puttingOut(1));
+  expect([code, err.includes("put this server out too"), err.includes("upgraded")]).toEqual([0, true, false]);
+});
+
+test("a list of runs does not call the removed bolt silent", async () => {
+  const why = "it was removed, and its runs were not handed over";
+  const bolts = [{ bolt: target, name: "west-1", source: "missing", ageMs: null, version: null, why }] as const;
+  const { code, err } = await runAt("runs list", () => ({
+    answer: "runs",
+    runs: [],
+    next: null,
+    complete: false,
+    bolts,
+  }));
+  expect(code).toBe(3);
+  expect(err).toMatch(/^ANSWERS_MISSING: .*was removed.*--since.*expired/su);
 });

@@ -319,3 +319,13 @@ test("AC-2 the event of a failed check, which viewers read, does not quote the p
   log.follow([{ check: "policy", result: "failed", title: "A file is missing", says: "files/payroll", next: "" }], 0);
   expect([details, lines]).toEqual([["A file is missing"], like(/payroll/u)]);
 });
+
+test("an orphan is told how to come back, and its peer is not sent to the network", async () => {
+  const { problems, links, clock } = await server();
+  expect(problems({ phase: "orphaned", bolts: [] }).join()).toContain("bolt invite --for KEY");
+  links.onLink(west, true, "", clock.ms);
+  const silent = { ...beside({ marks: ["stale"], linkUp: true }), isolated: true };
+  problems(silent);
+  clock.ms += 600_000;
+  expect(problems(silent)[0]).toMatch(/^isolation failed.*doctor on west-1/u);
+});

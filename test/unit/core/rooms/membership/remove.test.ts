@@ -4,7 +4,7 @@ import { required } from "../../../../../src/core/kernel/assert.ts";
 import type { RowId } from "../../../../../src/core/kernel/id.ts";
 import type { BenchBolt } from "../../../../support/bench-bolt.ts";
 import { Bench } from "../../../../support/bench.ts";
-import { codeOf, invite, loseMessage, spanner } from "../../../../support/bench-membership.ts";
+import { codeOf, invite, joinRequest, loseMessage, spanner } from "../../../../support/bench-membership.ts";
 import { keyOf, secretOf } from "../../../../support/toy-signatures.ts";
 
 const remove = (bolt: string) => ({ type: "remove", bolt, cut: null, recovery: null, dryRun: false }) as const;
@@ -91,8 +91,9 @@ test("an elder whose disk takes no writes is passed over for the next", () => {
 
 test("nobody older is linked: REMOVE_NEEDS_ELDER with the recovery line", () => {
   const [, west] = spanner(new Bench(), "east", "west");
-  const next = "the same command with --recovery-key-file FILE";
-  expect(west.execute(remove("east"))).toMatchObject({ refusal: { code: "REMOVE_NEEDS_ELDER", next } });
+  const next = "the same command with --recovery-key-file FILE --sign-here";
+  const message = "No member is older than east, so only the recovery key can remove it.";
+  expect(west.execute(remove("east"))).toMatchObject({ refusal: { code: "REMOVE_NEEDS_ELDER", message, next } });
 });
 
 test("an elder refuses strangers, and targets that are not younger than itself", () => {
@@ -208,4 +209,45 @@ test("AD-25 another bolt is back when its RETURN is here too, else it is RETURN_
   const box = east.ask(back);
   loseMessage(bench, "request", "return");
   expect(codeOf(box.answer)).toBe("RETURN_UNCERTAIN");
+});
+
+test.each([
+  ["east", ["west", "north", "south"]],
+  ["west", ["north", "south"]],
+  ["north", []],
+] as const)("a dry run foretells what a cut at the admission of %s undoes", (last, names) => {
+  const bench = new Bench();
+  const [east, west, north] = spanner(bench, "east", "west", "north");
+  bench.bolt("south").execute(joinRequest(invite(north), north));
+  invite(east);
+  bench.gossip();
+  const order = { ...remove("east"), recovery, cut: [admissionOf({ east, west, north }[last], west)] };
+  const bolts = names.map((name) => ({
+    name,
+    isThisServer: name === "west",
+    keptBy: admissionOf(name === "west" ? west : north, west),
+  }));
+  const answer = west.execute({ ...order, dryRun: true });
+  const undoes = answer.type === "removed" ? answer.undoes : undefined;
+  west.execute(order);
+  const { members, undone } = west.roster.view();
+  expect(undoes).toMatchObject({ bolts, membersLeft: members.length });
+  expect(new Set(undoes?.statements.map(({ row }) => row))).toEqual(new Set(undone.map(({ row }) => row)));
+});
+
+test("a bolt that the thief has removed counts as a member after the cut", () => {
+  const bench = new Bench();
+  const [east, west] = spanner(bench, "east", "west", "rogue");
+  east.execute(remove("west"));
+  bench.gossip();
+  const answer = west.execute({ ...remove("east"), recovery, cut: [admissionOf(west, west)], dryRun: true });
+  expect(answer).toMatchObject({ undoes: { bolts: [{ name: "rogue" }], membersLeft: 1 } });
+});
+
+test("an invite for an orphan that is still listed here says how to go on", () => {
+  const [east, west] = spanner(new Bench(), "east", "west");
+  const bound = { key: west.id, name: "west", patterns: [] };
+  expect(JSON.stringify(east.execute({ type: "invite", ttlMs: 3_600_000, bound, dryRun: false }))).toContain(
+    "bolt remove west",
+  );
 });

@@ -1,0 +1,55 @@
+/** The part of `spanner bolt remove --cut` that says what the cut undoes, before anything is signed. */
+import { Refused } from "../../../adapters/os/refused.ts";
+import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
+import { wallText } from "../../../core/kernel/time.ts";
+import { whatCutTakes } from "../journal/what-goes.ts";
+import { refusalIn, type Answer, type Session } from "../session.ts";
+import { loadRecoveryKey } from "./recovery-key.ts";
+
+/** Undefined if the server cannot tell: it runs an earlier release, or lacks a row of the cut. */
+type Preview = Answer<"remove">["undoes"];
+
+/** Asks by a dry run, for which the recovery key is never sent. */
+export async function askPreview(
+  session: Session,
+  bolt: string,
+  cut: readonly string[],
+  keyFile: string | undefined,
+): Promise<Preview> {
+  const input = { bolt, cut: [...cut], dryRun: true };
+  if (keyFile === undefined) return (await session.ask("remove", input)).undoes;
+  try {
+    const answer = await session.ask("remove-draft", {
+      ...input,
+      recoveryKey: loadRecoveryKey(keyFile, session.host).id,
+    });
+    return "payload" in answer ? undefined : answer.undoes;
+  } catch (caught) {
+    if (refusalIn(caught).code === "NOT_FOUND") return undefined;
+    throw caught;
+  }
+}
+
+/** Prints the preview. Throws `Refused` if the cut leaves no member, since nobody could invite the others again. */
+export function reviewCut(session: Session, preview: Preview): void {
+  if (preview === undefined) return session.note(whatCutTakes);
+  const { bolts, membersLeft, statements, statementCount } = preview;
+  if (statementCount > 0) session.note(`The cut undoes ${countText(statementCount, "statement")}:`);
+  for (const { row, signedMs, says } of statements) session.note(`  ${shortId(row)}  ${wallText(signedMs)}  ${says}`);
+  if (statementCount > statements.length) session.note(`  and ${statementCount - statements.length} more`);
+  if (bolts.length === 0) return session.note("The cut puts no other bolt out of the spanner.");
+  session.complain(
+    `Warning: the cut also puts ${countText(bolts.length, "bolt")} out of the spanner, and no later cut takes that back:`,
+  );
+  for (const { bolt, name, isThisServer, keptBy } of bolts) {
+    const kept = keptBy === null ? "" : ` stays with --cut ${keptBy}`;
+    session.complain(`  ${name} (${isThisServer ? "this server" : shortId(bolt)})${kept}`);
+  }
+  if (membersLeft > 0) return session.note("Their machines leave the lists with them.");
+  throw new Refused({
+    code: "CUT_INVALID",
+    message: "This cut would leave the spanner without a member; nothing was changed.",
+    value: bolts.map(({ name }) => name).join(", "),
+    next: "the same command with the --cut that keeps your own servers, first with --dry-run",
+  });
+}
