@@ -103,7 +103,7 @@ test("a cut that puts this server out but leaves a member is carried out, and sa
 
 test("a list of runs does not call the removed bolt silent", async () => {
   const why = "it was removed, and its runs were not handed over";
-  const bolts = [{ bolt: target, name: "west-1", source: "missing", ageMs: null, version: null, why }] as const;
+  const bolts = [{ bolt: target, name: "west-1", source: "missing", ageMs: null, stand: null, why }] as const;
   const { code, err } = await runAt("runs list", () => ({
     answer: "runs",
     runs: [],
