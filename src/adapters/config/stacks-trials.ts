@@ -162,8 +162,6 @@ class Trial {
   readonly #asksMachine: boolean;
   /** Whether an `envoy.*` value may reach a filter under another name, through `assign` or `capture`. */
   readonly #passesOn: boolean;
-  /** Whether an `envoy.*` variable may decide which parts are rendered. */
-  readonly #branches: boolean;
   /** How many pairs of a set of values and a machine have been tried. */
   #count = 0;
 
@@ -175,7 +173,6 @@ class Trial {
     this.#asksMachine = withoutPrinted(text).includes("envoy.");
     this.#passesOn =
       tagsIn(text).some((tag) => /^\{%-?\s*(?:assign.*envoy\.|capture)/su.test(tag)) && text.includes("envoy.");
-    this.#branches = tagsIn(text).some((tag) => tag.startsWith("{%") && tag.includes("envoy."));
     this.#exact = new Template(text, "exact");
     this.#first = new Template(text, "first");
   }
@@ -208,7 +205,8 @@ class Trial {
       const first = outcomeOf(this.#first, variables);
       if (first === exact) continue;
       if (typeof first !== "string" && typeof exact !== "string") {
-        if (isOfValues(exact)) this.#noteFaultOfBoth(exact);
+        // A fault of both renderings is only warned of, since earlier releases publish such a template.
+        if (isOfValues(exact)) this.verdict = { ...this.verdict, doubt: this.verdict.doubt ?? exact };
         continue;
       }
       this.verdict = { ...this.verdict, isExact: true };
@@ -220,12 +218,6 @@ class Trial {
     if (isEverywhere && isOfValues(fault)) throw fault;
     if (isEverywhere || isOfValues(fault)) this.verdict = { ...this.verdict, doubt: this.verdict.doubt ?? fault };
     return true;
-  }
-
-  /** A fault of both renderings does not decide between them. Behind a branch, no real machine may come to it. */
-  #noteFaultOfBoth(fault: TemplateFault): void {
-    if (!this.#branches) throw fault;
-    this.verdict = { ...this.verdict, doubt: this.verdict.doubt ?? fault };
   }
 
   #noteQuoted(output: string, { untyped }: ValueSet): void {

@@ -52,7 +52,7 @@ test.for([
 ] as const)("the template %s", ([text, advice]) => expect(ofTemplate(text)).toContain(advice));
 
 test("a fact elsewhere in a template does not hide a missing key", () => {
-  expect(ofTemplate("{{ envoy.memory_mb | times: 2 }} {{ m.b }}")).toMatch(/^stacks.*m\.b has no value/u);
+  expect(ofTemplate("{{ envoy.memory_mb | times: 2 }} {{ m.b }}")).toMatch(/^warning .*m\.b has no value/u);
   for (const condition of ["envoy.release == 13", "envoy.memory_mb > 1"])
     expect(ofTemplate(`{% if ${condition} %}{{ m.b }}{% endif %}`)).toMatch(/^warning .*m\.b has no value/u);
   expect(ofTemplate("{{ m[envoy.hostname] }}")).toBe("");
