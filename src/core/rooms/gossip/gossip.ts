@@ -304,7 +304,10 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
           if (room.state.exchanges.auditAt !== null) planAudit(room, ctx);
           sendBeaconSoon(room, ctx);
         },
-        "missing-rows": () => onMissingRows(room, ctx),
+        "missing-rows": () => {
+          startFarewell(room, ctx);
+          onMissingRows(room, ctx);
+        },
       },
     };
   }

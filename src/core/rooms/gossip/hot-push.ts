@@ -13,6 +13,9 @@
  * lacks rows which the LEAVE refers to fetches them while the stream is open.
  *
  *   none --own LEAVE on disk, or found at start--> pending --a peer has it--> none
+ *
+ * A REMOVE by the recovery key that puts this bolt out is offered in the same way, since it may have been ordered here.
+ * So is one that waits for missing rows: a peer that was removed too must not expect them from this bolt (standing.ts).
  */
 import type { BoltId } from "../../kernel/id.ts";
 import { after, earliest, micros, ofMs, type Micros } from "../../kernel/time.ts";
@@ -23,6 +26,7 @@ import type { CallOutcome, World } from "../context.ts";
 import { streamReceivers } from "./own-beacons.ts";
 import { firstPage } from "./exchange.ts";
 import { sendsBeacons } from "./peer.ts";
+import { exitRow, undoingRow } from "./serving.ts";
 import {
   gossipLimits,
   gossipSpans,
@@ -125,27 +129,33 @@ function enqueue({ state }: GossipRoom, push: Push): void {
 
 type Farewell = Extract<GossipContinuation, { type: "farewell" }>;
 
-/** This bolt's LEAVE, if it is in effect. */
-function ownLeave(world: World): SignedRow | undefined {
-  const standing = world.self === null ? undefined : world.roster.view().byId.get(world.self)?.standing;
-  return standing?.status === "left" ? world.roster.get(standing.row) : undefined;
+/** The row by which this bolt is out, unless another bolt wrote it and so spreads it. */
+function farewellRow({ self, roster }: World): SignedRow | undefined {
+  if (self === null) return undefined;
+  const { recoveryKey, recoveryKeys } = roster.view();
+  const row = exitRow(self, roster) ?? undoingRow(self, roster);
+  if (row !== null) return row.message.origin === self || recoveryKeys.has(row.message.origin) ? row : undefined;
+  return roster
+    .waitingRows()
+    .find(({ message: { origin, body } }) => origin === recoveryKey && body.kind === "remove" && body.target === self);
 }
 
-/** Begins to offer the LEAVE when this bolt has left. */
+/** Begins to offer the row by which this bolt is out, once for each such row. */
 export function startFarewell({ state }: GossipRoom, ctx: GossipContext): void {
-  if (state.hasOfferedLeave || ownLeave(ctx.world) === undefined) return;
-  state.hasOfferedLeave = true;
-  state.isLeavePending = true;
+  const row = farewellRow(ctx.world)?.message.id ?? null;
+  if (row === state.farewellRow) return;
+  state.farewellRow = row;
+  state.isLeavePending = row !== null;
   for (const id of ctx.world.links) offerLeave(id, "to show", ctx);
 }
 
-/** A stream has opened: its peer may not have the LEAVE yet. */
+/** A stream has opened: its peer may not have the row yet. */
 export function onLinkWhileLeaving({ state }: GossipRoom, id: BoltId, ctx: GossipContext): void {
   if (state.isLeavePending) offerLeave(id, "to show", ctx);
 }
 
 function offerLeave(to: BoltId, admission: "to show" | "shown", ctx: GossipContext): void {
-  const row = ownLeave(ctx.world);
+  const row = farewellRow(ctx.world);
   if (row === undefined) return;
   const request = { type: "offer", rows: [row], profiles: [] } as const;
   ctx.call({ bolt: to }, request, gossipSpans.exchangeTimeout, { type: "farewell", to, admission });

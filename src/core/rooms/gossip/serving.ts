@@ -82,7 +82,7 @@ export function onNotTaken(call: CallId, why: StoreFailure, ctx: GossipContext):
  * Answers a bolt without a seat. One that left or was removed gets the row that says so; an unknown one may present.
  */
 function onNonMember(room: GossipRoom, call: CallId, from: BoltId, request: PeerRequest, ctx: GossipContext): void {
-  const out = exitRow(from, ctx.world);
+  const out = exitRow(from, ctx.world.roster);
   if (out !== null) return refuse(call, out.message.body.kind === "leave" ? notAMember : removed(from), out, ctx);
   if (request.type !== "present-ancestry") return refuse(call, notAMember, null, ctx);
   onPresent(room, call, from, request, ctx);
@@ -140,7 +140,7 @@ function rosterWith(rows: readonly SignedRow[], { roster }: World): Roster {
 }
 
 /** The row that undid the admission of the key, or that of its sponsor, and so on. */
-function undoingRow(key: BoltId, roster: Roster): SignedRow | null {
+export function undoingRow(key: BoltId, roster: Roster): SignedRow | null {
   const { orphans } = roster.view();
   let orphan = orphans.get(key);
   for (let left = orphans.size; orphan !== undefined && left > 0; left--) {
@@ -151,7 +151,7 @@ function undoingRow(key: BoltId, roster: Roster): SignedRow | null {
 }
 
 /** The REMOVE or LEAVE that ended the membership of the key. */
-function exitRow(key: BoltId, { roster }: World): SignedRow | null {
+export function exitRow(key: BoltId, roster: Roster): SignedRow | null {
   const standing = roster.view().byId.get(key)?.standing;
   return standing?.status === "removed" || standing?.status === "left" ? (roster.get(standing.row) ?? null) : null;
 }

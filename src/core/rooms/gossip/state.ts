@@ -247,9 +247,9 @@ export interface GossipState {
   readonly presenters: Map<BoltId, Presenter>;
   /** When the rows of a presenter were last checked against the roster (serving.ts). */
   checkedAt: Micros | null;
-  /** This bolt has left, and no peer has its LEAVE yet (hot-push.ts). */
+  /** This bolt is out by `farewellRow`, and no peer has that row yet (hot-push.ts). */
   isLeavePending: boolean;
-  hasOfferedLeave: boolean;
+  farewellRow: RowId | null;
 }
 
 /** The continuations of this room, by operation. */
@@ -321,7 +321,7 @@ export function emptyGossip(highWater: SavedState["highWater"], settings: Readon
     presenters: new Map(),
     checkedAt: null,
     isLeavePending: false,
-    hasOfferedLeave: false,
+    farewellRow: null,
   };
 }
 
