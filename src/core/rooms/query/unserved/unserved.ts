@@ -17,7 +17,7 @@ import { nameOf } from "../../../roster/names.ts";
 import { hasDeparted } from "../../../roster/view.ts";
 import type { World } from "../../context.ts";
 import { goneBolts, whyGone } from "../../gone-bolts.ts";
-import type { SourcedRow } from "../merging.ts";
+import { compareByPlacement, type SourcedRow } from "../merging.ts";
 import type { QueryRoom } from "../state.ts";
 import { lastFleetOf } from "./inherited.ts";
 import { takesOver, WaitingRows, type Fleets } from "./waiting-rows.ts";
@@ -105,13 +105,29 @@ export function hasUnserved(room: QueryRoom, bolt: BoltId, world: World): boolea
   return unservedFleets(room, world).some((one) => one.bolt === bolt);
 }
 
-/** How many envoys wait once this bolt is gone; null if nothing is held of its fleet. */
+/**
+ * How many envoys wait once this bolt is removed, with those that are moving to it; null if nothing is held of its fleet.
+ * The bolt's own standing plays no part, so a removal and its dry run count alike. Rows end a wait as in `takesOver`.
+ */
 export function countLeftBy(room: QueryRoom, bolt: BoltId, world: World): number | null {
-  const tree = bolt === world.self ? room.ownFleet.upToDate(world).tree : lastFleetOf(room, bolt)?.tree;
-  if (tree === undefined) return null;
-  if (whyGone(bolt, world) !== null)
-    return unservedFleets(room, world).find((one) => one.bolt === bolt)?.tree.size ?? 0;
-  return [...tree.with(world.moving.changesOf(bolt, tree)).rows()].filter(isServedRow).length;
+  const rowsOf = (id: BoltId): Iterable<FleetRow> | undefined => {
+    const tree = id === world.self ? room.ownFleet.upToDate(world).tree : lastFleetOf(room, id)?.tree;
+    return tree?.with(world.moving.changesOf(id, tree)).rows();
+  };
+  const rows = rowsOf(bolt);
+  if (rows === undefined) return null;
+  const left = new Map([...rows].filter(isServedRow).map((row) => [row.envoy, { row, bolt }]));
+  const { admitted, fenced } = world.roster.view();
+  for (const { id, standing } of admitted) {
+    if (id === bolt || left.size === 0) continue;
+    const isActive = standing.status === "member" && !fenced.has(id);
+    for (const row of rowsOf(id) ?? []) {
+      const last = left.get(row.envoy);
+      if (last === undefined) continue;
+      if (compareByPlacement({ row, bolt: id }, last) > 0 || (isActive && isServedRow(row))) left.delete(row.envoy);
+    }
+  }
+  return left.size;
 }
 
 /** The envoys in the last fleet of a gone bolt that are served elsewhere, or removed. */
