@@ -215,16 +215,22 @@ export function isMovable(room: Room, record: EnvoyRecord | undefined, world: Wo
   if (move?.to !== world.self) return false;
   if (move.stage === "moving" || hasDeparted(world.roster.view(), move.from)) return true;
   // The move is only promised. It counts if the source is unreachable and its last known fleet lacks the envoy.
-  return !mayBeRename(record) && !world.links.has(move.from) && servedAt(room, move.from, record, world) === undefined;
+  // A bolt that passed the envoy on before it had arrived is not on record, so then any member may be the source.
+  const sources = skipsGeneration(record) ? world.roster.view().members.map(({ id }) => id) : [move.from];
+  const isAway = sources.some((bolt) => bolt !== world.self && !world.links.has(bolt));
+  return !mayBeRename(record) && isAway && sources.every((bolt) => servedAt(room, bolt, record, world) === undefined);
 }
 
 /**
  * Whether a grant may come from a rename, which uses a token and skips a generation. Such an envoy is in its source's
  * fleet under the old hostname, so no look-up under the new one shows whether the source still serves it.
  */
-export function mayBeRename({ state, token }: EnvoyRecord): boolean {
-  if (state.type !== "granted" || state.base === null) return false;
-  return token !== null && state.placement.generation > state.base.generation + 1;
+export function mayBeRename(record: EnvoyRecord): boolean {
+  return record.token !== null && skipsGeneration(record);
+}
+
+function skipsGeneration({ state }: EnvoyRecord): boolean {
+  return state.type === "granted" && state.base !== null && state.placement.generation > state.base.generation + 1;
 }
 
 /** The known moves as queries need them: corrections to a bolt's fleet, the origin of a moving row, and a count. */
