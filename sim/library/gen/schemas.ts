@@ -1563,7 +1563,7 @@ export type Status = {
     readonly applied: number;
     /** Their last run had another catalog than the policy gives them. */ readonly pending: number;
     /** No line of the policy matches them. */ readonly noPolicy: number;
-    /** They wait for their wave of a rollout; left out without any. */ readonly waiting?: number;
+    /** They wait for their wave of a rollout, or have taken its version back; left out without any. */ readonly waiting?: number;
     /** The first of those. */ readonly noPolicyHostnames: ReadonlyArray<string>;
     /** Those that this bolt serves. */ readonly here: {
       readonly pending: number;

@@ -77,7 +77,10 @@ const machinesSchema = z
     applied: z.number(),
     pending: z.number().describe("Their last run had another catalog than the policy gives them."),
     noPolicy: z.number().describe("No line of the policy matches them."),
-    waiting: z.number().exactOptional().describe("They wait for their wave of a rollout; left out without any."),
+    waiting: z
+      .number()
+      .exactOptional()
+      .describe("They wait for their wave of a rollout, or have taken its version back; left out without any."),
     noPolicyHostnames: strings.describe("The first of those."),
     here: z.object({ pending: z.number(), noPolicy: z.number() }).describe("Those that this bolt serves."),
     uncounted: strings.describe("The bolts of whose machines this one has no copy."),

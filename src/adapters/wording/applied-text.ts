@@ -24,7 +24,7 @@ export function appliedText(counts: PolicyStateCounts): string {
   if (unknown > 0 && applied + pending === 0) return `not known yet for ${all}`;
   const others = [
     ...(pending > 0 ? [`${pending} pending`] : []),
-    ...(waiting > 0 ? [`${waiting} waiting for their wave`] : []),
+    ...(waiting > 0 ? [`${waiting} without the new version`] : []),
     ...(noPolicy > 0 ? [`${noPolicy} with no policy`] : []),
   ];
   return `applied on ${applied} of ${all}${others.length === 0 ? "" : `; ${others.join(", ")}`}`;

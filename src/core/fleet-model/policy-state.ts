@@ -16,7 +16,8 @@ import type { Chunk, FleetTree } from "./fleet-tree.ts";
 /**
  * `applied`: its last run, whatever the result, had the catalog that it should have. `pending`: it had another, or there
  * was none. `no-policy`: no line matches its hostname. `unknown`: the bolt that answers cannot tell. `waiting`: a
- * rollout is under way, and it has run the base or an earlier candidate, as it should until its wave.
+ * rollout is under way, and it has run the base or an earlier candidate, as it should until its wave, and after
+ * its guard has taken the candidate back.
  */
 export const policyStates = ["applied", "pending", "no-policy", "unknown", "waiting"] as const;
 export type PolicyState = (typeof policyStates)[number];

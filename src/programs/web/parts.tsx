@@ -233,6 +233,7 @@ const envoyTerms = [
   ["Offline", "Connection lost and not back, or no check-in for 2.5 times the usual interval."],
   ["Applied", "Its last run had what the live policy gives it, whatever the result."],
   ["Pending", "It has not run what the live policy gives it."],
+  ["Waiting", "A rollout is under way, and it has not got the new version or has taken it back."],
   ["No policy", "No line of the policy matches its hostname, so it is left as it is."],
 ] as const;
 
