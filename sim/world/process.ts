@@ -88,6 +88,7 @@ export class SimProcess implements Endpoint {
   isResuming = false;
   /** Null while its work takes no time. */
   processor: Processor | null = null;
+  hasBegunEmpty = false;
   /** Where agents queue for its processor; null without one, and while it is down. */
   port: AgentPort | null = null;
   readonly overload: Overload = { refusals: 0, timeouts: 0 };
@@ -267,6 +268,7 @@ export class SimProcess implements Endpoint {
   beginEmpty(): void {
     this.crash(false);
     this.#former = null;
+    this.hasBegunEmpty = true;
     this.start();
   }
 

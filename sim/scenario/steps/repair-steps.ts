@@ -100,19 +100,24 @@ function bringBack(
   // A bolt of an earlier release lets no member join again.
   const sponsors = members.filter(lists).sort((a, b) => Number(a.build.isEarlier) - Number(b.build.isEarlier));
   const [first] = members;
+  const found = (): void =>
+    simulator.give(server.name, undefined, { request: { type: "init", dryRun: false }, command: [] });
   if (status.lostDatabase !== undefined) {
     if (status.lostDatabase.next?.includes("set peers.sync to none") === true)
       simulator.reload(server.name, undefined, { sync: "none" });
     const partners = simulator.world.processes.filter((one) => one.status()?.phase === "standalone" && lists(one));
-    for (const sponsor of [...sponsors, ...partners].slice(0, 1)) joinAgain(server, sponsor, simulator);
-    if (status.lostDatabase.next?.includes("delete bolt/member.json") === true) server.beginEmpty();
+    const [sponsor] = [...sponsors, ...partners];
+    if (sponsor !== undefined) joinAgain(server, sponsor, simulator);
+    else if (status.lostDatabase.next?.includes("delete bolt/member.json") === true) server.beginEmpty();
+  } else if (status.phase === "unadmitted" && server.hasBegunEmpty) {
+    found();
   } else if (first !== undefined && (status.phase === "orphaned" || sponsors.length > 0)) {
     const { name } = sponsors[0] ?? first;
     simulator.invite(name, inviteTtl, server.name, {
       onResult: (invite) => invite?.join(server.name, [name], { onResult: () => undefined }),
     });
   } else if (status.phase === "unadmitted" && server.index === 0 && simulator.recovery.key === null) {
-    simulator.give(server.name, undefined, { request: { type: "init", dryRun: false }, command: [] });
+    found();
   }
 }
 

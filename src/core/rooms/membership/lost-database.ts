@@ -40,9 +40,10 @@ export function whyLost({ config, roster }: Pick<World, "config" | "roster">): R
     const canAsk = was === "member" && (isSpanner || standby !== null || standbyOf.length > 0);
     // Its writes would wait for a standby that it does not dial before it has joined.
     const first = sync === "one" && standby !== null ? "set peers.sync to none and reload, then " : "";
+    const founding = isSpanner ? ", then vigocli spanner init" : "";
     const otherwise = canAsk
       ? `${first}vigocli ${isSpanner ? "spanner bolt" : "peer"} join --again`
-      : "to begin empty, delete bolt/member.json in its data directory and restart vigosrv";
+      : `to begin empty, delete bolt/member.json in its data directory and restart vigosrv${founding}`;
     return `stop vigosrv, then vigocli backup restore FILE --replace; without a backup: ${otherwise}`;
   }
 }
