@@ -2,7 +2,8 @@
 import { sha256Hex } from "../../../src/core/kernel/digest.ts";
 import { filesOf } from "../../../src/core/policy/file-source.ts";
 import type { Policy } from "../../../src/core/policy/policy.ts";
-import { unescapeBraces } from "../../../src/core/policy/fill.ts";
+import { hasSecrets } from "../../../src/core/policy/codec.ts";
+import { namesUsedBy, unescapeBraces } from "../../../src/core/policy/fill.ts";
 import { hidePrivateKeys } from "../../../src/core/policy/private-keys.ts";
 import { notationName, shownValue } from "../../../src/core/policy/variable-value.ts";
 import { declarationId } from "../../../src/core/policy/conditions/selection.ts";
@@ -113,7 +114,11 @@ export function whyChangesWrong(
   const listed = answer.changes.flatMap(({ what, of, name }) =>
     name === "order" ? [] : `${what} ${of === "line" ? of : `${of} ${name}`}`,
   );
-  if (answer.more === 0 && listed.sort().join() !== truly.sort().join()) return wrongly("lists other changes");
+  const hidden = unusedValues(before === null ? [after] : [before, after]);
+  const revealed = listed.map(
+    (one) => hidden.map((value) => one.replaceAll("(secret)", value)).find((name) => truly.includes(name)) ?? one,
+  );
+  if (answer.more === 0 && revealed.sort().join() !== truly.sort().join()) return wrongly("lists other changes");
   for (const { what, of, name, after: text } of answer.texts) {
     if (what === "removed" || text === "(too much to show)\n") continue;
     const digest = filesOf(after).find(({ path }) => of === "file" && path === name)?.digest;
@@ -125,6 +130,17 @@ export function whyChangesWrong(
       return wrongly(`lacks a line of ${name}`);
   }
   return null;
+}
+
+/** A variable that a policy with secrets does not use is hidden like a secret, in both versions. */
+function unusedValues(policies: readonly Policy[]): string[] {
+  const variablesOf = ({ lines, crates }: Policy): (readonly [string, string])[] =>
+    [...lines, ...crates].flatMap(({ variables }) => variables);
+  const unused = policies.filter(hasSecrets).flatMap((policy) => {
+    const used = new Set(namesUsedBy(policy.crates.flatMap(({ resources }) => resources)));
+    return variablesOf(policy).flatMap(([name]) => (used.has(name) ? [] : name));
+  });
+  return policies.flatMap(variablesOf).flatMap(([name, value]) => (unused.includes(name) ? value : []));
 }
 
 function partsFor(policy: Policy | null, hostname: string): ReadonlyMap<string, string> {
