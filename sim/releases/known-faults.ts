@@ -91,6 +91,7 @@ export const knownFaults: readonly EarlierExcuse[] = [
       of: "some bolt",
       after: /^(?:reassign|drain|rebalance) there/u,
     },
+    { finds: /^P1 the order upgrades of \S+ was refused with OWNER_UNAVAILABLE/u, of: "its bolt, still" },
     {
       finds: /^P2 has handed .* and no order in force says so/u,
       of: "some bolt",
