@@ -15,7 +15,7 @@ import type { Observer } from "./driver.ts";
  * Raise this when a bolt's state changes shape, or when it reacts differently to the same input. A build replays only
  * recordings of its own version.
  */
-export const recordingVersion = 22;
+export const recordingVersion = 23;
 
 /** For each earlier version, a commit whose build replays it. */
 export const replayedBy: ReadonlyMap<unknown, string> = new Map([
@@ -36,6 +36,7 @@ export const replayedBy: ReadonlyMap<unknown, string> = new Map([
   [19, "4311f78"],
   [20, "477ba9a"],
   [21, "3036054"],
+  [22, "f7bf938"],
 ]);
 
 /** Receives the lines of a recording. `begin` starts a segment, and the sink may then drop the oldest one. */
