@@ -5,7 +5,7 @@ export const orderUnheard = declareExcuse({
   name: "an order has reached no other bolt",
   of: "I2, I8",
   page: "reference/limits.md",
-  says: "An order that has not reached any other bolt has no effect while its own bolt is off. It is lost if that bolt is restored, loses its database, is a clone, or is out of the spanner.",
+  says: "If a bolt goes down before it has passed an order to any other bolt, the order has no effect while that bolt is off. An order that has reached no other bolt is lost if its bolt is restored, loses its database, is a clone, or is no longer in the spanner.",
   shownBy: { none: "No running member has the order." },
 });
 
@@ -13,7 +13,7 @@ export const sidesSevered = declareExcuse({
   name: "the sides of a split have removed each other",
   of: "I2, I12, I13, P2",
   page: "reference/limits.md",
-  says: "If each side of a split removes all bolts of the other, no bolt dials the other side again, and the two stay apart.",
+  says: "If, during a network split, each side removes all bolts of the other side, the two sides never try to reconnect and stay separate.",
   shownBy: { none: "Each side takes the other for removed, as was ordered." },
 });
 
@@ -21,7 +21,7 @@ export const removerUnknown = declareExcuse({
   name: "a removed bolt runs on, and does not believe its remover",
   of: "the final state of that bolt and its machines, and the audit",
   page: "reference/limits.md",
-  says: "A bolt does not believe that it was removed if it has not heard of the successor or recovery key that signed the removal, or if it regards the signer as removed.",
+  says: "A bolt ignores its own removal in two cases: it does not know the successor or recovery key that signed the removal, or it considers the signer to be removed.",
   shownBy: ["peer NAME", "isolation"],
 });
 
@@ -29,7 +29,7 @@ export const cutUnknown = declareExcuse({
   name: "a bolt that a removed one has admitted lacks the row of the cut",
   of: "the final state of that bolt and its machines, and the audit",
   page: "reference/limits.md",
-  says: "A bolt is out of the spanner if a cut undoes its admission. It does not learn that while it lacks the row that the cut names, which can happen if the removed bolt had been restored.",
+  says: "A bolt loses its membership if a cut undoes its admission. The bolt does not notice this as long as it lacks the row named in the cut. That row can be missing if the removed bolt had been restored from a backup.",
   shownBy: ["peer NAME"],
 });
 
@@ -45,7 +45,7 @@ export const countedTwice = declareExcuse({
   name: "a bolt has not heard that a machine moved",
   of: "I8, P2",
   page: "reference/limits.md",
-  says: "A machine can be counted at two bolts after a failover, a removal, a clone, or the restore of a server or machine. That lasts until its former bolt hears of the move.",
+  says: "A machine can be counted at two bolts after a failover, a removal, a clone, or the restore of a server or machine. The double count lasts until the machine's former bolt learns of the move.",
   shownBy: { none: "The bolt cannot know yet, and it passes when it does." },
 });
 
@@ -53,7 +53,7 @@ export const enrollmentForgotten = declareExcuse({
   name: "a machine was restored to before it enrolled",
   of: "I8",
   page: "reference/limits.md",
-  says: "A machine that is restored from a backup made before it enrolled counts as offline until it enrolls again or you remove it.",
+  says: "If you restore a machine from a backup made before it enrolled, the machine counts as offline until it enrolls again or you remove it.",
   shownBy: ["fleet"],
 });
 
@@ -61,7 +61,7 @@ export const silentMachineForgotten = declareExcuse({
   name: "a restored bolt does not count a machine that is off",
   of: "I8",
   page: "reference/limits.md",
-  says: "A restored bolt does not count a machine that came after its backup until that machine checks in. Meanwhile it reserves the hostname only if the machine is in the list that it fetches at its first start, from the first peer that answers. That peer must have heard the bolt since its last start before the restore.",
+  says: "If a machine came to a bolt after a backup was made and you restore that backup, the bolt does not count the machine until it checks in. At its first start, the restored bolt fetches a list of its machines from the first peer that answers. Until the machine checks in, its hostname is reserved only if it is on that list. This works only if the peer has heard from the bolt since the bolt's last start before the restore.",
   shownBy: { none: "It passes when the machine checks in. Without a peer's copy, no server can know." },
 });
 
@@ -69,7 +69,7 @@ export const agentStranded = declareExcuse({
   name: "an agent knows no member",
   of: "I1",
   page: "reference/limits.md",
-  says: "Agents are not given the addresses of bolts that are declared dead or removed, although a return or a cut may bring those back. An agent that knows none of the remaining members needs `vigo enroll --again`.",
+  says: "Agents are not given the addresses of bolts that are declared dead or removed, even though a return or a cut may bring those bolts back. If an agent knows none of the remaining members, you must run `vigo enroll --again` on its machine.",
   shownBy: { none: "The agent reaches no server that could tell." },
 });
 
@@ -85,7 +85,7 @@ export const agentAtClone = declareExcuse({
   name: "an agent knows only the address of a clone",
   of: "I1, I8",
   page: "reference/limits.md",
-  says: "An agent that was told the address of a clone, and that of no running member, needs `vigo enroll --again` once the clone is off.",
+  says: "If an agent was given the address of a clone but not of any running member, you must run `vigo enroll --again` on its machine once the clone is shut down.",
   shownBy: { none: "The agent reaches no server that could tell." },
 });
 
@@ -101,7 +101,7 @@ export const hostnameTaken = declareExcuse({
   name: "a machine of a former bolt finds its hostname taken",
   of: "I1, I8",
   page: "reference/limits.md",
-  says: "If two machines have one hostname, and the bolt of the first is out of the spanner, the first is refused until you remove the second.",
+  says: "If two machines have the same hostname and the first machine's bolt is no longer in the spanner, the first machine is refused until you remove the second.",
   shownBy: ["unconfirmed"],
 });
 
@@ -109,7 +109,7 @@ export const keyUsedTwice = declareExcuse({
   name: "two servers run with one key",
   of: "I19, and the final state except I1 at other bolts",
   page: "reference/limits.md",
-  says: "While two servers run with one key, and for eight heartbeats after, the bolts need not agree on members, fleets or policy.",
+  says: "While two servers run with the same key, and for eight heartbeats afterwards, the bolts may disagree about members, fleets or policy.",
   shownBy: ["bolt NAME"],
 });
 
@@ -117,7 +117,7 @@ export const heartbeatDelayed = declareExcuse({
   name: "a heartbeat was long under way",
   of: "I11",
   page: "reference/limits.md",
-  says: "The age of a heartbeat leaves out the time that it spent in the network, or waiting for a suspended server.",
+  says: "The age shown for a heartbeat does not include time that the heartbeat spent in transit, or waiting for a suspended server.",
   shownBy: { none: "No server can know how long a message was under way." },
 });
 
@@ -125,7 +125,7 @@ export const clockSlow = declareExcuse({
   name: "a server's clock runs slow",
   of: "I11",
   page: "reference/limits.md",
-  says: "A server whose clock runs slow shows ages that are too small in the same proportion.",
+  says: "If a server's clock runs slow, the server understates ages by the same proportion.",
   shownBy: ["clock", "clock of NAME"],
 });
 
@@ -141,7 +141,7 @@ export const pairDead = declareExcuse({
   name: "a primary and its standby are both dead",
   of: "I16",
   page: "reference/limits.md",
-  says: "While a primary and its standby are both declared dead, a third bolt can adopt a machine whose removal only those two have heard of.",
+  says: "If only a primary and its standby know that a machine was removed, a third bolt can still adopt that machine while both are declared dead.",
   shownBy: ["bolt NAME"],
 });
 
@@ -149,7 +149,7 @@ export const keptAhead = declareExcuse({
   name: "a machine keeps a later version than its bolt has",
   of: "I17, P3",
   page: "concepts/versions.md",
-  says: "A machine keeps a version that its bolt does not have, or cannot serve yet.",
+  says: "If the bolt does not have the machine's version, or cannot serve it yet, the machine keeps that version.",
   shownBy: ["policy of machines"],
 });
 
@@ -157,7 +157,7 @@ export const policyOutOfReach = declareExcuse({
   name: "no running bolt has the content of the newest version",
   of: "I17",
   page: "reference/limits.md",
-  says: "If no running bolt has the content of a version of the policy, that version is not served, and an earlier one stays live.",
+  says: "If no running bolt has the content of a policy version, that version is not served, and an earlier version stays live.",
   shownBy: ["policy"],
 });
 

@@ -26,7 +26,7 @@ const copyPutBack = declareExcuse({
   name: "a standby's copy was put back",
   of: "I15",
   page: "concepts/standby.md",
-  says: "A copy that is put back from a snapshot lacks acknowledged writes until it has caught up.",
+  says: "If you restore the standby's copy from a snapshot, acknowledged writes are missing from the copy until it has caught up.",
   shownBy: ["copy"],
 });
 

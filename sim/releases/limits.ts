@@ -7,50 +7,54 @@ const limit = (name: string, says: string, ...cases: Case[]): EarlierExcuse =>
 const laterLevel = /^a later level/u;
 
 export const limits: readonly EarlierExcuse[] = [
-  limit("checks see less", "The check `convergence` warns of failing machines, and other checks look at more.", {
-    finds: /^P10 .*, and the check .* is (?:ok|warning)$/u,
-    of: "its bolt, still",
-  }),
+  limit(
+    "checks see less",
+    "The `convergence` check warns about failing machines, and other checks detect more problems than before.",
+    {
+      finds: /^P10 .*, and the check .* is (?:ok|warning)$/u,
+      of: "its bolt, still",
+    },
+  ),
   limit(
     "a rollback is not pushed",
-    "A bolt of ab8d57b0 does not push a rollback to its machines, and an agent of it finishes a run of a withdrawn version.",
+    "An ab8d57b0 bolt does not push a rollback to its machines. An ab8d57b0 agent finishes its current run even if that version has been withdrawn.",
     { finds: /^P2 a rollback to \S+ is not pushed as ordered/u, of: "its bolt, still" },
     { finds: /^P2 does not tell machines that version \d+ is withdrawn/u, of: "its bolt, still" },
     { finds: /^P2 \S+ carries on with a withdrawn version/u, of: "its agent" },
   ),
   limit(
     "agents are unknown in copies",
-    "A bolt of ab8d57b0 neither tells nor relays the versions and last check-ins of its agents, so copies show them as `?`.",
+    "An ab8d57b0 bolt does not send or forward its agents' versions and last check-in times, so copies of its machine list show these values as `?`.",
     { finds: /^P4 (?:knows nothing of the agent of|does not say since when it misses)/u, of: "some bolt" },
   ),
-  limit("facts are not shown", "It shows no facts, also of the machines of upgraded bolts.", {
+  limit("facts are not shown", "The old bolt shows no machine facts, even for machines that upgraded bolts serve.", {
     finds: /^P4 shows no facts of/u,
     of: "its bolt, still",
   }),
   limit(
     "no warning of a missing line",
-    "It gives no warning of a missing line at a publish or a rename.",
+    "When you publish a policy or rename a machine, the old bolt does not warn you if no policy line matches a machine.",
     { finds: /^P4 is wrong about whether \S+ has a line/u, of: "its bolt, still" },
     { finds: /^P4 leaves a machine without a line at a publish/u, of: "its bolt" },
   ),
   limit(
     "the trend lacks a bolt",
-    "Its failures are dated by its newest few hundred runs, and `runs trend` names it as missing.",
+    "The start of a failure is estimated from that bolt's newest few hundred runs, and `runs trend` reports the bolt as missing.",
     { finds: /^P4 an answer to run-trend is partial while all is well/u, of: "some bolt" },
   ),
   limit(
     "the trend begins with the upgrade",
-    "The trend of a bolt begins with its upgrade, and does not show a time that it has spent on ab8d57b0 since.",
+    "A bolt's trend starts when the bolt is upgraded, and omits any later period in which it ran release ab8d57b0 again.",
     { finds: /^P4 an answer to run-trend is all live, and says partial/u, of: "some bolt" },
     { finds: /^P4 runs trend counts/u, of: "some bolt" },
   ),
-  limit("failures are dated roughly", "Its failures are dated by its newest few hundred runs", {
+  limit("failures are dated roughly", "The start of a failure is estimated from that bolt's newest few hundred runs", {
     finds: /^P4 runs fail\w+ (?:dates a failure|does not know when a failure began)/u,
     of: "some bolt",
   }),
   limit(
     "later questions are not answered",
-    "Ask an upgraded bolt for `config explain`, for which machines are pending or have no policy, and for the last check-in in `envoys show`.",
+    "Use an upgraded bolt to run `config explain`, to find out which machines are pending or have no policy, and to see the last check-in in `envoys show`.",
     { finds: /^P2 does not say what a machine gets/u, of: "its bolt, still" },
     { finds: /^P4 shows \S+ as unknown, and it is/u, of: "its bolt" },
     { finds: /^P4 has other numbers of pending machines in its status/u, of: "its bolt, still" },
@@ -59,12 +63,12 @@ export const limits: readonly EarlierExcuse[] = [
   ),
   limit(
     "a withdrawn change comes back",
-    "A rollback pushes to the machines that it changes, and a publish that would bring the withdrawn change back is refused.",
+    "A rollback now asks the affected machines to check in immediately. A publish that would reintroduce the withdrawn change is refused.",
     { finds: /^P2 publishes again what a rollback has withdrawn/u, of: "its bolt, still" },
   ),
   limit(
     "a rollback is known by its comment",
-    "A bolt of ab8d57b0 shows a rollback as any other version, and upgraded bolts know one that was made there only by its usual message, `back to version N`.",
+    "An ab8d57b0 bolt displays a rollback as an ordinary version. If you roll back at such a bolt, upgraded bolts recognize the rollback only by its default message, `back to version N`.",
     {
       finds: /^P2 (?:tells|does not tell) machines that version \d+ is withdrawn/u,
       of: "some bolt",
@@ -79,13 +83,13 @@ export const limits: readonly EarlierExcuse[] = [
   ),
   limit(
     "runs stay behind",
-    "A bolt of ab8d57b0 gives the runs of a machine that leaves it, but fetches none, and no list says that they are missing.",
+    "An ab8d57b0 bolt hands over the runs of a departing machine, but does not fetch the runs of an arriving machine. Lists do not warn that these runs are missing.",
     { finds: /^P4 a list of runs lacks run/u, of: "some bolt", after: /^(?:reassign|drain|rebalance)/u },
     { finds: /^P4 lacks runs between those of a machine/u, of: "its bolt" },
   ),
   limit(
     "a removed machine is served",
-    "A bolt of 0.1.0 that was not asked, or is restored, may serve the machine, and accepts a token whose revocation its maker has forgotten.",
+    "If a 0.1.0 bolt was not asked, or is restored from a backup, it may still serve the removed machine. It also accepts a revoked token if the bolt that created the token has lost its record of the revocation.",
     { finds: /^P2 serves \S+ (?:which an operator has taken out|without any news)/u, of: "its bolt" },
     { finds: /^P6 lets \S+ in with a token that was revoked/u, of: "its bolt, still" },
     {
@@ -97,35 +101,35 @@ export const limits: readonly EarlierExcuse[] = [
   ),
   limit(
     "a lost bolt's machines are forgotten",
-    "A bolt of 0.1.0 lists no machines of a removed bolt, and gives their hostnames, and those of a fenced bolt, to other keys.",
+    "A 0.1.0 bolt does not list the machines of a removed bolt. It also lets machines with other keys take the hostnames of machines whose bolt was removed or declared dead.",
     { finds: /^P6 gives \S+ to a second key while nobody serves the first/u, of: "its bolt" },
     { finds: /^P5 (?:has lost sight of|lists \S+ at a bolt that is gone as|does not expect)/u, of: "its bolt, still" },
     { finds: /^P10 nobody serves \S+ and no check says so/u, of: "its bolt, still" },
   ),
   limit(
     "journals and tokens go with their bolt",
-    "Bolts of ab8d57b0 keep none of it.",
+    "Bolts running release ab8d57b0 do not keep this data.",
     { finds: /^P6 lists nothing of a token whose maker is gone/u, of: "some bolt" },
     { finds: /^P9 a list of entries (?:lacks an order that|says nothing of)/u, of: "some bolt" },
   ),
-  limit("a machine that is ahead goes back", "It takes the machine back to its own version.", {
+  limit("a machine that is ahead goes back", "The machine is reverted to the bolt's version.", {
     finds: /^P3 \S+ goes back from/u,
     of: "its bolt, still",
   }),
   limit(
     "a conflict of policies is not shown",
-    "It applies `policy.accept` to the bolt that wrote the repetition, and has neither check.",
+    "The old bolt checks `policy.accept` against the bolt that repeated the version. It also lacks the checks `policy conflict` and `policy of machines`.",
     { finds: /^P2 does not warn that version .* was displaced/u, of: "its bolt, still" },
   ),
   limit(
     "a fenced bolt's versions displace a publish",
-    "The fenced bolt's versions may displace that publish.",
+    "Versions published by the fenced bolt may replace the newly published version.",
     { finds: /^P2 ends with version .* had replaced/u, of: "some bolt", after: /^(?:takeover|promote)/u },
     { finds: /^P3 \S+ goes back from/u, of: "some bolt", after: /^(?:takeover|promote)/u },
   ),
   limit(
     "an agent that is ahead goes back",
-    "If its number is not above all that the bolt knows, it gets the bolt's version.",
+    "Unless the agent's version number is higher than every version that the bolt knows, the agent gets the bolt's version.",
     {
       finds: /^P3 \S+ goes back from/u,
       of: "its agent",
@@ -134,12 +138,12 @@ export const limits: readonly EarlierExcuse[] = [
   ),
   limit(
     "a conflict of policies does not end",
-    "A publish at a bolt of ab8d57b0 may not end the warning `policy conflict`.",
+    "Publishing at an ab8d57b0 bolt may fail to clear the `policy conflict` warning.",
     { finds: /^P2 warns of a conflict, although/u, of: "some bolt", after: /^config-(?:publish|rollback) there/u },
   ),
   limit(
     "a removal is not in the log",
-    "Until all are upgraded, give removals at an upgraded bolt, and repeat one whose answer names a bolt of 0.1.0 as *not asked*.",
+    "Until all bolts are upgraded, run removal commands on an upgraded bolt. Repeat the command if its output lists a 0.1.0 bolt as *not asked*.",
     {
       finds: /^P2 (?:serves \S+ which an operator has taken out|does not undo the removal of)/u,
       of: "some bolt",
@@ -148,7 +152,7 @@ export const limits: readonly EarlierExcuse[] = [
   ),
   limit(
     "the tokens of a removed primary are refused",
-    "The enrollment tokens of a primary that is removed after a promotion stay good. Bolts of ab8d57b0 refuse them.",
+    "If you remove a primary after promoting its standby, the primary's enrollment tokens stay valid. Bolts running release ab8d57b0 refuse these tokens.",
     { finds: /^P6 refuses \S+ a good token/u, of: "its bolt, still", after: /^promote/u },
   ),
   limit("one offline machine warns", "The check `fleet` warns only when more than 5% of the machines are offline.", {
@@ -157,23 +161,23 @@ export const limits: readonly EarlierExcuse[] = [
   }),
   limit(
     "a member cannot join again",
-    "A bolt that has lost its database can join again without its first invite only through an upgraded member.",
+    "If a bolt has lost its database and you no longer have its original invite, it can join again only through an upgraded member.",
     { finds: /^I1 \S+ is served by nobody/u, of: "some bolt", after: /^refused join: ALREADY_MEMBER/u },
     { finds: /^I8 does not count/u, of: "some bolt", after: /^refused join: ALREADY_MEMBER/u },
   ),
-  limit("staged versions are undone", "An agent of 0.1.0 takes that version, however old it is.", {
+  limit("staged versions are undone", "A 0.1.0 agent applies the bolt's version, however old it is.", {
     finds: /^R4 \S+ goes back from version/u,
     of: "its agent",
     after: laterLevel,
   }),
   limit(
     "a rollout is held",
-    "One that joins or goes back during a rollout holds it, until you upgrade it or order `rollout skip`.",
+    "If a 0.1.0 bolt joins during a rollout, or a bolt is downgraded to 0.1.0 during one, the rollout is held until you upgrade that bolt or run `rollout skip`.",
     { finds: /^R2 .* stands still in wave \d+ for \S+, which runs/u, of: "some bolt", after: laterLevel },
   ),
   limit(
     "a policy cannot be read",
-    "A bolt or agent that cannot read a policy keeps the one before, and follows once it is upgraded.",
+    "If a bolt or agent is too old to read a policy, it keeps the previous policy and switches to the new one once it is upgraded.",
     { finds: /^I17 does not serve policy/u, of: "its bolt, still", after: laterLevel },
     { finds: /^I17 has not given \S+ its newest catalog/u, of: "its agent", after: laterLevel },
     { finds: /^P2 the answer to config-publish refuses a sound policy/u, of: "its bolt, still", after: laterLevel },

@@ -22,7 +22,7 @@ const ownRouting = declareExcuse({
   name: "bolts with different rosters differ on who is misplaced",
   of: "I13",
   page: "reference/scripting.md",
-  says: "Each bolt judges that by the pins and patterns that it knows now, even with `--at`.",
+  says: "Each bolt uses the pins and patterns that it currently knows to decide which machines are misplaced, even if you pass `--at`.",
   shownBy: { none: "It passes as soon as the rosters agree." },
 });
 

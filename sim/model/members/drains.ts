@@ -27,7 +27,7 @@ const unseenMachines = declareExcuse({
   name: "a drain does not wait for a machine that may never come",
   of: "P7",
   page: "reference/limits.md",
-  says: "A drain does not wait for a machine that has not checked in at the bolt yet, if it was sent there by a failover, by a rename, or by a bolt that cannot be reached.",
+  says: "A machine can be sent to a bolt by a failover, by a rename, or by another bolt that is now unreachable. In these cases, draining the receiving bolt does not wait for the machine if it has not checked in there yet.",
   shownBy: { none: "The bolt cannot know whether the machine has taken the placement." },
 });
 

@@ -38,7 +38,7 @@ const foundedAfterGoingBack = declareExcuse({
   name: "a machine goes back when a server of ab8d57b0 is in another spanner than its staged version",
   of: "R4",
   page: "operating/upgrading.md",
-  says: "A machine does not keep a version of another spanner, so upgrade a standalone server that has gone back before it founds or joins one, or gets a standby.",
+  says: "A machine does not keep a policy version from a different spanner. If you have downgraded a standalone server, upgrade it again before it founds a spanner, joins one, or gets a standby.",
   shownBy: { none: "`status -o wide` shows who has the earlier release." },
 });
 
@@ -46,7 +46,7 @@ const otherSpanner = declareExcuse({
   name: "a machine goes back when a restored server is in another spanner than its version",
   of: "P3",
   page: "concepts/versions.md",
-  says: "A machine does not keep a version of another spanner, so publish before a restored standalone server founds or joins one, or gets a standby.",
+  says: "A machine does not keep a policy version from a different spanner. After you restore a standalone server, you should therefore publish before the server founds a spanner, joins one, or gets a standby.",
   shownBy: ["policy of machines"],
 });
 

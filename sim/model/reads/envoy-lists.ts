@@ -41,7 +41,7 @@ const onlyPromised = declareExcuse({
   name: "a hand-over that broke off looks like a move",
   of: "P4, P5",
   page: "reference/scripting.md",
-  says: "If a move broke off, the machine is listed as moving whenever the target bolt cannot reach the machine's own bolt.",
+  says: "After an interrupted move, the machine is listed as moving whenever the target bolt cannot reach the machine's current bolt.",
   shownBy: ["peer NAME", "isolation"],
 });
 

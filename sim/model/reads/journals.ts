@@ -23,14 +23,14 @@ const notJournaled = declareExcuse({
   name: "a disk that takes no writes takes no entries",
   of: "P9",
   page: "reference/audit.md",
-  says: "While the disk takes no writes, entries go to the log as `not-journaled`.",
+  says: "While the disk cannot be written to, journal entries go to the server's log instead, marked `not-journaled`.",
   shownBy: ["disk"],
 });
 const refusedWhileStopping = declareExcuse({
   name: "a server that stops takes no entries",
   of: "P9",
   page: "reference/audit.md",
-  says: "An order that a stopping server refuses with `BUSY` may have no entry.",
+  says: "If a server is shutting down and refuses an order with `BUSY`, the order may have no journal entry.",
   shownBy: { none: "The answer says that the order was refused." },
 });
 /** So many refusals of one kind are written at once. */

@@ -14,7 +14,7 @@ const unwitnessed = declareExcuse({
   name: "a restore takes entries that no other bolt has",
   of: "P9",
   page: "reference/audit.md",
-  says: "A restored or emptied database loses the entries that no keeper has.",
+  says: "If a database is restored or emptied, it loses the journal entries that no other bolt (keeper) has copied.",
   shownBy: ["journal of NAME"],
 });
 

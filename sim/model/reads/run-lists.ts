@@ -19,7 +19,7 @@ const wentWithDisk = declareExcuse({
   name: "runs go with the disk or the bolt that kept them",
   of: "P4",
   page: "reference/runs.md",
-  says: "A run that has not moved with its machine is lost with the disk of its bolt, and is in no list once that bolt has left or was removed, unless a standby has a copy.",
+  says: "If a run has not been transferred to its machine's new bolt, it is lost when the bolt that stores it loses its disk. The run also disappears from all lists once that bolt has left or been removed. Neither happens if a standby has a copy.",
   shownBy: { none: "No server has the runs, and nothing brings them back." },
 });
 
@@ -27,7 +27,7 @@ const reportedAgain = declareExcuse({
   name: "a restored agent reports a run again",
   of: "P4",
   page: "reference/runs.md",
-  says: "An agent that was restored from a backup, or cloned, may report a run again under a new number, or replace the run of the same number at a bolt that it returns to.",
+  says: "If an agent was cloned or restored from a backup, it may report a run a second time under a new number. If that agent returns to an earlier bolt, it may also overwrite the run with the same number there.",
   shownBy: { none: "Nothing is to be done, and the next run is reported as usual." },
 });
 
@@ -35,7 +35,7 @@ const onlyByKey = declareExcuse({
   name: "a removed envoy has no name",
   of: "P4",
   page: "reference/runs.md",
-  says: "The runs of a removed envoy stay in `runs list`, and are found by its whole key alone.",
+  says: "The runs of a removed envoy stay in `runs list`, but you can search for them only by the envoy's full key.",
   shownBy: { none: "It follows from the removal, and nothing is lost." },
 });
 
@@ -43,7 +43,7 @@ const expiredEarly = declareExcuse({
   name: "wrong clocks make a run look old",
   of: "P4",
   page: "reference/runs.md",
-  says: "A run expires early if its bolt's clock was behind when it came, or if the clocks of that bolt and of a machine that reports to it are both ahead.",
+  says: "A run expires early if the bolt's clock was behind when the run was reported. It also expires early if two clocks are both ahead: the bolt's, and that of a machine that reports to the bolt.",
   shownBy: ["clock", "clock of NAME"],
 });
 

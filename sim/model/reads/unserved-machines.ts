@@ -20,7 +20,7 @@ const neverHeardOf = declareExcuse({
   name: "a machine of a lost bolt is in no copy",
   of: "P5",
   page: "concepts/removals.md",
-  says: "A machine is missing from the lists if no remaining bolt had heard of it, and no standby has it in its copy.",
+  says: "A machine is missing from the lists if no remaining bolt knew about it and it is not in any standby's copy.",
   shownBy: { none: "No server knows of it. When it asks, it is served, or `unconfirmed` names it." },
 });
 

@@ -35,7 +35,7 @@ const targetNotAsked = declareExcuse({
   name: "a dry run does not ask the receiving side",
   of: "P1",
   page: "reference/scripting.md",
-  says: "The dry run of a `join` does not ask the spanner, and that of a `reassign` does not ask the target bolt. So the real order may still be refused.",
+  says: "A dry run of `join` does not contact the spanner, and a dry run of `reassign` does not contact the target bolt. The real order may therefore still be refused.",
   shownBy: { none: "The answer to the order says it." },
 });
 
@@ -43,7 +43,7 @@ const cutNotGathered = declareExcuse({
   name: "a dry run of a removal does not collect the bolt's last rows",
   of: "P1",
   page: "reference/scripting.md",
-  says: "The dry run of `spanner bolt remove` asks no other bolt, so the removal may get a later cut or another signer, or be refused. The number of machines that it leaves waiting may change too.",
+  says: "A dry run of `spanner bolt remove` does not contact other bolts. The real removal may therefore use a later cut or a different signer, or be refused. The number of machines left waiting may also differ.",
   shownBy: { none: "The answer to the order says it." },
 });
 
@@ -51,7 +51,7 @@ const notRemovedYet = declareExcuse({
   name: "a dry run of an undoing takes the bolt for removed",
   of: "P1",
   page: "reference/scripting.md",
-  says: "The dry run of `removals-undo` assumes that the bolt is already removed. The real order is refused with `CUT_INVALID` until it is.",
+  says: "A dry run of `removals-undo` assumes that the bolt is already removed. The real order is refused with `CUT_INVALID` until you have removed the bolt.",
   shownBy: { none: "The answer to the order says it." },
 });
 
