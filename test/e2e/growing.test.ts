@@ -55,7 +55,7 @@ test("GR-3 a standalone server keeps its key in a spanner, and server.yaml gets 
   edit(east, "mode: spanner", "mode: standalone");
   const { err: refusal } = await refusedStart(east);
   expectRefusalLine(refusal, "SPANNER_CHANGED");
-  expect(refusal).toContain('Value: "trial". Next: spanner.mode: spanner in server.yaml, or another data_dir');
+  expect(refusal).toContain('Value: "trial". Next: set spanner.mode: spanner in server.yaml, or use another data_dir');
   edit(east, "mode: standalone", "mode: spanner");
   edit(east, "spanner_id: trial", "spanner_id: other");
   expect((await refusedStart(east)).err).toContain("Next: spanner_id: trial in server.yaml");

@@ -86,7 +86,7 @@ test("AU-11 AU-16 AU-19 authors are turned on, and publish, look and go back", a
   const before = await server("east").ask("config-export", {});
   expect(await cli("config publish")).toMatch(/^0 .*- two.*\+ three/su);
   await soon(motd).toBe("three");
-  expect(await cli("config publish")).toContain("live already");
+  expect(await cli("config publish")).toContain("already live");
   expect(await cli("config rollback 1 --yes")).toMatch(/^2 .*not signed unread/su);
   expect(await cli("config rollback 3 --yes")).toMatch(/^0 /u);
   await soon(motd).toBe("two");

@@ -165,7 +165,7 @@ test("JO-103 EN-102 orders and tokens are the same after a primary is deleted, p
     expect(await order(standby, line)).toMatch(/the copy at two.* as of 20/u);
 
   expect(await order(standby, `peer remove one --recovery-key-file ${pair.recoveryFile} --yes`)).toContain(
-    "Still good",
+    "Still valid",
   );
   setPeers(third, "standby: two");
   await Promise.all([reloadPeers(standby, "standby_of: [three]"), fleet.start("three")]);

@@ -61,7 +61,7 @@ function linkFinding(
       unknown: "vigocli peer invite on the server with the machines, then vigocli peer join on the new one",
       "one-sided": `put peers: {${line}} into server.yaml of ${name}, then there: ${reloadCommand}`,
       "not-accepted": `add ${name} to policy.accept, and restart vigosrv`,
-      gone: "vigocli peer invite for its replacement, or take it out of peers in server.yaml",
+      gone: "to add a replacement, run vigocli peer invite; otherwise delete the old server from peers in server.yaml",
     }[state];
     return warning(check, `${status.name} and ${name} are no pair`, `${name} ${unpairedTexts[state]}`, next);
   }

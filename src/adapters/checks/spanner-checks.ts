@@ -65,7 +65,8 @@ export function standaloneFindings({ bolts }: StatusJson): Finding[] {
 function reachFinding(status: StatusJson, peers: readonly BoltJson[], facts: SpannerFacts): Finding {
   const { name, isolated, multicastWorks } = status;
   if (isolated && peers.every(({ id }) => facts.awaited?.has(id) !== true)) {
-    const says = "no other bolt is heard; while isolated it serves its own envoys, and what it shows of others is old";
+    const says =
+      "no other bolt is heard; this server still serves its own envoys, but its data about other bolts is out of date";
     const linked = peers.find(({ linkUp }) => linkUp);
     const next =
       linked !== undefined
@@ -148,7 +149,7 @@ function peerFindings({ id, name, marks }: BoltJson, { troubles, awaited }: Span
 
 export function peerAdvice(name: string): string {
   const repoint = `vigocli spanner bolt repoint ${name} --address HOST:PORT`;
-  return `is vigosrv running there, and the port open? Run vigocli doctor there. If it moved: ${repoint}`;
+  return `on that server, check that vigosrv runs and its port is open, and run vigocli doctor. If its address has changed: ${repoint}`;
 }
 
 /** Warns of a bolt that is a duplicate, orphaned or fenced. The table has: mark, end of the title, `says`, `next`. */

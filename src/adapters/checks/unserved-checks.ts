@@ -20,7 +20,7 @@ function waiting(bolts: NonNullable<StatusJson["unserved"]>): Finding {
     bolts.length > boltsNamed ? `; and those of ${countText(bolts.length - boltsNamed, "other server")}` : "";
   const says = `nobody serves ${parts.join("; ")}${more}`;
   const next =
-    "vigocli envoys expected; each is served when it next asks; vigocli envoys remove HOST for one that never will";
+    "each machine is served again at its next check-in; to list them, run vigocli envoys expected; if a machine is gone for good, run vigocli envoys remove HOST";
   return { check: "unserved", result: "warning", title: "Machines have lost their server", says, next, count };
 }
 

@@ -117,7 +117,7 @@ export function nextStepOf(rollout: RolloutBriefJson): string | null {
   const { state, base, heldBy, unfitCanaries } = rollout;
   const [bolt] = heldBy;
   if (state === "halted")
-    return `${base === null ? "" : "vigocli rollout abort, or "}publish a fix; vigocli rollout resume goes on all the same`;
+    return `${base === null ? "" : "vigocli rollout abort, or "}publish a fix; to continue anyway, run vigocli rollout resume`;
   if (state !== "running") return null;
   if (rollout.frozenBy !== undefined)
     return "vigocli config unfreeze; or publish again, which leaves frozen machines out";

@@ -73,7 +73,7 @@ export function tokenNotes({
   const notes = [...each.values()].map(({ issuer, issuerName, keptBy = "", asOfMs = 0, heir, cancelled }) => {
     const from = `The tokens of ${issuerName} (${shortId(issuer)}) come from the copy at ${keptBy}, as of ${wallText(asOfMs)}.`;
     if (cancelled !== undefined) return `${from} It ${standingTexts[cancelled]}, so they are cancelled.`;
-    return heir === undefined ? from : `${from} Its standby ${heir} has inherited them, so they stay good.`;
+    return heir === undefined ? from : `${from} They remain valid, because its standby (${heir}) has inherited them.`;
   });
   const isInherited = vouchers.some(({ heir, isRevoked }) => heir !== undefined && isRevoked !== true);
   if (install === undefined || !isInherited) return notes;

@@ -387,10 +387,10 @@ export function stacksBehind({ version, bolt, comment, withdrew, halted, isAfter
     };
   if (withdrew !== undefined) {
     const { by, changes, more } = withdrew;
-    const who = by === null ? `at ${bolt}` : `by ${by} at ${bolt}`;
+    const who = by === null ? `at ${bolt}` : `by user ${by} at ${bolt}`;
     return {
       code: "STACKS_BEHIND",
-      message: `Version ${withdrew.version} was rolled back ${who}${said}, and stacks/ would bring back what it changed.`,
+      message: `Version ${withdrew.version} was rolled back ${who}${said}, and publishing stacks/ would bring back that version's changes.`,
       details: changeLines("withdrawn", changes, more),
       next: `correct or undo the listed changes in stacks/; ${force}; vigocli config pull undoes all your edits`,
     };
@@ -400,7 +400,7 @@ export function stacksBehind({ version, bolt, comment, withdrew, halted, isAfter
     isAfterBackup === true ? "after the backup that stacks/ is from" : "since the last publish or pull here";
   return {
     code: "STACKS_BEHIND",
-    message: `Version ${version} was published at ${bolt}${source} ${since}, and would be undone.`,
+    message: `Version ${version} was published at ${bolt}${source} ${since}, and this publish would undo it.`,
     ...value,
     next: `vigocli config pull${from === "own" ? " --stacks DIR" : ""}, then make your change again; or the same command with --force`,
   };

@@ -229,7 +229,7 @@ async function read(response: IncomingMessage): Promise<string> {
 function wrongPin(server: string, wanted: string, found: string): ClientRefused {
   return new ClientRefused({
     code: "PIN_MISMATCH",
-    message: `The server shows another key (${found}) than the pinned one (${wanted}); nothing was sent to it.`,
+    message: `The server's key (${found}) does not match the pinned key (${wanted}); nothing was sent to it.`,
     value: server,
     next: "compare with vigocli spanner identity on that server",
   });

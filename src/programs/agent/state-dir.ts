@@ -124,7 +124,7 @@ export class StateDir {
     } catch (caught) {
       if (!(caught instanceof Refused) || caught.refusal.code !== "DATA_DIR_BUSY") throw caught;
       const message = "Another vigo uses this state directory.";
-      const next = "stop the other one (systemctl stop vigo), or give this one another --state";
+      const next = "stop the other agent (systemctl stop vigo), or choose a different directory with --state";
       throw new Refused({ code: "STATE_DIR_BUSY", message, value: this.folder, next }, caught);
     }
   }

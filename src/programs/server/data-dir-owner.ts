@@ -31,11 +31,11 @@ export function dataDirRefusal(
   const value = { code: "SPANNER_CHANGED", value: spannerId } as const;
   if (config.mode === "standalone") {
     const message = "This data directory belongs to a bolt of a spanner, and server.yaml says standalone.";
-    return { ...value, message, next: "spanner.mode: spanner in server.yaml, or another data_dir" };
+    return { ...value, message, next: "set spanner.mode: spanner in server.yaml, or use another data_dir" };
   }
   if (config.spannerId === spannerId) return null;
   const message = `This data directory belongs to a bolt of another spanner than "${config.spannerId}".`;
-  return { ...value, message, next: `spanner_id: ${spannerId} in server.yaml, or another data_dir` };
+  return { ...value, message, next: `set spanner_id: ${spannerId} in server.yaml, or use another data_dir` };
 }
 
 /**

@@ -32,7 +32,7 @@ export function notEnrolling(phase: string): Refusal {
 }
 
 export function membersOnly(phase: string): Refusal {
-  const message = `This server is ${phase}: only a member of a spanner lets envoys in, moves them or takes them out.`;
+  const message = `This server is ${phase}: only a member of a spanner can enroll, move or remove envoys.`;
   return { code: "NOT_A_MEMBER", message, next: "vigocli spanner status" };
 }
 

@@ -89,7 +89,7 @@ function joinRefusal(bundle: Bundle, from: readonly string[], room: MembershipRo
   }
   if (bundle.spannerId !== ownSpannerId(world)) {
     return refusals.wrongSpanner(
-      `The invite is for spanner "${bundle.spannerId}", this server for another.`,
+      `The invite is for spanner "${bundle.spannerId}", but this server is configured for a different one.`,
       world.config.spannerId,
     );
   }

@@ -55,7 +55,8 @@ function primaryOf(text: string | null, world: World): Outcome<BoltId> {
   if (target === undefined) {
     const whom = names === "" ? "no server" : `${names} alone`;
     const message = `This server (${own}) stands by for ${whom}; nothing was changed.`;
-    const next = "run it on the standby, with the name of the primary; vigocli peer status";
+    const next =
+      "run this command on the standby, with the name of the primary; to see the roles, run vigocli peer status";
     return refused({ code: "NOT_STANDBY", message, ...(text === null ? {} : { value: text }), next });
   }
   if (world.self === null || !view.fenced.has(world.self)) return done(target);
@@ -93,7 +94,7 @@ function whyAlive(
   const stuck = whyStuck(name, disk, isDiskFailed);
   const alive = (what: string, againS: number | null): Refusal => ({
     ...refusals.notDead(`The primary ${name}`, stuck === null ? what : `${what}, although ${stuck.why}`, againS),
-    next: stuck?.next ?? `for a planned change: vigocli peer switchover ${name}; else stop it first`,
+    next: stuck?.next ?? `for a planned change: vigocli peer switchover ${name}; otherwise stop the primary first`,
   });
   if (replies.some(({ bolt, reply }) => bolt === target && reply !== null)) return alive("it answers", null);
   // A stream to a machine that lost power ends within seconds, so the caller is told to retry.

@@ -12,7 +12,7 @@ const mintAgain = "vigocli spanner bolt invite";
 export const notInSpannerMode: Refusal = {
   code: "NOT_IN_SPANNER_MODE",
   message: "This server runs standalone and shares its fleet with nobody.",
-  next: "vigocli spanner prepare --help: it licenses the server and sets spanner mode; then restart it",
+  next: "to license the server and set spanner mode, use vigocli spanner prepare (see its --help), then restart the server",
 };
 
 export const busy: Refusal = {

@@ -534,7 +534,8 @@ async function betweenEvents<Result>(work: Sliced<Result>): Promise<Result> {
 
 export const remotePublishOff: Refusal = {
   code: "AUTHORS_OFF",
-  message: "Without authors, this server publishes only its own stacks/, and takes no policy from another folder.",
+  message:
+    "No policy authors are set up, so this server publishes only its own stacks/ and accepts no policy from another folder.",
   next: "set policy.remote_publish: true in its server.yaml, and reload it; or publish without --stacks",
 };
 

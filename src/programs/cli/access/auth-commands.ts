@@ -119,7 +119,7 @@ function addRevoke(group: Command, host: CliHost): void {
     const { info, created, made, admitted, gaps } = revoked;
     showOutcome(session, {
       would: `revoke the token ${info.name}${also}`,
-      done: `The token ${info.name} opens nothing any more. Tokens of that name at other servers are their own.`,
+      done: `The token ${info.name} is revoked. Tokens with the same name on other servers are not affected.`,
       facts: factsOf(info),
       json: made === undefined ? { info, created } : { info, created, made, admitted, gaps },
       name: info.name,

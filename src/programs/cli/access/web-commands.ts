@@ -35,7 +35,7 @@ export function addWebCommands(root: Command, host: CliHost): void {
     if (session.isTable) host.out(`${url}\n`);
     else session.showFacts([["url", url]], { url, goodForS }, url);
     session.note(
-      `Open it within ${goodForS} s, in one browser. It may warn of the certificate, which is the server's own.`,
+      `Open the link within ${goodForS} s, in one browser. The browser may warn about the certificate, which is the server's own.`,
     );
   });
   const list = web

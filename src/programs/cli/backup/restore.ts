@@ -207,7 +207,7 @@ function finish(
   const places = { data: dataDir, config: configFile, owner: owner.name, "old data": keptIn ?? "-" };
   showOutcome(session, {
     would: `restore ${json.name} into ${dataDir}`,
-    done: `${json.name} is restored. Access tokens are as in the backup: revoke again those you have revoked since.`,
+    done: `${json.name} is restored. Access tokens are as in the backup: if you revoked any after the backup was made, revoke them again.`,
     facts: [...unpacked.facts, ...Object.entries(places)],
     json,
     name: json.name,
@@ -221,7 +221,7 @@ function finish(
   session.note(
     mode === "spanner"
       ? `Before you start it, fetch the authority.key that has licensed the other bolts, and run: ${prepare}`
-      : `As ${owner.name}: vigocli license fingerprint, have a license issued, vigocli license install FILE`,
+      : `As the user ${owner.name}, run vigocli license fingerprint, have a license issued for that fingerprint, then run vigocli license install FILE`,
   );
 }
 
@@ -256,6 +256,6 @@ function nextStep({ url, spannerId }: Manifest, { configFile, owner }: Destinati
   const where =
     spannerId === null
       ? `Its agents look for it at ${new URL(url).hostname}.`
-      : "It catches up as soon as it reaches another bolt; vigocli config pull before you publish there.";
-  return `Next: start the service, or as ${owner.name}: vigosrv --config ${quoted(configFile)}. ${where}`;
+      : "The server catches up as soon as it reaches another bolt. Run vigocli config pull before you publish from this server.";
+  return `Next: start the service, or, as the user ${owner.name}, run vigosrv --config ${quoted(configFile)}. ${where}`;
 }

@@ -31,7 +31,9 @@ export async function findWhatIsBack(unpacked: string, dataDir: string): Promise
 
 export function noteWhatIsBack(session: Session, found: WhatIsBack, createdMs: number): void {
   if (!found.isAlone) {
-    session.note("Removed machines and revoked enrollment tokens stay so: it asks its peers before it serves.");
+    session.note(
+      "Machines stay removed and enrollment tokens stay revoked: the server asks its peers about them before it serves.",
+    );
   } else if (found.back === null) {
     const what = "removed machines are served again, and revoked or spent enrollment tokens are valid again";
     session.complain(`Warning: whatever was taken away after ${wallText(createdMs)} is back: ${what}.`);

@@ -38,7 +38,7 @@ export interface Outputs {
 }
 
 const unservedNote =
-  "Machines that have lost their bolt are served when they next ask. For one that never will: vigocli envoys remove HOST";
+  "Machines that have lost their bolt are served again at their next check-in. If a machine is gone for good, run vigocli envoys remove HOST";
 
 type Listed = Pick<Answer<"envoys">, "envoys" | "next">;
 
@@ -160,7 +160,8 @@ async function showList(session: Session, options: ListOptions): Promise<Listed>
   if (envoys.some(({ duplicate }) => duplicate !== undefined))
     session.note(`A duplicate is one key on two machines. Next, ${duplicateAdvice}`);
   if (envoys.some(({ unserved }) => (unserved ?? "silent") !== "silent")) session.note(unservedNote);
-  if (next !== null) session.note("There are more: --all, or --cursor with the `next` of -o json.");
+  if (next !== null)
+    session.note("There are more rows. To see them, use --all, or --cursor with the `next` of -o json.");
   await noteUntold(session, filterOf(options));
   if (!complete) throw unanswered([...missing]);
   return { envoys, next };
@@ -292,7 +293,7 @@ async function noteExpected(session: Session, { envoys, next }: Listed): Promise
   const count = `${answer.more ? "At least " : ""}${countText(others.length, "more machine")}`;
   const what = others.every(({ why }) => why === "enrolled") ? "enrolled" : "enrolled or moved";
   session.note(
-    `${count} ${others.length === 1 ? "has" : "have"} ${what} but not checked in yet: vigocli envoys expected`,
+    `${count} ${others.length === 1 ? "has" : "have"} ${what} but not checked in yet. For a list, run vigocli envoys expected`,
   );
 }
 

@@ -162,7 +162,7 @@ function addRevoke(group: Command, host: CliHost): void {
     const { voucher } = await session.ask("token-revoke", { token, terms, dryRun });
     showOutcome(session, {
       would: `withdraw the token ${shortId(voucher.id)} for ${voucher.pattern}`,
-      done: `Nobody enrolls with token ${shortId(voucher.id)} any more, at each bolt as soon as it has heard of it.`,
+      done: `Token ${shortId(voucher.id)} is revoked. Each bolt refuses the token as soon as the revocation reaches that bolt.`,
       facts: [
         ["id", voucher.id],
         ["hostnames", voucher.pattern],

@@ -135,7 +135,10 @@ function addList(command: Command, verb: ListVerb, host: CliHost): void {
     if (session.options.watch) return follow(session, verb, read, first);
     showEntries(session, entryColumns(verb === "events", verb === "events"), first, true);
     if (first.entries.length === 0) session.note(first.ordersHidden === true ? "No event fits." : "No entry fits.");
-    if (first.next !== null) session.note("There are more: a higher --limit, or --cursor with the `next` of -o json.");
+    if (first.next !== null)
+      session.note(
+        "There are more entries. To see them, use a higher --limit, or --cursor with the `next` of -o json.",
+      );
     if (!first.complete) throw whyPartial(first);
   });
 }
@@ -224,7 +227,7 @@ async function verifyJournals(session: Session, options: FilterOptions & FileOpt
     const again = `vigocli audit verify --since ${wallText(lastMs + 1_000)}`;
     throw new Refused({
       code: "JOURNAL_BROKEN",
-      message: "A journal is not as it was written: a backup was restored, or somebody changed the database.",
+      message: "A journal has changed since it was written: a backup was restored, or somebody changed the database.",
       value: named("broken").join(", "),
       next: `after a restore or lost writes, run ${again} on every bolt; otherwise treat that server as broken into`,
     });

@@ -52,7 +52,7 @@ export async function exportFile(session: Session, options: Options, format: "js
   for (const entry of file.records.map((record) => reportOf(record, file)).filter(isSought))
     session.host.out((format === "csv" ? csvLine : jsonLine)(entryJson(entry)));
   session.note(
-    `This is the word of ${file.nameOf(file.bolt)} alone. To compare: vigocli audit verify --from, the same path`,
+    `These entries come from ${file.nameOf(file.bolt)} alone. To compare them with other bolts' records, run vigocli audit verify --from with the same path`,
   );
 }
 

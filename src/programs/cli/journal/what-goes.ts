@@ -6,7 +6,7 @@ import { wallText } from "../../../core/kernel/time.ts";
 import { refusalIn, type Session } from "../session.ts";
 
 const withoutHeir =
-  "Of its journal only what other servers have witnessed would stay, so run vigocli audit export first. " +
+  "Only the journal entries that other servers have witnessed would be kept, so run vigocli audit export first. " +
   "Its enrollment tokens would be cancelled, unless its standby has taken over.";
 
 /** A promoted standby with a whole copy knows that more stays. `bolt` is a name or a key. */
@@ -30,7 +30,7 @@ export async function confirmRemoval(session: Session, bolt: string, key: string
 }
 
 export const whatCutTakes =
-  "A bolt that it admitted after the cut is out of the spanner with it, and that bolt's machines are not listed. " +
+  "If the removed bolt admitted other bolts after the cut, they lose their membership too. Their machines are not listed here. " +
   "After the removal, vigocli spanner status -o wide names such bolts under undone.";
 
 export const whatLeavingTakes =
@@ -38,7 +38,7 @@ export const whatLeavingTakes =
 
 export function whatNewKeyTakes(keptIn: string): string {
   const read = `vigocli audit export --from ${quoted(keptIn)}`;
-  return `The journal, runs, machines and enrollment tokens go with the old key. To read its journal then: ${read}`;
+  return `The journal, runs, machines and enrollment tokens are retired with the old key. To read the old journal afterwards, run ${read}`;
 }
 
 /** `keepers` is undefined at a server of an earlier release, which hands nothing on. */
@@ -57,12 +57,18 @@ export async function noteWhatIsLeft(session: Session, bolt: string, isDryRun: b
     const cancelled = made.filter((token) => token.cancelled !== undefined).length;
     const good = made.filter(({ heir, isRevoked }) => heir !== undefined && !isRevoked).length;
     if (cancelled > 0)
-      session.note(`Cancelled: ${countText(cancelled, "enrollment token")}; vigocli envoys token list`);
+      session.note(
+        `Cancelled: ${countText(cancelled, "enrollment token")}. For details, run vigocli envoys token list`,
+      );
     if (good === 0) return;
-    const next = "If the server was stolen, revoke them: vigocli envoys token list";
-    session.note(`Still good, since its standby has inherited them: ${countText(good, "enrollment token")}. ${next}`);
+    const next = "If the server was stolen, revoke them. To list them, run vigocli envoys token list";
+    session.note(
+      `Still valid, because the removed server's standby has inherited them: ${countText(good, "enrollment token")}. ${next}`,
+    );
   } catch (caught) {
     const { message } = refusalIn(caught);
-    session.note(`To see what is left of it: vigocli audit log, and vigocli envoys token list. ${message}`);
+    session.note(
+      `To see what remains of that bolt's journal and tokens, run vigocli audit log and vigocli envoys token list. ${message}`,
+    );
   }
 }

@@ -148,7 +148,8 @@ function addInvite(group: Command, host: CliHost): void {
 }
 
 function noteJoin(session: Session, { mode, minterName }: InviteJson): void {
-  if (mode === "bearer") session.note(`A restart of ${minterName} makes it void; one made with --for outlasts that.`);
+  if (mode === "bearer")
+    session.note(`The invite becomes invalid if ${minterName} restarts. Invites made with --for survive a restart.`);
   session.note("Next, on the joining server: vigocli spanner bolt join --code-file FILE");
 }
 

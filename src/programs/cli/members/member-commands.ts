@@ -121,8 +121,8 @@ async function init(session: Session, options: InitOptions): Promise<void> {
     name: spannerId ?? genesis ?? "",
   });
   if (dryRun) return;
-  session.note("Keep the recovery key offline; it is never shown again. With it any bolt can be removed, also when no");
-  session.note("other bolt may do that.");
+  session.note("Keep the recovery key offline; it is never shown again. The key can remove any bolt, even when no");
+  session.note("other bolt is allowed to.");
   session.note("Next: vigocli spanner bolt invite --out invite.txt");
 }
 

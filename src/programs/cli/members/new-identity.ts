@@ -125,7 +125,7 @@ async function replace(
   if (phase === "member")
     session.note(`The old key counts until, at another bolt: vigocli spanner bolt remove ${oldKey}`);
   session.note(
-    "Next: start vigosrv, then vigocli spanner bolt join --code-file FILE with a new invite. To bind one to it:",
+    "Next: start vigosrv, then vigocli spanner bolt join --code-file FILE with a new invite. To bind the invite to the new key:",
   );
   session.note(`  vigocli spanner bolt invite --for ${key} --name NAME --patterns PATTERNS    on a member`);
 }

@@ -105,7 +105,9 @@ async function prepare(session: Session, options: PrepareOptions): Promise<void>
     session.note(
       "Its machines stay enrolled; enrollment tokens from before it founds or joins a spanner become invalid.",
     );
-  session.note("Next: restart it (systemctl restart vigosrv). If it is in no spanner yet, then give one of these:");
+  session.note(
+    "Next: restart the server (systemctl restart vigosrv). If it is not in a spanner yet, then run one of these:",
+  );
   session.note("  vigocli spanner init --recovery-out recovery.key    on the first server");
   session.note("  vigocli spanner bolt join --code-file invite.txt    on every other");
 }

@@ -32,9 +32,12 @@ export function planKeys({ dataDir, tls }: ServerConfig, keep: readonly Keepable
   const always = [".master.key", "recording.key", "tokens.json"].map((name) => join(dataDir, "secrets", name));
   const files = [...always, ...replaced.flatMap((what) => paths[what])];
   const notes = [
-    [replaced.includes("admin-token") || isNewTls, "Logins from other machines have to be made anew: vigocli login"],
+    [replaced.includes("admin-token") || isNewTls, "Users on other machines must log in again with vigocli login"],
     [!isOurs, `The TLS key ${tls.keyFile} was not made here and stays; after a theft, have it revoked and replaced.`],
-    [isOurs && !isStolen, "The key of its CA stays, since licenses are bound to it; --stolen replaces that too."],
+    [
+      isOurs && !isStolen,
+      "The server's CA key is kept, because licenses are bound to it. With --stolen, the CA key is replaced too.",
+    ],
     [replaced.includes("ca"), "A license was bound to the old CA; for a new one: vigocli license fingerprint"],
   ] as const;
   return {

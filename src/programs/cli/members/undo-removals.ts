@@ -16,7 +16,9 @@ export async function undoRemovals(
   } catch (caught) {
     const { code, message } = refusalIn(caught);
     const where = code === "NOT_FOUND" ? "an upgraded member" : "a member, first with --dry-run";
-    session.note(`Warning: removals of machines may not be undone; repeat this at ${where}. ${message}`);
+    session.note(
+      `Warning: any machines removed at that bolt after the cut could not be restored. Repeat this command at ${where}. ${message}`,
+    );
     return null;
   }
 }

@@ -103,7 +103,7 @@ async function follow(session: Session): Promise<void> {
   const { left, underway } = last === undefined ? { left: 0, underway: 0 } : totalOf(last);
   if (ended === "over" && last !== undefined) {
     requireComplete(last);
-    return session.note(left === 0 ? "Everyone is where it belongs." : "The rebalance was stopped.");
+    return session.note(left === 0 ? "Every envoy is at the bolt where it belongs." : "The rebalance was stopped.");
   }
   const code = ended === "timed out" ? "TIMEOUT" : "DRAIN_UNDER_WAY";
   const message = `The rebalance goes on without this command; ${countText(left + underway, "envoy")} still to arrive.`;

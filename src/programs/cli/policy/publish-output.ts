@@ -205,7 +205,8 @@ function rollbackOf({ rollback }: Published): readonly HeadingLine[] {
 
 function unheardOf({ unheard }: Published): readonly HeadingLine[] {
   if (unheard === undefined) return [];
-  const risk = "one that has a later version, as after a restore, keeps it; vigocli config status then names it";
+  const risk =
+    "a machine that has a later version (possible after a restore) keeps that version and is listed by vigocli config status";
   return [["not heard yet", `${countText(unheard, "machine")} since this server's start; ${risk}`]];
 }
 
@@ -246,7 +247,7 @@ export const reaches = "This reaches every machine of the fleet";
 /** The sentence after a publish. `missing` is the number of authors who still have to sign. */
 function doneText(published: Published, missing: number): string {
   const { version, isNew, rollout } = published;
-  if (!isNew) return `Version ${version} says the same and is live already; nothing was changed.`;
+  if (!isNew) return `Version ${version} has the same content and is already live; nothing was changed.`;
   if (missing > 0)
     return `Version ${version} waits for ${countText(missing, "more author")}: vigocli config publish ${version}`;
   const command = rollout === undefined ? "config status" : "rollout status";
@@ -275,7 +276,7 @@ export function showPublished(
     isDryRun: published.dryRun,
     would: isNew
       ? `publish version ${version}${inWaves(published)}`
-      : `publish nothing: version ${version} says the same and is live`,
+      : `publish nothing: version ${version} has the same content and is live`,
     done: doneText(published, signatures?.missing ?? 0),
     facts: [
       ["version", String(version)],

@@ -139,7 +139,7 @@ async function show(session: Session, { report, missing, dryRun }: Pushed, notAs
 function throwIfPartial({ report, missing }: Pick<Pushed, "report" | "missing">): void {
   if (missing.length > 0) {
     const value = missing.map(({ name, why }) => `${name} (${why})`).join(", ");
-    const message = "Some bolts did not answer; their envoys were perhaps not asked to apply policy.";
+    const message = "Some bolts did not answer; their envoys may not have been asked to apply policy.";
     throw new Refused({ code: "ANSWERS_MISSING", message, value, next: "vigocli spanner status" });
   }
   if (report.unknown.length === 0) return;

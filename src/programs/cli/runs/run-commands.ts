@@ -99,7 +99,10 @@ async function showRuns(session: Session, options: ListOptions): Promise<void> {
     json: (rows) => ({ runs: rows, next, gaps, complete, bolts }),
     footing: [["shown", countLine(runs.length, next === null, "run")], ...sourceLines(bolts, "runs")],
   });
-  if (next !== null) session.note("There are more: a --limit of up to 200, or --cursor with the `next` of -o json.");
+  if (next !== null)
+    session.note(
+      "There are more rows. To see them, use a --limit of up to 200, or --cursor with the `next` of -o json.",
+    );
   if (gaps !== undefined) {
     const message = `${gapsText(gaps)}: lost with the disk of a bolt, or never reported.`;
     throw new Refused({ code: "ANSWERS_MISSING", message, value: envoy ?? "" });

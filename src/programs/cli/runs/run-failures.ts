@@ -123,7 +123,10 @@ async function showFailing(session: Session, options: FailingOptions): Promise<v
     heading,
     footing: sourceLines(bolts, "runs"),
   });
-  if (next !== null) session.note("There are more: a --limit of up to 100, or --cursor with the `next` of -o json.");
+  if (next !== null)
+    session.note(
+      "There are more rows. To see them, use a --limit of up to 100, or --cursor with the `next` of -o json.",
+    );
   if (more) session.note("Further envoys fail whose runs were not read: vigocli envoys list --failing has them all.");
   if (resource !== null && total === 0) session.note("vigocli runs failures names the resources that fail.");
   if (!complete) throw runsMissing(answer, "vigocli envoys expected");

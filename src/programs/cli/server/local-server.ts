@@ -210,8 +210,8 @@ export function localPin(config: ServerConfig, check?: StatusCheck): string {
 }
 
 function noServer({ file }: ServerConfig, path: string, what: string): Refused {
-  const message = `No server has run here yet: there is no ${what} of it.`;
-  const start = "start vigosrv, or name its --config";
+  const message = `No server has run here yet: the server's ${what} does not exist.`;
+  const start = "start vigosrv, or name its settings file with --config";
   const login = "vigocli login URL --pin SHA256 --token-file FILE";
   const next = file === null ? `${login}; for a server on this host, ${start}` : `${start}, or ${login}`;
   return new Refused({ code: "NO_LOCAL_SERVER", message, value: path, next });

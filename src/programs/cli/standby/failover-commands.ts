@@ -80,14 +80,14 @@ async function promote(session: Session, options: PromoteOptions, [bolt]: readon
   const isAsked = !dryRun && session.options.yes !== true && checked.row === null;
   if (isAsked && session.host.canConfirm) {
     for (const [label, text] of facts) session.note(`${label}: ${text}`);
-    session.note(`Should ${name} be alive, the machines that reach it stay with it.`);
+    session.note(`If ${name} is still running, it keeps serving the machines that can reach it.`);
   }
   // The second argument, meant for dry runs, skips the question.
   await session.confirm(`Take over from ${name}?`, !isAsked, `This moves all machines of ${name}`);
   const { row } = dryRun ? checked : await session.ask("promote", { bolt: target, withoutCopy });
   showOutcome(session, {
     would: row === null ? `take over from ${name}` : `go on serving in place of ${name}`,
-    done: `${status.name} serves the machines of ${name} as they ask. When that is back: vigocli peer return ${name}`,
+    done: `${status.name} serves the machines of ${name} as they check in. When ${name} is back, run vigocli peer return ${name}`,
     facts: isAsked ? [] : facts,
     json: { target, row, primary },
     name,
@@ -175,7 +175,11 @@ async function bringBack(session: Session, { rate, dryRun }: MoveOptions, [text]
   const { id: bolt, name, linkUp } = primaryIn(await askPair(session), text, "return");
   if (linkUp === false) {
     const message = `The primary ${name} cannot be reached; nothing was changed.`;
-    throw new Refused({ code: "NO_ANSWER", message, next: `start vigosrv on ${name}; vigocli peer status` });
+    throw new Refused({
+      code: "NO_ANSWER",
+      message,
+      next: `start vigosrv on ${name}, then check with vigocli peer status`,
+    });
   }
   await awaitAgreement(session);
   const status = await askPair(session);

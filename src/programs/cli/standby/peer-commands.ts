@@ -120,7 +120,7 @@ async function invitePeer(session: Session, options: PeerInviteOptions): Promise
   });
 }
 
-const tokensEnd = "enrollment tokens from before let no more machines in";
+const tokensEnd = "enrollment tokens created before the pairing become invalid";
 
 /** Founds the pair. That cannot be undone, so it first checks that the invite and its file can be made. */
 async function beginPair(session: Session, options: PeerInviteOptions): Promise<void> {
@@ -133,7 +133,9 @@ async function beginPair(session: Session, options: PeerInviteOptions): Promise<
   const { key } = await foundSpanner(session, options);
   if (dryRun) return;
   session.complain(sanitizeForTerminal(`recovery key: ${key}`));
-  session.note("Keep it off both servers; it is never shown again. It removes this server, should that be lost.");
+  session.note(
+    "Keep the recovery key off both servers; it is never shown again. If this server is lost, you need the key to remove it.",
+  );
   session.note(`Machines and policy stay; ${tokensEnd}.`);
 }
 
@@ -186,7 +188,7 @@ function addRemove(peer: Command, host: CliHost): void {
     const { target, row, waiting } = await removeBolt(session, bolt, { ...options, cut: [], signHere: true });
     showOutcome(session, {
       would: `remove ${bolt} for good`,
-      done: `${bolt} is removed. Next, for its replacement: vigocli peer invite`,
+      done: `${bolt} is removed. Next, to add a replacement, run vigocli peer invite`,
       facts: [
         ["server", `${bolt} (${shortId(target)})`],
         ["waiting", waitingText(waiting)],

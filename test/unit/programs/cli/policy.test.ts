@@ -42,7 +42,7 @@ test("what changes is shown and asked about, and published when it is confirmed"
   expect([blind.code, blind.asked.length]).toEqual([2, 0]);
   expect(blind.err).toContain("This reaches every machine of the fleet");
   const same = await runAt("config publish --yes", published({ isNew: false, changes: [], row }));
-  expect(same.err).toContain("says the same and is live already");
+  expect(same.err).toContain("has the same content and is already live");
 });
 
 test("the question names who would keep the policy before, and bolts are left when told to", async () => {
@@ -75,7 +75,7 @@ test("all that is wrong with stacks/ of the server is told line by line", async 
 
 test("a publish says how many machines have yet to show their version", async () => {
   const { out } = await runAt("config publish --yes", published({ unheard: 2 }));
-  expect(out).toMatch(/not heard yet: +2 machines since this server's start; one that has a later version/u);
+  expect(out).toMatch(/not heard yet: +2 machines since this server's start; a machine that has a later version/u);
 });
 
 test("status names the machines that are ahead, and what to do", async () => {

@@ -25,7 +25,7 @@ test("the status of a halt has the waves, the cause and the way back", async () 
     "",
     'web7.west.example.com and 1 more failed: service nginx: unknown directive "ssl_sesion_cache"\\u001b[2J',
     "3571 machines keep version 11.",
-    "Next: vigocli rollout abort, or publish a fix; vigocli rollout resume goes on all the same.",
+    "Next: vigocli rollout abort, or publish a fix; to continue anyway, run vigocli rollout resume.",
     "",
   ]);
 });

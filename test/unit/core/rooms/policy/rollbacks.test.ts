@@ -71,8 +71,8 @@ function spanner(): { readonly bench: Bench; readonly east: BenchBolt; readonly 
 }
 
 const refusedFor = (version: number, who: string): string =>
-  `STACKS_BEHIND: Version ${version} was rolled back ${who}, and stacks/ would bring back what it changed.`;
-const byAnn = refusedFor(2, "by ann at this server");
+  `STACKS_BEHIND: Version ${version} was rolled back ${who}, and publishing stacks/ would bring back that version's changes.`;
+const byAnn = refusedFor(2, "by user ann at this server");
 
 test("PO-30 what was withdrawn is refused after a restart, a pull and a correction too, until it is forced", () => {
   const { bench, bolt } = standalone();
@@ -107,10 +107,10 @@ test("PO-30 force lets through the changes that it publishes, and not the one th
   const { bench, bolt } = standalone();
   publish(bolt, saying("bad", "harmless"));
   rollBack(bench, bolt, 1);
-  expect(publish(bolt, saying("better", "harmless"))).toBe(refusedFor(3, "by ann at this server"));
+  expect(publish(bolt, saying("better", "harmless"))).toBe(refusedFor(3, "by user ann at this server"));
   expect(publish(bolt, saying("better", "harmless"), { stacks: "forced" })).toBe("published");
   expect(publish(bolt, saying("best", "harmless"))).toBe("published");
-  expect(publish(bolt, saying("bad", "harmless"))).toBe(refusedFor(3, "by ann at this server"));
+  expect(publish(bolt, saying("bad", "harmless"))).toBe(refusedFor(3, "by user ann at this server"));
 });
 
 test("PO-30 an edit of a file in files/ is a correction only where it meets the withdrawn lines", () => {
@@ -139,8 +139,8 @@ test("PO-30 a rollback withdraws all versions that it passes, and a rollback of 
   rollBack(bench, bolt, 1);
   expect(publish(bolt, saying("bad"))).toBe(byAnn);
   rollBack(bench, bolt, 2);
-  expect(publish(bolt, saying("good"))).toBe(refusedFor(4, "by ann at this server"));
-  expect(publish(bolt, saying("worse"))).toBe(refusedFor(3, "by ann at this server"));
+  expect(publish(bolt, saying("good"))).toBe(refusedFor(4, "by user ann at this server"));
+  expect(publish(bolt, saying("worse"))).toBe(refusedFor(3, "by user ann at this server"));
   expect(publish(bolt, saying("bad", "edited"))).toBe("published");
 });
 
@@ -150,7 +150,7 @@ test.each(["", "nginx is down"])("PO-30 a rollback of an earlier release counts,
   bolt.crash();
   bolt.write([historyWrite(savedHistory(bolt.disk.saved().settings).map(({ rollback: _mark, ...rest }) => rest))]);
   bolt.boot();
-  const who = `by ann at this server${comment === "" ? "" : ` ("${comment}")`}`;
+  const who = `by user ann at this server${comment === "" ? "" : ` ("${comment}")`}`;
   expect(publish(bolt, saying("bad", "edited"))).toBe(refusedFor(2, who));
   expect(publish(bolt, saying("better"))).toBe("published");
 });
@@ -178,7 +178,7 @@ test("PO-30 a rollback at another bolt names its person while that answers, and 
   const { bench, east, west } = spanner();
   rollBack(bench, west, 1, { comment: "nginx is down" });
   bench.run(1_000);
-  expect(publish(east, saying("bad", "edited"))).toBe(refusedFor(2, 'by ann at west ("nginx is down")'));
+  expect(publish(east, saying("bad", "edited"))).toBe(refusedFor(2, 'by user ann at west ("nginx is down")'));
   bench.setLink(east, west, false);
   expect(publish(east, saying("bad", "edited"))).toBe(refusedFor(2, 'at west ("nginx is down")'));
   expect(publish(east, saying("better"))).toBe("published");
