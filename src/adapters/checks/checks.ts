@@ -124,9 +124,8 @@ function unconfirmedFindings({ unconfirmed }: StatusJson): Finding[] {
 }
 
 function journalFindings({ brokenJournals = [] }: CheckFacts): Finding[] {
-  const says = "it is not as it was written: a backup was restored, or somebody changed the database";
-  const next =
-    "vigocli audit verify, which also says how to end this warning after a restore or lost writes";
+  const says = "it has changed since it was written: a backup was restored, or somebody changed the database";
+  const next = "vigocli audit verify, which also says how to end this warning after a restore or lost writes";
   return brokenJournals.map((name) => {
     return { check: `journal of ${name}`, result: "warning", title: `The journal of ${name} is broken`, says, next };
   });

@@ -30,7 +30,7 @@ export async function confirmRemoval(session: Session, bolt: string, key: string
 }
 
 export const whatCutTakes =
-  "If the removed bolt admitted other bolts after the cut, they lose their membership too. Their machines are not listed here. " +
+  "If the removed bolt admitted other bolts after the cut, they lose their membership too. Their machines then leave the lists. " +
   "After the removal, vigocli spanner status -o wide names such bolts under undone.";
 
 export const whatLeavingTakes =
