@@ -33,7 +33,7 @@ test("a dry run is one in both orders, and says who stays out", async () => {
     [{ input: { dryRun: true } }, { input: { dryRun: true, sinceMs: null } }, { verb: "status" }],
   ]);
   expect(err).toContain("stays out");
-  expect(err).toContain("Their machines are not listed");
+  expect(err).toContain("Their machines then leave the lists");
 });
 
 test.each([
