@@ -27,12 +27,18 @@ async function checkIn({ root }: { readonly root: string }): Promise<string> {
   return said;
 }
 
-/** Backs the server up, and returns what restores it and starts it again. */
-async function backUp(server: TrialServer): Promise<() => Promise<string>> {
+/** Backs the server up, and returns the arguments that name the backup. */
+async function createBackup(server: TrialServer): Promise<string[]> {
   const folder = tempFolder();
   const file = [join(folder, "night.backup"), "--passphrase-file", join(folder, "pass")];
   writeFileSync(join(folder, "pass"), "a passphrase of some length", { mode: 0o600 });
   expect((await vigocli(server, ["backup", "create", ...file])).code).toBe(0);
+  return file;
+}
+
+/** Backs the server up, and returns what restores it and starts it again. */
+async function backUp(server: TrialServer): Promise<() => Promise<string>> {
+  const file = await createBackup(server);
   return async () => {
     await server.end();
     const { code, err } = await vigocli(server, ["backup", "restore", ...file, "--replace", "--yes"]);
@@ -68,6 +74,18 @@ test("EN-2 EN-7 PL-104 a restored bolt reopens no token and serves no removed ma
   expect((await enroll("thief.east.example.com", leaked)).err).toContain("revoked");
   expect((await enroll("second.west.example.com", single)).err).toContain("spent");
   expect(await west.ask("envoys", { source: "fanout" })).toMatchObject({ envoys: [{}] });
+});
+
+test("a restore over another member warns of the wrong host", async () => {
+  const fleet = await TrialFleet.founded({ names: ["east", "west"] });
+  onTestFinished(() => fleet.end());
+  const file = await createBackup(fleet.server("east"));
+  const saidAt = async (name: string): Promise<string> => {
+    await fleet.server(name).end();
+    return (await vigocli(fleet.server(name), ["backup", "restore", ...file, "--replace", "--dry-run"])).err;
+  };
+  expect(await saidAt("west")).toContain("a different key than this backup of east");
+  expect(await saidAt("east")).not.toContain("a different key");
 });
 
 test("the restore of a server without peers names what is back", async () => {

@@ -58,10 +58,11 @@ test("GR-3 a standalone server keeps its key in a spanner, and server.yaml gets 
   expect(refusal).toContain('Value: "trial". Next: set spanner.mode: spanner in server.yaml, or use another data_dir');
   edit(east, "mode: standalone", "mode: spanner");
   edit(east, "spanner_id: trial", "spanner_id: other");
-  expect((await refusedStart(east)).err).toContain("Next: spanner_id: trial in server.yaml");
+  expect((await refusedStart(east)).err).toContain("Next: set spanner_id: trial in server.yaml");
   const prepare = (id: string) => vigocli(east, ["spanner", "prepare", "--spanner-id", id]);
   expect((await prepare("other")).err).toMatch(/^SPANNER_CHANGED.*--spanner-id trial/u);
-  expect((await prepare("trial")).code).toBe(0);
+  const { code, err } = await prepare("trial");
+  expect([code, err.includes("spanner init")]).toEqual([0, false]);
 });
 
 test("GR-2 GR-5 PO-14 from one server to two: agents and policy come along, and go where they belong", async () => {

@@ -43,6 +43,8 @@ export class BenchMachine {
   losesReports = false;
   /** What its runs do, by the text of its policy. */
   does: (says: string) => "well" | "fails" | "restarts" | "dies" = () => "well";
+  /** What its runs say of their one resource. */
+  detail = "it is down";
   /** The text of the policy that it holds. */
   says = "";
   fingerprint = "";
@@ -98,7 +100,7 @@ export class BenchMachine {
     const changed = Number(does === "restarts");
     const last = this.#last;
     if (last?.fingerprint === this.fingerprint && last.counts.failed === failed && changed === 0) return;
-    const outcome = { id: "service web", result: failed > 0 ? "failed" : "changed", detail: "it is down" } as const;
+    const outcome = { id: "service web", result: failed > 0 ? "failed" : "changed", detail: this.detail } as const;
     const number = (last?.number ?? 0) + 1;
     this.#last = {
       number,

@@ -52,7 +52,7 @@ export function waveStateText(wave: WaveJson, number: number, { halts }: Rollout
   if (state === "halted" && own.length > 0) return `halted by ${causersText(own)}`;
   if (state === "running" && given > healthy) return `running, bake ${spanText(wave.bakeMs)}`;
   if (state !== "passed") return state;
-  return `passed${passedMs === null ? "" : ` ${clockText(passedMs, nowMs)}`}${healthy === 0 ? ", without a witness" : ""}`;
+  return `passed${passedMs === null ? "" : ` ${clockText(passedMs, nowMs)}`}${healthy === 0 ? ", no machine checked" : ""}`;
 }
 
 /** Several halts may name one machine, and each names only its first ones. */
@@ -139,7 +139,7 @@ export function previewLines(preview: RolloutPreviewJson): (readonly [label: str
     const parts = [
       waveMachinesText(wave) + (isNamed ? `: ${namesText(wave.hostnames.slice(0, 5), wave.machines)}` : ""),
       leftOutText({ ...wave, failingBefore: wave.failing }),
-      wave.machines === 0 ? "it passes without a witness" : `bake ${spanText(wave.bakeMs)}`,
+      wave.machines === 0 ? "no machine to check" : `bake ${spanText(wave.bakeMs)}`,
       wave.tolerated === 0 ? "" : `${wave.tolerated} may fail`,
     ];
     return parts.filter((part) => part !== "").join("; ");

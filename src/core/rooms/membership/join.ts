@@ -91,6 +91,7 @@ function joinRefusal(bundle: Bundle, from: readonly string[], room: MembershipRo
     return refusals.wrongSpanner(
       `The invite is for spanner "${bundle.spannerId}", but this server is configured for a different one.`,
       world.config.spannerId,
+      "if the invite is right, run vigocli spanner prepare with its --spanner-id, restart vigosrv, and join again",
     );
   }
   const { genesis } = world.roster.view();

@@ -74,8 +74,12 @@ export function removedKey(key: BoltId): Refusal {
   };
 }
 
-export function wrongSpanner(message: string, value: string): Refusal {
-  return { code: "WRONG_SPANNER", message, value, next: "compare spanner_id in server.yaml with the inviting bolt's" };
+export function wrongSpanner(
+  message: string,
+  value: string,
+  next = "compare spanner_id in server.yaml with the inviting bolt's",
+): Refusal {
+  return { code: "WRONG_SPANNER", message, value, next };
 }
 
 export function inviteSpent(mint: RowId, spentMs: number | null): Refusal {

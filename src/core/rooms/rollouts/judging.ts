@@ -156,5 +156,10 @@ export function onRun(scene: Scene, envoy: EnvoyId, run: Run, before: Health): v
 
 function failureIn({ error, outcomes }: Run): string {
   const failure = outcomes.find(({ result }) => result === "failed");
-  return error ?? (failure === undefined ? "" : `${failure.id}: ${failure.detail.replaceAll("\n", " ")}`);
+  return error ?? (failure === undefined ? "" : `${failure.id}: ${inOneLine(failure.detail)}`);
+}
+
+/** A first line may end with a command to run, which the program's output must not seem to continue. */
+function inOneLine(detail: string): string {
+  return detail.replace(/^(.*; next: .*)\n/u, "$1; output: ").replaceAll("\n", " ");
 }

@@ -7,6 +7,7 @@ import type { Archive, Manifest } from "../../../adapters/backup/archive.ts";
 import { damaged } from "../../../adapters/backup/frames.ts";
 import { isRestoring, namesInUse, nextAside, requireMovable, swapIn } from "../../../adapters/backup/swap.ts";
 import { checkUnpacked, unpack, type Checked } from "../../../adapters/backup/unpack.ts";
+import { loadMemberMark } from "../../../adapters/config/member-mark.ts";
 import { createEd25519 } from "../../../adapters/crypto/ed25519.ts";
 import { pinOf } from "../../../adapters/crypto/pin.ts";
 import { KnownMachine } from "../../../adapters/license/fingerprint.ts";
@@ -94,6 +95,7 @@ export async function restoreBackup(session: Session, file: string, options: Res
       const question = `Replace the server in ${dataDir} with this backup of ${backup.manifest.name}?`;
       const found = await findWhatIsBack(folder, dataDir);
       noteWhatIsBack(session, found, backup.manifest.createdMs);
+      if (isReplacing) warnOfOtherServer(session, dataDir, unpacked.json);
       if (isReplacing) await session.confirm(question, options.dryRun, "This replaces the server of this machine");
       finish(session, unpacked, destination, found.isAlone ? found.back : null, options.dryRun);
     });
@@ -103,6 +105,15 @@ export async function restoreBackup(session: Session, file: string, options: Res
   } finally {
     lock?.release();
   }
+}
+
+/** The question is the same on the empty server of a new installation, so it does not show a wrong host. */
+function warnOfOtherServer(session: Session, dataDir: string, { key, name }: VerifiedJson): void {
+  const present = loadMemberMark(dataDir);
+  if (present?.was !== "member" || present.key === key) return;
+  session.complain(
+    `Warning: the server on this host is a member of a spanner or pair, and has a different key than this backup of ${name}. Check that this is the right host.`,
+  );
 }
 
 async function open(session: Session, name: string, options: PassphraseOptions): Promise<Backup> {

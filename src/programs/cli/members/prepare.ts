@@ -101,6 +101,7 @@ async function prepare(session: Session, options: PrepareOptions): Promise<void>
     const isRenamed = name !== running.name || options.hostname !== undefined;
     return session.note(`Next: ${isRenamed ? "systemctl restart vigosrv" : reloadCommand}`);
   }
+  if (running === null && own !== null) return session.note("Next: systemctl start vigosrv");
   if (config.mode === "standalone")
     session.note(
       "Its machines stay enrolled; enrollment tokens from before it founds or joins a spanner become invalid.",

@@ -27,7 +27,7 @@ export interface Outputs {
 }
 
 const untilExpired =
-  "add --since with a time after its machines moved; this ends when those runs would have expired (database.retention, 30 days unless set)";
+  "add --since with a time after its machines last moved; this ends when those runs would have expired (database.retention, 30 days unless set)";
 
 interface ListOptions {
   readonly bolt?: string;

@@ -10,8 +10,9 @@ async function shown(command: string, answer: AdminAnswer): Promise<string> {
   return out + err;
 }
 
-function halted(): RolloutBench {
+function halted(detail = "it is down"): RolloutBench {
   const fleet = new RolloutBench({ west: ["a", "b"], east: ["c"] });
+  fleet.machine("a").detail = detail;
   fleet.machine("a").does = (says) => (says === "bad" ? "fails" : "well");
   fleet.publish("west", "bad", planOf("a"), { stacks: "checked" });
   fleet.pass(1);
@@ -44,6 +45,11 @@ test("every bolt says that a machine has taken the version back, once it has", a
   fleet.machine("a").takeBack(fleet.machine("b").fingerprint, 1);
   fleet.bench.run(120_000);
   for (const at of ["west", "east"]) expect(await status(at)).toMatch(/^a\S* has already taken version 2 back/mu);
+});
+
+test("the log of a service does not run into the command that the halt suggests", async () => {
+  const rollout = halted("SERVICE_FAILED: It ended.; next: journalctl -u web\nbad port").status("west");
+  expect(await shown("rollout status", { type: "rollout", rollout })).toContain("-u web; output: bad port");
 });
 
 test("the history marks an aborted version, and a rollback to it warns", async () => {
