@@ -65,6 +65,13 @@ test("a fleet is switched over and back, and a lost primary replaced, with no wo
     await agent.enrollHere(await tokenOf(primary, agent.hostname), patienceMs);
     await agent.vigo("run", "--once");
   }
+  // An agent reports its last run again, so only an earlier one shows whether runs are fetched.
+  await order(primary, "force-push late.example.com");
+  await off[0]?.vigo("run", "--once");
+  const runsOfLate = async (): Promise<string[]> =>
+    (await cli(primary, ["runs", "list", "--envoy", "late.example.com", "-o", "name"])).out.trim().split("\n");
+  const earlierRuns = await runsOfLate();
+  expect(earlierRuns.length).toBeGreaterThan(1);
   const listAt = async (at: TrialServer): Promise<string> => (await cli(at, ["envoys", "list", "-o", "name"])).out;
   const before = await listAt(primary);
   expect(before).toContain("never.example.com");
@@ -99,6 +106,7 @@ test("a fleet is switched over and back, and a lost primary replaced, with no wo
   await expect(other.enrollHere(await tokenOf(primary, "*"), patienceMs)).rejects.toThrow("IDENTITY_CONFLICT");
   await off[0]?.vigo("run", "--once");
   expect(await order(primary, "envoys show late.example.com")).toMatch(/^bolt: +one$/mu);
+  await expect.poll(runsOfLate).toEqual(expect.arrayContaining(earlierRuns));
   await order(primary, "envoys remove --unserved --yes");
   await expect.poll(() => order(standby, "doctor")).not.toMatch(/^(?:unserved|machines of one) /mu);
   expect(said.join()).not.toMatch(/spanner/iu);

@@ -16,7 +16,7 @@ import { mark } from "../../../kernel/mark.ts";
 import { ofMs, toMs } from "../../../kernel/time.ts";
 import { runPageMax, runsOfEnvoyMax, type LoadPage, type StoredRun, type Write } from "../../../protocol/durable.ts";
 import { leftBoltsMax, type RunsPage } from "../../../protocol/runs.ts";
-import { hasDeparted } from "../../../roster/view.ts";
+import { hasDeparted, isLost } from "../../../roster/view.ts";
 import type { CallOutcome, World } from "../../context.ts";
 import { keeperOf } from "../../copy-keeper.ts";
 import { whyNoWrites } from "../../storage.ts";
@@ -43,11 +43,28 @@ export function followArrival(
   ctx: EnvoysContext,
 ): void {
   const { envoy, state } = record;
-  if (state.type !== "held" || before?.state.type !== "granted" || before.state.base === null) return;
+  if (state.type !== "held" || before?.state.type === "held") return;
+  if (before?.state.type !== "granted" || before.state.base === null) return followRedirect(room, record, ctx);
   const { base, how } = before.state;
   if (!isOtherBolt(base.owner, ctx.world)) return;
   if (how === "adopted") want(room.runs, envoy, [base.owner]);
   else wantOnce(room.runs, envoy, placementOf(record), base.owner);
+  continueFetches(room, ctx);
+}
+
+/**
+ * An agent that another bolt has sent here to be adopted (redirects.ts) has no grant that names its former bolt. That
+ * is a lost bolt whose last fleet has the envoy under the fence before.
+ */
+function followRedirect(room: EnvoysRoom, record: EnvoyRecord, ctx: EnvoysContext): void {
+  const { world } = ctx;
+  const { fence, generation } = placementOf(record);
+  if (fence === 0 || generation > 0) return;
+  const view = world.roster.view();
+  for (const { id } of view.admitted) {
+    const row = id !== world.self && isLost(view, id) ? world.fleetOf(id)?.get(record) : undefined;
+    if (row?.fence === fence - 1) want(room.runs, record.envoy, [id]);
+  }
   continueFetches(room, ctx);
 }
 
