@@ -72,7 +72,8 @@ export function tokenNotes({
   const each = new Map(kept.toReversed().map((one: KeptToken) => [`${one.issuer} ${one.heir ?? ""}`, one]));
   const notes = [...each.values()].map(({ issuer, issuerName, keptBy = "", asOfMs = 0, heir, cancelled }) => {
     const from = `The tokens of ${issuerName} (${shortId(issuer)}) come from the copy at ${keptBy}, as of ${wallText(asOfMs)}.`;
-    if (cancelled !== undefined) return `${from} It ${standingTexts[cancelled]}, so they are cancelled.`;
+    if (cancelled !== undefined)
+      return `${from} The bolt that made them ${standingTexts[cancelled]}, so they are cancelled.`;
     return heir === undefined ? from : `${from} They remain valid, because its standby (${heir}) has inherited them.`;
   });
   const isInherited = vouchers.some(({ heir, isRevoked }) => heir !== undefined && isRevoked !== true);

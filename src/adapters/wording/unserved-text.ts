@@ -29,5 +29,5 @@ export function waitingText(waiting: number | null | undefined): string {
   if (waiting === undefined) return "not known";
   if (waiting === null) return "not known: this server has no list of its machines";
   if (waiting === 0) return "no machines, by its last heartbeat";
-  return `${countText(waiting, "machine")}, listed by vigocli envoys expected until served or removed`;
+  return `${countText(waiting, "machine")} without a server; for a list, run vigocli envoys expected`;
 }

@@ -392,7 +392,7 @@ export function stacksBehind({ version, bolt, comment, withdrew, halted, isAfter
       code: "STACKS_BEHIND",
       message: `Version ${withdrew.version} was rolled back ${who}${said}, and publishing stacks/ would bring back that version's changes.`,
       details: changeLines("withdrawn", changes, more),
-      next: `correct or undo the listed changes in stacks/; ${force}; vigocli config pull undoes all your edits`,
+      next: `correct or undo the listed changes in stacks/; ${force}; to discard all your edits instead, run vigocli config pull`,
     };
   }
   const source = from === undefined ? "" : from === "own" ? " from its own stacks/" : " from another machine's folder";

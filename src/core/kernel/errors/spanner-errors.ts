@@ -199,7 +199,7 @@ export const envoyErrors = {
   PLACEMENT_CHANGED: ["conflict", "The envoy has moved or is moving.", "vigocli spanner route explain HOST"],
   REMEMBERING: [
     "passing",
-    "The bolt was restored, and is asking its peers which envoys it serves.",
+    "The bolt has just started or was restored, and is asking its peers which envoys it serves.",
     "the same command again in a few seconds; if it lasts, vigocli doctor on that server",
     "shows-next",
   ],

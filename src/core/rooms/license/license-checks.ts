@@ -225,7 +225,7 @@ function refusalOf(verdicts: readonly LicenseVerdict[]): Refusal {
   const told = verdicts.slice(0, 3).map(({ license, checks }) => {
     const failed = checks.filter(({ passed, check }) => !passed && check !== "time");
     const names = failed.map(({ check }) => check).join(", ");
-    return `license ${license.id} failed ${names}: ${failed.map(({ says }) => says).join(" ")}`;
+    return `license ${license.id} is not valid here (${names}): ${failed.map(({ says }) => says).join(" ")}`;
   });
   const first = verdicts.some(({ isAwaited }) => isAwaited) ? "ip link; if what is missing is gone for good: " : "";
   return { code, message: `${rule}; ${told.join(" ")}`, value: verdicts[0]?.license.id ?? "", next: first + next };

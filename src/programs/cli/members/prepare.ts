@@ -104,7 +104,7 @@ async function prepare(session: Session, options: PrepareOptions): Promise<void>
   if (running === null && own !== null) return session.note("Next: systemctl start vigosrv");
   if (config.mode === "standalone")
     session.note(
-      "Its machines stay enrolled; enrollment tokens from before it founds or joins a spanner become invalid.",
+      "Once this server is in a spanner, its existing enrollment tokens become invalid. Its machines stay enrolled.",
     );
   session.note(
     "Next: restart the server (systemctl restart vigosrv). If it is not in a spanner yet, then run one of these:",

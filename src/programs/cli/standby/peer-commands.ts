@@ -116,7 +116,9 @@ async function invitePeer(session: Session, options: PeerInviteOptions): Promise
     }
   } else if (options.recoveryOut !== undefined) session.note("The recovery key stays the same; no file was written.");
   await invite(session, { ...options, patterns: [] }, () => {
-    session.note(`Next, on the other server and before ${name} restarts: vigocli peer join --code-file FILE`);
+    session.note(
+      `The invite becomes invalid if this server (${name}) restarts. Next, on the other server: vigocli peer join --code-file FILE`,
+    );
   });
 }
 

@@ -108,7 +108,7 @@ test("LI-6 T56 the refusal to start names every check that failed", () => {
   const outcome = licenseInForce([judged({ tier: "free" }, { machines: [machine] })], "spanner");
   expect(outcome).toMatchObject({ ok: false, refusal: { code: "LICENSE_REFUSED", value: "lic-1" } });
   const message = outcome.ok ? "" : outcome.refusal.message;
-  expect(message).toContain("license lic-1 failed machine, tier:");
+  expect(message).toContain("license lic-1 is not valid here (machine, tier):");
   expect(message).toContain("the network interface differs");
   expect(message).toContain("spanner mode requires commercial");
   expect(licenseInForce([], "spanner")).toMatchObject({
