@@ -107,7 +107,7 @@ test("man page and completion have the commands and options of the help", async 
   const odd = { words: ["odd"], text: ".so a\\b 'c'", commands: [], options: [] };
   const page = manPage({ version: "1", time: new Date(0) }, "vigocli", [...tree, odd]);
   expect(page).toContain(".SS vigocli envoys token create\n");
-  expect(page).toContain(".TP\n\\fB\\-\\-count <n>\\fR\nhow many agents");
+  expect(page).toContain(".TP\n\\fB\\-\\-count <n>\\fR\nhow many machines");
   expect(page).toContain("\n\\&.so a\\eb \\(aqc\\(aq\n");
   const press = `COMP_WORDS=("$@") COMP_CWORD=$(($# - 1)); _x x "\${@: -1}" "\${@: -2:1}"; echo -n "\${COMPREPLY[@]}"`;
   const script = completionScript("bash", "x", tree) + press;

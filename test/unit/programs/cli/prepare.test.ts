@@ -85,7 +85,7 @@ test("the id of a running member is not changed, and that of a server that waits
 
 test("a member is refused patterns that overlap another bolt's, and takes others by a reload", async () => {
   const { at, cli, yaml } = await server();
-  expect((await cli(withKey)).err).toContain("enrollment tokens from before");
+  expect((await cli(withKey)).err).toContain("enrollment tokens become invalid");
   const lock = lockDataDir(at("data"));
   onTestFinished(() => lock.release());
   const before = yaml();
