@@ -157,7 +157,7 @@ export type MembershipAnswer =
       /** The envoys that it leaves without a bolt; null if nothing is held of its fleet. */
       readonly waiting?: number | null;
       /** In a dry run with a cut whose rows are held here. */
-      readonly undoes?: CutPreview;
+      readonly preview?: CutPreview;
       readonly dryRun: boolean;
     }
   | { readonly type: "repointed"; readonly bolt: BoltId; readonly address: string; readonly dryRun: boolean }

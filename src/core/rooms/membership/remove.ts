@@ -81,7 +81,7 @@ function dryRunAnswer(
 ): AdminAnswer {
   const cut = given ?? held;
   const canTell = given !== null && cutRefusal(world.roster, target, cut) === null;
-  const preview = canTell ? { undoes: previewCut(target.id, by, cut, world) } : {};
+  const preview = canTell ? { preview: previewCut(target.id, by, cut, world) } : {};
   const waiting = world.unserved.leftBy(target.id);
   return { type: "removed", target: target.id, row: null, by, cut, notAsked: [], waiting, ...preview, dryRun: true };
 }

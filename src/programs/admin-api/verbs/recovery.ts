@@ -43,7 +43,7 @@ export const removedSchema = answer("removed", {
     .nullable()
     .exactOptional()
     .describe("The machines that it leaves without a bolt; null if no list of them is held."),
-  undoes: cutPreviewSchema.exactOptional().describe("What the given cut undoes; only in a dry run."),
+  preview: cutPreviewSchema.exactOptional().describe("What the given cut undoes; only in a dry run."),
   ...writtenRow,
 });
 

@@ -315,7 +315,7 @@ function addRemove(group: Command, host: CliHost): void {
     const preview = cut.length === 0 || dryRun ? undefined : await askPreview(session, bolt, cut, recoveryKeyFile);
     if (cut.length > 0 && !dryRun) reviewCut(session, preview);
     const removed = await removeBolt(session, bolt, options);
-    if (cut.length > 0 && dryRun) reviewCut(session, removed.undoes);
+    if (cut.length > 0 && dryRun) reviewCut(session, removed.preview);
     const isOrphaned = preview?.bolts.some(({ isThisServer }) => isThisServer) === true;
     const undoing = { bolt: removed.target, cut: [...cut], sinceMs, dryRun };
     const undoneRemovals = cut.length === 0 ? null : await undoRemovals(session, undoing);

@@ -7,7 +7,7 @@ import { refusalIn, type Answer, type Session } from "../session.ts";
 import { loadRecoveryKey } from "./recovery-key.ts";
 
 /** Undefined if the server cannot tell: it runs an earlier release, or lacks a row of the cut. */
-type Preview = Answer<"remove">["undoes"];
+type Preview = Answer<"remove">["preview"];
 
 /** Asks by a dry run, for which the recovery key is never sent. */
 export async function askPreview(
@@ -17,13 +17,13 @@ export async function askPreview(
   keyFile: string | undefined,
 ): Promise<Preview> {
   const input = { bolt, cut: [...cut], dryRun: true };
-  if (keyFile === undefined) return (await session.ask("remove", input)).undoes;
+  if (keyFile === undefined) return (await session.ask("remove", input)).preview;
   try {
     const answer = await session.ask("remove-draft", {
       ...input,
       recoveryKey: loadRecoveryKey(keyFile, session.host).id,
     });
-    return "payload" in answer ? undefined : answer.undoes;
+    return "payload" in answer ? undefined : answer.preview;
   } catch (caught) {
     if (refusalIn(caught).code === "NOT_FOUND") return undefined;
     throw caught;

@@ -84,7 +84,7 @@ function puttingOut(membersLeft: number): Answers {
   const undoes = { bolts, membersLeft, statements, statementCount: 1 };
   return (verb) =>
     verb === "remove"
-      ? { answer: "removed", ...removed, undoes }
+      ? { answer: "removed", ...removed, preview: undoes }
       : { answer: "refused", refusal: { code: "NOT_A_MEMBER", message: "No." }, row: null };
 }
 

@@ -228,7 +228,7 @@ test.each([
     keptBy: admissionOf(name === "west" ? west : north, west),
   }));
   const answer = west.execute({ ...order, dryRun: true });
-  const undoes = answer.type === "removed" ? answer.undoes : undefined;
+  const undoes = answer.type === "removed" ? answer.preview : undefined;
   west.execute(order);
   const { members, undone } = west.roster.view();
   expect(undoes).toMatchObject({ bolts, membersLeft: members.length });
@@ -241,7 +241,7 @@ test("a bolt that the thief has removed counts as a member after the cut", () =>
   east.execute(remove("west"));
   bench.gossip();
   const answer = west.execute({ ...remove("east"), recovery, cut: [admissionOf(west, west)], dryRun: true });
-  expect(answer).toMatchObject({ undoes: { bolts: [{ name: "rogue" }], membersLeft: 1 } });
+  expect(answer).toMatchObject({ preview: { bolts: [{ name: "rogue" }], membersLeft: 1 } });
 });
 
 test("an invite for an orphan that is still listed here says how to go on", () => {
