@@ -146,17 +146,22 @@ export const namedTwice: EventGenerator = (context) => {
   ];
 };
 
-/** The standby takes over and is then off for a while, so the machines of the primary ask a third bolt. */
-export const standbyAway: EventGenerator = ({ actors, world, nowMs, faultsEndMs }) => {
+/**
+ * The standby takes over, and is asked at last for the runs that it holds itself. Where there is a third bolt, the
+ * standby is off in between, so the machines of the primary ask that bolt.
+ */
+export const longFailover: EventGenerator = ({ actors, world, nowMs, faultsEndMs }) => {
   const backMs = nowMs + 12_000 + 5 * world.checkinMs;
-  if (actors.members().length < 3 || backMs > faultsEndMs) return null;
+  if (backMs > faultsEndMs) return null;
   const until = momentText(backMs);
+  const away = { atMs: nowMs + 7_500, event: { fault: "crash", bolt: standby, until } } as const;
   return [
     { atMs: nowMs, event: { do: "enrol", on: primary, hostname: `at${nowMs}.b1.example.com` } },
     { atMs: nowMs + 2_000, event: { fault: "crash", bolt: primary, until } },
     { atMs: nowMs + 7_000, event: { do: "promote", on: standby } },
-    { atMs: nowMs + 7_500, event: { fault: "crash", bolt: standby, until } },
+    ...(actors.members().length < 3 ? [] : [away]),
     { atMs: backMs + repairMs, event: { do: "return", on: standby, bolt: primary } },
+    { atMs: backMs + repairMs + world.checkinMs, event: { do: "read-runs", on: standby, of: standby, limit: 500 } },
   ];
 };
 

@@ -680,6 +680,18 @@ subtle:
     in: src/core/rooms/envoys/runs/fetching.ts
     replace: "!reported.includes(run.number)"
     with: reported.includes(run.number)
+  adopted-without-runs:
+    bug: "P4: a standby that adopts a machine leaves its runs in the copy."
+    about: standby
+    in: src/core/rooms/envoys/runs/fetching.ts
+    replace: want(room.runs, envoy, [base.owner]);
+    with: want(room.runs, envoy, []);
+  redirected-without-runs:
+    bug: "P4: the runs of a machine stay behind if a third bolt has sent it to the standby."
+    about: standby
+    in: src/core/rooms/envoys/runs/fetching.ts
+    replace: row?.fence === fence - 1
+    with: row?.fence === fence + 1
   trend-counts-a-run-again:
     bug: "P4: the trend counts the run that a machine repeats to its new bolt a second time."
     in: src/core/rooms/envoys/check-in/reported-runs.ts

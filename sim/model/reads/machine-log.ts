@@ -10,6 +10,7 @@ import { isSamePlacement, type Placement } from "../../../src/core/fleet-model/p
 import type { AppliedRun, Run } from "../../../src/core/fleet-model/run.ts";
 import type { BoltId, EnvoyId } from "../../../src/core/kernel/id.ts";
 import type { Facts } from "../../../src/core/policy/facts.ts";
+import { runPageMax } from "../../../src/core/protocol/durable.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { overlaps, type Span } from "./weather.ts";
@@ -29,6 +30,8 @@ export interface Stay {
   longestUs: number;
   /** The gaps between check-ins that were longer than two intervals, or in which the server restarted. */
   readonly silences: Span[];
+  /** When each run began that this server had, at the first check-in, in its copy of the machine's former bolt. */
+  readonly copiedMs: readonly number[];
 }
 
 /** A run that a bolt has acknowledged. */
@@ -185,8 +188,15 @@ function noteFacts({ periods, stays }: Machine, agent: SimEnvoy, server: SimProc
   if (!mayWait && ++period.checkIns === 2) period.settledUs = nowUs;
 }
 
+function runsInCopy(standby: SimProcess, primary: SimProcess, envoy: EnvoyId): number[] {
+  const any = { number: null, status: null, sinceMs: null, beforeMs: null, after: null };
+  const copy = standby.copies.stored.whole.get(primary.id);
+  const page = copy?.load({ type: "runs", ...any, envoy, outcomes: false, limit: runPageMax });
+  return page?.type === "runs" ? page.runs.map(({ run }) => run.startedMs) : [];
+}
+
 function noteServed(
-  { stays, hostnames }: Machine,
+  { agent, stays, hostnames }: Machine,
   server: SimProcess,
   { held: placement, hostname }: { readonly held: Placement; readonly hostname: string },
   intervalUs: number,
@@ -208,6 +218,7 @@ function noteServed(
       intervalUs,
       longestUs: intervalUs,
       silences: [],
+      copiedMs: stay === undefined ? [] : runsInCopy(server, stay.server, agent.id),
     });
     return;
   }

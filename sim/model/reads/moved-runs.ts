@@ -22,6 +22,16 @@ function wasHandedOver({ scene, weather }: Evidence, machine: Machine, stay: Sta
   return isMove && !wasParted && weather.latencyUs < 500_000 && weather.isClear(span);
 }
 
+/** Whether the standby that adopted the machine out of this stay had the run in its copy, and time to take it over. */
+function wasAdopted({ weather }: Evidence, machine: Machine, stay: Stay, { run }: Acknowledged, beforeUs: number): boolean {
+  const next = machine.stays[machine.stays.indexOf(stay) + 1];
+  if (next === undefined || next.fromUs + fetchUs > beforeUs || !next.copiedMs.includes(run.startedMs)) return false;
+  const { fence, generation } = next.placement;
+  const isAdoption = fence === stay.placement.fence + 1 && generation === 0 && machine.enrolledUs <= stay.fromUs;
+  const span = { fromUs: next.fromUs, toUs: next.fromUs + fetchUs };
+  return isAdoption && !weather.had(/^copy-/u) && weather.isClear(span, stay.server.name);
+}
+
 /** Whether the run must have come along to a bolt that this answer has read. */
 export function cameAlong(evidence: Evidence, machine: Machine, taken: Acknowledged, reading: Sourced): boolean {
   const { scene, weather } = evidence;
@@ -30,9 +40,11 @@ export function cameAlong(evidence: Evidence, machine: Machine, taken: Acknowled
   if (weather.had(/agent-old-image|^clone|thief/u) || scene.history.rewinds.some(({ atUs }) => atUs <= toUs))
     return false;
   const first = stays.findLastIndex((stay) => stay.fromUs <= taken.atUs);
+  if (first < 0) return false;
   for (const [at, stay] of stays.entries()) {
     if (at < first) continue;
-    if (first < 0 || !wasHandedOver(evidence, machine, stay, fromUs)) return false;
+    if (!wasHandedOver(evidence, machine, stay, fromUs) && !wasAdopted(evidence, machine, stay, taken, fromUs))
+      return false;
     const keeper = stays[at + 1]?.server.id;
     if (answer.bolts.some(({ bolt, source }) => bolt === keeper && source === "live")) return true;
   }

@@ -89,9 +89,11 @@ export class Weather {
     return this.#faults.some((one) => overlaps(one, span) && kind.test(one.fault.fault));
   }
 
-  /** Whether no server and no link had a fault. */
-  isClear(span: Span): boolean {
-    return !this.#faults.some((one) => overlaps(one, span) && !("envoys" in one.fault));
+  /** Whether no server and no link had a fault, but for the server named `except`. */
+  isClear(span: Span, except?: string): boolean {
+    const counts = (fault: Fault): boolean =>
+      !("envoys" in fault) && !(except !== undefined && "bolt" in fault && fault.bolt === except);
+    return !this.#faults.some((one) => overlaps(one, span) && counts(one.fault));
   }
 
   /** Whether the bolts have had time to get over all faults and all changes of members. */
