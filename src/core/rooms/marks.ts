@@ -78,6 +78,8 @@ interface MarkParts extends HeldVersion {
 
 /** Bytes after the known fields are for later releases. */
 function partsOf(mark: PolicyMark): MarkParts | undefined {
+  // Many check-ins have no mark, and an exception costs more than all the rest of one.
+  if (mark === "") return undefined;
   const parts = decoding(() => {
     const reader = new Reader(fromHex(mark));
     const { genesis, version, hasRow } = readMarkHead(reader);
