@@ -129,6 +129,18 @@ test("a refusal is one line: code, sentence, escaped value, next", () => {
   });
 });
 
+test.each([
+  ["1 of 16 checks failed: peer east.", "peer east", false],
+  ['Version 2 ("fix") would be undone.', "fix", false],
+  ["This server (east) has no standby.", "east", false],
+  ["The nearest name is east-1.", "east", true],
+  ["The nearest name is east.example.com.", "east", true],
+  ["This is not a number.", "a", true],
+  ["This is not a number.", "", true],
+])("after %j, the value %j is printed: %s", (message, value, isPrinted) => {
+  expect(refusalText({ code: "BUSY", message, value }).includes(`Value: "${value}".`)).toBe(isPrinted);
+});
+
 test("a refusal without advice gets the usual step of its code, and its own advice stands alone", () => {
   const told = (advice: object, code = "BUSY"): string =>
     refusalText({ code: receivedCode(code), message: "Too much.", ...advice });
