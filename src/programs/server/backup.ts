@@ -66,7 +66,7 @@ function requireRoom(folder: string): void {
   const bytes = 1.25 * statSync(join(folder, "vigo.db")).size + 2 * spareBytes;
   if (hasRoomFor(folder, bytes)) return;
   const message = `The server needs ${Math.ceil(bytes / 1_048_576)} MiB free for a copy of its database.`;
-  const next = "make room; or stop vigosrv, then vigocli backup create on its host";
+  const next = "free some disk space, or stop vigosrv and run `vigocli backup create` on its host";
   throw new Refused({ code: "BACKUP_FAILED", message, value: folder, next });
 }
 

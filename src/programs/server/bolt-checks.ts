@@ -72,7 +72,10 @@ export async function awaitFreePatterns(bolt: Bolt, monitor: Monitor): Promise<v
     const overlap = monitor.overlap(bolt.view(monotonicUs()));
     if (overlap === null) return;
     if (waitedMs >= catchUpMs)
-      throw new Refused({ ...overlap, next: `on another bolt: ${overlap.next ?? ""}; then vigocli config validate` });
+      throw new Refused({
+        ...overlap,
+        next: `on another bolt: ${overlap.next ?? ""}; then run vigocli config validate`,
+      });
     await setTimeout(catchUpStepMs);
   }
 }

@@ -21,7 +21,7 @@ export function dataDirRefusal(
     .find((one) => one !== self);
   if (owner !== undefined) {
     const message = "This database belongs to another bolt: its envoys are recorded under that bolt's key.";
-    const next = "put db/ and bolt/ of one server back together, from the same backup";
+    const next = "restore both db/ and bolt/ from the same backup of one server";
     return { code: "DATABASE_OF_ANOTHER", message, value: owner, next };
   }
   const founding = rows.find(({ message }) => message.body.kind === "genesis")?.message;
@@ -30,11 +30,12 @@ export function dataDirRefusal(
   if (spannerId === pairId && (config.mode === "spanner" || isStillPair(rows, self))) return null;
   const value = { code: "SPANNER_CHANGED", value: spannerId } as const;
   if (config.mode === "standalone") {
-    const message = "This data directory belongs to a bolt of a spanner, and server.yaml says standalone.";
+    const message = "This data directory belongs to a bolt of a spanner, but server.yaml says standalone.";
     return { ...value, message, next: "set spanner.mode: spanner in server.yaml, or use another data_dir" };
   }
   if (config.spannerId === spannerId) return null;
-  const message = `This data directory belongs to a bolt of another spanner than "${config.spannerId}".`;
+  const message =
+    `This data directory belongs to a bolt of spanner "${spannerId}", but server.yaml says "${config.spannerId}".`;
   return { ...value, message, next: `set spanner_id: ${spannerId} in server.yaml, or use another data_dir` };
 }
 

@@ -15,6 +15,6 @@ export function bindRefused(listen: ListenAddress, key: string, caught: unknown)
     ? "Another process is listening on this address."
     : `The server cannot listen on this address: ${text}.`;
   const code = isTaken ? "PORT_IN_USE" : "LISTEN_FAILED";
-  const next = `free it, or change server.${key} in server.yaml`;
+  const next = `free the address, or change server.${key} in server.yaml`;
   return new Refused({ code, message, value: listenText(listen), next }, caught);
 }

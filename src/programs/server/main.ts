@@ -188,8 +188,9 @@ function watchDataDir(dataDir: string): () => void {
   const timer = setInterval(() => {
     const value = folders.find((folder) => folder.isReplaced())?.path;
     if (value === undefined) return;
-    const message = "Another folder has taken the place of this server's data, as when its disk is mounted late.";
-    const next = "start vigosrv again; have it start after the mount, with systemd by RequiresMountsFor=";
+    const message =
+      "The data directory was replaced while the server was running, for example because its disk was mounted late.";
+    const next = "start vigosrv again. To make systemd wait for the mount, add RequiresMountsFor= to the unit";
     printRefusal({ code: "DATA_DIR_REPLACED", message, value, next });
     process.exit(1);
   }, dataDirEveryMs).unref();

@@ -184,16 +184,18 @@ export class Monitor {
     this.#werePatternsRefused = differ && (overlap !== null || this.#werePatternsRefused);
     if (own === undefined || !this.#werePatternsRefused) return [];
     const why =
-      overlap === null ? "They overlapped another bolt's, and no longer do." : `${overlap.code}: ${overlap.message}`;
+      overlap === null
+        ? "The patterns were rejected for overlapping another bolt's, but no longer overlap."
+        : `${overlap.code}: ${overlap.message}`;
     const says = `${why} Not in use: ${this.#patterns.join(", ")}. Still in use: ${own.join(", ") || "none"}.`;
-    const next = overlap === null ? reloadCommand : `${overlap.next ?? ""}; then ${reloadCommand}`;
+    const next = overlap === null ? reloadCommand : `${overlap.next ?? ""}; then run ${reloadCommand}`;
     return [{ check: "patterns", result: "failed", title: "The patterns in server.yaml are NOT in use", says, next }];
   }
 
   #reloadFindings(hasPatternFinding: boolean): Finding[] {
     const { refusal } = this.#reloads;
     if (refusal === null || (hasPatternFinding && refusal.code === "PATTERN_OVERLAP")) return [];
-    const next = `${refusal.next ?? "look at the log of vigosrv"}; then ${reloadCommand}`;
+    const next = `${refusal.next ?? "look at the log of vigosrv"}; then run ${reloadCommand}`;
     return [{ ...failedBy("reload", refusal, "The last reload changed nothing"), result: "warning", next }];
   }
 

@@ -157,7 +157,7 @@ export class RunningServer {
       wallMs: wallMs(),
     };
     const behindMs = wallFloorOf(boot.saved.settings) - boot.wallMs;
-    const next = "set the clock right; if it is right: vigocli license update --trust-clock";
+    const next = "correct the clock. If it is already correct, run vigocli license update --trust-clock";
     if (behindMs > correctedMs) log.warn("the clock is behind the time this server has seen", { behindMs, next });
     const running = new RunningServer(options, net, boot, recording);
     try {

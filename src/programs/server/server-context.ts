@@ -241,7 +241,9 @@ function openLicense(options: LicenseJudgingOptions): Pick<ServerContext, "licen
   const { inForce, isAwaited } = judgeInstalledLicenses(options);
   if (inForce.ok) return { license: inForce.value, isLicenseAwaited: isAwaited };
   if (!isAwaited) throw new Refused(inForce.refusal);
-  const next = "ip link; its unit starts vigosrv again by itself. If the card is gone: vigocli license fingerprint";
+  const next =
+    "check the network card with `ip link` (systemd restarts vigosrv automatically). " +
+    "If the card is gone, issue a new license for the output of vigocli license fingerprint";
   throw new Refused({ ...inForce.refusal, code: "LICENSE_NOT_YET", next });
 }
 

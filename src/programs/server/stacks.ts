@@ -42,7 +42,7 @@ export class OwnStacks {
 
 function invalid(folder: string, problems: readonly string[]): Refusal {
   const message = `${problems.length} ${problems.length === 1 ? "problem" : "problems"} found; nothing was published.`;
-  const next = "correct the files, then vigocli config validate";
+  const next = "correct the files, then run vigocli config validate";
   return { code: "CONFIG_INVALID", message, value: folder, next, details: problems };
 }
 

@@ -15,10 +15,10 @@ export function webPlaceOf(
   try {
     return { at: webListen === null ? "api" : "apart", files: readFiles() };
   } catch (caught) {
-    const next = "install Vigo Spanner anew (in a checkout: npm ci), and restart the server";
+    const next = "reinstall Vigo Spanner (in a checkout: npm ci), and restart the server";
     const why = {
       code: "PAGES_MISSING",
-      message: "The files of the pages are not where they were installed.",
+      message: "The files of the web pages are missing from the installation.",
       next,
     } as const;
     log.error("the files of the pages cannot be read, so there are no pages", { code: why.code, err: caught, next });

@@ -136,8 +136,8 @@ interface Report {
 function reportOf({ license, isIntact, verdict }: Inspected): Report {
   const { id, customer, tier, nodes, issuedMs, expiresMs, machine, authority } = license;
   const says = isIntact
-    ? "The key that it names signed it; give --authority to know whether that is the right one."
-    : "The key that it names did not sign these bytes.";
+    ? "The license is signed by the key that it names. To check that this key is your authority, add --authority."
+    : "The signature does not match the license and the key that it names.";
   const checks = verdict?.checks ?? [{ check: "signature" as const, passed: isIntact, says }];
   return {
     id,
@@ -157,8 +157,10 @@ function reportOf({ license, isIntact, verdict }: Inspected): Report {
 function reportText({ checks, good, judged: isJudged, ...fields }: Report): string {
   const lines = Object.entries(fields).map(([name, value]) => `${name.padEnd(10)} ${value}`);
   const judged = checks.map(({ check, passed, says }) => `${passed ? "ok    " : "FAILED"} ${check.padEnd(10)} ${says}`);
-  const sound = isJudged ? "This license is good." : "This license is undamaged; it was not judged.";
-  return [...lines, "", ...judged, good ? sound : "This license is NOT good.", ""].join("\n");
+  const sound = isJudged
+    ? "This license is valid."
+    : "This license is undamaged. To check that it is valid, add --authority.";
+  return [...lines, "", ...judged, good ? sound : "This license is NOT valid.", ""].join("\n");
 }
 
 function note(text: string): void {

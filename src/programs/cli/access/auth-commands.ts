@@ -153,13 +153,18 @@ function madeLines(revoked: Answer<"auth-token-revoke">): string[] {
       ? [`To revoke them: vigocli auth token revoke ${info.name} --cascade`]
       : []),
     ...(admitted.length === 0 ? [] : [admittedText(admitted)]),
-    ...under("This may not be all that was made with it:", gaps),
+    ...under("More may have been created with this token:", gaps),
   ];
 }
 
 function incomplete(value: string): Refusal {
   const message = "The token is revoked, but something that was made with it may still be valid.";
-  return { code: "REVOKE_INCOMPLETE", message, value, next: "see to what is named above, then the same command again" };
+  return {
+    code: "REVOKE_INCOMPLETE",
+    message,
+    value,
+    next: "resolve the problems listed above, then repeat this command",
+  };
 }
 
 function addRotate(group: Command, host: CliHost): void {
@@ -183,10 +188,12 @@ function addRotate(group: Command, host: CliHost): void {
     const { info, token } = await issue(session, options, would, () => session.ask("auth-token-rotate", input));
     if (token === null) return;
     const { graceUntilMs } = info;
-    session.note(`The old text ${graceUntilMs === null ? "opens nothing" : `counts until ${wallText(graceUntilMs)}`}.`);
+    session.note(
+      `The old token ${graceUntilMs === null ? "is no longer valid" : `stays valid until ${wallText(graceUntilMs)}`}.`,
+    );
     if (login === undefined || own !== info.name) return;
     storeLogin(loginPath(host, login.server), { ...login, token });
-    session.note(`Your login for ${login.server} has the new one.`);
+    session.note(`Your login for ${login.server} now uses the new token.`);
   });
 }
 
@@ -206,8 +213,10 @@ async function issue(
   }
   if (!session.isTable)
     session.showFacts([], { info, token: shown, ...dryRunFields(false, would) }, shown ?? info.name);
-  session.note(`Token ${info.name}: role ${info.role}, for this server alone, expires ${endText(info.expiresMs)}.`);
-  session.note(keptIn === null ? "Hand it over like a password; it is not shown again." : `It is in ${keptIn}.`);
+  session.note(`Token ${info.name}: role ${info.role}, valid on this server only, expires ${endText(info.expiresMs)}.`);
+  session.note(
+    keptIn === null ? "Keep the token secret, like a password; it is not shown again." : `The token is in ${keptIn}.`,
+  );
   return issued;
 }
 

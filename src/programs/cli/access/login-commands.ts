@@ -52,7 +52,8 @@ export function addLoginCommands(root: Command, host: CliHost): void {
     const names = servers.join(", ") || "no server";
     showOutcome(session, {
       would: `log out of ${names}`,
-      done: `Logged out of ${names}. A token stays valid until vigocli auth token revoke.`,
+      done:
+        `Logged out of ${names}. A token stays valid until it expires or you revoke it with vigocli auth token revoke`,
       facts: servers.map((server) => ["server", server] as const),
       json: { servers },
       name: servers.join(" "),
@@ -64,14 +65,18 @@ export function addLoginCommands(root: Command, host: CliHost): void {
 export function serverArgument({ namedServer, options, host }: Session, url: string | undefined): string {
   if (url !== undefined && namedServer !== undefined && serverUrls(url)[0] !== serverUrls(namedServer)[0]) {
     throw badUsage(
-      "--server names another server than the argument.",
+      "--server and the argument name different servers.",
       namedServer,
-      "the same command with one of them",
+      "repeat the command with only one of them",
     );
   }
   const server = url ?? options.server ?? defaultServer(host);
   if (server !== undefined) return server;
-  throw badUsage("No server is named, and there is no default one.", "", "the same command with HOST:PORT of a server");
+  throw badUsage(
+    "No server is named, and there is no default one.",
+    "",
+    "repeat the command with the server's HOST:PORT",
+  );
 }
 
 function loggedInAs(typed: string, host: CliHost): string {

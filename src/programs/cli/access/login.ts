@@ -39,17 +39,18 @@ export function addLogin(root: Command, host: CliHost): void {
     const { server } = target;
     const path = loginPath(host, server);
     const replacing =
-      options.tokenFile !== undefined && existsSync(path) ? ", in place of the earlier login there" : "";
+      options.tokenFile !== undefined && existsSync(path) ? ", replacing the earlier login" : "";
     if (!options.dryRun) {
       const before = defaultServer(host) ?? server;
       storeLogin(path, target);
       setDefaultServer(host, server);
-      if (before !== server) session.note(`The login at ${before} stays, but now needs --server.`);
+      if (before !== server)
+        session.note(`The login at ${before} is kept, but is no longer the default. To use it, add --server.`);
     }
     const next = chosenServer({}, host) === server ? "vigocli" : `vigocli --server ${server}`;
     showOutcome(session, {
-      would: `keep trust and token of ${server} in ${path}${replacing}`,
-      done: `Kept in ${path}${replacing}. Next: ${next} spanner status`,
+      would: `save the login for ${server} in ${path}${replacing}`,
+      done: `Login saved in ${path}${replacing}. Next: ${next} spanner status`,
       facts: Object.entries({ server, name, key: key ?? "-" }),
       json: { server, name, key },
       name: server,
@@ -99,7 +100,7 @@ async function firstAnswering(
 
 function trustOf({ pin, caFile }: LoginOptions, host: CliHost): Trust {
   if ((pin === undefined) === (caFile === undefined)) {
-    const next = `vigocli spanner identity on that server shows the pin; then ${example}`;
+    const next = `to get the pin, run \`vigocli spanner identity\` on that server. Then log in, as in ${example}`;
     throw badUsage("A login needs --pin or --ca-file, and not both.", pin ?? "login", next);
   }
   if (caFile !== undefined) return { caPem: fileText(caFile, host) };
@@ -108,7 +109,7 @@ function trustOf({ pin, caFile }: LoginOptions, host: CliHost): Trust {
   if (base64 !== undefined) return { pin: Buffer.from(base64, "base64").toString("hex") };
   const digits = (pin ?? "").replaceAll(":", "").toLowerCase();
   if (/^[0-9a-f]{64}$/u.test(digits)) return { pin: digits };
-  throw badUsage("A pin has 64 hex digits.", pin ?? "", "vigocli spanner identity, on that server");
+  throw badUsage("A pin has 64 hex digits.", pin ?? "", "on that server, run vigocli spanner identity");
 }
 
 /**

@@ -69,7 +69,7 @@ export function openSecretOutput(file: string, { workingFolder }: Pick<CliHost, 
       throw new Refused({ code: "FILE_MISSING", message: missing, value: path, next }, caught);
     }
     if (systemCode(caught) !== "EEXIST") throw storageRefusal(path, caught);
-    const message = "The file is there already, and is not written over.";
+    const message = "The file already exists and was not overwritten.";
     throw new Refused({ code: "FILE_EXISTS", message, value: path, next: "name another file" }, caught);
   }
   return {

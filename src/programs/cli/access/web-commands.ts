@@ -35,7 +35,8 @@ export function addWebCommands(root: Command, host: CliHost): void {
     if (session.isTable) host.out(`${url}\n`);
     else session.showFacts([["url", url]], { url, goodForS }, url);
     session.note(
-      `Open the link within ${goodForS} s, in one browser. The browser may warn about the certificate, which is the server's own.`,
+      `Open the link within ${goodForS} s. It works only once. ` +
+        "The browser may warn about the certificate if it is self-issued.",
     );
   });
   const list = web

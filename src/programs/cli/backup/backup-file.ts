@@ -27,8 +27,9 @@ export async function readPassphrase(
 ): Promise<Passphrase> {
   const given = file === undefined ? typed(session, isNew) : saved(session, file);
   const text = (await given).replace(/[\r\n]+$/u, "");
-  if (/[\p{Cc}\uFFFD]/u.test(text)) throw badPassphrase("A passphrase is one line of text.");
-  if (isNew && text.trim().length < lengthMin) throw badPassphrase(`A passphrase has ${lengthMin} characters or more.`);
+  if (/[\p{Cc}\uFFFD]/u.test(text)) throw badPassphrase("The passphrase must be one line of text.");
+  if (isNew && text.trim().length < lengthMin)
+    throw badPassphrase(`The passphrase must have ${lengthMin} characters or more.`);
   return new Passphrase(text);
 }
 
@@ -37,12 +38,12 @@ async function saved(session: Session, file: string): Promise<string> {
     return await boundedInput(file === "-" ? session.host.input : bytesOf(existingFile(session, file)), inputBytesMax);
   } catch (caught) {
     if (refusalIn(caught).code !== "INPUT_TOO_LARGE") throw caught;
-    throw badPassphrase(`A passphrase has at most ${inputBytesMax} bytes.`);
+    throw badPassphrase(`The passphrase can have at most ${inputBytesMax} bytes.`);
   }
 }
 
 async function typed({ host }: Session, isNew: boolean): Promise<string> {
-  if (!host.canConfirm) throw badPassphrase("Backups have a passphrase, and there is no terminal to ask for it.");
+  if (!host.canConfirm) throw badPassphrase("A passphrase is required, but there is no terminal to ask for it.");
   const { password } = await import("@clack/prompts");
   const ask = async (message: string): Promise<string> => {
     const answer = await password({ message, output: process.stderr });
@@ -55,7 +56,11 @@ async function typed({ host }: Session, isNew: boolean): Promise<string> {
 }
 
 function badPassphrase(message: string): Refused {
-  return new Refused({ code: "PASSPHRASE_INVALID", message, next: "put it into a file for --passphrase-file FILE" });
+  return new Refused({
+    code: "PASSPHRASE_INVALID",
+    message,
+    next: "put the passphrase in a file, and use --passphrase-file FILE",
+  });
 }
 
 /** The absolute path. Throws `Refused` (FILE_MISSING). */
@@ -150,7 +155,9 @@ export function reportOf(
 ): { readonly facts: readonly HeadingLine[]; readonly json: BackupJson } {
   for (const path of contents.omitted) session.note(`Warning: ${path} was left out: not a plain, readable file.`);
   if (!readServerConfig(config, "server.yaml", { hostname: "localhost", folder: "/" }).ok)
-    session.note("Warning: the server.yaml in this backup is not valid; a restore needs another, and --keep-config.");
+    session.note(
+      "Warning: the server.yaml in this backup is not valid. To restore, provide a valid one and use --keep-config.",
+    );
   const facts = [
     ["file", file],
     ["server", spannerId === null ? `${name}, standalone` : `${name} of spanner ${spannerId}`],

@@ -58,7 +58,12 @@ interface Written extends ReturnType<typeof reportOf> {
 const keepMax = 9_999;
 
 export async function createBackup(session: Session, file: string, options: CreateOptions): Promise<void> {
-  if (file === "-") throw badUsage("A backup is read back, so it goes to a file.", file, "vigocli backup create FILE");
+  if (file === "-")
+    throw badUsage(
+      "A backup cannot go to stdout, because it is read back for verification.",
+      file,
+      "vigocli backup create FILE",
+    );
   const path = resolve(session.host.workingFolder, file);
   if (options.keep === undefined) await createOne(session, path, options);
   else await createInSeries(session, path, options, options.keep);
@@ -78,9 +83,10 @@ async function createOne(session: Session, path: string, options: PassphraseOpti
 async function createInSeries(session: Session, path: string, options: PassphraseOptions, keep: string): Promise<void> {
   const { facts, json, deleted } = await reported(session, true, async () => {
     if (!/^[1-9]\d*$/u.test(keep) || Number(keep) > keepMax)
-      throw badUsage(`--keep is a whole number from 1 to ${keepMax}.`, keep, "--keep 14");
+      throw badUsage(`--keep must be a whole number from 1 to ${keepMax}.`, keep, "--keep 14");
     const folder = existingFile(session, path);
-    if (!statSync(folder).isDirectory()) throw badUsage("With --keep, backups go into a folder.", path, "name one");
+    if (!statSync(folder).isDirectory())
+      throw badUsage("With --keep, the path must be a folder.", path, "specify a folder");
     const written = await writeBackup(session, { folder, name: null }, await readPassphrase(session, options, true));
     const name = basename(written.json.file);
     const old = written.unchecked === null ? deleteOld(folder, name, written.manifest, Number(keep)) : [];
@@ -139,9 +145,11 @@ async function requireRestorable(
   } catch (caught) {
     const { code, message } = refusalIn(caught);
     if (code === "BACKUP_DAMAGED") throw damageAtServer(session, caught);
-    const remedy = code === "BACKUP_NEWER" ? "of the server's version" : "with room in TMPDIR";
-    session.complain(`Warning: this backup was not checked. ${message} Next: vigocli backup verify, ${remedy}`);
-    return { code, message: `It was kept, but could not be checked. ${message}` };
+    const remedy = code === "BACKUP_NEWER" ? "install the server's version of vigocli" : "make room in TMPDIR";
+    session.complain(
+      `Warning: this backup was not checked. ${message} Next: ${remedy}, then run vigocli backup verify`,
+    );
+    return { code, message: `The backup was kept, but could not be checked. ${message}` };
   }
 }
 
@@ -150,7 +158,7 @@ async function requireRestorable(
  */
 function damageAtServer({ options, host }: Session, caught: unknown): Refused {
   const { code, message } = refusalIn(caught instanceof Refused ? (caught.cause ?? caught) : caught);
-  const next = "vigocli doctor on that server; keep its earlier backups, for vigocli backup restore";
+  const next = "run `vigocli doctor` on that server, and keep its earlier backups in case you need to restore one";
   const refusal = { code, message: `${message} No backup was written.`, next };
   return new Refused(options.server === undefined ? withWaysBack(refusal, localConfig(options, host)) : refusal);
 }
@@ -161,7 +169,7 @@ function requireFree(path: string): void {
   } catch (caught) {
     throw asRefusal(path, caught);
   }
-  const message = "A backup is never written over something that exists.";
+  const message = "This path already exists, and a backup never overwrites anything.";
   throw new Refused({ code: "FILE_EXISTS", message, value: path, next: "name a new file" });
 }
 
@@ -174,7 +182,7 @@ async function* archiveOf(session: Session): AsyncGenerator<Uint8Array> {
   } catch (caught) {
     const { code } = refusalIn(caught);
     if (code === "NOT_FOUND") {
-      const message = "This server is of a release that cannot be backed up while it runs.";
+      const message = "This server's release is too old to be backed up while it runs.";
       throw new Refused({ code: "BOLT_TOO_OLD", message, next: "stop vigosrv, then repeat this command on its host" });
     }
     if (code !== "UNREACHABLE" || options.server !== undefined) throw caught;
@@ -195,12 +203,12 @@ async function* archiveOfStopped(session: Session): AsyncGenerator<Uint8Array> {
         code: "NO_LOCAL_SERVER",
         message,
         value: folder,
-        next: "vigocli doctor; or name its --config",
+        next: "specify the server's settings file with --config, or run vigocli doctor",
       });
     }
     session.note("The server is stopped, so its files are read directly.");
     if (config.file === null)
-      session.note("Warning: no server.yaml is included; if it has one, name it with --config.");
+      session.note("Warning: no server.yaml is included. If the server has one, specify it with --config.");
     yield* collect(config, folder, session.host.nowMs());
   } finally {
     lock.release();

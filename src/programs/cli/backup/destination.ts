@@ -50,14 +50,17 @@ export function destinationOf(session: Session, manifest: Manifest, options: Res
     const shown = options.keepConfig ? configFile : "server.yaml of the backup";
     const result = readServerConfig(text, shown, { hostname: host.hostname, folder: dirname(configFile) });
     if (result.ok) return result.config;
-    throw new Refused({ ...refusalOfProblems(result.problems), next: "write a valid one, and give --keep-config" });
+    throw new Refused({
+      ...refusalOfProblems(result.problems),
+      next: "write a valid server.yaml, and repeat the command with --keep-config",
+    });
   };
   const dataDir =
     named ?? (oldText === undefined ? read(given) : localConfig({ ...global, server: undefined }, host)).dataDir;
   const text = read(given).dataDir === dataDir ? given : withServerKey(given, "data_dir", dataDir);
   const config = read(text);
   if (options.keepConfig && (config.mode === "spanner" ? config.spannerId : null) !== manifest.spannerId) {
-    const message = "This server.yaml has another spanner.mode or spanner_id than the backup.";
+    const message = "This server.yaml has a different spanner.mode or spanner_id than the backup.";
     throw new Refused({ code: "SPANNER_CHANGED", message, value: configFile, next: "leave out --keep-config" });
   }
   return { configFile, oldText, text, config, owner: ownerOf(dataDir, options.owner, manifest.user) };
@@ -106,12 +109,12 @@ function ownerOf(dataDir: string, asked: string | undefined, former: string): Us
   const owner = findUser(wanted) ?? nameless;
   if (owner === null) {
     const message = "The server's user does not exist on this machine.";
-    const next = `useradd --system ${quoted(wanted)}, or name another with --owner`;
+    const next = `choose another user with --owner, or run useradd --system ${quoted(wanted)}`;
     throw new Refused({ code: "USER_UNKNOWN", message, value: wanted, next });
   }
   if (self !== 0 && self !== owner.uid) {
     const message = `Only root can restore for another user (${owner.name}).`;
-    throw new Refused({ code: "STORAGE_DENIED", message, value: dataDir, next: "the same command as root" });
+    throw new Refused({ code: "STORAGE_DENIED", message, value: dataDir, next: "run the same command as root" });
   }
   const folder = statSync(dataDir, { throwIfNoEntry: false });
   return folder?.uid === owner.uid ? { ...owner, gid: folder.gid } : owner;

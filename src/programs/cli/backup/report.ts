@@ -26,7 +26,7 @@ export async function reportBackup(session: Session, failure: Refusal | null, is
     const { code, message } = refusalIn(caught);
     // A server of an earlier release has no such check, and after a failure the command ends with its own refusal.
     if (code !== "NOT_FOUND" && failure === null)
-      session.note(`Warning: the server did not note this backup, so its check will miss it. ${message}`);
+      session.note(`Warning: the server did not record this backup, so its backup check will not count it. ${message}`);
   }
 }
 

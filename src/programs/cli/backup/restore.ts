@@ -68,7 +68,7 @@ export async function verifyBackup(session: Session, file: string, options: Pass
   const folder = temporaryFolder();
   const { facts, json } = await withScratch(folder, () => unpackChecked(session, backup, folder));
   session.showFacts(facts, json, backup.file);
-  session.note("The backup is whole, and its key and database open.");
+  session.note("The backup is complete, and its key and database can be opened.");
 }
 
 /**
@@ -92,7 +92,7 @@ export async function restoreBackup(session: Session, file: string, options: Res
     await withScratch(folder, async () => {
       const unpacked = await unpackChecked(session, backup, folder);
       if (!options.force && !options.dryRun) await requireOriginalGone(backup.manifest, unpacked.pin);
-      const question = `Replace the server in ${dataDir} with this backup of ${backup.manifest.name}?`;
+      const question = `Replace the server in ${dataDir} with this backup of server ${backup.manifest.name}?`;
       const found = await findWhatIsBack(folder, dataDir);
       noteWhatIsBack(session, found, backup.manifest.createdMs);
       if (isReplacing) warnOfOtherServer(session, dataDir, unpacked.json);
@@ -168,9 +168,13 @@ function checkInUse({ config: { dataDir }, configFile, oldText, text }: Destinat
   const isOfData = names.length > 0;
   throw new Refused({
     code: "RESTORE_OVER_DATA",
-    message: isOfData ? `The data directory is in use: it holds ${names.join(", ")}.` : "Another server.yaml is here.",
+    message: isOfData
+      ? `The data directory is in use: it holds ${names.join(", ")}.`
+      : "A different server.yaml already exists.",
     value: isOfData ? dataDir : configFile,
-    next: isOfData ? "--replace sets them aside; or another --data-dir" : "--replace sets it aside; or --keep-config",
+    next: isOfData
+      ? "add --replace to move the existing data aside, or choose another --data-dir"
+      : "add --replace to move the existing file aside, or --keep-config to use it",
   });
 }
 
@@ -185,9 +189,10 @@ async function requireOriginalGone({ url }: Manifest, pin: string): Promise<void
     // No answer is the good case. refusalIn is called only to throw unexpected errors again.
     return void refusalIn(caught);
   }
-  const message = "The server of this backup still runs, and a copy must never run beside it.";
+  const message =
+    "The server that this backup came from is still running. A restored copy must never run at the same time.";
   const next =
-    "stop vigosrv at that address first; or --force, and start the copy only when the original is off for good";
+    "stop vigosrv at that address first. Or add --force, and start the copy only after the original is permanently off";
   throw new Refused({ code: "ORIGINAL_RUNNING", message, value: url, next });
 }
 
@@ -218,7 +223,9 @@ function finish(
   const places = { data: dataDir, config: configFile, owner: owner.name, "old data": keptIn ?? "-" };
   showOutcome(session, {
     would: `restore ${json.name} into ${dataDir}`,
-    done: `${json.name} is restored. Access tokens are as in the backup: if you revoked any after the backup was made, revoke them again.`,
+    done:
+      `Server ${json.name} is restored. ` +
+      "Access tokens are as in the backup: if you revoked any after the backup was made, revoke them again.",
     facts: [...unpacked.facts, ...Object.entries(places)],
     json,
     name: json.name,
@@ -226,12 +233,13 @@ function finish(
   if (text !== destination.text)
     session.note(`Warning: the TLS files go to ${join(dataDir, "tls")}, so server.tls is emptied in server.yaml.`);
   if (!needsLicense) return;
-  const effect = mode === "spanner" ? "does not start" : "runs on the free tier";
-  session.complain(`Warning: no license in the backup is good on this machine; without one the server ${effect}.`);
+  const effect = mode === "spanner" ? "will not start" : "runs on the free tier";
+  session.complain(`Warning: no license in the backup is valid on this machine. Without one, the server ${effect}.`);
   const prepare = `vigocli spanner prepare --spanner-id ${quoted(config.spannerId)} --authority-key authority.key`;
   session.note(
     mode === "spanner"
-      ? `Before you start it, fetch the authority.key that has licensed the other bolts, and run: ${prepare}`
+      ? "Before you start the server, fetch the authority.key that issued the other bolts' licenses, " +
+        `and run: ${prepare}`
       : `As the user ${owner.name}, run vigocli license fingerprint, have a license issued for that fingerprint, then run vigocli license install FILE`,
   );
 }
@@ -266,7 +274,8 @@ function putInPlace(unpacked: string, { config, configFile, oldText, text, owner
 function nextStep({ url, spannerId }: Manifest, { configFile, owner }: Destination): string {
   const where =
     spannerId === null
-      ? `Its agents look for it at ${new URL(url).hostname}.`
-      : "The server catches up as soon as it reaches another bolt. Run vigocli config pull before you publish from this server.";
-  return `Next: start the service, or, as the user ${owner.name}, run vigosrv --config ${quoted(configFile)}. ${where}`;
+      ? `Agents expect this server at ${new URL(url).hostname}.`
+      : "The server catches up as soon as it reaches another bolt. " +
+        "Run `vigocli config pull` before you publish from this server.";
+  return `Next: start the service (or run \`vigosrv --config ${quoted(configFile)}\` as user ${owner.name}). ${where}`;
 }

@@ -32,12 +32,15 @@ export async function findWhatIsBack(unpacked: string, dataDir: string): Promise
 export function noteWhatIsBack(session: Session, found: WhatIsBack, createdMs: number): void {
   if (!found.isAlone) {
     session.note(
-      "Machines stay removed and enrollment tokens stay revoked: the server asks its peers about them before it serves.",
+      "The restore does not bring back machines removed or enrollment tokens revoked since the backup. " +
+        "The server gets those changes from its peers before it serves machines.",
     );
   } else if (found.back === null) {
     const what = "removed machines are served again, and revoked or spent enrollment tokens are valid again";
-    session.complain(`Warning: whatever was taken away after ${wallText(createdMs)} is back: ${what}.`);
-    session.note("Look through vigocli envoys list and envoys token list, and remove or revoke those again.");
+    session.complain(`Warning: the restore undoes changes made after ${wallText(createdMs)}: ${what}.`);
+    session.note(
+      "Check `vigocli envoys list` and `vigocli envoys token list`, and repeat those removals and revocations.",
+    );
   } else noteList(session, found.back);
 }
 
@@ -48,6 +51,6 @@ function noteList(session: Session, { envoys, revokedTokens, usedTokens }: Broug
     ...usedTokens.map((id) => `spent uses of the enrollment token ${id}`),
   ];
   if (lines.length === 0)
-    return session.note("No machine was removed, and no enrollment token revoked or used, since.");
+    return session.note("No machine was removed, and no enrollment token revoked or used, since the backup.");
   session.complain(["Warning: the restore brings these back.", ...lines].join("\n  "));
 }

@@ -134,10 +134,12 @@ function addList(command: Command, verb: ListVerb, host: CliHost): void {
     for (const note of first.notes ?? []) session.note(note);
     if (session.options.watch) return follow(session, verb, read, first);
     showEntries(session, entryColumns(verb === "events", verb === "events"), first, true);
-    if (first.entries.length === 0) session.note(first.ordersHidden === true ? "No event fits." : "No entry fits.");
+    if (first.entries.length === 0)
+      session.note(first.ordersHidden === true ? "No event matches." : "No entry matches.");
     if (first.next !== null)
       session.note(
-        "There are more entries. To see them, use a higher --limit, or --cursor with the `next` of -o json.",
+        "There are more entries. " +
+          "To see them, raise --limit, or run with -o json and pass its `next` field to --cursor.",
       );
     if (!first.complete) throw whyPartial(first);
   });
@@ -146,7 +148,7 @@ function addList(command: Command, verb: ListVerb, host: CliHost): void {
 function whyPartial(page: Answer<"events">): Refused {
   const silent = missingIn(page);
   if (silent.length > 0) return unanswered(silent);
-  const message = "A bolt that may keep entries of another's journal did not answer.";
+  const message = "A bolt that may hold a copy of another bolt's journal did not answer.";
   return new Refused({ code: "ANSWERS_MISSING", message, next: "vigocli doctor" });
 }
 
@@ -212,7 +214,11 @@ async function verifyJournals(session: Session, options: FilterOptions & FileOpt
   const nowMs = session.host.nowMs();
   const sinceMs = momentOf(since, nowMs);
   if (sinceMs !== null && sinceMs > nowMs) {
-    throw badUsage("This moment is still to come, so no break would count.", since ?? "", "an earlier --since");
+    throw badUsage(
+      "This time is in the future, so every break would be ignored.",
+      since ?? "",
+      "use an earlier --since",
+    );
   }
   const { intact, complete, journals, copies } =
     from === undefined
@@ -227,14 +233,18 @@ async function verifyJournals(session: Session, options: FilterOptions & FileOpt
     const again = `vigocli audit verify --since ${wallText(lastMs + 1_000)}`;
     throw new Refused({
       code: "JOURNAL_BROKEN",
-      message: "A journal has changed since it was written: a backup was restored, or somebody changed the database.",
+      message:
+        `The journal of server ${named("broken").join(" and of server ")} has changed since it was written. ` +
+        "Either a backup was restored, or somebody changed the database.",
       value: named("broken").join(", "),
-      next: `after a restore or lost writes, run ${again} on every bolt; otherwise treat that server as broken into`,
+      next:
+        `if that server was restored or lost writes, run \`${again}\` on every bolt. ` +
+        "Otherwise, treat the server as compromised",
     });
   }
   if (named("missing").length > 0) throw unanswered(named("missing"));
   if (complete) return;
-  const message = "A bolt that may hold the head of this journal did not answer.";
+  const message = "A bolt that may hold the newest hash of this journal did not answer.";
   throw new Refused({ code: "ANSWERS_MISSING", message, next: "vigocli doctor" });
 }
 
@@ -243,7 +253,7 @@ async function exportEntries(
   { format, from, passphraseFile, ...filter }: FilterOptions & FileOptions & { readonly format: "jsonl" | "csv" },
 ): Promise<void> {
   if (!["table", "json", "jsonl"].includes(session.format)) {
-    throw badUsage("An export is lines of JSON, or CSV.", session.format, "--format jsonl|csv");
+    throw badUsage("An export can only be written as JSON lines or CSV.", session.format, "--format jsonl|csv");
   }
   if (from !== undefined) {
     const file = passphraseFile === undefined ? { from } : { from, passphraseFile };

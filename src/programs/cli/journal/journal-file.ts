@@ -71,7 +71,9 @@ export async function verifyFile(session: Session, options: Options): Promise<Om
   const sinceMs = momentOf(options.since, nowMs()) ?? 0;
   const counted = breaks.filter(({ wallMs }) => wallMs >= sinceMs).slice(0, breaksMax);
   if (agreedUpTo < (last?.seq ?? 0))
-    session.note(`No bolt confirms the entries from ${agreedUpTo + 1} on: they are the word of ${nameOf(bolt)} alone.`);
+    session.note(
+      `No bolt confirms the entries from ${agreedUpTo + 1} on. Their only source is server ${nameOf(bolt)}.`,
+    );
   const verdict: VerdictJson = {
     bolt,
     name: nameOf(bolt),
@@ -143,7 +145,7 @@ function reportOf(record: JournalRecord, { bolt, nameOf }: JournalFile): EntryRe
 async function readFile(session: Session, options: Options): Promise<JournalFile> {
   const [option] = Object.keys(options).filter((name) => ["bolt", "about", "envoy"].includes(name));
   if (option !== undefined)
-    throw badUsage(`--${option} does not go with --from.`, options.from, `the same command without --${option}`);
+    throw badUsage(`--${option} cannot be used with --from.`, options.from, `repeat the command without --${option}`);
   const path = existingFile(session, options.from);
   const scratch = temporaryFolder();
   return withScratch(scratch, async () => {
@@ -182,7 +184,11 @@ async function readDatabase(path: string, scratch: string): Promise<JournalFile>
     const only = view.admitted.length === 1 ? view.admitted[0]?.id : undefined;
     const bolt = parseBoltId(basename(path).slice(0, 64)) ?? loadMemberMark(dirname(dirname(path)))?.key ?? only;
     if (bolt === undefined)
-      throw badUsage("Nothing says whose database this is.", path, "copy it to KEY.db, with the key of its bolt");
+      throw badUsage(
+        "Cannot tell which bolt this database belongs to.",
+        path,
+        "copy the file to KEY.db, where KEY is the key of its bolt",
+      );
     const records: JournalRecord[] = [];
     for (let more = true; more;) {
       const page = await new Promise<LoadPage>((done) => store.load(entriesAfter(records.at(-1)?.seq ?? 0), done));

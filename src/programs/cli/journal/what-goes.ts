@@ -6,8 +6,8 @@ import { wallText } from "../../../core/kernel/time.ts";
 import { refusalIn, type Session } from "../session.ts";
 
 const withoutHeir =
-  "Only the journal entries that other servers have witnessed would be kept, so run vigocli audit export first. " +
-  "Its enrollment tokens would be cancelled, unless its standby has taken over.";
+  "Only the journal entries that other servers have witnessed would be kept, so run `vigocli audit export` first. " +
+  "The server's enrollment tokens would be cancelled, unless its standby has taken over.";
 
 /** A promoted standby with a whole copy knows that more stays. `bolt` is a name or a key. */
 async function whatRemovalTakes(session: Session, bolt: string): Promise<string> {
@@ -18,8 +18,8 @@ async function whatRemovalTakes(session: Session, bolt: string): Promise<string>
   const whole = primary?.copy?.whole ?? null;
   const seen = status.bolts.find(({ id }) => id === primary?.bolt);
   if (whole === null || seen?.linkUp !== false || !seen.marks.includes("fenced")) return withoutHeir;
-  const kept = `the copy at ${status.name} has them, which is up to ${wallText(whole.upToMs)}`;
-  return `Its journal and its enrollment tokens would stay as far as ${kept}.`;
+  const kept = `the copy on server ${status.name}, which is current as of ${wallText(whole.upToMs)}`;
+  return `That server's journal and enrollment tokens would be preserved in ${kept}.`;
 }
 
 /** `key` names the bolt's key at the beginning of a sentence. */
@@ -30,11 +30,12 @@ export async function confirmRemoval(session: Session, bolt: string, key: string
 }
 
 export const whatCutTakes =
-  "If the removed bolt admitted other bolts after the cut, they lose their membership too. Their machines then leave the lists. " +
-  "After the removal, vigocli spanner status -o wide names such bolts under undone.";
+  "If the removed bolt admitted other bolts after the cut, they lose their membership too. " +
+    "Their machines are then no longer listed. " +
+  "After the removal, `vigocli spanner status -o wide` lists such bolts under `undone`.";
 
 export const whatLeavingTakes =
-  "Its journal would be handed on to the bolts that answer, and its enrollment tokens would be cancelled.";
+  "This server's journal would be handed on to the bolts that answer, and its enrollment tokens would be cancelled.";
 
 export function whatNewKeyTakes(keptIn: string): string {
   const read = `vigocli audit export --from ${quoted(keptIn)}`;
@@ -43,9 +44,13 @@ export function whatNewKeyTakes(keptIn: string): string {
 
 /** `keepers` is undefined at a server of an earlier release, which hands nothing on. */
 export function noteHandedOn(session: Session, keepers: readonly string[] = []): void {
-  session.note("Its enrollment tokens are cancelled.");
+  session.note("This server's enrollment tokens are cancelled.");
   if (keepers.length > 0) session.note(`Its journal is kept by ${keepers.join(", ")}.`);
-  else session.note("Warning: no other bolt has taken its whole journal. Save it here: vigocli audit export");
+  else
+    session.note(
+      "Warning: no other bolt has a complete copy of this server's journal. " +
+        "To save it, run `vigocli audit export` here.",
+    );
 }
 
 /** After a removal: what is left of that bolt's journal and tokens. A question that fails here fails no removal. */
@@ -58,12 +63,14 @@ export async function noteWhatIsLeft(session: Session, bolt: string, isDryRun: b
     const good = made.filter(({ heir, isRevoked }) => heir !== undefined && !isRevoked).length;
     if (cancelled > 0)
       session.note(
-        `Cancelled: ${countText(cancelled, "enrollment token")}. For details, run vigocli envoys token list`,
+        `The removal cancelled ${countText(cancelled, "enrollment token")} created on that server. ` +
+          "For details, run vigocli envoys token list",
       );
     if (good === 0) return;
-    const next = "If the server was stolen, revoke them. To list them, run vigocli envoys token list";
+    const next = "If the removed server was stolen, revoke them. To list them, run vigocli envoys token list";
     session.note(
-      `Still valid, because the removed server's standby has inherited them: ${countText(good, "enrollment token")}. ${next}`,
+      `The removed server's standby has inherited ${countText(good, "enrollment token")}. ` +
+        `Inherited tokens are still valid. ${next}`,
     );
   } catch (caught) {
     const { message } = refusalIn(caught);

@@ -149,7 +149,9 @@ function addInvite(group: Command, host: CliHost): void {
 
 function noteJoin(session: Session, { mode, minterName }: InviteJson): void {
   if (mode === "bearer")
-    session.note(`The invite becomes invalid if ${minterName} restarts. Invites made with --for survive a restart.`);
+    session.note(
+      `The invite becomes invalid if bolt ${minterName} restarts. Invites made with --for survive a restart.`,
+    );
   session.note("Next, on the joining server: vigocli spanner bolt join --code-file FILE");
 }
 
@@ -168,7 +170,7 @@ export async function invite(session: Session, options: InviteOptions, noteNext:
   if (!session.isTable) session.showFacts([], json, shown ?? minted?.id ?? "");
   if (dryRun || minted === null) return session.note(dryRunNote(would));
   session.note(`Invite ${shortId(minted.id)}, ${who}, until ${wallText(minted.expiresMs)}.`);
-  session.note(keptIn === null ? "Hand it over like a password." : `It is in ${keptIn}.`);
+  session.note(keptIn === null ? "Keep the invite secret, like a password." : `The invite is in ${keptIn}.`);
   noteShortName(session, bundle?.addresses);
   noteNext(session, minted);
 }
@@ -179,9 +181,9 @@ function boundOf(options: InviteOptions): { key: string; name: string; patterns:
   if (key === undefined) {
     if (name === undefined && patterns.length === 0) return null;
     throw badUsage(
-      "--name and --patterns belong to --for.",
+      "--name and --patterns can only be used with --for.",
       name ?? patterns.join(","),
-      "vigocli spanner identity, on the joiner",
+      "to get the key for --for, run `vigocli spanner identity` on the joining server",
     );
   }
   if (name === undefined)
@@ -215,7 +217,7 @@ export async function prepareJoin(
   const { from, allowAddress, dryRun, again } = options;
   const input = { from: from.map(memberUrl), allowAddress, dryRun };
   if (again && (options.code ?? options.codeFile) !== undefined)
-    throw badUsage("--again takes no invite.", words, "the same command with either of the two");
+    throw badUsage("--again takes no invite.", words, "repeat the command with either --again or the invite");
   if (again) return () => joinAgain(session, input);
   const code = await codeOf(session, options, words);
   return () => session.ask("join", { code, ...input });
@@ -254,7 +256,8 @@ function explainJoinRefusal(session: Session, caught: unknown): Promise<never> {
   const refusal = refusalIn(caught);
   if (refusal.code !== "PATTERN_OVERLAP" || refusal.next?.includes("route explain") !== true)
     return explainSkippedRestart(session, caught);
-  const next = "vigocli spanner prepare with narrower --patterns (a * matches dots too); restart, and join again";
+  const next =
+    "run `vigocli spanner prepare` with narrower --patterns (a * matches dots too), restart vigosrv, and join again";
   throw new Refused({ ...refusal, next });
 }
 
@@ -268,7 +271,7 @@ const codeLimitBytes = 64 * 1_024;
 async function codeOf({ host }: Session, { code, codeFile }: JoinOptions, words: string): Promise<string> {
   const next = `vigocli ${words} --code-file FILE`;
   if ((code === undefined) === (codeFile === undefined)) {
-    throw badUsage("A join takes its invite from --code or from --code-file.", words, next);
+    throw badUsage("Give the invite with exactly one of --code and --code-file.", words, next);
   }
   if (code !== undefined) return code.trim();
   if (codeFile === "-") return (await boundedInput(host.input, codeLimitBytes)).trim();
@@ -322,8 +325,8 @@ function addRemove(group: Command, host: CliHost): void {
     showOutcome(session, {
       would: `remove ${bolt} from the spanner for good`,
       done: isOrphaned
-        ? `${bolt} is removed, and the cut has put this server out too. Next: vigocli doctor`
-        : `${bolt} is removed from the spanner; the others take its envoys over as they check in.`,
+        ? `Bolt ${bolt} is removed. Because of the cut, this server has lost its membership too. Next: vigocli doctor`
+        : `Bolt ${bolt} is removed from the spanner. The other bolts take over its envoys as they check in.`,
       facts: [
         ["bolt", removed.target],
         ["row", removed.row ?? "-"],

@@ -37,19 +37,19 @@ export function reviewCut(session: Session, preview: Preview): void {
   if (statementCount > 0) session.note(`The cut undoes ${countText(statementCount, "statement")}:`);
   for (const { row, signedMs, says } of statements) session.note(`  ${shortId(row)}  ${wallText(signedMs)}  ${says}`);
   if (statementCount > statements.length) session.note(`  and ${statementCount - statements.length} more`);
-  if (bolts.length === 0) return session.note("The cut puts no other bolt out of the spanner.");
+  if (bolts.length === 0) return session.note("No other bolt loses its membership because of this cut.");
   session.complain(
-    `Warning: the cut also puts ${countText(bolts.length, "bolt")} out of the spanner, and no later cut takes that back:`,
+    `Warning: this cut also expels ${countText(bolts.length, "bolt")} from the spanner. A later cut cannot undo that.`,
   );
   for (const { bolt, name, isThisServer, keptBy } of bolts) {
-    const kept = keptBy === null ? "" : ` stays with --cut ${keptBy}`;
+    const kept = keptBy === null ? "" : `: to keep this bolt, use --cut ${keptBy}`;
     session.complain(`  ${name} (${isThisServer ? "this server" : shortId(bolt)})${kept}`);
   }
-  if (membersLeft > 0) return session.note("Their machines leave the lists with them.");
+  if (membersLeft > 0) return session.note("The machines of an expelled bolt are no longer listed in the fleet.");
   throw new Refused({
     code: "CUT_INVALID",
     message: "This cut would leave the spanner without a member; nothing was changed.",
     value: bolts.map(({ name }) => name).join(", "),
-    next: "the same command with the --cut that keeps your own servers, first with --dry-run",
+    next: "choose a --cut that keeps your own servers, and try it with --dry-run first",
   });
 }

@@ -47,7 +47,7 @@ export async function joinAgain(session: Session, input: Omit<VerbInput<"join">,
     try {
       const code = inviteTo(member, mark, mode === "spanner" ? spannerId : pairId);
       const joined = await session.ask("join", { ...input, code });
-      session.note("Warning: removed machines may come back if no other upgraded member has heard of their removal.");
+      session.note("Warning: removed machines may come back if no other upgraded member knows of their removal.");
       return joined;
     } catch (caught) {
       if (!ofOneMember.has(refusalIn(caught).code)) throw caught;
@@ -55,7 +55,8 @@ export async function joinAgain(session: Session, input: Omit<VerbInput<"join">,
     }
   }
   const message = `No member gave this server the member list. ${first?.message.replace(/ The invite.*/u, "") ?? ""}`;
-  const another = "start or upgrade another member, or name one with --from https://HOST:PORT; else restore a backup";
+  const another =
+    "start or upgrade another member, or name one with --from https://HOST:PORT. If that fails, restore a backup";
   const next = (first?.code === "BUSY" ? first.next : undefined) ?? another;
   throw new Refused({ code: first?.code ?? "NO_ADDRESS", message, next });
 }

@@ -160,7 +160,7 @@ function addIdentity(spanner: Command, host: CliHost): void {
     if (options.new) return newIdentity(session, options);
     if (options.lost || options.stolen || options.keep !== undefined || options.dryRun || options.yes) {
       throw badUsage(
-        "--lost, --stolen, --keep, --dry-run and --yes belong to --new.",
+        "--lost, --stolen, --keep, --dry-run and --yes can only be used with --new.",
         "spanner identity",
         "vigocli spanner identity --new",
       );
@@ -190,8 +190,8 @@ function addLeave(spanner: Command, host: CliHost): void {
   withExample(command, "vigocli spanner leave --dry-run", "vigocli spanner leave --successor KEY --consent HEX --yes");
   attachMutation<LeaveOptions>(command, host, async (session, { successor: key, consent, dryRun }) => {
     if ((key === undefined) !== (consent === undefined)) {
-      const message = "--successor and --consent go together.";
-      const next = "vigocli spanner consent --genesis ROW --leaver KEY, on the successor";
+      const message = "--successor and --consent must be used together.";
+      const next = "on the successor, run vigocli spanner consent --genesis ROW --leaver KEY";
       throw badUsage(message, key ?? consent ?? "", next);
     }
     await session.confirm(
@@ -210,7 +210,10 @@ function addLeave(spanner: Command, host: CliHost): void {
       name: row ?? "",
     });
     if (dryRun) return session.note(whatLeavingTakes);
-    session.note("Its key still vouches for machines. If others may get its disk or backups, at another bolt:");
+    session.note(
+      "This server's key can still vouch for machines. " +
+        "If others may get its disk or backups, run this on another bolt:",
+    );
     session.note("  vigocli spanner bolt remove KEY");
     noteHandedOn(session, journalKeptBy);
     if (successor === null) return;

@@ -64,7 +64,11 @@ export async function newIdentity(session: Session, typed: NewIdentityOptions): 
   const { options, host } = session;
   const again = typedLine(session, typed);
   if (options.server !== undefined) {
-    throw badUsage("--new works on a server's own files, so it is run on its host.", options.server, again);
+    throw badUsage(
+      "--new works on a server's own files, so it must be run on that server's host.",
+      options.server,
+      again,
+    );
   }
   const config = localConfig(options, host);
   requireOwnDataDir(config, stolen, again);
@@ -121,13 +125,18 @@ async function replace(
   for (const note of plan?.notes ?? []) session.note(note);
   if (key === null) return;
   if (mode === "standalone")
-    return session.note("Next: start vigosrv, vigocli config publish, and vigo enroll --again on each machine.");
+    return session.note(
+      "Next: start vigosrv and run `vigocli config publish`. Then run `vigo enroll --again` on each machine.",
+    );
   if (phase === "member")
-    session.note(`The old key counts until, at another bolt: vigocli spanner bolt remove ${oldKey}`);
+    session.note(
+      `The old key stays valid until you remove it. On another bolt, run vigocli spanner bolt remove ${oldKey}`,
+    );
   session.note(
-    "Next: start vigosrv, then vigocli spanner bolt join --code-file FILE with a new invite. To bind the invite to the new key:",
+    "Next: start vigosrv, then run `vigocli spanner bolt join --code-file FILE` with a new invite. " +
+      "To create an invite for the new key only, run this on a member:",
   );
-  session.note(`  vigocli spanner bolt invite --for ${key} --name NAME --patterns PATTERNS    on a member`);
+  session.note(`  vigocli spanner bolt invite --for ${key} --name NAME --patterns PATTERNS`);
 }
 
 function freshKey(dataDir: string): string {
@@ -144,21 +153,26 @@ function freshKey(dataDir: string): string {
  */
 function requireOwnDataDir({ mode, dataDir }: ServerConfig, isStolen: boolean, again: string): void {
   if (mode === "standalone" && !isStolen) {
-    const message = "This server is standalone and keeps its key: its envoys know it by that key.";
+    const message = "This server is standalone and keeps its key, because its envoys identify it by that key.";
     throw new Refused({
       code: "NOT_IN_SPANNER_MODE",
       message,
-      next: "spanner.mode: spanner in server.yaml; after a theft, --stolen",
+      next: "if the key was stolen, add --stolen. If this server is a bolt, set spanner.mode: spanner in server.yaml",
     });
   }
   if (!existsSync(dataDir)) {
     const message = "No server has run here yet: there is no data directory.";
-    throw new Refused({ code: "NO_LOCAL_SERVER", message, value: dataDir, next: "name its --config or --data-dir" });
+    throw new Refused({
+      code: "NO_LOCAL_SERVER",
+      message,
+      value: dataDir,
+      next: "specify the server with --config or --data-dir",
+    });
   }
   const owner = statSync(dataDir);
   const self = process.getuid?.();
   if (self === undefined || owner.uid === self) return;
-  const message = `The data directory belongs to user ${owner.uid}, and this is user ${self}.`;
+  const message = `The data directory belongs to user ${owner.uid}, but you are user ${self}.`;
   const line = owner.uid === 0 ? again : `${asUser(owner)} ${again}`;
   throw new Refused({ code: "STORAGE_DENIED", message, value: dataDir, next: self === 0 ? line : `as root: ${line}` });
 }
@@ -175,9 +189,11 @@ function requireRetiredKey({ phase, why, key, hasLostDatabase }: KeyStatus, isLo
   const code = "KEY_STILL_GOOD";
   const message = `This server's key still counts in its spanner: it is ${phase}. ${why}`;
   const value = key === null ? {} : { value: key };
-  const out = "vigocli spanner leave, or have it removed by a bolt that was admitted earlier, first";
-  const join = "vigocli spanner bolt join; with --lost if a join says that this key was removed or left";
-  const mend = `have this bolt removed, then ${withLost}`;
+  const out = "first run `vigocli spanner leave`, or remove this server at a bolt that was admitted earlier";
+  const join =
+    "run `vigocli spanner bolt join`. " +
+    "If the join says that this key was removed or left, repeat this command with --lost";
+  const mend = `remove this bolt from the spanner, then run ${withLost}`;
   throw new Refused({
     code,
     message,

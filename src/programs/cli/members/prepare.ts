@@ -110,7 +110,7 @@ async function prepare(session: Session, options: PrepareOptions): Promise<void>
     "Next: restart the server (systemctl restart vigosrv). If it is not in a spanner yet, then run one of these:",
   );
   session.note("  vigocli spanner init --recovery-out recovery.key    on the first server");
-  session.note("  vigocli spanner bolt join --code-file invite.txt    on every other");
+  session.note("  vigocli spanner bolt join --code-file invite.txt    on every other server");
 }
 
 /** The path of server.yaml with links resolved, its new text, and the config that this text gives. */
@@ -124,7 +124,7 @@ function changedFile(
     throw new Refused({
       code: "CONFIG_MISSING",
       message,
-      next: "name the server's with --config; an empty file will do",
+      next: "specify the server's settings file with --config (an empty file is enough)",
     });
   }
   const sources = configSources(options, host);
@@ -139,7 +139,7 @@ function changedFile(
   if (read.ok) return { file, text, bolt: read.config };
   // The file was valid before, so the cause is an option, and a line of the unwritten text would tell nothing.
   const { path = "", message = "", value = "" } = read.problems[0] ?? {};
-  throw badUsage(`That gives no valid ${path}. ${message}`, value, help);
+  throw badUsage(`The setting ${path} would be invalid. ${message}`, value, help);
 }
 
 /** Null when the server is stopped or does not answer. */
@@ -160,7 +160,12 @@ async function ownSpanner(status: StatusJson | null, config: ServerConfig): Prom
 function requireNoOtherSpanner(own: string | null, spannerId: string): void {
   if (own === null || own === spannerId) return;
   const message = `This server belongs to the spanner ${own}, and would not start in another.`;
-  throw new Refused({ code: "SPANNER_CHANGED", message, value: spannerId, next: `--spanner-id ${own}` });
+  throw new Refused({
+    code: "SPANNER_CHANGED",
+    message,
+    value: spannerId,
+    next: `repeat the command with --spanner-id ${own}`,
+  });
 }
 
 /** A member would start with patterns that overlap another bolt's, but go on using its earlier ones. */
@@ -178,7 +183,11 @@ export async function explainSkippedRestart(session: Session, caught: unknown): 
   if (code !== "NOT_IN_SPANNER_MODE" && code !== "WRONG_SPANNER") throw caught;
   if ((await awaitsRestart(session).catch(refusalIn)) !== true) throw caught;
   const message = "This server has not been restarted since the spanner was set in its server.yaml.";
-  throw new Refused({ ...refusalIn(caught), message, next: "systemctl restart vigosrv, then the same command again" });
+  throw new Refused({
+    ...refusalIn(caught),
+    message,
+    next: "run `systemctl restart vigosrv`, then repeat this command",
+  });
 }
 
 /** Throws `Refused` for a server on another host, whose file cannot be read. */
@@ -194,7 +203,7 @@ async function issuedLicense(session: Session, bolt: ServerConfig, options: Prep
   const { authorityKey, nodes, expires, dryRun } = options;
   if (authorityKey === undefined) {
     const term = nodes ?? expires;
-    if (term !== undefined) throw badUsage("--nodes and --expires belong to --authority-key.", term, help);
+    if (term !== undefined) throw badUsage("--nodes and --expires can only be used with --authority-key.", term, help);
     return null;
   }
   const tools = { signatures: createEd25519(), nowMs: session.host.nowMs() };

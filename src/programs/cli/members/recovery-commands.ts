@@ -71,7 +71,7 @@ async function showKey(session: Session, { recoveryKeyFile }: Pick<ReplaceOption
   );
   if (held === null) return;
   if (held.id === report.key) return session.note("The file holds this key.");
-  const message = "The file holds another key than the recovery key of this spanner.";
+  const message = "The key in this file is not the current recovery key of this spanner.";
   throw new Refused({ code: "KEY_REJECTED", message, value: held.id, next: "look for the newest key file" });
 }
 
@@ -98,7 +98,7 @@ async function replaceKey(session: Session, options: ReplaceOptions): Promise<vo
     const consent = former && toHex(former.sign(inDomain(replacementDomain, replacementBytes(genesis, by, body))));
     ({ row } = await session.ask("recovery-replace", { ...input, consent, dryRun }).catch((caught: unknown) => {
       session.note(
-        `Keep both keys, the new one in ${path}, until vigocli spanner recovery show says which one counts.`,
+        `Keep both keys until \`vigocli spanner recovery show\` says which one is valid. The new key is in ${path}.`,
       );
       throw caught;
     }));

@@ -28,13 +28,13 @@ export function makeRecoveryKey(seed: string = toHex(randomBytes(32))): Recovery
 
 export function loadRecoveryKey(file: string, { workingFolder }: CliHost): RecoveryKey {
   const value = resolve(workingFolder, file);
-  const next = "name the file that vigocli spanner init or spanner recovery replace made";
+  const next = "specify the file written by `vigocli spanner init` or `vigocli spanner recovery replace`";
   requireSecretMode(value);
   const text = fileInput(value, 65_536, next).toLowerCase();
   // The file may be the whole output of `spanner init`, which has other keys too; then the label finds this one.
   const seed = digitsAfter("recovery key:", 64, text) ?? unquoted(text);
   if (/^[0-9a-f]{64}$/u.test(seed)) return makeRecoveryKey(seed);
-  const message = "The file holds no recovery key, which has 64 hex digits.";
+  const message = "The file does not contain a recovery key (64 hex digits).";
   throw new Refused({ code: "RECOVERY_KEY_INVALID", message, value: file, next });
 }
 
@@ -88,17 +88,18 @@ export async function removeByRecoveryKey(
 function requirePersonToAsk({ options, host }: Session): void {
   if (options.server === undefined || (host.canConfirm && options.yes !== true)) return;
   const message =
-    "This server answers like one of 0.1.0 (91571c5), and wants the recovery key itself; it was not sent.";
-  const next = "ask an upgraded bolt; if this one is old and in your hands, the same command with --send-key";
+    "This server appears to run 0.1.0 (91571c5), which needs the recovery key itself. The key was not sent.";
+  const next =
+    "use an upgraded bolt. If this server really is that old and you control it, repeat the command with --send-key";
   throw new Refused({ code: "BOLT_TOO_OLD", message, next });
 }
 
 /** An old server needs the key even for a dry run, so on a terminal a dry run asks for confirmation too. */
 async function removeAtOldServer(session: Session, removal: Removal, { seed }: RecoveryKey): Promise<Removed> {
   const { bolt, dryRun } = removal;
-  session.note("This server answers like one of 0.1.0 (91571c5), which has to be sent the recovery key itself.");
+  session.note("This server appears to run 0.1.0 (91571c5), which has to be sent the recovery key itself.");
   session.note("Once all bolts are upgraded, replace a key that was sent: vigocli spanner recovery replace");
-  const question = dryRun ? "Send it for a dry run?" : `Send it, and remove ${bolt} for good?`;
+  const question = dryRun ? "Send the key for a dry run?" : `Send the key, and remove ${bolt} for good?`;
   await session.confirm(question, dryRun && !session.host.canConfirm);
   return session.ask("remove", { ...removal, recoverySeed: seed });
 }

@@ -33,12 +33,19 @@ export function planKeys({ dataDir, tls }: ServerConfig, keep: readonly Keepable
   const files = [...always, ...replaced.flatMap((what) => paths[what])];
   const notes = [
     [replaced.includes("admin-token") || isNewTls, "Users on other machines must log in again with vigocli login"],
-    [!isOurs, `The TLS key ${tls.keyFile} was not made here and stays; after a theft, have it revoked and replaced.`],
+    [
+      !isOurs,
+      `The TLS key ${tls.keyFile} was not created by Vigo and is kept. If it was stolen, have it revoked and replaced.`,
+    ],
     [
       isOurs && !isStolen,
       "The server's CA key is kept, because licenses are bound to it. With --stolen, the CA key is replaced too.",
     ],
-    [replaced.includes("ca"), "A license was bound to the old CA; for a new one: vigocli license fingerprint"],
+    [
+      replaced.includes("ca"),
+      "Licenses bound to the old CA become invalid. " +
+        "To get the fingerprint for a new license, run vigocli license fingerprint",
+    ],
   ] as const;
   return {
     files: files.filter((path) => existsSync(path)).map((path) => relative(dataDir, path)),

@@ -34,7 +34,7 @@ export function addStatus(spanner: Command, host: CliHost): void {
   );
   attachList<StatusOptions>(command, host, async (session, { allViews, verify }) => {
     if (allViews && verify) {
-      const message = "--all-views and --verify do not go together.";
+      const message = "--all-views and --verify cannot be used together.";
       throw badUsage(message, "spanner status", "vigocli spanner status --help");
     }
     if (allViews) return showViews(session);
@@ -115,10 +115,10 @@ async function showVerified(session: Session): Promise<void> {
 function differing(first: Answer<"verify">["firstDifference"]): Refused {
   const code = "ROSTERS_DIFFER";
   const next =
-    "vigocli spanner status --verify again after a minute; they come together by themselves when bolts are linked";
+    "wait a minute for connected bolts to synchronize, then run vigocli spanner status --verify";
   if (first === null) return new Refused({ code, message: "The member lists of these bolts differ.", next });
   const { row, heldBy, missingAt, says } = first;
   const where = `held by ${heldBy.join(", ")}, missing at ${missingAt.join(", ")}`;
-  const message = `The member lists differ first in a row (${says}) ${where}.`;
+  const message = `The member lists differ. The first differing row (${says}) is ${where}.`;
   return new Refused({ code, message, value: row, next });
 }

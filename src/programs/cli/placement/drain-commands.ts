@@ -57,7 +57,7 @@ export function addDrainCommands(group: Command, host: CliHost): void {
   addReturn(group, host);
   addOrder(group, host, ["drain-pause", "Pause a drain: envoys on the way still arrive, and no others start."], {
     would: (bolt) => `pause the drain of ${bolt}`,
-    done: (bolt) => `The drain of ${bolt} is paused; go on with vigocli spanner bolt drain-resume ${bolt}.`,
+    done: (bolt) => `The drain of ${bolt} is paused. To resume it, run vigocli spanner bolt drain-resume ${bolt}`,
   });
   addOrder(group, host, ["drain-resume", "Go on with a paused drain."], {
     would: (bolt) => `go on with the drain of ${bolt}`,
@@ -109,7 +109,9 @@ function addDrain(group: Command, host: CliHost): void {
     if (dryRun || !(wait || session.options.watch)) {
       showReport(session, listingOf(report, status, dryRunFields(dryRun, would)));
       const isOver = report.state === "drained";
-      const done = isOver ? "drained already" : `being drained: vigocli spanner bolt drain-status ${name}`;
+      const done = isOver
+        ? "drained already"
+        : `being drained. To see the progress, run vigocli spanner bolt drain-status ${name}`;
       return session.note(dryRun ? dryRunNote(would) : `${name} is ${done}`);
     }
     await follow(session, { bolt: report.bolt, name });
@@ -160,7 +162,7 @@ async function takeOver(
   { to, wait, dryRun }: Pick<DrainOptions, "wait" | "dryRun"> & { readonly to: string | undefined },
 ): Promise<void> {
   if (to !== undefined || wait || session.options.watch) {
-    const message = "With --dead agents choose for themselves, so --to, --wait and --watch do not go with it.";
+    const message = "With --dead, each agent chooses its new bolt, so --to, --wait and --watch cannot be used.";
     throw badUsage(message, to ?? "--wait", `vigocli spanner bolt drain ${bolt} --dead`);
   }
   const { target, row } = await session.ask("takeover", { bolt, dryRun });
@@ -168,7 +170,9 @@ async function takeOver(
   showOutcome(session, {
     // The answer to a dry run has a row only when the bolt is fenced already.
     would: row === null ? `fail over from ${name}, so that others adopt its envoys` : `leave ${name} fenced, as it is`,
-    done: `${name} is fenced: its envoys fail over as they ask. When it is back: vigocli spanner bolt return ${name}`,
+    done:
+      `Bolt ${name} is fenced (declared dead). Its envoys fail over as they check in. ` +
+      `When the bolt is back, run vigocli spanner bolt return ${name}`,
     facts: [
       ["bolt", `${name} (${shortId(target)})`],
       ["failover", row ?? "-"],
@@ -189,7 +193,7 @@ function addReturn(group: Command, host: CliHost): void {
     const name = nameOf(await askStatus(session), bolt);
     showOutcome(session, {
       would: `lift the fence of ${name}`,
-      done: `${name} takes envoys again; vigocli spanner rebalance brings back the envoys that belong there.`,
+      done: `Bolt ${name} takes envoys again. To move its envoys back, run vigocli spanner rebalance`,
       facts: [
         ["bolt", `${name} (${shortId(bolt)})`],
         ["return", row ?? "-"],
@@ -213,7 +217,9 @@ async function follow(session: Session, drained: { readonly bolt: string; readon
     },
     { isShown: session.options.watch, isOver: () => last !== undefined && last.state !== "draining" },
   );
-  const except = last?.stragglers.length === 0 ? "" : ", except the stragglers above, which it only expects";
+  const except = last?.stragglers.length === 0
+    ? ""
+    : ", except the stragglers above, which have not checked in at that bolt yet";
   if (last?.state === "drained") return session.note(`${name} is drained: all envoys have arrived${except}.`);
   throw unfinished(ended, name, last);
 }
@@ -232,7 +238,7 @@ function unfinished(ended: "over" | "timed out" | "interrupted", name: string, r
     return new Refused({ code: "DRAIN_STOPPED", message, ...value, next });
   }
   const code = ended === "timed out" ? "TIMEOUT" : "DRAIN_UNDER_WAY";
-  const message = `The drain of ${name} goes on without this command; ${count} still to arrive.`;
+  const message = `The drain of ${name} continues in the background, with ${count} still to arrive.`;
   return new Refused({ code, message, ...value, next });
 }
 

@@ -77,7 +77,9 @@ export function addPinCommands(spanner: Command, host: CliHost): void {
     const name = nameOf(await askStatus(session), pinned.bolt ?? "");
     showOutcome(session, {
       would: `pin ${pinned.hostname} to ${name}`,
-      done: `${pinned.hostname} belongs to ${name}; vigocli spanner rebalance moves it there when it is elsewhere.`,
+      done:
+        `${pinned.hostname} belongs to ${name}. ` +
+        "If another bolt serves the machine now, move it with vigocli spanner rebalance",
       facts: [
         ["hostname", pinned.hostname],
         ["bolt", `${name} (${shortId(pinned.bolt)})`],

@@ -83,7 +83,9 @@ function stoppedText(before: Rebalance): string {
 
 function orderedText(answer: Rebalance): string {
   const { left, underway } = totalOf(answer);
-  return left + underway === 0 ? "No misplaced envoy was found." : "It is under way: vigocli spanner rebalance-status";
+  return left + underway === 0
+    ? "No misplaced envoy was found."
+    : "The rebalance is under way. To see the progress, run vigocli spanner rebalance-status";
 }
 
 /**
@@ -106,7 +108,8 @@ async function follow(session: Session): Promise<void> {
     return session.note(left === 0 ? "Every envoy is at the bolt where it belongs." : "The rebalance was stopped.");
   }
   const code = ended === "timed out" ? "TIMEOUT" : "DRAIN_UNDER_WAY";
-  const message = `The rebalance goes on without this command; ${countText(left + underway, "envoy")} still to arrive.`;
+  const message =
+    `The rebalance continues in the background, with ${countText(left + underway, "envoy")} still to arrive.`;
   throw new Refused({ code, message, next: "vigocli spanner rebalance-status" });
 }
 

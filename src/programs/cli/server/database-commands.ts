@@ -74,21 +74,23 @@ async function checkDatabases(session: Session): Promise<void> {
     code: isDamaged ? "DATABASE_DAMAGED" : "CHECKS_FAILED",
     message: `A database on the disk of ${status.name} ${isDamaged ? "is damaged" : "could not be read"}.`,
     value: unsound.map(labelOf).join(", "),
-    next: "vigocli doctor says what to do",
+    next: "to see what to do, run vigocli doctor",
   });
 }
 
 async function acceptLoss(session: Session, { dryRun }: MutationOptions): Promise<void> {
   const plan = await session.ask("database-accept-loss", { dryRun: true });
   const isNothing = plan.lostWrites === null && plan.damagedRecords === 0;
-  if (!isNothing) await session.confirm("Go on without what is lost?", dryRun, "This gives up what the disk has lost");
+  if (!isNothing) await session.confirm("Continue without the lost data?", dryRun, "This accepts the loss of data");
   const { lostWrites, damagedRecords } =
     dryRun || isNothing ? plan : await session.ask("database-accept-loss", { dryRun });
-  const again = "Publish, remove and revoke again what is missing. vigocli audit verify --since passes over the break.";
+  const again =
+    "Repeat any publish, removal or revocation that was lost. " +
+    "To verify the journal after the loss, run vigocli audit verify --since TIME";
   showOutcome(session, {
     would: isNothing
       ? "change nothing, since no loss is known"
-      : "go on without what is lost, and end the checks about it",
+      : "continue without the lost data, and clear the checks that report it",
     done: isNothing ? "No loss is known here; nothing was changed." : `The loss is accepted. ${again}`,
     facts: [
       ["lost writes", lostWrites === null ? "none" : lossText(lostWrites)],

@@ -66,9 +66,9 @@ export function addDoctor(root: Command, host: CliHost): void {
       changeKey: findings.map(({ check, result }) => `${check} ${result}`).join(", "),
     });
     if (healthy) return;
-    const message = `${failed.length} of ${findings.length} checks failed.`;
     const value = failed.map(({ check }) => (session.isTable ? checkName(check) : check)).join(", ");
-    throw new Refused({ code: "CHECKS_FAILED", message, value, next: "see the column NEXT" });
+    const message = `${failed.length} of ${findings.length} checks failed: ${value}.`;
+    throw new Refused({ code: "CHECKS_FAILED", message, value, next: "follow the advice in the NEXT column" });
   });
 }
 
@@ -140,7 +140,7 @@ function tokenFileFindings(dataDir: string): Finding[] {
 /** A warning for each likely mistake in a server.yaml that the server would still start with. */
 function configSlips({ options, host }: Session): Finding[] {
   const read = loadServerConfig(configSources(options, host));
-  const next = "correct server.yaml; vigocli config validate";
+  const next = "correct server.yaml, then run vigocli config validate";
   return (read.ok ? read.slips : []).map((slip) => ({
     check: "config",
     result: "warning",
@@ -165,7 +165,7 @@ function localFindings(session: Session): { readonly findings: Finding[]; readon
   };
   look("config", () => {
     config = localConfig(options, host);
-    return config.file ?? "no server.yaml: every default holds";
+    return config.file ?? "no server.yaml: using the defaults";
   });
   // The compiler does not see the assignment in the callback.
   const found = config as ServerConfig | null;
@@ -177,7 +177,7 @@ function localFindings(session: Session): { readonly findings: Finding[]; readon
     // Run by root, the check expects the user of the server, who owns the folder.
     const owner = statSync(found.dataDir, { throwIfNoEntry: false })?.uid;
     const [first, ...others] = inspectSecrets(found.dataDir, owner);
-    if (first === undefined) return `secrets under ${found.dataDir} are for the server alone`;
+    if (first === undefined) return `secrets under ${found.dataDir} are accessible only to the server`;
     const next = [first, ...others].flatMap((refusal) => refusal.next ?? []).join(" && ");
     throw new Refused({ ...first, next });
   });
@@ -202,11 +202,11 @@ async function portFinding({ apiListen }: ServerConfig, host: CliHost): Promise<
   const { port } = apiListen;
   const isTaken = port !== 0 && (await host.dial(apiListen.host ?? "127.0.0.1", port, dialMs));
   const check = `port ${port}`;
-  if (!isTaken) return { check, result: "failed", says: "nothing listens there", next: "start vigosrv" };
+  if (!isTaken) return { check, result: "failed", says: "nothing listens on this port", next: "start vigosrv" };
   return {
     check,
     result: "warning",
-    says: "something listens there that does not answer as this server",
+    says: "a process listens on this port, but does not answer as this server",
     next: `ss -ltnp 'sport = :${port}'`,
   };
 }
@@ -227,7 +227,7 @@ async function peerFinding(peer: BoltJson, host: CliHost): Promise<Finding> {
     return { check, result: "warning", says: "its address is not known", next: "vigocli spanner bolt show" };
   const open = await firstOpen(addresses, host);
   if (open !== null) return ok(check, `${open} is open, last seen ${ageText(peer.ageMs)} ago`);
-  const says = `${addresses.join(", ")} takes no connection from this machine`;
+  const says = `${addresses.join(", ")} accepts no connection from this machine`;
   return { check, result: "failed", says, next: peerAdvice(peer.name) };
 }
 

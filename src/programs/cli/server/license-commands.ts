@@ -272,7 +272,7 @@ function installFile(session: Session, { dryRun, authority }: InstallOptions, [f
     json: { file: name, id, customer, tier, nodes, expires },
     name: id,
   });
-  if (!dryRun) session.note("A running vigosrv takes it up with: vigocli license update");
+  if (!dryRun) session.note("To load the license into a running server, run vigocli license update");
 }
 
 /** Refuses a license with which this server could not start: once installed, it might hide a valid older one. */
@@ -290,7 +290,8 @@ function requireUsable(license: License, authorityFile: string | undefined, conf
   const failed = checks.filter(({ passed }) => !passed).map(({ says }) => says);
   const message = `The license is not valid on this server. ${failed.join(" ")}`;
   const forThis =
-    "vigocli license fingerprint; issue a license for that with your authority's key: vigolicense issue --help";
+    "run `vigocli license fingerprint`, " +
+      "then issue a license for that fingerprint with your authority key (see vigolicense issue --help)";
   const next = authority === null ? "add --authority authority.pub, the file that vigolicense keygen printed" : forThis;
   throw new Refused({ code: "LICENSE_REFUSED", message, value: license.id, next });
 }
@@ -351,7 +352,10 @@ async function showCount(session: Session): Promise<void> {
 }
 
 function expectedText(count: number): string {
-  return `${countText(count, "envoy")} enrolled here, each with a seat before it checks in: vigocli envoys expected`;
+  return (
+    `${countText(count, "envoy")} enrolled here and counted, but not checked in yet. ` +
+    "For a list, run vigocli envoys expected"
+  );
 }
 
 async function updateLocal(session: Session, { dryRun, trustClock }: UpdateOptions): Promise<void> {
@@ -359,13 +363,19 @@ async function updateLocal(session: Session, { dryRun, trustClock }: UpdateOptio
   const pid = lockHolder(dataDir);
   if (pid === null) {
     const message = "No server runs on this data directory.";
-    throw new Refused({ code: "NO_LOCAL_SERVER", message, value: dataDir, next: "start vigosrv; it reads them then" });
+    throw new Refused({
+      code: "NO_LOCAL_SERVER",
+      message,
+      value: dataDir,
+      next: "start vigosrv, which loads its licenses and settings at startup",
+    });
   }
   const clock = wallText(session.host.nowMs());
   if (trustClock) {
     // A server judges licenses by the latest time it has seen, so a clock that was once ahead ends them early.
     // --trust-clock makes the server forget that later time.
-    const question = `Is it ${clock} now, as the clock shows? Licenses and tokens that ended early become valid again.`;
+    const question =
+      `Is it ${clock} now, as the clock shows? Licenses and tokens that expired early become valid again.`;
     await session.confirm(question, dryRun, "This turns the time of the server back");
     if (!dryRun) requestClockTrust(dataDir);
   }

@@ -74,8 +74,8 @@ export function isForLocalServer(options: LocalServerOptions, host: CliHost): bo
 /** Throws `Refused` (BAD_USAGE) when the command is for another server: the files here are not its own (CL-22). */
 export function requireLocalServer(options: LocalServerOptions, host: CliHost): void {
   if (isForLocalServer(options, host)) return;
-  const message = "This command works on a server's own files, so it is run on its host.";
-  const next = "run it there; for a server of this host, give its --config and no --server";
+  const message = "This command works on a server's own files, so it must be run on that server's host.";
+  const next = "run the command on that host. If the server is on this host, use --config instead of --server";
   throw new Refused({ code: "BAD_USAGE", message, value: options.server ?? "", next });
 }
 
@@ -175,7 +175,9 @@ function keysOf({ config, requireOwn, mayBeRedirected }: LocalServer): Omit<TlsT
   const token = loadAdminToken(config.dataDir, ({ uid }) => {
     requireOwn(uid);
     if ([0, process.geteuid?.(), uid].includes(certOwner) || !mayBeRedirected(uid)) return;
-    const message = "The certificate belongs to another user than the admin token, and that user would get the token.";
+    const message =
+      "The certificate and the admin token belong to different users, " +
+      "so the certificate's owner could obtain the token.";
     const { certFile } = config.tls;
     const next = `ls -lL ${quoted(certFile)} ${quoted(adminTokenPath(config.dataDir))}`;
     throw new Refused({ code: "CONFIG_UNSAFE", message, value: certFile, next });
@@ -188,7 +190,8 @@ function keysOf({ config, requireOwn, mayBeRedirected }: LocalServer): Omit<TlsT
 /** https://host:port of the local API. */
 function localUrl({ apiListen: { host, port } }: ServerConfig): string {
   if (port === 0) {
-    const message = "server.api_listen lets the system choose the port, so server.yaml does not tell it.";
+    const message =
+      "server.api_listen lets the system choose the port, so vigocli cannot read the port from server.yaml.";
     throw new Refused({ code: "NO_LOCAL_SERVER", message, next: "vigocli --server https://127.0.0.1:PORT" });
   }
   if (host === null || host === "0.0.0.0") return `https://127.0.0.1:${port}`;
@@ -213,6 +216,8 @@ function noServer({ file }: ServerConfig, path: string, what: string): Refused {
   const message = `No server has run here yet: the server's ${what} does not exist.`;
   const start = "start vigosrv, or name its settings file with --config";
   const login = "vigocli login URL --pin SHA256 --token-file FILE";
-  const next = file === null ? `${login}; for a server on this host, ${start}` : `${start}, or ${login}`;
+  const next = file === null
+    ? `for a remote server, run \`${login}\`. For a server on this host, ${start}`
+    : `${start}. For a remote server, run ${login}`;
   return new Refused({ code: "NO_LOCAL_SERVER", message, value: path, next });
 }

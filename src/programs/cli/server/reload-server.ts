@@ -7,7 +7,7 @@ import { askStatus } from "../members/status.ts";
 
 const lookEveryMs = 100;
 const waitMs = 20_000;
-const seeLog = "It has not said what came of it; its log does.";
+const seeLog = "The server has not reported the result. Check its log.";
 
 /**
  * Sends SIGHUP and returns a sentence about the result. Throws `Refused` (RELOAD_REFUSED). A server that is older or

@@ -44,8 +44,8 @@ async function databaseFinding(config: ServerConfig): Promise<Finding | null> {
     if (mark === null || rows.length > 0 || existsSync(join(folder, "vigo.db.restored"))) return null;
     const message = "This server has lost its database.";
     const next = hasStandby(config)
-      ? `start vigosrv: it takes its database back from its standby ${config.peers.standby ?? ""}`
-      : "vigocli backup restore FILE --replace; without a backup, start vigosrv: vigocli doctor then says more";
+      ? `start vigosrv, which takes its database back from its standby ${config.peers.standby ?? ""}`
+      : "run `vigocli backup restore FILE --replace`. If you have no backup, start vigosrv and run vigocli doctor";
     return failedBy(check, { code: "DATABASE_LOST", message, value: folder, next });
   } catch (caught) {
     if (!(caught instanceof Refused)) throw caught;

@@ -68,7 +68,7 @@ async function checkCopy(session: Session): Promise<void> {
     code: "COPY_DIFFERS",
     message: "The standby's copy differs from the primary's database.",
     value: differing.join(", "),
-    next: "vigocli doctor on both servers; if the primary is sound: vigocli peer reseed",
+    next: "run `vigocli doctor` on both servers. If the primary is healthy, run vigocli peer reseed",
   });
 }
 
@@ -88,15 +88,23 @@ async function damagedOnDisk(session: Session): Promise<Refusal | null> {
     if (both.includes("reading")) {
       if (!both.includes("hung") && host.nowMs() < untilMs && (await host.pause(pauseMs))) continue;
       const message = `The disk of ${own.includes("reading") ? status.name : standby?.name} has not been read yet.`;
-      return { code: "COPY_NOT_READY", message, next: "vigocli doctor on both servers" };
+      return { code: "COPY_NOT_READY", message, next: "run `vigocli doctor` on both servers" };
     }
     if (own.includes("damaged") || own.includes("deleted")) {
       const message = `The database on the disk of ${status.name} is damaged.`;
-      return { code: "DATABASE_DAMAGED", message, next: "vigocli doctor; do not reseed, since the copy may be sound" };
+      return {
+        code: "DATABASE_DAMAGED",
+        message,
+        next: "run `vigocli doctor`, and do not reseed, because the standby's copy may be intact",
+      };
     }
     if (!theirs.includes("copy-damaged")) return null;
     const message = `The copy on the disk of ${standby?.name} is damaged.`;
-    return { code: "COPY_DIFFERS", message, next: `vigocli doctor on ${standby?.name}; vigocli peer reseed` };
+    return {
+      code: "COPY_DIFFERS",
+      message,
+      next: `run \`vigocli doctor\` on server ${standby?.name}. Then, on the primary, run vigocli peer reseed`,
+    };
   }
 }
 
@@ -104,12 +112,12 @@ async function reseedCopy(session: Session, { dryRun }: MutationOptions): Promis
   const plan = await session.ask("peer-reseed", { dryRun: true });
   const kept = plan.replaces === null ? "" : ", and keep the old one there as copies/KEY.db.previous";
   const would = `send the standby a new copy${kept}`;
-  const question = "Replace the standby's copy? With sync: one, writes wait until the new one is whole.";
-  await session.confirm(question, dryRun, "This gives up what only the copy has");
+  const question = "Replace the standby's copy? With sync: one, writes wait until the new copy is complete.";
+  await session.confirm(question, dryRun, "This discards any data that exists only in the standby's copy");
   const { position, replaces } = dryRun ? plan : await session.ask("peer-reseed", { dryRun });
   showOutcome(session, {
     would,
-    done: "The seed has begun; vigocli peer status says when the copy is whole.",
+    done: "A new copy is being sent to the standby. To see when it is complete, run vigocli peer status",
     facts: [
       ["database", `position ${position}`],
       ["old copy", replaces === null ? "none" : `position ${replaces}`],

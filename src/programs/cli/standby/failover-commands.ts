@@ -80,14 +80,16 @@ async function promote(session: Session, options: PromoteOptions, [bolt]: readon
   const isAsked = !dryRun && session.options.yes !== true && checked.row === null;
   if (isAsked && session.host.canConfirm) {
     for (const [label, text] of facts) session.note(`${label}: ${text}`);
-    session.note(`If ${name} is still running, it keeps serving the machines that can reach it.`);
+    session.note(`If server ${name} is still running, it keeps serving the machines that can reach it.`);
   }
   // The second argument, meant for dry runs, skips the question.
   await session.confirm(`Take over from ${name}?`, !isAsked, `This moves all machines of ${name}`);
   const { row } = dryRun ? checked : await session.ask("promote", { bolt: target, withoutCopy });
   showOutcome(session, {
     would: row === null ? `take over from ${name}` : `go on serving in place of ${name}`,
-    done: `${status.name} serves the machines of ${name} as they check in. When ${name} is back, run vigocli peer return ${name}`,
+    done:
+      `Server ${status.name} now serves the machines of server ${name} as they check in. ` +
+      `When ${name} is back, run vigocli peer return ${name}`,
     facts: isAsked ? [] : facts,
     json: { target, row, primary },
     name,
@@ -98,8 +100,8 @@ async function promote(session: Session, options: PromoteOptions, [bolt]: readon
 function policyLines({ policy }: PairStatus, { copy }: PrimaryJson, name: string): (readonly [string, string])[] {
   if (copy?.whole?.sync === "one") return [];
   const own = policy === null ? "none is served here" : `version ${policy.version} is served here`;
-  const later = `machines that have a later one of ${name} keep it, and vigocli doctor names them`;
-  return [["policy", `${own}; ${later}. What you publish here replaces it, also when ${name} is back`]];
+  const later = `Machines that got a later version from server ${name} keep it (see vigocli doctor)`;
+  return [["policy", `${own}. ${later}. A publish here replaces that version, even after ${name} is back`]];
 }
 
 /** Repeats a request for some seconds while it is refused for now, as it is right after a power cut or a start. */
@@ -125,7 +127,7 @@ function primaryIn(status: PairStatus, text: string | undefined, word: string): 
       : name === wanted || (wanted.length >= 10 && id.startsWith(wanted)),
   );
   if (first === undefined) {
-    const message = text === undefined ? "This server is in no pair yet." : "No server has this name.";
+    const message = text === undefined ? "This server is not in a pair yet." : "No server has this name.";
     throw new Refused({ code: "BOLT_UNKNOWN", message, value: text ?? status.name, next: "vigocli peer status" });
   }
   if (second === undefined) return first;
@@ -137,7 +139,7 @@ async function switchOver(session: Session, { rate, dryRun }: MoveOptions, [text
   const { id: bolt, name } = primaryIn(status, text, "switchover");
   const to = status.standbys?.[bolt];
   if (to === undefined)
-    throw new Refused({ code: "NOT_STANDBY", message: `Nobody stands by for ${name}.`, next: "vigocli peer status" });
+    throw new Refused({ code: "NOT_STANDBY", message: `Server ${name} has no standby.`, next: "vigocli peer status" });
   requireDisks(status, bolt, to);
   const { left } = (await session.ask("drain", { bolt, to, rate, dryRun })).report;
   const moves = `${countText(left, "machine")} from ${name} to ${nameOf(status, to)}`;
@@ -145,7 +147,9 @@ async function switchOver(session: Session, { rate, dryRun }: MoveOptions, [text
   if (!dryRun) await awaitMoves(session, ask);
   showOutcome(session, {
     would: `hand ${moves}`,
-    done: `${name} serves nobody, and may be stopped. Afterwards: vigocli peer return ${name}`,
+    done:
+      `Server ${name} serves no machines now and can be stopped. ` +
+      `To move its machines back, run vigocli peer return ${name}`,
     facts: [["moves", moves]],
     json: { bolt },
     name,
@@ -196,7 +200,7 @@ async function bringBack(session: Session, { rate, dryRun }: MoveOptions, [text]
         throw new Refused({
           code: "NO_ANSWER",
           message: `No machines can move back without an answer from ${missing.join(" and ")}.`,
-          next: "vigocli peer status, then the same command again",
+          next: "check `vigocli peer status`, then repeat this command",
         });
       return bolts.flatMap(({ report }) => report ?? []);
     };
@@ -205,7 +209,7 @@ async function bringBack(session: Session, { rate, dryRun }: MoveOptions, [text]
   }
   showOutcome(session, {
     would: `let ${name} take machines again, and move all that are not where they belong`,
-    done: `${name} serves its machines.`,
+    done: `Server ${name} serves its machines.`,
     facts: [["primary", name]],
     json: { bolt },
     name,
@@ -238,9 +242,11 @@ async function awaitMoves(session: Session, ask: () => Promise<readonly MovesJso
     const named = reports.flatMap(({ stragglers }) => stragglers).slice(0, 5);
     throw new Refused({
       code: "DRAIN_UNDER_WAY",
-      message: `${countText(open, "machine")} still to arrive; those that are off follow by themselves.`,
+      message:
+        `The move is not finished for ${countText(open, "machine")}. ` +
+        "Machines that are offline move when they next check in.",
       value: named.map(({ hostname, why }) => `${hostname} (${why})`).join(", "),
-      next: "vigocli envoys expected; vigocli peer status",
+      next: "to follow the move, run `vigocli envoys expected` and `vigocli peer status`",
     });
   }
 }

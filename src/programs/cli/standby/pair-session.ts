@@ -17,9 +17,9 @@ export type PairStatus = StatusJson & { readonly pair: PairJson };
 export async function askPair(session: Session): Promise<PairStatus> {
   const status = await askStatus(session);
   if (status.pair !== undefined) return { ...status, pair: status.pair };
-  const keys = `peers: {standby: NAME} on the primary, peers: {standby_of: [NAME]} on the standby`;
-  const message = `This server (${status.name}) names no standby and no primary.`;
-  throw new Refused({ code: "NO_PEERS", message, next: `in server.yaml ${keys}; then ${reloadCommand}` });
+  const keys = "`peers: {standby: NAME}` on the primary and `peers: {standby_of: [NAME]}` on the standby";
+  const message = `This server (${status.name}) has no standby or primary configured.`;
+  throw new Refused({ code: "NO_PEERS", message, next: `in server.yaml, set ${keys}. Then run ${reloadCommand}` });
 }
 
 /**
@@ -34,17 +34,23 @@ export async function awaitBriefly({ host }: Session, isMet: () => Promise<boole
   for (let tries = 0; tries < triesMax; tries++) if ((await isMet()) || !(await host.pause(pauseMs))) return;
 }
 
-const recoveryAdvice = "the same command with --recovery-key-file and the key that the first peer invite gave";
+const recoveryAdvice =
+  "repeat the command with --recovery-key-file FILE, using the key from the first `vigocli peer invite`";
 const reworded: { readonly [code in RefusalCode]?: Partial<Refusal> } = {
-  NOT_IN_SPANNER_MODE: { code: "NO_PEERS", message: "This server is in no pair.", next: "vigocli peer status" },
-  WRONG_SPANNER: { message: "The invite is not for this pair.", next: "vigocli peer invite, on the other server" },
-  NAME_TAKEN: { next: "if this server replaces that one, on the other server: vigocli peer remove NAME" },
+  NOT_IN_SPANNER_MODE: { code: "NO_PEERS", message: "This server is not in a pair.", next: "vigocli peer status" },
+  WRONG_SPANNER: { message: "The invite is not for this pair.", next: "on the other server, run vigocli peer invite" },
+  NAME_TAKEN: {
+    next: "if this server is a replacement, first run `vigocli peer remove NAME` on the other server of the pair",
+  },
   REMOVE_NEEDS_ELDER: {
-    message: "The server that was in the pair first is removed only with the recovery key.",
+    message: "The older server of a pair can only be removed with the recovery key.",
     next: recoveryAdvice,
   },
-  REMOVE_SELF: { next: "run it on the other server" },
-  REMOVED: { message: "This server was removed for good.", next: "start it on an empty data directory, then join" },
+  REMOVE_SELF: { next: "run this command on the other server" },
+  REMOVED: {
+    message: "This server was removed for good.",
+    next: "start vigosrv with an empty data directory, then join again",
+  },
 };
 
 /** Wraps an action so that the refusals of a standalone server speak of a pair instead of a spanner. */

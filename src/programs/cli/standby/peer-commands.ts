@@ -104,9 +104,9 @@ async function invitePeer(session: Session, options: PeerInviteOptions): Promise
   if (mode === "standalone" && genesis === null) {
     if (pair.standby === null)
       throw badUsage(
-        "The first invite comes from the primary, and this is the standby.",
+        `The first invite must come from the primary, but this server (${name}) is the standby.`,
         name,
-        "run it on the primary",
+        "run this command on the primary",
       );
     await beginPair(session, options);
     if (options.dryRun) {
@@ -136,9 +136,10 @@ async function beginPair(session: Session, options: PeerInviteOptions): Promise<
   if (dryRun) return;
   session.complain(sanitizeForTerminal(`recovery key: ${key}`));
   session.note(
-    "Keep the recovery key off both servers; it is never shown again. If this server is lost, you need the key to remove it.",
+    "Store the recovery key somewhere other than these two servers; it is never shown again. " +
+      "If this server is lost, you need the key to remove the server from the pair.",
   );
-  session.note(`Machines and policy stay; ${tokensEnd}.`);
+  session.note(`Enrolled machines and the policy are kept, but ${tokensEnd}.`);
 }
 
 function addJoin(peer: Command, host: CliHost): void {
@@ -151,7 +152,7 @@ function addJoin(peer: Command, host: CliHost): void {
     if (!options.dryRun) await awaitPairing(session);
     showOutcome(session, {
       would: `make ${name} join the server that invited it`,
-      done: `${name} has joined. Next: vigocli peer status`,
+      done: `Server ${name} has joined. Next: vigocli peer status`,
       facts: [["server", `${name} (${shortId(bolt)})`]],
       json: { bolt, sponsor, admit },
       name,
@@ -190,7 +191,7 @@ function addRemove(peer: Command, host: CliHost): void {
     const { target, row, waiting } = await removeBolt(session, bolt, { ...options, cut: [], signHere: true });
     showOutcome(session, {
       would: `remove ${bolt} for good`,
-      done: `${bolt} is removed. Next, to add a replacement, run vigocli peer invite`,
+      done: `Server ${bolt} is removed. To add a replacement, run vigocli peer invite`,
       facts: [
         ["server", `${bolt} (${shortId(target)})`],
         ["waiting", waitingText(waiting)],
