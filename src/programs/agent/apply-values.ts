@@ -24,23 +24,23 @@ export function fillCatalog(
   const undecided = selected.find(({ when }) => when !== undefined);
   if (undecided !== undefined) {
     const message =
-      "The catalog has a condition that this machine cannot decide; publish the policy anew without that.";
+      "The catalog has a condition that this machine cannot evaluate. Correct the policy and publish it again.";
     throw new Refused({ code: "CATALOG_BAD", message, value: undecided.when ?? "", next: "vigocli config validate" });
   }
   // Most resources have nothing to fill in, and testing for that costs much less than copying them.
   const ordered = sortResources(selected.map((one) => (JSON.stringify(one).includes("{{") ? fillAll(one, fill) : one)));
   const [name] = unknown;
   if (name !== undefined) {
-    const message = "The policy holds a variable that nothing gives a value; publish it anew with one.";
+    const message = "The policy uses a variable that has no value. Set the variable and publish again.";
     throw new Refused({ code: "VARIABLE_UNKNOWN", message, value: name, next: "vigocli config validate" });
   }
   if (ordered.ok) return foldersFirst(ordered.resources);
   const why = {
-    unknown: "names a resource that it lacks",
-    twice: "says two different things of one resource",
-    cycle: "goes round in a ring",
+    unknown: "refers to a resource that it does not contain",
+    twice: "has conflicting definitions of one resource",
+    cycle: "has a dependency cycle",
   };
   const value = ordered.type === "cycle" ? ordered.cycle.join(" -> ") : ordered.id;
-  const message = `The catalog ${why[ordered.type]}; publish the policy anew without that.`;
+  const message = `The catalog ${why[ordered.type]}. Correct the policy and publish it again.`;
   throw new Refused({ code: "CATALOG_BAD", message, value, next: "vigocli config validate" });
 }

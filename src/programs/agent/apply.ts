@@ -223,7 +223,7 @@ class ApplyRun {
     const verdict = await (this.#forecast?.foresee(id, this.#muted(id, resource), mayRefresh) ??
       this.#try(id, resource, mayRefresh));
     if (mayRefresh || !this.#refreshes.has(id)) return verdict;
-    const waits = escapeUnsafe(`its refresh stays owed, since ${unready}`);
+    const waits = escapeUnsafe(`its refresh is postponed, since ${unready}`);
     if (verdict.result === "ok") return { result: "skipped", detail: waits };
     return verdict.result === "changed" ? { ...verdict, detail: `${verdict.detail}; ${waits}` } : verdict;
   }

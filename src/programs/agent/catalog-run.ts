@@ -39,7 +39,7 @@ export interface CatalogRunOptions extends Pick<
 const versionWithdrawn: Refusal = {
   code: "POLICY_WITHDRAWN",
   message: "This version was rolled back during the run, so only a part of it was applied.",
-  next: "wait for the run of the rollback, which follows unless that leaves this machine without a policy",
+  next: "wait for the rollback to be applied. No run follows if the rollback leaves this machine without a policy",
 };
 
 /** With a refusal, nothing is applied and the run reports that refusal. */

@@ -95,7 +95,7 @@ export class Downloads {
       if ((leftMs -= waitMs) < 0) return outcome;
       await sleep(waitMs, undefined, { signal }).catch(() => undefined);
     }
-    const message = "The agent was stopped before the file had come; its next run fetches it.";
+    const message = "The agent was stopped before the download finished; its next run fetches it.";
     throw new Refused({ code: "SOURCE_UNREACHABLE", message, value: source.path });
   }
 
@@ -117,12 +117,12 @@ export class Downloads {
 }
 
 function unreachable(why: string): Refusal {
-  const message = `This machine has no copy of the file, and gets none from its bolt: ${why}.`;
+  const message = `This machine has no copy of the file, and cannot download it from its bolt: ${why}.`;
   return { code: "SOURCE_UNREACHABLE", message, next: "vigo status" };
 }
 
 const damaged: Refusal = {
   code: "SOURCE_DAMAGED",
   message: "What the bolt sent is not the file that the policy names, so it was not used.",
-  next: "vigocli doctor on that bolt",
+  next: "on that bolt, run vigocli doctor",
 };

@@ -113,22 +113,23 @@ function askBolts(options: AskOptions, enrollment: EnrollmentSettings): Promise<
 }
 
 function alreadyEnrolled({ receipt }: SavedEnrollment): Refused {
-  const message = "This agent is enrolled already.";
-  const next = "vigo status; vigo rename for another name, --new-key on a copy, --again if no bolt is reached any more";
+  const message = `This agent is enrolled already, as ${receipt.message.hostname}.`;
+  const next = "check `vigo status`. To change the name, use `vigo rename`. On a cloned machine, add --new-key. " +
+    "If the agent can no longer reach any bolt, add --again";
   return new Refused({ code: "ALREADY_ENROLLED", message, value: receipt.message.hostname, next });
 }
 
 /** The refusal for a key that an earlier attempt has enrolled under another hostname. */
 function otherHostname(given: string, state: StateDir): Refused {
-  const message = "The key of this machine is on record under another hostname.";
+  const message = `The key of this machine is on record under another hostname, ${given}.`;
   const command = state.isPlaceUnreadable() || state.loadPlace() === null ? "enroll --hostname" : "rename";
-  const next = `vigo ${command} ${given}, or let it in anew: vigocli envoys remove ${given}`;
+  const next = `to keep that name, use \`vigo ${command} ${given}\`. To start over, run vigocli envoys remove ${given}`;
   return new Refused({ code: "HOSTNAME_ON_RECORD", message, value: given, next });
 }
 
 function noAnswer(last: Refusal | null, delays: ReadonlySet<string>): Refused {
   if (last !== null) return new Refused(last);
-  const message = "No bolt of the token answered in time.";
-  const next = "check name, port and firewall, or ask another address with --server HOST:1530";
+  const message = "No bolt answered the enrollment request in time.";
+  const next = "check the server's name, port and firewall, or try another address with --server HOST:1530";
   return new Refused({ code: "NO_ANSWER", message, value: [...delays].join("; "), next });
 }

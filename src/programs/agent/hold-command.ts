@@ -61,14 +61,14 @@ function userName(): string {
 const overAlready: Refusal = {
   code: "TIMEOUT",
   message: "The hold ran out or was released before the agent had stopped, so the machine is not held.",
-  next: "the same command with a longer --for",
+  next: "repeat the command with a longer --for",
 };
 
 function notStopped(isRunning: boolean): Refused {
   const why = isRunning
-    ? "a run from before it is still under way"
-    : "the running agent has not taken it: it is of an earlier release, hangs, or cannot write to its disk";
-  const next = isRunning ? "the same command with a longer --timeout" : "restart or stop the agent";
+    ? "an earlier run is still under way"
+    : "the running agent has not confirmed it. The agent is too old, is hung, or cannot write to its disk";
+  const next = isRunning ? "repeat the command with a longer --timeout" : "restart or stop the agent";
   return new Refused({ code: "TIMEOUT", message: `The hold is stored, but ${why}.`, next });
 }
 

@@ -54,8 +54,8 @@ function ownerEndpoints({ assignment, fallback }: SavedEnrollment, ofToken: read
 }
 
 function unfinished(names: readonly string[]): Refused {
-  const message = "The machine has this name here, but an earlier rename got no answer and may have been carried out.";
-  const next = "vigo run --once; vigo status then has the name that holds";
+  const message = "The machine already has this name locally, but an unanswered earlier rename may have taken effect.";
+  const next = "run `vigo run --once`, then check the current name with vigo status";
   return new Refused({ code: "ENROLMENT_UNCERTAIN", message, value: names.join(", "), next });
 }
 
@@ -74,7 +74,7 @@ function asRename(refused: Refused, { assignment }: SavedEnrollment): Refused {
     });
   if (refusal.code !== "HOSTNAME_ON_RECORD") return refused;
   const message = "The bolt that serves this machine is too old to rename it; nothing was changed.";
-  const next = "upgrade vigosrv there, or move the machine: vigocli spanner bolt reassign";
+  const next = "upgrade vigosrv on that bolt, or move the machine with vigocli spanner bolt reassign";
   return new Refused({ code: "BOLTS_BEHIND", message, value: at, next });
 }
 
@@ -111,5 +111,5 @@ function asCopy(refused: Refused): Refused {
   if (refusal.code === "IDENTITY_CONFLICT")
     return new Refused({ ...refusal, next: "give the copy a name of its own with --hostname" });
   if (refusal.code !== "HOSTNAME_ON_RECORD") return refused;
-  return new Refused({ ...refusal, next: `the same command with --hostname ${refusal.value ?? ""}, then vigo rename` });
+  return new Refused({ ...refusal, next: `retry with --hostname ${refusal.value ?? ""}, then use vigo rename` });
 }

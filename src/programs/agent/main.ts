@@ -181,7 +181,7 @@ async function renameHere(hostname: string | undefined, options: EnrollFlags): P
   const { hostname: to, placement, addresses } = place.assignment.message;
   const where = `at ${placement.owner} (${addresses.join(", ")})`;
   process.stdout.write(from === to ? `${to} has this name already.\n` : `${from} is now ${to}, ${where}.\n`);
-  if (options.next) process.stderr.write(`Next: start its service again, or vigo run${folderFlagsText(options)}\n`);
+  if (options.next) process.stderr.write(`Next: start the vigo service, or use vigo run${folderFlagsText(options)}\n`);
   return exitCodes.done;
 }
 
@@ -257,7 +257,7 @@ function resetAuthors(text: string, options: CommonFlags): Promise<ExitCode> {
   } finally {
     release();
   }
-  process.stderr.write(`Next: start its service again, or vigo run${folderFlagsText(options)}\n`);
+  process.stderr.write(`Next: start the vigo service, or use vigo run${folderFlagsText(options)}\n`);
   return showAuthors(options);
 }
 

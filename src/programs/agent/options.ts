@@ -43,7 +43,7 @@ export function startText(flags: CommonFlags): string {
 
 export function logFormatOf({ logFormat }: CommonFlags): "pretty" | "json" {
   if (logFormat === "pretty" || logFormat === "json") return logFormat;
-  throw badUsage("A log is pretty or json.", logFormat);
+  throw badUsage("--log-format must be pretty or json.", logFormat);
 }
 
 export function hostnameOf(name: string | undefined): string {
@@ -56,7 +56,7 @@ export function endpointsAt(server: string | undefined, endpoints: readonly Bolt
   const found = /^(?:https:\/\/)?(\[[0-9a-fA-F:.]+\]|[A-Za-z0-9._-]+)(?::(\d{1,5}))?\/?$/u.exec(server);
   const port = Number(found?.[2] ?? grpcPortDefault);
   if (found === null || port < 1 || port > 65_535) {
-    throw badUsage("The server is a gRPC address, https://HOST:PORT or HOST:PORT.", server);
+    throw badUsage("The server must be a gRPC address, https://HOST:PORT or HOST:PORT.", server);
   }
   return endpoints.map((endpoint) => ({ ...endpoint, addresses: [`${found[1] ?? ""}:${port}`] }));
 }

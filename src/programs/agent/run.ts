@@ -188,7 +188,7 @@ export function machineOf({ state, root }: Pick<RunOptions, "state" | "root">, p
 export function placeIn(state: StateDir): SavedEnrollment {
   const place = state.loadPlace();
   if (place !== null) return place;
-  const message = "This machine is not enrolled.";
+  const message = `This machine is not enrolled: no enrollment was found in ${state.folder}.`;
   throw new Refused({ code: "NOT_ENROLLED", message, value: state.folder, next: "vigo enroll --token TEXT" });
 }
 

@@ -57,8 +57,9 @@ const unwritable: ReadonlySet<RefusalCode> = new Set(["STORAGE_READONLY", "STORA
 
 /** What to do when both copies of a file are damaged. */
 const waysBack: Readonly<Record<string, string>> = {
-  key: "restore the file from a backup, or vigocli envoys replace HOSTNAME and here vigo enroll --new-key --token TEXT",
-  place: "vigo enroll --token TEXT, which keeps the key; or restore the file from a backup",
+  key: "restore the file from a backup. Without one, run `vigocli envoys replace HOSTNAME`, " +
+    "then on this machine run vigo enroll --new-key --token TEXT",
+  place: "run `vigo enroll --token TEXT`, which keeps the key, or restore the file from a backup",
 };
 
 /** Files that the agent can do without. */
@@ -132,7 +133,7 @@ export class StateDir {
   /** Ends this process when another has taken the lock, since any further write would damage that one's state. */
   #exitOnLostLock(): never {
     const why = "was suspended, or the disk was full";
-    const message = `Another process took the state directory while this one ${why}, so this one ends.`;
+    const message = `Another process took the state directory while this one ${why}, so this one is exiting.`;
     process.stderr.write(`${refusalText({ code: "STATE_DIR_LOST", message, value: this.folder })}\n`);
     process.exit(1);
   }
@@ -142,7 +143,7 @@ export class StateDir {
       makeFolder(this.folder, secretFolderMode);
     } catch (caught) {
       if (!(caught instanceof Refused) || caught.refusal.code !== "STORAGE_DENIED") throw caught;
-      const next = "run it as root; to try it without, give it a folder that stands for the machine: --root DIR";
+      const next = "run it as root. For a trial without root, add --root DIR, which treats that folder as /";
       throw new Refused({ ...caught.refusal, next }, caught);
     }
   }
@@ -153,7 +154,7 @@ export class StateDir {
     if (key !== null) return key;
     if (existsSync(this.#path("place"))) {
       const message = "This agent is enrolled, but its key file is gone.";
-      const next = "restore the key from a backup, or empty the directory and vigocli envoys replace";
+      const next = "restore the key from a backup, or empty the state directory and use vigocli envoys replace";
       throw new Refused({ code: "KEY_MISSING", message, value: this.#path("key"), next });
     }
     const seed = new Uint8Array(randomBytes(seedBytes));

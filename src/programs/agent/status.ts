@@ -18,7 +18,7 @@ export type StatusFormat = (typeof formats)[number];
 
 export function statusFormatOf(text: string): StatusFormat {
   const found = formats.find((format) => format === text);
-  if (found === undefined) throw badUsage(`An output is one of ${formats.join(", ")}.`, text);
+  if (found === undefined) throw badUsage(`The output format must be one of ${formats.join(", ")}.`, text);
   return found;
 }
 

@@ -45,7 +45,7 @@ export interface UndoingRun {
  * or the machine, and no publish can take it out of the notes.
  */
 const triesMax = 3;
-const leftOut: Verdict = { result: "failed", detail: `left out, since taking back was cut off ${triesMax} times` };
+const leftOut: Verdict = { result: "failed", detail: `left out, since reverting was interrupted ${triesMax} times` };
 
 export async function takeBack(kept: KeptState, run: UndoingRun): Promise<void> {
   const isGivenUp = kept.markUndoing() >= triesMax;

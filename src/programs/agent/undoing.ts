@@ -224,5 +224,5 @@ function indexOf(catalog: readonly Resource[]): CatalogIndex {
 
 function faultText(id: string, by: string): string {
   const message = `The policy contradicts itself on this machine: ${id} is undone by ${by} whenever both are applied.`;
-  return refusalLine({ code: "POLICY_CONFLICT", message, next: "change one of the two, then vigocli config publish" });
+  return refusalLine({ code: "POLICY_CONFLICT", message, next: "change one of them, then run vigocli config publish" });
 }

@@ -30,6 +30,6 @@ export function fileInput(path: string, limitBytes: number, next: string): strin
 }
 
 function tooLarge(limitBytes: number): Refused {
-  const message = `More than the ${limitBytes} bytes allowed came on stdin.`;
+  const message = `The input on stdin exceeds the limit of ${limitBytes} bytes.`;
   return new Refused({ code: "INPUT_TOO_LARGE", message, next: "check the program before the pipe, or name a file" });
 }

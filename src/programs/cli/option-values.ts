@@ -23,7 +23,7 @@ export function momentOf(text: string | undefined, nowMs: number): number | null
   const ms = ago === undefined ? parseMoment(text) : nowMs - toMs(ago);
   if (ms !== undefined) return Math.max(0, Math.floor(ms));
   throw badUsage(
-    "A moment is a date as YEAR-MONTH-DAY, with or without a time, or a duration with its unit.",
+    "Expected a date (YEAR-MONTH-DAY, with or without a time) or a duration with a unit.",
     text,
     "--since 2026-03-01T12:00:00Z, or --since 1h",
   );
@@ -34,5 +34,5 @@ export function rateOf(text: string): number {
   const digits = /^(\d{1,6})(?:\/s)?$/u.exec(text)?.[1];
   const rate = Number(digits ?? "0");
   if (rate >= 1 && rate <= drainLimits.perS) return rate;
-  throw badUsage(`A rate is a whole number a second, up to ${drainLimits.perS}.`, text, "--rate 20/s");
+  throw badUsage(`The rate must be a whole number per second, up to ${drainLimits.perS}.`, text, "--rate 20/s");
 }

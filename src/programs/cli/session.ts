@@ -96,8 +96,8 @@ export class Session {
       // With these formats a refusal is JSON on stderr, which a program may read as a whole.
       if (this.#hasNotedTokenEnd || this.format === "json" || this.format === "jsonl") return;
       this.#hasNotedTokenEnd = true;
-      const next = "have an owner run vigocli auth token rotate NAME, then vigocli login HOST --token-file FILE";
-      this.note(`Warning: your token ends in ${ageText(leftMs)}. Next: ${next}`);
+      const next = "have an owner run `vigocli auth token rotate NAME`, then run vigocli login HOST --token-file FILE";
+      this.note(`Warning: your token expires in ${ageText(leftMs)}. Next: ${next}`);
     });
   }
 
@@ -179,13 +179,13 @@ export class Session {
     const code = "CONFIRMATION_NEEDED";
     if (!this.host.canConfirm) {
       const message = `${why}, and there is no terminal to ask for confirmation; nothing was changed.`;
-      throw new Refused({ code, message, next: "the same command with --yes, or first with --dry-run" });
+      throw new Refused({ code, message, next: "repeat the command with --yes, or preview it with --dry-run" });
     }
     const { server } = this.options;
     // A server that comes from VIGO_SERVER or a login is named in the question, because the user may not expect it.
     const where = server === undefined || this.namedServer !== undefined ? "" : `At ${server}: `;
     if (await this.host.confirm(sanitizeForTerminal(where + question))) return;
-    throw new Refused({ code, message: "It was not confirmed; nothing was changed." });
+    throw new Refused({ code, message: "You did not confirm; nothing was changed." });
   }
 }
 
@@ -196,7 +196,7 @@ export function fieldsOf<Name extends VerbName>(verb: Name, json: AnswerJson): A
   const expected: readonly string[] = routes[verb].answers;
   // Beyond the kind of its answer, the server is trusted to keep to the verb's schema.
   if (expected.includes(answer)) return fields as unknown as Answer<Name>;
-  const message = `The server gave an unexpected answer (${expected.join(" or ")}).`;
+  const message = `The server gave an unexpected answer (expected: ${expected.join(" or ")}).`;
   throw new Refused({ code: "ANSWER_INVALID", message, value: String(answer) });
 }
 
@@ -214,7 +214,7 @@ function colorOf(text: string): ColorMode {
 function timeoutOf(text: string): number {
   const span = parseDuration(text);
   if (span === undefined || span <= 0 || toMs(span) > 86_400_000) {
-    throw badUsage("A timeout is a duration with its unit, up to 24h.", text, "--timeout 30s");
+    throw badUsage("The timeout must be a duration with a unit, up to 24h.", text, "--timeout 30s");
   }
   return Math.ceil(toMs(span));
 }

@@ -43,10 +43,10 @@ function localTargetOrAdvice(options: LocalServerOptions, host: CliHost): Target
     } catch (caught) {
       if (!(caught instanceof Refused) || systemCode(caught.cause) !== "EACCES") throw caught;
       const login = defaultServer(host);
-      const message = "This command is for the server on this host, whose files this user may not read.";
+      const message = "This command targets the server on this host, but you lack permission to read its files.";
       const remote =
-        login === undefined ? "vigocli login, then --server" : `--server ${login} or VIGO_SERVER, for your login`;
-      throw new Refused({ ...caught.refusal, message, next: `${remote}; or the same command as root` }, caught);
+        login === undefined ? "run `vigocli login` and add --server" : `add --server ${login} or set VIGO_SERVER`;
+      throw new Refused({ ...caught.refusal, message, next: `${remote}, or repeat the command as root` }, caught);
     }
   };
   const target = advised(() => localTarget(options, host));

@@ -66,7 +66,7 @@ async function show(
   { version, catalog, leftOut }: Pick<DryRunCatalog, "version" | "catalog" | "leftOut">,
   write: DryRunOptions["write"],
 ): Promise<ExitCode> {
-  if (catalog === null) write(`No line of it matches ${machine.hostname}.\n`);
+  if (catalog === null) write(`No line of the policy matches ${machine.hostname}.\n`);
   for (const outcome of leftOut?.outcomes ?? []) write(outcomeText(outcome));
   // A guard runs in a process group of its own, which Ctrl-C does not reach, so the signal is passed on as a cancel.
   const cancel = new AbortController();

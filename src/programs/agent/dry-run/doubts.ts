@@ -95,27 +95,27 @@ export class Doubts {
   ofFailure(resource: Resource, code: RefusalCode): string | null {
     if (hasTrait(code, "lasting")) return null;
     const { any, command, install, removal, service } = this.#last;
-    if (resource.kind === "health") return mayDo(any, "change what it finds");
-    if (code === "GUARD_FAILED") return mayDo(any, "change what its guard says");
+    if (resource.kind === "health") return mayDo(any, "change this result");
+    if (code === "GUARD_FAILED") return mayDo(any, "change the result of the guard");
     const byPackage = hasTrait(code, "package-may-mend") ? (install ?? removal) : removal;
     // An earlier service may be the directory service that is down, or own the processes that block a user's removal.
     const byService = code === "NAME_SERVICE" || code === "ACCOUNT_FAILED" ? service : undefined;
     const related = this.#related(resource, "path" in resource ? resource.path : null);
     const other = related ?? byPackage ?? command ?? byService;
-    return this.#ofSettings(errorOf(code).traits) ?? mayDo(other, "change what it finds");
+    return this.#ofSettings(errorOf(code).traits) ?? mayDo(other, "change this result");
   }
 
   /** The doubt that an earlier resource may change the result of this resource's check. */
   ofCheck(resource: Resource, differs: boolean): string | null {
     if (resource.kind === "command") return this.#ofCommand(resource);
-    if (resource.kind === "health") return mayDo(this.#last.any, "change what it finds");
+    if (resource.kind === "health") return mayDo(this.#last.any, "change this result");
     const place = this.#mounts.size === 0 ? null : placeOf(resource);
     const mount = place === null ? undefined : [...foldersAbove(place), place].findLast((one) => this.#mounts.has(one));
     if (mount !== undefined) return mayDo(this.#mounts.get(mount), `change what is in ${mount}`);
     if (resource.kind === "paths" || resource.kind === "users") {
       // Packages bring files and users of their own.
       const related = this.#related(resource, placeOf(resource));
-      return mayDo(related ?? this.#last.install ?? this.#last.command, "change what it finds");
+      return mayDo(related ?? this.#last.install ?? this.#last.command, "change this result");
     }
     if ("path" in resource) {
       const { kind, path, ensure } = resource;
@@ -156,13 +156,13 @@ export class Doubts {
     if (guards.length === 0 || any === undefined) return null;
     const read = guards.flatMap((guard) => pathsIn(guard, cwd, this.#tree.root));
     const changed = read.find((path) => this.#tree.isChanged(path));
-    if (changed !== undefined) return `the run changes ${changed} before its guard is asked`;
-    return mayDo(unseen ?? (guards.every(readsOnlyNamed) ? undefined : any), "change what its guard says");
+    if (changed !== undefined) return `the run changes ${changed} before this command's guard runs`;
+    return mayDo(unseen ?? (guards.every(readsOnlyNamed) ? undefined : any), "change the result of the guard");
   }
 
   #ofSettings(traits: readonly Trait[]): string | null {
     const changed = traits.flatMap((trait) => settings.get(trait) ?? []).find((path) => this.#tree.isChanged(path));
-    return changed === undefined ? null : `the run changes ${changed} first`;
+    return changed === undefined ? null : `a real run changes ${changed} first, so the result may differ`;
   }
 
   /**

@@ -124,6 +124,6 @@ export class Forecast {
     this.#doubts.add(resource);
     for (const other of resource.notify) this.#perhapsNotified.set(other, id);
     const why = escapeUnsafe(doubt);
-    return { result: "unknown", detail: seen === null ? why : `${why}\nas far as can be seen: ${seen}` };
+    return { result: "unknown", detail: seen === null ? why : `${why}\npredicted from the current state: ${seen}` };
   }
 }

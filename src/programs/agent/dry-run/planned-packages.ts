@@ -43,7 +43,7 @@ export class PlannedPackages {
       const options = ["-s", "-q", "--no-install-recommends", "--allow-downgrades"];
       const result = await run(["apt-get", ...options, "install", ...this.#asked, asked], { timeoutS });
       if (result.type !== "exit" || result.code !== 0) {
-        return `apt finds no way to it together with the packages before it (${this.#asked.join(" ")}), so it may fail`;
+        return `apt cannot resolve it together with the earlier packages (${this.#asked.join(" ")}), so it may fail`;
       }
     }
     this.#asked.push(asked);

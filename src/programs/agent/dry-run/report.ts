@@ -51,7 +51,7 @@ export async function lookAt(
   return {
     counts,
     outcomes,
-    error: codedLine("DRY_RUN_CUT", `The dry run ${why} at ${cutAt}; from there on nothing is known.`),
+    error: codedLine("DRY_RUN_CUT", `The dry run ${why} at ${cutAt}; the rest was not checked.`),
   };
 }
 

@@ -149,5 +149,5 @@ async function tryOut([program, ...first]: CommandLine, { state, shutdown }: Upg
   )
     throw new Error(`the new agent ended its first run with ${child.signalCode ?? `exit code ${child.exitCode}`}`);
   if (reported.counts.failed > (before?.counts.failed ?? 0) || (reported.error !== null && !before?.error))
-    throw new Error(`more failed in run ${reported.number}, the first of the new agent, than before; see runs show`);
+    throw new Error(`the new agent's first run (${reported.number}) had more failures; see vigocli runs show`);
 }

@@ -111,7 +111,7 @@ function addPinCommands(group: Command, host: CliHost): void {
     await session.confirm("Make this bolt follow other authors?", dryRun, "This bolt would follow other authors");
     await session.ask("authors-reset", { pin: pinText(pin), dryRun });
     if (!dryRun) remember(session, pinned(pin));
-    showOutcome(session, { would, done: "Next: vigo authors reset on each of its machines.", ...pinOutput(pin) });
+    showOutcome(session, { would, done: "Next, run `vigo authors reset` on its machines.", ...pinOutput(pin) });
   });
 }
 

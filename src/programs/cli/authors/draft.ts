@@ -46,13 +46,13 @@ export function draftOf(policy: Policy, all: readonly AuthorList[], number: numb
   const size = policy.lines.reduce((sum, { match }) => sum + match.length + 66, 200);
   if (size > signingLimits.releaseBytes) {
     const message = `These lines make a release of ${size} bytes; at most ${signingLimits.releaseBytes} are signed.`;
-    throw new Refused({ code: "CONFIG_INVALID", message, next: "let one pattern stand for machines that are alike" });
+    throw new Refused({ code: "CONFIG_INVALID", message, next: "use one pattern for similar machines" });
   }
   const salt = newSalt();
   const bytes = releaseOf(policy, salt, { list: last.hash, number });
   if (parseHead(bytes) !== null) return { ...policy, signing: { lists, release: { bytes, signatures: [] }, salt } };
-  const message = "The live release has the highest number there is; they begin anew with each list of authors.";
-  throw new Refused({ code: "AUTHORS_INVALID", message, next: "vigocli authors remove, with whoever signed it" });
+  const message = "The live release has the highest possible number. Numbering restarts with a new list of authors.";
+  throw new Refused({ code: "AUTHORS_INVALID", message, next: "remove its signer with vigocli authors remove" });
 }
 
 /**

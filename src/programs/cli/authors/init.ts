@@ -77,8 +77,9 @@ export async function init(session: Session, options: InitOptions): Promise<void
   showSigned(session, await send(signed, false), signed, listChanges(undefined, list));
   session.note(
     isOn
-      ? "Next: vigocli authors reset --authors PIN at each other bolt, and the same with vigo on each machine."
-      : "Authors are on. Machines take the list with their next check-in: vigocli authors",
+      ? "Next, run `vigocli authors reset --authors PIN` on every other bolt, " +
+          "and `vigo authors reset --authors PIN` on every machine."
+      : "Authors are on. Machines receive the list at their next check-in. To check, run vigocli authors",
   );
 }
 
@@ -91,7 +92,8 @@ async function startingPoint(session: Session, options: InitOptions): Promise<{ 
   // and get the new list signed as the successor of the real one, which machines would then follow.
   const isOn = reported.isOn || (live.lists.at(-1)?.need ?? 0) > 0;
   if (isOn && anew !== true) {
-    const next = "vigocli authors add NAME KEY.pub; if all keys are lost: vigocli authors init --anew";
+    const next = "to add an author, run `vigocli authors add NAME KEY.pub`. " +
+      "If all keys are lost, run vigocli authors init --anew";
     throw new Refused({ code: "AUTHORS_ON", message: "Policies are already signed by authors.", next });
   }
   const server = remoteServer(session);
@@ -99,7 +101,8 @@ async function startingPoint(session: Session, options: InitOptions): Promise<{ 
     const message =
       "This seems to be the server itself: whoever takes it over could use its keys, or a forwarded ssh-agent.";
     const next =
-      "vigocli login on your own machine and run it there; or --key-here, which still helps against a stolen TLS key";
+      "run `vigocli login` on your own machine and repeat the command there. " +
+      "To continue here, add --key-here, which still protects against a stolen TLS key";
     throw new Refused({ code: "KEY_ON_SERVER", message, next });
   }
   if (live.unseen !== null && anew !== true) throw new Refused(versionNotHere(live.unseen));
@@ -122,8 +125,9 @@ function requireKnownPolicy(session: Session, { policy, standing }: Fetched, { s
   if (isSigned || policy.lines.length === 0) return;
   const own = readStacksFolder(ownStacks(session, stacks).folder);
   if (own.ok && bodyDigest(own.policy) === bodyDigest(policy)) return;
-  const message = "Only the bolt says that this is the live policy, so it is not signed unread.";
-  const next = "the same command on a terminal without --yes, or after reading it: vigocli config pull --stacks stacks";
+  const message = "The live policy that the bolt sent cannot be verified, so you must review it before signing.";
+  const next = "repeat the command on a terminal without --yes, " +
+    "or first fetch the policy for review with vigocli config pull --stacks stacks";
   throw new Refused({ code: "CONFIRMATION_NEEDED", message, next });
 }
 
@@ -175,5 +179,5 @@ async function noteEffects(
   session.note(
     `All bolts carry signed policies${silent.length === 0 ? "" : `, but ${silent.join(", ")} did not answer`}.`,
   );
-  session.note(`Machines: ${groupText(tooOld, "too old to check them")}, ${groupText(unknown, "not heard yet")}.`);
+  session.note(`Machines: ${groupText(tooOld, "too old to check them")}, ${groupText(unknown, "not checked in yet")}.`);
 }

@@ -37,8 +37,8 @@ export type Change = (session: Session, options: PublishOptions, args: readonly 
 export function listAfter(before: readonly AuthorList[], { need, authors }: Terms): AuthorList {
   const fault = listFault({ need, authors });
   if (fault !== null) {
-    const next = "vigocli authors shows the list; vigocli authors add NAME KEY.pub adds to it";
-    throw new Refused({ code: "AUTHORS_INVALID", message: `There can be no such list of authors: ${fault}.`, next });
+    const next = "to see the list, run `vigocli authors`. To add an author, run vigocli authors add NAME KEY.pub";
+    throw new Refused({ code: "AUTHORS_INVALID", message: `The list of authors would be invalid: ${fault}.`, next });
   }
   const after = before.length === 0 ? [toHex(newSalt())] : before.map(({ hash }) => hash);
   const number = Math.max(0, ...before.map((one) => one.number)) + 1;
@@ -55,7 +55,7 @@ export async function requireNoHalt(session: Session, { plan }: Policy): Promise
   throw new Refused({
     code: "ROLLOUT_UNDECIDED",
     message: `The rollout of version ${rollout.version} is halted, and a change of authors would start it again.`,
-    next: "vigocli rollout abort, or vigocli rollout resume; then the same command",
+    next: "run `vigocli rollout abort` or `vigocli rollout resume`, then repeat this command",
   });
 }
 
@@ -69,7 +69,7 @@ async function signList(
 ): Promise<void> {
   // A newer version has not reached this bolt. Signing the older policy again would undo that version.
   if (live.unseen !== null && options.force !== true) {
-    const next = "ask again in a moment; if it never comes, the same command with --force";
+    const next = "try again in a moment. If the version never arrives, add --force";
     throw new Refused({ ...versionNotHere(live.unseen), next });
   }
   await requireNoHalt(session, live.policy);
@@ -102,7 +102,7 @@ export const remove: Change = (session, options, [named = ""]) =>
     }
     if (gone.some(({ name }) => standing.signers.includes(name)))
       session.note(
-        `${named} signed the live policy, which stays; after a theft look at vigocli config diff ${version}.`,
+        `${named} signed the live policy, which stays live. After a key theft, review vigocli config diff ${version}.`,
       );
     return { ...list, authors: list.authors.filter((one) => !gone.includes(one)) };
   });
@@ -129,7 +129,7 @@ export const merge: Change = async (session, options) => {
     relationOf(other.standing, live.standing) !== "beside"
   ) {
     const message = "This bolt knows of no conflicting list of authors.";
-    throw new Refused({ code: "NOTHING_TO_MERGE", message, next: "vigocli authors, once the bolts are linked" });
+    throw new Refused({ code: "NOTHING_TO_MERGE", message, next: "once the bolts are connected, run vigocli authors" });
   }
   const here = lineage(live.lists);
   const there = lineage(other.lists);

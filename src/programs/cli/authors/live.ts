@@ -81,7 +81,7 @@ function requireSignedLive(
 ): void {
   if (standing === null || standing.missing === 0) return acceptLive(session, standing, lists, allowsConflict);
   const message = "This bolt shows a policy as live that its authors have not signed.";
-  throw new Refused({ code: "POLICY_NOT_SIGNED", message, next: "ask another bolt, and find out who has this one" });
+  throw new Refused({ code: "POLICY_NOT_SIGNED", message, next: "use another bolt; this one may be compromised" });
 }
 
 /** Throws `Refused` when authors are off in this version. */
@@ -142,7 +142,7 @@ export function readOwnStacks(folder: string): {
       code: "FILE_MISSING",
       message,
       value: folder,
-      next: "vigocli config pull, or name it with --stacks DIR",
+      next: "run `vigocli config pull`, or specify the folder with --stacks DIR",
     });
   }
   const unsafe = unsafeStacks(folder, statSync(folder));

@@ -66,7 +66,7 @@ export async function requireFollowers(session: Session, lists: readonly { reado
     code: "AUTHORS_INVALID",
     message: `A machine can miss ${signingLimits.lists - 1} changes of the list, and with this change some may miss more.`,
     value: groupText({ count: left.length, hostnames }, "far behind or not heard"),
-    next: "let them check in first; or the same command with --force, then vigo authors reset on them",
+    next: "wait for these machines to check in, or add --force and then run `vigo authors reset` on each",
   });
 }
 

@@ -113,7 +113,7 @@ export function remember(session: Session, standing: Standing, lists: readonly S
     if (lists.length > 0 && !existsSync(path))
       saveFile(path, encodeSigning({ lists, release: null, salt: new Uint8Array(0) }), secretFileMode);
   } catch (caught) {
-    session.note(`The list of authors cannot be noted for the next time: ${refusalIn(caught).message}`);
+    session.note(`The list of authors could not be saved on this machine: ${refusalIn(caught).message}`);
   }
 }
 
@@ -140,18 +140,19 @@ export function acceptLive(
   const toOwn = own?.isOn !== true ? "newer" : shown === null ? "foreign" : relationOf(shown, own);
   if (relations.has("older")) {
     const message = "This bolt shows an older release than vigocli has seen here before.";
-    const next = "ask again, or another bolt; if the newer one is lost for good: vigocli authors restore";
+    const next = "try again, or use another bolt. If the newer release is lost, run vigocli authors restore";
     throw new Refused({ code: "POLICY_BEHIND", message, next });
   }
   if (toOwn === "foreign" || toOwn === "beside") {
     const message = "This bolt's list of authors was changed or lost, without the signatures of the former authors.";
-    const others = `for new authors: vigocli authors trust PIN; for another fleet: rm ${quoted(path)}`;
-    const next = `if it has lost its data: vigocli authors restore; ${others}`;
+    const others = `If the authors were replaced, run \`vigocli authors trust PIN\`. ` +
+      `If this is another fleet, run rm ${quoted(path)}`;
+    const next = `if the bolt has lost its data, run \`vigocli authors restore\`. ${others}`;
     throw new Refused({ code: "AUTHORS_DIFFER", message, next });
   }
   if (relations.has("beside") && !allowsConflict) {
     const message = "This bolt's list of authors conflicts with that of another bolt.";
-    throw new Refused({ code: "AUTHORS_DIFFER", message, next: "vigocli authors merge, once the bolts are linked" });
+    throw new Refused({ code: "AUTHORS_DIFFER", message, next: "once the bolts connect, run vigocli authors merge" });
   }
   if (shown === null || toOwn === "same") return;
   if (shown.isOn && !relations.has("same") && !relations.has("newer"))

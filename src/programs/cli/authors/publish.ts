@@ -104,15 +104,15 @@ export async function publishProposal(
   const list = lists.at(-1);
   if (signing === undefined || list === undefined || standing === null || standing.missing === 0)
     throw badUsage(
-      "This version waits for no signature.",
+      "This version is not waiting for a signature.",
       named,
       `vigocli config history; to go back to it: vigocli config rollback ${version}`,
     );
   if (options.staged === true && policy.plan === undefined)
     throw badUsage("Authors sign the plan too, and this proposal has none.", named, "vigocli config propose --staged");
   if (live.version > version || !comesAfter(standing, live.standing)) {
-    const refusal = planChanged(`version ${live.version} has come since it was proposed`);
-    throw new Refused({ ...refusal, next: "vigocli config pull, then make the change and publish it again" });
+    const refusal = planChanged(`version ${live.version} was published after this proposal`);
+    throw new Refused({ ...refusal, next: "run `vigocli config pull`, then make the change and publish it again" });
   }
   // The author reads the policy but signs the release, and machines obey the release, so the two have to agree.
   if (signing.release !== null && !equalBytes(signing.release.bytes, releaseOf(policy, signing.salt, standing)))
@@ -153,7 +153,7 @@ function requireVouched(
   const own = comparesWithStacks ? readStacksFolder(ownStacks(session, options.stacks).folder) : null;
   const isOwn = own?.ok === true && bodyDigest(own.policy) === bodyDigest(policy);
   const when = standing === null || standing.number === 0 ? "" : ` at ${wallText(standing.number)}`;
-  const who = signers.length === 0 ? "none of today's authors" : `${signers.join(" and ")}${when}`;
+  const who = signers.length === 0 ? "none of the current authors" : `${signers.join(" and ")}${when}`;
   const stacks = own?.ok === true ? ` Your own stacks/ says ${isOwn ? "the same" : "something else"}.` : "";
   session.note(`Version ${version} was signed by ${who}.${stacks}`);
   // Nobody reads before signing with --yes, nor in a dry run with --on, which is signed for that one machine.
@@ -161,8 +161,8 @@ function requireVouched(
   // A short digest does not count, because a bolt could find another policy that matches it.
   const isNamed = comparesWithStacks && (options.tree?.length ?? 0) >= 32;
   if (!isUnread || signers.length > 0 || isOwn || isNamed) return;
-  const message = `Only the bolt says that this is version ${version}, so it is not signed unread.`;
+  const message = `The bolt's copy of version ${version} cannot be verified, so you must review it before signing.`;
   const next =
-    "the same command on a terminal without --yes; or read its --dry-run, and add --tree with the whole digest";
+    "repeat the command on a terminal without --yes, or review it with --dry-run and add --tree with the full digest";
   throw new Refused({ code: "CONFIRMATION_NEEDED", message, next });
 }

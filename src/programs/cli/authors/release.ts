@@ -144,7 +144,7 @@ export function showSigned(
 /** The lines that show how the list of authors changes; none when it stays. */
 export function listChanges(before: AuthorList | undefined, after: AuthorList | undefined): HeadingLine[] {
   if (after === undefined || before?.hash === after.hash) return [];
-  if (after.need === 0) return [["authors", "off: whoever has a bolt decides again what its machines run"]];
+  if (after.need === 0) return [["authors", "off: anyone who controls a bolt can again decide what its machines run"]];
   const named = (list?: AuthorList): string[] =>
     (list?.authors ?? []).map(({ name, key }) => `${name} ${keyFingerprint(key) ?? ""}`);
   const old = named(before);
@@ -178,7 +178,7 @@ async function signedDryRun(
   // The request goes out unsigned, and the bolt's refusal explains that the machine is unknown.
   if (hostname === undefined) return { on };
   if (!isHostname(hostname) || !`${hostname}.`.startsWith(`${on.toLowerCase()}.`))
-    throw badUsage("A dry run is signed for a hostname, so --on takes that.", on, "vigocli envoys list");
+    throw badUsage("A dry run is signed for a hostname, so --on must be a hostname.", on, "vigocli envoys list");
   const { list, standing } = withAuthors(live);
   const salt = newSalt();
   const catalog = new LivePolicy(draft, 0, "").catalogFor(hostname)?.bytes ?? new Uint8Array(0);

@@ -19,7 +19,8 @@ export async function restore(session: Session, options: PublishOptions): Promis
   const known = newestKnown(session);
   const lists = known?.isOn === true ? rememberedLists(session, known.list) : [];
   if (known === null || lists.length === 0) {
-    const next = "run it where an author has worked; for a server with a new address first vigocli authors trust PIN";
+    const next = "run this command on an author's machine. " +
+      "If the server has a new address, first run vigocli authors trust PIN";
     throw new Refused({ code: "AUTHORS_OFF", message: "vigocli holds no list of authors for this server.", next });
   }
   const live = await fetchVersion(session);
@@ -37,7 +38,7 @@ export async function restore(session: Session, options: PublishOptions): Promis
   }
   const duties = dutiesOf(draft.signing);
   if (missingSignatures(duties, signersFor(session.host, options.key, duties)) > 0)
-    throw noAuthor(duties, "A restore takes all its signatures at once");
+    throw noAuthor(duties, "A restore needs all required signatures in one command");
   if (relation === "foreign" || live.standing?.isOn !== true) {
     await session.confirm("Make this bolt follow the authors that vigocli knows?", false, reaches);
     await session.ask("authors-reset", { pin: pinText(known) });

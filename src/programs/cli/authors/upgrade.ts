@@ -21,7 +21,7 @@ export interface UpgradeSigning {
 }
 
 const digestsMax = 100;
-const next = "--checksums with the SHA256SUMS of the release, from a source that you trust";
+const next = "add --checksums with the SHA256SUMS of the release, from a source that you trust";
 
 /**
  * Checks that the user can sign, and returns a function that signs and gives the result in hex. Returns null while
@@ -44,7 +44,7 @@ export async function prepareSigning(session: Session, options: UpgradeSigning):
   const duty = { text: { bytes, signatures: [] }, namespace: "vigo-upgrade", lists: [list] } as const;
   const signers = signersFor(host, options.key ?? [], [duty]);
   if (missingSignatures([duty], signers) > 0)
-    throw noAuthor([duty], `It takes the keys of ${list.need} of the authors at once`);
+    throw noAuthor([duty], `An upgrade needs the keys of ${list.need} of the authors at once`);
   return () => toHex(encodeSigning({ lists: [], release: signDuty(host, duty, signers), salt: new Uint8Array(0) }));
 }
 

@@ -20,11 +20,11 @@ export function addEnvoyAdmit(group: Command, host: CliHost): void {
   );
   attachMutation(command, host, async (session, { dryRun }, [text = ""]) => {
     const { envoy, hostname } = await session.ask("envoy-admit", { envoy: text, dryRun: true });
-    await session.confirm(`Admit ${hostname}? vigo status on that machine has to show the key ${envoy}.`, dryRun);
+    await session.confirm(`Admit ${hostname}? First check that vigo status on it shows the key ${envoy}.`, dryRun);
     if (!dryRun) await session.ask("envoy-admit", { envoy, hostname });
     showOutcome(session, {
       would: `admit ${hostname}, which then gets the policy of that name`,
-      done: `${hostname} is admitted; a bolt takes it over when its agent asks again.`,
+      done: `${hostname} is admitted; a bolt will take it over at its next check-in.`,
       facts: [
         ["hostname", hostname],
         ["key", envoy],

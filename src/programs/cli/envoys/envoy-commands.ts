@@ -156,9 +156,9 @@ async function showList(session: Session, options: ListOptions): Promise<Listed>
   const unasked = new Set(bolts.flatMap(({ bolt, source, why }) => (source === "cache" && why === null ? bolt : [])));
   const isUntold = envoys.some(({ envoy, bolt, moving }) => unasked.has(bolt) && !(envoy in lastSeen) && !moving);
   if (session.isTable && session.options.headers && isUntold && options.at === undefined)
-    session.note("A ? is a value that the machine's bolt has not told this one; --source fanout asks all bolts.");
+    session.note("A ? marks a value that this server has not received. To ask every bolt, add --source fanout.");
   if (envoys.some(({ duplicate }) => duplicate !== undefined))
-    session.note(`A duplicate is one key on two machines. Next, ${duplicateAdvice}`);
+    session.note(`Duplicate means that two machines use the same key. Next, ${duplicateAdvice}`);
   if (envoys.some(({ unserved }) => (unserved ?? "silent") !== "silent")) session.note(unservedNote);
   if (next !== null)
     session.note("There are more rows. To see them, use --all, or --cursor with the `next` of -o json.");
@@ -189,7 +189,7 @@ function orderOf(sortBy: string | undefined): Pick<VerbInput<"envoys">, "sort" |
   const text = sortBy?.replace(/^-/u, "").toLowerCase() ?? "hostname";
   const sort = envoyWords.sort.find((name) => name === text);
   if (sort === undefined) {
-    throw badUsage("Envoys are not ordered by this.", text, `--sort-by with one of ${envoyWords.sort.join(", ")}`);
+    throw badUsage("Cannot sort envoys by this field.", text, `--sort-by with one of ${envoyWords.sort.join(", ")}`);
   }
   return { sort, falling: sortBy?.startsWith("-") === true ? "true" : "false" };
 }
@@ -255,8 +255,8 @@ function factsOf(
 
 const appliedTexts = {
   applied: "yes",
-  waiting: "waiting: a rollout is under way, and it has not got the new version or has taken it back",
-  pending: "pending: it has not run what the live policy gives it",
+  waiting: "waiting: a rollout is under way, and the machine has not received the new version or has reverted it",
+  pending: "pending: the machine has not applied the live policy yet",
   "no-policy": "no policy: no line matches its hostname, so it is left as it is",
   unknown: "not known",
 } as const;
@@ -284,7 +284,7 @@ async function noteExpected(session: Session, { envoys, next }: Listed): Promise
   if (session.options.quiet || session.options.watch) return;
   const answer = await session.ask("expected", {}).catch(refusalIn);
   if ("code" in answer)
-    return session.note(`Whether others are on the way to a bolt was not answered: ${answer.code}.`);
+    return session.note(`Could not check for machines that are still expected to check in (${answer.code}).`);
   if (answer.missing.length > 0) await noteUnreadCopies(session);
   const listed = new Set(envoys.map(({ envoy }) => envoy));
   // A moving envoy may be on a later page of the list, so it counts as not listed only when there is no further page.
@@ -304,7 +304,8 @@ async function noteUnreadCopies(session: Session): Promise<void> {
   const { status } = answer;
   for (const { name } of status.pair?.primaries.filter((one) => isCopyUnread(status, one)) ?? [])
     session.note(
-      `No answer from ${name}, so machines are as of its last heartbeat; a promotion adds any newer ones from the copy.`,
+      `Server ${name} did not answer, so its machines are listed as of its last heartbeat. ` +
+        `Promoting the standby adds any newer machines from the standby's copy.`,
     );
 }
 
@@ -321,10 +322,10 @@ function addEnvoysExpected(envoys: Command, host: CliHost): void {
     if (rows.length === 0) session.note("No envoys are expected.");
     if (rows.some(({ why }) => why === "unconfirmed"))
       session.note(
-        "Only a bolt that is out has placed the unconfirmed ones. If one is yours: vigocli envoys admit KEY",
+        "Unconfirmed machines were known only to a former bolt. If one is yours, run vigocli envoys admit KEY",
       );
     if (rows.some(({ unserved }) => unserved !== undefined)) session.note(unservedNote);
-    if (more) session.note("These are the first of each bolt; there are more.");
+    if (more) session.note("The list is truncated: it shows only the first machines of each bolt.");
     if (missing.length > 0) throw unanswered(missing);
   });
 }

@@ -38,7 +38,7 @@ export async function requireKnown(session: Session, envoy: string): Promise<voi
   if (found !== null) return;
   const parsed = parseHostname(envoy);
   const why = parsed.ok || isKeyBeginning(envoy.slice(1)) ? "" : ` ${parsed.refusal.message}`;
-  const silent = missing.length === 0 ? "" : `, unless one that did not answer: ${missing.join(", ")}`;
+  const silent = missing.length === 0 ? "" : `, except perhaps a bolt that did not answer: ${missing.join(", ")}`;
   const code = missing.length === 0 ? "ENVOY_UNKNOWN" : "ANSWERS_MISSING";
   const message = `No bolt has an envoy of this name or key${silent}.${why}`;
   throw new Refused({ code, message, value: envoy, next: "vigocli envoys list" });
@@ -63,7 +63,7 @@ export async function nameForOrder(session: Session, text: string): Promise<stri
   const hostname = theOnly(hostnames, text);
   if (unknownAt.length === 0) return hostname;
   const message = `${unknownAt.join(", ")} did not answer and may have another envoy of that name; nothing was changed.`;
-  throw new Refused({ code: "ENVOY_AMBIGUOUS", message, value: text, next: `the same command with ${hostname}` });
+  throw new Refused({ code: "ENVOY_AMBIGUOUS", message, value: text, next: `repeat the command with ${hostname}` });
 }
 
 /**
@@ -103,5 +103,5 @@ function theOnly(hostnames: readonly string[], value: string): string {
   if (first !== undefined && hostnames.length === 1) return first;
   const more = hostnames.length > namedMax ? " and more" : "";
   const message = `Several envoys have this prefix: ${hostnames.slice(0, namedMax).join(", ")}${more}.`;
-  throw new Refused({ code: "ENVOY_AMBIGUOUS", message, value, next: "the same command with the whole hostname" });
+  throw new Refused({ code: "ENVOY_AMBIGUOUS", message, value, next: "repeat the command with the full hostname" });
 }

@@ -32,17 +32,17 @@ interface Words {
 const words: { readonly [Kind in TakeOutKind]: Words } = {
   remove: {
     about: "Take an envoy out of the fleet. Its hostname and its seat are free; its key is refused from then on.",
-    asks: (envoy) => `Take ${envoy} out of the fleet? Its agent gets no policy any more.`,
+    asks: (envoy) => `Take ${envoy} out of the fleet? Its agent will no longer receive a policy.`,
     would: (hostname) => `take ${hostname} out of the fleet`,
     done: (hostname) => `${hostname} is out of the fleet.`,
-    next: "On the machine: stop vigo and empty its state directory.",
+    next: "Next, on the removed machine, stop vigo and empty its state directory (by default /var/lib/vigo).",
   },
   replace: {
     about: "Take an envoy out and let the next key in under its hostname, with the token it came with or another one.",
-    asks: (envoy) => `Let another key in as ${envoy}? The one that has the name now gets no policy any more.`,
+    asks: (envoy) => `Let another key enroll as ${envoy}? The current key will no longer receive a policy.`,
     would: (hostname) => `let the next key in as ${hostname}`,
-    done: (hostname) => `The next key that enrolls as ${hostname} is let in; the one before is out.`,
-    next: "On the machine: vigo enroll --token TEXT, with the token it had while that is good.",
+    done: (hostname) => `The next key that enrolls as ${hostname} will be accepted. The old key is removed.`,
+    next: "Next, run `vigo enroll --token TEXT` on the machine. You can reuse its original token if still valid.",
   },
 };
 
@@ -58,7 +58,7 @@ export function addEnvoyOutCommands(group: Command, host: CliHost): void {
   attach<RemovalOptions>(remove, host, (session, options, [envoy]) => {
     if (envoy === undefined) return removeMatching(session, options);
     if (!isRemovalFiltered(options)) return takeOut(session, "remove", envoy, options.dryRun);
-    throw badUsage("Either one envoy is named or a filter is given.", envoy, "vigocli envoys remove --help");
+    throw badUsage("Specify either an envoy or a filter, not both.", envoy, "vigocli envoys remove --help");
   });
   const replace = group.command("replace").description(words.replace.about).argument("<envoy>", envoyNames);
   withExample(replace, "vigocli envoys replace web-1.east.example.com", "vigocli envoys replace 3f9a61c0de --dry-run");

@@ -111,7 +111,7 @@ function addList(group: Command, host: CliHost): void {
     const { vouchers, more, missing } = answer;
     session.show({ rows: vouchers, columns: tokenColumns(missing), nameOf: ({ id }) => id, json: (rows) => rows });
     for (const note of [...tokenNotes(answer), ...usedNotes(vouchers)]) session.note(note);
-    if (more) session.note("These are the newest; a bolt has made more.");
+    if (more) session.note("The list is truncated: it shows only the newest tokens.");
     if (missing.length > 0) throw unanswered(missing);
   });
 }
@@ -200,9 +200,9 @@ async function createToken(session: Session, options: CreateOptions, [pattern = 
   const { ttl, dryRun } = options;
   const count = Number(options.count);
   if (!/^\d{1,6}$/u.test(options.count) || count < 1) {
-    throw badUsage("--count is a whole number above 0.", options.count, "vigocli envoys token create --help");
+    throw badUsage("--count must be a whole number above 0.", options.count, "vigocli envoys token create --help");
   }
-  const would = `make a token for ${pattern}, good for ${ttl}`;
+  const would = `make a token for ${pattern}, valid for ${ttl}`;
   const ask = () => session.ask("token-create", { pattern, count, ttl, dryRun });
   const { answer, shown, keptIn } = await askForSecret(session, options, ask, ({ token }) => token);
   const { voucher, doors, install } = answer;
@@ -211,13 +211,17 @@ async function createToken(session: Session, options: CreateOptions, [pattern = 
   const owners = await ownersOf(session, pattern);
   if (owners?.length === 0) {
     session.note(`Warning: no bolt's patterns match ${pattern}, so enrolling fails unless the hostname is pinned.`);
-    session.note("Check the name, or add it to spanner.patterns in server.yaml of a bolt, and reload that.");
+    session.note("If the name is correct, add it to spanner.patterns in a bolt's server.yaml and reload that bolt.");
   }
   if (voucher === null) return session.note(dryRunNote(would));
   const each = owners !== null && owners.length > 1 ? ` at each of the ${owners.length} bolts that it matches` : "";
   const uses = `${countText(voucher.count, "machine")}${each}`;
   session.note(`Token ${shortId(voucher.id)} for ${pattern}: ${uses}, until ${wallText(voucher.expiresMs)}.`);
-  session.note(keptIn === null ? "Hand it over like a password." : `It is in ${keptIn}.`);
+  session.note(
+    keptIn === null
+      ? "Keep the token secret: anyone who has it can enroll a machine."
+      : `The token was written to ${keptIn}.`,
+  );
   noteShortName(session, doors[0]?.addresses);
   const { authorsOption } = await import("../authors/live.ts");
   // Both lines end in --token so far.

@@ -100,22 +100,22 @@ async function upgradeAll(session: Session, options: Options): Promise<void> {
 
 /** The refusal to end with if some agents failed or were not upgraded; null when all are up to date. */
 function shortfallOf({ failed, pending, skipped, started }: UpgradeOutput["counts"]): Refusal | null {
-  const next = "see the column WHY, then the same command again: it goes on with all that are not upgraded";
+  const next = "fix the causes in the WHY column, then repeat the command to upgrade the remaining agents";
   if (failed > 0) {
-    const stop = pending === 0 ? "" : `, and it stopped with ${pending} not begun`;
+    const stop = pending === 0 ? "" : `, and the command stopped with ${pending} not started`;
     return { code: "UPGRADE_FAILED", message: `${countText(failed, "upgrade")} failed${stop}.`, next };
   }
   const left = pending + skipped + started;
   return left === 0
     ? null
-    : { code: "UPGRADE_INCOMPLETE", message: `It leaves ${countText(left, "agent")} behind.`, next };
+    : { code: "UPGRADE_INCOMPLETE", message: `The upgrade is incomplete for ${countText(left, "agent")}.`, next };
 }
 
 function paceOf({ rate, maxFailures }: Options): Pace {
   const [, count, unit] = /^([1-9]\d{0,3})(?:\/(s|m|min))?$/u.exec(rate) ?? [];
-  if (count === undefined) throw badUsage("A rate is 1 to 9999 a second or a minute.", rate, "--rate 10/min");
+  if (count === undefined) throw badUsage("The rate must be 1 to 9999 per second or minute.", rate, "--rate 10/min");
   if (!/^[1-9]\d{0,6}$/u.test(maxFailures))
-    throw badUsage("It stops after 1 or more failures.", maxFailures, "--max-failures 3");
+    throw badUsage("--max-failures must be a whole number above 0.", maxFailures, "--max-failures 3");
   return { everyMs: ((unit ?? "s") === "s" ? 1_000 : 60_000) / Number(count), maxFailures: Number(maxFailures) };
 }
 

@@ -62,10 +62,10 @@ export async function removeMatching(session: Session, options: RemovalOptions):
   }
   const seenBefore = momentOf(options.since, session.host.nowMs());
   if (seenBefore !== null && options.reachability?.includes("online") === true) {
-    throw badUsage("An envoy that is online is not silent.", "online", "--since without --reachability online");
+    throw badUsage("--since matches only offline envoys.", "online", "use --since without --reachability online");
   }
   if (seenBefore !== null && options.unserved === true) {
-    const next = "vigocli envoys list --unserved, and remove those that are gone by name or with --hostname";
+    const next = "run `vigocli envoys list --unserved`, then remove the lost machines by name or with --hostname";
     throw badUsage("No bolt can tell how long an unserved envoy has been silent.", "--since", next);
   }
   // Without a terminal and without --yes, this refuses before any request is sent.
@@ -138,7 +138,7 @@ async function removeAll(
 function questionOf(envoys: readonly Removal[]): string {
   const names = envoys.slice(0, namedMax).map(({ hostname }) => hostname);
   const more = envoys.length > namedMax ? ` and ${envoys.length - namedMax} more` : "";
-  return `Take ${names.join(", ")}${more} out of the fleet? Their agents get no policy any more.`;
+  return `Take ${names.join(", ")}${more} out of the fleet? Their agents will no longer receive a policy.`;
 }
 
 const columns: readonly Column<Removal>[] = [
@@ -171,7 +171,8 @@ function throwIfLeft(removals: readonly Removal[]): void {
   const left = removals.filter(({ refusal }) => refusal !== null);
   const first: Pick<Refusal, "code" | "message"> | null = left[0]?.refusal ?? null;
   if (first === null) return;
-  const message = `${countText(left.length, "envoy")} of ${removals.length} stayed. The first was refused: ${first.message}`;
+  const message = `${countText(left.length, "envoy")} of ${removals.length} could not be removed. ` +
+    `First error: ${first.message}`;
   const value = left.map(({ hostname }) => hostname).join(", ");
-  throw new Refused({ code: first.code, message, value, next: "the same command again, once that is settled" });
+  throw new Refused({ code: first.code, message, value, next: "fix the error, then repeat the command" });
 }

@@ -107,7 +107,7 @@ export class Rollout {
 
   #update(row: UpgradeRow, { upgrades }: Answer<"upgrades">): void {
     const found = upgrades.find(({ envoy }) => envoy === row.envoy);
-    if (found === undefined) return this.#end(row, "failed", "its bolt was restarted, so the end is not known");
+    if (found === undefined) return this.#end(row, "failed", "its bolt was restarted, so the result is unknown");
     if (found.state !== "started") return this.#end(row, found.state, found.why);
     row.state = "started";
     this.#underWay.set(row, this.#session.host.nowMs());

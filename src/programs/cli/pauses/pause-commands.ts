@@ -39,9 +39,9 @@ export function addFreezeCommands(config: Command, host: CliHost): void {
     const { pattern, reason, dryRun } = options;
     const ordered = await session.ask("config-freeze", { pattern, reason, for: options.for ?? null, dryRun });
     const machines = machinesText({ machines: pattern });
-    show(session, ordered, "frozen", `freeze ${machines}`, `Frozen: ${machines}. vigocli config unfreeze ends that.`);
+    show(session, ordered, "frozen", `freeze ${machines}`, `Frozen: ${machines}. To undo, run vigocli config unfreeze`);
     await noteIfNoneMatches(session, pattern);
-    throwIfUnheard(ordered, "Their machines may still get new versions.");
+    throwIfUnheard(ordered, "Machines served there may still get new versions.");
   });
   const unfreeze = config
     .command("unfreeze")
@@ -51,10 +51,10 @@ export function addFreezeCommands(config: Command, host: CliHost): void {
     .option("--all", "end every freeze", false);
   withExample(unfreeze, "vigocli config unfreeze", "vigocli config unfreeze 'db*'");
   attachMutation<{ all: boolean }>(unfreeze, host, async (session, { all, dryRun }, [which]) => {
-    if (all && which !== undefined) throw badUsage("A freeze is named, and --all is given.", which, "one of them");
+    if (all && which !== undefined) throw badUsage("Specify a freeze or --all, not both.", which, "remove one");
     const ordered = await session.ask("config-unfreeze", { freeze: which ?? null, all, dryRun });
     showEnd(session, ordered, "freeze", "No freeze is in force here");
-    throwIfUnheard(ordered, "Their machines stay frozen until they hear of it.");
+    throwIfUnheard(ordered, "Machines served there stay frozen until the order arrives.");
   });
   const list = config.command("freezes").description("The freezes in force: by whom, why and until when.");
   withExample(list, "vigocli config freezes");
@@ -75,7 +75,7 @@ export function addHoldCommands(envoys: Command, host: CliHost): void {
     const asked = await session.ask("envoy-hold", { envoy, reason, for: options.for, dryRun });
     const pauses = dryRun ? asked.pauses : await confirmed(session, asked.pauses);
     const { state, machines = envoy } = pauses[0] ?? {};
-    const done = state === "held" ? `${machines} is held; vigocli envoys release ends that.` : "The hold is stored.";
+    const done = state === "held" ? `${machines} is held. To undo, use vigocli envoys release.` : "The hold is stored.";
     show(session, { ...asked, pauses }, "hold", `hold ${machines}`, done);
     if (!dryRun && state !== "held") throw notHeld(machines, state === "agent-too-old");
   });
@@ -87,9 +87,9 @@ export function addHoldCommands(envoys: Command, host: CliHost): void {
   withExample(release, "vigocli envoys release db1.east.example.com");
   attachMutation(release, host, async (session, { dryRun }, [name = ""]) => {
     const ordered = await session.ask("envoy-release", { envoy: await nameForOrder(session, name), dryRun });
-    showEnd(session, ordered, "hold", "No hold of it was ordered");
-    if (ordered.left.length > 0) session.note("It stays held until vigo release is run on the machine.");
-    throwIfUnheard(ordered, "A machine that they serve stays held until they hear of it.");
+    showEnd(session, ordered, "hold", "No hold was placed on this machine through a server");
+    if (ordered.left.length > 0) session.note("The machine stays held until you run `vigo release` on it.");
+    throwIfUnheard(ordered, "A machine served there stays held until the order arrives.");
   });
   const list = envoys.command("holds").description("The machines that are held: by whom, why and until when.");
   withExample(list, "vigocli envoys holds");
@@ -126,9 +126,9 @@ function throwIfUnheard({ missing, dryRun }: Ordered, consequence: string): void
   if (missing.length === 0 || dryRun) return;
   throw new Refused({
     code: "PAUSE_UNCONFIRMED",
-    message: `The order is stored, and ${countText(missing.length, "bolt")} did not confirm it. ${consequence}`,
+    message: `The order is stored, but ${countText(missing.length, "bolt")} did not confirm it. ${consequence}`,
     value: missing.map(({ name }) => name).join(", "),
-    next: "give the same order at a bolt that is cut off; upgrade an older one",
+    next: "if a bolt is cut off, repeat the command on that bolt. If a bolt is too old, upgrade it",
   });
 }
 
@@ -137,7 +137,7 @@ async function noteIfNoneMatches(session: Session, hostname: string): Promise<vo
   const counts = await session.ask("envoy-counts", { hostname }).catch(refusalIn);
   if (!("total" in counts)) return;
   if (counts.total === 0) session.complain("Warning: the pattern matches no machine that this bolt knows.");
-  else session.note(`It matches ${countText(counts.total, "machine")}.`);
+  else session.note(`The pattern matches ${countText(counts.total, "machine")}.`);
 }
 
 /** The holds with what their machine says of them within a few seconds. */
@@ -153,9 +153,12 @@ async function confirmed(session: Session, holds: readonly PauseJson[]): Promise
 
 function notHeld(hostname: string, isTooOld: boolean): Refused {
   const why = isTooOld
-    ? "its agent is of an earlier release and runs on"
-    : "the machine has not confirmed it: a run is still under way, or it or its bolt is out of reach or too old";
-  const next = isTooOld ? "stop vigo on the machine" : "vigocli envoys holds --watch; or vigo hold on the machine";
+    ? "the machine's agent is too old to support holds and keeps applying the policy"
+    : "the machine has not confirmed it: a run is still under way, or the machine or its bolt " +
+      "is unreachable or too old";
+  const next = isTooOld
+    ? "stop vigo on the machine"
+    : "wait with `vigocli envoys holds --watch`, or run `vigo hold` on the machine";
   return new Refused({ code: "PAUSE_UNCONFIRMED", message: `The hold is stored, but ${why}.`, value: hostname, next });
 }
 
@@ -190,7 +193,7 @@ export async function notePaused(session: Session, envoys: readonly { readonly e
   if (listed === null || "code" in listed) return;
   const keys = new Set(envoys.map(({ envoy }) => envoy));
   const held = listed.pauses.filter(({ envoy = "", state }) => keys.has(envoy) && state !== "agent-too-old");
-  for (const hold of held.slice(0, 10)) session.note(`Held, so its run waits: ${pauseText(hold)}`);
+  for (const hold of held.slice(0, 10)) session.note(`A hold delays this machine's run: ${pauseText(hold)}`);
   if (listed.pauses.some(({ kind }) => kind === "freeze"))
-    session.note("Machines that are frozen run the version that they have: vigocli config freezes");
+    session.note("Frozen machines apply the version they already have. To list freezes, run vigocli config freezes");
 }

@@ -105,8 +105,8 @@ async function validateServerConfig(
   const isIgnored = path === undefined && !isTrustedConfig(session, host);
   const says =
     answer.config.file === null
-      ? "valid: there is no file, so every default holds"
-      : `valid${isIgnored ? ", but others could have written it, so it counts only when --config names it" : ""}`;
+      ? "valid: there is no file, so the defaults apply"
+      : `valid${isIgnored ? ", but others could have written it, so it is used only when --config names it" : ""}`;
   const problems = [...answer.slips, ...(await patternProblems(session, answer.config, sources))];
   const stacks = join(session.options.dataDir ?? answer.config.dataDir, "stacks");
   const license = licenseFindings(session, answer.config, sources);

@@ -69,8 +69,8 @@ function explain(caught: unknown): never {
       next: refusal.next?.replace(/config pull( --stacks DIR)?/u, pullHere) ?? pullHere,
     });
   if (refusal.code !== "REQUEST_INVALID" || !/policy|larger/u.test(refusal.message)) throw caught;
-  const message = "The release of this server takes no policy from another machine without authors.";
-  throw new Refused({ code: "AUTHORS_OFF", message, next: "upgrade it, or publish without --stacks" });
+  const message = "This server is too old to accept a policy from another machine unless authors are on.";
+  throw new Refused({ code: "AUTHORS_OFF", message, next: "upgrade the server, or publish without --stacks" });
 }
 
 const pullHere = "config pull --stacks DIR";

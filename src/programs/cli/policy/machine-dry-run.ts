@@ -12,7 +12,7 @@ export function prepareOn(session: Session, { on, dryRun }: { readonly on?: stri
   if (on === undefined) return;
   if (!dryRun) {
     const message = "--on is for dry runs: a policy is published to all machines or to none.";
-    throw badUsage(message, on, "the same command with --dry-run");
+    throw badUsage(message, on, "repeat the command with --dry-run");
   }
   if (!session.hasTimeout) session.timeoutMs += dryRunLimits.machineMs;
 }
@@ -26,9 +26,9 @@ export function showMachine(session: Session, found: MachineDryRunJson): void {
   if (counts.failed === 0 && error === null) return;
   const message =
     error === null
-      ? `${countText(counts.failed, "resource")} would fail on this machine.`
-      : "The dry run on this machine did not come to its end.";
-  const next = "correct the policy or the machine, then the same command again";
+      ? `${countText(counts.failed, "resource")} would fail on machine ${hostname}.`
+      : `The dry run on machine ${hostname} did not finish.`;
+  const next = "correct the policy or the machine, then repeat the command";
   throw new Refused({ code: "DRY_RUN_FAILED", message, value: hostname, next });
 }
 

@@ -115,7 +115,7 @@ const publishPolicy: Publish = async (session, options, version) => {
 
 function noteServersFolder(session: Session): void {
   if (remoteServer(session) !== null)
-    session.note("Authors are off, so the server's own stacks/ was read; --stacks DIR names a folder on this machine.");
+    session.note("Authors are off, so the server's own stacks/ was read. To use a local folder, add --stacks DIR.");
 }
 
 function asPublish(command: Command): Command {
@@ -133,9 +133,9 @@ const checkingMs = 180_000;
 async function prepare(session: Session, options: PublishOptions): Promise<PublishOptions> {
   const { tree, dryRun } = options;
   if (tree !== undefined && !/^[0-9a-f]{8,64}$/u.test(tree))
-    throw badUsage("--tree takes 8 to 64 hex digits.", tree, "the same command with --dry-run shows them");
+    throw badUsage("--tree takes 8 to 64 hex digits.", tree, "to see the tree's hash, use --dry-run without --tree");
   if (options.staged === true && options.now === true)
-    throw badUsage("--staged and --now exclude each other.", "--now", "the same command with one of them");
+    throw badUsage("--staged and --now exclude each other.", "--now", "use only one of them");
   prepareOn(session, options);
   if (!session.hasTimeout) session.timeoutMs += checkingMs;
   // This asks nothing. Without a terminal it refuses at once, unless --yes or --dry-run is given.

@@ -159,7 +159,8 @@ function behindOf({ behind }: Published): readonly HeadingLine[] {
       "agent version not known yet",
       unheard.length === 0
         ? ""
-        : `${[...unheard, ...others].join(", ")} (no check-in since their server started; only an outdated agent would keep the policy before)`,
+        : `${[...unheard, ...others].join(", ")} (no check-in since their server started; ` +
+          `only an outdated agent would keep the old policy)`,
     ],
     ["not asked", unknown.join(", ")],
   ];
@@ -175,12 +176,12 @@ function machinesOf({ machines }: Published): readonly HeadingLine[] {
 function rolloutOf({ rollout, overtakes }: Published): readonly HeadingLine[] {
   if (rollout !== undefined) return previewLines(rollout);
   if (overtakes === undefined) return [];
-  const text = `the rollout of version ${overtakes} is unfinished, and this gives its changes to all machines at once`;
-  return [["warning", `${text}; --staged does not`]];
+  const text = `the rollout of version ${overtakes} is unfinished, and this sends its changes to all machines at once`;
+  return [["warning", `${text}. To send them in waves, publish with --staged`]];
 }
 
 function pausesOf({ pauses }: Published): readonly HeadingLine[] {
-  const warning = ["warning", "frozen and held machines keep what they have, and get it when that ends"] as const;
+  const warning = ["warning", "frozen and held machines get this version only after the freeze or hold ends"] as const;
   return pauses === undefined ? [] : [...pauseLines(pauses), warning];
 }
 
@@ -196,24 +197,27 @@ function warningsOf(published: Published): readonly HeadingLine[] {
 /** After a rollback: whether machines are pushed, and a reminder that stacks/ was not rolled back with the policy. */
 function rollbackOf({ rollback }: Published): readonly HeadingLine[] {
   if (rollback === undefined) return [];
-  const push = rollback.push ? "the machines that it changes" : "none; vigocli force-push is sooner than a check-in";
+  const push = rollback.push
+    ? "affected machines are asked to apply the rollback immediately"
+    : "none, so machines roll back at their next check-in. To roll back sooner, use vigocli force-push";
   return [
     ["push", push],
-    ["stacks/", "is not changed; if it still holds the withdrawn version, correct it or run vigocli config pull"],
+    ["stacks/", "not rolled back. If it still holds the withdrawn version, correct it or run vigocli config pull"],
   ];
 }
 
 function unheardOf({ unheard }: Published): readonly HeadingLine[] {
   if (unheard === undefined) return [];
   const risk =
-    "a machine that has a later version (possible after a restore) keeps that version and is listed by vigocli config status";
-  return [["not heard yet", `${countText(unheard, "machine")} since this server's start; ${risk}`]];
+    "If this server was restored from a backup, a machine may already have a later version and will keep it. " +
+    "To check, run vigocli config status";
+  return [["note", `No check-in from ${countText(unheard, "machine")} since this server started. ${risk}`]];
 }
 
 /** The line that names the old versions whose files are deleted to make room for those of the new version. */
 function displacedOf({ displaced }: Published): readonly HeadingLine[] {
   if (displaced === undefined) return [];
-  return [["no rollback any more", `to version ${displaced.join(", ")}, whose files give way to the new ones`]];
+  return [["no rollback any more", `to version ${displaced.join(", ")}, whose files are deleted to make room`]];
 }
 
 /**
@@ -231,9 +235,9 @@ function leavingOf({ leaving }: Pick<Published, "leaving">): readonly HeadingLin
   const lines: HeadingLine[] = [];
   if (stays.count > 0) lines.push(["no longer managed", sum(stays, "resource")]);
   for (const one of stays.resources)
-    lines.push(["stays", `${one.resource} ${on(one)}; to take it away: ${one.removeWith}`]);
+    lines.push(["stays", `${one.resource} ${on(one)}; to remove it: ${one.removeWith}`]);
   if (jobs.count > 0) lines.push(["removed in an hour", `${sum(jobs, "cron job")}, unless back in the policy by then`]);
-  for (const one of jobs.resources) lines.push(["goes", `${one.resource} ${on(one)}; at once: ${one.removeWith}`]);
+  for (const one of jobs.resources) lines.push(["goes", `${one.resource} ${on(one)}; remove now: ${one.removeWith}`]);
   if (uncounted.length > 0)
     lines.push(["not counted", `the machines of ${uncounted.join(", ")}, which did not answer`]);
   return lines;
@@ -242,16 +246,17 @@ function leavingOf({ leaving }: Pick<Published, "leaving">): readonly HeadingLin
 const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
 /** Why a publish needs confirmation. */
-export const reaches = "This reaches every machine of the fleet";
+export const reaches = "This change goes to the whole fleet";
 
 /** The sentence after a publish. `missing` is the number of authors who still have to sign. */
 function doneText(published: Published, missing: number): string {
   const { version, isNew, rollout } = published;
   if (!isNew) return `Version ${version} has the same content and is already live; nothing was changed.`;
   if (missing > 0)
-    return `Version ${version} waits for ${countText(missing, "more author")}: vigocli config publish ${version}`;
+    return `Version ${version} waits for ${countText(missing, "more author")}. ` +
+      `To sign it, run vigocli config publish ${version}`;
   const command = rollout === undefined ? "config status" : "rollout status";
-  return `Version ${version} is published${inWaves(published)}; see it arrive with vigocli ${command} --watch.`;
+  return `Version ${version} is published${inWaves(published)}. To follow its progress, run vigocli ${command} --watch`;
 }
 
 function signedOf({ by, pin }: Signatures): readonly HeadingLine[] {

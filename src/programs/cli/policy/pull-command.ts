@@ -54,7 +54,7 @@ function show(session: Session, pulled: Pulled): void {
   showOutcome(session, {
     isDryRun: pulled.dryRun,
     would: `fill ${folder} from version ${version}`,
-    done: `${folder} says what version ${version} says${isLive ? "" : ", which is not the live one"}.`,
+    done: `${folder} now matches version ${version}${isLive ? "" : ", which is not the live one"}.`,
     facts: [
       ["version", String(version)],
       ...written.map((path) => ["new content", path] as const),

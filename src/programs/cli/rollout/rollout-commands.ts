@@ -49,7 +49,7 @@ export function addRolloutCommands(root: Command, host: CliHost): void {
   withExample(status, "vigocli rollout status --watch");
   attachList<{ wait: boolean }>(status, host, async (session, { wait }) => {
     if (wait && session.options.watch)
-      throw badUsage("--wait and --watch exclude each other.", "--wait", "one of them");
+      throw badUsage("--wait and --watch exclude each other.", "--wait", "use only one of them");
     const { rollout } = await session.ask("rollout-status", {});
     showRollout(session, wait && rollout !== null ? await waitForRollout(session, rollout) : rollout);
   });
@@ -74,7 +74,7 @@ function addOrders(group: Command, host: CliHost): void {
   withExample(halt, 'vigocli rollout halt --reason "latency is up"');
   attachMutation<{ reason: string }>(halt, host, async (session, { reason, dryRun }, [version]) => {
     const ordered = await session.ask("rollout-halt", { reason, version: numberOf(version), dryRun });
-    showOrdered(session, ordered, "halt $", "$ is halted; vigocli rollout resume goes on", "$ is halted already");
+    showOrdered(session, ordered, "halt $", "$ is halted until you run vigocli rollout resume", "$ is halted already");
   });
   const resume = group
     .command("resume")
@@ -83,7 +83,7 @@ function addOrders(group: Command, host: CliHost): void {
   withExample(resume, "vigocli rollout resume --dry-run");
   attachMutation(resume, host, async (session, { dryRun }: MutationOptions, [version]) => {
     const ordered = await session.ask("rollout-resume", { version: numberOf(version), dryRun });
-    showOrdered(session, ordered, "resume $", "$ goes on", "$ is not halted");
+    showOrdered(session, ordered, "resume $", "$ is resumed", "$ is not halted");
   });
   const skip = group
     .command("skip")
@@ -144,6 +144,6 @@ function abortable(rollout: RolloutJson | null, version: number | undefined): { 
       next: "vigocli rollout status",
     });
   if (rollout.base !== null) return { version: rollout.version, base: rollout.base };
-  const message = "The first version has nothing before it to go back to.";
-  throw new Refused({ code: "ROLLOUT_NO_BASE", message, next: "vigocli rollout halt, then publish a fix" });
+  const message = "This is the first version, so there is no earlier version to roll back to.";
+  throw new Refused({ code: "ROLLOUT_NO_BASE", message, next: "run `vigocli rollout halt`, then publish a fix" });
 }

@@ -31,7 +31,7 @@ export function showRollout(session: Session, rollout: RolloutJson | null): void
   const nowMs = session.host.nowMs();
   if (rollout === null) {
     session.show({ rows: [], columns: [], nameOf: String, json: () => ({ rollout }) });
-    return session.showLines(["No rollout among the last 20 versions; vigocli config publish --staged begins one."]);
+    return session.showLines(["No rollout among the last 20 versions. Start one with vigocli config publish --staged"]);
   }
   const rows = rollout.waves.map((wave, at) => ({ number: at + 1, wave }));
   const next = nextStepOf(rollout);

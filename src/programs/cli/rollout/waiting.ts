@@ -27,7 +27,7 @@ export async function waitForVersion(session: Session, published: Answer<"config
   const { waves } = await waitForRollout(session, published);
   const off = waves.reduce((sum, wave) => sum + wave.off, 0);
   session.note(`The rollout of version ${published.version} has finished.`);
-  if (off > 0) session.note(`Offline, and without it until back: ${countText(off, "machine")}.`);
+  if (off > 0) session.note(`Offline machines get this version on reconnecting: ${countText(off, "machine")}.`);
 }
 
 async function hasRollout(session: Session, named: Named): Promise<boolean> {
@@ -79,7 +79,7 @@ async function waitForMachines(session: Session, version: number): Promise<void>
     if (behind.length > 0) return { progress: `Waiting for ${behind.map(({ name }) => name).join(", ")}.` };
     // While the bolt works out the catalogs of a large policy, it calls no machine pending.
     const unknown = await some({ policyState: "unknown" });
-    if (unknown.envoys.length > 0) return { progress: "Waiting for the server to work out who has it." };
+    if (unknown.envoys.length > 0) return { progress: "Waiting for the server to determine each machine's version." };
     const pending = await some({ policyState: "pending", reachability: "online" });
     if (pending.envoys.length > 0) return { progress: `Waiting for ${hostnamesIn(pending)}.` };
     const failing = await some({ status: ["failed", "degraded"], reachability: "online" });
@@ -90,9 +90,9 @@ async function waitForMachines(session: Session, version: number): Promise<void>
   if (!last.complete) throw unanswered(missingIn(last));
   session.note(`The online machines have version ${version}.`);
   const off = await some({ policyState: "pending" });
-  if (off.envoys.length > 0) session.note(`Offline, and without it until back: ${hostnamesIn(off)}.`);
+  if (off.envoys.length > 0) session.note(`Offline machines get this version on reconnecting: ${hostnamesIn(off)}.`);
   const failing = await some({ status: ["failed", "degraded"] });
-  if (failing.envoys.length > 0) session.note(`Failing: ${hostnamesIn(failing)}; vigocli runs failures says why.`);
+  if (failing.envoys.length > 0) session.note(`Failing: ${hostnamesIn(failing)}. See vigocli runs failures.`);
 }
 
 /**
@@ -135,6 +135,6 @@ async function waitUntil<Result>(session: Session, next: string, look: () => Pro
   const ended = await watch(session, read, { isShown: false, isOver: () => "result" in last });
   const end = lastLook();
   if ("result" in end) return end.result;
-  const why = ended === "interrupted" ? "The wait was interrupted" : "The time of --timeout is up";
+  const why = ended === "interrupted" ? "The wait was interrupted" : "The wait exceeded --timeout";
   throw new Refused({ code: "TIMEOUT", message: `${why}; the version stays published. ${end.progress}`.trim(), next });
 }

@@ -9,6 +9,6 @@ export function runsMissing({ complete, bolts }: Pick<Answer<"runs">, "complete"
   const departed = bolts.filter(({ why }) => why?.endsWith(notHandedOver) === true);
   const silent = missingIn({ complete, bolts: bolts.filter((bolt) => !departed.includes(bolt)) });
   if (silent.length > 0 || departed.length === 0) return unanswered(missingIn({ complete, bolts }));
-  const message = "The runs that stayed at a bolt which has left or was removed are missing.";
+  const message = "Some runs are missing, because a bolt left or was removed without handing them over.";
   return new Refused({ code: "ANSWERS_MISSING", message, value: departed.map(({ name }) => name).join(", "), next });
 }

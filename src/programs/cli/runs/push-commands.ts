@@ -130,7 +130,8 @@ async function show(session: Session, { report, missing, dryRun }: Pushed, notAs
   );
   if (notAsked !== null)
     session.note(
-      "Those not asked have lost their bolt, and get the live policy when they next check in: vigocli envoys list --unserved",
+      "Some machines were not asked because they have lost their bolt. " +
+        "They get the live policy when they next check in. To list them, run vigocli envoys list --unserved",
     );
   await notePaused(session, report.envoys);
   throwIfPartial({ report, missing });
@@ -139,7 +140,7 @@ async function show(session: Session, { report, missing, dryRun }: Pushed, notAs
 function throwIfPartial({ report, missing }: Pick<Pushed, "report" | "missing">): void {
   if (missing.length > 0) {
     const value = missing.map(({ name, why }) => `${name} (${why})`).join(", ");
-    const message = "Some bolts did not answer; their envoys may not have been asked to apply policy.";
+    const message = `The push may not have reached the envoys of bolts that did not answer: ${value}.`;
     throw new Refused({ code: "ANSWERS_MISSING", message, value, next: "vigocli spanner status" });
   }
   if (report.unknown.length === 0) return;

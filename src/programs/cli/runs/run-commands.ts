@@ -27,7 +27,8 @@ export interface Outputs {
 }
 
 const untilExpired =
-  "add --since with a time after its machines last moved; this ends when those runs would have expired (database.retention, 30 days unless set)";
+  "add --since with a time after that bolt's machines last moved. " +
+  "This error stops once the missing runs would have expired (database.retention, 30 days unless set)";
 
 interface ListOptions {
   readonly bolt?: string;
@@ -194,7 +195,7 @@ function factsOf(run: RunJson): readonly HeadingLine[] {
     ["run", String(run.number)],
     ["status", run.status],
     ["why", run.trigger],
-    ["started", `${wallText(run.startedMs)} by its own clock, took ${run.tookMs} ms`],
+    ["started", `${wallText(run.startedMs)} by the machine's clock, took ${run.tookMs} ms`],
     ["received", wallText(run.heldMs)],
     ["policy", `${run.policyVersion} (${run.fingerprint})`],
     ...(run.refusedPolicy === undefined ? [] : [[refusalLabel(run), `policy ${run.refusedPolicy}`] as const]),

@@ -103,7 +103,7 @@ async function showFailures(session: Session): Promise<void> {
     heading: [["failing", countText(failing, "envoy")]],
     footing: sourceLines(bolts, "runs"),
   });
-  if (more) session.note("Not all are counted: some resources are left out, or the runs of some envoys were not read.");
+  if (more) session.note("The counts are incomplete: some resources are omitted, or some envoys' runs were not read.");
   if (!complete) throw runsMissing(answer, "vigocli envoys expected");
 }
 
@@ -127,8 +127,8 @@ async function showFailing(session: Session, options: FailingOptions): Promise<v
     session.note(
       "There are more rows. To see them, use a --limit of up to 100, or --cursor with the `next` of -o json.",
     );
-  if (more) session.note("Further envoys fail whose runs were not read: vigocli envoys list --failing has them all.");
-  if (resource !== null && total === 0) session.note("vigocli runs failures names the resources that fail.");
+  if (more) session.note("More envoys are failing than are shown. To list them all, run vigocli envoys list --failing");
+  if (resource !== null && total === 0) session.note("To list the failing resources, run vigocli runs failures");
   if (!complete) throw runsMissing(answer, "vigocli envoys expected");
 }
 

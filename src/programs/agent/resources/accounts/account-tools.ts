@@ -92,7 +92,7 @@ export function requireManageable(name: string, ctx: ResourceContext): void {
     throw new Refused({ code: "ACCOUNT_BAD", message, value: name });
   }
   if (ctx.tree.root === null) return;
-  const message = "Users and groups belong to the whole machine; they are not touched inside a root.";
+  const message = "Users and groups belong to the whole machine; they cannot be managed with --root.";
   throw new Refused({ code: "ACCOUNT_IN_ROOT", message, value: name });
 }
 

@@ -140,7 +140,7 @@ export class Accounts {
     const sources = sourcesOf(kind);
     if (this.notes.wasInDirectory(kind, key, sources)) {
       const message =
-        `The directory service had this ${kind} and does not tell of it now, so it may be down; ` +
+        `The directory service had this ${kind} but no longer returns it, so it may be down; ` +
         `if the ${kind} has left it, take it out of the policy or create it by hand.`;
       return nameService(message, kind, key);
     }

@@ -193,7 +193,7 @@ function wantedKeys(
       .filter((text) => keyFingerprint(text) === fingerprint && passedOverFor(text) === null);
     if (working.length === 0) continue;
     wanted.set(fingerprint, new Set(working));
-    const message = `Sshd would pass over the new line of this key, so the old one stays. ${faults[0]}`;
+    const message = `Sshd would ignore the new line of this key, so the old one stays. ${faults[0]}`;
     objection ??= new Refused({ code: "ACCOUNT_BAD", message, value: fingerprint });
   }
   return { wanted, objection };

@@ -33,7 +33,7 @@ function knowsNoOtherOptions(): boolean {
 
 /** The sentence that says why no key in this home lets the user in; null when they do. */
 export function homeFault(home: Stats, user: User, ctx: ResourceContext): string | null {
-  const advice = "so sshd passes over its keys; give the directory a `mode`.";
+  const advice = "so sshd ignores the user's keys; give the directory a `mode`.";
   if (home.uid !== user.uid && user.uid !== 0 && (home.mode & 0o011) === 0)
     return `The user cannot enter this home, ${advice}`;
   const isOpenToAll = (home.mode & 0o002) !== 0;

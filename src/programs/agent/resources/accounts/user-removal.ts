@@ -46,7 +46,7 @@ export async function checkRemoval(
     get preview(): string {
       if (!hasProcess(uid)) return keysTold?.preview ?? "";
       const message =
-        "The user has processes, so a run only closes the account to logins; end them, and it is removed.";
+        "The user has running processes, so a run only disables logins. Stop them, and the next run removes the user.";
       throw new Refused({ code: "ACCOUNT_FAILED", message, value: name, next: `ps -fu ${name}` });
     },
     pretend: () => ctx.accounts.pretendUser(name, null),

@@ -88,7 +88,7 @@ export async function runInFolder(
   const { root } = ctx.tree;
   const user = name === undefined ? null : await userToRunAs(name, ctx);
   if (user !== null && ctx.accounts.isPretended(user.name))
-    throw new Unforeseeable(`it is asked as ${user.name}, whom the run changes first`);
+    throw new Unforeseeable(`its guard runs as ${user.name}, whom the run changes first`);
   const home = root === null ? { HOME: user?.home ?? homedir() } : { HOME: root, VIGO_ROOT: root };
   const pairs = own.map((pair) => [pair.slice(0, pair.indexOf("=")), pair.slice(pair.indexOf("=") + 1)] as const);
   const given = user === null ? { ...Object.fromEntries(pairs), VIGO_COMMAND: run } : environmentFor(user, run, own);

@@ -50,11 +50,11 @@ export async function askGuard(
   shell: Shell,
 ): Promise<GuardAnswer> {
   const refusal = (code: ErrorCode, what: string, next: string, ended?: ProgramResult): Refused => {
-    const message = `Its guard \`${field}\` ${what}; whether it is needed is not known.`;
+    const message = `Its guard \`${field}\` ${what}, so vigo cannot tell whether to run the command.`;
     const said = { code, message, value: name, next };
     return ended === undefined ? new Refused(said) : withOutput(said, ended);
   };
-  const correct = "correct the guard, then vigocli config publish";
+  const correct = "correct the guard, then run vigocli config publish";
   const foreign = await foreignWordIn(text, shell);
   if (foreign !== null) throw refusal("GUARD_BAD", foreign, correct);
   const result = await shell(text);

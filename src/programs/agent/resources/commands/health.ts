@@ -14,7 +14,7 @@ export async function checkHealth(resource: ResourceOf<"health">, ctx: ResourceC
     if (result.type === "canceled") throw new StillRunning(resultText(result));
     requireEnded(result);
     if (result.type === "exit" && result.code === 0) return ok;
-    const message = `The test of health ${resultText(result)}.`;
+    const message = `The health check ${resultText(result)}.`;
     if (left === 0) throw withOutput({ code: "HEALTH_FAILED", message, value: resource.name }, result);
     await setTimeout(pauseMs);
   }

@@ -9,20 +9,20 @@ import type { ProgramResult } from "./program.ts";
 
 const inlineCharactersMax = 400;
 
-/** `ended with code 3 and said: ...`. */
+/** `exited with code 3 and said: ...`. */
 export function resultText(result: ProgramResult): string {
   switch (result.type) {
     case "exit":
-      return `ended with code ${result.code}${outputText(result)}`;
+      return `exited with code ${result.code}${outputText(result)}`;
     case "signal":
-      return `was ended by ${result.signal}${outputText(result)}`;
+      return `was killed by ${result.signal}${outputText(result)}`;
     case "timed-out":
-      return `took longer than it may and was ended${outputText(result)}`;
+      return `timed out and was killed${outputText(result)}`;
     case "canceled":
-      return "was ended because the agent stops";
+      return "was killed because the agent is stopping";
     case "detached":
     case "awaits-agent":
-      return "goes on by itself, because the agent stops";
+      return "was left running, because the agent is stopping";
     case "not-started":
       return `could not be started (${result.why})`;
     default:

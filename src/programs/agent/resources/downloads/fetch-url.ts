@@ -68,7 +68,8 @@ export async function fetchUrl(
   }
   const digest = hash.digest("hex");
   if (digest === sha256.toLowerCase()) return;
-  const message = `The ${size} bytes that came have the SHA-256 ${digest}, and not that of the policy; nothing was changed.`;
+  const message = `The ${size} downloaded bytes have the SHA-256 ${digest}, ` +
+      `which does not match the policy; nothing was changed.`;
   throw new Refused({ code: "DOWNLOAD_CHECKSUM", message, value: shown(first) });
 }
 
@@ -107,7 +108,7 @@ async function* chunksOf(first: URL, bytesMax: number, deadline: Deadline): Asyn
 async function get(url: URL, account: URL, signal: AbortSignal): Promise<IncomingMessage> {
   const written = proxyFor(url, machineSettings());
   if (written !== null && !(/^https?:/u.test(written) && URL.canParse(written)))
-    throw failure(url, "the proxy of this machine is no URL of http or https");
+    throw failure(url, "the proxy of this machine is not an http or https URL");
   const proxy = written === null ? null : new URL(written);
   const path = `${url.pathname}${url.search}`;
   const headers = { host: url.host, "user-agent": "vigo", accept: "*/*", ...basic("authorization", account) };
@@ -163,8 +164,8 @@ function basic(header: string, { username, password }: URL): Record<string, stri
 function parsed(text: string, from?: URL): URL {
   const url = URL.canParse(text, from?.href) ? new URL(text, from) : null;
   if (url?.protocol === "http:" || url?.protocol === "https:") return url;
-  if (from !== undefined) throw failure(from, "it is redirected to what is no URL of http or https");
-  const message = "This is no URL of http or https; in a password, write / as %2F, ? as %3F and # as %23.";
+  if (from !== undefined) throw failure(from, "it is redirected to something other than an http or https URL");
+  const message = "This is not an http or https URL; in a password, write / as %2F, ? as %3F and # as %23.";
   throw new Refused({ code: "DOWNLOAD_FAILED", message });
 }
 
@@ -177,6 +178,6 @@ function tooLarge(bytesMax: number): string {
 }
 
 function failure(url: URL, why: string): Refused {
-  const message = `It could not be fetched, and nothing was changed: ${why}.`;
+  const message = `The download failed, and nothing was changed: ${why}.`;
   return new Refused({ code: "DOWNLOAD_FAILED", message, value: shown(url) });
 }

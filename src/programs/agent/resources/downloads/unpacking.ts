@@ -102,7 +102,7 @@ class Unpacking {
       throw badArchive(strip === 0 ? "it is empty" : `\`strip: ${strip}\` leaves nothing of it`);
     for (const path of this.#links.keys()) {
       await this.#pause();
-      if (!this.#staysInside(path)) throw unsafe(path, "is a link that leads out of the folder, or round in a ring");
+      if (!this.#staysInside(path)) throw unsafe(path, "is a link that leads out of the folder, or forms a loop");
     }
     return [...this.#made.values()];
   }
@@ -128,7 +128,7 @@ class Unpacking {
     }
     const earlier = this.#made.get(path);
     if (earlier === undefined) return;
-    if ((earlier.type === "directory") !== (type === "directory")) throw unsafe(name, "is both a folder and none");
+    if ((earlier.type === "directory") !== (type === "directory")) throw unsafe(name, "is both a folder and a file");
     if (type === "directory") return;
     unlinkSync(`${this.#folder}/${path}`);
     this.#made.delete(path);
@@ -205,7 +205,7 @@ function requireTime(deadline: Deadline): void {
 
 function requireText(name: string): void {
   if (name === "" || name.includes("\0") || name.includes("\ufffd"))
-    throw badArchive("a name in it is no text in UTF-8");
+    throw badArchive("a name in it is not valid UTF-8");
   if (Buffer.byteLength(name) > archiveLimits.nameBytes)
     throw pastLimit(`a name in it has more than ${archiveLimits.nameBytes} bytes`);
 }

@@ -252,7 +252,7 @@ export function requireSafeFileRights(location: EntryLocation, status: Stats, { 
   const isGiven = (uid ?? status.uid) !== status.uid || (gid ?? status.gid) !== status.gid;
   const isPrivate = isTrusted(status.uid) && status.size > 0 && (status.mode & constants.S_IROTH) === 0;
   const dangers = [
-    [status.nlink > 1, "it has a second name elsewhere"],
+    [status.nlink > 1, "it has another hard link"],
     [(mode & setIdBits) !== 0, "it would run as its owner or group"],
     [isPrivate && (isGiven || (mode & ~status.mode & 0o077) !== 0), "it is a private file of root's"],
   ] as const;

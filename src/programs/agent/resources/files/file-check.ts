@@ -56,6 +56,6 @@ async function runCheck(command: string, message: string, path: string, ctx: Res
   // A check with syntax of bash, such as `&>` or `! [[`, would accept anything under another sh.
   const foreign = await foreignWordIn(command, shell);
   if (foreign === null) return void requireSuccess(await shell(command), "CHECK_FAILED", message, path);
-  const next = "correct the check, then vigocli config publish";
+  const next = "correct the check, then run vigocli config publish";
   throw new Refused({ code: "CHECK_FAILED", message: `${message}: it ${foreign}.`, value: path, next });
 }

@@ -23,8 +23,8 @@ export async function rendered({
   } catch (caught) {
     if (!(caught instanceof TemplateFault)) throw caught;
     const { line, column } = caught.place;
-    const message = `The file stays, as its template fails at line ${line}, column ${column}: ${caught.message}.`;
-    const next = "correct the template, then vigocli config publish";
+    const message = `The file is unchanged: its template fails at line ${line}, column ${column}: ${caught.message}.`;
+    const next = "correct the template, then run vigocli config publish";
     throw new Refused({ code: "TEMPLATE_FAILED", message, value: file.path, next });
   }
 }

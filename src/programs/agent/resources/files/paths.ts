@@ -219,7 +219,7 @@ function requireSafeLinks(at: EntryLocation, status: Stats, rights: Rights, { tr
   const onlyLoses = hasRights(status, { ...rights, mode: rights.mode | (status.mode & (setIdBits | 0o022)) });
   if (onlyLoses && !at.isExposed() && !isOpen(tree.folderStatus(dirname(at.path)))) return;
   const message =
-    "This file has a second name, which may lie outside of the pattern; give `except`, or change it by hand.";
+    "This file has another hard link, which may lie outside of the pattern; give `except`, or change it by hand.";
   throw new Refused({ code: "PATH_UNSAFE", message, value: at.path, next: `ls -li ${quoted(at.path)}` });
 }
 

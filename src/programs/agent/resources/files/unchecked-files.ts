@@ -167,7 +167,7 @@ export class UncheckedFiles {
   #notPutBack(path: string, caught: unknown): Refused {
     const why = caught === null ? "" : `: ${refusalOf(path, caught).message.replace(/\.$/u, "")}`;
     const message = `No check has accepted the file as it is now, and it could not be put back${why}.`;
-    const next = "mend the disk and the next run puts it back, or correct the file by hand";
+    const next = "fix the disk so that the next run can restore the file, or correct the file by hand";
     return new Refused({ code: "CHECK_UNFINISHED", message, value: path, next });
   }
 }

@@ -88,7 +88,7 @@ function unclear(path: string, found: readonly { readonly at: number }[]): Refus
   const numbers = found.slice(0, namedLinesMax).map(({ at }) => at + 1);
   const more = found.length > numbers.length ? ` and ${found.length - numbers.length} more` : "";
   const message =
-    `Only one line can be replaced, and lines ${numbers.join(", ")}${more} all begin so; nothing was changed. Give a ` +
+    `Only one line can be replaced, and lines ${numbers.join(", ")}${more} all match; nothing was changed. Give a ` +
     "longer `replaces`, say with `section`, `after` or `before` which part is meant, or `multiple: true` for all.";
   const next = `sed -n '${numbers.map((number) => `${number}p`).join(";")}' ${quoted(path)}`;
   return new Refused({ code: "LINE_UNCLEAR", message, value: path, next });
@@ -107,11 +107,11 @@ export function requireText(path: string, bytes: Buffer): void {
   if (bytes.length > editedFileBytesMax) throw tooLarge(path);
   // A line in UTF-8 would spoil a file in UTF-16, which has a zero byte in every second place.
   if (!bytes.includes(0)) return;
-  const message = "The file has zero bytes, as binary files and text in UTF-16 do; lines are kept in other text only.";
+  const message = "Cannot edit lines in this file: it contains NUL bytes, so it is probably binary or UTF-16.";
   throw new Refused({ code: "FILE_NOT_TEXT", message, value: path, next: `file ${quoted(path)}` });
 }
 
 function tooLarge(path: string): Refused {
-  const message = `Lines are kept in files of up to ${editedFileBytesMax} bytes; this one is larger.`;
+  const message = `Lines can be edited only in files of up to ${editedFileBytesMax} bytes; this one is larger.`;
   return new Refused({ code: "FILE_TOO_LARGE", message, value: path });
 }

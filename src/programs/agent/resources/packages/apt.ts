@@ -237,7 +237,7 @@ function lockIn(result: ProgramResult): string | null {
 
 function lockedRefusal(line: string): Refused {
   const holder = /process (?:with pid )?(\d+)/u.exec(line)?.[1];
-  const message = "Another program keeps the packages of this machine locked, and a run does not wait longer for it.";
+  const message = "Timed out waiting for another program to release the package manager's lock.";
   const next = holder === undefined ? "ps -ef" : `ps -fp ${holder}`;
   return new Refused({ code: "PACKAGE_LOCKED", message, value: line, next });
 }

@@ -118,7 +118,7 @@ async function requireRemovable(
   // A replaced package must stay too if the policy wants it, or the two would replace each other in turn.
   const wanted = others.filter((one) => isInPolicy("present", one));
   if (wanted.length > 0) {
-    refuse(wanted, "that the policy wants on this machine; nothing was changed. Take one or the other out of it.");
+    refuse(wanted, "that the policy wants on this machine; nothing was changed. Resolve the conflict in the policy.");
   }
   const { mayRemove = [] } = change.resource;
   const isAllowed = ({ name }: PackageVersion): boolean =>

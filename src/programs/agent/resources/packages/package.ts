@@ -64,7 +64,7 @@ export async function checkPackage(
   const { name } = resource;
   requireName(resource);
   if (ctx.tree.root !== null) {
-    const message = "Packages belong to the whole machine; they are not touched inside a root.";
+    const message = "Packages belong to the whole machine; they cannot be managed with --root.";
     throw new Refused({ code: "PACKAGE_IN_ROOT", message, value: name });
   }
   const current = await installed(resource, ctx);
@@ -244,7 +244,7 @@ async function installed({ name, ensure, purge }: PackageResource, ctx: Resource
   const [plainName = "", wanted] = name.split(":");
   const result = await ctx.run(["dpkg-query", "-W", "-f", format, "--", plainName], { timeoutS: queryTimeoutS });
   if (result.type === "not-started") {
-    const message = "This machine has no dpkg and apt; packages can be managed on Debian and its kin only.";
+    const message = "This machine has no dpkg and apt; packages can be managed on Debian and its derivatives only.";
     throw new Refused({ code: "NO_APT", message, value: name });
   }
   const absent: InstalledPackage = { state: "absent", version: "", isHeld: false, names: [] };
@@ -373,7 +373,7 @@ async function requireOffered(resource: PackageResource, ctx: ResourceContext): 
   const virtual = await virtualRefusal(name, ctx);
   if (virtual !== null) throw virtual;
   requireFetched(value, ctx);
-  const message = "No package source of this machine offers it; check the name, the version and the sources.";
+  const message = "No package source of this machine offers this package; check the name, the version and the sources.";
   throw new Refused({ code: "PACKAGE_UNKNOWN", message, value, next: `apt-cache policy ${name}` });
 }
 
@@ -413,7 +413,7 @@ function nextStep(result: ProgramResult): string {
 /** Keeps options, patterns and `name-` (which removes a package) away from apt. */
 function requireName({ name, version }: PackageResource): void {
   if (packageName.test(name) && (version === null || /^[A-Za-z0-9][A-Za-z0-9.+:~-]*$/.test(version))) return;
-  const message = "A package is named as Debian names packages, and so is its version.";
+  const message = "The package name and version must be valid for Debian.";
   throw new Refused({ code: "PACKAGE_NAME", message, value: version === null ? name : `${name}=${version}` });
 }
 

@@ -80,16 +80,16 @@ async function makeWithFolder(file: FileResource, ctx: ResourceContext): Promise
 function requireJob({ name, schedule, user, command, ensure }: CronResource): void {
   const refusal = (message: string, value: string): Refused => new Refused({ code: "CRON_BAD", message, value });
   if (!jobName.test(name)) {
-    throw refusal("The name of a job holds letters, digits, `_` and `-` only, or cron would pass over it.", name);
+    throw refusal("The name of a job holds letters, digits, `_` and `-` only, or cron would ignore it.", name);
   }
   if (ensure === "absent") return;
   if (!isSchedule(schedule)) {
     throw refusal("A schedule has five fields as crontab(5) has them, or is a word like @daily.", schedule);
   }
-  if (!/^[A-Za-z0-9_][A-Za-z0-9_.-]*$/.test(user)) throw refusal("A job has the name of a user.", user);
+  if (!/^[A-Za-z0-9_][A-Za-z0-9_.-]*$/.test(user)) throw refusal("The job's user name is not valid.", user);
   if (Buffer.byteLength(command) > resourceLimits.jobBytes) {
     throw refusal(
-      `Cron passes over a command of more than ${resourceLimits.jobBytes} bytes; put it in a file.`,
+      `Cron ignores a command of more than ${resourceLimits.jobBytes} bytes; put it in a file.`,
       command,
     );
   }

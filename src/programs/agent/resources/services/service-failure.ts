@@ -31,7 +31,7 @@ async function endText(id: string, sinceUs: number, ctx: ResourceContext): Promi
   const value = (name: string): number =>
     Number(new RegExp(`^ExecMain${name}=(\\d+)$`, "mu").exec(result.output)?.[1] ?? 0);
   if (value("Status") === 0 || value("ExitTimestampMonotonic") < sinceUs) return "";
-  return ` Its program ${value("Code") === 1 ? "ended with code" : "was ended by signal"} ${value("Status")}.`;
+  return ` Its program ${value("Code") === 1 ? "exited with code" : "was killed by signal"} ${value("Status")}.`;
 }
 
 /** The lines of the unit's own processes. With `--unit`, those of systemd about the unit would crowd them out. */

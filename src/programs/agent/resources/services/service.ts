@@ -30,7 +30,7 @@ const changeTimeoutS = 600;
 const steadyMs = { told: 1_000, unseen: 5_000 } as const;
 const pollMs = 250;
 
-const atWork = "its job is still at work; a later run sees how it ends";
+const atWork = "its job is still running; a later run checks the result";
 
 /** Finds the `systemctl` verbs that the unit needs. `isRefreshed` means that a changed resource has notified it. */
 export async function checkService(
@@ -118,7 +118,7 @@ async function runVerbs(
     throw new Refused({ code: "SERVICE_FAILED", message, value: name, next: journalOf(name) });
   };
   if (unit.hasFailed || (unit.restartsFailed && unit.restarts > 0))
-    refuse("The service ended by itself right after its start.");
+    refuse("The service stopped unexpectedly right after it started.");
   if (running !== true || unit.isActive) return;
   if (unit.isOneShot) return rememberDone(unit);
   // Systemd forgets which of the two it was.
@@ -145,7 +145,7 @@ async function requireAlive(resource: ServiceResource, before: Unit, ctx: Resour
   if (isAlive && !unit.saysReloadFailed) return;
   const message = isAlive
     ? "The service still runs, but says that its reload failed."
-    : "The service ended right after its reload.";
+    : "The service stopped right after its reload.";
   throw new Refused({ code: "SERVICE_FAILED", message, value: resource.name, next: journalOf(resource.name) });
 }
 
@@ -215,10 +215,10 @@ function enablementVerbs({ name, enabled }: ServiceResource, enablement: string)
 function requireManager({ name }: ServiceResource, ctx: ResourceContext): void {
   const refusal = (code: ErrorCode, message: string): Refused => new Refused({ code, message, value: name });
   if (!serviceName.test(name)) {
-    throw refusal("SERVICE_NAME", "A service is named as systemd names units.");
+    throw refusal("SERVICE_NAME", "The service name must be a valid systemd unit name.");
   }
   if (ctx.tree.root !== null) {
-    throw refusal("SERVICE_IN_ROOT", "Services belong to the whole machine; they are not touched inside a root.");
+    throw refusal("SERVICE_IN_ROOT", "Services belong to the whole machine; they cannot be managed with --root.");
   }
   if (!existsSync(booted)) {
     throw refusal("NO_SYSTEMD", "This machine is not run by systemd; services can be managed under systemd only.");
