@@ -52,11 +52,15 @@ const intervalMaxMs = 18 * 3_600_000;
 export const authorsLost: Refusal = {
   code: "AUTHORS_LOST",
   message: "Both copies of this machine's list of authors are damaged or gone, so it applies no policy.",
-  next: "vigo authors reset --authors PIN, with the pin that vigocli authors shows",
+  next: "get the pin from `vigocli authors`, then run vigo authors reset --authors PIN",
 };
 
 function notSigned(message: string): Refusal {
-  return { code: "POLICY_NOT_SIGNED", message, next: "compare vigo authors here with vigocli authors" };
+  return {
+    code: "POLICY_NOT_SIGNED",
+    message,
+    next: "compare the output of `vigo authors` here with `vigocli authors`",
+  };
 }
 
 export class Gate {
@@ -158,7 +162,7 @@ export class Gate {
         mark("a machine knew a later list of authors than its bolt");
         return "behind";
       }
-      return notSigned(`The bolt offered ${approval}; the policy held stays.`);
+      return notSigned(`The bolt offered ${approval}, so this machine keeps its current policy.`);
     }
     if (approval.id === trust.id && policy?.hostname === hostname) return "pass";
     // The core keeps its catalog if it cannot read the new one, and reports why (SK-5).

@@ -24,7 +24,9 @@ export function whyOlder(
   const held = decoding(() => readMarkHead(new Reader(fromHex(mark))));
   if (held instanceof Malformed || !held.needsMarkLevel || genesis?.startsWith(held.genesis) !== true) return null;
   if (version >= held.version) return null;
-  const cause = `Its bolt is too old to read version ${held.version} and serves version ${version}`;
-  const next = `upgrade the bolt, or publish a version that it can read; vigocli force-push takes version ${version}`;
+  const cause = `This machine's bolt is too old to read version ${held.version} and serves version ${version}`;
+  const next =
+    "upgrade the bolt, or publish a version that it can read. " +
+    `To apply version ${version} anyway, use vigocli force-push`;
   return { version, why: codedLine("POLICY_OLDER", `${cause}, so this machine keeps what it has. Next: ${next}`) };
 }

@@ -186,8 +186,8 @@ export class Guard {
   }
 
   #refuse({ version }: HeldPolicy, why: string): void {
-    const next = "vigocli rollout abort, or publish a fix; vigocli force-push tries it again";
-    const cause = `This machine took version ${version} back, because ${why.slice(0, runLimits.errorBytes / 4)}`;
+    const next = "publish a fix, or run `vigocli rollout abort`. To retry this version, use vigocli force-push";
+    const cause = `This machine reverted version ${version}, because ${why.slice(0, runLimits.errorBytes / 4)}`;
     this.#enter("refusing", { why: codedLine("POLICY_TAKEN_BACK", `${cause}. Next: ${next}`) });
   }
 

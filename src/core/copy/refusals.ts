@@ -6,14 +6,14 @@ import type { Position } from "../protocol/copy.ts";
 export const notNamed: Refusal = {
   code: "COPY_REFUSED",
   message: "The standby does not name this server in peers.standby_of.",
-  next: "add it to server.yaml on the standby, and reload vigosrv there",
+  next: "add this server to peers.standby_of in server.yaml on the standby, and reload vigosrv there",
 };
 
 export function copyNewer(why: string): Refusal {
   return {
     code: "COPY_NEWER",
     message: `The copy was written by a newer version than the one that is to read it (${why}).`,
-    next: "upgrade the older server, usually the standby; the copy then goes on by itself",
+    next: "upgrade the older server, usually the standby. Copying then resumes automatically",
   };
 }
 
@@ -22,7 +22,7 @@ export function copyPaused(where: "primary" | "standby", why: string): Refusal {
   return {
     code: "COPY_PAUSED",
     message: `The copy is paused: the disk of the ${where} ${cause}.`,
-    next: `df -h and vigocli doctor on the ${where}; once its disk is well, the copy goes on by itself`,
+    next: `run \`df -h\` and \`vigocli doctor\` on the ${where}. Copying resumes once the disk is fixed`,
   };
 }
 
@@ -30,20 +30,22 @@ export function copyDiverged({ number, wallMs }: Position): Refusal {
   return {
     code: "COPY_DIVERGED",
     message: `The standby's copy, at position ${number} of ${wallText(wallMs)}, has writes that this server lacks.`,
-    next: "to keep this server's data: vigocli peer reseed; to take the copy: stop vigosrv, move db/ aside, start it",
+    next:
+      "to keep this server's data, run `vigocli peer reseed`. " +
+      "To use the standby's copy instead, stop vigosrv, move db/ aside, and start vigosrv again",
   };
 }
 
 export const outOfStep: Refusal = {
   code: "COPY_OUT_OF_STEP",
-  message: "What the primary sent does not continue the copy, so it is seeded anew.",
+  message: "The standby's copy is out of step with the primary, so the primary will send a complete new copy.",
   next: "vigocli peer status",
 };
 
 export const noStandby: Refusal = {
   code: "NO_STANDBY",
   message: "This server names no standby in peers.standby.",
-  next: "run this on the primary; vigocli peer status names it",
+  next: "run this command on the primary. To find the primary, run vigocli peer status",
 };
 
 export function notReady(why: string): Refusal {
@@ -63,7 +65,7 @@ export function startAwaits(standby: string, problem: Refusal | null, hasDatabas
   return {
     code: "STANDBY_AWAITED",
     message: `This server is starting and waits for its standby ${standby} ${what}.${cause}`,
-    next: problem?.next ?? `start the standby; to go on without it, ${alone} in server.yaml and reload vigosrv`,
+    next: problem?.next ?? `start the standby. To continue without it, ${alone} in server.yaml and reload vigosrv`,
     retryAfterS: 2,
   };
 }

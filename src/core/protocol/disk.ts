@@ -34,7 +34,7 @@ export function whyStuck(
   states: readonly string[],
   isFailed: boolean,
 ): { readonly why: string; readonly next: string } | null {
-  const promote = `then on its standby: vigocli server promote ${name}`;
+  const promote = `then, on its standby, run vigocli server promote ${name}`;
   if (states.includes("hung"))
     return {
       why: `the disk of ${name} hangs`,

@@ -352,20 +352,20 @@ export interface Preview {
 export const authorNeeded: Refusal = {
   code: "AUTHOR_NEEDED",
   message: "Machines take only policies that authors have signed, and this one lacks their signatures.",
-  next: "vigocli config publish or config rollback on the machine of an author; vigocli authors names them",
+  next: "publish or roll back from an author's machine. To list the authors, run vigocli authors",
 };
 
 export const authorsOff: Refusal = {
   code: "AUTHORS_OFF",
   message: "Policies are not signed here.",
-  next: "vigocli config publish without --key, or vigocli authors init",
+  next: "publish without --key. To start signing policies, run vigocli authors init",
 };
 
 export function planChanged(why: string): Refusal {
   return {
     code: "PLAN_CHANGED",
     message: `Something changed since the preview: ${why}.`,
-    next: "the same command again",
+    next: "run the same command again",
   };
 }
 
@@ -377,32 +377,40 @@ export function stacksBehind({ version, bolt, comment, withdrew, halted, isAfter
   const value = comment === "" ? {} : { value: comment };
   // The comment that a rollback gets by default says nothing new.
   const said = /^(?:back to version \d+)?$/u.test(comment) ? "" : ` ("${comment}")`;
-  const force = "if they are good, add --force, which skips no waves";
+  const server = bolt === "this server" ? bolt : `server ${bolt}`;
+  const force = "To publish them anyway, add --force (no waves are skipped)";
   if (halted !== undefined)
     return {
       code: "ROLLOUT_UNDECIDED",
-      message: `The rollout of version ${version}${said} is halted, and this publish would take its changes to further machines.`,
+      message:
+        `The rollout of version ${version}${said} is halted, ` +
+        "and this publish would send that version's changes to more machines.",
       details: changeLines("halted", halted.changes, halted.more),
-      next: `correct or undo the listed changes in stacks/, or vigocli rollout resume; ${force}`,
+      next: `correct or undo the listed changes in stacks/, or run \`vigocli rollout resume\`. ${force}`,
     };
   if (withdrew !== undefined) {
     const { by, changes, more } = withdrew;
-    const who = by === null ? `at ${bolt}` : `by user ${by} at ${bolt}`;
+    const who = by === null ? `on ${server}` : `by user ${by} on ${server}`;
     return {
       code: "STACKS_BEHIND",
       message: `Version ${withdrew.version} was rolled back ${who}${said}, and publishing stacks/ would bring back that version's changes.`,
       details: changeLines("withdrawn", changes, more),
-      next: `correct or undo the listed changes in stacks/; ${force}; to discard all your edits instead, run vigocli config pull`,
+      next:
+        `correct or undo the listed changes in stacks/. ${force}. ` +
+        "To discard all your edits instead, run vigocli config pull",
     };
   }
+  const named = comment === "" ? "" : ` ("${comment}")`;
   const source = from === undefined ? "" : from === "own" ? " from its own stacks/" : " from another machine's folder";
   const since =
-    isAfterBackup === true ? "after the backup that stacks/ is from" : "since the last publish or pull here";
+    isAfterBackup === true ? "after the backup from which stacks/ was restored" : "since the last publish or pull here";
   return {
     code: "STACKS_BEHIND",
-    message: `Version ${version} was published at ${bolt}${source} ${since}, and this publish would undo it.`,
+    message: `Version ${version}${named} was published on ${server}${source} ${since}, and this publish would undo it.`,
     ...value,
-    next: `vigocli config pull${from === "own" ? " --stacks DIR" : ""}, then make your change again; or the same command with --force`,
+    next:
+      `run \`vigocli config pull${from === "own" ? " --stacks DIR" : ""}\`, then make your change again. ` +
+      "To overwrite that version instead, add --force",
   };
 }
 
@@ -414,5 +422,5 @@ export function versionNotHere(version: number): Refusal {
 export const nothingPublished: Refusal = {
   code: "VERSION_UNKNOWN",
   message: "No policy was published yet.",
-  next: "write stacks/envoys.vgo, then vigocli config publish",
+  next: "write stacks/envoys.vgo, then run vigocli config publish",
 };

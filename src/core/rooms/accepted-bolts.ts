@@ -16,8 +16,10 @@ export function whyNotAccepted(bolt: BoltId, world: World): Refusal | null {
   const other = nameOf(world, bolt);
   return {
     code: "BOLT_NOT_ACCEPTED",
-    message: `${own} does not accept the policy of ${other}, so it moves no envoy to that bolt or at its order.`,
+    message:
+      `Bolt ${own} does not accept the policy of ${other} (key ${bolt}), ` +
+      "so it will not move envoys to that bolt or at that bolt's request.",
     value: bolt,
-    next: `give the order at ${own}, for a bolt that it accepts; or add this key to policy.accept there`,
+    next: `run the command on ${own} with a target that it accepts, or add this key to policy.accept there`,
   };
 }

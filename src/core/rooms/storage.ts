@@ -15,8 +15,12 @@ export function whyStandbyAwaited({ copy }: Pick<World, "copy">): Refusal | null
   if (sinceMs === null) return null;
   return {
     code: "STANDBY_AWAITED",
-    message: `Nothing new is written: with sync: one, writes have waited for the standby since ${wallText(sinceMs)}.`,
-    next: "vigocli peer status; to go on without the standby, set peers.sync to none in server.yaml and reload vigosrv",
+    message:
+      "New writes are refused. With `peers.sync: one`, " +
+      `earlier writes have waited for the standby since ${wallText(sinceMs)}.`,
+    next:
+      "check the standby with `vigocli peer status`. " +
+      "To continue without the standby, set peers.sync to none in server.yaml and reload vigosrv",
     retryAfterS: 5,
   };
 }
@@ -26,7 +30,7 @@ export function storageRefusal(why: StoreFailure): Refusal {
   return {
     code: "STORAGE_READONLY",
     message: `Nothing was changed: the disk takes no writes (${why}).`,
-    next: "df -h and findmnt on the server's data_dir; once it takes writes again, the server goes on by itself",
+    next: "check the server's data_dir with `df -h` and `findmnt`. The server resumes once the disk is writable",
   };
 }
 
@@ -40,8 +44,8 @@ export function failedWrite(why: StoreFailure): Refusal {
   if (isCleanFailure(why)) return storageRefusal(why);
   return {
     code: "STORAGE_UNCERTAIN",
-    message: `The write may or may not be on disk (${why}); once the disk is well again, the server knows.`,
-    next: "vigocli doctor on the server; when its disk takes writes again, check whether the change was made",
+    message: `The write may or may not be on disk (${why}). The outcome will be known once the disk works again.`,
+    next: "run `vigocli doctor` on the server. Once its disk is writable, check whether the change was made",
   };
 }
 
@@ -50,6 +54,6 @@ export function failedLaterWrite(why: StoreFailure): Refusal {
   return {
     code: "STORAGE_UNCERTAIN",
     message: `A part of the change may be on disk, but the disk then took no more writes (${why}).`,
-    next: "vigocli doctor on the server; when its disk takes writes again, repeat the command",
+    next: "run `vigocli doctor` on the server. Once its disk is writable, repeat the command",
   };
 }

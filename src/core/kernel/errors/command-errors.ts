@@ -11,7 +11,7 @@ export const commandErrors = {
   ANSWER_INVALID: [
     "badAnswer",
     "The server's answer is not what the request calls for.",
-    "compare vigocli --version with vigosrv --version there; check that --server names a vigosrv",
+    "check that --server points to a Vigo server, and compare `vigocli --version` with its `vigosrv --version`",
     "shows-next",
   ],
   ANSWER_LOST: ["uncertain", "The connection ended before the answer was complete.", "check before you send it again"],
@@ -25,7 +25,7 @@ export const commandErrors = {
   BUSY: [
     "unavailable",
     "The server or agent has too much under way, or is stopping.",
-    "the same command again in a few seconds; if it lasts, vigocli doctor on that server",
+    "try again in a few seconds. If the error persists, run `vigocli doctor` on that server",
     "shows-next",
     "try-another-bolt",
   ],
@@ -128,7 +128,7 @@ export const commandErrors = {
   UNAUTHORISED: [
     "unauthenticated",
     "The access token or sign-in link is missing, wrong, expired or revoked.",
-    "vigocli login, with a token from vigocli auth token create on that server",
+    "get a token with `vigocli auth token create` on that server, then run vigocli login",
     "shows-next",
   ],
   UNREACHABLE: ["passing", "The server or a needed bolt cannot be reached.", "check that vigosrv runs there"],

@@ -14,7 +14,7 @@ export const hostErrors = {
   BACKUP_FAILED: [
     "failed",
     "The server could not make or send the backup.",
-    "read the server's log, then vigocli backup create again",
+    "read the server's log, then run `vigocli backup create` again",
     "shows-next",
   ],
   BACKUP_INVALID: ["invalid", "The file is not a backup.", "name a file that vigocli backup create wrote"],
@@ -63,7 +63,7 @@ export const hostErrors = {
   LICENSE_CORRUPT: [
     "misused",
     "The file is not a license, or is damaged.",
-    "copy the file again, then vigocli license install FILE",
+    "copy the file again, then run vigocli license install FILE",
     "shows-next",
   ],
   LICENSE_EXPIRED: ["denied", "The license has expired, so no machine can enroll.", "vigocli license install FILE"],
@@ -94,7 +94,7 @@ export const hostErrors = {
   RELOAD_REFUSED: [
     "denied",
     "The server did not accept its new configuration.",
-    "vigocli config validate; the server's log has more",
+    "run `vigocli config validate`, and see the server's log for details",
     "shows-next",
   ],
   RESTORE_OVER_DATA: ["conflict", "The restore would overwrite data or server.yaml.", "--replace sets them aside"],

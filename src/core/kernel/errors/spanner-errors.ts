@@ -32,7 +32,7 @@ export const membershipErrors = {
   KEY_REJECTED: [
     "keyRejected",
     "A bolt's key, its proof of that key, or the recovery key is not accepted.",
-    "let bolts reach each other's TCP port directly, then vigocli doctor",
+    "let bolts reach each other's TCP port directly, then run vigocli doctor",
     "shows-next",
   ],
   KEY_STILL_GOOD: ["denied", "The key cannot be replaced while it counts in its spanner.", "vigocli spanner leave"],
@@ -53,7 +53,7 @@ export const membershipErrors = {
   PEER_BUSY: [
     "passing",
     "Too many calls are under way between two bolts.",
-    "the same command again in a few seconds; if it lasts, vigocli doctor on that server",
+    "try again in a few seconds. If the error persists, run `vigocli doctor` on that server",
     "shows-next",
   ],
   RECOVERY_CHANGED: ["notYet", "The member list or the recovery key changed meanwhile.", "the same command again"],
@@ -61,7 +61,7 @@ export const membershipErrors = {
   REMOVED: [
     "denied",
     "The server's key has left the spanner or was removed, which is final.",
-    "on the removed server: stop vigosrv, vigocli spanner identity --new, start it, and join with a new invite",
+    "on the removed server, stop vigosrv, run `vigocli spanner identity --new`, start it, and join with a new invite",
     "shows-next",
   ],
   REMOVE_NEEDS_ELDER: [
@@ -76,13 +76,13 @@ export const membershipErrors = {
   ROWS_WAIT: [
     "passing",
     "Some rows depend on others that the bolt does not have yet.",
-    "the same command again in a few seconds; if it lasts, vigocli doctor on that server",
+    "try again in a few seconds. If the error persists, run `vigocli doctor` on that server",
     "shows-next",
   ],
   SPANNER_FULL: [
     "denied",
     "The spanner has as many members as it allows.",
-    "vigocli spanner bolt list, and remove those that are gone",
+    "remove bolts that no longer exist. To find them, run vigocli spanner bolt list",
     "shows-next",
   ],
   TOKEN_EXPIRED: ["denied", "The invite has expired.", "vigocli spanner bolt invite"],
@@ -112,7 +112,7 @@ export const membershipErrors = {
   WITHDRAWN: [
     "failed",
     "The change was dropped: it is not needed, or the server is no longer a member.",
-    "vigocli spanner status; if the change is missing, the same command again",
+    "check `vigocli spanner status`. If the change is missing, run the same command again",
     "shows-next",
   ],
   WRONG_SPANNER: [
@@ -134,7 +134,7 @@ export const envoyErrors = {
   DRAINING: [
     "failed",
     "The bolt is being drained, so its envoys are moving already.",
-    "vigocli spanner bolt drain-status BOLT; vigocli spanner bolt activate BOLT ends the drain",
+    "watch the drain with `vigocli spanner bolt drain-status BOLT`, or end it with vigocli spanner bolt activate BOLT",
     "shows-next",
   ],
   DRAIN_DONE: ["conflict", "The drain is complete, so it cannot be cancelled.", "vigocli spanner bolt activate BOLT"],
@@ -178,7 +178,7 @@ export const envoyErrors = {
   NOT_FENCED: [
     "conflict",
     "The bolt is not fenced, so there is no fence to lift.",
-    "vigocli spanner status; a bolt that was cut off learns of its fence once its links are up",
+    "check `vigocli spanner status`. A bolt that was cut off learns that it is fenced only when it reconnects",
     "shows-next",
   ],
   NOT_PINNED: ["conflict", "The hostname is not pinned.", "vigocli spanner route pins"],
@@ -187,7 +187,7 @@ export const envoyErrors = {
   NO_TARGET: [
     "failed",
     "No active bolt that could take the envoy is reachable.",
-    "vigocli spanner status; start or activate a bolt that is to take it",
+    "start or activate a bolt that can take the envoy. To see the bolts, run vigocli spanner status",
     "shows-next",
   ],
   OWNER_ELSEWHERE: [
@@ -200,7 +200,7 @@ export const envoyErrors = {
   REMEMBERING: [
     "passing",
     "The bolt has just started or was restored, and is asking its peers which envoys it serves.",
-    "the same command again in a few seconds; if it lasts, vigocli doctor on that server",
+    "try again in a few seconds. If the error persists, run `vigocli doctor` on that server",
     "shows-next",
   ],
   RETURN_UNCERTAIN: ["uncertain", "The bolt that was asked to end its fence did not answer.", "vigocli spanner status"],
@@ -211,7 +211,7 @@ export const envoyErrors = {
   TARGET_IS_SOURCE: [
     "misused",
     "The envoy would move to the bolt that it is at.",
-    "name another bolt with --to; vigocli spanner bolt list shows them",
+    "name another bolt with --to. To see the bolts, run vigocli spanner bolt list",
     "shows-next",
   ],
   TARGET_NOT_A_MEMBER: [
@@ -226,7 +226,7 @@ export const envoyErrors = {
   TOO_MANY_ENVOYS: [
     "denied",
     "The bolt has as many envoys as it can hold.",
-    "vigocli envoys remove those that are gone, or give some of its patterns to another bolt",
+    "remove retired machines with `vigocli envoys remove`, or move some of this bolt's patterns to another bolt",
     "shows-next",
   ],
   TOO_MANY_PINS: ["denied", "As many hostnames are pinned as are allowed.", "vigocli spanner route pins"],
@@ -245,7 +245,7 @@ export const envoyErrors = {
   VOUCHER_UNHEARD: [
     "unanswered",
     "This bolt has not yet heard of the bolt that made the enrollment token.",
-    "the same command again in a few seconds; if it lasts, vigocli doctor on that server",
+    "try again in a few seconds. If the error persists, run `vigocli doctor` on that server",
     "shows-next",
   ],
   VOUCHER_UNKNOWN: ["notFound", "No open enrollment token has this id.", "vigocli envoys token list"],

@@ -20,7 +20,7 @@ export const remembering: Refusal = {
 
 export function notServing(phase: string): Refusal {
   if (phase === "removed" || phase === "left") {
-    const message = "This server is out of its spanner for good, and the other bolts take its agents over.";
+    const message = "This server is no longer in its spanner. The other bolts take over its agents.";
     return { code: boltGone, message, retryAfterS: 30 };
   }
   return { code: notAMember, message: `This server is ${phase} and serves no agents.`, retryAfterS: 30 };
@@ -37,7 +37,7 @@ export function membersOnly(phase: string): Refusal {
 }
 
 export function statementInvalid(why: string): Refusal {
-  const next = "vigo enroll --again with a new token, on the machine";
+  const next = "on the machine, run `vigo enroll --again` with a new token";
   return { code: "STATEMENT_INVALID", message: `The agent's proof of enrollment is not valid: ${why}.`, next };
 }
 
@@ -56,14 +56,17 @@ export function envoyRemoved(hostname: Hostname): Refusal {
 export function ownerElsewhere(owner: string): Refusal {
   return {
     code: "OWNER_ELSEWHERE",
-    message: `This envoy belongs to ${owner}, and no operator has said that ${owner} is dead.`,
-    next: `if this machine cannot reach it: vigocli spanner bolt reassign HOSTNAME --from ${owner} --to BOLT`,
+    message:
+      `This envoy belongs to bolt ${owner}. ` +
+      `Another bolt can take over only after an operator declares ${owner} dead or moves the envoy.`,
+    next: `if this machine cannot reach ${owner}, run vigocli spanner bolt reassign HOSTNAME --from ${owner} --to BOLT`,
     retryAfterS: 30,
   };
 }
 
 export function ownerGone(owner: string): Refusal {
-  const message = `This envoy belongs to ${owner}, which is out of the spanner; another bolt takes it over.`;
+  const message =
+    `This envoy belongs to bolt ${owner}, which is no longer in the spanner. Another bolt will take over.`;
   return { code: boltGone, message, retryAfterS: 30 };
 }
 
@@ -80,7 +83,7 @@ export function ownerUnavailable(owner: string): Refusal {
 export function ownerSilent(owner: string): Refusal {
   return {
     code: enrollmentUncertain,
-    message: `The hostname belongs to ${owner}, which has not said whether it enrolled this agent.`,
+    message: `The hostname belongs to bolt ${owner}, which has not confirmed whether it enrolled this agent.`,
     next: "ask again later, with the same key",
     retryAfterS: 30,
   };
@@ -90,12 +93,13 @@ export function noOwner(hostname: Hostname, routing: Routing): Refusal {
   const owners = [routing.pin(hostname), ...routing.claims(hostname).map(({ owner }) => owner)];
   const drained = owners.find((owner) => owner?.state === "draining")?.name;
   if (drained !== undefined) {
-    const message = `This hostname belongs to ${drained}, which is being drained and takes no new machines.`;
+    const message =
+      `Hostname ${hostname} belongs to bolt ${drained}, which is being drained and takes no new machines.`;
     return { code: "NO_OWNER", message, value: hostname, next: `vigocli spanner bolt activate ${drained}` };
   }
   const nearest = routing.nearest(hostname, 3).map(({ pattern }) => pattern.text);
   const near = nearest.length === 0 ? "" : ` The nearest patterns are ${nearest.join(", ")}.`;
-  const short = hostname.includes(".") ? "" : "; or give the full name, to vigo enroll with --hostname";
+  const short = hostname.includes(".") ? "" : " (or pass the full name to `vigo enroll` with --hostname)";
   return {
     code: "NO_OWNER",
     message: `No active bolt claims this hostname.${near}`,
@@ -109,63 +113,69 @@ export function identityConflict(hostname: Hostname): Refusal {
     code: "IDENTITY_CONFLICT",
     message: "Another machine is enrolled under this hostname, and keeps it until an operator removes it.",
     value: hostname,
-    next: `vigocli envoys replace ${hostname}, if it was reinstalled; else vigocli envoys remove ${hostname}`,
+    next:
+      `if the machine was reinstalled, run \`vigocli envoys replace ${hostname}\`. ` +
+      `Otherwise run vigocli envoys remove ${hostname}`,
   };
 }
 
 export const checkInFirst: Refusal = {
   code: "PLACEMENT_CHANGED",
   message: "The agent and its bolt disagree about which bolt serves it; nothing was renamed.",
-  next: "vigo run --once, then the same command again",
+  next: "run `vigo run --once`, then repeat this command",
 };
 
 export function cannotRename(bolt: string): Refusal {
-  const message = "The bolt that owns the new hostname is too old to take this machine under it; nothing was renamed.";
+  const message =
+    `Bolt ${bolt} owns the new hostname, but its release is too old to accept a renamed machine; nothing was renamed.`;
   return { code: "BOLTS_BEHIND", message, value: bolt, next: "upgrade vigosrv there" };
 }
 
 export function enrollmentTokenRefused(why: string): Refusal {
   return {
     code: "VOUCHER_REFUSED",
-    message: `The token does not let this agent in: ${why}.`,
+    message: `The enrollment token was rejected: ${why}.`,
     next: "vigocli envoys token create",
   };
 }
 
 export const enrollmentTokenIssuerUnknown: Refusal = {
   code: "VOUCHER_UNHEARD",
-  message: "This bolt has not yet heard of the bolt that made this token.",
+  message: "This bolt does not yet know the bolt that created this token.",
   retryAfterS: 5,
 };
 
 export function enrollmentTokenExpired(expiresMs: number, nowMs: number): Refusal {
   return {
     code: "VOUCHER_EXPIRED",
-    message: `The token was good until ${wallText(expiresMs)}; here it is ${wallText(nowMs)}.`,
-    next: "vigocli envoys token create; if it is not that late, look at that bolt's clock: vigocli doctor",
+    message: `The token expired at ${wallText(expiresMs)}; the server's time is ${wallText(nowMs)}.`,
+    next:
+      "get a new token with `vigocli envoys token create`. " +
+      "If the server's time is wrong, check its clock with vigocli doctor",
   };
 }
 
 export function tooManyEnrollmentTokens(most: number): Refusal {
   return {
     code: "TOO_MANY_VOUCHERS",
-    message: `${most} tokens that were made here are open; use one token for a pattern to enroll many agents.`,
+    message:
+      `This bolt has reached its limit of ${most} open tokens. To enroll many machines, use one token with a pattern.`,
     next: "vigocli envoys token list",
   };
 }
 
 export function tooManyRevoked(most: number): Refusal {
-  const message = `${most} revoked tokens of this bolt have not expired; until then every bolt remembers them.`;
+  const message = `This bolt has reached its limit of ${most} revoked tokens that have not expired yet.`;
   return { code: "TOO_MANY_REVOKED", message, next: "vigocli envoys token list" };
 }
 
 export function enrollmentTokenUnknown(text: string, silent: readonly string[]): Refusal {
   const code = "VOUCHER_UNKNOWN";
   if (silent.length === 0) {
-    const message = "No bolt has made such a token that is still open.";
+    const message = "No bolt has an open enrollment token with this id.";
     return { code, message, value: text, next: "vigocli envoys token list" };
   }
-  const message = `No bolt that answered made such a token that is still open; ${silent.join(", ")} did not answer.`;
+  const message = `No bolt that answered has an open token with this id; ${silent.join(", ")} did not answer.`;
   return {
     code,
     message,
@@ -204,7 +214,7 @@ export function alreadyRemoved(hostname: Hostname): Refusal {
 export function envoyAmbiguous(text: string, count: number): Refusal {
   const code = "ENVOY_AMBIGUOUS";
   if (isKeyBeginning(text.toLowerCase()))
-    return { code, message: `${count} envoys fit; give more of the key.`, value: text };
+    return { code, message: `${count} envoys match; give more of the key.`, value: text };
   const next = `vigocli envoys list --hostname ${text} -o wide`;
   return { code, message: `${count} envoys have this hostname; give the key of one.`, value: text, next };
 }
@@ -212,20 +222,20 @@ export function envoyAmbiguous(text: string, count: number): Refusal {
 export function placementChanged(text: string, from: string): Refusal {
   return {
     code: "PLACEMENT_CHANGED",
-    message: `${from} does not serve this envoy (any more); nothing was changed.`,
+    message: `Bolt ${from} does not currently serve this envoy; nothing was changed.`,
     value: text,
     next: `vigocli spanner route explain ${text}`,
   };
 }
 
 export function targetNotAMember(name: string): Refusal {
-  return { code: "TARGET_NOT_A_MEMBER", message: `${name} is not a member of this spanner (any more).`, value: name };
+  return { code: "TARGET_NOT_A_MEMBER", message: `Bolt ${name} is not a current member of this spanner.`, value: name };
 }
 
 export function targetDraining(name: string): Refusal {
   return {
     code: "TARGET_DRAINING",
-    message: `${name} hands its own envoys over and takes no others.`,
+    message: `Bolt ${name} is draining or leaving, and accepts no envoys.`,
     next: `vigocli spanner bolt activate ${name}`,
   };
 }
@@ -233,20 +243,20 @@ export function targetDraining(name: string): Refusal {
 export function targetFenced(name: string): Refusal {
   return {
     code: "TARGET_FENCED",
-    message: `${name} counts as dead and takes no envoys until it says that it is back.`,
+    message: `Bolt ${name} was declared dead and accepts no envoys until you return it to service.`,
     next: `vigocli spanner bolt return ${name}`,
   };
 }
 
 export function targetIsSource(name: string): Refusal {
-  return { code: "TARGET_IS_SOURCE", message: `${name} serves this envoy already.` };
+  return { code: "TARGET_IS_SOURCE", message: `Bolt ${name} serves this envoy already.` };
 }
 
 /** An earlier request is handing the envoy over (T36). */
 export function alreadyMoving(hostname: Hostname): Refusal {
   return {
     code: "PLACEMENT_CHANGED",
-    message: "This envoy is being handed over by another order; this one changed nothing.",
+    message: `Another command is already moving envoy ${hostname}; nothing was changed.`,
     value: hostname,
     next: `vigocli spanner route explain ${hostname}`,
   };
@@ -267,7 +277,7 @@ export const targetTooOldCode = "TARGET_TOO_OLD";
 export function targetTooOld(name: string): Refusal {
   return {
     code: targetTooOldCode,
-    message: `${name} runs 0.1.0 (91571c5), which takes only envoys that have checked in; nothing was changed.`,
+    message: `Bolt ${name} runs 0.1.0 (91571c5), which takes only envoys that have checked in; nothing was changed.`,
     value: name,
     next: `upgrade ${name}, or choose another target`,
   };
@@ -276,7 +286,7 @@ export function targetTooOld(name: string): Refusal {
 export function underWay(hostname: Hostname): Refusal {
   return {
     code: "BUSY",
-    message: "Something else is being done with this envoy right now.",
+    message: `Another operation on envoy ${hostname} is in progress.`,
     value: hostname,
     retryAfterS: 5,
   };
@@ -285,7 +295,7 @@ export function underWay(hostname: Hostname): Refusal {
 export function targetUnavailable(name: string): Refusal {
   return {
     code: "TARGET_UNAVAILABLE",
-    message: `${name} cannot be reached, so nothing was handed over.`,
+    message: `Bolt ${name} cannot be reached, so nothing was handed over.`,
     next: "vigocli spanner status",
     retryAfterS: 10,
   };
@@ -294,10 +304,11 @@ export function targetUnavailable(name: string): Refusal {
 /** `hasAcceptList`: the bolt limits with `policy.accept` whose policies it takes. */
 export function policyBehind(name: string, offered: number, own: number | null, hasAcceptList: boolean): Refusal {
   const served = own === null ? "no policy" : `version ${own} of the policy`;
-  const perhaps = hasAcceptList ? "; its policy.accept may leave that version out for good" : "";
+  const perhaps = hasAcceptList ? ". Its policy.accept setting may exclude that version permanently" : "";
   return {
     code: "POLICY_BEHIND",
-    message: `${name} serves ${served}, and takes an envoy that has version ${offered} once it has that${perhaps}.`,
+    message:
+      `Bolt ${name} serves ${served}, and cannot accept this envoy until it also has version ${offered}${perhaps}.`,
     value: String(offered),
     next: "vigocli config status",
     retryAfterS: 5,
@@ -321,7 +332,7 @@ export function notServedHere(hostname: Hostname): Refusal {
 export function notDraining(name: string): Refusal {
   return {
     code: "NOT_DRAINING",
-    message: `${name} is not being drained; nothing was changed.`,
+    message: `Bolt ${name} is not being drained; nothing was changed.`,
     next: `vigocli spanner bolt drain ${name} --dry-run`,
   };
 }
@@ -339,7 +350,7 @@ export const rebalanceWhileDraining: Refusal = {
   message: "This bolt is being drained, so all its envoys are moving already.",
 };
 
-export const drainToItself: Refusal = { code: "TARGET_IS_SOURCE", message: "A bolt is not drained to itself." };
+export const drainToItself: Refusal = { code: "TARGET_IS_SOURCE", message: "A bolt cannot drain to itself." };
 
 export const lastBolt: Refusal = {
   code: "LAST_BOLT",
@@ -356,8 +367,8 @@ export const noTarget: Refusal = {
 export function drainUnreachable(name: string): Refusal {
   return {
     code: "UNREACHABLE",
-    message: `${name} cannot be reached from here, and only it can hand its envoys over.`,
-    next: `vigocli spanner bolt drain ${name} --dead, when it is gone`,
+    message: `Bolt ${name} cannot be reached from here, and only it can hand its envoys over.`,
+    next: `if that bolt is dead, run vigocli spanner bolt drain ${name} --dead`,
     retryAfterS: 10,
   };
 }
@@ -365,7 +376,7 @@ export function drainUnreachable(name: string): Refusal {
 export function boltUnavailable(name: string): Refusal {
   return {
     code: "UNREACHABLE",
-    message: `${name} cannot be reached from here, and only it can do that.`,
+    message: `Bolt ${name} cannot be reached from here, and no other bolt can carry out this command.`,
     next: "vigocli spanner status",
     retryAfterS: 10,
   };

@@ -121,14 +121,15 @@ function stageOf(count: Count): StageReport {
     const untilMs = (fullSinceMs ?? nowMs) + graceMs;
     // The free tier, which has no license id, gets no grace period.
     if (id !== null && counted < most && nowMs < untilMs) {
-      const why = `${sum}; up to ${most} are let in until ${wallText(untilMs)}.`;
+      const why = `${sum}; up to ${most} are allowed until ${wallText(untilMs)}.`;
       return { stage: "grace", why, blockedAtMs: untilMs };
     }
     const isOver = id !== null && counted < most;
-    return { stage: "blocked", why: `${sum}; no more are let in.`, blockedAtMs: isOver ? untilMs : null };
+    return { stage: "blocked", why: `${sum}; no more can enroll.`, blockedAtMs: isOver ? untilMs : null };
   }
   const endsSoon = expiresMs !== null && nowMs >= expiresMs - warningMs;
-  if (endsSoon) return { stage: "warning", why: `The license ends at ${wallText(expiresMs)}.`, blockedAtMs: expiresMs };
+  if (endsSoon)
+    return { stage: "warning", why: `The license expires at ${wallText(expiresMs)}.`, blockedAtMs: expiresMs };
   return { stage: counted >= nodes * warningShare ? "warning" : "within", why: `${sum}.`, blockedAtMs: null };
 }
 

@@ -159,7 +159,11 @@ function machineCheck({ machine }: License, context: LicenseContext): LicenseChe
   const check = "machine";
   if (machine === null) {
     const passed = context.mode === "standalone";
-    return { check, passed, says: `It is bound to no machine${passed ? "." : ", which spanner mode requires."}` };
+    return {
+      check,
+      passed,
+      says: `It is bound to no machine${passed ? "." : ", but spanner mode needs that binding."}`,
+    };
   }
   if (context.machines.length === 0) {
     const cause = "/etc/machine-id or its TLS CA is missing";
@@ -217,9 +221,10 @@ function refusalOf(verdicts: readonly LicenseVerdict[]): Refusal {
   const code = "LICENSE_REFUSED";
   const key =
     verdicts.length === 0
-      ? "whoever runs the spanner issues its licenses: fetch its authority.key, or for a new spanner run vigolicense keygen --out authority.key"
+      ? "get authority.key from whoever runs the spanner, " +
+        "or for a new spanner run `vigolicense keygen --out authority.key`"
       : "fetch the authority.key that issued this spanner's licenses";
-  const next = `${key}; then vigocli spanner prepare --spanner-id NAME --authority-key authority.key`;
+  const next = `${key}, then run vigocli spanner prepare --spanner-id NAME --authority-key authority.key`;
   const rule = "Spanner mode needs a commercial license bound to this machine";
   if (verdicts.length === 0) return { code, message: `${rule}; none is installed.`, next };
   const told = verdicts.slice(0, 3).map(({ license, checks }) => {
@@ -227,7 +232,9 @@ function refusalOf(verdicts: readonly LicenseVerdict[]): Refusal {
     const names = failed.map(({ check }) => check).join(", ");
     return `license ${license.id} is not valid here (${names}): ${failed.map(({ says }) => says).join(" ")}`;
   });
-  const first = verdicts.some(({ isAwaited }) => isAwaited) ? "ip link; if what is missing is gone for good: " : "";
+  const first = verdicts.some(({ isAwaited }) => isAwaited)
+    ? "check the network cards with `ip link`. If the missing card or file will not come back, "
+    : "";
   return { code, message: `${rule}; ${told.join(" ")}`, value: verdicts[0]?.license.id ?? "", next: first + next };
 }
 

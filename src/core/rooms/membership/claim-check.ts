@@ -152,11 +152,11 @@ function nameRefusal(name: string, members: readonly Member[]): Refusal | null {
   if (key === undefined) return null;
   return {
     code: "NAME_TAKEN",
-    message: `A member (${key}) is named ${name} already; the invite is still good.`,
+    message: `A member (${key}) is named ${name} already; the invite is still valid.`,
     value: name,
     next:
-      "set another spanner.name in server.yaml, restart vigosrv and join again; " +
-      `if this server replaces that one: vigocli spanner bolt remove ${key}`,
+      "set another spanner.name in server.yaml, restart vigosrv and join again. " +
+      `If this server replaces that member, run vigocli spanner bolt remove ${key}`,
   };
 }
 
@@ -245,7 +245,7 @@ export function overlapRefusal(
     code: "PATTERN_OVERLAP",
     message:
       `Pattern "${pattern}" and pattern "${claimedPattern}" of ${name} both match "${witness}".` +
-      (isSilent ? ` ${name} was admitted but never heard here.` : ""),
+      (isSilent ? ` Bolt ${name} was admitted, but this server has never seen it online.` : ""),
     value: pattern,
     next: isSilent ? `vigocli spanner bolt remove ${bolt}` : `vigocli spanner route explain ${witness}`,
   };

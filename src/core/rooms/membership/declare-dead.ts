@@ -86,13 +86,13 @@ function checkTarget(text: string, room: MembershipRoom, world: World): Outcome<
  */
 function aliveRefusal({ id, name }: Member, room: MembershipRoom, world: World): Refusal | null {
   if (id === world.self) return refusals.takeoverOfItself(name);
-  if (world.links.has(id)) return refusals.notDead(name, "a stream to it is open", null);
+  if (world.links.has(id)) return refusals.notDead(name, "it is still connected", null);
   const silence = room.neighbors.silenceOf(id, world);
   if (silence === null || silence.silentUs >= silence.staleUs) return null;
   const silentS = Math.ceil(toMs(silence.silentUs) / 1_000);
   const staleS = Math.ceil(toMs(silence.staleUs) / 1_000);
-  const since = silence.isHeard ? "it was heard" : "this server began to listen for it";
-  return refusals.notDead(name, `${since} ${silentS} s ago, less than ${staleS} s`, staleS - silentS);
+  const since = silence.isHeard ? "it was last seen" : "this server began to listen for it";
+  return refusals.notDead(name, `${since} ${silentS} s ago (it must be silent for ${staleS} s)`, staleS - silentS);
 }
 
 /** The bolts to ask for a sign of life: the target, and two random linked members. */
@@ -133,7 +133,7 @@ export function onProbed(
     const { by, ms } = lately;
     const name = nameOf(ctx.world, probe.target);
     const what =
-      by === probe.target ? "it answers itself" : `${nameOf(ctx.world, by)} heard it ${Math.ceil(ms / 1_000)} s ago`;
+      by === probe.target ? "it still answers" : `bolt ${nameOf(ctx.world, by)} saw it ${Math.ceil(ms / 1_000)} s ago`;
     return ctx.refuse(call, refusals.notDead(name, what, null));
   }
   if (probe.dryRun) {

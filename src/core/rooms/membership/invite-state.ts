@@ -14,9 +14,9 @@ export function stateOf(invite: Invite, world: World, neighbors: Neighbors): Inv
 
 /** Why the member list voids an invite: its MINT does not count, or it is a bearer invite of a bolt that is out. */
 export function whyVoidByRoster({ mint, minter, bound }: Invite, view: RosterView): string | null {
-  if (!view.counts(mint)) return "its MINT fell beyond a removal's cut";
+  if (!view.counts(mint)) return "it was undone by the cut of a bolt's removal";
   const isMinterOut = view.byId.get(minter)?.standing.status !== "member";
-  return bound === null && isMinterOut ? "the bolt that minted it is not a member any more" : null;
+  return bound === null && isMinterOut ? "the bolt that created it is not a member any more" : null;
 }
 
 /**
@@ -32,5 +32,5 @@ export function whyVoidByRestart(invite: Invite, world: World, neighbors: Neighb
       ? invite.incarnation === world.incarnation
       : invite.incarnation >= (neighbors.incarnationOf(minter) ?? invite.incarnation);
   const isGood = isCurrent && world.roster.isContinued(mint, minter);
-  return isGood ? null : "the bolt that minted it has restarted or was restored";
+  return isGood ? null : "the bolt that created it has restarted or was restored";
 }

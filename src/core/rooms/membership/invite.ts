@@ -57,7 +57,7 @@ function ttlRefusal(ttlMs: number): Refusal | null {
   if (Number.isSafeInteger(ttlMs) && ttlMs >= ttlMsMin && ttlMs <= ttlMsMax) return null;
   return {
     code: "TTL_INVALID",
-    message: "An invite lives from 1 minute to 30 days.",
+    message: "An invite's lifetime must be from 1 minute to 30 days.",
     value: `${ttlMs} ms`,
     next: "--ttl 24h",
   };
@@ -71,7 +71,7 @@ function mintRefusal(bound: InviteBound | null, room: MembershipRoom, world: Wor
     return {
       code: "TOO_MANY_INVITES",
       message: `This bolt has ${membershipLimits.openInvites} open invites.`,
-      next: "vigocli spanner invite list, then revoke",
+      next: "revoke the invites that you do not need. To see them, run vigocli spanner invite list",
     };
   }
   return bound === null ? null : boundRefusal(bound, room, world);
@@ -83,7 +83,9 @@ function boundRefusal(bound: InviteBound, room: MembershipRoom, world: World): R
   const member = view.byId.get(bound.key);
   if (member?.standing.status === "removed") return refusals.removedKey(bound.key);
   if (member?.standing.status === "member" && member.id !== world.self) {
-    const next = `if it calls itself orphaned: vigocli spanner bolt remove ${member.name}, then there vigocli spanner identity --new`;
+    const next =
+      `if that server reports that it is orphaned, run \`vigocli spanner bolt remove ${member.name}\`. ` +
+      "Then, on that server, run vigocli spanner identity --new";
     return refusals.alreadyMember(`This bolt lists the key as a member: ${member.name}.`, next);
   }
   if (member !== undefined) return refusals.alreadyMember(`The key is or was a member: ${member.name}.`);
@@ -168,7 +170,7 @@ function revokeRefusal(invite: Invite, world: World): Refusal | null {
   if (invite.minter !== world.self) {
     return {
       code: "NOT_THE_MINTER",
-      message: `Only ${nameOf(world, invite.minter)}, which minted this invite, can revoke it.`,
+      message: `Only ${nameOf(world, invite.minter)}, which created this invite, can revoke it.`,
       value: invite.mint,
       next: "run the same command with --server URL-OF-THAT-BOLT",
     };

@@ -44,7 +44,7 @@ import { hasPeers } from "../../roster/pairs.ts";
 const joinTimeout = ofMs(10_000);
 
 const unproven = "The server that was asked did not prove the admission it claims";
-const mintForgotten = "the bolt that minted it does not know it any more, as after a restore from a backup";
+const mintForgotten = "the bolt that created it does not know it any more, as after a restore from a backup";
 
 /** The weight of each failure; when every URL failed, the heaviest is the answer. */
 const weights = { unreachable: 1, undecided: 2, wrongPin: 3, unverified: 4 } as const;
@@ -85,7 +85,7 @@ function joinRefusal(bundle: Bundle, from: readonly string[], room: MembershipRo
   const { phase } = standingOf(world);
   if (phase === "removed") return refusals.removedKey(required(world.self, "a removed bolt has no key"));
   if (phase !== "unadmitted" && phase !== "orphaned" && !maySwitchSpanner(bundle, room, world)) {
-    return refusals.alreadyMember(`This server is ${phase} of a spanner.`);
+    return refusals.alreadyMember(`This server cannot join a spanner in its current phase (${phase}).`);
   }
   if (bundle.spannerId !== ownSpannerId(world)) {
     return refusals.wrongSpanner(
@@ -96,7 +96,7 @@ function joinRefusal(bundle: Bundle, from: readonly string[], room: MembershipRo
   }
   const { genesis } = world.roster.view();
   if (genesis !== null && genesis !== bundle.genesis && !maySwitchSpanner(bundle, room, world)) {
-    return refusals.wrongSpanner("The invite is for a spanner of the same name but another founding.", bundle.genesis);
+    return refusals.wrongSpanner("The invite is for a different spanner that has the same name.", bundle.genesis);
   }
   if (genesis !== bundle.genesis && servedRelease(world.policy)?.isOn === true) {
     const message =
@@ -104,14 +104,16 @@ function joinRefusal(bundle: Bundle, from: readonly string[], room: MembershipRo
     return {
       code: "AUTHORS_ON",
       message,
-      next: "vigocli authors off ends that protection; when vigocli authors shows no machine behind, join again",
+      next:
+        "to turn that protection off, run `vigocli authors off`. " +
+        "When `vigocli authors` shows no machine behind, join again",
     };
   }
   if (from.length === 0) {
     return {
       code: "NO_ADDRESS",
       message: "The invite names no address to ask.",
-      next: "the same command with --from URL",
+      next: "run the same command with --from URL",
     };
   }
   return whyBoundElsewhere(bundle.genesis, world) ?? claimRefusal(world.config) ?? whyNoWrites(world);
@@ -320,7 +322,7 @@ export function onJoinNotStored(
   const refusal: Refusal = {
     code: "STORAGE_UNCERTAIN",
     message: `The spanner admitted this server, but its own disk failed (${why}).`,
-    next: "mend the disk, then run the same join again",
+    next: "repair the disk, then run the same join again",
   };
   ctx.refuse(change.call, refusal);
 }

@@ -34,17 +34,17 @@ export function whyLost({ config, roster }: Pick<World, "config" | "roster">): R
   function adviceFor(): string {
     if (was === "out")
       return isSpanner
-        ? "stop vigosrv, then vigocli spanner identity --new --lost"
+        ? "stop vigosrv, then run vigocli spanner identity --new --lost"
         : "start it on an empty data directory";
     const { standby, standbyOf, sync } = config.peers ?? noPeers;
     const canAsk = was === "member" && (isSpanner || standby !== null || standbyOf.length > 0);
     // Its writes would wait for a standby that it does not dial before it has joined.
     const first = sync === "one" && standby !== null ? "set peers.sync to none and reload, then " : "";
-    const founding = isSpanner ? ", then vigocli spanner init" : "";
+    const founding = isSpanner ? ", then run vigocli spanner init" : "";
     const otherwise = canAsk
-      ? `${first}vigocli ${isSpanner ? "spanner bolt" : "peer"} join --again`
-      : `to begin empty, delete bolt/member.json in its data directory and restart vigosrv${founding}`;
-    return `stop vigosrv, then vigocli backup restore FILE --replace; without a backup: ${otherwise}`;
+      ? `${first}run vigocli ${isSpanner ? "spanner bolt" : "peer"} join --again`
+      : `you can start with no data: delete bolt/member.json in its data directory and restart vigosrv${founding}`;
+    return `stop vigosrv, then run \`vigocli backup restore FILE --replace\`. If you have no backup, ${otherwise}`;
   }
 }
 

@@ -92,10 +92,12 @@ export function whyPairFull({ roster, config, self }: World): Refusal | null {
   if (seated.length < 2 || !(config.mode === "standalone" || isOtherStandalone)) return null;
   return {
     code: "PAIR_FULL",
-    message: `A pair has no third server, and this one has ${seated.map(({ name }) => name).join(" and ")}.`,
+    message:
+      `A pair cannot have a third server, and this one already has ${seated.map(({ name }) => name).join(" and ")}.`,
     next:
-      "to replace one: vigocli peer remove NAME; on one that has lost its database: vigocli peer join --again; " +
-      "more need spanner.mode: spanner and a commercial license on all",
+      "to replace a server, run `vigocli peer remove NAME`. " +
+      "If a server has lost its database, run `vigocli peer join --again` there. " +
+      "For more than two servers, each needs `spanner.mode: spanner` and a commercial license",
   };
 }
 
@@ -107,7 +109,7 @@ export function whyUnexpected({ key, name }: JoinClaim, world: World): Refusal |
   const own = ownName(world);
   return {
     code: "PEER_UNEXPECTED",
-    message: `This server is named ${name}, and ${own} expects ${named[0] ?? "nobody"}; the invite is still good.`,
+    message: `This server is named ${name}, and ${own} expects ${named[0] ?? "nobody"}; the invite is still valid.`,
     value: name,
     next: `put ${name} under peers in server.yaml of ${own}, reload it, and join again`,
   };

@@ -47,21 +47,26 @@ function primaryOf(text: string | null, world: World): Outcome<BoltId> {
   const own = ownName(world);
   const names = primaries.map((bolt) => nameOf(world, bolt)).join(", ");
   if (text === null && primaries.length > 1) {
-    const message = `This server stands by for several servers: ${names}.`;
+    const message = `This server is the standby for several servers: ${names}.`;
     return refused({ code: "BOLT_AMBIGUOUS", message, next: "vigocli server promote PRIMARY" });
   }
   const found = text === null ? null : findBolt(view, text);
   const target = primaries.find((bolt) => found === null || (found.ok && found.value.id === bolt));
   if (target === undefined) {
-    const whom = names === "" ? "no server" : `${names} alone`;
-    const message = `This server (${own}) stands by for ${whom}; nothing was changed.`;
+    const whom = names === "" ? "no server" : `${names} only`;
+    const message = `This server (${own}) is the standby for ${whom}; nothing was changed.`;
     const next =
-      "run this command on the standby, with the name of the primary; to see the roles, run vigocli peer status";
+      "run this command on the standby, with the name of the primary. To see the roles, run vigocli peer status";
     return refused({ code: "NOT_STANDBY", message, ...(text === null ? {} : { value: text }), next });
   }
   if (world.self === null || !view.fenced.has(world.self)) return done(target);
-  const message = "This server counts as dead itself, so it would take no machines; nothing was changed.";
-  return refused({ code: "TARGET_FENCED", message, next: `vigocli peer return ${own}, then promote it` });
+  const message =
+    "This server has itself been declared dead, so it cannot take over any machines; nothing was changed.";
+  return refused({
+    code: "TARGET_FENCED",
+    message,
+    next: `run \`vigocli peer return ${own}\`, then promote this server`,
+  });
 }
 
 /** Queues the TAKEOVER once the primary and the other bolts were asked, unless something speaks against it. */
@@ -94,15 +99,15 @@ function whyAlive(
   const stuck = whyStuck(name, disk, isDiskFailed);
   const alive = (what: string, againS: number | null): Refusal => ({
     ...refusals.notDead(`The primary ${name}`, stuck === null ? what : `${what}, although ${stuck.why}`, againS),
-    next: stuck?.next ?? `for a planned change: vigocli peer switchover ${name}; otherwise stop the primary first`,
+    next: stuck?.next ?? `stop the primary first or, for a planned change, run vigocli peer switchover ${name}`,
   });
   if (replies.some(({ bolt, reply }) => bolt === target && reply !== null)) return alive("it answers", null);
   // A stream to a machine that lost power ends within seconds, so the caller is told to retry.
-  if (world.links.has(target)) return alive("a stream to it is open", 1);
+  if (world.links.has(target)) return alive("it is still connected", 1);
   const witness = replies.find(
     ({ reply }) => reply?.type === "peer-view" && reply.view.bolts.some(({ id, linkUp }) => id === target && linkUp),
   );
-  if (witness !== undefined) return alive(`${nameOf(world, witness.bolt)} has a stream to it`, 1);
+  if (witness !== undefined) return alive(`${nameOf(world, witness.bolt)} is still connected to it`, 1);
   const silence = neighbors.silenceOf(target, world);
   return silence?.isHeard === false && silence.silentUs < dialingUs ? alive("this server has just started", 1) : null;
 }
@@ -114,8 +119,10 @@ function whyNoCopy({ target, withoutCopy }: PromotionProbe, world: World): Refus
   if (world.copy?.isOpening === true) return stillReading(name);
   return {
     code: "COPY_NONE",
-    message: `There is no whole copy of ${name} here: runs would be missing, and removed machines could come back.`,
-    next: `start ${name} if you can; else the same command with --without-copy`,
+    message:
+      `This standby has no complete copy of server ${name}. ` +
+      "After a promotion, runs would be missing, and removed machines could come back.",
+    next: `start ${name} if you can. Otherwise run the same command with --without-copy`,
   };
 }
 

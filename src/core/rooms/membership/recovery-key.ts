@@ -26,7 +26,7 @@ const recoveryLevel = 4;
 const changed: Refusal = {
   code: "RECOVERY_CHANGED",
   message: "The member list or the recovery key changed during this command; it replaced nothing.",
-  next: "vigocli spanner status, then the same command again",
+  next: "check `vigocli spanner status`, then run the same command again",
 };
 
 /** `spanner recovery show`. */
@@ -74,8 +74,8 @@ function whyNotReplace({ genesis, by, former, key, cut }: RecoveryReplacement, w
   const [oldest] = view.members;
   if (!isMember(world) || oldest === undefined) return refusals.notAMember(world.phase);
   if (oldest.id !== world.self) {
-    const message = `Only the oldest bolt replaces the recovery key, and that is ${oldest.name}.`;
-    return { code: "NOT_THE_OLDEST", message, next: `the same command for ${oldest.name}` };
+    const message = `Only the oldest bolt can replace the recovery key, and that is ${oldest.name}.`;
+    return { code: "NOT_THE_OLDEST", message, next: `run the same command on ${oldest.name}` };
   }
   if (former !== view.recoveryKey) return refusals.notTheRecoveryKey(former, view.recoveryKey);
   if (genesis !== view.genesis || by !== oldest.id || !sameTexts(cut, headsOf(former, world))) return changed;
@@ -107,11 +107,11 @@ function whyNotAll(replies: readonly MemberReply[], world: World): Refusal | nul
   if (older.length > 0) {
     const message = "Bolts of 0.1.0 (91571c5) would keep trusting the former recovery key; it was not replaced.";
     const value = older.map(({ bolt }) => nameOf(world, bolt)).join(", ");
-    return { code: "BOLTS_BEHIND", message, value, next: "upgrade them, then the same command again" };
+    return { code: "BOLTS_BEHIND", message, value, next: "upgrade those bolts, then try again" };
   }
   const missing = missingBolts(replies, "peer-view", world);
   if (missing.length === 0) return null;
-  const message = "Every bolt has to answer that it can follow a new recovery key; it was not replaced.";
+  const message = "The recovery key was not replaced, because some bolts did not confirm that they support a new key.";
   return { code: "NO_ANSWER", message, value: missing.join(", "), next: "start or remove them, then ask again" };
 }
 

@@ -60,8 +60,8 @@ export function redeem(redemption: Redemption, room: MembershipRoom, ctx: Member
         redemption,
         refusals.inviteUnverifiable(
           claim.mint,
-          "This bolt has not heard of the invite yet; nothing was spent by asking.",
-          "ask again in a moment, or join --from the bolt that minted it",
+          "This bolt does not know the invite yet, so this attempt did not use it up.",
+          "ask again in a moment, or use --from to join through the bolt that created the invite",
         ),
         ctx,
       );
@@ -180,7 +180,7 @@ export function settlesInvite(refusal: Refusal): boolean {
 /** Relays the proof to the minter; a relayed proof is not relayed again. */
 export function relay(redemption: Redemption, minter: BoltId, room: MembershipRoom, ctx: MembershipContext): void {
   if (redemption.via === "redeem") {
-    const why = "The bolt that was asked did not mint this invite; nothing was spent by asking.";
+    const why = "The bolt that was asked did not create this invite, so this attempt did not use it up.";
     return answerRefused(
       redemption,
       refusals.inviteUnverifiable(redemption.proof.message.claim.mint, why, "ask again"),
@@ -265,13 +265,15 @@ function onRelayLost(
   if (perhapsDone) rememberUncertain(room.state, pair);
   if (room.state.uncertain.has(pair)) return answerUncertain(redemption, minter, ctx);
   const name = nameOf(ctx.world, minter);
-  const why = `Only ${name}, which minted this invite, can redeem it, and it cannot be reached; nothing was spent.`;
-  const next = `ask again later, or mint another invite here: ${mintLine(ctx.world)}`;
+  const why =
+    `Only bolt ${name}, which created this invite, can accept it, and that bolt cannot be reached. ` +
+    "This attempt did not use up the invite.";
+  const next = `ask again later, or create another invite with ${mintLine(ctx.world)}`;
   answerRefused(redemption, refusals.inviteUnverifiable(redemption.proof.message.claim.mint, why, next), ctx);
 }
 
 function answerUncertain(redemption: Redemption, minter: BoltId, ctx: MembershipContext): void {
-  const why = `The answer of ${nameOf(ctx.world, minter)}, which minted this invite, was lost`;
+  const why = `The answer of ${nameOf(ctx.world, minter)}, which created this invite, was lost`;
   answerRefused(redemption, refusals.inviteUncertain(redemption.proof.message.claim.mint, why), ctx);
 }
 

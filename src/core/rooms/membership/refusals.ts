@@ -11,7 +11,7 @@ const mintAgain = "vigocli spanner bolt invite";
 
 export const notInSpannerMode: Refusal = {
   code: "NOT_IN_SPANNER_MODE",
-  message: "This server runs standalone and shares its fleet with nobody.",
+  message: "This command needs a spanner, but this server runs standalone.",
   next: "to license the server and set spanner mode, use vigocli spanner prepare (see its --help), then restart the server",
 };
 
@@ -32,7 +32,7 @@ export function keyInUse(name: string): Refusal {
 export function changeUnderWay(phase: string): Refusal {
   return {
     code: "CEREMONY_UNDER_WAY",
-    message: `This server is ${phase} right now; one such step at a time.`,
+    message: `This server is ${phase} right now, and can make only one membership change at a time.`,
     next: "vigocli spanner status",
     retryAfterS: 5,
   };
@@ -52,8 +52,12 @@ export function alreadyMember(message: string, next: string = "vigocli spanner s
 
 export function envoysHere(count: number): Refusal {
   const envoys = count === 1 ? "an envoy" : `${count} envoys`;
-  const message = `This bolt still serves ${envoys}; once it has left, nobody would.`;
-  return { code: "ENVOYS_HERE", message, next: "vigocli spanner bolt drain, then leave; or leave to a successor" };
+  const message = `This bolt still serves ${envoys}, which would have no server after it leaves.`;
+  return {
+    code: "ENVOYS_HERE",
+    message,
+    next: "move the envoys with `vigocli spanner bolt drain` before you leave, or name a successor",
+  };
 }
 
 export const successorOutOfReach: Refusal = {
@@ -86,7 +90,7 @@ export function inviteSpent(mint: RowId, spentMs: number | null): Refusal {
   const when = spentMs === null ? "" : ` at ${wallText(spentMs)}`;
   return {
     code: "TOKEN_SPENT",
-    message: `This invite was used${when}; each admits one key.`,
+    message: `This invite was used${when}. An invite admits only one server.`,
     value: mint,
     next: mintAgain,
   };
@@ -95,7 +99,7 @@ export function inviteSpent(mint: RowId, spentMs: number | null): Refusal {
 export function inviteExpired(mint: RowId, expiresMs: number, wallMs: number): Refusal {
   return {
     code: "TOKEN_EXPIRED",
-    message: `This invite expired at ${wallText(expiresMs)}; here it is ${wallText(wallMs)}.`,
+    message: `This invite expired at ${wallText(expiresMs)}; the server's time is ${wallText(wallMs)}.`,
     value: mint,
     next: mintAgain,
   };
@@ -112,8 +116,8 @@ export function inviteVoid(mint: RowId, why: string): Refusal {
 export function membersUnreachable(url: string, cause: string, others: number): Refusal {
   return {
     code: "TOKEN_UNVERIFIABLE",
-    message: `Cannot reach ${url} (${cause})${others === 0 ? "" : ", nor the others"}. The invite is still good.`,
-    next: "check name, port and firewall, or run the same command with --from https://HOST:PORT of any member",
+    message: `Cannot reach ${url} (${cause})${others === 0 ? "" : ", nor the others"}. The invite is still valid.`,
+    next: "check the hostname, port and firewall. To join through another member, add --from https://HOST:PORT",
     retryAfterS: 5,
   };
 }
@@ -125,7 +129,7 @@ export function inviteUnverifiable(mint: RowId, message: string, next: string): 
 /** For a join whose answer was lost twice. The connection was made, so small packets pass and large ones may not. */
 export function answersLost(mint: RowId, url: string): Refusal {
   const why = `${url} takes the connection, but its answer was lost again, as when large packets do not pass`;
-  const next = "look at the MTU on the way (ping -M do -s 1472 HOST); then run the same join again with the same key";
+  const next = "check the path MTU (ping -M do -s 1472 HOST), then run the same join again with the same key";
   return { ...inviteUncertain(mint, why), next };
 }
 
@@ -153,7 +157,7 @@ export function pinMismatch(url: string): Refusal {
     code: "PIN_MISMATCH",
     message: "The server at this address does not hold the certificate that the invite names; nothing was sent to it.",
     value: url,
-    next: "the same command with --from URL-OF-ANOTHER-MEMBER",
+    next: "run the same command with --from URL-OF-ANOTHER-MEMBER",
   };
 }
 
@@ -171,16 +175,18 @@ export function notTheRecoveryKey(given: BoltId, wanted: BoltId | null): Refusal
     code: "KEY_REJECTED",
     message: `The key given is not the recovery key of this spanner, which is ${wanted ?? "unknown here"}.`,
     value: given,
-    next: "the key that vigocli spanner init showed, or the last spanner recovery replace made",
+    next:
+      "use the key from `vigocli spanner init` or, if it was replaced, " +
+      "from the latest `vigocli spanner recovery replace`",
   };
 }
 
 export function inviteMismatch(what: string, wanted: string, given: string): Refusal {
   return {
     code: "INVITE_MISMATCH",
-    message: `The invite is for ${what} ${wanted}, and the joining server says otherwise.`,
+    message: `The invite is for ${what} ${wanted}, but the joining server is configured differently.`,
     value: given,
-    next: "change server.yaml of the joining server, or mint an invite that fits",
+    next: "change server.yaml of the joining server, or create an invite that matches it",
   };
 }
 
@@ -216,7 +222,7 @@ export function removeNeedsElder(target: BoltId, name: string, hasElders = true)
       ? `Only a bolt older than ${name} can remove it, and none is reachable.`
       : `No member is older than ${name}, so only the recovery key can remove it.`,
     value: target,
-    next: "the same command with --recovery-key-file FILE --sign-here",
+    next: "run the same command with --recovery-key-file FILE --sign-here",
   };
 }
 
@@ -232,7 +238,7 @@ export function notPinned(hostname: string): Refusal {
 export function pinToNobody(name: string): Refusal {
   return {
     code: "TARGET_NOT_A_MEMBER",
-    message: `${name} is not a member of this spanner (any more).`,
+    message: `Bolt ${name} is not a current member of this spanner.`,
     value: name,
     next: "vigocli spanner bolt list",
   };
@@ -249,7 +255,7 @@ export function tooManyPins(most: number): Refusal {
 export function takeoverOfItself(name: string): Refusal {
   return {
     code: "TAKEOVER_SELF",
-    message: `${name} runs, so it is not dead; its envoys leave by an ordinary drain.`,
+    message: `Bolt ${name} is running, so it cannot be declared dead. Use an ordinary drain to move its envoys.`,
     next: `vigocli spanner bolt drain ${name}`,
   };
 }
@@ -257,7 +263,9 @@ export function takeoverOfItself(name: string): Refusal {
 export function boltGone(name: string): Refusal {
   return {
     code: "BOLT_GONE",
-    message: `${name} is out of the spanner, so the others take its agents over as they ask; nothing was changed.`,
+    message:
+      `Bolt ${name} is no longer in the spanner, ` +
+      "and the other bolts take over its agents as they check in; nothing was changed.",
     next: "vigocli envoys list",
   };
 }
@@ -266,37 +274,42 @@ export function boltGone(name: string): Refusal {
 export function notDead(name: string, what: string, againS: number | null): Refusal {
   return {
     code: "NOT_DEAD",
-    message: `${name} does not count as dead: ${what}; nothing was changed.`,
+    message: `${name} cannot be declared dead because ${what}; nothing was changed.`,
     next:
       againS === null
-        ? `vigocli spanner bolt drain ${name}, without --dead`
+        ? `to drain a running bolt, leave out --dead and run vigocli spanner bolt drain ${name}`
         : `run the same command again in ${againS} s`,
     ...(againS === null ? {} : { retryAfterS: againS }),
   };
 }
 
 export function notFenced(name: string): Refusal {
-  return { code: "NOT_FENCED", message: `${name} is not fenced, so there is nothing to lift.`, value: name };
+  return {
+    code: "NOT_FENCED",
+    message: `Server ${name} is not fenced (declared dead), so it does not need to return.`,
+    value: name,
+  };
 }
 
 /** The removal may have happened: either the answer or the row that proves the removal was lost. */
 export function removeUncertain(name: string, target: BoltId): Refusal {
-  const message = `${name} was asked to remove it, and no answer came: it may or may not have been removed.`;
-  const next = "vigocli spanner status, then remove again if it is still listed";
+  const message =
+    `Bolt ${name} did not answer the removal request, so the bolt with key ${target} may or may not have been removed.`;
+  const next = "run `vigocli spanner status`. If the bolt is still listed, remove it again";
   return { code: "REMOVE_UNCERTAIN", message, value: target, next };
 }
 
 export function returnUncertain(name: string): Refusal {
-  const message = `${name} was asked to end its fence, and no answer came: the fence may or may not have ended.`;
-  const next = "vigocli spanner status, then return again if it is still fenced";
+  const message = `Server ${name} did not answer the request to return, so it may or may not still be fenced.`;
+  const next = "run `vigocli spanner status`. If the server is still fenced, repeat this command";
   return { code: "RETURN_UNCERTAIN", message, next };
 }
 
 export function returnUnreachable(name: string): Refusal {
   return {
     code: "UNREACHABLE",
-    message: `Only ${name} itself can say that it is back, and it cannot be reached from here.`,
-    next: `vigocli spanner bolt return ${name}, on it`,
+    message: `Server ${name} must confirm its own return, but it cannot be reached from here.`,
+    next: `on that server, run vigocli spanner bolt return ${name}`,
     retryAfterS: 10,
   };
 }

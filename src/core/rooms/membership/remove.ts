@@ -97,7 +97,7 @@ function findTarget(request: RemoveRequest, world: World): Outcome<Member> {
   const found = findBolt(world.roster.view(), request.bolt);
   if (!found.ok) return found;
   if (found.value.id === world.self && request.recovery === null) {
-    return refused({ code: "REMOVE_SELF", message: "A bolt does not remove itself.", next: "vigocli spanner leave" });
+    return refused({ code: "REMOVE_SELF", message: "A bolt cannot remove itself.", next: "vigocli spanner leave" });
   }
   const isRepeat = found.value.standing.status === "removed" && request.cut === null && request.recovery === null;
   return isRepeat ? refused(refusals.removedKey(found.value.id)) : found;

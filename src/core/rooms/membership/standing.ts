@@ -109,7 +109,7 @@ const leftText = "This server left the spanner for good.";
 
 const unadmitted: Standing = {
   phase: "unadmitted",
-  why: "This server is in no spanner yet.",
+  why: "This server has not founded or joined a spanner yet.",
 };
 
 function withoutSeat(view: RosterView, self: BoltId): Standing {
@@ -129,7 +129,10 @@ function seated(view: RosterView, member: Member): Standing {
       if (member.sponsor === member.id) return { phase: "member", why: "Founded the spanner." };
       return { phase: "member", why: `Admitted by ${nameIn(view, member.sponsor)}.` };
     case "orphaned":
-      return { phase: "orphaned", why: "The spanner has more members than seats; this server waits for one." };
+      return {
+        phase: "orphaned",
+        why: "The spanner has reached its member limit. This server is waiting for a free place.",
+      };
     case "left":
       return { phase: "left", why: leftText };
     case "removed":

@@ -6,32 +6,34 @@ export const busy: Refusal = { code: "BUSY", message: "Too many such orders are 
 
 export const reasonTooLong: Refusal = {
   code: "REQUEST_INVALID",
-  message: `A reason has at most ${pauseLimits.reasonBytes} bytes.`,
-  next: "the same command with a shorter reason",
+  message: `The reason must not exceed ${pauseLimits.reasonBytes} bytes.`,
+  next: "run the same command with a shorter reason",
 };
 
 export function notAMember(phase: string): Refusal {
-  const message = `This server is ${phase}; only a member of a spanner freezes and holds its machines.`;
+  const message = `This server is ${phase}; only a member of a spanner can freeze or hold machines.`;
   return { code: "NOT_A_MEMBER", message, next: "vigocli spanner status" };
 }
 
 export function tooMany(kind: "freeze" | "hold", most: number): Refusal {
-  const next = kind === "freeze" ? "vigocli config unfreeze, or one wider pattern" : "vigocli envoys release";
+  const next =
+    kind === "freeze" ? "end some with `vigocli config unfreeze`, or use one wider pattern" : "vigocli envoys release";
   return { code: "TOO_MANY_PAUSES", message: `${most} ${kind}s are in force, which is the limit.`, next };
 }
 
 export function agentTooOld(hostname: string): Refusal {
   return {
     code: "AGENT_TOO_OLD",
-    message: "Its agent is of an earlier release, which cannot be held and would go on with its runs.",
+    message: `The agent on ${hostname} is too old to support holds, and would keep applying its policy.`,
     value: hostname,
     next: "stop vigo on the machine, or upgrade it with vigocli envoys upgrade",
   };
 }
 
 export function whichFreeze(count: number): Refusal {
-  const next = "vigocli config freezes, then config unfreeze ID; or add --all";
-  return { code: "PAUSE_AMBIGUOUS", message: `${count} freezes are in force, and none is named.`, next };
+  const next =
+    "find the id with `vigocli config freezes`, then run `vigocli config unfreeze ID`. To end every freeze, add --all";
+  return { code: "PAUSE_AMBIGUOUS", message: `${count} freezes are in force, so you must name one.`, next };
 }
 
 export function noSuchFreeze(which: string): Refusal {
@@ -41,12 +43,12 @@ export function noSuchFreeze(which: string): Refusal {
 
 export function envoyUnknown(text: string): Refusal {
   const message = "This bolt knows no envoy of this name or key.";
-  const next = "vigocli envoys list; of a machine that has just enrolled, only its own bolt knows";
+  const next = "check the name with `vigocli envoys list`. If the machine has just enrolled, ask its own bolt";
   return { code: "ENVOY_UNKNOWN", message, value: text, next };
 }
 
 export function envoyAmbiguous(text: string, count: number): Refusal {
-  return { code: "ENVOY_AMBIGUOUS", message: `${count} envoys fit.`, value: text, next: "name it by its whole key" };
+  return { code: "ENVOY_AMBIGUOUS", message: `${count} envoys match.`, value: text, next: "give the full key" };
 }
 
 /** These two go to other bolts. */

@@ -42,11 +42,11 @@ function undoneBy(room: PolicyRoom, request: PublishRequest, world: World): Else
  */
 export function whyNotAsMeant(room: PolicyRoom, tree: string, request: PublishRequest, world: World): Refusal | null {
   if (!tree.startsWith(request.tree ?? ""))
-    return planChanged("the files have changed since, so nothing was published");
+    return planChanged("the files have changed, so nothing was published");
   const live = world.policy?.digest ?? "";
   const isChanging = room.publishing.size > 0 || room.loading !== null;
   if (request.after !== undefined && (request.after !== live || isChanging))
-    return planChanged("another version has come since, so nothing was published");
+    return planChanged("another version has arrived, so nothing was published");
   // The versions that a rollback withdraws are known only once it is in the history, so a checked publish waits.
   const isRollingBack = [...room.publishing.values()].some(({ rollback }) => rollback !== undefined);
   return isRollingBack && request.stacks === "checked" ? publishingBusy : null;

@@ -6,7 +6,7 @@ import type { Phase } from "../../protocol/status.ts";
 export function notAMember(phase: Phase): Refusal {
   return {
     code: "NOT_A_MEMBER",
-    message: `This server is ${phase}; only a member of a spanner publishes to it.`,
+    message: `This server is ${phase}; only a member of a spanner can publish.`,
     next: "vigocli spanner status",
   };
 }
@@ -22,9 +22,11 @@ export function policyInvalid(why: string): Refusal {
 export function boltsBehind(names: readonly string[]): Refusal {
   return {
     code: "BOLTS_BEHIND",
-    message: "Bolts are too old for what this policy uses; they and their machines would keep the one before.",
+    message:
+      "Some bolts are too old for the features in this policy, " +
+      "so they and their machines would keep the previous version.",
     value: names.join(", "),
-    next: `upgrade them to ${versionOfLevel} first, or leave them behind for now: --leave-behind`,
+    next: `upgrade those bolts to ${versionOfLevel} first. To publish without them, add --leave-behind`,
   };
 }
 
@@ -55,7 +57,7 @@ export function versionAmbiguous(text: string, rows: readonly string[]): Refusal
 export function versionIsLive(version: number): Refusal {
   return {
     code: "VERSION_IS_LIVE",
-    message: `What version ${version} says is live already.`,
+    message: `The content of version ${version} is live already.`,
     value: String(version),
     next: "vigocli config status",
   };
@@ -64,7 +66,9 @@ export function versionIsLive(version: number): Refusal {
 export function versionGone(version: number): Refusal {
   return {
     code: "VERSION_GONE",
-    message: "This bolt does not hold that version: the last 20 are kept, and a bolt that joined fetches them in turn.",
+    message:
+      `This bolt does not have version ${version}. ` +
+      "Only the last 20 are kept, and a new bolt may still be fetching them.",
     value: String(version),
     next: "vigocli config history",
   };
@@ -86,17 +90,19 @@ export const notKept: Refusal = {
 export function sourceChanged(path: string): Refusal {
   return {
     code: "SOURCE_CHANGED",
-    message: "This file in stacks/ is not as the policy names it, and this bolt has no copy; nothing was published.",
+    message:
+      "This file in stacks/ is missing or no longer matches the policy, " +
+      "and this bolt has no copy; nothing was published.",
     value: path,
-    next: "when nothing writes to it any more: vigocli config publish",
+    next: "wait until nothing is writing to the file, then run vigocli config publish",
   };
 }
 
 export function sourcesNotStored(why: string): Refusal {
   return {
     code: why === "full" || why === "read-only" ? "STORAGE_READONLY" : "STORAGE_FAILED",
-    message: `Nothing was published: the disk does not take the files of this policy (${why}).`,
-    next: "df -h and ls -ld on db/files in the server's data_dir",
+    message: `Nothing was published: the files of this policy could not be written to disk (${why}).`,
+    next: "check db/files in the server's data_dir with `df -h` and `ls -ld`",
   };
 }
 
@@ -105,7 +111,7 @@ export function versionLacksFile(version: number, path: string): Refusal {
     code: "VERSION_GONE",
     message: `This bolt lacks a file of version ${version}: it was deleted to make room, or is still to be fetched.`,
     value: path,
-    next: "the same command with --server ANOTHER-BOLT; or put the old files into stacks/ and vigocli config publish",
+    next: "try another bolt with --server, or put the old files into stacks/ and run vigocli config publish",
   };
 }
 
@@ -113,14 +119,14 @@ export function sourceUnavailable(why: string): Refusal {
   return {
     code: "SOURCE_UNAVAILABLE",
     message: `The bolt does not have the file: ${why}.`,
-    next: "vigocli doctor on that bolt",
+    next: "on that bolt, run vigocli doctor",
   };
 }
 
 export const sourceNotNamed: Refusal = {
   code: "SOURCE_REFUSED",
   message: "The policy that the bolt serves now does not give this file to this machine.",
-  next: "vigocli config status; the machine gets that policy with its next check-in",
+  next: "wait for the machine to get that policy at its next check-in. To follow progress, run vigocli config status",
 };
 
 export const sourceForEnvoys: Refusal = {
@@ -136,7 +142,7 @@ export const dryRunsBusy: Refusal = { code: "BUSY", message: "Too many dry runs 
 export const dryRunOver: Refusal = {
   code: "NO_ANSWER",
   message: "The machine's bolt has given up waiting for this dry run.",
-  next: "the same command again",
+  next: "run the same command again",
 };
 
 export function notAccepted(bolt: string): Refusal {
@@ -151,7 +157,7 @@ export function notAccepted(bolt: string): Refusal {
 export function ownerSilent(bolt: string, why: string, hostname: string): Refusal {
   return {
     code: "OWNER_UNAVAILABLE",
-    message: `${bolt} gives no answer (${why}), and only it reaches this machine.`,
+    message: `Bolt ${bolt} does not answer (${why}), and no other bolt can reach ${hostname}.`,
     value: hostname,
     next: "vigocli spanner status",
   };
@@ -160,7 +166,7 @@ export function ownerSilent(bolt: string, why: string, hostname: string): Refusa
 export function ownerTooOld(bolt: string): Refusal {
   return {
     code: "BOLT_TOO_OLD",
-    message: "The bolt of the machine runs 0.1.0 (91571c5), which cannot ask its agents for a dry run.",
+    message: `The machine's bolt, ${bolt}, runs 0.1.0 (91571c5), which cannot ask its agents for a dry run.`,
     value: bolt,
     next: "upgrade that bolt, or name a machine of another one",
   };
@@ -169,7 +175,7 @@ export function ownerTooOld(bolt: string): Refusal {
 export function agentTooOld(hostname: string): Refusal {
   return {
     code: "AGENT_TOO_OLD",
-    message: "The agent of this machine is too old to make a dry run of this policy for a bolt.",
+    message: `The agent on ${hostname} is too old to make a dry run of this policy for a bolt.`,
     value: hostname,
     next: "upgrade vigo there, or name another machine",
   };
@@ -178,18 +184,18 @@ export function agentTooOld(hostname: string): Refusal {
 export function agentOff(hostname: string): Refusal {
   return {
     code: "ENVOY_OFFLINE",
-    message: "The agent of this machine is not connected to its bolt, and only it can tell what would change there.",
+    message: `The agent on ${hostname} is not connected to its bolt, so it cannot do a dry run.`,
     value: hostname,
-    next: "vigo status on that machine, or name another one",
+    next: "run `vigo status` on that machine, or name another one",
   };
 }
 
 export function agentBusy(hostname: string): Refusal {
   return {
     code: "BUSY",
-    message: "The agent of this machine is in the midst of another run, or is stopping.",
+    message: `The agent on ${hostname} is busy with another run, or is stopping.`,
     value: hostname,
-    next: "the same command again, later",
+    next: "run the same command again later",
     retryAfterS: 30,
   };
 }
@@ -197,26 +203,28 @@ export function agentBusy(hostname: string): Refusal {
 export function agentSilent(hostname: string): Refusal {
   return {
     code: "NO_ANSWER",
-    message: "The agent of this machine began the dry run, and has not reported in time.",
+    message: `The agent on ${hostname} began the dry run, and has not reported in time.`,
     value: hostname,
-    next: "vigo status on that machine",
+    next: "run `vigo status` on that machine",
   };
 }
 
 export function tooManyProposals(count: number): Refusal {
   return {
     code: "TOO_MANY_PROPOSALS",
-    message: `${count} proposals have come since the last release, and more would push it out of the history.`,
-    next: "vigocli config publish VERSION with one of them, or publish with a --key for each author needed",
+    message:
+      `${count} proposals were made since the last signed release, ` +
+      "and more would push that release out of the history.",
+    next: "sign one of them with `vigocli config publish VERSION`, or publish with a --key for each author needed",
   };
 }
 
 export function listBehind(hostname: string): Refusal {
   return {
     code: "POLICY_BEHIND",
-    message: "The agent of this machine has not yet confirmed the live list of authors.",
+    message: `The agent on ${hostname} has not yet confirmed the live list of authors.`,
     value: hostname,
-    next: "vigocli force-push with its name, then the same command again",
+    next: "run `vigocli force-push` for that machine, then repeat this command",
   };
 }
 
@@ -224,18 +232,20 @@ export function noCanary(changed: number): Refusal {
   return {
     code: "ROLLOUT_NO_CANARY",
     message: `Of the machines that this version changes (${changed}), none is online and healthy at a bolt that answers.`,
-    next: "start or mend one of them, so that it can be the canary; --now publishes without waves",
+    next: "start or repair one of them, so that it can be the canary. To publish without waves, add --now",
   };
 }
 
 export const noBase: Refusal = {
   code: "ROLLOUT_NO_BASE",
   message: "No version has reached all machines yet, so there is none to go back to.",
-  next: "vigocli rollout halt, then publish a fix",
+  next: "run `vigocli rollout halt`, then publish a fix",
 };
 
 export const allPaused: Refusal = {
   code: "ROLLOUT_NO_CANARY",
   message: "Every machine that the version changes is frozen or held, so no wave would try it.",
-  next: "vigocli config freezes and envoys holds show why; or publish with --now, and they get it when that ends",
+  next:
+    "to see why, run `vigocli config freezes` and `vigocli envoys holds`. " +
+    "If you publish with --now, each machine gets the version when its freeze or hold ends",
 };

@@ -70,7 +70,9 @@ export function versionGone(version: string): Refusal {
 export function envoyUnknown(text: string, silent: readonly string[]): Refusal {
   if (silent.length === 0) {
     const message = "No bolt serves an envoy of this name or key.";
-    const next = "vigocli envoys list, or vigocli envoys expected when it enrolled or moves";
+    const next =
+      "check the name with `vigocli envoys list`. " +
+      "If the machine has just enrolled or is moving, run vigocli envoys expected";
     return { code: "ENVOY_UNKNOWN", message, value: text, next };
   }
   return {
@@ -82,7 +84,7 @@ export function envoyUnknown(text: string, silent: readonly string[]): Refusal {
 }
 
 export function envoyAmbiguous(text: string, count: number): Refusal {
-  return { code: "ENVOY_AMBIGUOUS", message: `${count} envoys fit; give more of the key.`, value: text };
+  return { code: "ENVOY_AMBIGUOUS", message: `${count} envoys match; give more of the key.`, value: text };
 }
 
 export function runUnknown(
@@ -93,7 +95,8 @@ export function runUnknown(
   const namesOf = (bolts: readonly EnvoySource[]): string => bolts.map(({ name }) => name).join(", ");
   const value = number === null ? (envoy ?? "") : `${envoy ?? ""} ${number}`;
   const next = "vigocli runs list";
-  const lost = departed.length === 0 ? "" : `; runs of this machine stayed at ${namesOf(departed)}, out of the spanner`;
+  const lost =
+    departed.length === 0 ? "" : `; runs of this machine were left on ${namesOf(departed)} (no longer in the spanner)`;
   if (silent.length === 0) return { code: "RUN_UNKNOWN", message: `No bolt keeps such a run${lost}.`, value, next };
   const message = `No bolt that answered keeps such a run; ${namesOf(silent)} did not answer.`;
   return { code: "ANSWERS_MISSING", message, value, next: "vigocli spanner status" };

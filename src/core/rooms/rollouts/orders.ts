@@ -32,8 +32,8 @@ export function takeOrder(scene: Scene | null, call: CallId, order: Order, ctx: 
 /** A dry run has to be refused like the row that the order would write. */
 function whyNoAct({ rollout, world }: Scene): Refusal | null {
   if (rollout.version.row === null || world.phase === "member") return whyNoWrites(world);
-  const message = `This server is ${world.phase}; only a member of a spanner takes orders for its rollout.`;
-  return { code: "NOT_A_MEMBER", message, next: "give the order at another bolt" };
+  const message = `This server is ${world.phase}; only a member of a spanner can control a rollout.`;
+  return { code: "NOT_A_MEMBER", message, next: "run the command on another bolt" };
 }
 
 function actsFor(scene: Scene, order: Order): Outcome<readonly Act[]> {
@@ -69,6 +69,6 @@ function actsFor(scene: Scene, order: Order): Outcome<readonly Act[]> {
 
 const skipsItself = {
   code: "BAD_USAGE",
-  message: "A bolt cannot go on without itself.",
-  next: "give the order at another bolt",
+  message: "A bolt cannot exclude itself from a rollout.",
+  next: "run the command on another bolt",
 } as const;

@@ -98,10 +98,11 @@ function whyNot({ owner }: Entry<PatternOwner>, owned: Route | undefined): strin
 /** What would change the owner, if a standby serves the hostname or would do so next; undefined otherwise. */
 function standbyChange(routing: Routing, hostname: Hostname): readonly string[] | undefined {
   const owned = routing.route(hostname);
-  if (owned?.inPlaceOf !== undefined) return [`With vigocli peer return ${owned.inPlaceOf.name}: that bolt again.`];
+  if (owned?.inPlaceOf !== undefined)
+    return [`After \`vigocli peer return ${owned.inPlaceOf.name}\`, that bolt would own the hostname again.`];
   const next = owned && routing.route(hostname, owned.owner.bolt);
   if (next?.inPlaceOf === undefined || next.inPlaceOf.bolt !== owned?.owner.bolt) return undefined;
-  return [`While ${next.inPlaceOf.name} drains or is fenced: its standby ${next.owner.name}.`];
+  return [`If bolt ${next.inPlaceOf.name} were drained or fenced, its standby ${next.owner.name} would take over.`];
 }
 
 function possibleChanges(
@@ -111,16 +112,23 @@ function possibleChanges(
 ): readonly string[] {
   if (owned === undefined) {
     return [
-      `A bolt whose spanner.patterns in server.yaml match "${hostname}", and overlap no other bolt's, would own it.`,
+      `To give "${hostname}" an owner, add a matching pattern to spanner.patterns in one bolt's server.yaml. ` +
+        "The pattern must not overlap another bolt's.",
     ];
   }
   const next = others.find((claim) => claim.owner.state === "active");
   const nextOwner = next === undefined ? "no bolt" : `${next.owner.name} (pattern "${next.pattern.text}")`;
   const { name } = owned.owner;
   if (owned.pattern === null) {
-    return [`Without the pin (vigocli spanner unpin ${hostname}), or while ${name} drains: the oldest claim decides.`];
+    return [
+      `If you removed the pin (vigocli spanner unpin ${hostname}) or drained bolt ${name}, ` +
+        "the oldest matching claim would decide the owner.",
+    ];
   }
-  return [`Without "${owned.pattern.text}" in spanner.patterns of ${name}, or while it drains: ${nextOwner}.`];
+  return [
+    `If you drained bolt ${name} or removed "${owned.pattern.text}" from its spanner.patterns, ` +
+      `${nextOwner} would own this hostname.`,
+  ];
 }
 
 /** Acknowledged statements that a later row undid, in the order of the view. */

@@ -50,10 +50,10 @@ type Context = RoomContext<Continuations>;
 const callTimeout = ofMs(10_000);
 const notConnected = "its agent is not connected";
 
-const notOrdered: Refusal = { code: "UPGRADE_FAILED", message: "Its bolt has no upgrade under way for this machine." };
+const notOrdered: Refusal = { code: "UPGRADE_FAILED", message: "The bolt has no upgrade under way for this machine." };
 const noProgram: Refusal = {
   code: "UPGRADE_FAILED",
-  message: "Its bolt has no agent of the kind that this machine runs; install the bolt from a release.",
+  message: "The bolt has no agent program for this kind of machine. Install the bolt from a release.",
 };
 const busy: Refusal = {
   code: "BUSY",
@@ -63,7 +63,7 @@ const busy: Refusal = {
 const unsigned: Refusal = {
   code: "AUTHOR_NEEDED",
   message: "Machines take only a program whose checksum the policy's authors have signed.",
-  next: "vigocli envoys upgrade --checksums FILE, on the machine of an author",
+  next: "on an author's machine, run vigocli envoys upgrade --checksums FILE",
 };
 
 export class Upgrades implements Room<Continuations, UpgradesState> {
@@ -216,7 +216,7 @@ function onRelayed(call: CallId, name: string, outcome: CallOutcome, ctx: Contex
     const message = `The bolt ${name} gives no answer (${noAnswerText(outcome)}).`;
     return ctx.refuse(call, { code: "OWNER_UNAVAILABLE", message, next: "vigocli spanner status" });
   }
-  const message = `The bolt ${name} is of a release that upgrades no agents.`;
+  const message = `The bolt ${name} runs a release that cannot upgrade agents.`;
   const tooOld: Refusal = { code: "BOLT_TOO_OLD", message, next: "upgrade that bolt first" };
   ctx.refuse(call, reply.refusal.code === "REQUEST_INVALID" ? tooOld : reply.refusal);
 }

@@ -222,7 +222,7 @@ export function judgeIssuer(
   const view = roster.view();
   if (genesis !== view.genesis)
     return refusals.enrollmentTokenRefused(
-      "it is of another spanner, or from before its server entered a spanner or a pair",
+      "it belongs to another spanner, or was created before its server entered a spanner or a pair",
     );
   return view.byId.has(issuer) ? null : refusals.enrollmentTokenIssuerUnknown;
 }
@@ -239,7 +239,7 @@ function judgeEnrollmentToken(
   const { standing } = required(world.roster.view().byId.get(issuer), "the issuer of an accepted token is unknown");
   const id = enrollmentTokenId(token);
   const inherited = standing.status === "member" ? 0 : inheritedUses(room, id, world);
-  if (inherited === null) return refusals.enrollmentTokenRefused("its issuer is no member any more");
+  if (inherited === null) return refusals.enrollmentTokenRefused("the bolt that created it is no longer a member");
   if (expiresMs <= world.wallMs) return refusals.enrollmentTokenExpired(expiresMs, world.wallMs);
   const parsed = parsePattern(pattern);
   if (!parsed.ok || !matches(parsed.value, hostname)) return refusals.enrollmentTokenRefused(`it is for ${pattern}`);

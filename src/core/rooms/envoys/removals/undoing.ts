@@ -67,13 +67,13 @@ export function undoRemovals(room: EnvoysRoom, call: CallId, request: UndoRemova
 /** The rank of the cut's newest row. A bolt that held that row, or a later one, had at least this rank. */
 function rankOfCut(target: Member, { cut, dryRun }: UndoRemovals, { roster }: World): Outcome<number> {
   if (target.standing.status !== "removed" && !dryRun) {
-    const message = `${target.name} is not removed, so what was ordered there stands.`;
+    const message = `Bolt ${target.name} has not been removed, so its orders cannot be undone.`;
     return refused({ code: "CUT_INVALID", message, next: `vigocli spanner bolt remove ${target.name} --cut ROW` });
   }
   const isOfTarget = (id: RowId): boolean => id === target.admittedBy || roster.get(id)?.message.origin === target.id;
   if (cut.length > 0 && cut.every(isOfTarget))
     return done(Math.max(...cut.map((id) => roster.get(id)?.message.rank ?? 0)));
-  const message = `A cut names rows in the log of ${target.name}.`;
+  const message = `A cut must name rows in the log of ${target.name}.`;
   return refused({ code: "CUT_INVALID", message, next: `vigocli spanner bolt show ${target.id.slice(0, 12)}` });
 }
 
