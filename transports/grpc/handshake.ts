@@ -85,14 +85,14 @@ export function handshakeAsDialler(
         if (pair !== null) return done(failed("the hello came twice"));
         const whose = boltOf(message.value);
         if (whose === undefined) return done(failed("its hello cannot be read"));
-        if (spannersOf(own, message.value) !== "same") return done(failed("it is of another spanner"));
+        if (spannersOf(own, message.value) !== "same") return done(failed("it belongs to another spanner"));
         if (whose !== peer) return done(failed("another bolt answers there"));
         pair = { dialler: own, acceptor: message.value, tlsPin };
         return sendProof(pipe, signHello(pair, "dialler", context.self));
       }
       case "proof": {
         if (pair === null || !isHelloProven(pair, "acceptor", message.value.signature, context.verifier)) {
-          return done(failed("its signature does not hold for this connection"));
+          return done(failed("its signature is not valid for this connection"));
         }
         return done({ ok: true, peer, process: toHex(pair.acceptor.process) });
       }

@@ -212,7 +212,7 @@ function refusalOf(caught: unknown, value: string): Refusal {
     };
   }
   if (code === "EACCES" || code === "EPERM") {
-    const message = "This process has no right to use the UDP port of the multicast group.";
+    const message = "This process does not have permission to use the UDP port of the multicast group.";
     return { code: "MULTICAST_DENIED", message, value, next: "choose a multicast_port above 1023, or allow the port" };
   }
   const message = "The multicast group cannot be joined on this machine; heartbeats go over peer streams.";

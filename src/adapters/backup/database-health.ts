@@ -43,12 +43,15 @@ export function withWaysBack(refusal: Refusal, config: ServerConfig): Refusal {
   const folder = join(dataDir, "db");
   const value = join(folder, "vigo.db");
   const restore = "vigocli backup restore FILE --replace";
-  const aside = `mv -T ${quoted(folder)} ${quoted(`${folder}.damaged`)}, and start it`;
+  const aside = `run mv -T ${quoted(folder)} ${quoted(`${folder}.damaged`)}, and start vigosrv`;
   if (hasStandby(config)) {
-    const next = `stop vigosrv, ${aside}: it takes its database back from its standby ${peers.standby}; or ${restore}`;
+    const next =
+      `stop vigosrv, ${aside}. It then recovers the database from its standby ${peers.standby}. ` +
+      `To use a backup instead, run ${restore}`;
     return { ...refusal, value, next };
   }
   const again = `vigocli ${mode === "spanner" ? "spanner bolt" : "peer"} join --again`;
-  const otherwise = loadMemberMark(dataDir)?.was === "member" ? `; without a backup: ${aside}, then ${again}` : "";
-  return { ...refusal, value, next: `stop vigosrv, then ${restore}${otherwise}` };
+  const otherwise =
+    loadMemberMark(dataDir)?.was === "member" ? `. If you have no backup, ${aside}. Then run ${again}` : "";
+  return { ...refusal, value, next: `stop vigosrv, then run ${restore}${otherwise}` };
 }

@@ -16,7 +16,7 @@ export function frameOf(bytes: Uint8Array = new Uint8Array(0)): Buffer {
 
 export function damaged(why: string): Refused {
   const message = `The backup is damaged: ${why}.`;
-  return new Refused({ code: "BACKUP_DAMAGED", message, next: "copy the file again, or take another backup" });
+  return new Refused({ code: "BACKUP_DAMAGED", message, next: "copy the file again, or use another backup" });
 }
 
 export class FrameReader {

@@ -76,7 +76,7 @@ export async function checkUnpacked(folder: string): Promise<Checked> {
     if (hasTrait(code, "storage")) throw new Refused(caught.refusal);
     if (code === "DATABASE_NEWER")
       throw new Refused({ code: "BACKUP_NEWER", message, next: "install the version that created it" });
-    const next = "take an earlier backup: the server had this damage";
+    const next = "use an earlier backup, because the database was already damaged when this one was made";
     throw new Refused({ code: "BACKUP_DAMAGED", message, next }, new Refused(caught.refusal));
   }
 }

@@ -30,22 +30,35 @@ const check = "backup";
 export function backupFindings(state: BackupState | undefined): Finding[] {
   if (state === undefined) return [];
   const { goodMs, failed, nowMs, ageMaxMs, isRegular, hasPassphrase } = state;
-  const last = goodMs === null ? "no good backup is known" : `the last good backup is of ${wallText(goodMs)}`;
+  const last =
+    goodMs === null ? "no successful backup is recorded" : `the last successful backup was made at ${wallText(goodMs)}`;
   if (ageMaxMs === "off") return [ok(check, `not watched, as checks.backup_age is off; ${last}`)];
   const isSetUp = ageMaxMs !== null || isRegular || hasPassphrase;
   const limitMs = ageMaxMs ?? usualAgeMaxMs;
   // A moment far in the future is of a clock that was wrong, and would pass for recent until that day.
   const isRecent = (atMs: number): boolean => Math.abs(nowMs - atMs) <= limitMs;
   const again = hasPassphrase
-    ? "systemctl start vigosrv-backup; systemctl status vigosrv-backup.service vigosrv-backup.timer"
-    : "vigocli backup create FILE";
+    ? "`systemctl start vigosrv-backup` and check `systemctl status vigosrv-backup.service vigosrv-backup.timer`"
+    : "`vigocli backup create FILE`";
   if (failed !== null && (isSetUp || isRecent(failed.atMs))) {
-    const says = `${last}; the one of ${wallText(failed.atMs)} failed: ${failed.why}`;
-    return [{ check, result: "warning", title: "The last backup failed", says, next: `mend that; ${again}` }];
+    const says = `${last}; the attempt at ${wallText(failed.atMs)} failed: ${failed.why}`;
+    return [{
+      check,
+      result: "warning",
+      title: "The last backup failed",
+      says,
+      next: `fix the cause, then run ${again}`,
+    }];
   }
   if (!isSetUp) return [ok(check, `regular backups are not set up; ${last}`)];
   if (goodMs !== null && isRecent(goodMs)) return [ok(check, last)];
   const title = goodMs === null ? "There is no backup" : "The last backup is old";
   const says = `${last}, and one is expected every ${ageText(limitMs)}`;
-  return [{ check, result: "warning", title, says, next: `${again}; or set checks.backup_age in server.yaml` }];
+  return [{
+    check,
+    result: "warning",
+    title,
+    says,
+    next: `run ${again}. To change the expected interval, set checks.backup_age in server.yaml`,
+  }];
 }

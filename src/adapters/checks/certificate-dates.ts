@@ -60,11 +60,11 @@ export function dateProblem(
   nowMs: number,
 ): Pick<Finding, "result" | "title" | "says"> | null {
   if (endsMs <= nowMs)
-    return { result: "failed", title: `${what} has expired`, says: `ended at ${wallText(endsMs)}; ${harm}` };
+    return { result: "failed", title: `${what} has expired`, says: `expired at ${wallText(endsMs)}; ${harm}` };
   if (beginsMs > nowMs) {
-    const says = `begins only at ${wallText(beginsMs)}; ${harm}, unless this clock is wrong`;
+    const says = `is not valid until ${wallText(beginsMs)}; ${harm}, unless this clock is wrong`;
     return { result: "failed", title: `${what} is not valid yet`, says };
   }
   if (endsMs - nowMs > renewBeforeMs) return null;
-  return { result: "warning", title: `${what} expires soon`, says: `ends at ${wallText(endsMs)}` };
+  return { result: "warning", title: `${what} expires soon`, says: `expires at ${wallText(endsMs)}` };
 }

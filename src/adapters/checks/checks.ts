@@ -77,7 +77,9 @@ function licenseFinding({ stage, why, counted, nodes, expiresMs, blockedAtMs }: 
     grace: "The license is in its grace period",
     blocked: isByDate ? "The license has expired" : "The license is used up",
   }[stage];
-  const next = "vigocli license explain; vigocli license install FILE && vigocli license update";
+  const next =
+    "for details, run vigocli license explain. " +
+    "To install a new license, run vigocli license install FILE && vigocli license update";
   return { check, result: stage === "blocked" ? "failed" : "warning", title, says: `${stage}: ${why}`, next };
 }
 
@@ -90,13 +92,15 @@ function policyFinding(versions: readonly VersionState[]): Finding {
   const { version: live, lacks } = versions.findLast(({ isLive }) => isLive) ?? {};
   const refused = refusedAbove(versions, live ?? 0).at(-1);
   if (refused === undefined && lacks !== undefined && lacks.why !== null) {
-    const next = "make room if its disk is full; start a bolt that has the file, or publish it again from stacks/";
+    const next =
+      "if this server's disk is full, free some space. " +
+      "Otherwise start a bolt that has the file, or publish again from stacks/";
     return { check, result: "failed", title: "A file of the policy is missing", says: lackText(lacks), next };
   }
   if (refused === undefined) return ok(check, live === undefined ? "nothing was published" : `version ${live} is live`);
   const instead = live === undefined ? "nothing" : `version ${live}`;
   const says = `no bolt may serve version ${refused.version}, so agents get ${instead}: ${refused.refusedFor ?? ""}`;
-  const next = "mend it in stacks/; vigocli config validate; vigocli config publish";
+  const next = "fix the policy in stacks/, then run vigocli config validate && vigocli config publish";
   return { check, result: "failed", title: "The newest policy is not served", says, next };
 }
 
@@ -118,14 +122,19 @@ function duplicateFindings({ duplicates = [] }: StatusJson): Finding[] {
 /** Warns of envoys that only a former member has placed at this bolt. They wait until an operator admits them. */
 function unconfirmedFindings({ unconfirmed }: StatusJson): Finding[] {
   if (unconfirmed === undefined) return [];
-  const says = `machines such as ${unconfirmed.toSorted().join(", ")} were placed here only by a former member`;
-  const next = "vigocli envoys expected; vigocli envoys admit KEY for those that are yours";
+  const says =
+    `machines such as ${unconfirmed.toSorted().join(", ")} are waiting to be admitted, ` +
+    "because only a former member assigned them to this bolt";
+  const next =
+    "to list them, run vigocli envoys expected. For each machine that you recognize, run vigocli envoys admit KEY";
   return [{ check: "unconfirmed", result: "warning", title: "Machines wait to be admitted", says, next }];
 }
 
 function journalFindings({ brokenJournals = [] }: CheckFacts): Finding[] {
-  const says = "it has changed since it was written: a backup was restored, or somebody changed the database";
-  const next = "vigocli audit verify, which also says how to end this warning after a restore or lost writes";
+  const says =
+    "the journal has changed since it was written, because a backup was restored or somebody changed the database";
+  const next =
+    "run `vigocli audit verify`, which also explains how to clear this warning after a restore or lost writes";
   return brokenJournals.map((name) => {
     return { check: `journal of ${name}`, result: "warning", title: `The journal of ${name} is broken`, says, next };
   });
@@ -135,16 +144,17 @@ function phaseFinding({ name, mode, phase, phaseWhy, pair, bolts }: StatusJson):
   if (phase === "standalone") return ok("phase", pair !== undefined ? phase : "standalone: no spanner to check");
   if (phase === "member") return ok("phase", phase);
   const isOut = phase === "left" || phase === "removed";
-  const anew = mode === "spanner" ? "vigocli spanner identity --new" : "start it on an empty data directory";
-  const out = `to join again: stop vigosrv, then ${anew}`;
-  const first = "vigocli spanner init, or vigocli spanner bolt join";
+  const anew = mode === "spanner" ? "run vigocli spanner identity --new" : "start it on an empty data directory";
+  const out = `to join again, stop vigosrv, then ${anew}`;
+  const first = "to found a spanner, run vigocli spanner init. To join one, run vigocli spanner bolt join";
   const waitsForSeat = bolts.some(({ marks }) => marks.includes("this bolt") && marks.includes("orphaned"));
   const isCutOff = phase === "orphaned" && mode === "spanner" && !waitsForSeat;
   const back =
-    "on a member: vigocli spanner bolt invite --for KEY --name NAME --patterns PATTERNS, " +
-    "with what vigocli spanner identity shows here; then here: vigocli spanner bolt join --code-file FILE";
+    "on a member, run `vigocli spanner bolt invite --for KEY --name NAME --patterns PATTERNS` " +
+    "with the values that `vigocli spanner identity` shows here. " +
+    "Then, on this server, run vigocli spanner bolt join --code-file FILE";
   const next = isOut ? out : phase === "unadmitted" ? first : isCutOff ? back : "vigocli spanner status";
-  const title = `${name} is ${phase === "orphaned" || phase === "leaving" ? phase : "in no spanner"}`;
+  const title = `${name} is ${phase === "orphaned" || phase === "leaving" ? phase : "not in a spanner"}`;
   return { check: "phase", result: "warning", title, says: `${phase}: ${phaseWhy}`, next };
 }
 

@@ -14,11 +14,12 @@ const damagedRuns: Finding = {
   result: "warning",
   title: "A stored run is damaged",
   says: "a run is damaged on the disk, and is left out of all answers",
-  next: "dmesg | tail, for the disk; vigocli database check, which reads the rest of the database",
+  next: "check dmesg for disk errors. To check the rest of the database, run vigocli database check",
 };
 
 const restoreOrAccept =
-  "stop vigosrv, then vigocli backup restore FILE --replace; or, to go on with what is left, vigocli database accept-loss";
+  "stop vigosrv, then run vigocli backup restore FILE --replace. " +
+  "To continue without the lost data instead, run vigocli database accept-loss";
 
 export function databaseFindings({ lostDatabase }: StatusJson, facts: DatabaseFacts): Finding[] {
   const { disk, hasDamagedRuns = false } = facts;
@@ -35,12 +36,12 @@ function damageFindings({ own, damage, healsItself, damagedRecords }: DiskFacts)
   if (healsItself) return [];
   if (damage !== null) return [failedBy(check, damage, "The database is damaged")];
   if (damagedRecords > 0) {
-    const next = `dmesg | tail, for the disk; ${restoreOrAccept}`;
+    const next = `check dmesg for disk errors. To restore a backup, ${restoreOrAccept}`;
     return [{ check, result: "failed", title: "Stored records are damaged", says: recordsText(damagedRecords), next }];
   }
   if (own.unread === null) return [];
   const says = `could not be read from the disk, so damage would go unnoticed: ${own.unread}`;
-  const next = "mend that, then vigocli database check";
+  const next = "fix the cause, then run vigocli database check";
   return [{ check, result: "warning", title: "The database is not checked", says, next }];
 }
 

@@ -17,8 +17,10 @@ const hungDisk: Finding = {
   check: "disk",
   result: "failed",
   title: "The disk hangs",
-  says: `a write has waited for more than ${commitWaitMaxMs / 1_000} seconds; orders and runs wait with it`,
-  next: "dmesg | tail; iostat -x 1; if it does not recover, end vigosrv with SIGKILL and let another server take over",
+  says: `a write has waited for more than ${commitWaitMaxMs / 1_000} seconds, which blocks changes and run reports`,
+  next:
+    "check the disk with `dmesg | tail` and `iostat -x 1`. " +
+    "If it does not recover, kill vigosrv with SIGKILL and let another server take over",
 };
 
 function placeOf({ dataDir }: DiskCheckFacts): string {
@@ -31,19 +33,19 @@ export function diskFinding({ storeFailed }: StatusJson, facts: DiskCheckFacts):
   if (disk !== undefined && disk.own.fault !== null) {
     const says = `takes no writes for the database: ${disk.own.fault}`;
     const next = disk.healsItself
-      ? "wait a minute: vigosrv goes on by itself, and loses nothing"
-      : "see the check database";
+      ? "wait a minute. The server recovers automatically, without losing data"
+      : "follow the advice of the database check";
     return { check: "disk", result: "failed", title: "The database was changed under the server", says, next };
   }
   if (storeFailed === null) return isHung(commitWaitMs, disk) ? hungDisk : ok("disk", "takes writes");
   const look = {
-    full: `df -h ${placeOf(facts)}; make room, a tenth of the disk or 128 MiB`,
-    "read-only": `findmnt -T ${placeOf(facts)}; mount it writable`,
-    fsync: "dmesg | tail; mend or replace the disk",
-    stopped: "look at the log of vigosrv",
+    full: `free a tenth of the disk or 128 MiB (check with df -h ${placeOf(facts)})`,
+    "read-only": `remount the disk read-write (find it with findmnt -T ${placeOf(facts)})`,
+    fsync: "check dmesg for errors, and repair or replace the disk",
+    stopped: "find the cause in the log of vigosrv, and fix it",
   }[storeFailed];
   const says = `is ${diskText(storeFailed)}`;
-  const next = `${look}; vigosrv then goes on by itself`;
+  const next = `${look}. The server then resumes automatically`;
   return { check: "disk", result: "failed", title: "The disk has failed", says, next };
 }
 
@@ -58,8 +60,8 @@ function spaceFindings(facts: DiskCheckFacts): Finding[] {
   if (space === null || result === "ok") return [];
   const title = result === "failed" ? "The disk is nearly full" : "The disk is filling up";
   const usedPercent = Math.ceil(100 * (1 - space.freeBytes / space.sizeBytes));
-  const says = `${usedPercent}% of the disk is used; once it is full, orders and runs are refused`;
-  return [{ check: "disk space", result, title, says, next: `df -h ${placeOf(facts)}; make room` }];
+  const says = `${usedPercent}% of the disk is used; once it is full, changes and run reports are refused`;
+  return [{ check: "disk space", result, title, says, next: `free some space (check with df -h ${placeOf(facts)})` }];
 }
 
 /** For each trouble: the title, and what it means. */
@@ -84,7 +86,8 @@ export function peerDiskFindings({ id, name, disk }: BoltJson): Finding[] {
   if (worst === undefined) return [];
   const texts = troubleTexts(name);
   const says = troubles.map((trouble) => texts[trouble][1]).join("; ");
-  const next = `vigocli doctor on ${name}${worst === "copy-damaged" ? "; vigocli peer reseed makes a new copy" : ""}`;
+  const next =
+    `run vigocli doctor on ${name}${worst === "copy-damaged" ? ". To make a new copy, run vigocli peer reseed" : ""}`;
   const result = worst === "low-space" ? "warning" : "failed";
   return [{ check: `disk of ${name}`, result, title: texts[worst][0], says, next, bolt: id }];
 }

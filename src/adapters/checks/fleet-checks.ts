@@ -37,7 +37,7 @@ function offlineFinding(bolts: readonly FleetPart[], facts: FleetFacts): Finding
   const all = countText(sumOf(bolts, "envoys"), "envoy");
   const count = sumOf(bolts, "offline");
   if (count === 0) return ok("fleet", `${all}, none known to be offline`);
-  const names = offline.length === 0 ? "" : `; last here: ${offline.join(", ")}`;
+  const names = offline.length === 0 ? "" : `; most recent on this server: ${offline.join(", ")}`;
   const says = `${count} of ${all} offline (${placesOf(bolts, "offline")})${names}`;
   const isDark = ({ counters }: FleetPart): boolean =>
     counters.offline >= darkSite.offlineMin &&
@@ -53,7 +53,10 @@ function convergenceFinding(bolts: readonly FleetPart[], pending: number): Findi
   const check = "convergence";
   const all = countText(sumOf(bolts, "envoys"), "envoy");
   const states = (["failed", "degraded"] as const).filter((state) => sumOf(bolts, state) > 0);
-  const behind = pending === 0 ? "" : ` in their last run; ${pending} yet to apply the live policy`;
+  const behind =
+    pending === 0
+      ? ""
+      : ` in their last run; ${pending} ${pending === 1 ? "has" : "have"} yet to apply the live policy`;
   if (states.length === 0) return ok(check, `${sumOf(bolts, "converged")} of ${all} converged${behind}`);
   const count = sumOf(bolts, "failed") + sumOf(bolts, "degraded");
   const parts = states.map((state) => `${sumOf(bolts, state)} ${state} (${placesOf(bolts, state)})`);
@@ -73,12 +76,17 @@ export function coverageFindings(status: StatusJson, versions: readonly VersionS
     if (live === undefined)
       return [{ ...warning, says: `no policy is live for ${own}`, next: "vigocli config publish" }];
     const says = `version ${live} has not arrived here, so there is no policy for ${own}`;
-    return [{ ...warning, says, next: "vigocli config status; start a bolt that has it, or publish it again" }];
+    return [{
+      ...warning,
+      says,
+      next: "start a bolt that has this version, or publish it again. For details, run vigocli config status",
+    }];
   }
   const { noPolicyHostnames: names } = machines;
   const more = count > names.length ? ` and ${count - names.length} more` : "";
   const says = `no line of the live policy matches ${names.join(", ")}${more}`;
-  const next = "vigocli envoys list --no-policy; give them a line in envoys.vgo, and publish";
+  const next =
+    "add a line for these machines to envoys.vgo, and publish. To list them, run vigocli envoys list --no-policy";
   return [{ ...warning, says, next }];
 }
 

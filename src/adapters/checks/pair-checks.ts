@@ -58,12 +58,13 @@ function linkFinding(
   if (state !== "paired" && !isUndecided) {
     const line = role === "standby" ? `standby_of: [${status.name}]` : `standby: ${status.name}`;
     const next = {
-      unknown: "vigocli peer invite on the server with the machines, then vigocli peer join on the new one",
-      "one-sided": `put peers: {${line}} into server.yaml of ${name}, then there: ${reloadCommand}`,
+      unknown: "run `vigocli peer invite` on the server with the machines, then `vigocli peer join` on the new one",
+      "one-sided":
+        `put peers: {${line}} into server.yaml on server ${name}, then reload that server with ${reloadCommand}`,
       "not-accepted": `add ${name} to policy.accept, and restart vigosrv`,
       gone: "to add a replacement, run vigocli peer invite; otherwise delete the old server from peers in server.yaml",
     }[state];
-    return warning(check, `${status.name} and ${name} are no pair`, `${name} ${unpairedTexts[state]}`, next);
+    return warning(check, `${status.name} and ${name} are not paired`, `server ${name} ${unpairedTexts[state]}`, next);
   }
   if (isLinked) return ok(check, "linked");
   if (isAwaited) return ok(check, "connecting");
@@ -71,10 +72,10 @@ function linkFinding(
   const canTakeOver = role === "primary" && state === "paired" && seen?.marks.includes("fenced") !== true;
   const hasElder = status.bolts.some(({ order, linkUp }) => linkUp !== false && order < (seen?.order ?? Infinity));
   const otherwise = canTakeOver
-    ? `to take over: vigocli server promote ${name}`
-    : `if it is lost: vigocli peer remove ${name}${hasElder ? "" : " --recovery-key-file FILE"}`;
+    ? `To take over its machines instead, run vigocli server promote ${name}`
+    : `If that server is lost, run vigocli peer remove ${name}${hasElder ? "" : " --recovery-key-file FILE"}`;
   const says = `its link is down${why === undefined ? "" : ` (${why})`}`;
-  const found = warning(check, `The ${check} cannot be reached`, says, `start vigosrv on ${name}; ${otherwise}`);
+  const found = warning(check, `The ${check} cannot be reached`, says, `start vigosrv on ${name}. ${otherwise}`);
   return { ...found, result: "failed" };
 }
 
@@ -83,24 +84,36 @@ function roleFindings(primary: string | null, status: StatusJson): Finding[] {
   const { name = "", marks = [] } = boltIn(status, primary) ?? {};
   if (!marks.includes("fenced") && !marks.includes("draining")) return [];
   const title = `${name} is ${marks.includes("fenced") ? "failed" : "switched"} over`;
-  const says = "it takes no machines, and its standby serves in its place";
-  return [warning(`role of ${name}`, title, says, `once it is ready: vigocli peer return ${name}`)];
+  const says = `server ${name} accepts no machines, because its standby has taken over`;
+  return [warning(
+    `role of ${name}`,
+    title,
+    says,
+    `when ${name} is ready to take its machines back, run vigocli peer return ${name}`,
+  )];
 }
 
 /** On a primary: the state of the copy that it sends to its standby. */
 function sentFinding({ problem, stalledSinceMs, state, lagMs, behindSinceMs }: SendingJson): Finding {
   const check = "copy";
-  const look = "vigocli peer status on both servers";
+  const look = "run vigocli peer status on both servers";
   if (problem !== null) return failedBy(check, problem, "The copy at the standby has stopped");
   if (stalledSinceMs !== null) {
-    const says = `orders and runs are refused since ${wallText(stalledSinceMs)}`;
-    const next = `start the standby; or set peers.sync: none, then ${reloadCommand}`;
+    const says = `changes and run reports have been refused since ${wallText(stalledSinceMs)}`;
+    const next =
+      `start the standby. To continue without it, set peers.sync: none in server.yaml, then run ${reloadCommand}`;
     return { check, result: "failed", title: "Writes wait for the standby", says, next };
   }
-  if (state === "seeding") return warning(check, "The copy at the standby is not whole", "it is being made", look);
+  if (state === "seeding")
+    return warning(check, "The copy at the standby is incomplete", "the copy is still being made", look);
   if (lagMs === null) return warning(check, "The state of the copy is unknown", "the standby has not answered", look);
-  if (lagMs < lagMaxMs) return ok(check, "whole, and less than a minute behind");
-  return warning(check, "The copy at the standby is behind", `since ${wallText(behindSinceMs ?? 0)}`, look);
+  if (lagMs < lagMaxMs) return ok(check, "complete, and less than a minute behind");
+  return warning(
+    check,
+    "The copy at the standby is behind",
+    `the standby has been lagging since ${wallText(behindSinceMs ?? 0)}`,
+    look,
+  );
 }
 
 /**
@@ -113,8 +126,10 @@ function primaryFindings(primary: PrimaryJson, status: StatusJson, { disk }: Dat
   const onDisk = disk?.copies.find((copy) => copy.primary === primary.bolt);
   const found = [keptFinding(primary, onDisk), ...roles];
   if (coming <= room || roles.length > 0) return found;
-  const after = "after a takeover all would be served, but no new machine could enroll";
-  const says = `it has room for ${room}, and ${primary.name} has ${coming}: ${after}`;
+  const after = "After a takeover all would be served, but no new machine could enroll";
+  const says =
+    `this server's license has room for ${room} more, ` +
+    `but server ${primary.name} has ${coming} ${coming === 1 ? "machine" : "machines"}. ${after}`;
   const next = "vigocli license install FILE && vigocli license update";
   return [...found, warning(`license for ${primary.name}`, `The license is too small for ${primary.name}`, says, next)];
 }
@@ -126,20 +141,28 @@ function keptFinding(primary: PrimaryJson, onDisk: CopyState | undefined): Findi
   if (problem !== null) return failedBy(check, problem, `The ${check} has stopped`);
   const fault = onDisk === undefined ? null : copyFault(onDisk);
   if (fault !== null) {
-    const next = `dmesg | tail, for the disk here; while ${primary.name} runs, there: vigocli peer reseed`;
+    const next =
+      `check dmesg here for disk errors. Then, on server ${primary.name} while it is up, run vigocli peer reseed`;
     return { check, result: "failed", title: `The ${check} is damaged`, says: fault, next };
   }
   const unread = onDisk?.unread ?? null;
   if (unread !== null) {
     const says = `could not be read from the disk: ${unread}`;
-    return warning(check, `The ${check} is not checked`, says, "mend that, then vigocli database check");
+    return warning(check, `The ${check} is not checked`, says, "fix the cause, then run vigocli database check");
   }
-  if (whole !== null) return ok(check, "whole");
-  return warning(check, `There is no whole ${check}`, keptText(primary), `vigocli peer status on ${primary.name}`);
+  if (whole !== null) return ok(check, "complete");
+  return warning(
+    check,
+    `There is no complete ${check}`,
+    keptText(primary),
+    `run vigocli peer status on ${primary.name}`,
+  );
 }
 
 function conflictFinding({ hostname, here, there }: PairJson["conflicts"][number]): Finding {
-  const says = `each server enrolled one, and both are served: ${shortId(here)} here, ${shortId(there)} at the other`;
+  const says =
+    `each server enrolled a machine with this name, and both are served: ${shortId(here)} here, ` +
+    `${shortId(there)} at the other`;
   const next = `vigocli envoys remove ${shortId(here)}, or vigocli envoys remove ${shortId(there)}`;
   return warning(`hostname ${hostname}`, `Two machines are named ${hostname}`, says, next);
 }

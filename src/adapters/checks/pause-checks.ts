@@ -19,8 +19,13 @@ export function pauseFindings({ pauses }: StatusJson): Finding[] {
       "freeze",
       pauses.freezes,
       "Frozen machines get no new version",
-      "vigocli config freezes; config unfreeze ends one",
+      "to list freezes, run vigocli config freezes. To end one, run vigocli config unfreeze",
     ),
-    ...finding("hold", pauses.holds, "Held machines make no runs", "vigocli envoys holds; envoys release ends one"),
+    ...finding(
+      "hold",
+      pauses.holds,
+      "Held machines make no runs",
+      "to list holds, run vigocli envoys holds. To end one, run vigocli envoys release HOST",
+    ),
   ];
 }

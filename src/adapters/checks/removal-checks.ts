@@ -10,12 +10,18 @@ const unchecked: Finding = {
   check: "removals",
   result: "warning",
   title: "Removals may be missing",
-  says: "has caught up with no other bolt since its start, so it may accept removed machines and revoked tokens",
-  next: "start another bolt, or mend the link to it; if the others are gone for good, vigocli spanner bolt remove B",
+  says:
+    "this server has not synchronized with another bolt since it started, " +
+    "so it may accept removed machines and revoked tokens",
+  next:
+    "start another bolt, or repair the link to it. " +
+    "If the other bolts are permanently lost, remove each with vigocli spanner bolt remove BOLT",
 };
 
 function shared(hostnames: readonly string[]): Finding {
   const says = `two keys are served under each of these hostnames: ${hostnames.join(", ")}`;
-  const next = `vigocli envoys list --hostname ${hostnames[0] ?? "HOST"} -o wide; vigocli envoys remove KEY for the wrong one`;
+  const next =
+    `to see both keys, run vigocli envoys list --hostname ${hostnames[0] ?? "HOST"} -o wide. ` +
+    "Remove the wrong one with vigocli envoys remove KEY";
   return { check: "hostnames", result: "warning", title: "Two machines have one hostname", says, next };
 }

@@ -8,7 +8,7 @@ export function rolloutFindings({ rollout }: StatusJson): Finding[] {
   const check = "rollout";
   const subject = `The rollout of version ${rollout.version}`;
   const progress = `version ${rollout.version} is ${progressText(rollout)}`;
-  const next = `vigocli rollout status; ${nextStepOf(rollout) ?? ""}`;
+  const next = `check vigocli rollout status. Then ${nextStepOf(rollout) ?? ""}`;
   if (rollout.state === "halted") {
     const says = `${progress}: ${rollout.halts.slice(0, 3).map(haltText).join("; ")}`;
     return [{ check, result: "failed", title: `${subject} is halted`, says, next }];

@@ -26,7 +26,11 @@ export function slipFindings(status: StatusJson, { accept, policyLines = [] }: S
     ...status.bolts.flatMap(({ name, patterns }) =>
       rangeFindings(`patterns of ${name}`, rangesIn(patterns), `correct spanner.patterns in server.yaml of ${name}`),
     ),
-    ...rangeFindings("policy patterns", inPolicy, "vigocli config validate; correct stacks/; vigocli config publish"),
+    ...rangeFindings(
+      "policy patterns",
+      inPolicy,
+      "correct the patterns in stacks/ that `vigocli config validate` reports, then run vigocli config publish",
+    ),
   ];
 }
 
@@ -43,7 +47,7 @@ function acceptFindings({ phase, bolts }: StatusJson, accept: readonly string[])
   if (strangers.length === 0) return [];
   const title = "policy.accept names a bolt that is no member";
   const says = `no member has the name or whole key ${strangers.join(" or ")}`;
-  const next = "vigocli spanner bolt list; correct policy.accept (every bolt is accept: all), and restart vigosrv";
+  const next = "set policy.accept to `all` or to names from `vigocli spanner bolt list`, and restart vigosrv";
   return [{ check: "policy.accept", result: "warning", title, says, next }];
 }
 

@@ -66,23 +66,25 @@ function reachFinding(status: StatusJson, peers: readonly BoltJson[], facts: Spa
   const { name, isolated, multicastWorks } = status;
   if (isolated && peers.every(({ id }) => facts.awaited?.has(id) !== true)) {
     const says =
-      "no other bolt is heard; this server still serves its own envoys, but its data about other bolts is out of date";
+      "no heartbeats arrive from other bolts; this server still serves its own envoys, " +
+      "but its data about other bolts is out of date";
     const linked = peers.find(({ linkUp }) => linkUp);
     const next =
       linked !== undefined
-        ? `vigocli doctor on ${linked.name}, which is connected but sends no heartbeats`
+        ? `run vigocli doctor on ${linked.name}, which is connected but sends no heartbeats`
         : "check the network of this server (ip link, ip route), and that the other bolts run";
     return { check: "isolation", result: "failed", title: `${name} is isolated`, says, next };
   }
   const check = "multicast";
   if (multicastWorks === null)
     return ok(check, peers.length === 0 || status.phase !== "member" ? "no other bolt yet" : "off in server.yaml");
-  if (multicastWorks) return ok(check, "other bolts are heard by multicast");
+  if (multicastWorks) return ok(check, "heartbeats arrive by multicast");
   if (isolated || facts.isMulticastAwaited === true) return ok(check, "not known yet");
-  const says = "no other bolt is heard by multicast; streams are used instead";
+  const says = "no heartbeats arrive by multicast, so direct connections are used instead";
   const next =
-    "across routers set spanner.transport.multicast: off; else look at firewalls and spanner.transport.interface";
-  return { check, result: "warning", title: "Nobody is heard by multicast", says, next };
+    "if routers separate the bolts, set spanner.transport.multicast: off. " +
+    "Otherwise check firewalls and spanner.transport.interface";
+  return { check, result: "warning", title: "Multicast does not work", says, next };
 }
 
 function rosterFinding(status: StatusJson): Finding {
@@ -110,7 +112,7 @@ export function clockFindings(peers: readonly BoltJson[]): Finding[] {
     .filter(({ skewMs }) => Math.abs(skewMs - rightMs) > skewMaxMs)
     .map(({ id, name, skewMs }): Finding => {
       const title = `The clock of ${name} differs`;
-      const next = "check the time service on both (timedatectl)";
+      const next = "check the time service on both servers (timedatectl)";
       return { check: `clock of ${name}`, result: "warning", title, says: offBy(skewMs - rightMs), next, bolt: id };
     });
   if (rightMs === 0) return others;
@@ -123,20 +125,20 @@ function peerFindings({ id, name, marks }: BoltJson, { troubles, awaited }: Span
   const about = { check: `peer ${name}`, bolt: id };
   if (marks.includes("disk failed")) {
     const says = "its disk takes no writes, so its envoys get no new policy";
-    const next = `vigocli doctor on ${name}`;
+    const next = `run vigocli doctor on ${name}`;
     return [{ ...about, result: "failed", title: `The disk of ${name} failed`, says, next }];
   }
   const trouble = troubles?.get(id);
   if (trouble?.isStalling === true) {
     const says = `connections open and then hang (${trouble.why}): large packets are lost, or its process is frozen`;
-    const next = "look at the MTU on the way (ping -M do -s 1472 HOST), and at vigosrv there";
+    const next = "check the path MTU (ping -M do -s 1472 HOST), and that vigosrv responds on that server";
     return [{ ...about, result: "failed", title: `Connections to ${name} hang`, says, next }];
   }
   const isSilent = (marks.includes("stale") || marks.includes("never heard")) && awaited?.has(id) !== true;
   if (trouble === undefined && !isSilent) return [];
   if (!marks.includes("link down")) {
     const says = "its link is up, but its last heartbeat is old";
-    const next = `vigocli doctor on ${name}`;
+    const next = `run vigocli doctor on ${name}`;
     return [{ ...about, result: "warning", title: `${name} is stale`, says, next }];
   }
   const state = marks.includes("stopping") ? "was stopped" : "its link is down";
@@ -149,19 +151,28 @@ function peerFindings({ id, name, marks }: BoltJson, { troubles, awaited }: Span
 
 export function peerAdvice(name: string): string {
   const repoint = `vigocli spanner bolt repoint ${name} --address HOST:PORT`;
-  return `on that server, check that vigosrv runs and its port is open, and run vigocli doctor. If its address has changed: ${repoint}`;
+  return (
+    "on that server, check that vigosrv runs and its port is open, and run vigocli doctor. " +
+    `If its address has changed, run ${repoint}`
+  );
 }
 
 /** Warns of a bolt that is a duplicate, orphaned or fenced. The table has: mark, end of the title, `says`, `next`. */
 function standingFindings({ id, name, marks }: BoltJson): Finding[] {
   const standings = [
     ["duplicate", "runs twice", "two processes use its key", "stop the copy, and never start a copied data directory"],
-    ["orphaned", "is orphaned", "its admission does not count, so no bolt listens to it", `vigocli doctor on ${name}`],
+    [
+      "orphaned",
+      "is orphaned",
+      "its admission does not count, so no bolt listens to it",
+      `run vigocli doctor on ${name}`,
+    ],
     [
       "fenced",
       "is fenced",
       "it was declared dead",
-      `if it is back, run there: vigocli spanner bolt return; else vigocli spanner bolt remove ${name}`,
+      "if the bolt is back, run `vigocli spanner bolt return` on it. " +
+      `Otherwise run vigocli spanner bolt remove ${name}`,
     ],
   ] as const;
   const found = standings.find(([mark]) => marks.includes(mark));
@@ -186,7 +197,9 @@ function drainFindings(bolt: BoltJson, { drains, nowMs = 0 }: SpannerFacts): Fin
   const left = counters.envoys === 0 ? "" : `, ${countText(counters.envoys, "envoy")} left`;
   const says = `${state}${since}${left}; it takes no new machines`;
   const activate = `vigocli spanner bolt activate ${name}`;
-  const next = isDone ? activate : `vigocli spanner bolt drain-status ${name}; to end it: ${activate}`;
+  const next = isDone
+    ? activate
+    : `to see the progress, run vigocli spanner bolt drain-status ${name}. To end the drain, run ${activate}`;
   const title = `${name} is ${isForgotten ? "still " : ""}${state}`;
   return [{ check: `drain of ${name}`, result: isForgotten ? "warning" : "ok", title, says, next, bolt: id }];
 }

@@ -43,15 +43,17 @@ function accessFindings(tokens: readonly DatedToken[], nowMs: number): Finding[]
   const check = "access tokens";
   const sorted = tokens.toSorted((a, b) => a.expiresMs - b.expiresMs);
   const textOf = ({ name, expiresMs }: DatedToken): string =>
-    `${name} ${expiresMs > nowMs ? "ends" : "ended"} at ${wallText(expiresMs)}`;
+    `${name} ${expiresMs > nowMs ? "expires" : "expired"} at ${wallText(expiresMs)}`;
   const due = sorted.filter((token) => needsRotating(token, nowMs));
   const [first] = due;
   if (first === undefined) {
     const soonest = sorted.find(({ expiresMs }) => expiresMs > nowMs);
-    return soonest === undefined ? [] : [ok(check, `next, ${textOf(soonest)}`)];
+    return soonest === undefined ? [] : [ok(check, `token ${textOf(soonest)}, and no active token expires sooner`)];
   }
-  const title = first.expiresMs > nowMs ? "An access token ends soon" : "An access token has ended";
-  const next = `vigocli auth token rotate ${first.name} --grace 1h; or vigocli auth token revoke ${first.name}`;
+  const title = first.expiresMs > nowMs ? "An access token expires soon" : "An access token has expired";
+  const next =
+    `to renew the token, run vigocli auth token rotate ${first.name} --grace 1h. ` +
+    `If it is no longer needed, run vigocli auth token revoke ${first.name}`;
   return [{ check, result: "warning", title, says: listText(due.map(textOf)), next, count: due.length }];
 }
 
@@ -72,9 +74,12 @@ function enrollmentFindings(tokens: readonly IssuedEnrollmentToken[], nowMs: num
     .filter((token) => token.expiresMs - nowMs <= noticeMs(token))
     .sort((a, b) => a.expiresMs - b.expiresMs);
   if (due.length === 0) return [];
-  const title = "An enrollment token ends soon";
-  const says = listText(due.map((one) => `${shortId(one.id)} for ${one.pattern} ends at ${wallText(one.expiresMs)}`));
-  const next = "vigocli envoys token create here, for the same pattern; or vigocli envoys token revoke ID";
+  const title = "An enrollment token expires soon";
+  const says =
+    listText(due.map((one) => `${shortId(one.id)} for ${one.pattern} expires at ${wallText(one.expiresMs)}`));
+  const next =
+    "to replace the token, run `vigocli envoys token create` here with the same pattern. " +
+    "If it is no longer needed, run vigocli envoys token revoke ID";
   return [{ check: "enrollment tokens", result: "warning", title, says, next, count: due.length }];
 }
 

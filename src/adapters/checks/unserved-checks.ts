@@ -18,14 +18,17 @@ function waiting(bolts: NonNullable<StatusJson["unserved"]>): Finding {
   });
   const more =
     bolts.length > boltsNamed ? `; and those of ${countText(bolts.length - boltsNamed, "other server")}` : "";
-  const says = `nobody serves ${parts.join("; ")}${more}`;
+  const says = `no server is managing ${parts.join("; ")}${more}`;
   const next =
-    "each machine is served again at its next check-in; to list them, run vigocli envoys expected; if a machine is gone for good, run vigocli envoys remove HOST";
+    "wait for these machines to get a server at their next check-in. To list them, run vigocli envoys expected. " +
+    "If a machine no longer exists, run vigocli envoys remove HOST";
   return { check: "unserved", result: "warning", title: "Machines have lost their server", says, next, count };
 }
 
 function stayed([name, count]: readonly [string, number]): Finding {
-  const says = `this standby serves ${countText(count, "machine")} of ${name}, although that server takes machines`;
+  const says =
+    `this standby serves ${countText(count, "machine")} of server ${name}, ` +
+    "although that server is accepting machines again";
   const title = `Machines of ${name} are at its standby`;
   return { check: `machines of ${name}`, result: "warning", title, says, next: `vigocli peer return ${name}`, count };
 }

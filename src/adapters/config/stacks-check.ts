@@ -348,7 +348,8 @@ function relationProblems(items: readonly Item[], isThere: (name: string) => boo
       names.flatMap((name, place) => {
         if (isThere(name)) return [];
         const suggestion = (comparisons += ids.length) > comparisonsMax ? undefined : closestWord(name, ids);
-        const message = "The machine gets no resource of this name; write its kind and its path or name.";
+        const message =
+          "The machine gets no resource of this name. Refer to a resource by its kind, followed by its path or name.";
         const complaint = { message, value: name, ...(suggestion === undefined ? {} : { suggestion }) };
         return [from.problemAt(["resources", at, key, place], complaint)];
       }),

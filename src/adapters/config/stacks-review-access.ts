@@ -116,7 +116,7 @@ const unreadFiles: Reviewer = {
     const read = readFolders.find(({ folder }) => folder.test(path.slice(0, slash)));
     if (read === undefined || /^README|^\.placeholder$|\{\{/u.test(name)) return [];
     if (read.reads.test(name)) return rightsRemarks(resource, read);
-    const message = `${read.reader} passes over this file: it reads only names ${read.rule}. Rename it.`;
+    const message = `${read.reader} ignores this file: it reads only names ${read.rule}. Rename it.`;
     return [{ field: [keyOf(resource, "path")], message, value: path }];
   },
 };
@@ -128,7 +128,7 @@ function rightsRemarks(resource: Resource, { reader, unsafeBits }: ReadFolder): 
     return [
       {
         field: ["owner"],
-        message: `${reader} passes over a file that is not root's; write \`owner: root\`.`,
+        message: `${reader} ignores a file that is not root's; write \`owner: root\`.`,
         value: owner,
       },
     ];
@@ -137,7 +137,7 @@ function rightsRemarks(resource: Resource, { reader, unsafeBits }: ReadFolder): 
   return [
     {
       field: ["mode"],
-      message: `${reader} passes over a file that others can write; let only root write it.`,
+      message: `${reader} ignores a file that others can write; let only root write it.`,
       value: mode,
     },
   ];

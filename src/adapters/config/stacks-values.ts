@@ -270,7 +270,8 @@ export class Scope {
       if (found.fault === null && isSimple(referred)) return textValue(whole, place);
       throw new ValueFault(found.fault?.() ?? this.#unknown(name));
     }
-    if (isOfMachine(name)) throw new ValueFault({ message: "What the machine knows takes no default.", value: whole });
+    if (isOfMachine(name))
+      throw new ValueFault({ message: "A value that comes from the machine cannot have a default.", value: whole });
     if (isItemName(name) && item === undefined && found.type === "missing") throw new ValueFault(this.#unknown(name));
     if (found.type !== "missing" && !this.#isEmpty(found)) return found;
     if (fallback === omit) return undefined;
@@ -382,7 +383,7 @@ export class Scope {
 }
 
 /** A checkout lacks the files that are kept out of git. */
-export const sharedAdvice = "If it is a shared one, its file is missing from secrets/ or variables/.";
+export const sharedAdvice = "If it is a shared variable, its file is missing from secrets/ or variables/.";
 
 const noValueText = "This variable has no value";
 const noDefaultText = "No variable has the name of this default; put it in quotes if it is a text.";

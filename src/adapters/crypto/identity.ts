@@ -84,8 +84,8 @@ function hasEqualCopy(path: string): boolean {
 }
 
 function corrupt(path: string, message: string): Refused {
-  const newKey = "have this bolt removed, then vigocli spanner identity --new --lost";
-  const next = `restore bolt/ and secrets/ from the same backup; or ${newKey}`;
+  const newKey = "have this bolt removed, then run vigocli spanner identity --new --lost";
+  const next = `restore bolt/ and secrets/ from the same backup. If you have no backup, ${newKey}`;
   return new Refused({ code: "IDENTITY_CORRUPT", message, value: path, next });
 }
 

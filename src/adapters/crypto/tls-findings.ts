@@ -51,7 +51,7 @@ export function tlsFindings(
   } catch (caught) {
     if (!(caught instanceof Refused)) throw caught;
     const ca = inUse === null ? [] : caFindings(paths, inUse, nowMs);
-    return [failedBy("certificate", caught.refusal, "The TLS files would not start the server"), ...ca];
+    return [failedBy("certificate", caught.refusal, "The server could not restart with these TLS files"), ...ca];
   }
   const used = inUse ?? (onDisk && { ...onDisk, sans });
   if (used === undefined) return [];
@@ -84,7 +84,7 @@ function certificateFinding(paths: TlsPaths, used: Certificates, isChanged: bool
     omission(paths, used, chain),
   ]);
   if (problem !== undefined) return { check, ...problem, next: `${problem.next}; then ${reloadCommand}` };
-  return ok(check, `ends at ${wallText(ends.server)}, the CA at ${wallText(ends.ca)}; pin ${pinOf(used.certPem)}`);
+  return ok(check, `expires at ${wallText(ends.server)}, the CA at ${wallText(ends.ca)}; pin ${pinOf(used.certPem)}`);
 }
 
 /** A fault in the chain, other than its dates, for which clients refuse the certificate. */

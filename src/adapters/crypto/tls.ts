@@ -307,7 +307,7 @@ function curableTimeFault(existing: X509Certificate, ca: Authority, nowMs: numbe
 export function timeFault(certificate: X509Certificate, nowMs: number): string | undefined {
   const date = dateToRenew(validityOf([certificate]), nowMs);
   if (date === null) return undefined;
-  return date === "end" ? `it ends on ${certificate.validTo}` : `it begins only on ${certificate.validFrom}`;
+  return date === "end" ? `it expires on ${certificate.validTo}` : `it is not valid until ${certificate.validFrom}`;
 }
 
 function hasNames(existing: X509Certificate, names: readonly string[]): boolean {

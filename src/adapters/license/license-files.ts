@@ -118,8 +118,9 @@ export function requireSameAuthority(
 ): void {
   if ((installedAuthority(dataDir, signatures) ?? authority) === authority) return;
   const path = join(dataDir, "license", "authority.pub");
-  const message = "Another authority is installed on this server, and its licenses would no longer count.";
-  const next = `use that authority's key; or, to change the authority, first: rm ${quoted(path)}`;
+  const message =
+    "Another license authority is installed on this server, and replacing it would invalidate its licenses.";
+  const next = `use that authority's key. To change the authority instead, first run rm ${quoted(path)}`;
   throw new Refused({ code: "LICENSE_REFUSED", message, value: path, next });
 }
 

@@ -160,7 +160,7 @@ function readExpiry(text: string, issuedMs: number): number {
   const moment = span === undefined ? parseMoment(text) : issuedMs + toMs(span);
   const next = `--expires ${wallText(issuedMs + 365 * 86_400_000).slice(0, 10)}, or --expires 365d`;
   if (moment === undefined) {
-    const message = "The end of a license is a date, a moment in UTC, or a span from now.";
+    const message = "The expiry of a license must be a date, a time in UTC, or a duration from now.";
     throw new Refused({ code: "LICENSE_TERMS", message, value: text, next });
   }
   const endMs = Math.floor(moment / 1_000) * 1_000;
@@ -172,7 +172,7 @@ function readFingerprint(text: string): MachineFingerprint | null {
   if (text === "any") return null;
   const direct = findMachineFingerprint(text);
   if (direct !== undefined) return direct;
-  const next = "vigocli license fingerprint, run on the server that the license is for, prints it";
+  const next = "on the server that the license is for, run vigocli license fingerprint";
   if (text.startsWith("vigo-machine-")) {
     const message = "This is not a machine fingerprint; a part of it is missing or was changed.";
     throw new Refused({ code: "FINGERPRINT_INVALID", message, value: text, next });
@@ -195,7 +195,9 @@ function readFingerprint(text: string): MachineFingerprint | null {
 function readSecret(path: string): Uint8Array {
   requireSecretMode(path);
   const text = loadText(path, 1_024);
-  const next = "fetch the key that issued your other licenses; only if there are none: vigolicense keygen --out FILE";
+  const next =
+    "fetch the key that issued your other licenses. " +
+    "If you have no licenses yet, create a key with vigolicense keygen --out FILE";
   if (text === undefined) throw noFile(path, next);
   return valueOf(parseAuthoritySecret(text), path);
 }
@@ -217,7 +219,7 @@ function writeNewFile(path: string, bytes: Uint8Array, mode: number, ifExists = 
     descriptor = openSync(path, "wx", mode);
   } catch (caught) {
     if (systemCode(caught) !== "EEXIST") throw unwritable(path, caught);
-    const message = "There is such a file already; it is left as it is.";
+    const message = "The file already exists, and was not overwritten.";
     throw new Refused({ code: "FILE_EXISTS", message, value: path, next: ifExists });
   }
   try {

@@ -43,7 +43,7 @@ export function storageRefusal(path: string, caught: unknown): Refused {
     return new Refused({ code: "STORAGE_READONLY", message, value: path, next }, caught);
   }
   if (code === "EACCES" || code === "EPERM") {
-    const message = "This process has no right to use the file.";
+    const message = "This process does not have permission to use the file.";
     return new Refused({ code: "STORAGE_DENIED", message, value: path, next: `ls -ld ${quoted(path)}` }, caught);
   }
   if (code === "EEXIST" || code === "ENOTDIR" || code === "EISDIR") {

@@ -12,6 +12,6 @@ export function requireTrustedConfig(path: string, writers: Writers, owner: numb
   const place = firstWritable(writers, owner);
   if (place === null) return;
   const message = "Other users can write this folder's server.yaml, so it is ignored unless you name it.";
-  const next = `ls -ld ${quoted(place)}; if you trust who can write there: --config ${quoted(path)}`;
+  const next = `check who can write there (ls -ld ${quoted(place)}). If you trust them, add --config ${quoted(path)}`;
   throw new Refused({ code: "CONFIG_UNSAFE", message, value: path, next });
 }

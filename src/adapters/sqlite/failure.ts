@@ -58,7 +58,8 @@ export function openRefusal(caught: unknown, path: string): Refusal {
 
 /** The file is damaged. It stays unchanged, and no empty database replaces it. */
 export function damagedRefusal(path: string, why: string): Refusal {
-  const message = `The database is damaged (${why}); no server starts on it, and no empty one replaces it.`;
+  const message =
+    `The database is damaged (${why}). The server will not start with it, or replace it with an empty one.`;
   const next = `vigocli backup restore FILE --replace, which sets ${quoted(path)} aside`;
   return { code: "DATABASE_DAMAGED", message, value: path, next };
 }
@@ -92,7 +93,7 @@ function systemRefusal(caught: unknown, path: string, why: string): Refusal {
   const denied = code === "EROFS" || code === "EACCES" || code === "EPERM" ? code : refusedAccess(path);
   if (denied === "EROFS") return readOnlyRefusal(path);
   if (denied !== undefined) {
-    const message = "This process has no right to use the database.";
+    const message = "This process does not have permission to use the database.";
     return { code: "STORAGE_DENIED", message, value: path, next: `ls -ld ${quoted(dirname(path))} ${quoted(path)}` };
   }
   const message = `The database cannot be opened (${why}).`;

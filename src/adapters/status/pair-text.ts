@@ -31,12 +31,13 @@ export function pairLines(status: StatusJson, pair: PairJson): readonly Line[] {
 export function primaryLines(status: StatusJson, primary: PrimaryJson): readonly Line[] {
   const first: Line = ["primary", partnerText(status, primary)];
   if (primary.state !== "paired") return [first];
-  const asked: Line = ["asked here", `${primary.asking} of its machines since the link went down`];
+  const asked: Line =
+    ["asked here", `${primary.asking} of its machines contacted this server since the link went down`];
   const { room, coming } = seatsFor(status, primary);
   const basis = isCopyUnread(status, primary)
     ? " by its last heartbeat; a promotion adds any newer ones from the copy"
     : "";
-  const license: Line = ["license", `room for ${countText(room, "machine")}, ${coming} to come${basis}`];
+  const license: Line = ["license", `room for ${countText(room, "machine")}, with ${coming} to take over${basis}`];
   // Only the check knows what the disk has done to a copy that has not stopped.
   const failed = status.findings?.find(
     ({ check, result }) => check === `copy of ${primary.name}` && result === "failed",
@@ -86,7 +87,8 @@ function partnerText(status: StatusJson, other: PartnerJson): string {
   const seen = boltIn(status, bolt);
   // The age is shown only for a stale partner: the last beacon may be a whole interval older than the loss of the link.
   const ageMs = seen?.marks.includes("stale") === true ? seen.ageMs : null;
-  const link = seen?.linkUp === true ? "linked" : `not linked${ageMs === null ? "" : `, heard ${ageText(ageMs)} ago`}`;
+  const link =
+    seen?.linkUp === true ? "linked" : `not linked${ageMs === null ? "" : `, last seen ${ageText(ageMs)} ago`}`;
   return `${name} (${shortId(bolt)}), ${link}, version ${seen?.version ?? "unknown"}${roleText(seen)}`;
 }
 
@@ -98,15 +100,15 @@ function roleText(bolt: BoltJson | undefined): string {
 /** The lines on a primary. `informed` counts the envoys that are known to have the standby in their fallback list. */
 function sendingLines({ sending, sync, informed }: PairJson, envoys: number): readonly Line[] {
   const others =
-    informed >= envoys ? "" : `; ${envoys - informed} have not checked in since it was named or since a restart`;
-  const machines: Line = ["machines", `${informed} of ${envoys} know the standby${others}`];
+    informed >= envoys ? "" : `; the rest have not checked in since the standby was added or this server restarted`;
+  const machines: Line = ["machines", `${informed} of ${envoys} know the standby's address${others}`];
   return sending === null ? [machines] : [["sync", syncText(sync, sending)], ["copy", sentText(sending)], machines];
 }
 
 function syncText(sync: PairJson["sync"], sending: SendingJson): string {
   const { isSynchronous, asynchronousSinceMs: sinceMs, waitingWrites } = sending;
   if (isSynchronous) return `one; ${countText(waitingWrites, "write")} waiting`;
-  if (sync === "one") return "one, from the standby's first answer on";
+  if (sync === "one") return "one, as soon as the standby first answers";
   return sinceMs === null ? "none" : `none since ${wallText(sinceMs)}`;
 }
 
@@ -115,8 +117,8 @@ function sentText({ state, position, acknowledged, lagMs }: SendingJson): string
   const word = {
     unknown: "the standby has not answered",
     seeding: "being made",
-    following: "whole",
-    restoring: "being taken back",
+    following: "complete",
+    restoring: "being restored to this server",
     stopped: "stopped",
   }[state];
   const lag = lagMs === null || lagMs < 1_000 ? "" : `, lag ${ageText(lagMs)}`;
@@ -125,11 +127,11 @@ function sentText({ state, position, acknowledged, lagMs }: SendingJson): string
 
 /** The state of the copy as the standby sees it, and which writes a takeover would lose. */
 export function keptText({ copy }: PrimaryJson): string {
-  if (copy === null || copy.whole === null) return copy?.isSeeding === true ? "being made, not whole yet" : "none";
+  if (copy === null || copy.whole === null) return copy?.isSeeding === true ? "being made, not complete yet" : "none";
   const { upToMs, sync } = copy.whole;
   const missing =
     sync === "one"
       ? "nothing acknowledged is missing, unless the primary was set to sync: none after that time"
       : "later writes are missing";
-  return `whole up to ${wallText(upToMs)}; sync was ${sync}: ${missing}`;
+  return `complete up to ${wallText(upToMs)}; sync was ${sync}: ${missing}`;
 }

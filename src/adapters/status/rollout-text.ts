@@ -71,7 +71,7 @@ const troubleTexts: Readonly<Record<Exclude<HaltJson["why"], "order">, string>> 
 
 /** `web7 and 1 more failed`. It quotes nothing that a machine said, so every role may read it. */
 export function haltText({ why, bolt, hostnames, machines }: HaltJson): string {
-  if (why === "order") return `an operator halted it at ${bolt}`;
+  if (why === "order") return `an operator halted it on server ${bolt}`;
   return `${hostnames[0] ?? "a machine"}${machines > 1 ? ` and ${machines - 1} more` : ""} ${troubleTexts[why]}`;
 }
 
@@ -99,8 +99,15 @@ export function remarksOf(rollout: RolloutJson): string[] {
     ...halts.map((halt) => `${haltText(halt)}${halt.detail === "" ? "" : `: ${halt.detail}`}`),
     ...takenBackTexts(rollout),
     ...holds.map((text) => `The rollout is held: ${text}.`),
-    ...(isWaiting ? [`This wave has yet to pass at ${namesText(waitingFor.slice(0, 5), waitingFor.length)}.`] : []),
-    ...(leftOut.length > 0 ? [`Left out, with their machines in the last wave: ${leftOut.join(", ")}.`] : []),
+    ...(isWaiting
+      ? [
+          `This wave has yet to pass on ${waitingFor.length === 1 ? "server" : "servers"} ` +
+            `${namesText(waitingFor.slice(0, 5), waitingFor.length)}.`,
+        ]
+      : []),
+    ...(leftOut.length > 0
+      ? [`These bolts are left out, so their machines get the version in the last wave: ${leftOut.join(", ")}.`]
+      : []),
     ...(keeping > 0 ? [base === null ? `${keep} waiting.` : `${keep} version ${base}.`] : []),
   ];
 }
@@ -109,7 +116,7 @@ function takenBackTexts({ takenBack, version }: RolloutJson): string[] {
   if (takenBack === undefined) return [];
   const names = namesText(takenBack.slice(0, 5), takenBack.length);
   const [has, runs] = takenBack.length === 1 ? ["has", "runs"] : ["have", "run"];
-  return [`${names} ${has} already taken version ${version} back, and ${runs} the policy from before it.`];
+  return [`${names} ${has} already reverted version ${version}, and ${runs} the previous policy.`];
 }
 
 /** What an operator has to do; null if nothing. */
@@ -117,16 +124,25 @@ export function nextStepOf(rollout: RolloutBriefJson): string | null {
   const { state, base, heldBy, unfitCanaries } = rollout;
   const [bolt] = heldBy;
   if (state === "halted")
-    return `${base === null ? "" : "vigocli rollout abort, or "}publish a fix; to continue anyway, run vigocli rollout resume`;
+    return (
+      `${base === null ? "" : "run `vigocli rollout abort` or "}publish a fix. ` +
+      "To continue anyway, run vigocli rollout resume"
+    );
   if (state !== "running") return null;
   if (rollout.frozenBy !== undefined)
-    return "vigocli config unfreeze; or publish again, which leaves frozen machines out";
+    return "run vigocli config unfreeze. To continue without the frozen machines instead, publish again";
   if (unfitCanaries.length > 0) return "start that machine, or publish again, which chooses other canaries";
   const [late] = rollout.overdue ?? [];
   if (late !== undefined)
-    return `find out with vigo status on ${late} whether the version makes its run hang; vigocli envoys hold goes on without it`;
+    return (
+      `run vigo status on ${late} to see whether this version makes its run hang. ` +
+      "To continue without that machine, use vigocli envoys hold"
+    );
   if (bolt === undefined) return null;
-  return `find out with vigocli config status what ${bolt} serves, and whether the version has harmed it; vigocli rollout skip ${bolt} goes on without it`;
+  return (
+    `check what bolt ${bolt} serves (vigocli config status), and whether this version has harmed it. ` +
+    `To continue without that bolt, run vigocli rollout skip ${bolt}`
+  );
 }
 
 /** The waves that a publish foresees, as lines of a label and a text. */

@@ -12,13 +12,13 @@ export function isDead({ marks }: Pick<BoltJson, "marks">): boolean {
 export function diskText(failure: NonNullable<StatusJson["storeFailed"]>): string {
   switch (failure) {
     case "full":
-      return "full: nothing more is kept, but stored data can still be read";
+      return "full: nothing more can be saved, but stored data can still be read";
     case "read-only":
-      return "read-only: nothing more is kept, but stored data can still be read";
+      return "read-only: nothing more can be saved, but stored data can still be read";
     case "fsync":
-      return "failed: the last writes may be lost, and nothing more is kept";
+      return "failed: the last writes may be lost, and nothing more can be saved";
     case "stopped":
-      return "closed: the part of the server that writes it ended, and nothing more is kept";
+      return "closed: the part of the server that writes it ended, and nothing more can be saved";
     default:
       return assertNever(failure);
   }
@@ -46,7 +46,7 @@ export function rosterTroubles(status: StatusJson): RosterTrouble[] {
     };
   });
   const foreign = status.foreign.map(({ from }) => {
-    const text = `another spanner of the same id is heard from ${from}`;
+    const text = `another spanner with the same id is sending from ${from}`;
     return { label: "foreign", title: "Another spanner", text, next: "give one of them another spanner_id" };
   });
   return [...conflicts, ...alarms, ...foreign];
@@ -77,8 +77,8 @@ function alarmText(alarm: StatusJson["alarms"][number], status: StatusJson): str
 export function shortNameWarning([address = ""]: readonly string[] = []): { says: string; next: string } | null {
   const name = /^(?:https:\/\/)?([^.:[\]]+):\d+$/u.exec(address)?.[1];
   if (name === undefined || name === "localhost") return null;
-  const says = `others are told ${name}, which may lead nowhere in their network`;
-  return { says, next: "give server.hostname the full name, and restart vigosrv" };
+  const says = `this server advertises the short name ${name}, which other machines may be unable to resolve`;
+  return { says, next: "set server.hostname to the fully qualified name, and restart vigosrv" };
 }
 
 /** A published version of the policy, as far as it decides what is served. */

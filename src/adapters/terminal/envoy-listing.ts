@@ -111,15 +111,15 @@ function reachabilityTone({ reachability }: EnvoyJson): Tone | undefined {
 export function sourceLines(bolts: readonly SourceJson[], what = "envoys"): readonly HeadingLine[] {
   return bolts
     .filter(({ source }) => source !== "live")
-    .map((bolt) => (bolt.isFinal === true ? { ...bolt, name: formerText(bolt.name) } : bolt))
+    .map((bolt) => ({ ...bolt, name: bolt.isFinal === true ? formerText(bolt.name) : `server ${bolt.name}` }))
     .map((bolt) => [bolt.source, sourceText(bolt, what)]);
 }
 
 function sourceText({ name, source, ageMs, why }: SourceJson, what: string): string {
   const reason = why === null ? "" : ` (${why})`;
   return source === "missing"
-    ? `${name}: nothing is known of its ${what}${reason}`
-    : `${name}, ${ageText(ageMs)} old${reason}`;
+    ? `the ${what} of ${name}${reason} are not included`
+    : `the data for ${name}${reason} comes from a copy that is ${ageText(ageMs)} old`;
 }
 
 /** The number of rows. */

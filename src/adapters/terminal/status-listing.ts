@@ -172,35 +172,36 @@ function headingOf(status: StatusJson, isWide: boolean): readonly HeadingLine[] 
   const total = totalOf(fleetParts(status));
   if (total.envoys > 0) lines.push(["envoys", totalText(total)]);
   for (const { id, name: of, counters, ageMs } of dead) {
-    if (ageMs === null) lines.push(["fenced", `${of} had ? envoys: no copy of its fleet is held`]);
+    if (ageMs === null) lines.push(["fenced", `this server has no list of the envoys that bolt ${of} had`]);
     else if (counters.envoys > 0)
       lines.push(
         ["fenced", fencedText(of, counters.envoys, status.adopted?.[id])],
-        ["next", `vigocli spanner bolt envoys ${of} lists those that have not been heard since`],
+        ["next", `to list the envoys that have not checked in since, run vigocli spanner bolt envoys ${of}`],
       );
   }
   if (status.moving !== undefined)
     lines.push(["moving", `${countText(status.moving, "envoy")} between two bolts, see vigocli envoys expected`]);
   if (openInvites > 0) lines.push(["invites", `${openInvites} open`]);
   if (status.storeFailed !== null) lines.push(["disk", diskText(status.storeFailed)]);
-  if (isolated) lines.push(["isolated", "no other bolt is heard: what is shown here may be old"]);
+  if (isolated) lines.push(["isolated", "no heartbeats arrive from other bolts, so this status may be out of date"]);
   for (const { label, text } of rosterTroubles(status)) lines.push([label, text]);
   lines.push(...undoneLines(status.undone, isWide));
   if (phase === "left" || phase === "removed") {
-    lines.push(["next", "stop vigosrv, then vigocli spanner identity --new, to join again under a new key"]);
+    lines.push(["next", "to join again with a new key, stop vigosrv, then run vigocli spanner identity --new"]);
   }
   if (phase === "unadmitted" && status.lostDatabase === undefined) {
-    lines.push(["next", "vigocli spanner init                               founds a new spanner"]);
-    lines.push(["or", "vigocli spanner bolt join --code-file invite.txt   joins one"]);
+    lines.push(["next", "to found a new spanner, run vigocli spanner init"]);
+    lines.push(["or", "to join an existing spanner, run vigocli spanner bolt join --code-file invite.txt"]);
   }
   return [...lines, ...problemLines(status, isWide)];
 }
 
 function fencedText(name: string, envoys: number, adopted: number | undefined): string {
   const all = countText(envoys, "envoy");
-  if (adopted === undefined) return `${name} is out and had ${all}; how many of them have moved is not known here`;
+  if (adopted === undefined)
+    return `${name} was declared dead and had ${all}; how many of them have moved is not known here`;
   const unheard = Math.max(0, envoys - adopted);
-  return `${name} is out: ${adopted} of its ${all} moved to other bolts, ${unheard} not heard since`;
+  return `${name} was declared dead: ${adopted} of its ${all} moved to other bolts, ${unheard} not seen since`;
 }
 
 function totalText({ envoys, converged, degraded, failed, noData, changed, diverged, offline }: Counters): string {
@@ -231,7 +232,7 @@ function undoneLines(undone: StatusJson["undone"], isWide: boolean): readonly He
 }
 
 function multicastText(works: boolean): string {
-  return works ? "works" : "does not work: no bolt is heard by it, heartbeats come over streams";
+  return works ? "works" : "does not work: heartbeats arrive over direct connections instead";
 }
 
 function licenseText({ counted, nodes, stage, why }: StatusJson["licence"]): string {

@@ -11,7 +11,7 @@ export type DuplicateJson = {
 
 export const newKeyCommand = "vigo enroll --new-key --hostname NAME --token TEXT";
 
-export const duplicateAdvice: string = `on the copy: stop vigo, then ${newKeyCommand}`;
+export const duplicateAdvice: string = `on the cloned machine, stop vigo, then run ${newKeyCommand}`;
 
 export function duplicateText({ addresses, seenMs }: DuplicateJson): string {
   return `its key is used from ${addresses.join(" and ")}, last at ${wallText(seenMs)}`;

@@ -26,7 +26,9 @@ export function unseenText(version: number): string {
 }
 
 export function waitsForText({ version, wave }: { readonly version: number; readonly wave: number }): string {
-  return `Version ${version} is being rolled out, and this machine of wave ${wave} has not got it or has taken it back.`;
+  return (
+    `Version ${version} is being rolled out, and this machine (wave ${wave}) has not received it or has reverted it.`
+  );
 }
 
 /** The line of a machine in a version and in the one before it, by their patterns. */
@@ -50,7 +52,8 @@ export function publisherText({
   return by === undefined || by === null ? bolt : `${by} at ${bolt}`;
 }
 
-export const unknownPublisherText = "Where only a bolt is named, the order is in no journal that can be read now.";
+export const unknownPublisherText =
+  "Where only a bolt is named, no available journal records who published the version.";
 
 /** Why a version has no change to show. */
 export function noChangeText(hostname: string | undefined): string {

@@ -27,12 +27,18 @@ const standingTexts: Readonly<Record<Copy["standing"], string>> = {
 export function copyText({ bolt, name, standing, kept, isSuperseded, missing }: Copy): string {
   const who = standing === "member" ? name : `${name} (${shortId(bolt)})`;
   const lacks = missing.length === 0 ? "" : ` Missing: ${missing.map(rangeText).join(" and ")}.`;
-  if (kept === null) return `${who} ${standingTexts[standing]}, and no server that answered keeps its journal.${lacks}`;
-  const copy = `the copy at ${kept.by}`;
+  if (kept === null)
+    return `Server ${who} ${standingTexts[standing]}, and no server that answered keeps its journal.${lacks}`;
+  const copy = `the copy on server ${kept.by}`;
   if (isSuperseded)
-    return `The journal of ${who} was restored or rewritten; ${copy} has its earlier ${rangeText(kept)}, marked as superseded.`;
+    return (
+      `The journal of server ${who} was restored or rewritten; ${copy} has its earlier ${rangeText(kept)}, ` +
+      "marked as superseded."
+    );
   const asOf = `as of ${wallText(kept.asOfMs)}; later entries are not known`;
-  return `${who} ${standingTexts[standing]}. Its journal comes from ${copy}: ${rangeText(kept)}, ${asOf}.${lacks}`;
+  return (
+    `Server ${who} ${standingTexts[standing]}. Its journal comes from ${copy}: ${rangeText(kept)}, ${asOf}.${lacks}`
+  );
 }
 
 function rangeText({ from, to }: Copy["missing"][number]): string {
@@ -71,13 +77,16 @@ export function tokenNotes({
   const kept = [...vouchers, ...ofCopies].filter(({ keptBy }) => keptBy !== undefined);
   const each = new Map(kept.toReversed().map((one: KeptToken) => [`${one.issuer} ${one.heir ?? ""}`, one]));
   const notes = [...each.values()].map(({ issuer, issuerName, keptBy = "", asOfMs = 0, heir, cancelled }) => {
-    const from = `The tokens of ${issuerName} (${shortId(issuer)}) come from the copy at ${keptBy}, as of ${wallText(asOfMs)}.`;
+    const from =
+      `The tokens of server ${issuerName} (${shortId(issuer)}) are listed from the copy on server ${keptBy}, ` +
+      `as of ${wallText(asOfMs)}.`;
     if (cancelled !== undefined)
       return `${from} The bolt that made them ${standingTexts[cancelled]}, so they are cancelled.`;
     return heir === undefined ? from : `${from} They remain valid, because its standby (${heir}) has inherited them.`;
   });
   const isInherited = vouchers.some(({ heir, isRevoked }) => heir !== undefined && isRevoked !== true);
   if (install === undefined || !isInherited) return notes;
-  const why = "The curl line that came with an inherited token works only at the server that made it.";
-  return [...notes, `${why} Replace what stands before the token with: ${install}`];
+  const why =
+    "The curl command that was printed with an inherited token still points to the server that created the token.";
+  return [...notes, `${why} Use this command instead, followed by the token: ${install}`];
 }

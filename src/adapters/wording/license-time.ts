@@ -11,7 +11,7 @@ const slackMs = 60_000;
 export function timeWarning({ nowMs, clockMs }: { readonly nowMs?: number; readonly clockMs?: number }): string | null {
   if (nowMs === undefined || clockMs === undefined || nowMs - clockMs <= slackMs) return null;
   const reason = "which it saw earlier or most bolts show";
-  return `the server goes by ${wallText(nowMs)}, ${reason}; its clock shows ${wallText(clockMs)}`;
+  return `the server takes the time to be ${wallText(nowMs)}, ${reason}; its clock shows ${wallText(clockMs)}`;
 }
 
-export const timeAdvice = "set the clock right; if it is right: vigocli license update --trust-clock";
+export const timeAdvice = "correct the clock. If it is already correct, run vigocli license update --trust-clock";

@@ -53,7 +53,7 @@ const unheardTexts: Readonly<Record<Unheard["why"], string>> = {
   unreachable: "cannot be reached",
   "too-old": "is of an earlier release, and ignores it",
   behind: "has not got it yet",
-  clock: "takes it as over, so its clock or that of this server is wrong",
+  clock: "considers it expired, so its clock or that of this server is wrong",
 };
 
 /** `west-1 cannot be reached` */

@@ -21,6 +21,7 @@ export function usesText({ used }: Token, missing: readonly string[]): string {
 /** A token that has reached its count is not void (EN-2), and its state must not suggest that. */
 export function usedNotes(tokens: readonly Token[]): string[] {
   const note =
-    "A used token has reached its count. Each bolt counts for itself, so only revoking ends it at all bolts.";
+    "A token marked as used has reached its --count limit. " +
+    "Each bolt counts separately, so a bolt may still accept the token until you revoke it.";
   return tokens.some((token) => tokenState(token) === "used") ? [note] : [];
 }

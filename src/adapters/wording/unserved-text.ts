@@ -16,18 +16,18 @@ const fates: Readonly<Record<Unserved, string>> = {
 
 /** A bolt that is out. Its replacement may have the same name. */
 export function formerText(name: string): string {
-  return `the former ${name}`;
+  return `the former server ${name}`;
 }
 
 /** For a sentence, such as "the former west, which was removed". */
 export function fateText(name: string, why: Unserved): string {
-  return `${why === "removed" || why === "left" ? formerText(name) : name}, which ${fates[why]}`;
+  return `${why === "removed" || why === "left" ? formerText(name) : `server ${name}`}, which ${fates[why]}`;
 }
 
 /** What the removal of a bolt leaves behind. A server of an earlier release does not say. */
 export function waitingText(waiting: number | null | undefined): string {
   if (waiting === undefined) return "not known";
   if (waiting === null) return "not known: this server has no list of its machines";
-  if (waiting === 0) return "no machines, by its last heartbeat";
+  if (waiting === 0) return "no machines are left without a server, according to the last heartbeat";
   return `${countText(waiting, "machine")} without a server; for a list, run vigocli envoys expected`;
 }

@@ -20,8 +20,12 @@ export function rivalsText({ live, newest, count }: Rivals): string {
 }
 
 export function rivalsAdvice({ newest }: Rivals): string {
-  const look = `vigocli config history; vigocli config diff ${shortId(newest.row)}`;
-  return `${look}; then vigocli config pull, add what is missing, and vigocli config publish, even if nothing is`;
+  const look =
+    `review the other version with \`vigocli config history\` and \`vigocli config diff ${shortId(newest.row)}\``;
+  return (
+    `${look}. Run \`vigocli config pull\` and add any missing changes. ` +
+    "Then, even if none were missing, run vigocli config publish"
+  );
 }
 
 export function aheadText(
@@ -35,5 +39,6 @@ export function aheadText(
   return `${countText(machines, "machine")} (${names}) ${kept} version ${version}, which this server cannot serve; it ${own}`;
 }
 
-export const aheadAdvice =
-  "start the server that published it; if that is lost, put its changes into stacks/ and vigocli config publish, which replaces it";
+export const aheadAdvice: string =
+  "start the server that published that version. " +
+  "If that server is lost, make the same changes in stacks/ and replace the version with vigocli config publish";

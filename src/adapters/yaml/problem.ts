@@ -83,7 +83,7 @@ export function summaryOfProblems(problems: readonly Problem[], file: string): R
   const isMissing = problems.some(({ code }) => code === "CONFIG_MISSING");
   const message = `${problems.length} ${problems.length === 1 ? "problem" : "problems"} found.`;
   const name = "name the right file with --config or VIGO_CONFIG_FILE";
-  const next = isMissing ? name : "correct the file, then vigocli config validate";
+  const next = isMissing ? name : "correct the file, then run vigocli config validate";
   return { code: isMissing ? "CONFIG_MISSING" : "CONFIG_INVALID", message, value: file, next };
 }
 

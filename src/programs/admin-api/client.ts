@@ -105,7 +105,11 @@ export class AdminClient {
       yield* response;
     } catch {
       const message = "The connection ended or timed out before the answer was complete.";
-      throw new ClientRefused({ code: "ANSWER_LOST", message, next: "vigocli events says why; then again" });
+      throw new ClientRefused({
+        code: "ANSWER_LOST",
+        message,
+        next: "look for the cause with `vigocli events`, then try again",
+      });
     }
   }
 
@@ -231,14 +235,14 @@ function wrongPin(server: string, wanted: string, found: string): ClientRefused 
     code: "PIN_MISMATCH",
     message: `The server's key (${found}) does not match the pinned key (${wanted}); nothing was sent to it.`,
     value: server,
-    next: "compare with vigocli spanner identity on that server",
+    next: "to see the correct pin, run `vigocli spanner identity` on that server",
   });
 }
 
 function answerLost(server: string, isTimeout: boolean): ClientRefused {
   const how = isTimeout ? "did not answer in time" : "went away before it answered";
   const message = `The server ${how}; the change may have been made.`;
-  const next = "check before you send it again";
+  const next = "check whether the change was made before you try again";
   return new ClientRefused(
     { code: isTimeout ? "TIMEOUT" : "ANSWER_LOST", message, value: server, next },
     isTimeout,
@@ -253,6 +257,11 @@ function unreachable(server: string, error: Error, isTimeout: boolean): ClientRe
     const message = "The server did not answer in time.";
     return new ClientRefused({ code: "TIMEOUT", message, value: server, next }, true);
   }
-  const message = `The server cannot be asked: ${connectionErrorText(error)}.`;
-  return new ClientRefused({ code: "UNREACHABLE", message, value: server, next: "is vigosrv running there?" });
+  const message = `Cannot reach the server (${connectionErrorText(error)}).`;
+  return new ClientRefused({
+    code: "UNREACHABLE",
+    message,
+    value: server,
+    next: "check that vigosrv is running at that address",
+  });
 }

@@ -25,7 +25,7 @@ postinst() {
   adopt_links vigo
   enable_unit
   if process=$(stray_process '(vigo(\.mjs)?|agent/main\.js) run '); then
-    echo "vigo: process $process is an agent, so no second one is started. Next: end it, then systemctl start vigo"
+    echo "vigo: not started, because process $process is an agent. Stop that process, then run systemctl start vigo"
   else
     restart_units
   fi

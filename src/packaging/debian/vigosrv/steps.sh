@@ -13,7 +13,7 @@ make_user() {
 # Prints why the packaged unit would not be this machine's server.
 other_server() {
   if process=$(stray_process 'vigosrv(\.mjs)? '); then
-    echo "process $process is a server that no unit started"
+    echo "process $process is a server that was started outside systemd"
   elif [ -e "$data/secrets" ] && [ "$(stat -c %U "$data/secrets")" != vigosrv ]; then
     echo "$data holds a server of the user $(stat -c %U "$data/secrets")"
   else
@@ -24,7 +24,7 @@ other_server() {
 set_up() {
   mkdir -p /etc/vigo
   if why=$(other_server); then
-    echo "vigosrv: not started, because $why. Next: stop that one, copy its server.yaml to $config, then:"
+    echo "vigosrv: not started, because $why. Next: stop that server, copy its server.yaml to $config, and run:"
     echo "  chown -R vigosrv: $data/ && systemctl enable --now vigosrv"
     return
   fi
@@ -36,7 +36,7 @@ set_up() {
     chown -R vigosrv: "$data/"
   fi
   enable_unit
-  echo "vigosrv: its settings are in $config. Next: vigocli doctor"
+  echo "vigosrv: the server's settings are in $config. To check the server, run vigocli doctor"
 }
 
 # Unless the admin has disabled it. Its service does nothing until there is a passphrase.

@@ -135,7 +135,8 @@ export class AccessTokens {
   rotate(change: Change & { readonly ttlMs: number | null | undefined; readonly graceMs: number }): Issued {
     const { ttlMs, graceMs } = change;
     if (this.#isAdmin(change.name)) {
-      if (graceMs > 0 || typeof ttlMs === "number") throw new Refused(adminRefusal("has no end and no grace period"));
+      if (graceMs > 0 || typeof ttlMs === "number")
+        throw new Refused(adminRefusal("cannot have an expiry or a grace period"));
       return this.#rotateAdmin(change);
     }
     const { name, role, hash, createdMs, createdBy, expiresMs, revokedMs } = this.#find(change.name);
@@ -149,15 +150,16 @@ export class AccessTokens {
 
   /** Takes effect in memory first, so a failing disk cannot keep a stolen token valid. A later `flush` saves it. */
   revoke({ name, dryRun }: Omit<Change, "by">): AccessTokenJson {
-    if (this.#isAdmin(name)) throw new Refused(adminRefusal("is replaced, and never revoked"));
+    if (this.#isAdmin(name)) throw new Refused(adminRefusal("can be rotated, but not revoked"));
     const token = this.#find(name);
     if (dryRun) return this.#infoOf(token);
     token.revokedMs ??= this.#now();
     this.#isSaved = false;
     const failure = this.flush();
     if (failure === null) return this.#infoOf(token);
-    const message = "The token opens nothing now, but the disk did not take that, so a restart may bring it back.";
-    throw new Refused({ ...failure, message, next: "mend the disk, then the same command again" });
+    const message =
+      "The token is revoked, but the revocation could not be saved to disk, so a restart may make it valid again.";
+    throw new Refused({ ...failure, message, next: "fix the disk, then repeat this command" });
   }
 
   /** Writes what is only in memory; returns why that failed. */
@@ -288,7 +290,9 @@ function useOf({ lastUse }: TokenFile["admin"]): Pick<AccessTokenJson, "lastUsed
 
 function nameTaken(value: string): Refusal {
   const next =
-    value === localName ? "choose another name" : `choose another name, or vigocli auth token rotate ${value}`;
+    value === localName
+      ? "choose another name"
+      : `choose another name, or replace the existing token with vigocli auth token rotate ${value}`;
   return { code: "AUTH_TOKEN_EXISTS", message: "This name is in use at this server.", value, next };
 }
 
@@ -300,7 +304,7 @@ function nameLikeId(value: string): Refusal {
 
 function revokedAlready(value: string, role: Role): Refusal {
   const next = `vigocli auth token create ${value} --role ${role}`;
-  return { code: "AUTH_TOKEN_REVOKED", message: "This token was revoked, so it gets no new text.", value, next };
+  return { code: "AUTH_TOKEN_REVOKED", message: "This token was revoked, so it cannot be rotated.", value, next };
 }
 
 function adminRefusal(what: string): Refusal {

@@ -24,7 +24,9 @@ export interface GuardOptions {
 export const unauthorized: Refusal = {
   code: "UNAUTHORISED",
   message: "This needs a token that this server made, and that is neither expired nor revoked.",
-  next: "run vigocli on the server's host, or vigocli login with a token from vigocli auth token create there",
+  next:
+    "run vigocli on the server's host, " +
+    "or create a token there with `vigocli auth token create` and pass it to vigocli login",
 };
 
 export class Guard {

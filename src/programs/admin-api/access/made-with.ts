@@ -206,8 +206,9 @@ function stays(one: MadeJson, why: string): MadeJson {
 /** Revokes one invite or token, if `cascade` is set. A refusal is noted in the result, so the others still go on. */
 async function end(one: MadeJson, { cascade, dryRun, by, order }: Search): Promise<MadeJson> {
   const { kind, id, name } = one;
-  if (kind === "access-token" && name === "admin") return stays(one, "The admin token is replaced, and never revoked.");
-  if (kind === "access-token" && name === by) return stays(one, "It is the token that gives this order.");
+  if (kind === "access-token" && name === "admin")
+    return stays(one, "The admin token can be rotated, but not revoked.");
+  if (kind === "access-token" && name === by) return stays(one, "You are using this token for this request.");
   if (!cascade) return one;
   const answer = await (kind === "access-token"
     ? order("auth-token-revoke", { name, dryRun })

@@ -97,7 +97,7 @@ download() {
       [ "$(fetched)" = "$had" ] || tries=10
       # A server whose port is full closes connections unread, and may give the place of a download to another.
       case "$code:$tries:$waited" in 18:0:0 | 35:0:0 | 5[26]:0:0) tries=10 ;; 22:* | 63:* | 90:*) tries=0 ;; esac
-      [ "$tries" -gt 0 ] || fail "the agent cannot be fetched from $server: $why; the same line goes on from here"
+      [ "$tries" -gt 0 ] || fail "the agent cannot be fetched from $server: $why; run the same command again to resume"
       tries=$((tries - 1))
       pause=$((10 - tries))
       waited=$((waited + pause))
@@ -127,7 +127,7 @@ discard() {
 # Makes $release, once the agent in it has been seen to start.
 fetch_release() {
   part="$prefix/releases/.$sha256.part"
-  hold "$part" "name a folder of root's with --prefix"
+  hold "$part" "choose a folder owned by root with --prefix"
   left=$(fetched)
   download
   # What an earlier run left may be damaged, as by a power cut.
@@ -173,13 +173,13 @@ install_agent() {
   choose_agent
   [ -n "$node" ] || need_tool sha256sum coreutils
   release="$prefix/releases/$sha256"
-  for file in "$prefix/bin/vigo" "$release/$main"; do hold "$file" "name a folder of root's with --prefix"; done
+  for file in "$prefix/bin/vigo" "$release/$main"; do hold "$file" "choose a folder owned by root with --prefix"; done
   mkdir -p "$prefix/releases" "$prefix/bin" && [ -w "$prefix/releases" ] ||
     fail "$prefix cannot be written; run this as root, or name another folder with --prefix"
   if command -v flock >/dev/null; then
     (umask 077 && : >>"$prefix/.lock")
     exec 9>>"$prefix/.lock"
-    flock -n 9 || fail "this script runs already for $prefix; wait for its end"
+    flock -n 9 || fail "this script is already running for $prefix; wait for it to finish"
   fi
   [ -d "$release" ] && starts "$release" 2>/dev/null || fetch_release
   write_wrapper

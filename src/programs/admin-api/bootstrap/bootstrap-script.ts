@@ -156,18 +156,18 @@ ${installFunctions}while [ $# -gt 0 ]; do
     *) usage >&2; fail "unknown option: $1" 2 ;;
   esac
 done
-case "$runtime" in auto | node | bundled) ;; *) fail "--runtime is auto, node or bundled" 2 ;; esac
+case "$runtime" in auto | node | bundled) ;; *) fail "--runtime must be auto, node or bundled" 2 ;; esac
 # What is made here is code and a unit, for all to read and none but its owner to change.
 umask 022
 if [ -z "$prefix" ]; then
   top=
-  [ -z "$root" ] || top=$(cd "$root" && pwd) || fail "--root is a folder that exists" 2
+  [ -z "$root" ] || top=$(cd "$root" && pwd) || fail "--root must be an existing folder" 2
   prefix="$top/opt/vigo"
 fi
-case "$prefix" in /*) ;; *) fail "--prefix is an absolute path" 2 ;; esac
+case "$prefix" in /*) ;; *) fail "--prefix must be an absolute path" 2 ;; esac
 if [ -n "$state" ]; then
   state=$(absolute "$state")
-  hold "$state" "name a folder of root's with --state"
+  hold "$state" "choose a folder owned by root with --state"
 fi
 
 # Never two agents: that of the Debian package is enrolled and started instead.
@@ -204,7 +204,7 @@ ${agentUnit(`"$vigo" run --log-format json\${state:+ --state "$state"}`)}END
   systemctl daemon-reload
   systemctl enable vigo.service
   systemctl restart vigo.service
-  echo "vigo runs as a service: systemctl status vigo"
+  echo "vigo runs as a service. To check it, run systemctl status vigo"
 else
   echo "Next: $vigo run\${root:+ --root "$root"}\${state:+ --state "$state"}"
 fi

@@ -26,12 +26,12 @@ export function unreadable(code: string): Refusal {
 
 /** The sentence for each way in which fastify finds a request unreadable, by its code. */
 const sentences: Readonly<Record<string, string>> = {
-  FST_ERR_CTP_BODY_TOO_LARGE: "The body is larger than what is taken here.",
-  FST_ERR_CTP_INVALID_MEDIA_TYPE: "The body is of a type that is not taken here; it is to be application/json.",
-  FST_ERR_CTP_EMPTY_JSON_BODY: "The body is empty; what needs no input is asked with {}.",
+  FST_ERR_CTP_BODY_TOO_LARGE: "The body is larger than this endpoint accepts.",
+  FST_ERR_CTP_INVALID_MEDIA_TYPE: "The content type must be application/json.",
+  FST_ERR_CTP_EMPTY_JSON_BODY: "The body is empty; send {} if the request needs no input.",
   FST_ERR_CTP_INVALID_JSON_BODY: "The body is not JSON, or has a key such as __proto__ that no request has.",
   FST_ERR_CTP_INVALID_CONTENT_LENGTH: "The body is not as long as its header says.",
-  FST_ERR_BAD_URL: "The address holds an escape that means nothing.",
+  FST_ERR_BAD_URL: "The URL contains an invalid percent escape.",
   FST_ERR_MAX_PARAM_LENGTH: "A part of the address is too long.",
 };
 

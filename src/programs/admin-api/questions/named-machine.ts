@@ -32,7 +32,7 @@ export async function findMachine(text: string, ask: AskBolt): Promise<Outcome<F
   }
   if (isKey(text)) {
     const message = "No bolt that answers has an envoy with this key.";
-    return refused({ code: "ENVOY_UNKNOWN", message, value: text, next: "the same with its hostname" });
+    return refused({ code: "ENVOY_UNKNOWN", message, value: text, next: "try again with the machine's hostname" });
   }
   const hostname = parseHostname(text);
   if (!hostname.ok) return hostname;
@@ -41,7 +41,7 @@ export async function findMachine(text: string, ask: AskBolt): Promise<Outcome<F
     const more = longer.length > namedMax ? " and more" : "";
     const names = longer.slice(0, namedMax).map(({ machine }) => machine.hostname);
     const message = `Several envoys have this short name: ${names.join(", ")}${more}.`;
-    return refused({ code: "ENVOY_AMBIGUOUS", message, value: text, next: "the same with the whole hostname" });
+    return refused({ code: "ENVOY_AMBIGUOUS", message, value: text, next: "try again with the full hostname" });
   }
   const state = where?.missing.length === 0 ? "not enrolled" : "unknown";
   return done(longer[0] ?? { machine: { hostname: hostname.value, envoy: null, state }, bolt: null });

@@ -216,10 +216,14 @@ export function joinUrlRefusal(urls: readonly string[], linkLocal: boolean): Ref
     const url = URL.canParse(text) ? new URL(text) : null;
     const isPlain = url?.protocol === "https:" && url.username === "" && url.password === "";
     if (!isPlain) {
-      return refusal("A member is asked at an https URL without user and password.", text, "--from https://HOST:8443");
+      return refusal(
+        "A member's address must be an https URL without user and password.",
+        text,
+        "--from https://HOST:8443",
+      );
     }
     if (!linkLocal && isLinkLocal(url.hostname.replace(/^\[|\]$/gu, ""))) {
-      return refusal("Link-local addresses are not asked.", text, "the same command with --allow-address");
+      return refusal("Link-local addresses are refused by default.", text, "the same command with --allow-address");
     }
   }
   return null;

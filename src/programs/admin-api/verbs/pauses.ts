@@ -12,7 +12,7 @@ import { dryRun, envoy, maybe, noInput } from "./fields.ts";
 const reason = z
   .string()
   .trim()
-  .min(1, "A reason is needed, for those who meet it.")
+  .min(1, "A reason is needed, to be shown to other operators.")
   .max(pauseLimits.reasonBytes)
   .refine((text) => Buffer.byteLength(text) <= pauseLimits.reasonBytes, `At most ${pauseLimits.reasonBytes} bytes.`)
   .describe("What lists and checks say of it; every role can read it.");

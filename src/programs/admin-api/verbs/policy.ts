@@ -536,7 +536,9 @@ export const remotePublishOff: Refusal = {
   code: "AUTHORS_OFF",
   message:
     "No policy authors are set up, so this server publishes only its own stacks/ and accepts no policy from another folder.",
-  next: "set policy.remote_publish: true in its server.yaml, and reload it; or publish without --stacks",
+  next:
+    "set policy.remote_publish: true in the server's server.yaml, and reload vigosrv. " +
+    "To publish the server's own stacks/ instead, omit --stacks",
 };
 
 /** The policy that the caller has sent, or else that of this server's stacks/. */
