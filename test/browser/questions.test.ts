@@ -128,6 +128,6 @@ test("the machines of a removed bolt stay on the pages, and say what they wait f
   await expect.poll(() => ann.page.locator(".roster tbody tr", { hasText: "bolt removed" }).count()).toBe(4);
   await ann.expectSound();
   await click(db1)(ann.page);
-  await ann.sees("It was served by the former north, which was removed");
+  await ann.sees("It was served by the former server north, which was removed");
   await ann.expectSound();
 });

@@ -45,7 +45,7 @@ test("a halt shows with its cause, and the rollout is resumed, halted, freed of 
   await ann.confirm("The rollout is halted.");
   await ann.expectSound();
   await ann.close();
-  await ann.sees("an operator halted it at east: latency is up");
+  await ann.sees("an operator halted it on server east: latency is up");
   await ann.order("Resume", "The rollout goes on.");
   await server("west").end("SIGKILL");
   await ann.sees("it waits for west");

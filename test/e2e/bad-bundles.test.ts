@@ -95,7 +95,7 @@ test("AD-5 T5 a closed port is named, and text that is no whole bundle is BUNDLE
   const west = server("west");
   const code = await invite(east);
   const closed = await joinWith(west, code, "--from", "127.0.0.1:1");
-  expect(closed.err).toMatch(/Cannot reach https:\/\/127.0.0.1:1 \(connection refused.*still good/u);
+  expect(closed.err).toMatch(/Cannot reach https:\/\/127.0.0.1:1 \(connection refused.*still valid/u);
   const middle = Math.floor(code.length / 2);
   const other = code[middle] === "A" ? "B" : "A";
   const corrupt = {

@@ -100,7 +100,7 @@ test.skipIf(!canMount)("SV-13 T52 a disk that fills up under a running server", 
   await servesOn(east, west);
   const doctor = await cli(east, ["doctor", "--filter", "check=disk"]);
   expect([doctor.code, doctor.err.includes("CHECKS_FAILED")]).toEqual([1, true]);
-  expect(doctor.out).toMatch(/^disk +failed +is full: .*df -h .*vigosrv then goes on by itself$/mu);
+  expect(doctor.out).toMatch(/^disk +failed +is full: .*df -h .*The server then resumes automatically$/mu);
   expect(existsSync(join(disk.path, "data", ".reserve"))).toBe(false);
   expect(await east.end()).toBe(0);
 

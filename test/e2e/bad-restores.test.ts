@@ -68,7 +68,7 @@ test("EN-2 EN-7 PL-104 a restored bolt reopens no token and serves no removed ma
   await expect
     .poll(() => east.ask("envoys", { source: "local" }))
     .toMatchObject({ envoys: [{ envoy: served?.envoy }] });
-  expect(await restore()).toContain("stay revoked");
+  expect(await restore()).toContain("does not bring back machines removed or enrollment tokens revoked");
   await expect.poll(() => checkIn(successor)).toBe("served");
   expect(await checkIn(old)).toContain("ENVOY_REMOVED");
   expect((await enroll("thief.east.example.com", leaked)).err).toContain("revoked");

@@ -50,7 +50,7 @@ test("SY-14 PL-26 a removed server gets a new key, is unadmitted and joins; a me
   expect((await cli(east, ["spanner", "bolt", "remove", "west", "--yes"])).code).toBe(0);
   await becomes(west, "removed");
   expect((await cli(west, ["spanner", "status"])).out).toMatch(
-    /^next: +stop vigosrv, then vigocli spanner identity --new/mu,
+    /^next: +to join again with a new key, stop vigosrv, then run vigocli spanner identity --new/mu,
   );
   expect((await cli(west, ["doctor"])).out).toMatch(/^phase +warning +removed: .*identity --new$/mu);
   await west.end();

@@ -243,5 +243,8 @@ test("PO-30 a rollback ends a run of the withdrawn version, which stacks/ cannot
   await expect.poll(() => read(motdOf(agent))).toBe("good");
   expect(existsSync(join(agent.root, "harm"))).toBe(false);
   const again = await cli(east, ["config", "publish", "--yes"]);
-  expect([again.code, again.err]).toEqual([6, expect.stringMatching(/Version 2 was rolled back by user \S+ at east/u)]);
+  expect([again.code, again.err]).toEqual([
+    6,
+    expect.stringMatching(/Version 2 was rolled back by user \S+ on server east/u),
+  ]);
 });

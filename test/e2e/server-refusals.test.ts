@@ -39,7 +39,9 @@ test("T43 a bad server.yaml: every problem with line and column, exit code 2", a
   const lines = log.trimEnd().split("\n");
   expect(lines).toHaveLength(3);
   expectRefusalLine(`${lines[2] ?? ""}\n`, "CONFIG_INVALID");
-  expect(lines[2]).toMatch(/2 problems found\. Value: ".*server\.yaml"\. Next: correct the file, then vigocli config/u);
+  expect(lines[2]).toMatch(
+    /2 problems found\. Value: ".*server\.yaml"\. Next: correct the file, then run vigocli config/u,
+  );
   rmSync(server.configFile);
   const absent = await refusedStart(server);
   expect(absent.code).toBe(2);

@@ -69,7 +69,7 @@ test("from an authority to a license that a server in spanner mode starts on", (
   expect(openLicenses(order).inForce).toMatchObject({ ok: true, value: { nodes: 5_000, isMachineBound: true } });
   const looked = run(folder, "inspect", "east.lic", "--authority", "authority.pub", "--fingerprint", thisMachine);
   expect(looked).toMatchObject({ code: 0, err: "" });
-  expect(looked.out).toContain("This license is good.");
+  expect(looked.out).toContain("This license is valid.");
   for (const { out, err } of [issued, looked]) expect(out + err).not.toContain(secret);
 });
 
@@ -89,8 +89,8 @@ test("without an authority a license is told as undamaged and not as good", () =
   expect(issued.err).toContain(": 1 node until ");
   const looked = run(folder, "inspect", "one.lic");
   expect([looked.code, looked.err]).toEqual([0, ""]);
-  expect(looked.out).toContain("undamaged; it was not judged");
-  expect(looked.out).not.toContain("good");
+  expect(looked.out).toContain("undamaged. To check that it is valid");
+  expect(looked.out).not.toMatch(/license is (NOT )?valid/u);
   expect(JSON.parse(run(folder, "inspect", "one.lic", "-o", "json").out)).toMatchObject({ judged: false });
   const judged = run(folder, "inspect", "one.lic", "--authority", "authority.pub", "-o", "json");
   expect(JSON.parse(judged.out)).toMatchObject({ good: true, judged: true });

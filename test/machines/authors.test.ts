@@ -54,7 +54,9 @@ test("PO-25 PO-27 PO-29 two admins publish what they have seen, and not over eac
   expect(await cli("config publish")).toMatch(/^0 /u);
   await spread();
   write(stacksOf("west"), "mine");
-  expect(await cli("config publish --yes", "west")).toMatch(/^6 STACKS_BEHIND: Version 1 was published at east/u);
+  expect(await cli("config publish --yes", "west")).toMatch(
+    /^6 STACKS_BEHIND: Version 1 was published on server east/u,
+  );
   expect(await cli("config pull -o json", "west")).toMatch(/^0 .*files\/motd/su);
   write(stacksOf("west"), "two");
   expect(await cli("config publish", "west")).toMatch(/^0 .*- one.*\+ two/su);
@@ -87,7 +89,7 @@ test("AU-11 AU-16 AU-19 authors are turned on, and publish, look and go back", a
   expect(await cli("config publish")).toMatch(/^0 .*- two.*\+ three/su);
   await soon(motd).toBe("three");
   expect(await cli("config publish")).toContain("already live");
-  expect(await cli("config rollback 1 --yes")).toMatch(/^2 .*not signed unread/su);
+  expect(await cli("config rollback 1 --yes")).toMatch(/^2 .*review it before signing/su);
   expect(await cli("config rollback 3 --yes")).toMatch(/^0 /u);
   await soon(motd).toBe("two");
   expect((await agent.vigo("run", "--dry-run", "--policy", "4")).out).toContain("1 would change");

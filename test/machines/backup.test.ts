@@ -144,7 +144,7 @@ test("a timer's backups are kept by number, and the server knows how each ended,
   const west = server("west");
   const check = async (): Promise<string> => /^backup +(.*)$/mu.exec((await cli(west, ["doctor"])).out)?.[1] ?? "";
   const create = (): Promise<unknown> => done("create nightly --keep 1", west.configFile);
-  expect(await check()).toMatch(/^ok +regular backups are not set up; no good backup is known/u);
+  expect(await check()).toMatch(/^ok +regular backups are not set up; no successful backup is recorded/u);
   expectRefused(await backup("create nightly --keep 1", west.configFile), "FILE_MISSING");
   expect(await check()).toMatch(/^warning .* failed: FILE_MISSING/u);
   mkdirSync(pathOf("nightly"));
@@ -153,7 +153,7 @@ test("a timer's backups are kept by number, and the server knows how each ended,
   const first = readdirSync(pathOf("nightly")).map((name) => pathOf(`nightly/${name}`));
   west.start([], programs.vigosrv);
   await west.ready();
-  expect(await check()).toMatch(/^ok +the last good backup is of/u);
+  expect(await check()).toMatch(/^ok +the last successful backup was made at/u);
   expect(await create()).toMatchObject({ deleted: first });
   expect(readdirSync(pathOf("nightly"))).toEqual([expect.stringMatching(/^west-\d{8}T\d{6}Z-\w{12}\.backup$/u)]);
   expect(await west.client().get("/metrics")).toMatch(/^vigo_backup_last_success_seconds [1-9]/mu);

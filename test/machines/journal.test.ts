@@ -113,7 +113,9 @@ test("JO-3 JO-4 JO-9 every order leaves a trace beside an older bolt, and a dele
   // The server is treated as stolen. What was deleted there is still at its witness.
   await west.end();
   writeFileSync(east.configFile, settings);
-  expect(await order(east, "spanner bolt remove west --yes")).toMatch(/west \(\w+\) was removed.* the copy at east/u);
+  expect(await order(east, "spanner bolt remove west --yes")).toMatch(
+    /west \(\w+\) was removed.* the copy on server east/u,
+  );
   const ofWest = (all: readonly EntryJson[]): string[] =>
     all.flatMap((one) => (one.boltName === "west" ? one.hash : []));
   expect(ofWest(await exported(east, "--kind", "order"))).toEqual(ofWest(entries));
@@ -162,18 +164,18 @@ test("JO-103 EN-102 orders and tokens are the same after a primary is deleted, p
   await pair.promote();
   await expect.poll(() => listsAt(standby), patiently).toEqual(before);
   for (const line of ["envoys token list", "events", "audit verify"])
-    expect(await order(standby, line)).toMatch(/the copy at two.* as of 20/u);
+    expect(await order(standby, line)).toMatch(/the copy on server two.* as of 20/u);
 
   expect(await order(standby, `peer remove one --recovery-key-file ${pair.recoveryFile} --yes`)).toContain(
-    "Still valid",
+    "Inherited tokens are still valid",
   );
   setPeers(third, "standby: two");
   await Promise.all([reloadPeers(standby, "standby_of: [three]"), fleet.start("three")]);
   await pair.join(third, standby);
   await expect.poll(() => listsAt(third), patiently).toEqual(before);
   const { install } = expectAnswer(await third.ask("token-create", { pattern: "*", dryRun: true }), "voucher");
-  expect(await order(third, "envoys token list")).toContain(`before the token with: ${install ?? "?"}`);
-  expect(await order(third, "audit verify")).toMatch(/^the former one /mu);
+  expect(await order(third, "envoys token list")).toContain(`followed by the token: ${install ?? "?"}`);
+  expect(await order(third, "audit verify")).toMatch(/^the former server one /mu);
   expect([await enroll("after"), await enroll("spent")]).toEqual([true, false]);
   const [newest] = expectAnswer(await third.ask("token-list", {}), "vouchers").vouchers;
   await order(third, `envoys token revoke ${newest?.id ?? ""} --yes`);
@@ -181,5 +183,5 @@ test("JO-103 EN-102 orders and tokens are the same after a primary is deleted, p
 
   await standby.end();
   const kept = async (): Promise<string> => (await cli(third, ["audit", "log", "--bolt", "one"])).err;
-  expect(await kept()).toContain("the copy at three");
+  expect(await kept()).toContain("the copy on server three");
 });

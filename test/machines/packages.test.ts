@@ -45,7 +45,7 @@ test.skipIf(!canRunSystemd)("packages install, and take an agent over", async ()
   expect(sh("vigocli doctor --filter check=backup")).toMatch(/^backup +warning/mu);
   const backup = sh(backUp);
   expect(backup).toMatch(/^localhost-\S+\.backup$/u);
-  expect(sh("vigocli doctor --filter check=backup")).toMatch(/^backup +ok +the last good backup/mu);
+  expect(sh("vigocli doctor --filter check=backup")).toMatch(/^backup +ok +the last successful backup/mu);
   sh(`${bootstrapLine(sh, "web1.example.com")} --hostname web1.example.com --runtime bundled`);
   await expect.poll(() => sh(runningAgents)).toMatch(/^\/opt\/vigo\/releases\/\w+\/vigo$/u);
   const key = sh("vigo status | grep ^key");

@@ -77,13 +77,13 @@ test("a fleet is switched over and back, and a lost primary replaced, with no wo
   expect(before).toContain("never.example.com");
   await pair.kill(primary);
   rmSync(primary.dataDir, { recursive: true });
-  await expect.poll(async () => (await cli(standby, ["envoys", "list"])).err).toContain("No answer from one,");
+  await expect.poll(async () => (await cli(standby, ["envoys", "list"])).err).toContain("Server one did not answer,");
   await refuse(standby, "server promote", "CONFIRMATION_NEEDED");
   said.push(await pair.promote(), (await cli(standby, ["doctor"])).out);
   await pair.servedBy(standby);
   await expect.poll(() => listAt(standby)).toBe(before);
   expect(await order(standby, "envoys list")).toMatch(/^never.* bolt dead/mu);
-  expect(await order(standby, "envoys list")).not.toContain("No answer from");
+  expect(await order(standby, "envoys list")).not.toContain("did not answer, so its machines");
   const pushed = await cli(standby, ["force-push", "--pattern", "ne*"]);
   expect(pushed.out).toMatch(/^not asked: +never.example.com$/mu);
   expect(await order(standby, "peer status")).toContain("peer remove one --recovery-key-file FILE");
@@ -101,7 +101,7 @@ test("a fleet is switched over and back, and a lost primary replaced, with no wo
   await pair.copied();
   for (const server of [primary, standby]) await expect.poll(() => listAt(server)).toBe(grown);
   said.push(await order(standby, "peer status"), await order(primary, "doctor"));
-  expect(said.at(-1)).toMatch(/^unserved +warning .*2 machines of the former one, which was removed/mu);
+  expect(said.at(-1)).toMatch(/^unserved +warning .*2 machines of the former server one, which was removed/mu);
   const other = new TrialAgent("never.example.com");
   await expect(other.enrollHere(await tokenOf(primary, "*"), patienceMs)).rejects.toThrow("IDENTITY_CONFLICT");
   await off[0]?.vigo("run", "--once");

@@ -201,6 +201,6 @@ test("a cut of the founder that would leave nobody is refused, and names the cut
   const said = await refusal(`${remove} ${genesis}`, "west");
   expect(said).toContain("CUT_INVALID");
   expect(said).not.toContain("replacement of the recovery key");
-  await type(`${remove} ${/\(this server\) stays with --cut (\w+)/u.exec(said)?.[1]}`, "west");
+  await type(`${remove} ${/\(this server\): to keep this bolt, use --cut (\w+)/u.exec(said)?.[1]}`, "west");
   expect(await type("spanner bolt list -o name", "west")).toBe("west\n");
 });

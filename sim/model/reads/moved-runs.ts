@@ -23,7 +23,13 @@ function wasHandedOver({ scene, weather }: Evidence, machine: Machine, stay: Sta
 }
 
 /** Whether the standby that adopted the machine out of this stay had the run in its copy, and time to take it over. */
-function wasAdopted({ weather }: Evidence, machine: Machine, stay: Stay, { run }: Acknowledged, beforeUs: number): boolean {
+function wasAdopted(
+  { weather }: Evidence,
+  machine: Machine,
+  stay: Stay,
+  { run }: Acknowledged,
+  beforeUs: number,
+): boolean {
   const next = machine.stays[machine.stays.indexOf(stay) + 1];
   if (next === undefined || next.fromUs + fetchUs > beforeUs || !next.copiedMs.includes(run.startedMs)) return false;
   const { fence, generation } = next.placement;

@@ -42,23 +42,27 @@ export function backupFindings(state: BackupState | undefined): Finding[] {
     : "`vigocli backup create FILE`";
   if (failed !== null && (isSetUp || isRecent(failed.atMs))) {
     const says = `${last}; the attempt at ${wallText(failed.atMs)} failed: ${failed.why}`;
-    return [{
-      check,
-      result: "warning",
-      title: "The last backup failed",
-      says,
-      next: `fix the cause, then run ${again}`,
-    }];
+    return [
+      {
+        check,
+        result: "warning",
+        title: "The last backup failed",
+        says,
+        next: `fix the cause, then run ${again}`,
+      },
+    ];
   }
   if (!isSetUp) return [ok(check, `regular backups are not set up; ${last}`)];
   if (goodMs !== null && isRecent(goodMs)) return [ok(check, last)];
   const title = goodMs === null ? "There is no backup" : "The last backup is old";
   const says = `${last}, and one is expected every ${ageText(limitMs)}`;
-  return [{
-    check,
-    result: "warning",
-    title,
-    says,
-    next: `run ${again}. To change the expected interval, set checks.backup_age in server.yaml`,
-  }];
+  return [
+    {
+      check,
+      result: "warning",
+      title,
+      says,
+      next: `run ${again}. To change the expected interval, set checks.backup_age in server.yaml`,
+    },
+  ];
 }

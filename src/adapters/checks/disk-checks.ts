@@ -86,8 +86,7 @@ export function peerDiskFindings({ id, name, disk }: BoltJson): Finding[] {
   if (worst === undefined) return [];
   const texts = troubleTexts(name);
   const says = troubles.map((trouble) => texts[trouble][1]).join("; ");
-  const next =
-    `run vigocli doctor on ${name}${worst === "copy-damaged" ? ". To make a new copy, run vigocli peer reseed" : ""}`;
+  const next = `run vigocli doctor on ${name}${worst === "copy-damaged" ? ". To make a new copy, run vigocli peer reseed" : ""}`;
   const result = worst === "low-space" ? "warning" : "failed";
   return [{ check: `disk of ${name}`, result, title: texts[worst][0], says, next, bolt: id }];
 }

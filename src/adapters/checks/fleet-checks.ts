@@ -76,11 +76,13 @@ export function coverageFindings(status: StatusJson, versions: readonly VersionS
     if (live === undefined)
       return [{ ...warning, says: `no policy is live for ${own}`, next: "vigocli config publish" }];
     const says = `version ${live} has not arrived here, so there is no policy for ${own}`;
-    return [{
-      ...warning,
-      says,
-      next: "start a bolt that has this version, or publish it again. For details, run vigocli config status",
-    }];
+    return [
+      {
+        ...warning,
+        says,
+        next: "start a bolt that has this version, or publish it again. For details, run vigocli config status",
+      },
+    ];
   }
   const { noPolicyHostnames: names } = machines;
   const more = count > names.length ? ` and ${count - names.length} more` : "";

@@ -59,8 +59,7 @@ function linkFinding(
     const line = role === "standby" ? `standby_of: [${status.name}]` : `standby: ${status.name}`;
     const next = {
       unknown: "run `vigocli peer invite` on the server with the machines, then `vigocli peer join` on the new one",
-      "one-sided":
-        `put peers: {${line}} into server.yaml on server ${name}, then reload that server with ${reloadCommand}`,
+      "one-sided": `put peers: {${line}} into server.yaml on server ${name}, then reload that server with ${reloadCommand}`,
       "not-accepted": `add ${name} to policy.accept, and restart vigosrv`,
       gone: "to add a replacement, run vigocli peer invite; otherwise delete the old server from peers in server.yaml",
     }[state];
@@ -85,12 +84,14 @@ function roleFindings(primary: string | null, status: StatusJson): Finding[] {
   if (!marks.includes("fenced") && !marks.includes("draining")) return [];
   const title = `${name} is ${marks.includes("fenced") ? "failed" : "switched"} over`;
   const says = `server ${name} accepts no machines, because its standby has taken over`;
-  return [warning(
-    `role of ${name}`,
-    title,
-    says,
-    `when ${name} is ready to take its machines back, run vigocli peer return ${name}`,
-  )];
+  return [
+    warning(
+      `role of ${name}`,
+      title,
+      says,
+      `when ${name} is ready to take its machines back, run vigocli peer return ${name}`,
+    ),
+  ];
 }
 
 /** On a primary: the state of the copy that it sends to its standby. */
@@ -100,8 +101,7 @@ function sentFinding({ problem, stalledSinceMs, state, lagMs, behindSinceMs }: S
   if (problem !== null) return failedBy(check, problem, "The copy at the standby has stopped");
   if (stalledSinceMs !== null) {
     const says = `changes and run reports have been refused since ${wallText(stalledSinceMs)}`;
-    const next =
-      `start the standby. To continue without it, set peers.sync: none in server.yaml, then run ${reloadCommand}`;
+    const next = `start the standby. To continue without it, set peers.sync: none in server.yaml, then run ${reloadCommand}`;
     return { check, result: "failed", title: "Writes wait for the standby", says, next };
   }
   if (state === "seeding")
@@ -141,8 +141,7 @@ function keptFinding(primary: PrimaryJson, onDisk: CopyState | undefined): Findi
   if (problem !== null) return failedBy(check, problem, `The ${check} has stopped`);
   const fault = onDisk === undefined ? null : copyFault(onDisk);
   if (fault !== null) {
-    const next =
-      `check dmesg here for disk errors. Then, on server ${primary.name} while it is up, run vigocli peer reseed`;
+    const next = `check dmesg here for disk errors. Then, on server ${primary.name} while it is up, run vigocli peer reseed`;
     return { check, result: "failed", title: `The ${check} is damaged`, says: fault, next };
   }
   const unread = onDisk?.unread ?? null;

@@ -172,7 +172,7 @@ function standingFindings({ id, name, marks }: BoltJson): Finding[] {
       "is fenced",
       "it was declared dead",
       "if the bolt is back, run `vigocli spanner bolt return` on it. " +
-      `Otherwise run vigocli spanner bolt remove ${name}`,
+        `Otherwise run vigocli spanner bolt remove ${name}`,
     ],
   ] as const;
   const found = standings.find(([mark]) => marks.includes(mark));

@@ -75,8 +75,9 @@ function enrollmentFindings(tokens: readonly IssuedEnrollmentToken[], nowMs: num
     .sort((a, b) => a.expiresMs - b.expiresMs);
   if (due.length === 0) return [];
   const title = "An enrollment token expires soon";
-  const says =
-    listText(due.map((one) => `${shortId(one.id)} for ${one.pattern} expires at ${wallText(one.expiresMs)}`));
+  const says = listText(
+    due.map((one) => `${shortId(one.id)} for ${one.pattern} expires at ${wallText(one.expiresMs)}`),
+  );
   const next =
     "to replace the token, run `vigocli envoys token create` here with the same pattern. " +
     "If it is no longer needed, run vigocli envoys token revoke ID";

@@ -61,8 +61,7 @@ export function overlapsOf(wanted: readonly string[], { own, others }: Claims): 
           const witness = pattern.ok && other.ok ? overlap(pattern.value, other.value) : undefined;
           if (witness === undefined) continue;
           const message = `Pattern "${value}" of this server and pattern "${text}" of ${name} both match "${witness}".`;
-          const next =
-            `change spanner.patterns here or on ${name}. For details, run vigocli spanner route explain ${witness}`;
+          const next = `change spanner.patterns here or on ${name}. For details, run vigocli spanner route explain ${witness}`;
           return [{ code: "PATTERN_OVERLAP", message, value, next }];
         }
       }

@@ -26,8 +26,7 @@ export function unsafeStacks(folder: string, { uid, gid }: Publisher): Refusal |
       if (others !== null) {
         const message = `${others} can write this part of stacks/, and so decide what runs as root on every machine.`;
         const all = quoted(`${folder}/`);
-        const next =
-          `check the files for unwanted changes, then run chown -R ${uid}:${gid} ${all} && chmod -R o-w ${all}`;
+        const next = `check the files for unwanted changes, then run chown -R ${uid}:${gid} ${all} && chmod -R o-w ${all}`;
         return { code: "STACKS_UNSAFE", message, value: path, next };
       }
       for (const name of status.isDirectory() ? readdirSync(path) : []) {

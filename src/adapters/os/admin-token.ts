@@ -42,7 +42,6 @@ function requireValidToken(text: string, path: string): string {
   const token = text.trim();
   if (/^[\x21-\x7e]{32,}$/u.test(token)) return token;
   const message = "The admin token is damaged: it needs at least 32 characters, all of them letters, digits or signs.";
-  const next =
-    `restore the file. To generate a new token instead, stop vigosrv, run rm ${quoted(path)}, and start vigosrv`;
+  const next = `restore the file. To generate a new token instead, stop vigosrv, run rm ${quoted(path)}, and start vigosrv`;
   throw new Refused({ code: "ADMIN_TOKEN_CORRUPT", message, value: path, next });
 }

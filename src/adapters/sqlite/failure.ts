@@ -58,8 +58,7 @@ export function openRefusal(caught: unknown, path: string): Refusal {
 
 /** The file is damaged. It stays unchanged, and no empty database replaces it. */
 export function damagedRefusal(path: string, why: string): Refusal {
-  const message =
-    `The database is damaged (${why}). The server will not start with it, or replace it with an empty one.`;
+  const message = `The database is damaged (${why}). The server will not start with it, or replace it with an empty one.`;
   const next = `vigocli backup restore FILE --replace, which sets ${quoted(path)} aside`;
   return { code: "DATABASE_DAMAGED", message, value: path, next };
 }

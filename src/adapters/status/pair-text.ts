@@ -31,8 +31,10 @@ export function pairLines(status: StatusJson, pair: PairJson): readonly Line[] {
 export function primaryLines(status: StatusJson, primary: PrimaryJson): readonly Line[] {
   const first: Line = ["primary", partnerText(status, primary)];
   if (primary.state !== "paired") return [first];
-  const asked: Line =
-    ["asked here", `${primary.asking} of its machines contacted this server since the link went down`];
+  const asked: Line = [
+    "asked here",
+    `${primary.asking} of its machines contacted this server since the link went down`,
+  ];
   const { room, coming } = seatsFor(status, primary);
   const basis = isCopyUnread(status, primary)
     ? " by its last heartbeat; a promotion adds any newer ones from the copy"

@@ -10,7 +10,8 @@ import { withoutColor } from "./colors.ts";
  */
 export function refusalText({ code, message, value, next, retryAfterS }: Refusal, paint = withoutColor): string {
   const parts = [`${paint("bad", `${sanitizeForTerminal(code, 80)}:`)} ${sentence(sanitizeForTerminal(message))}`];
-  if (value !== undefined && !names(sanitizeForTerminal(message), value)) parts.push(`Value: "${sanitizeForTerminal(value, 200).replaceAll('"', '\\"')}".`);
+  if (value !== undefined && !names(sanitizeForTerminal(message), value))
+    parts.push(`Value: "${sanitizeForTerminal(value, 200).replaceAll('"', '\\"')}".`);
   if (retryAfterS !== undefined && next?.endsWith(`again in ${retryAfterS} s`) !== true)
     parts.push(`Try again in ${retryAfterS} s.`);
   const step = next ?? (retryAfterS === undefined && hasTrait(code, "shows-next") ? errorOf(code).next : undefined);

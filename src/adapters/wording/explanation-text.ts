@@ -26,9 +26,7 @@ export function unseenText(version: number): string {
 }
 
 export function waitsForText({ version, wave }: { readonly version: number; readonly wave: number }): string {
-  return (
-    `Version ${version} is being rolled out, and this machine (wave ${wave}) has not received it or has reverted it.`
-  );
+  return `Version ${version} is being rolled out, and this machine (wave ${wave}) has not received it or has reverted it.`;
 }
 
 /** The line of a machine in a version and in the one before it, by their patterns. */

@@ -36,9 +36,7 @@ export function copyText({ bolt, name, standing, kept, isSuperseded, missing }: 
       "marked as superseded."
     );
   const asOf = `as of ${wallText(kept.asOfMs)}; later entries are not known`;
-  return (
-    `Server ${who} ${standingTexts[standing]}. Its journal comes from ${copy}: ${rangeText(kept)}, ${asOf}.${lacks}`
-  );
+  return `Server ${who} ${standingTexts[standing]}. Its journal comes from ${copy}: ${rangeText(kept)}, ${asOf}.${lacks}`;
 }
 
 function rangeText({ from, to }: Copy["missing"][number]): string {

@@ -20,8 +20,7 @@ export function rivalsText({ live, newest, count }: Rivals): string {
 }
 
 export function rivalsAdvice({ newest }: Rivals): string {
-  const look =
-    `review the other version with \`vigocli config history\` and \`vigocli config diff ${shortId(newest.row)}\``;
+  const look = `review the other version with \`vigocli config history\` and \`vigocli config diff ${shortId(newest.row)}\``;
   return (
     `${look}. Run \`vigocli config pull\` and add any missing changes. ` +
     "Then, even if none were missing, run vigocli config publish"

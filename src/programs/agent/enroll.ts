@@ -114,7 +114,8 @@ function askBolts(options: AskOptions, enrollment: EnrollmentSettings): Promise<
 
 function alreadyEnrolled({ receipt }: SavedEnrollment): Refused {
   const message = `This agent is enrolled already, as ${receipt.message.hostname}.`;
-  const next = "check `vigo status`. To change the name, use `vigo rename`. On a cloned machine, add --new-key. " +
+  const next =
+    "check `vigo status`. To change the name, use `vigo rename`. On a cloned machine, add --new-key. " +
     "If the agent can no longer reach any bolt, add --again";
   return new Refused({ code: "ALREADY_ENROLLED", message, value: receipt.message.hostname, next });
 }

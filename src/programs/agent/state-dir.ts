@@ -57,7 +57,8 @@ const unwritable: ReadonlySet<RefusalCode> = new Set(["STORAGE_READONLY", "STORA
 
 /** What to do when both copies of a file are damaged. */
 const waysBack: Readonly<Record<string, string>> = {
-  key: "restore the file from a backup. Without one, run `vigocli envoys replace HOSTNAME`, " +
+  key:
+    "restore the file from a backup. Without one, run `vigocli envoys replace HOSTNAME`, " +
     "then on this machine run vigo enroll --new-key --token TEXT",
   place: "run `vigo enroll --token TEXT`, which keeps the key, or restore the file from a backup",
 };

@@ -180,7 +180,8 @@ export function missingIn({ complete, bolts }: Pick<Answer<"envoys">, "complete"
 
 /** The refusal that ends a command with exit code 3, after it has printed an incomplete answer. */
 export function unanswered(names: readonly string[]): Refused {
-  const message = `The result may be incomplete or out of date, because ` +
+  const message =
+    `The result may be incomplete or out of date, because ` +
     `${names.length} of the bolts did not answer: ${names.join(", ")}.`;
   return new Refused({ code: "ANSWERS_MISSING", message, value: names.join(", "), next: "vigocli doctor" });
 }

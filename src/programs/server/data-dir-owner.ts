@@ -34,8 +34,7 @@ export function dataDirRefusal(
     return { ...value, message, next: "set spanner.mode: spanner in server.yaml, or use another data_dir" };
   }
   if (config.spannerId === spannerId) return null;
-  const message =
-    `This data directory belongs to a bolt of spanner "${spannerId}", but server.yaml says "${config.spannerId}".`;
+  const message = `This data directory belongs to a bolt of spanner "${spannerId}", but server.yaml says "${config.spannerId}".`;
   return { ...value, message, next: `set spanner_id: ${spannerId} in server.yaml, or use another data_dir` };
 }
 

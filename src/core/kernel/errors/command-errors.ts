@@ -29,7 +29,7 @@ export const commandErrors = {
     "shows-next",
     "try-another-bolt",
   ],
-  CHECKS_FAILED: ["failed", "At least one health check failed.", "see the column NEXT"],
+  CHECKS_FAILED: ["failed", "At least one health check failed.", "follow the advice in the NEXT column"],
   CONFIRMATION_NEEDED: ["misused", "The order was not confirmed; nothing was changed.", "run it again, and confirm it"],
   COUNT_INVALID: ["invalid", "The number of machines is out of range.", "give a number in that range"],
   CURSOR_INVALID: ["invalid", "The cursor does not fit this listing or sort order.", "ask again without a cursor"],

@@ -23,16 +23,16 @@ export function notServing(phase: string): Refusal {
     const message = "This server is no longer in its spanner. The other bolts take over its agents.";
     return { code: boltGone, message, retryAfterS: 30 };
   }
-  return { code: notAMember, message: `This server is ${phase} and serves no agents.`, retryAfterS: 30 };
+  return { code: notAMember, message: `This server is in the phase "${phase}" and serves no agents.`, retryAfterS: 30 };
 }
 
 export function notEnrolling(phase: string): Refusal {
-  const message = `This server is ${phase}: it serves the agents it has and takes no new ones.`;
+  const message = `This server is in the phase "${phase}": it serves the agents it has and takes no new ones.`;
   return { code: "NOT_A_MEMBER", message, retryAfterS: 30 };
 }
 
 export function membersOnly(phase: string): Refusal {
-  const message = `This server is ${phase}: only a member of a spanner can enroll, move or remove envoys.`;
+  const message = `This server is in the phase "${phase}": only a member of a spanner can enroll, move or remove envoys.`;
   return { code: "NOT_A_MEMBER", message, next: "vigocli spanner status" };
 }
 
@@ -65,8 +65,7 @@ export function ownerElsewhere(owner: string): Refusal {
 }
 
 export function ownerGone(owner: string): Refusal {
-  const message =
-    `This envoy belongs to bolt ${owner}, which is no longer in the spanner. Another bolt will take over.`;
+  const message = `This envoy belongs to bolt ${owner}, which is no longer in the spanner. Another bolt will take over.`;
   return { code: boltGone, message, retryAfterS: 30 };
 }
 
@@ -93,8 +92,7 @@ export function noOwner(hostname: Hostname, routing: Routing): Refusal {
   const owners = [routing.pin(hostname), ...routing.claims(hostname).map(({ owner }) => owner)];
   const drained = owners.find((owner) => owner?.state === "draining")?.name;
   if (drained !== undefined) {
-    const message =
-      `Hostname ${hostname} belongs to bolt ${drained}, which is being drained and takes no new machines.`;
+    const message = `Hostname ${hostname} belongs to bolt ${drained}, which is being drained and takes no new machines.`;
     return { code: "NO_OWNER", message, value: hostname, next: `vigocli spanner bolt activate ${drained}` };
   }
   const nearest = routing.nearest(hostname, 3).map(({ pattern }) => pattern.text);
@@ -126,8 +124,7 @@ export const checkInFirst: Refusal = {
 };
 
 export function cannotRename(bolt: string): Refusal {
-  const message =
-    `Bolt ${bolt} owns the new hostname, but its release is too old to accept a renamed machine; nothing was renamed.`;
+  const message = `Bolt ${bolt} owns the new hostname, but its release is too old to accept a renamed machine; nothing was renamed.`;
   return { code: "BOLTS_BEHIND", message, value: bolt, next: "upgrade vigosrv there" };
 }
 
@@ -158,8 +155,7 @@ export function enrollmentTokenExpired(expiresMs: number, nowMs: number): Refusa
 export function tooManyEnrollmentTokens(most: number): Refusal {
   return {
     code: "TOO_MANY_VOUCHERS",
-    message:
-      `This bolt has reached its limit of ${most} open tokens. To enroll many machines, use one token with a pattern.`,
+    message: `This bolt has reached its limit of ${most} open tokens. To enroll many machines, use one token with a pattern.`,
     next: "vigocli envoys token list",
   };
 }
@@ -307,8 +303,7 @@ export function policyBehind(name: string, offered: number, own: number | null, 
   const perhaps = hasAcceptList ? ". Its policy.accept setting may exclude that version permanently" : "";
   return {
     code: "POLICY_BEHIND",
-    message:
-      `Bolt ${name} serves ${served}, and cannot accept this envoy until it also has version ${offered}${perhaps}.`,
+    message: `Bolt ${name} serves ${served}, and cannot accept this envoy until it also has version ${offered}${perhaps}.`,
     value: String(offered),
     next: "vigocli config status",
     retryAfterS: 5,

@@ -92,8 +92,7 @@ export function whyPairFull({ roster, config, self }: World): Refusal | null {
   if (seated.length < 2 || !(config.mode === "standalone" || isOtherStandalone)) return null;
   return {
     code: "PAIR_FULL",
-    message:
-      `A pair cannot have a third server, and this one already has ${seated.map(({ name }) => name).join(" and ")}.`,
+    message: `A pair cannot have a third server, and this one already has ${seated.map(({ name }) => name).join(" and ")}.`,
     next:
       "to replace a server, run `vigocli peer remove NAME`. " +
       "If a server has lost its database, run `vigocli peer join --again` there. " +

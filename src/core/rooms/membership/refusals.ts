@@ -41,7 +41,7 @@ export function changeUnderWay(phase: string): Refusal {
 export function notAMember(phase: string): Refusal {
   return {
     code: "NOT_A_MEMBER",
-    message: `This server is ${phase}, and only a member of a spanner can do that.`,
+    message: `This server is in the phase "${phase}", and only a member of a spanner can do that.`,
     next: "vigocli spanner status",
   };
 }
@@ -293,8 +293,7 @@ export function notFenced(name: string): Refusal {
 
 /** The removal may have happened: either the answer or the row that proves the removal was lost. */
 export function removeUncertain(name: string, target: BoltId): Refusal {
-  const message =
-    `Bolt ${name} did not answer the removal request, so the bolt with key ${target} may or may not have been removed.`;
+  const message = `Bolt ${name} did not answer the removal request, so the bolt with key ${target} may or may not have been removed.`;
   const next = "run `vigocli spanner status`. If the bolt is still listed, remove it again";
   return { code: "REMOVE_UNCERTAIN", message, value: target, next };
 }

@@ -11,7 +11,7 @@ export const reasonTooLong: Refusal = {
 };
 
 export function notAMember(phase: string): Refusal {
-  const message = `This server is ${phase}; only a member of a spanner can freeze or hold machines.`;
+  const message = `This server is in the phase "${phase}"; only a member of a spanner can freeze or hold machines.`;
   return { code: "NOT_A_MEMBER", message, next: "vigocli spanner status" };
 }
 

@@ -41,8 +41,7 @@ function undoneBy(room: PolicyRoom, request: PublishRequest, world: World): Else
  * operator saw, and `request.after` that of the policy which was live then.
  */
 export function whyNotAsMeant(room: PolicyRoom, tree: string, request: PublishRequest, world: World): Refusal | null {
-  if (!tree.startsWith(request.tree ?? ""))
-    return planChanged("the files have changed, so nothing was published");
+  if (!tree.startsWith(request.tree ?? "")) return planChanged("the files have changed, so nothing was published");
   const live = world.policy?.digest ?? "";
   const isChanging = room.publishing.size > 0 || room.loading !== null;
   if (request.after !== undefined && (request.after !== live || isChanging))

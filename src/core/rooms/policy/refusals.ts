@@ -6,7 +6,7 @@ import type { Phase } from "../../protocol/status.ts";
 export function notAMember(phase: Phase): Refusal {
   return {
     code: "NOT_A_MEMBER",
-    message: `This server is ${phase}; only a member of a spanner can publish.`,
+    message: `This server is in the phase "${phase}"; only a member of a spanner can publish.`,
     next: "vigocli spanner status",
   };
 }

@@ -12,7 +12,7 @@ export const busy: Refusal = {
 export function noFleetHere(phase: string): Refusal {
   return {
     code: "NOT_A_MEMBER",
-    message: `This server is ${phase} and knows of no fleet.`,
+    message: `This server is in the phase "${phase}" and knows of no fleet.`,
     next: "vigocli spanner status",
   };
 }

@@ -32,7 +32,7 @@ export function takeOrder(scene: Scene | null, call: CallId, order: Order, ctx: 
 /** A dry run has to be refused like the row that the order would write. */
 function whyNoAct({ rollout, world }: Scene): Refusal | null {
   if (rollout.version.row === null || world.phase === "member") return whyNoWrites(world);
-  const message = `This server is ${world.phase}; only a member of a spanner can control a rollout.`;
+  const message = `This server is in the phase "${world.phase}"; only a member of a spanner can control a rollout.`;
   return { code: "NOT_A_MEMBER", message, next: "run the command on another bolt" };
 }
 

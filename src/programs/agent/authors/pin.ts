@@ -37,7 +37,8 @@ export function pinAtEnrollment(state: StateDir, pin: Pin | undefined): void {
   const trust = saved === "lost" ? null : (saved?.trust ?? null);
   if (trust === null || trust.terms === null || !isOn(trust) || trust.list === pin.list) return savePin(state, pin);
   const message = "This machine holds another list of authors; nothing was changed.";
-  const next = "to keep the list that `vigo authors` shows, omit --authors. " +
+  const next =
+    "to keep the list that `vigo authors` shows, omit --authors. " +
     "To replace it, first run vigo authors reset --authors PIN";
   throw new Refused({ code: "AUTHORS_DIFFER", message, value: trust.list, next });
 }

@@ -52,8 +52,7 @@ export function addLoginCommands(root: Command, host: CliHost): void {
     const names = servers.join(", ") || "no server";
     showOutcome(session, {
       would: `log out of ${names}`,
-      done:
-        `Logged out of ${names}. A token stays valid until it expires or you revoke it with vigocli auth token revoke`,
+      done: `Logged out of ${names}. A token stays valid until it expires or you revoke it with vigocli auth token revoke`,
       facts: servers.map((server) => ["server", server] as const),
       json: { servers },
       name: servers.join(" "),

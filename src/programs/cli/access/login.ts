@@ -38,8 +38,7 @@ export function addLogin(root: Command, host: CliHost): void {
     const { target, name, key } = await firstAnswering(targetsOf(serverArgument(session, url), options, host), session);
     const { server } = target;
     const path = loginPath(host, server);
-    const replacing =
-      options.tokenFile !== undefined && existsSync(path) ? ", replacing the earlier login" : "";
+    const replacing = options.tokenFile !== undefined && existsSync(path) ? ", replacing the earlier login" : "";
     if (!options.dryRun) {
       const before = defaultServer(host) ?? server;
       storeLogin(path, target);

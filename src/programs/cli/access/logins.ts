@@ -122,7 +122,6 @@ export function setDefaultServer(host: Home, server: string): void {
 
 /** The refusal for a server without a login. `before` is other advice to put first, ending in "or ". */
 export function noLogin(server: string, before = ""): Refused {
-  const next =
-    `${before}vigocli login ${server} --pin SHA256 --token-file FILE (to list your logins, run vigocli logins)`;
+  const next = `${before}vigocli login ${server} --pin SHA256 --token-file FILE (to list your logins, run vigocli logins)`;
   return new Refused({ code: "NO_LOGIN", message: "There is no login for this server.", value: server, next });
 }

@@ -92,7 +92,8 @@ async function startingPoint(session: Session, options: InitOptions): Promise<{ 
   // and get the new list signed as the successor of the real one, which machines would then follow.
   const isOn = reported.isOn || (live.lists.at(-1)?.need ?? 0) > 0;
   if (isOn && anew !== true) {
-    const next = "to add an author, run `vigocli authors add NAME KEY.pub`. " +
+    const next =
+      "to add an author, run `vigocli authors add NAME KEY.pub`. " +
       "If all keys are lost, run vigocli authors init --anew";
     throw new Refused({ code: "AUTHORS_ON", message: "Policies are already signed by authors.", next });
   }
@@ -126,7 +127,8 @@ function requireKnownPolicy(session: Session, { policy, standing }: Fetched, { s
   const own = readStacksFolder(ownStacks(session, stacks).folder);
   if (own.ok && bodyDigest(own.policy) === bodyDigest(policy)) return;
   const message = "The live policy that the bolt sent cannot be verified, so you must review it before signing.";
-  const next = "repeat the command on a terminal without --yes, " +
+  const next =
+    "repeat the command on a terminal without --yes, " +
     "or first fetch the policy for review with vigocli config pull --stacks stacks";
   throw new Refused({ code: "CONFIRMATION_NEEDED", message, next });
 }

@@ -145,7 +145,8 @@ export function acceptLive(
   }
   if (toOwn === "foreign" || toOwn === "beside") {
     const message = "This bolt's list of authors was changed or lost, without the signatures of the former authors.";
-    const others = `If the authors were replaced, run \`vigocli authors trust PIN\`. ` +
+    const others =
+      `If the authors were replaced, run \`vigocli authors trust PIN\`. ` +
       `If this is another fleet, run rm ${quoted(path)}`;
     const next = `if the bolt has lost its data, run \`vigocli authors restore\`. ${others}`;
     throw new Refused({ code: "AUTHORS_DIFFER", message, next });

@@ -19,7 +19,8 @@ export async function restore(session: Session, options: PublishOptions): Promis
   const known = newestKnown(session);
   const lists = known?.isOn === true ? rememberedLists(session, known.list) : [];
   if (known === null || lists.length === 0) {
-    const next = "run this command on an author's machine. " +
+    const next =
+      "run this command on an author's machine. " +
       "If the server has a new address, first run vigocli authors trust PIN";
     throw new Refused({ code: "AUTHORS_OFF", message: "vigocli holds no list of authors for this server.", next });
   }

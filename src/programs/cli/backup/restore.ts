@@ -239,7 +239,7 @@ function finish(
   session.note(
     mode === "spanner"
       ? "Before you start the server, fetch the authority.key that issued the other bolts' licenses, " +
-        `and run: ${prepare}`
+          `and run: ${prepare}`
       : `As the user ${owner.name}, run vigocli license fingerprint, have a license issued for that fingerprint, then run vigocli license install FILE`,
   );
 }

@@ -50,8 +50,10 @@ export async function noteUntold(session: Session, filter: VerbInput<"envoy-coun
   const untold = `kernel=${unknownFact}`;
   const answer = await session.ask("envoy-counts", { ...filter, fact: untold }).catch(refusalIn);
   if ("code" in answer || answer.total === 0) return;
-  session.note(`No facts are known for ${countText(answer.total, "more envoy")}. ` +
-      `For a list, run vigocli envoys list --fact ${untold}`);
+  session.note(
+    `No facts are known for ${countText(answer.total, "more envoy")}. ` +
+      `For a list, run vigocli envoys list --fact ${untold}`,
+  );
 }
 
 type Counted = NonNullable<Answer<"envoy-counts">["by"]>;

@@ -171,8 +171,8 @@ function throwIfLeft(removals: readonly Removal[]): void {
   const left = removals.filter(({ refusal }) => refusal !== null);
   const first: Pick<Refusal, "code" | "message"> | null = left[0]?.refusal ?? null;
   if (first === null) return;
-  const message = `${countText(left.length, "envoy")} of ${removals.length} could not be removed. ` +
-    `First error: ${first.message}`;
+  const message =
+    `${countText(left.length, "envoy")} of ${removals.length} could not be removed. ` + `First error: ${first.message}`;
   const value = left.map(({ hostname }) => hostname).join(", ");
   throw new Refused({ code: first.code, message, value, next: "fix the error, then repeat the command" });
 }

@@ -31,7 +31,7 @@ export async function confirmRemoval(session: Session, bolt: string, key: string
 
 export const whatCutTakes =
   "If the removed bolt admitted other bolts after the cut, they lose their membership too. " +
-    "Their machines are then no longer listed. " +
+  "Their machines are then no longer listed. " +
   "After the removal, `vigocli spanner status -o wide` lists such bolts under `undone`.";
 
 export const whatLeavingTakes =

@@ -114,8 +114,7 @@ async function showVerified(session: Session): Promise<void> {
 
 function differing(first: Answer<"verify">["firstDifference"]): Refused {
   const code = "ROSTERS_DIFFER";
-  const next =
-    "wait a minute for connected bolts to synchronize, then run vigocli spanner status --verify";
+  const next = "wait a minute for connected bolts to synchronize, then run vigocli spanner status --verify";
   if (first === null) return new Refused({ code, message: "The member lists of these bolts differ.", next });
   const { row, heldBy, missingAt, says } = first;
   const where = `held by ${heldBy.join(", ")}, missing at ${missingAt.join(", ")}`;

@@ -217,9 +217,8 @@ async function follow(session: Session, drained: { readonly bolt: string; readon
     },
     { isShown: session.options.watch, isOver: () => last !== undefined && last.state !== "draining" },
   );
-  const except = last?.stragglers.length === 0
-    ? ""
-    : ", except the stragglers above, which have not checked in at that bolt yet";
+  const except =
+    last?.stragglers.length === 0 ? "" : ", except the stragglers above, which have not checked in at that bolt yet";
   if (last?.state === "drained") return session.note(`${name} is drained: all envoys have arrived${except}.`);
   throw unfinished(ended, name, last);
 }

@@ -108,8 +108,7 @@ async function follow(session: Session): Promise<void> {
     return session.note(left === 0 ? "Every envoy is at the bolt where it belongs." : "The rebalance was stopped.");
   }
   const code = ended === "timed out" ? "TIMEOUT" : "DRAIN_UNDER_WAY";
-  const message =
-    `The rebalance continues in the background, with ${countText(left + underway, "envoy")} still to arrive.`;
+  const message = `The rebalance continues in the background, with ${countText(left + underway, "envoy")} still to arrive.`;
   throw new Refused({ code, message, next: "vigocli spanner rebalance-status" });
 }
 

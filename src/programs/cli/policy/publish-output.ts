@@ -253,8 +253,10 @@ function doneText(published: Published, missing: number): string {
   const { version, isNew, rollout } = published;
   if (!isNew) return `Version ${version} has the same content and is already live; nothing was changed.`;
   if (missing > 0)
-    return `Version ${version} waits for ${countText(missing, "more author")}. ` +
-      `To sign it, run vigocli config publish ${version}`;
+    return (
+      `Version ${version} waits for ${countText(missing, "more author")}. ` +
+      `To sign it, run vigocli config publish ${version}`
+    );
   const command = rollout === undefined ? "config status" : "rollout status";
   return `Version ${version} is published${inWaves(published)}. To follow its progress, run vigocli ${command} --watch`;
 }

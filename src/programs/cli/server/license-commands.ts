@@ -291,7 +291,7 @@ function requireUsable(license: License, authorityFile: string | undefined, conf
   const message = `The license is not valid on this server. ${failed.join(" ")}`;
   const forThis =
     "run `vigocli license fingerprint`, " +
-      "then issue a license for that fingerprint with your authority key (see vigolicense issue --help)";
+    "then issue a license for that fingerprint with your authority key (see vigolicense issue --help)";
   const next = authority === null ? "add --authority authority.pub, the file that vigolicense keygen printed" : forThis;
   throw new Refused({ code: "LICENSE_REFUSED", message, value: license.id, next });
 }
@@ -374,8 +374,7 @@ async function updateLocal(session: Session, { dryRun, trustClock }: UpdateOptio
   if (trustClock) {
     // A server judges licenses by the latest time it has seen, so a clock that was once ahead ends them early.
     // --trust-clock makes the server forget that later time.
-    const question =
-      `Is it ${clock} now, as the clock shows? Licenses and tokens that expired early become valid again.`;
+    const question = `Is it ${clock} now, as the clock shows? Licenses and tokens that expired early become valid again.`;
     await session.confirm(question, dryRun, "This turns the time of the server back");
     if (!dryRun) requestClockTrust(dataDir);
   }

@@ -216,8 +216,9 @@ function noServer({ file }: ServerConfig, path: string, what: string): Refused {
   const message = `No server has run here yet: the server's ${what} does not exist.`;
   const start = "start vigosrv, or name its settings file with --config";
   const login = "vigocli login URL --pin SHA256 --token-file FILE";
-  const next = file === null
-    ? `for a remote server, run \`${login}\`. For a server on this host, ${start}`
-    : `${start}. For a remote server, run ${login}`;
+  const next =
+    file === null
+      ? `for a remote server, run \`${login}\`. For a server on this host, ${start}`
+      : `${start}. For a remote server, run ${login}`;
   return new Refused({ code: "NO_LOCAL_SERVER", message, value: path, next });
 }

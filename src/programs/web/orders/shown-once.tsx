@@ -14,7 +14,7 @@ export function ShownOnce(props: { text: string; kind?: "text"; children: Compon
       <div class="once">
         <Cli kind={props.kind ?? ""}>{props.text}</Cli>
       </div>
-      <p class="muted">It is shown only this once. Hand it over like a password.</p>
+      <p class="muted">It is shown only this once. Keep it secret, like a password.</p>
     </>
   );
 }

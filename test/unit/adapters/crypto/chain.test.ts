@@ -125,12 +125,12 @@ test("the end of a root bounds the certificate, is told, and is cured by renewin
   const made = await open();
   const endMs = endOf(text("root"));
   expect(certificateEnds(made, Date.now())).toEqual({ server: endMs, ca: endMs });
-  expect(problems(endMs - dayMs)).toContainEqual(expect.stringMatching(/^warning: CN=root ends at/u));
+  expect(problems(endMs - dayMs)).toContainEqual(expect.stringMatching(/^warning: CN=root expires at/u));
   expect((await open([], endMs - dayMs)).notes).toEqual([]);
   const lateMs = endMs + dayMs;
   // For clients that have a renewed root already.
   expect(endOf((await open([], lateMs)).certPem)).toBeGreaterThan(lateMs);
-  expect([isTaken(lateMs), problems(lateMs)]).toEqual([false, [expect.stringMatching(/^failed: CN=root ended at/u)]]);
+  expect([isTaken(lateMs), problems(lateMs)]).toEqual([false, [expect.stringMatching(/^failed: CN=root expired at/u)]]);
   shell("cp root old");
   issue("root", "root", {});
   shell("cat middle old root > ca");
@@ -178,5 +178,5 @@ test("a root whose time has not begun fails", async () => {
     openssl ca -batch -config conf -selfsign -keyfile root.key -md sha256 -outdir . -extfile extensions \\
       ${dates} -in request -out root; cat middle root > ca`);
   await open();
-  expect([isTaken(), problems()]).toEqual([false, [expect.stringMatching(/^failed: CN=root begins only at/u)]]);
+  expect([isTaken(), problems()]).toEqual([false, [expect.stringMatching(/^failed: CN=root is not valid until/u)]]);
 });

@@ -144,7 +144,7 @@ test.each([
 test("a refusal without advice gets the usual step of its code, and its own advice stands alone", () => {
   const told = (advice: object, code = "BUSY"): string =>
     refusalText({ code: receivedCode(code), message: "Too much.", ...advice });
-  expect(told({})).toMatch(/^BUSY: Too much. Next: the same command again .*\n$/u);
+  expect(told({})).toMatch(/^BUSY: Too much. Next: try again in a few seconds.*\n$/u);
   expect(told({ next: "wait" })).toBe("BUSY: Too much. Next: wait\n");
   expect(told({ retryAfterS: 3 })).toBe("BUSY: Too much. Try again in 3 s.\n");
   expect(told({}, "constructor")).toBe("constructor: Too much.\n");

@@ -83,9 +83,7 @@ test("a version that closes the firewall is taken back after the time, and stays
   site.pass(4 * intervalMs);
   expect(site.runs).toEqual(["1 plain", "b keep", "1 undo"]);
   expect(site.reported.at(-1)).toMatchObject({ fingerprint: "1".repeat(32), refusedPolicy: 2 });
-  expect(site.refused?.why).toMatch(
-    /^POLICY_TAKEN_BACK: This machine took version 2 back, because it reached no bolt/u,
-  );
+  expect(site.refused?.why).toMatch(/^POLICY_TAKEN_BACK: This machine reverted version 2, because it reached no bolt/u);
   const guard = required(site.work?.guard, "no guard is saved");
   expect(decodeGuard(encodeGuard(guard))).toMatchObject({ ...guard, before: { version: 1 } });
   site.served = { version: 2, digit: "b" };

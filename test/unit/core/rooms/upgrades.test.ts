@@ -59,7 +59,7 @@ test("an upgrade that ends while the program is looked for is refused as ended",
   west.sendAsAgent(envoyOf("a"), started, (reply) => replies.push(reply));
   west.sendAsAgent(envoyOf("a"), { ...started, state: "failed", why: "no room" }, () => undefined);
   bench.settle();
-  expect(replies).toMatchObject([{ refusal: { message: "Its bolt has no upgrade under way for this machine." } }]);
+  expect(replies).toMatchObject([{ refusal: { message: "The bolt has no upgrade under way for this machine." } }]);
 });
 
 test("a dry run of an upgrade pushes nothing, and leaves no upgrade under way", () => {

@@ -340,11 +340,11 @@ test("T45 what is no request, or too much of one, is told what is wrong with it"
     ["such as __proto__", post('{"__proto__": {}}')],
     ["body is empty", post("")],
     ["is larger", post(`"${"x".repeat(300_000)}"`)],
-    ["of a type that is not taken", post("<x/>", { ...json, "content-type": "text/xml" })],
+    ["content type must be", post("<x/>", { ...json, "content-type": "text/xml" })],
     ["must be a map", post(`${"[".repeat(100_000)}${"]".repeat(100_000)}`)],
     ["ttl: A duration is a number with its unit", post(`{"ttl": ${"[".repeat(50_000)}${"]".repeat(50_000)}}`)],
     ["part of the address is too long", raw(`${url}/api/v1/spanner/bolts/${"x".repeat(9_000)}`, { method: "GET" })],
-    ["escape that means nothing", raw(`${url}/api/v1/spanner/bolts/%ff`, { method: "GET" })],
+    ["invalid percent escape", raw(`${url}/api/v1/spanner/bolts/%ff`, { method: "GET" })],
     [
       "larger than 128 KiB",
       bytesOver(url, `GET / HTTP/1.1\r\nhost: x\r\nx: ${"x".repeat(131_100)}\r\n\r\n`).then(bodyOf),

@@ -63,9 +63,9 @@ test("without a root a command begins in / and knows of none", async () => {
 
 test.each([
   ["echo one; echo two >&2; exit 3", ")\none\ntwo"],
-  ["exit 1", "COMMAND_FAILED: The command ended with code 1. "],
-  ["kill -9 $$", "COMMAND_FAILED: The command was ended by SIGKILL. "],
-  ["printf 'a\\033[31m\\000b'; exit 1", "COMMAND_FAILED: The command ended with code 1 and said: a\\u0000b. "],
+  ["exit 1", "COMMAND_FAILED: The command exited with code 1. "],
+  ["kill -9 $$", "COMMAND_FAILED: The command was killed by SIGKILL. "],
+  ["printf 'a\\033[31m\\000b'; exit 1", "COMMAND_FAILED: The command exited with code 1 and said: a\\u0000b. "],
 ])("how %j ended is told, harmless to show", async (run, told) => {
   expect((await outcomeIn(tempFolder(), a("command", { run })))?.detail).toContain(told);
 });
@@ -87,7 +87,7 @@ test("RS-14 when its time is up a command ends with all it started, also what ig
   const root = tempFolder();
   const run = "(trap '' TERM; echo $$ > ignores; while :; do sleep 0.1; done) & trap '' TERM; echo x; sleep 600";
   const told = await outcomeIn(root, a("command", { run, timeoutS: 1 }));
-  expect(told?.detail).toMatch(/^COMMAND_LATE: The command took longer than it may and was ended and said: x\./);
+  expect(told?.detail).toMatch(/^COMMAND_LATE: The command timed out and was killed and said: x\./);
   // A group that is gone cannot be signalled.
   const group = Number(readFileSync(join(root, "ignores"), "utf8"));
   await until(() => !isAlive(-group));

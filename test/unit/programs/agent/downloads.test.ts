@@ -52,7 +52,9 @@ test("a password goes to its own origin only, and no report has it", async () =>
   expect(await told(`http://me:p%2Fw@${own}/a?token=t`)).toBe(`new file, mode 0644; content from http://${own}/a`);
   expect(seen).toEqual([basic("me:p/w"), basic("me:p/w"), undefined]);
   expect(await told(`http://me:word@${own}/c?token=t`)).toMatch(/status 403\. \(http:\/\/[\d.:]+\/c\)$/u);
-  expect(await told(`http://me:wo/rd@${own}/`)).toMatch(/^DOWNLOAD_FAILED: This is no URL(?!.*wo\/rd)/u);
+  expect(await told(`http://me:wo/rd@${own}/`)).toMatch(
+    /^DOWNLOAD_FAILED: This is not an http or https URL(?!.*wo\/rd)/u,
+  );
 });
 
 test("a server that goes round, breaks off, offers too much or never ends changes nothing", async () => {
@@ -66,7 +68,7 @@ test("a server that goes round, breaks off, offers too much or never ends change
   });
   for (const [path, why] of Object.entries({
     ring: "more than 10 times",
-    local: "no URL of http",
+    local: "other than an http or https URL",
     cut: "was cut",
     huge: "has more than",
   }))

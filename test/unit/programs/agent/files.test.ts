@@ -60,7 +60,7 @@ test("RS-28 a file with a check replaces the old one only when the command accep
   const named = (check: string, content = "new"): FileResource => a("file", { path: "/it's a file", content, check });
   const told = await outcomeIn(root, named('grep -q good %s || { echo "no good: $(cat %s)"; exit 3; }'));
   expect(told).toMatchObject({ result: "failed" });
-  expect(told?.detail).toMatch(/^CHECK_FAILED: .*ended with code 3 and said: no good: new/u);
+  expect(told?.detail).toMatch(/^CHECK_FAILED: .*exited with code 3 and said: no good: new/u);
   expect(standing()).toEqual(before);
   const sees = 'test "$(stat -c %a %s)" = 640 && test "$(dirname %s)" = "$VIGO_ROOT" && grep -q good %s';
   expect(await resultsIn(root, [named(sees, "good")])).toEqual(["changed"]);

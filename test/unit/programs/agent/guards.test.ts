@@ -139,7 +139,7 @@ test.each<[string, readonly Resource[], string]>([
   const refreshes = refreshesInMemory();
   for (const dryRun of [true, false, true, false]) {
     const { outcomes } = await applyIn(root, [...others, restart], { refreshes, dryRun });
-    expect(outcomes.at(-1)).toMatchObject({ result: "skipped", detail: `its refresh stays owed, since ${why}` });
+    expect(outcomes.at(-1)).toMatchObject({ result: "skipped", detail: `its refresh is postponed, since ${why}` });
   }
   expect([existsSync(join(root, "restarts")), refreshes.ids()]).toEqual([false, notify]);
   for (const result of ["changed", "ok"])

@@ -76,7 +76,7 @@ test.each([
   const resource = a("line", { line: "p=1", replaces: "p=" });
   const told = await outcomeIn(root, resource);
   expect(told?.detail).toMatch(/^LINE_UNCLEAR: .*; next: sed -n '1p;[0-9p;]+' \/file$/);
-  expect(told?.detail).toContain(`lines ${named} all begin so`);
+  expect(told?.detail).toContain(`lines ${named} all match`);
   expect(readFileSync(join(root, "file"), "utf8")).toBe(before);
   const others = a("line", { line: "p=2", ensure: "absent" });
   expect(await resultsIn(root, [others, resource])).toEqual(["changed", before.includes("p=1") ? "ok" : "changed"]);

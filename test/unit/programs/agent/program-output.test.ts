@@ -8,7 +8,7 @@ async function linesOf(run: string, secrets: readonly string[] = []): Promise<st
   const outcome = await outcomeIn(tempFolder(), a("command", { run: `${run}; exit 3`, secrets }));
   expect(Buffer.byteLength(outcome?.detail ?? "")).toBeLessThanOrEqual(runLimits.detailBytes);
   const [sentence, ...lines] = outcome?.detail.split("\n") ?? [];
-  expect(sentence).toMatch(/^COMMAND_FAILED: The command ended with code 3\. /u);
+  expect(sentence).toMatch(/^COMMAND_FAILED: The command exited with code 3\. /u);
   return lines;
 }
 

@@ -20,7 +20,7 @@ test.skipIf(!canRunSystemd)("a service is started, enabled, restarted by what it
   const kept = service({ running: true, enabled: true, dependsOn: [`file ${unitPath("probe")}`] });
 
   const [, foreseen] = machine.apply([sleeper(1_000), kept], true);
-  expect(foreseen).toMatch(/^unknown: the run changes \/etc\/systemd first/);
+  expect(foreseen).toMatch(/^unknown: a real run changes \/etc\/systemd first/);
   expect(machine.apply([sleeper(1_000), kept])[1]).toBe("changed: enable; start");
   const started = state();
   expect(started).toMatch(/^active [0-9a-f]{32}$/);
@@ -81,7 +81,7 @@ test.skipIf(!canRunSystemd)("what systemd cannot do is told with a code, and the
     "failed: SERVICE_UNKNOWN",
     "changed: start",
   ]);
-  expect(told[4]).toMatch(/systemctl start failed: it ended with code 1\b.*Job for broken\.service failed/su);
+  expect(told[4]).toMatch(/systemctl start failed: it exited with code 1\b.*Job for broken\.service failed/su);
 });
 
 test.skipIf(!canRunSystemd)(
@@ -175,7 +175,7 @@ test.skipIf(!canRunSystemd)(
       a("file", { path: "/run/pair.crt", check: `${check} %s`, notify }),
       a("service", { name: "pair", running: true }),
     ];
-    const owed = "its refresh stays owed, since file /run/pair.crt failed";
+    const owed = "its refresh is postponed, since file /run/pair.crt failed";
     expect(machine.apply(pair("one", "false"))[3]).toBe(`changed: start; ${owed}`);
     expect(machine.apply(pair("two", "false"))[3]).toBe(`skipped: ${owed}`);
     expect(machine.apply(pair("two", "true"))[3]).toBe("changed: restart");
@@ -195,7 +195,8 @@ test.skipIf(!canRunSystemd)("a service that ends some seconds after each start h
   for (const file of ["changed", "ok"]) {
     const [first, , , again, once, well] = machine.apply(kept);
     expect(first).toContain(file);
-    for (const told of [again, once]) expect(told).toMatch(/^failed: SERVICE_FAILED: .* ended by itself right after/);
+    for (const told of [again, once])
+      expect(told).toMatch(/^failed: SERVICE_FAILED: .* stopped unexpectedly right after/);
     expect(well).toMatch(/^failed: SERVICE_FAILED: .* it ended without an error, or .* needs `Type=oneshot`/);
   }
 });
@@ -222,7 +223,7 @@ test.skipIf(!canRunSystemd)("a long job goes on, once, and what depends on it wa
     a("service", { name: "job", running: true }),
     a("file", { path: "/run/after", dependsOn: ["service job"] }),
   ];
-  const waiting = [expect.stringMatching(/^skipped: its job is still at work/u), expect.stringMatching(/^skipped/u)];
+  const waiting = [expect.stringMatching(/^skipped: its job is still running/u), expect.stringMatching(/^skipped/u)];
   expect(machine.apply(kept, false, 5)).toEqual(waiting);
   expect(machine.apply(kept)).toEqual(waiting);
   machine.ask("touch", "/run/go");
@@ -344,7 +345,7 @@ test.skipIf(!canRunSystemd)(
       service({ name: "job", running: true }),
       service({ reload: true }),
     ]);
-    for (const one of [ends, job]) expect(one).toContain("Its program ended with code 3.");
+    for (const one of [ends, job]) expect(one).toContain("Its program exited with code 3.");
     for (const one of [ends, job, reloaded])
       expect(one).toMatch(/\[11 earlier lines left out\]\n12\n.*\nbad password \(secret\)$/su);
   },

@@ -41,10 +41,10 @@ test("the plan of --staged is not called a file", async () => {
 test("every bolt says that a machine has taken the version back, once it has", async () => {
   const fleet = halted();
   const status = (at: string) => shown("rollout status", { type: "rollout", rollout: fleet.status(at) });
-  for (const at of ["west", "east"]) expect(await status(at)).not.toContain("taken");
+  for (const at of ["west", "east"]) expect(await status(at)).not.toMatch(/taken|reverted/u);
   fleet.machine("a").takeBack(fleet.machine("b").fingerprint, 1);
   fleet.bench.run(120_000);
-  for (const at of ["west", "east"]) expect(await status(at)).toMatch(/^a\S* has already taken version 2 back/mu);
+  for (const at of ["west", "east"]) expect(await status(at)).toMatch(/^a\S* has already reverted version 2/mu);
 });
 
 test("the log of a service does not run into the command that the halt suggests", async () => {
@@ -62,7 +62,7 @@ test("the history marks an aborted version, and a rollback to it warns", async (
 
 test("the refusal of withdrawn changes says what to do with good ones", async () => {
   const text = await shown("config publish --yes", aborted().publish("west", "bad", null, { stacks: "checked" }));
-  expect(text).toContain("if they are good, add --force, which skips no waves");
+  expect(text).toContain("To publish them anyway, add --force (no waves are skipped)");
   expect(text).not.toContain("back to version");
 });
 

@@ -37,8 +37,8 @@ function standby(isPromoted: boolean, order = 0): AnswerJson {
 }
 
 test.each([
-  [false, "1 to come by its last heartbeat; a promotion adds"],
-  [true, " 1 to come\n"],
+  [false, "1 to take over by its last heartbeat; a promotion adds"],
+  [true, " 1 to take over\n"],
 ])("the machines to come, promoted: %s", async (isPromoted, says) => {
   expect((await runAt("peer status", () => standby(isPromoted))).out).toContain(says);
 });
@@ -57,7 +57,7 @@ test("the question before a removal knows of the promotion", async () => {
   for (const isPromoted of [false, true])
     await runAt("peer remove west-1", () => standby(isPromoted), { canConfirm: true, confirm });
   expect(questions[0]).toContain("tokens would be cancelled");
-  expect(questions[1]).toContain("tokens would stay as far as the copy at east-1");
+  expect(questions[1]).toContain("tokens would be preserved in the copy on server east-1");
 });
 
 test("a list says that the newest machines of a silent bolt may be lacking", async () => {
@@ -65,7 +65,7 @@ test("a list says that the newest machines of a silent bolt may be lacking", asy
   for (const isPromoted of [false, true]) {
     const answers: Record<string, AnswerJson> = { expected, status: standby(isPromoted) };
     const { err } = await runAt("envoys list", (verb) => answers[verb] ?? envoysAnswer([]));
-    expect(err.includes("No answer from west-1, so machines")).toBe(!isPromoted);
+    expect(err.includes("Server west-1 did not answer, so its machines")).toBe(!isPromoted);
   }
 });
 
@@ -80,7 +80,9 @@ test("a machine of a former bolt is not called online, except for scripts", asyn
     isFinal: true,
   } as const;
   const list = json({ type: "envoys", envoys: [left], next: null, complete: true, vector: "", bolts: [source] });
-  expect((await runAt("envoys list", () => list)).out).toMatch(/none +unknown .*cache: +the former west-1/su);
+  expect((await runAt("envoys list", () => list)).out).toMatch(
+    /none +unknown .*cache: +the data for the former server west-1/su,
+  );
   expect((await runAt("envoys list --no-headers", () => list)).out).toMatch(/none\s+online/u);
 });
 
@@ -97,7 +99,7 @@ test("converged machines that lack the live policy, or a bolt, are mentioned", (
   const here = { pending: 0, noPolicy: 0 };
   const machines = { total: 3, applied: 2, pending: 1, noPolicy: 0, noPolicyHostnames: [], here, uncounted: [] };
   expect(fleetFindings({ ...fieldsOf("status", standby(true)).status, machines }, {})[1]?.says).toBe(
-    "3 of 3 envoys converged in their last run; 1 yet to apply the live policy; counted as last known: 1 unserved envoy",
+    "3 of 3 envoys converged in their last run; 1 has yet to apply the live policy; counted as last known: 1 unserved envoy",
   );
 });
 

@@ -16,11 +16,11 @@ test.each([
   ["nobody", policySaying("evil")],
   ["strangers", released(1, { lists: [listOf([], [eve, spare], [eve])], by: [eve] })],
 ])("AU-19 new authors do not sign unread what %s signed", async (_, live) => {
-  expect(await init("--anew --yes", true, live)).toContain("not signed unread");
+  expect(await init("--anew --yes", true, live)).toContain("review it before signing");
 });
 
 test("AU-19 the first authors do not sign unread either", async () => {
-  expect(await init("--yes", false, policySaying("evil"))).toContain("not signed unread");
+  expect(await init("--yes", false, policySaying("evil"))).toContain("review it before signing");
 });
 
 test("AU-19 a bolt that denies its authors gets no successor of their list", async () => {

@@ -94,7 +94,7 @@ test("waiting ends with 5 at its time, with 3 when interrupted, with 6 when it w
   const gone = await runAt("spanner bolt drain-status west-1", looks({ underway: 9, stragglers: absent }));
   expect(gone.out).toMatch(/not arrived: +db0\.example\.com, .*db4\.example\.com, 4 more, see -o json\n/u);
   const interrupted = await runAt("spanner bolt drain west-1 --wait", looks({}));
-  expect([interrupted.code, interrupted.err.includes("goes on without this command")]).toEqual([3, true]);
+  expect([interrupted.code, interrupted.err.includes("continues in the background")]).toEqual([3, true]);
   const paused = await runAt("spanner bolt drain west-1 --wait", looks({}, { state: "paused" }), on);
   expect([paused.code, paused.err.includes("DRAIN_STOPPED")]).toEqual([6, true]);
 });
@@ -163,7 +163,7 @@ test("a rebalance that finds nobody to move says so, and one that does is under 
   };
   const idle = await runAt("spanner rebalance", order(0));
   expect([idle.code, idle.err]).toEqual([0, "No misplaced envoy was found.\n"]);
-  expect((await runAt("spanner rebalance", order(1))).err).toContain("It is under way");
+  expect((await runAt("spanner rebalance", order(1))).err).toContain("The rebalance is under way");
 });
 
 test("a rebalance is called stopped only if one ran", async () => {

@@ -209,7 +209,7 @@ const lines: Readonly<Record<string, readonly [line: string, would: string]>> = 
   "peer switchover": ["peer switchover", "hand 2 machines from west-1 to east-1"],
   "peer return": ["peer return", "let west-1 take machines again, .*"],
   "peer reseed": ["peer reseed", "send the standby a new copy, and keep the old one .*"],
-  "database accept-loss": ["database accept-loss", "go on without what is lost, .*"],
+  "database accept-loss": ["database accept-loss", "continue without the lost data, .*"],
   "peer remove": ["peer remove west-1", "remove west-1 for good"],
   "server promote": ["server promote", "take over from west-1"],
   "spanner pin": ["spanner pin web-1.east.example.com --to west-1", "pin web-1.east.example.com to west-1"],
@@ -228,7 +228,7 @@ const lines: Readonly<Record<string, readonly [line: string, would: string]>> = 
   "spanner bolt activate": ["spanner bolt activate west-1", "let west-1 take envoys again"],
   "envoys token create": [
     "envoys token create web1.east.example.com --ttl 2h",
-    "make a token for web1.east.example.com, good for 2h",
+    "make a token for web1.east.example.com, valid for 2h",
   ],
   "envoys token revoke": ["envoys token revoke cd", "withdraw the token cdcdcdcdcd for web-\\*"],
   "envoys remove": ["envoys remove web-1", "take web-1.east.example.com out of the fleet"],
@@ -243,7 +243,7 @@ const lines: Readonly<Record<string, readonly [line: string, would: string]>> = 
   logout: ["logout", "log out of https://bolt.test:8443"],
   login: [
     `login https://far.test:1 --pin ${"ab".repeat(32)} --token-file token`,
-    "keep trust and token of https://far.test:1 in .*logins/far.test:1.json",
+    "save the login for https://far.test:1 in .*logins/far.test:1.json",
   ],
   "spanner identity": [
     "spanner identity --new --lost",
@@ -319,5 +319,5 @@ test("what is meant is told as done, and would is null", async () => {
   const done: Answers = () => json({ type: "left", row: genesis, dryRun: false });
   const { out, err } = await runAt("spanner leave --yes -o json", done);
   expect(JSON.parse(out)).toEqual({ row: genesis, dryRun: false, would: null });
-  expect(err).toMatch(/^This server leaves the spanner\.\nIts key still vouches/u);
+  expect(err).toMatch(/^This server leaves the spanner\.\nThis server's key can still vouch/u);
 });

@@ -95,7 +95,7 @@ test("runs failures shows resources with their number of envoys, and says when t
   expect(out).toMatch(/\n12 +file:\/etc\/motd +20514 d +web-1\.east\.example\.com 7 +read-only/u);
   expect(out).toMatch(/\n1 +\(nothing was applied\) .* no catalog\n/u);
   expect(out).not.toContain("\u001b");
-  expect((await runAt("runs failures", () => answered({ more: true }))).err).toContain("Not all are counted");
+  expect((await runAt("runs failures", () => answered({ more: true }))).err).toContain("The counts are incomplete");
   const gone = { ...old, source: "missing", ageMs: null } as const;
   expect((await runAt("runs failures", () => answered({ complete: false, bolts: [live, gone] }))).code).toBe(3);
   expect(JSON.parse((await runAt("runs failures -o json", () => answered())).out)).toMatchObject({ failing: 13 });
@@ -222,8 +222,10 @@ test("a list remarks that an agent is too old for its policy", async () => {
 test("a part that is not live is named with its age, and one that is not good enough ends with 3", async () => {
   const partial = await runAt("envoys list", () => envoys({ complete: false, bolts: [live, old] }));
   expect(partial.code).toBe(3);
-  expect(partial.out).toMatch(/^cache: +west-1, 95 s old \(unreachable\)$/mu);
-  expect(partial.err).toMatch(/^ANSWERS_MISSING: .*"west-1"/u);
+  expect(partial.out).toMatch(
+    /^cache: +the data for server west-1 \(unreachable\) comes from a copy that is 95 s old$/mu,
+  );
+  expect(partial.err).toMatch(/^ANSWERS_MISSING: .*did not answer: west-1\./u);
   const cached = await runAt("envoys list", listing({ bolts: [live, old] }));
   expect([cached.code, cached.err]).toEqual([0, ""]);
   expect(cached.out).toContain("95 s old");
@@ -235,7 +237,7 @@ test("a bolt whose copy is good enough is not called silent because another one 
     envoys({ complete: false, bolts: [live, good, old] }),
   );
   expect(code).toBe(3);
-  expect(err).toMatch(/^ANSWERS_MISSING: 1 of the bolts did not answer.* Value: "west-1"\./u);
+  expect(err).toMatch(/^ANSWERS_MISSING: .* 1 of the bolts did not answer: west-1\./u);
 });
 
 test("T5 a token is revoked by its text, which does not leave this machine", async () => {
@@ -268,7 +270,10 @@ test("a list of all envoys says that others enrolled and never came; a filtered 
   expect((await runAt("envoys expected", () => nobody)).err).toBe("No envoys are expected.\n");
   const busy = json({ type: "refused", refusal: { code: "BUSY", message: "Too much is asked." }, row: null });
   const listed = await runAt("envoys list", (verb) => (verb === "expected" ? busy : envoys()));
-  expect([listed.code, listed.err]).toEqual([0, "Whether others are on the way to a bolt was not answered: BUSY.\n"]);
+  expect([listed.code, listed.err]).toEqual([
+    0,
+    "Could not check for machines that are still expected to check in (BUSY).\n",
+  ]);
 });
 
 test("what is typed is what is asked; the bolt puts envoys in order", async () => {
@@ -389,7 +394,7 @@ test("envoys list --fact sends its conditions, shows their facts, and tells of e
   );
   expect([code, asked[0]?.input]).toMatchObject([0, { fact: "kernel<6.2 addresses=10.*" }]);
   expect(out).toMatch(/KERNEL +ADDRESSES\n.* 6\.1\.0-30-amd64 +10\.0\.0\.1,10\.0\.0\.2\n/u);
-  expect(err).toContain("No facts are known of 3 more envoys");
+  expect(err).toContain("No facts are known for 3 more envoys");
 });
 
 test("envoys count --by shows a row for each combination of values", async () => {

@@ -57,7 +57,7 @@ test.each([
   ["audit log --verb drainn", 2, "Did you mean drain?"],
   ["audit export --verb pull", 2, "Did you mean config-pull?"],
   ["audit log --result forbidden", 2, "in capitals"],
-  ["events --verb started", 0, "No entry fits"],
+  ["events --verb started", 0, "No entry matches"],
 ])("%s, which finds nothing", async (line, code, says) => {
   const outcome = await runAt(line, () => page([], "a"));
   expect([outcome.code, outcome.err]).toEqual([code, expect.stringContaining(says)]);

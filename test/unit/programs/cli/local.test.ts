@@ -230,7 +230,9 @@ const freeTier = {
 test("doctor says when the server judges by a later time than its clock's, and what to do", async () => {
   const { folder } = await serverFolder();
   const late = await run("doctor", doctored({}, [], Date.UTC(2028, 5, 1)), { workingFolder: folder });
-  expect(late.out).toMatch(/^time +warning +the server goes by 2028-06-01T00:00:00Z, .* 2026-06-01.* --trust-clock$/mu);
+  expect(late.out).toMatch(
+    /^time +warning +the server takes the time to be 2028-06-01T00:00:00Z, .* 2026-06-01.* --trust-clock$/mu,
+  );
   expect((await run("doctor", doctored(), { workingFolder: folder })).out).not.toMatch(/^time/mu);
 });
 
@@ -271,10 +273,10 @@ test("doctor names what fails and what to do: modes, peers, clocks, a server tha
   expect(sick.out).toMatch(/^file modes +failed .*chmod 0600/mu);
   expect(sick.out).toMatch(/^peer west-1 +failed .*repoint west-1/mu);
   expect(sick.out).toMatch(/^clock of west-1 +warning +is 60 s behind/mu);
-  expect(sick.err).toContain('Value: "file modes, peer west-1"');
+  expect(sick.err).toContain("checks failed: file modes, peer west-1.");
   const refusal = { code: "UNREACHABLE", message: "It is down." } as const;
   const down = await run("doctor", () => Promise.reject(new ClientRefused(refusal)), host);
-  expect(down.out).toMatch(/^port 9443 +failed +nothing listens there +start vigosrv/mu);
+  expect(down.out).toMatch(/^port 9443 +failed +nothing listens on this port +start vigosrv/mu);
 });
 
 test("doctor tries each address of a peer, and warns of a server that has a short name", async () => {
@@ -287,7 +289,7 @@ test("doctor tries each address of a peer, and warns of a server that has a shor
     dial,
   });
   expect(out).toMatch(/^peer west-1 +ok +west-1:1530 is open/mu);
-  expect(out).toMatch(/^hostname +warning +others are told east-1,/mu);
+  expect(out).toMatch(/^hostname +warning +this server advertises the short name east-1,/mu);
 });
 
 test("doctor fails on a disk that takes no writes, and says what to look at", async () => {
@@ -296,7 +298,7 @@ test("doctor fails on a disk that takes no writes, and says what to look at", as
   const full = await run("doctor", doctored({ storeFailed: "full" }), host);
   expect(full.code).toBe(1);
   expect(full.out).toMatch(
-    /^disk +failed +is full: .* +df -h \S+\/data; make room, .*MiB; vigosrv then goes on by itself$/mu,
+    /^disk +failed +is full: .* +free .*MiB \(check with df -h \S+\/data\)[.] The server then resumes automatically$/mu,
   );
   for (const [failure, advice] of [
     ["read-only", "findmnt -T "],
@@ -304,8 +306,8 @@ test("doctor fails on a disk that takes no writes, and says what to look at", as
     ["stopped", "log of vigosrv"],
   ] as const) {
     const { out, err } = await run("doctor", doctored({ storeFailed: failure }), host);
-    expect(out).toMatch(new RegExp(`^disk +failed .*${advice}.*; vigosrv then goes on by itself$`, "mu"));
-    expect(err).toContain('Value: "disk"');
+    expect(out).toMatch(new RegExp(`^disk +failed .*${advice}.*[.] The server then resumes automatically$`, "mu"));
+    expect(err).toContain("checks failed: disk.");
   }
 });
 
@@ -318,7 +320,7 @@ test("PO-17 doctor names a version that no bolt may serve, why, and what agents 
   expect(out).toMatch(
     /^policy +failed +no bolt may serve version 7, so agents get version 6: a text .* config publish$/mu,
   );
-  expect([code, err]).toEqual([1, expect.stringContaining('Value: "policy"')]);
+  expect([code, err]).toEqual([1, expect.stringContaining("checks failed: policy.")]);
   const mended = await run("doctor", doctored({}, [refused, { ...live, version: 8 }]), { workingFolder: folder });
   expect(mended.out).toMatch(/^policy +ok +version 8 is live +-$/mu);
 });

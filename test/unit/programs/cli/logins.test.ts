@@ -40,7 +40,7 @@ test("CL-22 beside a local server every command asks the one of --server, or is 
   }
   const remote = { ...host, environment: { VIGO_SERVER: "a.test" } };
   for (const line of ["license status", "license update", "license install x", "config validate"]) {
-    expect((await run(line, undefined, remote)).err).toContain("so it is run on its host");
+    expect((await run(line, undefined, remote)).err).toContain("so it must be run on that server's host");
   }
   expect((await run("config validate server.yaml", undefined, remote)).code).toBe(0);
   expect((await run("license status --server localhost:9443", undefined, host)).code).toBe(0);
@@ -95,7 +95,9 @@ test("CL-6 a server's answer does not choose what a login saves", async () => {
 test("a login says which one it replaces, and a host without any is told to log in", async () => {
   const host = await laptop("a.test");
   const again = await run(`login a.test ${credentials}`, () => identity, host);
-  expect(again.out + again.err).toContain("in place of the earlier login");
+  expect(again.out + again.err).toContain("replacing the earlier login");
   expect((await run(`login b.test ${credentials}`, () => identity, host)).err).toContain("a.test:8443 stays");
-  expect((await run(`envoys list --data-dir ${tempFolder()}`)).err).toContain("Next: vigocli login");
+  expect((await run(`envoys list --data-dir ${tempFolder()}`)).err).toContain(
+    "Next: for a remote server, run `vigocli login",
+  );
 });

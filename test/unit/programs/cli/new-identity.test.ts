@@ -35,7 +35,9 @@ test("a key that was never admitted is refused; with --lost it is replaced, and 
   const old = key();
   const refused = await type("spanner identity --new --yes");
   expect([refused.code, refused.out, refused.asked]).toEqual([4, "", []]);
-  expect(refused.err).toMatch(/^KEY_STILL_GOOD: .* it is unadmitted\. .*Next: vigocli spanner bolt join; with --lost/u);
+  expect(refused.err).toMatch(
+    /^KEY_STILL_GOOD: .* it is unadmitted\. .*Next: run `vigocli spanner bolt join`.* with --lost/u,
+  );
   expect((await type("spanner identity --new --lost")).err).toContain("CONFIRMATION_NEEDED");
   expect((await type("spanner identity --new --lost --dry-run")).code).toBe(0);
   expect(key()).toBe(old);
@@ -75,7 +77,7 @@ test.each([
 test("a certificate of the operator's stays, with a word about it", async () => {
   const { dataDir, type } = await stopped();
   rmSync(join(dataDir, "tls/ca_key"));
-  expect((await type("spanner identity --new --stolen --yes")).err).toContain("was not made here and stays");
+  expect((await type("spanner identity --new --stolen --yes")).err).toContain("was not created by Vigo and is kept");
   expect(existsSync(join(dataDir, "retired/1/tls"))).toBe(false);
 });
 
@@ -83,7 +85,7 @@ test("a damaged key is replaced with --lost alone", async () => {
   const { dataDir, key, type } = await stopped();
   for (const path of [identityPath(dataDir), `${identityPath(dataDir)}.previous`]) writeFileSync(path, "spoilt");
   const refused = await type("spanner identity --new --yes");
-  expect([refused.code, refused.err.includes("have this bolt removed, then")]).toEqual([4, true]);
+  expect([refused.code, refused.err.includes("remove this bolt from the spanner, then")]).toEqual([4, true]);
   const { out } = await type("spanner identity --new --lost --yes");
   expect(out).toMatch(new RegExp(`^new key: ${key()}\nold key: -\nphase: +unreadable: `, "u"));
 });
@@ -108,7 +110,7 @@ test("it is refused while a server runs, elsewhere, in standalone mode, and wher
     true,
   ]);
   const far = await runAt("spanner identity --new --yes", undefined, { workingFolder: folder });
-  expect([far.code, far.err.includes("run on its host")]).toEqual([2, true]);
+  expect([far.code, far.err.includes("run on that server's host")]).toEqual([2, true]);
   writeFileSync(join(folder, "server.yaml"), "server: {data_dir: data, hostname: east-1.example.com}\n");
   expect((await type("spanner identity --new --yes")).err).toContain("NOT_IN_SPANNER_MODE");
   const yaml = "server: {data_dir: nowhere, hostname: a.example.com}\nspanner: {mode: spanner, spanner_id: prod}\n";
@@ -122,7 +124,7 @@ test("it is refused while a server runs, elsewhere, in standalone mode, and wher
 test("the options of --new without it are bad usage", async () => {
   for (const option of ["--lost", "--dry-run", "--yes"]) {
     const { code, err, asked } = await runAt(`spanner identity ${option}`);
-    expect([code, asked, err.includes("belong to --new")]).toEqual([2, [], true]);
+    expect([code, asked, err.includes("can only be used with --new")]).toEqual([2, [], true]);
   }
 });
 

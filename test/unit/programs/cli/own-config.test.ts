@@ -140,11 +140,11 @@ test.skipIf(!isRoot)("CL-18 what is said names who can write there, and how to u
   const host = { workingFolder: folder };
   const { code, err } = await run("spanner status", undefined, host);
   expect(code).toBe(4);
-  expect(err).toContain(`ls -ld ${folder}; if you trust who can write there: --config ${folder}/server.yaml`);
+  expect(err).toContain(`ls -ld ${folder}). If you trust them, add --config ${folder}/server.yaml`);
   // Its text can be judged, whoever wrote it.
   const validations = await run("config validate", undefined, host);
   expect([validations.code, validations.out]).toEqual([
     0,
-    expect.stringContaining("counts only when --config names it"),
+    expect.stringContaining("is used only when --config names it"),
   ]);
 });

@@ -40,7 +40,7 @@ test("what changes is shown and asked about, and published when it is confirmed"
   expect([unsure.code, unsure.asked.length]).toEqual([2, 1]);
   const blind = await runAt("config publish", published());
   expect([blind.code, blind.asked.length]).toEqual([2, 0]);
-  expect(blind.err).toContain("This reaches every machine of the fleet");
+  expect(blind.err).toContain("This change goes to the whole fleet");
   const same = await runAt("config publish --yes", published({ isNew: false, changes: [], row }));
   expect(same.err).toContain("has the same content and is already live");
 });
@@ -75,7 +75,7 @@ test("all that is wrong with stacks/ of the server is told line by line", async 
 
 test("a publish says how many machines have yet to show their version", async () => {
   const { out } = await runAt("config publish --yes", published({ unheard: 2 }));
-  expect(out).toMatch(/not heard yet: +2 machines since this server's start; a machine that has a later version/u);
+  expect(out).toMatch(/note: +No check-in from 2 machines since this server started\. .*have a later version/u);
 });
 
 test("status names the machines that are ahead, and what to do", async () => {
@@ -91,7 +91,7 @@ test("status names the machines that are ahead, and what to do", async () => {
         : json({ type: "policy-history", versions: [], older: 0 });
   const { out } = await runAt("config status", answers);
   expect(out).toMatch(/machines: +2 machines \(web-1.example.com, \.\.\.\) keep version 7, .* serves version 3\n/u);
-  expect(out).toMatch(/next: +start the server that published it/u);
+  expect(out).toMatch(/next: +start the server that published that version/u);
   expect(JSON.parse((await runAt("config status -o json", answers)).out)).toMatchObject({ ahead });
 });
 
@@ -171,7 +171,7 @@ test("what stays and what goes is shown in a dry run, before the question and af
       canConfirm: true,
       confirm: async () => false,
     });
-    expect(out + err).toContain("file /a on 3 machines; to take it away: - {file: /a, ensure: absent}");
+    expect(out + err).toContain("file /a on 3 machines; to remove it: - {file: /a, ensure: absent}");
     expect(out + err).toContain("1 cron job on 3 machines");
   }
 });

@@ -48,9 +48,9 @@ test("one command licenses a server and sets spanner mode, and a second run chan
 });
 
 test.each([
-  [prepare, 4, "whoever runs the spanner issues its licenses"],
+  [prepare, 4, "get authority.key from whoever runs the spanner"],
   [`${withKey} --dry-run`, 0, "nothing was changed"],
-  [`${prepare} --nodes 5`, 2, "belong to --authority-key"],
+  [`${prepare} --nodes 5`, 2, "can only be used with --authority-key"],
   [`${prepare} --authority-key absent.key`, 2, "fetch the key that issued your other licenses"],
   [`${withKey} --expires 2020-01-01`, 2, "expired already"],
   [`${withKey} --patterns a..b`, 2, "spanner.patterns[0]"],
@@ -72,7 +72,7 @@ test("a license that was issued elsewhere is installed with its authority, which
   expect((await cli("license install east.lic --authority authority.pub")).code).toBe(0);
   expect((await cli(prepare)).out).toContain("lic-1");
   for (const line of [`${prepare} --authority-key other.key`, "license install east.lic --authority other.pub"])
-    expect((await cli(line)).err).toContain("Another authority is installed");
+    expect((await cli(line)).err).toContain("Another license authority is installed");
 });
 
 test("the id of a running member is not changed, and that of a server that waits to join is", async () => {
@@ -97,11 +97,11 @@ test("a member is refused patterns that overlap another bolt's, and takes others
 });
 
 test.each([
-  ["init", "NOT_IN_SPANNER_MODE", { mode: "standalone" }, "systemctl restart vigosrv"],
-  ["bolt join --code x", "NOT_IN_SPANNER_MODE", { mode: "standalone" }, "systemctl restart vigosrv"],
-  ["bolt join --code x", "WRONG_SPANNER", { spannerId: "prd" }, "systemctl restart vigosrv"],
+  ["init", "NOT_IN_SPANNER_MODE", { mode: "standalone" }, "run `systemctl restart vigosrv`"],
+  ["bolt join --code x", "NOT_IN_SPANNER_MODE", { mode: "standalone" }, "run `systemctl restart vigosrv`"],
+  ["bolt join --code x", "WRONG_SPANNER", { spannerId: "prd" }, "run `systemctl restart vigosrv`"],
   ["bolt join --code x", "WRONG_SPANNER", { spannerId: "prod" }, "route explain"],
-  ["bolt join --code x", "PATTERN_OVERLAP", { spannerId: "prod" }, "vigocli spanner prepare"],
+  ["bolt join --code x", "PATTERN_OVERLAP", { spannerId: "prod" }, "run `vigocli spanner prepare`"],
 ] as const)("after prepare, %s with %s at %o advises %s", async (line, code, running, next) => {
   const { cli } = await server();
   await cli(withKey);

@@ -20,7 +20,7 @@ test.each([
   const promoted = json({ type: "promoted", target: west, row: null, dryRun: true });
   const { code, out } = await runAt("server promote --dry-run", (verb) => (verb === "promote" ? promoted : status));
   expect(code).toBe(0);
-  expect(/policy: +version 3 is served here; machines that have a later one of \S+ keep it/u.test(out)).toBe(
-    isMentioned,
-  );
+  expect(
+    /policy: +version 3 is served here\. Machines that got a later version from server \S+ keep it/u.test(out),
+  ).toBe(isMentioned);
 });

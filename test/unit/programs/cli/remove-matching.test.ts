@@ -114,7 +114,7 @@ test("one refusal does not keep the others; a server that is gone ends it with w
   const one = await runAt("envoys remove --since 7d --yes", failing(refused));
   expect([one.code, removedIn(one.asked)]).toEqual([5, [0, 1, 2]]);
   expect(one.out).toMatch(/^web-1\S+ .* OWNER_UNAVAILABLE$/mu);
-  expect(one.err).toMatch(/OWNER_UNAVAILABLE: 1 envoy of 3 stayed\. .*web-1\./su);
+  expect(one.err).toMatch(/OWNER_UNAVAILABLE: 1 envoy of 3 could not be removed\. .*web-1\./su);
   const gone = new ClientRefused({ code: "NO_ANSWER", message: "The server does not answer." });
   const all = await runAt("envoys remove --since 7d --yes", failing(gone));
   expect([all.code, removedIn(all.asked)]).toEqual([5, [0, 1]]);

@@ -33,7 +33,7 @@ test("a dry run is one in both orders, and says who stays out", async () => {
     [{ input: { dryRun: true } }, { input: { dryRun: true, sinceMs: null } }, { verb: "status" }],
   ]);
   expect(err).toContain("stays out");
-  expect(err).toContain("Their machines then leave the lists");
+  expect(err).toContain("Their machines are then no longer listed");
 });
 
 test.each([
@@ -95,13 +95,17 @@ test.each([
 ])("with %s and %d members left, what the cut undoes is shown before %s", async (option, left, refusal) => {
   const { err, asked } = await runAt(line.replace("--yes", option), puttingOut(left));
   expect(asked).toMatchObject([{ input: { dryRun: true } }]);
-  for (const text of ["policy 2 of west-1", `east-1 (this server) stays with --cut ${target}`, refusal])
+  for (const text of ["policy 2 of west-1", `east-1 (this server): to keep this bolt, use --cut ${target}`, refusal])
     expect(err).toContain(text);
 });
 
 test("a cut that puts this server out but leaves a member is carried out, and says so", async () => {
   const { code, err } = await runAt(line, puttingOut(1));
-  expect([code, err.includes("put this server out too"), err.includes("upgraded")]).toEqual([0, true, false]);
+  expect([code, err.includes("this server has lost its membership too"), err.includes("upgraded")]).toEqual([
+    0,
+    true,
+    false,
+  ]);
 });
 
 test("a list of runs does not call the removed bolt silent", async () => {

@@ -25,7 +25,7 @@ test("the status of a halt has the waves, the cause and the way back", async () 
     "",
     'web7.west.example.com and 1 more failed: service nginx: unknown directive "ssl_sesion_cache"\\u001b[2J',
     "3571 machines keep version 11.",
-    "Next: vigocli rollout abort, or publish a fix; to continue anyway, run vigocli rollout resume.",
+    "Next: run `vigocli rollout abort` or publish a fix. To continue anyway, run vigocli rollout resume.",
     "",
   ]);
 });
@@ -107,7 +107,7 @@ test("--wait does not end with 0 while the server cannot tell which machines hav
     },
     { pause: async () => false },
   );
-  expect(`${code} ${err}`).toMatch(/^5 .*work out who has it/su);
+  expect(`${code} ${err}`).toMatch(/^5 .*determine each machine's version/su);
 });
 
 test("--wait waits for the next run of a machine that had taken the aborted version back", async () => {

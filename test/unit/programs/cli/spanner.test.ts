@@ -166,7 +166,7 @@ test("CL-3 a removal takes cuts and the recovery key from a file that only its o
 test("leaving with half a successor is bad usage", async () => {
   const { code, err, asked } = await runAt(`spanner leave --successor ${west}`, left);
   expect([code, asked]).toEqual([2, []]);
-  expect(err).toContain("--successor and --consent go together");
+  expect(err).toContain("--successor and --consent must be used together");
   const json = await runAt(`spanner leave --yes --successor ${west} --consent ${"ab".repeat(64)}`, left);
   expect(json.asked[0]?.input).toMatchObject({ successor: { key: west, consent: "ab".repeat(64) } });
   expect(json.err).toContain("on the successor");
@@ -228,7 +228,7 @@ test("T24 an invite on stdin or in a file that does not end is refused, and no m
   }
   const { code, err, out, asked } = await runAt("spanner bolt join --code-file -", joined, { input: endless() });
   expect([code, out, asked, read]).toEqual([2, "", [], 65]);
-  expect(err).toMatch(/^INPUT_TOO_LARGE: More than the 65536 bytes allowed came on stdin\. Next: /u);
+  expect(err).toMatch(/^INPUT_TOO_LARGE: The input on stdin exceeds the limit of 65536 bytes\. Next: /u);
   const json = await runAt("spanner bolt join --code-file -", joined, { input: piped("x".repeat(65_536)) });
   expect(json.code).toBe(0);
   const folder = tempFolder();

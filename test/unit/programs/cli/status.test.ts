@@ -58,7 +58,7 @@ test("status says what is off: marks, isolation, contests, alarms, multicast, fo
   expect(out).not.toContain("multicast:");
   expect((await runAt("spanner status", () => statusAnswer({ multicastWorks: false }))).out).toContain("does not work");
   expect(out).toContain("isolated:");
-  expect(out).toMatch(/^disk: +full: nothing more is kept/mu);
+  expect(out).toMatch(/^disk: +full: nothing more can be saved/mu);
   expect(out).toContain("west-1 (x.*), for example at x.a");
   expect(out).toContain("the rows of west-1 fork");
   expect(out).toContain("10.0.0.9:1534");
@@ -67,7 +67,7 @@ test("status says what is off: marks, isolation, contests, alarms, multicast, fo
 test("the envoys of a dead bolt, which others adopt, are told apart and not counted twice", async () => {
   const dead = boltReport({ marks: ["stale", "link down", "fenced"], linkUp: false });
   const { out } = await runAt("spanner status", () => statusAnswer({ bolts: [boltReport({ id: east }), dead] }));
-  expect(out).toMatch(/^envoys: +12: 11 converged, 1 failed\nfenced: +west-1 is out and had 12 envoys; /mu);
+  expect(out).toMatch(/^envoys: +12: 11 converged, 1 failed\nfenced: +west-1 was declared dead and had 12 envoys; /mu);
   const back = boltReport({ marks: ["fenced"] });
   expect((await runAt("spanner status", () => statusAnswer({ bolts: [back] }))).out).toMatch(/^envoys: +12: /mu);
 });
@@ -129,7 +129,7 @@ test("all views are a matrix of who sees whom how old; a bolt that does not answ
   const partial = await runAt("spanner status --all-views", () => views("no answer in 3 s"));
   expect(partial.code).toBe(3);
   expect(partial.out).toMatch(/west-1 +- +\? +\? +no answer in 3 s/u);
-  expect(partial.err).toContain('Value: "west-1"');
+  expect(partial.err).toContain("did not answer: west-1.");
 });
 
 test("the rows of all views and of verify do not depend on who answered first", async () => {
@@ -237,5 +237,5 @@ test("evidence is listed with its time and the bolt it is about, of all or of on
 test("counts that are not known are no zeros", async () => {
   const bolts = [boltReport({ ageMs: null, rowsAgeMs: null, marks: ["stale", "fenced"] })];
   const { out } = await runAt("spanner status -o wide", () => statusAnswer({ bolts }));
-  expect(out).toMatch(/west-1 had \? envoys.*( +\?){8}/su);
+  expect(out).toMatch(/no list of the envoys that bolt west-1 had.*( +\?){8}/su);
 });

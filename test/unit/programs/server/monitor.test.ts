@@ -181,8 +181,8 @@ test("no check and no report of a backup waits for the disk, and the newest stat
 test("the ends of certificate and CA warn and then fail, and so do files that are not in use", async () => {
   const { problems, clock, tls, config } = await server();
   const at = (ms: number): string[] => ((clock.ms = ms), problems());
-  expect(at(endOf(tls.certPem) - 29 * dayMs)).toEqual(like(/^certificate warning: ends at 2028/u));
-  expect(at(endOf(tls.caPem) - dayMs)).toEqual(like(/^certificate failed: ended/u, /^CA certificate warning/u));
+  expect(at(endOf(tls.certPem) - 29 * dayMs)).toEqual(like(/^certificate warning: expires at 2028/u));
+  expect(at(endOf(tls.caPem) - dayMs)).toEqual(like(/^certificate failed: expired/u, /^CA certificate warning/u));
   expect(at(endOf(tls.certPem) - 31 * dayMs)).toEqual([]);
   await openConfiguredTls({ ...config, tlsSans: ["other.example.com"] }, clock.ms);
   expect(problems()).toEqual(like(/^certificate warning: .* not in use/u));
@@ -261,7 +261,7 @@ test("refused patterns stay an error until claimed, and are found while the serv
   expect((await validate()).err).toMatch(/^server.yaml:5:14 PATTERN_OVERLAP .*route explain db.west.example.com/mu);
   writeFileSync(join(folder, "last-seen.json"), "{");
   expect((await validate()).code).toBe(0);
-  expect(problems(beside({ patterns: [] }))).toEqual(like(/no longer do/u));
+  expect(problems(beside({ patterns: [] }))).toEqual(like(/no longer overlap/u));
   expect(problems({ bolts: [{ ...own, patterns: ["db*.west.example.com"] }] })).toEqual([]);
 });
 
@@ -273,18 +273,22 @@ test("backups warn once they are set up: when there is none, when the last is ol
     return problems({}, await start());
   };
   monitor.onBackup({ failure: "BACKUP_FAILED: No room.", isRegular: false });
-  expect(problems()).toEqual(like(/^backup warning: no good backup is known; the one of 2026.* No room/u));
+  expect(problems()).toEqual(like(/^backup warning: no successful backup is recorded; the attempt at 2026.* No room/u));
   expect(await after(37)).toEqual([]);
   rmSync(join(folder, "backups.json"));
   writeFileSync(join(folder, "backup.pass"), "");
-  expect(await after(0)).toEqual(like(/^backup warning: no good backup is known.* systemctl start vigosrv-backup/u));
+  expect(await after(0)).toEqual(
+    like(/^backup warning: no successful backup is recorded.* `systemctl start vigosrv-backup/u),
+  );
   monitor.onBackup({ failure: null, isRegular: true });
   // The timer does nothing without its passphrase, and that must not end the check.
   rmSync(join(folder, "backup.pass"));
   expect(await after(36)).toEqual([]);
-  expect(await after(1)).toEqual(like(/^backup warning: the last good backup is of 2026-03-03T13.* every 36 h/u));
+  expect(await after(1)).toEqual(
+    like(/^backup warning: the last successful backup was made at 2026-03-03T13.* every 36 h/u),
+  );
   monitor.onBackup({ failure: null, isRegular: true });
-  expect(await after(-37)).toEqual(like(/^backup warning: the last good/u));
+  expect(await after(-37)).toEqual(like(/^backup warning: the last successful/u));
 });
 
 test("a reload applies the thresholds of server.yaml, unless it is refused", async () => {

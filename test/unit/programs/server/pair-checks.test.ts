@@ -57,7 +57,7 @@ test("the age of a last beacon is not given as the length of a short silence", (
   const said = (ageMs: number, ...marks: "stale"[]): string =>
     pairLines({ ...statusReport(), bolts: [boltReport({ linkUp: false, ageMs, marks })] }, standingBy.pair).join();
   expect(said(34_000)).toContain("not linked, version");
-  expect(said(600_000, "stale")).toContain("not linked, heard 10 m");
+  expect(said(600_000, "stale")).toContain("not linked, last seen 10 m");
 });
 
 test("a standby warns while its license has no room for the machines of its primary", () => {

@@ -104,8 +104,7 @@ export function heldBackReply(
 ): AgentReply {
   if (conflict !== null) return { type: "refused", refusal: conflict };
   const by = nameOf(world, issuer);
-  const message =
-    `Bolt ${by} was removed, and ${hostname} is not in its last known fleet. An operator must admit this machine.`;
+  const message = `Bolt ${by} was removed, and ${hostname} is not in its last known fleet. An operator must admit this machine.`;
   const refusal = { code: envoyUnconfirmed, message, value: hostname, next: `vigocli envoys admit ${envoy}` } as const;
   return { type: "wait", retryMs: Math.round(toMs(world.config.checkinUs)), refusal };
 }

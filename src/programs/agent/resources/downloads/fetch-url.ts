@@ -68,8 +68,9 @@ export async function fetchUrl(
   }
   const digest = hash.digest("hex");
   if (digest === sha256.toLowerCase()) return;
-  const message = `The ${size} downloaded bytes have the SHA-256 ${digest}, ` +
-      `which does not match the policy; nothing was changed.`;
+  const message =
+    `The ${size} downloaded bytes have the SHA-256 ${digest}, ` +
+    `which does not match the policy; nothing was changed.`;
   throw new Refused({ code: "DOWNLOAD_CHECKSUM", message, value: shown(first) });
 }
 

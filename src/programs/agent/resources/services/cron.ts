@@ -88,10 +88,7 @@ function requireJob({ name, schedule, user, command, ensure }: CronResource): vo
   }
   if (!/^[A-Za-z0-9_][A-Za-z0-9_.-]*$/.test(user)) throw refusal("The job's user name is not valid.", user);
   if (Buffer.byteLength(command) > resourceLimits.jobBytes) {
-    throw refusal(
-      `Cron ignores a command of more than ${resourceLimits.jobBytes} bytes; put it in a file.`,
-      command,
-    );
+    throw refusal(`Cron ignores a command of more than ${resourceLimits.jobBytes} bytes; put it in a file.`, command);
   }
   if (command === "" || /[\n\0]/.test(command)) throw refusal("The command of a job is one line.", command);
 }

@@ -69,7 +69,7 @@ test("SB-14 SB-30 the standby alone is promoted, once no stream is open, and has
   c.execute({ type: "pin", hostname: hostOf("pinned"), to: "a", dryRun: false });
   expect([a, b, c].map((bolt) => codeOf(bolt.execute(promote)))).toEqual(["NOT_STANDBY", "NOT_DEAD", "NOT_STANDBY"]);
   bench.setLink(a, b, false);
-  expect(JSON.stringify(b.execute(promote))).toContain("c has a stream to it");
+  expect(JSON.stringify(b.execute(promote))).toContain("c is still connected to it");
   cutOff(bench, a);
   for (const isOpening of [true, false]) {
     b.machine.step({ type: "copy", status: { sending: null, kept: [], isOpening } }, bench.now);

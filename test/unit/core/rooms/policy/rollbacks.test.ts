@@ -72,7 +72,7 @@ function spanner(): { readonly bench: Bench; readonly east: BenchBolt; readonly 
 
 const refusedFor = (version: number, who: string): string =>
   `STACKS_BEHIND: Version ${version} was rolled back ${who}, and publishing stacks/ would bring back that version's changes.`;
-const byAnn = refusedFor(2, "by user ann at this server");
+const byAnn = refusedFor(2, "by user ann on this server");
 
 test("PO-30 what was withdrawn is refused after a restart, a pull and a correction too, until it is forced", () => {
   const { bench, bolt } = standalone();
@@ -107,10 +107,10 @@ test("PO-30 force lets through the changes that it publishes, and not the one th
   const { bench, bolt } = standalone();
   publish(bolt, saying("bad", "harmless"));
   rollBack(bench, bolt, 1);
-  expect(publish(bolt, saying("better", "harmless"))).toBe(refusedFor(3, "by user ann at this server"));
+  expect(publish(bolt, saying("better", "harmless"))).toBe(refusedFor(3, "by user ann on this server"));
   expect(publish(bolt, saying("better", "harmless"), { stacks: "forced" })).toBe("published");
   expect(publish(bolt, saying("best", "harmless"))).toBe("published");
-  expect(publish(bolt, saying("bad", "harmless"))).toBe(refusedFor(3, "by user ann at this server"));
+  expect(publish(bolt, saying("bad", "harmless"))).toBe(refusedFor(3, "by user ann on this server"));
 });
 
 test("PO-30 an edit of a file in files/ is a correction only where it meets the withdrawn lines", () => {
@@ -139,8 +139,8 @@ test("PO-30 a rollback withdraws all versions that it passes, and a rollback of 
   rollBack(bench, bolt, 1);
   expect(publish(bolt, saying("bad"))).toBe(byAnn);
   rollBack(bench, bolt, 2);
-  expect(publish(bolt, saying("good"))).toBe(refusedFor(4, "by user ann at this server"));
-  expect(publish(bolt, saying("worse"))).toBe(refusedFor(3, "by user ann at this server"));
+  expect(publish(bolt, saying("good"))).toBe(refusedFor(4, "by user ann on this server"));
+  expect(publish(bolt, saying("worse"))).toBe(refusedFor(3, "by user ann on this server"));
   expect(publish(bolt, saying("bad", "edited"))).toBe("published");
 });
 
@@ -150,7 +150,7 @@ test.each(["", "nginx is down"])("PO-30 a rollback of an earlier release counts,
   bolt.crash();
   bolt.write([historyWrite(savedHistory(bolt.disk.saved().settings).map(({ rollback: _mark, ...rest }) => rest))]);
   bolt.boot();
-  const who = `by user ann at this server${comment === "" ? "" : ` ("${comment}")`}`;
+  const who = `by user ann on this server${comment === "" ? "" : ` ("${comment}")`}`;
   expect(publish(bolt, saying("bad", "edited"))).toBe(refusedFor(2, who));
   expect(publish(bolt, saying("better"))).toBe("published");
 });
@@ -160,7 +160,7 @@ test("PO-30 a rollback at a bolt of an earlier release is known by its comment",
   publish(west, saying("good"), { stacks: undefined, comment: "back to version 1" });
   bench.run(1_000);
   expect([publish(east, saying("bad")), publish(east, saying("better"))]).toEqual([
-    refusedFor(2, "at west"),
+    refusedFor(2, "on server west"),
     "published",
   ]);
 });
@@ -178,9 +178,9 @@ test("PO-30 a rollback at another bolt names its person while that answers, and 
   const { bench, east, west } = spanner();
   rollBack(bench, west, 1, { comment: "nginx is down" });
   bench.run(1_000);
-  expect(publish(east, saying("bad", "edited"))).toBe(refusedFor(2, 'by user ann at west ("nginx is down")'));
+  expect(publish(east, saying("bad", "edited"))).toBe(refusedFor(2, 'by user ann on server west ("nginx is down")'));
   bench.setLink(east, west, false);
-  expect(publish(east, saying("bad", "edited"))).toBe(refusedFor(2, 'at west ("nginx is down")'));
+  expect(publish(east, saying("bad", "edited"))).toBe(refusedFor(2, 'on server west ("nginx is down")'));
   expect(publish(east, saying("better"))).toBe("published");
 });
 
@@ -189,7 +189,7 @@ test("PO-27 PO-30 a rollback does not hide a version of another bolt that it goe
   for (const says of ["theirs", "worse"]) publish(west, saying("bad", says), { stacks: "forced" });
   rollBack(bench, west, 3);
   bench.run(1_000);
-  expect(publish(east, saying("better"))).toMatch(/^STACKS_BEHIND: Version 3 was published at west since/u);
+  expect(publish(east, saying("better"))).toMatch(/^STACKS_BEHIND: Version 3 was published on server west since/u);
 });
 
 test("PO-30 a publish does not slip in behind a rollback that is on its way to disk", () => {
@@ -210,7 +210,7 @@ test("PO-30 with authors a signed folder is held to a signed rollback", () => {
   release(1, "good", { sent: "first" });
   release(2, "bad");
   release(3, "good", { stacks: undefined, rollback: { to: 1, push: true } });
-  expect([release(4, "bad"), release(5, "better")]).toEqual([refusedFor(2, "at east"), "published"]);
+  expect([release(4, "bad"), release(5, "better")]).toEqual([refusedFor(2, "on server east"), "published"]);
 });
 
 test("PO-27 own versions that came after a backup are undone only by force", () => {
@@ -224,7 +224,9 @@ test("PO-27 own versions that came after a backup are undone only by force", () 
   bench.link(east, west);
   bench.run(60_000);
   east.restart();
-  expect(publish(east, saying("bad", "edited"))).toMatch(/^STACKS_BEHIND: Version 3 .* at east after the backup/u);
+  expect(publish(east, saying("bad", "edited"))).toMatch(
+    /^STACKS_BEHIND: Version 3 .* on server east after the backup/u,
+  );
   expect(publish(east, saying("bad", "edited"), { stacks: "forced" })).toBe("published");
   expect(publish(east, saying("next"))).toBe("published");
 });

@@ -53,7 +53,7 @@ test("FT-10 the machines of a silent bolt, and of a dead one, are listed with th
     expect(askSim(silent, "b2", { ...removal, dryRun })).toMatchObject({ waiting: 3 });
   const dead = play(spanner("60s", "  - {at: 70s, do: takeover, on: b1, bolt: b3}"));
   expect(listed(dead, "b2", { bolt: "b3" })).toEqual(["web1 dead", "web2 dead"]);
-  expect(warning(dead, "b2")).toContain("2 machines of b3, which was declared dead");
+  expect(warning(dead, "b2")).toContain("2 machines of server b3, which was declared dead");
   const parts = fleetParts(required(dead.run.bolt("b2").status(), "b2 is down"));
   expect(parts.reduce((sum, { counters }) => sum + counters.envoys, 0)).toBe(3);
 });
@@ -83,7 +83,7 @@ test("FT-10 those of a removed bolt are at every bolt, keep their hostnames, and
       total: 3,
     });
     expect(expected(verdict, on)).toEqual(["web1 moved removed", "web2 moved removed"]);
-    expect(warning(verdict, on)).toContain("2 machines of the former b3, which was removed");
+    expect(warning(verdict, on)).toContain("2 machines of the former server b3, which was removed");
   }
   expect(listed(verdict, "b1", { unserved: true })).toEqual(["web1 removed", "web2 removed"]);
   expect(listed(verdict, "b1", { unserved: false })).toHaveLength(1);
@@ -216,7 +216,7 @@ test("a standby warns of the machines that it still serves for a primary that ta
   const verdict = playLines(
     pair("30s", "  - {at: 115s, do: remove, on: b1, bolt: b3}", "  - {at: 260s, do: admit, bolts: b4, by: b1}"),
   );
-  expect(warning(verdict, "b2", "machines of b4")).toContain("serves 1 machine of b4");
+  expect(warning(verdict, "b2", "machines of b4")).toContain("serves 1 machine of server b4");
   askSim(verdict, "b2", { type: "rebalance", request: { type: "rebalance", perS: 10, dryRun: false } });
   advance(verdict, 30);
   expect(warning(verdict, "b2", "machines of b4")).toBeUndefined();

@@ -28,7 +28,7 @@ test("a drained bolt is named to its new machines, and of a dead one status tell
   if (answer.type !== "status") throw new Error(answer.type);
   expect(statusListing(answer.status).heading).toContainEqual([
     "fenced",
-    "b3 is out: 2 of its 3 envoys moved to other bolts, 1 not heard since",
+    "b3 was declared dead: 2 of its 3 envoys moved to other bolts, 1 not seen since",
   ]);
   expect(answer.status.bolts.map(statusText)).toContain("drained");
   const routing = required(verdict.run.bolt("b1").bolt(), "b1 is down").roster.routing();

@@ -90,7 +90,7 @@ test("AC-4 on a disk that fails nothing is made, and a revocation holds and is w
   mkdirSync(obstacle);
   expect(() => tokens.rotate(alice)).toThrow("STORAGE_");
   expect(tokens.use(text, "a")).not.toBeNull();
-  expect(() => tokens.revoke(alice)).toThrow("a restart may bring it back");
+  expect(() => tokens.revoke(alice)).toThrow("a restart may make it valid again");
   expect(tokens.use(text, "a")).toBeNull();
   rmSync(obstacle, { recursive: true });
   tokens.flush();
@@ -108,7 +108,7 @@ test("the admin token is an owner's, and is replaced in its file but never revok
   const local = tokens.local("bob");
   expect(old?.actor).toMatchObject({ name: "admin", role: "owner" });
   const admin = { ...alice, name: "admin", ttlMs: undefined };
-  expect(() => tokens.revoke(admin)).toThrow("never revoked");
+  expect(() => tokens.revoke(admin)).toThrow("but not revoked");
   const { token } = tokens.rotate(admin);
   expect(loadAdminToken(dataDir)).toBe(token);
   expect([old?.isValid(), local.isValid(), tokens.use(token ?? "", "a")?.isValid()]).toEqual([false, false, true]);

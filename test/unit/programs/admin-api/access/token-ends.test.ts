@@ -36,8 +36,8 @@ test.each([
   [4 * hourMs, 2 * hourMs],
 ])("a token for %d ms warns, and its holder is told, %d ms before its end", (ttlMs, noticeMs) => {
   const { at, told } = tokenFor(ttlMs);
-  expect([at(ttlMs - noticeMs - 1), told()]).toEqual([expect.stringMatching(/^ok: next, ci ends at 1970/u), null]);
-  expect([at(ttlMs - noticeMs), told()]).toEqual([expect.stringMatching(/^warning: ci ends at 1970/u), noticeMs]);
+  expect([at(ttlMs - noticeMs - 1), told()]).toEqual([expect.stringMatching(/^ok: token ci expires at 1970/u), null]);
+  expect([at(ttlMs - noticeMs), told()]).toEqual([expect.stringMatching(/^warning: ci expires at 1970/u), noticeMs]);
 });
 
 test("a token for one job never warns, and one for a day does not after its end", () => {
@@ -52,7 +52,7 @@ test("a token that has ended warns on only if it was in use, and no token does o
   const { tokens, at, told } = tokenFor(90 * dayMs);
   at(89 * dayMs);
   told();
-  expect([at(105 * dayMs), at(104 * dayMs)]).toEqual(["", "warning: ci ended at 1970-04-01T00:00:00Z"]);
+  expect([at(105 * dayMs), at(104 * dayMs)]).toEqual(["", "warning: ci expired at 1970-04-01T00:00:00Z"]);
   tokens.rotate({ ...ci, ttlMs: undefined, graceMs: 0 });
   expect([at(104 * dayMs).slice(0, 3), at(190 * dayMs).slice(0, 7)]).toEqual(["ok:", "warning"]);
   tokens.revoke(ci);
@@ -82,7 +82,7 @@ test("login and commands say once that the token ends soon, but not where a prog
   };
   const whoami = `--server 127.0.0.1:${port} auth whoami`;
   expect((await login("far", 90 * dayMs)) + (await errOf(whoami))).not.toContain("Warning");
-  expect(await login("near", hourMs)).toMatch(/^Warning: your token ends in \d+ min\. Next: .*token rotate/u);
-  expect(await errOf(whoami)).toMatch(/^Warning: your token ends in [^\n]+\n$/u);
+  expect(await login("near", hourMs)).toMatch(/^Warning: your token expires in \d+ min\. Next: .*token rotate/u);
+  expect(await errOf(whoami)).toMatch(/^Warning: your token expires in [^\n]+\n$/u);
   expect((await errOf(`${whoami} -o json`)) + (await errOf(`${whoami} --quiet`))).toBe("");
 });

@@ -113,7 +113,7 @@ test("AC-2 hidden orders are said to be hidden, and a search confirms no guess a
   const { east, api } = spanner();
   await api.ask("drain", { bolt: "west" });
   east.execute({ type: "journal-record", draft: { kind: "event", verb: "policy-refused", detail: "it has hunter2" } });
-  expect((await api.cli("events --verb drain", "operator")).err).toMatch(/Orders are hidden.*\nNo event fits/u);
+  expect((await api.cli("events --verb drain", "operator")).err).toMatch(/Orders are hidden.*\nNo event matches/u);
   const guessed = (envoy: string) => api.ask("events", { envoy, bolt: "east" }, "vic", "viewer");
   const right = await guessed("hunter2");
   expect(right).toMatchObject({ entries: [], ordersHidden: true });
