@@ -96,7 +96,7 @@ test("a login says which one it replaces, and a host without any is told to log 
   const host = await laptop("a.test");
   const again = await run(`login a.test ${credentials}`, () => identity, host);
   expect(again.out + again.err).toContain("replacing the earlier login");
-  expect((await run(`login b.test ${credentials}`, () => identity, host)).err).toContain("a.test:8443 stays");
+  expect((await run(`login b.test ${credentials}`, () => identity, host)).err).toContain("a.test:8443 is kept");
   expect((await run(`envoys list --data-dir ${tempFolder()}`)).err).toContain(
     "Next: for a remote server, run `vigocli login",
   );

@@ -117,7 +117,7 @@ test("a bolt with the license of another machine is not told to make a second au
   writeFileSync(at("data/license/own-east-1.lic"), signedFile({}));
   const { out, err } = await cli("doctor");
   expect(out).toMatch(/^license +failed.*fetch the authority\.key/mu);
-  expect(err).toMatch(/Value: ".*license/u);
+  expect(err).toMatch(/checks failed: .*license/u);
 });
 
 test("server.yaml keeps its link and mode, and the server's user can read what root writes", async () => {

@@ -96,7 +96,7 @@ test("FT-10 those of a removed bolt are at every bolt, keep their hostnames, and
   expect(show("web2.b3.example.com")).toMatchObject({ complete: true, envoy: { unserved: "removed" } });
   expect(show("web9.b3.example.com")).toMatchObject({ refusal: { code: "ENVOY_UNKNOWN" } });
   expect(askSim(verdict, "b2", { type: "run-show", envoy: "web2.b3.example.com", number: null })).toMatchObject({
-    refusal: { code: "RUN_UNKNOWN", message: expect.stringContaining("stayed at b3") as string },
+    refusal: { code: "RUN_UNKNOWN", message: expect.stringContaining("were left on b3") as string },
   });
   for (const envoy of ["web1.b3.example.com", "web2.b3.example.com"])
     expect(askSim(verdict, "b2", { type: "take-out", envoy, kind: "remove", dryRun: false }).type).toBe("taken-out");
