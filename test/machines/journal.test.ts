@@ -106,7 +106,7 @@ test("JO-3 JO-4 JO-9 every order leaves a trace beside an older bolt, and a dele
     expect.stringMatching(/^JOURNAL_BROKEN/u),
   ]);
   expect((await cli(west, ["doctor"])).out).toMatch(/journal of west +warning/u);
-  const advised = /run vigocli (audit verify --since \S+) on every bolt/u.exec(broken.err)?.[1] ?? "";
+  const advised = /run `vigocli (audit verify --since \S+)` on every bolt/u.exec(broken.err)?.[1] ?? "";
   await expect.poll(async () => (await cli(west, advised.split(" "))).code).toBe(0);
   expect((await cli(west, ["doctor"])).out).not.toMatch(/journal of west +warning/u);
 

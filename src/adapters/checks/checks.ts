@@ -154,7 +154,7 @@ function phaseFinding({ name, mode, phase, phaseWhy, pair, bolts }: StatusJson):
     "with the values that `vigocli spanner identity` shows here. " +
     "Then, on this server, run vigocli spanner bolt join --code-file FILE";
   const next = isOut ? out : phase === "unadmitted" ? first : isCutOff ? back : "vigocli spanner status";
-  const title = `${name} is ${phase === "orphaned" || phase === "leaving" ? phase : "not in a spanner"}`;
+  const title = `${name} is ${phase === "orphaned" || phase === "leaving" ? phase : "in no spanner"}`;
   return { check: "phase", result: "warning", title, says: `${phase}: ${phaseWhy}`, next };
 }
 

@@ -63,7 +63,7 @@ function linkFinding(
       "not-accepted": `add ${name} to policy.accept, and restart vigosrv`,
       gone: "to add a replacement, run vigocli peer invite; otherwise delete the old server from peers in server.yaml",
     }[state];
-    return warning(check, `${status.name} and ${name} are not paired`, `server ${name} ${unpairedTexts[state]}`, next);
+    return warning(check, `${status.name} and ${name} are no pair`, `server ${name} ${unpairedTexts[state]}`, next);
   }
   if (isLinked) return ok(check, "linked");
   if (isAwaited) return ok(check, "connecting");
@@ -105,7 +105,7 @@ function sentFinding({ problem, stalledSinceMs, state, lagMs, behindSinceMs }: S
     return { check, result: "failed", title: "Writes wait for the standby", says, next };
   }
   if (state === "seeding")
-    return warning(check, "The copy at the standby is incomplete", "the copy is still being made", look);
+    return warning(check, "The copy at the standby is not whole", "the copy is still being made", look);
   if (lagMs === null) return warning(check, "The state of the copy is unknown", "the standby has not answered", look);
   if (lagMs < lagMaxMs) return ok(check, "complete, and less than a minute behind");
   return warning(
@@ -152,7 +152,7 @@ function keptFinding(primary: PrimaryJson, onDisk: CopyState | undefined): Findi
   if (whole !== null) return ok(check, "complete");
   return warning(
     check,
-    `There is no complete ${check}`,
+    `There is no whole ${check}`,
     keptText(primary),
     `run vigocli peer status on ${primary.name}`,
   );

@@ -84,7 +84,7 @@ function reachFinding(status: StatusJson, peers: readonly BoltJson[], facts: Spa
   const next =
     "if routers separate the bolts, set spanner.transport.multicast: off. " +
     "Otherwise check firewalls and spanner.transport.interface";
-  return { check, result: "warning", title: "Multicast does not work", says, next };
+  return { check, result: "warning", title: "Nobody is heard by multicast", says, next };
 }
 
 function rosterFinding(status: StatusJson): Finding {
