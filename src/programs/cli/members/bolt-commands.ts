@@ -87,7 +87,12 @@ function addShow(group: Command, host: CliHost): void {
     const { status, bolt: id } = await session.ask("bolt-show", { bolt });
     const found = status.bolts.find((one) => one.id === id);
     if (found === undefined)
-      throw new Refused({ code: "ANSWER_INVALID", message: "The answer lacks the bolt.", value: id });
+      throw new Refused({
+        code: "BOLT_UNKNOWN",
+        message: "This bolt is not a member of the spanner. It may have left, or been removed.",
+        value: bolt,
+        next: "vigocli spanner bolt list",
+      });
     session.showFacts(factsOf(found), found, found.name);
   });
 }
