@@ -239,3 +239,10 @@ test("counts that are not known are no zeros", async () => {
   const { out } = await runAt("spanner status -o wide", () => statusAnswer({ bolts }));
   expect(out).toMatch(/no list of the envoys that bolt west-1 had.*( +\?){8}/su);
 });
+
+test("a bolt that is no member any more is said to be none", async () => {
+  const { code, err } = await runAt("spanner bolt show west-1", () =>
+    json({ type: "bolt", status: { ...statusReport(), bolts: [] }, bolt: west }),
+  );
+  expect([code, err]).toEqual([2, expect.stringMatching(/^BOLT_UNKNOWN: This bolt is not a member/u)]);
+});
