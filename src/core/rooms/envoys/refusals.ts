@@ -69,10 +69,11 @@ export function ownerGone(owner: string): Refusal {
   return { code: boltGone, message, retryAfterS: 30 };
 }
 
-export function ownerUnavailable(owner: string): Refusal {
+export function ownerUnavailable(owner: string | null): Refusal {
+  const whose = owner === null ? "no bolt at the moment" : `${owner}, which cannot be reached from here`;
   return {
     code: "OWNER_UNAVAILABLE",
-    message: `The hostname belongs to ${owner}, which cannot be reached from here; nothing was enrolled.`,
+    message: `The hostname belongs to ${whose}; nothing was enrolled.`,
     next: "ask again later",
     retryAfterS: 30,
   };

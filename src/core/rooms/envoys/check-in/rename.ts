@@ -91,7 +91,7 @@ export function renameForPeer(room: EnvoysRoom, call: CallId, from: BoltId, rena
   }
   const owner = ctx.world.roster.routing().route(hostname)?.owner.bolt;
   if (owner === ctx.world.self) return grantName(room, call, rename, "peer-enrolled", ctx);
-  refuse(refusals.ownerUnavailable(owner === undefined ? "another bolt" : nameOf(ctx.world, owner)));
+  refuse(refusals.ownerUnavailable(owner === undefined ? null : nameOf(ctx.world, owner)));
 }
 
 /** Stores the envoy under its new name. The license is not checked, because the fleet does not grow. */

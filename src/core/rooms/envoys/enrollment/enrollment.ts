@@ -81,7 +81,7 @@ export function enrollForPeer(room: EnvoysRoom, call: CallId, newcomer: Enrollme
   const owner = ctx.world.roster.routing().route(hostname)?.owner.bolt;
   if (owner !== ctx.world.self) {
     mark("a relayed enrollment reached a bolt that does not own the hostname");
-    const refusal = refusals.ownerUnavailable(owner === undefined ? "another bolt" : nameOf(ctx.world, owner));
+    const refusal = refusals.ownerUnavailable(owner === undefined ? null : nameOf(ctx.world, owner));
     return ctx.respond(call, refusedReply("peer-enrolled", refusal));
   }
   enrollHere(room, call, newcomer, "peer-enrolled", ctx);
