@@ -150,12 +150,7 @@ function keptFinding(primary: PrimaryJson, onDisk: CopyState | undefined): Findi
     return warning(check, `The ${check} is not checked`, says, "fix the cause, then run vigocli database check");
   }
   if (whole !== null) return ok(check, "complete");
-  return warning(
-    check,
-    `There is no whole ${check}`,
-    keptText(primary),
-    `run vigocli peer status on ${primary.name}`,
-  );
+  return warning(check, `There is no whole ${check}`, keptText(primary), `run vigocli peer status on ${primary.name}`);
 }
 
 function conflictFinding({ hostname, here, there }: PairJson["conflicts"][number]): Finding {
