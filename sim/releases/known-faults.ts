@@ -19,24 +19,28 @@ export const knownFaults: readonly EarlierExcuse[] = [
   ),
   fault(
     "a restored bolt refuses a machine that came back",
-    "A bolt that is restored to before a machine came back to it, or was enrolled again, does not serve that machine.",
+    "If a machine returns to a bolt or enrolls again, and the bolt is then restored from an earlier backup, the bolt refuses that machine.",
     { finds: /^I1 \S+ is served by nobody/u, of: "its owner", after: /^(?:old-image|restore) there/u },
     { finds: /^I8 does not count/u, of: "its bolt", after: /^(?:old-image|restore) there/u },
   ),
-  fault("a placement falls", "A machine of a removed bolt that enrolls again may get a lower placement than it had.", {
-    finds: /^I5 the placement of \S+ fell/u,
-    of: "its owner",
-    after: /^remove/u,
-  }),
+  fault(
+    "a placement falls",
+    "When a removed bolt's machine enrolls again, its placement number, which should only ever rise, may fall.",
+    {
+      finds: /^I5 the placement of \S+ fell/u,
+      of: "its owner",
+      after: /^remove/u,
+    },
+  ),
   fault(
     "an adopted machine counts twice",
-    "A bolt whose removal is undone goes on counting a machine that another has adopted.",
+    "If a bolt's removal is undone, the bolt still counts machines that other bolts adopted in the meantime.",
     { finds: /^I8 counts \S+ which is not there/u, of: "its bolt", after: /^remove/u },
     { finds: /^P5 counts \d+ envoys where/u, of: "its bolt", after: /^remove/u },
   ),
   fault(
     "an adopted machine is listed twice",
-    "A machine that is adopted on its way from a bolt that has left is listed and counted at its target too.",
+    "If a leaving bolt sends a machine to one bolt and a different bolt adopts it, both bolts list and count the machine.",
     {
       finds: /^P5 (?:counts \d+ envoys where|a list of envoys does not begin at its offset)/u,
       of: "its bolt",
@@ -45,22 +49,22 @@ export const knownFaults: readonly EarlierExcuse[] = [
   ),
   fault(
     "a served machine is expected",
-    "A bolt goes on expecting a machine that another one serves, after a restore or a lost answer.",
+    "After a restore or a lost reply, a bolt keeps waiting for a machine that another bolt already serves.",
     { finds: /^P2 expects \S+ at \S+ and it is being served/u, of: "some bolt" },
   ),
   fault(
     "a hostname gets two keys",
-    "A bolt gives a hostname to a second key while its former owner serves the first, and no check says so.",
+    "A bolt lets a second machine enroll under a hostname that another bolt still serves, and no check reports it.",
     { finds: /^P6 \S+ is served under two keys/u, of: "its owner" },
   ),
   fault(
     "a push is lost",
-    "A push that waits for a machine is lost if that machine is placed anew and the bolt restarts.",
+    "A pending `force-push` is lost if the machine is assigned to a bolt again and that bolt restarts.",
     { finds: /^P2 \S+ is served, and does not run for the push/u, of: "its bolt" },
   ),
   fault(
     "a restored agent spoils runs",
-    "A run of a restored or cloned agent replaces the acknowledged one with its number, and its bolt does not ask for its last run.",
+    "A restored or cloned agent reuses run numbers, so its reports overwrite stored runs. Its bolt also does not ask for the agent's latest run.",
     {
       finds: /^P4 (?:a list of runs lacks run|has another state of|shows \S+ (?:with another run|as \S+ with drift))/u,
       of: "some bolt",
@@ -68,11 +72,10 @@ export const knownFaults: readonly EarlierExcuse[] = [
     },
   ),
   // Drains and moves
-  fault(
-    "drained too early",
-    "A bolt calls itself drained while machines that have not arrived elsewhere depend on it.",
-    { finds: /^P7 is drained with/u, of: "its bolt" },
-  ),
+  fault("drained too early", "A bolt reports that it is drained before all its machines have reached another bolt.", {
+    finds: /^P7 is drained with/u,
+    of: "its bolt",
+  }),
   fault(
     "a machine between two bolts is not missed",
     "A machine that was handed over and never arrives is not counted as offline.",
@@ -80,12 +83,12 @@ export const knownFaults: readonly EarlierExcuse[] = [
   ),
   fault(
     "the state of a drain is wrong",
-    "An order about a drain may undo the one just before it, and a crash may leave the mark of an ended drain.",
+    "If two commands change a drain in quick succession, the second may undo the first. After a crash, a drain that has ended may still be shown.",
     { finds: /^P2 (?:shows its drain as|is \w+, and its status says otherwise)/u, of: "its bolt" },
   ),
   fault(
     "a lost answer is called a refusal",
-    "An order that was passed on and got no answer is called refused, although it may be carried out.",
+    "If a bolt forwards an order and gets no reply, it reports a refusal, although the order may have been carried out.",
     {
       finds: /^P1 the order \S+ of \S+ was refused with TARGET_UNAVAILABLE/u,
       of: "some bolt",
@@ -102,14 +105,14 @@ export const knownFaults: readonly EarlierExcuse[] = [
   // Members
   fault(
     "a successor loses pins",
-    "A successor loses the pins of a bolt that is removed after its leave.",
+    "If a bolt leaves and is later also removed, its successor loses the pins that it inherited.",
     { finds: /^I7 says that \S+ belongs to/u, of: "its bolt, still", after: /^leave/u },
     { finds: /^P2 the list of pins has the wrong entries/u, of: "its bolt, still", after: /^leave/u },
     { finds: /^P8 the route of \S+ has the wrong owner/u, of: "its bolt, still", after: /^leave/u },
   ),
   fault(
     "a void removal is not listed",
-    "A removal that was signed by a recovery key which has lost its place is not listed as undone.",
+    "If a removal is void because the recovery key that signed it was superseded, the removal is not listed as undone.",
     {
       finds: /^I2 the removal on .* does not count and is not listed as undone/u,
       of: "its bolt, still",
@@ -118,7 +121,7 @@ export const knownFaults: readonly EarlierExcuse[] = [
   ),
   fault(
     "the recovery key raises alarms",
-    "Two removals that the recovery key signs at once raise the alarm of a clone.",
+    "If the recovery key signs two removals at the same time, the bolts wrongly report a cloned server.",
     { finds: /^P10 has the alarm (?:fork|twin-rows) without a cause/u, of: "its bolt, still", after: /^remove/u },
   ),
   fault("a clone goes unnoticed", "A clone whose clock differs from that of its original is not noticed.", {
@@ -132,24 +135,28 @@ export const knownFaults: readonly EarlierExcuse[] = [
   }),
   fault(
     "a failed write is called a refusal",
-    "A join or a revocation that meets a failing disk is called refused, although it has happened.",
+    "If the disk fails during a join or a revocation, the bolt reports a refusal, although the change took effect.",
     { finds: /^P1 the order \S+ of \S+ was refused with STORAGE_/u, of: "its bolt, still", after: /^disk-/u },
     { finds: /^P2 a row of the kind admit was written without an order/u, of: "some bolt", after: /^disk-\S+ there/u },
   ),
   // Tokens
-  fault("a restore reopens tokens", "A restored bolt takes revoked and spent tokens for open.", {
+  fault("a restore reopens tokens", "A restored bolt accepts tokens that were revoked or used up.", {
     finds: /^P6 (?:lets \S+ in with a token whose uses are spent|lists a token as open that was revoked)/u,
     of: "its bolt",
     after: /^(?:old-image|restore|wipe|lose-disk|thief) there/u,
   }),
-  fault("a forgotten token cannot be revoked", "A token cannot be revoked while its maker has forgotten it.", {
-    finds: /^P2 refuses to revoke a token that is open/u,
-    of: "some bolt",
-    after: /^(?:old-image|restore|wipe|lose-disk|thief) there/u,
-  }),
+  fault(
+    "a forgotten token cannot be revoked",
+    "A token cannot be revoked if the bolt that created it has lost its record of it.",
+    {
+      finds: /^P2 refuses to revoke a token that is open/u,
+      of: "some bolt",
+      after: /^(?:old-image|restore|wipe|lose-disk|thief) there/u,
+    },
+  ),
   fault(
     "refused orders show among the tokens",
-    "A token or a revocation that a failing disk did not take is listed all the same.",
+    "A token or a revocation is listed even though it could not be written to the disk.",
     {
       finds: /^P6 lists a token (?:as revoked that nobody has revoked|that nobody has made)/u,
       of: "some bolt",
@@ -158,7 +165,7 @@ export const knownFaults: readonly EarlierExcuse[] = [
   ),
   fault(
     "a machine loses its token",
-    "A machine that its first bolt adopts, or that enrolls again, is missing among the uses of its first token.",
+    "A token's list of uses omits a machine that has enrolled again, or that its original bolt has adopted.",
     {
       finds: /^P6 lists (?:a token with too few uses|the envoys of a token without)/u,
       of: "some bolt",
@@ -168,24 +175,24 @@ export const knownFaults: readonly EarlierExcuse[] = [
   // Policies
   fault(
     "a folder undoes a version",
-    "A server that has never published or pulled takes its `stacks/` for current, and a publish there undoes the versions of others. That lasts beyond its upgrade, until it pulls or publishes.",
+    "A server that has never published or pulled assumes that its `stacks/` is up to date, so a publish there undoes the changes made at other bolts. This continues after an upgrade, until the server pulls or publishes.",
     { finds: /^P2 undoes version \d+, which its folder lacks/u, of: "its bolt" },
   ),
   fault(
     "a signed version is not found",
-    "After a split, a bolt misses a signed version behind more unsigned ones than it keeps.",
+    "After a network partition, a bolt misses a signed version if newer unsigned versions fill its whole history.",
     { finds: /^P2 ends with another policy than/u, of: "some bolt", after: /^set-authors/u },
   ),
   fault(
     "a dry run differs",
-    "The dry run of `authors reset` may answer otherwise than the order, and a publish may not repeat that a version was not compared.",
+    "The dry run of `authors reset` may give a different result than the real command. A publish may omit its dry run's warning that a version was not compared.",
     { finds: /^P1 the order authors-reset .* its dry run/u, of: "its bolt, still" },
     { finds: /^P1 .* than its dry run: in published\.unseen/u, of: "its bolt, still" },
   ),
   // Lists and journals
   fault(
     "answers rest on old copies",
-    "A bolt answers from copies that are too old to have a new machine, a failure, or the effect of its own order.",
+    "A bolt answers from stale copies of other bolts' data, which may lack a new machine, a failure, or the effect of an order that it just accepted.",
     { finds: /^P4 runs failures (?:has \d+ envoys for a resource|says that \d+ envoys fail)/u, of: "its bolt" },
     {
       finds:
@@ -193,18 +200,26 @@ export const knownFaults: readonly EarlierExcuse[] = [
       of: "its bolt",
     },
   ),
-  fault("a run is called unknown", "A standby says that no bolt keeps a run which only its copy lacks.", {
-    finds: /^P4 answers RUN_UNKNOWN for a run/u,
-    of: "its bolt",
-  }),
-  fault("a filter lets a row through", "A list of misplaced machines trusts the judgment of a bolt that lacks a pin.", {
-    finds: /^P5 a list of envoys has a row that its filter rules out/u,
-    of: "its bolt",
-    after: /^pin/u,
-  }),
+  fault(
+    "a run is called unknown",
+    "If a run has not reached a standby's copy yet, the standby says that no bolt has the run.",
+    {
+      finds: /^P4 answers RUN_UNKNOWN for a run/u,
+      of: "its bolt",
+    },
+  ),
+  fault(
+    "a filter lets a row through",
+    "A pinned machine is listed as misplaced if its bolt has not heard of the pin.",
+    {
+      finds: /^P5 a list of envoys has a row that its filter rules out/u,
+      of: "its bolt",
+      after: /^pin/u,
+    },
+  ),
   fault(
     "a journal lacks witnesses",
-    "The newest entry of a journal lacks a witness when one has left, or has lost a reply.",
+    "If a witness leaves or its reply is lost, the newest entry of a journal has too few witnesses.",
     { finds: /^P9 audit verify finds too few witnesses/u, of: "some bolt" },
   ),
   fault(
@@ -214,13 +229,13 @@ export const knownFaults: readonly EarlierExcuse[] = [
   ),
   fault(
     "a refusal is not in the journal",
-    "A primary that waits for its standby refuses an order before the entry is on its disk.",
+    "While a primary waits for its standby, it refuses an order without first writing the refusal to its journal.",
     { finds: /^P9 its journal lacks .*: STANDBY_AWAITED/u, of: "its bolt" },
   ),
   // Pairs
   fault(
     "a reload does not hold",
-    "A primary that waits for its standby shows other settings than a reload has given it.",
+    "While a primary waits for its standby, it does not show the settings of its last reload.",
     { finds: /^P10 says isSynchronous: false with sync: one/u, of: "its bolt, still", after: /^reconfigure there/u },
     {
       finds: /^P10 shows (?:\S+ with the interval|the last heartbeat of)/u,
@@ -230,7 +245,7 @@ export const knownFaults: readonly EarlierExcuse[] = [
   ),
   fault(
     "a held start keeps a wrong time",
-    "A primary whose clock is corrected while it waits for its standby goes on from the wrong time.",
+    "A primary whose clock is corrected while it waits for its standby keeps using the wrong time.",
     { finds: /^P10 shows the clock of/u, of: "some bolt", after: /^clock-\S+ there/u },
   ),
   fault("a copy seems to lag", "After its clock has jumped, the check `copy` warns of a copy that does not lag.", {
