@@ -201,14 +201,27 @@ function renderingText({ notations }: FileResource): string {
 }
 
 /** The fields that the id of a resource already shows, and those that nobody wrote. */
-const unshown: ReadonlySet<string> = new Set(["kind", "path", "name", "notations", "values", "whenValues"]);
+const unshown: ReadonlySet<string> = new Set([
+  "kind",
+  "path",
+  "name",
+  "notations",
+  "values",
+  "whenValues",
+  "usesFacts",
+]);
+
+/** The key under which a field is written in a crate. */
+function keyOf(name: string): string {
+  return name === "wholeCheck" ? "check" : name.replace(/[A-Z]/gu, "_$&").toLowerCase();
+}
 
 export function resourceText(resource: Resource): string {
   const { source, template, content } = resource.kind === "file" ? resource : {};
   const rendered = template === undefined ? {} : { template: true, content: unescapeBraces(content ?? "") };
   const fields = Object.entries({ ...resource, source: source?.path, ...rendered }).map(([name, value]) => {
     const text = Array.isArray(value) ? value.join("\n") : String(value ?? "");
-    return unshown.has(name) || text === "" ? "" : field(name.replace(/[A-Z]/gu, "_$&").toLowerCase(), text);
+    return unshown.has(name) || text === "" ? "" : field(keyOf(name), text);
   });
   return fields.sort().join("");
 }

@@ -618,3 +618,8 @@ test("EX-105 one mistake that thousands of items repeat ends their entry", () =>
   const crate = `variables: {n: x}\nresources: [{user: u, uid: "{{ n }}", shell: "{{ item.shell | default: omit }}", each: [${items}]}]`;
   expect(problemsOf(crate).split("\n")).toEqual([expect.stringContaining("uid")]);
 });
+
+test("a diff names the fields of a resource as its author wrote them", () => {
+  const policy = policyOf('resources: [{file: /f, content: "{{ envoy.kernel }}", check: nginx -t}]');
+  expect(changedTexts(null, policy).at(-1)?.after?.match(/^\w+/gmu)).toEqual(["check", "content", "ensure"]);
+});
