@@ -90,7 +90,7 @@ test("a fleet is switched over and back, and a lost primary replaced, with no wo
   await refuse(standby, "peer return", "NO_ANSWER");
   await refuse(standby, "peer remove one --yes", "REMOVE_NEEDS_ELDER");
   said.push(await order(standby, `peer remove one --recovery-key-file ${pair.recoveryFile} --yes`));
-  expect(said.at(-1)).toMatch(/^waiting: +2 machines/mu);
+  expect(said.at(-1)).toMatch(/^left behind: +2 machines/mu);
   await pair.enroll(1, standby);
   const grown = await listAt(standby);
   await pair.fleet.start("one");

@@ -156,7 +156,7 @@ test("KE-4 T11 of a backup nothing opens anything once the bolt is removed and h
   await west.end();
   const machines = await type("envoys list --source local -o name");
   const removal = await type(`spanner bolt remove west --recovery-key-file ${file("new.key")} --yes`);
-  expect(removal).toMatch(/^waiting: +1 machine without/mu);
+  expect(removal).toMatch(/^left behind: +1 machine without/mu);
   await server("east").end("SIGKILL");
   await fleet.start("east");
   expect(await type("envoys list --source fanout -o name")).toBe(machines);

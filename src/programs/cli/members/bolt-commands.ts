@@ -13,6 +13,7 @@ import {
   dryRunFields,
   dryRunNote,
   showOutcome,
+  wideOnly,
   withExample,
   type DryRunFields,
   type Mutation,
@@ -31,13 +32,13 @@ import { nameOf } from "../../../adapters/status/trouble-text.ts";
 import type { InviteJson } from "../../admin-api/verbs/members.ts";
 import { confirmRemoval, noteWhatIsLeft } from "../journal/what-goes.ts";
 import { explainSkippedRestart } from "./prepare.ts";
-import { askPreview, reviewCut } from "./cut-preview.ts";
+import { askPreview, requireFullIds, reviewCut } from "./cut-preview.ts";
 import { joinAgain } from "./join-again.ts";
 import { commaSeparated, momentOf, repeated } from "../option-values.ts";
 import { addBoltPush } from "../runs/push-commands.ts";
 import { askForSecret, noteShortName } from "../access/secret-output.ts";
 import type { HeadingLine } from "../../../adapters/terminal/listing.ts";
-import { noteUndone, undoRemovals, type UndoneRemovals } from "./undo-removals.ts";
+import { noteUndone, undoRemovals, warnOfFuture, type UndoneRemovals } from "./undo-removals.ts";
 import { waitingText } from "../../../adapters/wording/unserved-text.ts";
 
 export interface Outputs {
@@ -320,6 +321,8 @@ function addRemove(group: Command, host: CliHost): void {
     if (removalsSince !== undefined && cut.length === 0)
       throw badUsage("--removals-since needs --cut.", removalsSince, `vigocli spanner bolt show ${bolt}`);
     const sinceMs = momentOf(removalsSince, host.nowMs());
+    requireFullIds(cut);
+    warnOfFuture(session, sinceMs);
     const preview = cut.length === 0 || dryRun ? undefined : await askPreview(session, bolt, cut, recoveryKeyFile);
     if (cut.length > 0 && !dryRun) reviewCut(session, preview);
     const removed = await removeBolt(session, bolt, options);
@@ -332,20 +335,38 @@ function addRemove(group: Command, host: CliHost): void {
       done: isOrphaned
         ? `Bolt ${bolt} is removed. Because of the cut, this server has lost its membership too. Next: vigocli doctor`
         : `Bolt ${bolt} is removed from the spanner. The other bolts take over its envoys as they check in.`,
-      facts: [
-        ["bolt", removed.target],
-        ["row", removed.row ?? "-"],
-        ["by", recoveryKeyFile === undefined ? (removed.by ?? "-") : "the recovery key"],
-        ["rows kept", removed.cut.map(shortId).join(", ")],
-        ["not asked", removed.notAsked.join(", ")],
-        ["waiting", waitingText(removed.waiting)],
-      ],
+      facts: removalFacts(session, removed, recoveryKeyFile !== undefined),
       json: undoneRemovals === null ? removed : { ...removed, undoneRemovals },
       name: removed.target,
     });
+    if (removed.notAsked.length > 0)
+      session.note(
+        "The bolts that did not answer learn of the removal when they are reachable again, so you need not repeat it. " +
+          `If ${bolt} signed something that only they have received, it is no longer valid.`,
+      );
     if (undoneRemovals !== null) noteUndone(session, undoneRemovals, dryRun);
     if (!isOrphaned) await noteWhatIsLeft(session, removed.target, dryRun);
   });
+}
+
+/** Scripts read the lines by position with --no-headers, so there every line is kept and the cut is bare ids. */
+function removalFacts(session: Session, removed: Removed, isByRecoveryKey: boolean): readonly HeadingLine[] {
+  const { target, row, by, cut, notAsked, waiting } = removed;
+  const rows = cut.map(shortId).join(", ");
+  const valid =
+    cut.length === 0
+      ? "nothing that it signed"
+      : `what it signed up to and including ${cut.length === 1 ? "row" : "rows"} ${rows}`;
+  const silent: HeadingLine = ["no answer from", notAsked.join(", ")];
+  const signer: HeadingLine = ["signed by", isByRecoveryKey ? "the recovery key" : (by ?? "-")];
+  return [
+    ["bolt", target],
+    ...wideOnly(session, ["recorded as row", row ?? "-"]),
+    ...(isByRecoveryKey ? [signer] : wideOnly(session, signer)),
+    ["still valid", session.options.headers ? valid : rows],
+    ...(notAsked.length > 0 ? [silent] : wideOnly(session, silent)),
+    ["left behind", waitingText(waiting)],
+  ];
 }
 
 export async function removeBolt(session: Session, bolt: string, options: RemoveOptions): Promise<Removed> {

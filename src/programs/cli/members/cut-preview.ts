@@ -9,6 +9,18 @@ import { loadRecoveryKey } from "./recovery-key.ts";
 /** Undefined if the server cannot tell: it runs an earlier release, or lacks a row of the cut. */
 type Preview = Answer<"remove">["preview"];
 
+/** Tables shorten row ids. The server refuses a short one with the same code, but does not say where the rest is. */
+export function requireFullIds(cut: readonly string[]): void {
+  const short = cut.find((row) => /^[0-9a-f]{1,63}$/u.test(row));
+  if (short === undefined) return;
+  throw new Refused({
+    code: "REQUEST_INVALID",
+    message: "--cut needs all 64 digits of the row's id, but tables show only the first ten.",
+    value: short,
+    next: `to print the full id, run vigocli audit export | grep -o '${short}[0-9a-f]*' | head -n 1`,
+  });
+}
+
 /** Asks by a dry run, for which the recovery key is never sent. */
 export async function askPreview(
   session: Session,

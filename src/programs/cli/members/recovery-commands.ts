@@ -109,7 +109,7 @@ async function replaceKey(session: Session, options: ReplaceOptions): Promise<vo
     done: `The recovery key is replaced; the new one is in ${recoveryOut}. Keep it offline.`,
     facts: [
       ["public key", key ?? "-"],
-      ["row", row ?? "-"],
+      ["recorded as row", row ?? "-"],
     ],
     json: { key, row },
     name: key ?? "",

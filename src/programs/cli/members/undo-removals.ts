@@ -1,9 +1,20 @@
 /** The part of `spanner bolt remove --cut` that undoes the removals of machines ordered at that bolt after the cut. */
 import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
+import { wallText } from "../../../core/kernel/time.ts";
 import { refusalIn, type Answer, type Session } from "../session.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
 
 export type UndoneRemovals = Pick<Answer<"removals-undo">, "count" | "envoys">;
+
+/** The usual cause is a local time typed as UTC. */
+export function warnOfFuture(session: Session, sinceMs: number | null): void {
+  const nowMs = session.host.nowMs();
+  if (sinceMs === null || sinceMs <= nowMs) return;
+  session.complain(
+    `Warning: --removals-since ${wallText(sinceMs)} is in the future (it is now ${wallText(nowMs)}), ` +
+      "so the machines removed until now stay removed. To bring them back, repeat the command with the time of the theft in UTC.",
+  );
+}
 
 /** The bolt is removed already, so a refusal is only a warning. Null then, and if there is nothing to undo. */
 export async function undoRemovals(

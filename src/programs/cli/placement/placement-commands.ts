@@ -83,7 +83,7 @@ export function addPinCommands(spanner: Command, host: CliHost): void {
       facts: [
         ["hostname", pinned.hostname],
         ["bolt", `${name} (${shortId(pinned.bolt)})`],
-        ["row", pinned.row ?? "-"],
+        ["recorded as row", pinned.row ?? "-"],
       ],
       json: { hostname: pinned.hostname, bolt: pinned.bolt, row: pinned.row },
       name: pinned.hostname,
@@ -101,7 +101,7 @@ export function addPinCommands(spanner: Command, host: CliHost): void {
       done: `Patterns decide again where ${hostname} belongs.`,
       facts: [
         ["hostname", hostname],
-        ["row", row ?? "-"],
+        ["recorded as row", row ?? "-"],
       ],
       json: { hostname, row },
       name: hostname,
@@ -134,11 +134,15 @@ type Where = Answer<"where">["where"];
 
 /** The bolt that serves the envoy now, and how it got there. */
 function placedFacts(session: Session, { found, missing }: Where, owner: string | null): HeadingLine[] {
-  const unasked: HeadingLine[] = missing.length === 0 ? [] : [["not asked", missing.join(", ")]];
+  const unasked: HeadingLine[] = missing.length === 0 ? [] : [["no answer from", missing.join(", ")]];
   if (found === null) return [["envoy", "not enrolled"], ...unasked];
   const { name, bolt, is, placement, placedBy, misplaced, unserved } = found;
-  const by = { route: "by its route", operator: "by an operator (reassign)", drain: "by a drain" }[placedBy];
-  const stays = owner === bolt ? "where it belongs" : "it stays there until an operator moves it";
+  const by = {
+    route: "where it was placed automatically",
+    operator: "where an operator reassigned it",
+    drain: "where a drain moved it",
+  }[placedBy];
+  const stays = owner === bolt ? "it belongs there" : "it stays there until an operator moves it";
   const wrong = misplaced === null ? stays : `misplaced: ${misplaced.by} says ${misplaced.name}`;
   return [
     [
@@ -163,7 +167,12 @@ export function addRouteCommands(spanner: Command, host: CliHost): void {
     const { owner, ownerName } = route;
     const facts: HeadingLine[] = [
       ["hostname", route.hostname],
-      ["owner", owner === null ? "nobody" : `${ownerName ?? "?"} (${shortId(owner)})`],
+      [
+        "owner",
+        owner === null
+          ? "none, so no new machine can enroll under this name"
+          : `${ownerName ?? "?"} (${shortId(owner)})`,
+      ],
       ["pattern", route.pattern ?? "-"],
       ["pin", route.pin === null ? "-" : `${route.pin.name} (${stateText(route.pin.state)})`],
       ["because", route.because],

@@ -58,7 +58,7 @@ export function addRebalance(spanner: Command, host: CliHost): void {
     const status = await askStatus(session);
     const moves = `move ${countText(totalOf(answer).left, "misplaced envoy")}`;
     const would = stop ? "stop the rebalance" : `${moves} to where they belong, each bolt ${rate} a second`;
-    if (!dryRun && !stop && (wait || session.options.watch)) return follow(session);
+    if (!dryRun && !stop && (wait || session.options.watch)) return follow(session, movedTexts(answer, status));
     showReport(session, listingOf(answer, status, dryRunFields(dryRun, would)));
     if (dryRun) session.note(dryRunNote(would));
     if (before !== null && isNoRebalance(before)) session.note(noRebalanceText);
@@ -88,11 +88,21 @@ function orderedText(answer: Rebalance): string {
     : "The rebalance is under way. To see the progress, run vigocli spanner rebalance-status";
 }
 
+/** What to say once the ordered moves are done. A plan lacks the targets of envoys that were under way already. */
+function movedTexts({ bolts }: Rebalance, status: StatusJson): readonly string[] {
+  return bolts.flatMap(({ name, report }) => {
+    if (report === null || report.left + report.underway === 0) return [];
+    const targets = [...new Set(report.plan.map(({ to }) => nameOf(status, to)))];
+    const to = report.underway === 0 && targets.length > 0 ? ` to ${targets.join(", ")}` : "";
+    return [`Moved ${countText(report.left + report.underway, "envoy")} from ${name}${to}.`];
+  });
+}
+
 /**
  * Waits until no bolt is moving envoys any more. Throws `Refused` if the wait ends earlier, or a bolt did not take
  * part.
  */
-async function follow(session: Session): Promise<void> {
+async function follow(session: Session, moved: readonly string[]): Promise<void> {
   let last: Rebalance | undefined;
   const ended = await watch(
     session,
@@ -105,6 +115,7 @@ async function follow(session: Session): Promise<void> {
   const { left, underway } = last === undefined ? { left: 0, underway: 0 } : totalOf(last);
   if (ended === "over" && last !== undefined) {
     requireComplete(last);
+    if (left === 0) for (const text of moved) session.note(text);
     return session.note(left === 0 ? "Every envoy is at the bolt where it belongs." : "The rebalance was stopped.");
   }
   const code = ended === "timed out" ? "TIMEOUT" : "DRAIN_UNDER_WAY";

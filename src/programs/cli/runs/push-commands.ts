@@ -146,5 +146,7 @@ function throwIfPartial({ report, missing }: Pick<Pushed, "report" | "missing">)
   if (report.unknown.length === 0) return;
   const value = report.unknown.join(", ");
   const message = "No bolt serves an envoy of this name or key.";
-  throw new Refused({ code: "ENVOY_UNKNOWN", message, value, next: "vigocli envoys list" });
+  const pattern = report.unknown.find((name) => name.includes("*"));
+  const next = pattern === undefined ? "vigocli envoys list" : `to match hostnames with *, use --pattern '${pattern}'`;
+  throw new Refused({ code: "ENVOY_UNKNOWN", message, value, next });
 }

@@ -194,7 +194,7 @@ function addRemove(peer: Command, host: CliHost): void {
       done: `Server ${bolt} is removed. To add a replacement, run vigocli peer invite`,
       facts: [
         ["server", `${bolt} (${shortId(target)})`],
-        ["waiting", waitingText(waiting)],
+        ["left behind", waitingText(waiting)],
       ],
       json: { target, row, ...(waiting !== undefined && { waiting }) },
       name: target,

@@ -205,3 +205,13 @@ test("pins are set, shown with what they mean now, and taken away", async () => 
   const gone = await runAt("spanner unpin db1.west.example.com", answers);
   expect([gone.code, gone.asked[0]?.verb]).toEqual([0, "unpin"]);
 });
+
+test.each([0, 1])("a rebalance that is waited for says what moved, unless it was stopped (%i left)", async (left) => {
+  const { err } = await runAt("spanner rebalance --wait", (verb) => {
+    const counts = verb === "rebalance" ? { left: 2, underway: 1 } : { left, underway: 0 };
+    const report = { bolt: west, state: "active", ...counts, plan: [], stragglers: [] } as const;
+    const bolts = [{ bolt: west, name: "west-1", report, missing: null }];
+    return verb === "status" ? statusAnswer() : json({ type: "rebalance", bolts, complete: true });
+  });
+  expect(err.includes("Moved 3 envoys from west-1.")).toBe(left === 0);
+});

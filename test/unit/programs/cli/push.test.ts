@@ -66,3 +66,9 @@ test("a push without envoys, and one that is watched, is refused before anything
   const watched = await run("spanner bolt push east-1 --watch", () => pushed());
   expect([nobody.code, nobody.asked, watched.code, watched.asked]).toEqual([2, [], 2, []]);
 });
+
+test("a pattern given as a name points to --pattern", async () => {
+  const report = { ...pushed().report, unknown: ["*.example.com"] };
+  const { err } = await run("force-push *.example.com", () => pushed({ report }));
+  expect(err).toMatch(/ENVOY_UNKNOWN: .*--pattern '\*.example.com'/u);
+});

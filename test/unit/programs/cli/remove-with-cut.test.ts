@@ -121,3 +121,28 @@ test("a list of runs does not call the removed bolt silent", async () => {
   expect(code).toBe(3);
   expect(err).toMatch(/^ANSWERS_MISSING: .*was removed.*--since.*expired/su);
 });
+
+test("a removal says what stays valid, and what to do about bolts that did not answer", async () => {
+  const { out } = await runAt(line, undone());
+  expect(out).toMatch(/^still valid: +what it signed up to and including row c{10}$/mu);
+  expect(out).not.toContain("no answer");
+  const partial = await runAt("spanner bolt remove west-1 --yes", () => ({
+    answer: "removed",
+    ...removed,
+    notAsked: ["north"],
+  }));
+  expect(partial.out).toMatch(/^no answer from: +north$/mu);
+  expect(partial.err).toContain("need not repeat");
+});
+
+test("a time in the future is warned of, and the exit code stays", async () => {
+  const future = await runAt(`${line} --removals-since 2099-01-01T00:00:00Z`, undone());
+  expect([future.code, future.err]).toEqual([0, expect.stringContaining("is in the future")]);
+  expect((await runAt(`${line} --removals-since 1970-01-01`, undone())).err).not.toContain("future");
+});
+
+test("a shortened cut is refused with the way to the full id", async () => {
+  const { code, err, asked } = await runAt("spanner bolt remove west-1 --cut a20ff0d684 --yes", undone());
+  expect([code, asked]).toEqual([2, []]);
+  expect(err).toMatch(/^REQUEST_INVALID: .*audit export \| grep -o 'a20ff0d684/u);
+});

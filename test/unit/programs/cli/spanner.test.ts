@@ -288,15 +288,18 @@ test("route explain shows owner, reason and what would change it", async () => {
   const { out, asked } = await runAt("spanner route explain web-1.west.example.com", (verb) =>
     verb === "where" ? json({ type: "where", where: { found, missing: ["north-1"] } }) : json({ type: "route", route }),
   );
-  expect(out).toMatch(/envoy: +served by east-1, by a drain; misplaced: pattern says west-1\n/u);
-  expect(out).toMatch(/not asked: +north-1\n/u);
+  expect(out).toMatch(/envoy: +served by east-1, where a drain moved it; misplaced: pattern says west-1\n/u);
+  expect(out).toMatch(/no answer from: +north-1\n/u);
   expect(asked[0]?.input).toEqual({ hostname: "web-1.west.example.com" });
   const ofNobody = await runAt("spanner route explain web-1.west.example.com", (verb) =>
     verb === "where"
       ? json({ type: "where", where: { found: { ...found, misplaced: null }, missing: [] } })
       : json({ type: "route", route: { ...route, owner: null, ownerName: null } }),
   );
-  expect(ofNobody.out).toMatch(/envoy: +served by east-1, by a drain; it stays there until an operator moves it\n/u);
+  expect(ofNobody.out).toMatch(
+    /envoy: +served by east-1, where a drain moved it; it stays there until an operator moves it\n/u,
+  );
+  expect(ofNobody.out).toMatch(/owner: +none, so no new machine can enroll/u);
   expect(out).toMatch(/owner: +west-1 \(eeeeeeeeee\)\n/u);
   expect(out).toContain("A pin.");
 });
