@@ -52,7 +52,10 @@ export function backupFindings(state: BackupState | undefined): Finding[] {
       },
     ];
   }
-  if (!isSetUp) return [ok(check, `regular backups are not set up; ${last}`)];
+  if (!isSetUp) {
+    const advice = goodMs === null ? `. To make one, run ${again} on this server` : "";
+    return [ok(check, `regular backups are not set up; ${last}${advice}`)];
+  }
   if (goodMs !== null && isRecent(goodMs)) return [ok(check, last)];
   const title = goodMs === null ? "There is no backup" : "The last backup is old";
   const says = `${last}, and one is expected every ${ageText(limitMs)}`;

@@ -61,6 +61,6 @@ function corrupt(why: string): ReturnType<typeof refused> {
   return refused({
     code: "BUNDLE_CORRUPT",
     message: `This is not a complete invite. ${why}.`,
-    next: "copy the whole text again, or mint another with vigocli spanner bolt invite",
+    next: "copy the whole text again, or make another on a member with vigocli spanner bolt invite",
   });
 }

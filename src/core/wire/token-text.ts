@@ -62,6 +62,6 @@ function corrupt(why: string): ReturnType<typeof refused> {
   return refused({
     code: "TOKEN_CORRUPT",
     message: `This is not a complete enrollment token. ${why}.`,
-    next: "copy the whole text again, or make another with vigocli envoys token create",
+    next: "copy the whole text again, or make another on a server with vigocli envoys token create",
   });
 }

@@ -1,10 +1,10 @@
 /**
  * Records for `vigo status` whether an agent is served by its bolt, and if not, since when and why. The record is saved
  * only when it changes, so an idle agent writes nothing. The reason is what the owner said, or why it gave no answer:
- * other bolts know only that the machine is not theirs.
+ * other bolts know only that the machine is not theirs, unless it was removed or must be admitted.
  */
 import { codedLine } from "../../core/kernel/refusal.ts";
-import { envoyTakenOut, type AgentReply } from "../../core/fleet-model/agent.ts";
+import { envoyTakenOut, envoyUnconfirmed, type AgentReply } from "../../core/fleet-model/agent.ts";
 import { wallMs } from "../../adapters/os/clock.ts";
 import type { Connections } from "./running-agent.ts";
 import type { BoltRequest } from "./agent-process.ts";
@@ -40,6 +40,8 @@ export class ContactRecorder {
   #wasServed = false;
   /** Whether the next reply is that of another bolt than the owner. */
   #isFromOther = false;
+  /** While the machine waits to be admitted, trouble with its removed owner is not the reason. */
+  #isUnconfirmed = false;
 
   constructor(state: StateDir) {
     this.#state = state;
@@ -48,7 +50,7 @@ export class ContactRecorder {
 
   /** Requests to other bolts say nothing about the owner. */
   onNoAnswer({ isToOwner }: BoltRequest, why: string): void {
-    if (isToOwner) this.#save(why);
+    if (isToOwner && !this.#isUnconfirmed) this.#save(why);
   }
 
   /** Comes before `onReply`. Files, dry runs and upgrades have their own methods, and their replies do not come here. */
@@ -57,9 +59,16 @@ export class ContactRecorder {
   }
 
   onReply(reply: AgentReply): void {
+    if ("refusal" in reply && reply.refusal.code === envoyUnconfirmed) {
+      this.#isUnconfirmed = true;
+      const next = "on a server, run `vigocli envoys admit KEY` with this machine's key";
+      return this.#save(codedLine(envoyUnconfirmed, `${reply.refusal.message} Next: ${next}`));
+    }
     // Any bolt may know that the machine was removed, or may adopt it.
     const isNews = reply.type === "placed" || ("refusal" in reply && reply.refusal.code === envoyTakenOut);
     if (this.#isFromOther && !isNews) return;
+    if (this.#isUnconfirmed && "refusal" in reply && !isNews) return;
+    this.#isUnconfirmed = false;
     this.#waits = reply.type === "wait" ? this.#waits + 1 : 0;
     if (reply.type === "same" || reply.type === "policy") this.#onServed();
     else if (reply.type === "placed") this.#onPlaced(reply.assignment.message.hostname);

@@ -19,6 +19,7 @@ import { softwareVersion } from "../../core/kernel/software-version.ts";
 import { createLoggers, type Log, type LogLevel } from "../../adapters/os/log.ts";
 import { loadText } from "../../adapters/os/files.ts";
 import { Refused } from "../../adapters/os/refused.ts";
+import { shortId } from "../../adapters/wording/amount-text.ts";
 import { decodeText } from "../../adapters/input/text.ts";
 import { readTypedValues } from "../../adapters/input/command-line.ts";
 import type { Connections, ConnectionOptions } from "./running-agent.ts";
@@ -175,11 +176,16 @@ function onNoPolicy(hostname: string): void {
   process.stderr.write(`Warning: no line of the policy matches ${hostname}, so nothing is applied to it. ${next}\n`);
 }
 
+/** An assignment does not hold the bolt's name, so its addresses name it. */
+function serverText(key: string, addresses: readonly string[]): string {
+  return `${addresses.join(", ")} (server key ${shortId(key)})`;
+}
+
 async function renameHere(hostname: string | undefined, options: EnrollFlags): Promise<ExitCode> {
   const { rename } = await import("./identity.ts");
   const { from, place } = await rename(await askOptionsOf(options, hostname));
   const { hostname: to, placement, addresses } = place.assignment.message;
-  const where = `at ${placement.owner} (${addresses.join(", ")})`;
+  const where = `at ${serverText(placement.owner, addresses)}`;
   process.stdout.write(from === to ? `${to} has this name already.\n` : `${from} is now ${to}, ${where}.\n`);
   if (options.next) process.stderr.write(`Next: start the vigo service, or use vigo run${folderFlagsText(options)}\n`);
   return exitCodes.done;
@@ -198,9 +204,7 @@ async function enrollHere(options: EnrollFlags): Promise<ExitCode> {
   const { enrollWithNewKey } = await import("./identity.ts");
   const place = await (options.newKey === true ? enrollWithNewKey(asked) : enroll({ ...asked, isReenrollment }));
   const { placement, addresses } = place.assignment.message;
-  process.stdout.write(
-    `${place.receipt.message.hostname} is enrolled at ${placement.owner} (${addresses.join(", ")}).\n`,
-  );
+  process.stdout.write(`${place.receipt.message.hostname} is enrolled at ${serverText(placement.owner, addresses)}.\n`);
   if (options.next) process.stderr.write(`Next: ${startText(options)}\n`);
   return exitCodes.done;
 }
@@ -299,7 +303,8 @@ async function readToken({ token, tokenFile }: EnrollFlags): Promise<string> {
 }
 
 function fileMissing(path: string): never {
-  const next = "vigocli envoys token create --out FILE";
+  const next =
+    "check the path, or run `vigocli envoys token create HOSTNAME --out FILE` on a server and copy the file here";
   throw new Refused({ code: "FILE_MISSING", message: "There is no such file.", value: path, next });
 }
 

@@ -120,6 +120,7 @@ export class Session {
       nowMs: this.host.nowMs(),
     });
     this.#put(text, changeKey ?? textWithoutAges(json(rows)));
+    if (this.isTable && headers && rows.length === 0 && listing.rows.length > 0) this.note("Nothing matches --filter.");
   }
 
   /**

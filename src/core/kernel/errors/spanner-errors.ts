@@ -85,9 +85,21 @@ export const membershipErrors = {
     "remove bolts that no longer exist. To find them, run vigocli spanner bolt list",
     "shows-next",
   ],
-  TOKEN_EXPIRED: ["denied", "The invite has expired.", "vigocli spanner bolt invite"],
-  TOKEN_REVOKED: ["denied", "The invite was revoked.", "vigocli spanner bolt invite"],
-  TOKEN_SPENT: ["conflict", "The invite was used by another key.", "vigocli spanner bolt invite"],
+  TOKEN_EXPIRED: [
+    "denied",
+    "The invite has expired.",
+    "on a member, make a new invite with vigocli spanner bolt invite",
+  ],
+  TOKEN_REVOKED: [
+    "denied",
+    "The invite was revoked.",
+    "on a member, make a new invite with vigocli spanner bolt invite",
+  ],
+  TOKEN_SPENT: [
+    "conflict",
+    "The invite was used by another key.",
+    "on a member, make a new invite with vigocli spanner bolt invite",
+  ],
   TOKEN_UNCERTAIN: [
     "pending",
     "The join got no answer, so the server may have been admitted.",
@@ -100,7 +112,11 @@ export const membershipErrors = {
     "check name, port and firewall, then join again",
     "invite-undecided",
   ],
-  TOKEN_VOID: ["denied", "The bolt that minted the invite is gone or has forgotten it.", "vigocli spanner bolt invite"],
+  TOKEN_VOID: [
+    "denied",
+    "The bolt that minted the invite is gone or has forgotten it.",
+    "on a member, make a new invite with vigocli spanner bolt invite",
+  ],
   TOO_MANY_INVITES: ["denied", "The bolt has as many open invites as it allows.", "revoke those that are not needed"],
   TTL_INVALID: ["invalid", "The lifetime is out of range.", "give another --ttl"],
   VERSION_UNSUPPORTED: [
@@ -235,11 +251,16 @@ export const envoyErrors = {
   UPGRADE_FAILED: ["failed", "The upgrade of an agent failed.", "see the column WHY, then the same command again"],
   UPGRADE_INCOMPLETE: ["partial", "Some machines were not upgraded.", "see the column WHY, then run it again"],
   VOUCHER_AMBIGUOUS: ["misused", "Several enrollment tokens have this id prefix.", "vigocli envoys token list"],
-  VOUCHER_EXPIRED: ["denied", "The enrollment token has expired.", "vigocli envoys token create", "hostname-denied"],
+  VOUCHER_EXPIRED: [
+    "denied",
+    "The enrollment token has expired.",
+    "on a server, make a new token with vigocli envoys token create HOSTNAME",
+    "hostname-denied",
+  ],
   VOUCHER_REFUSED: [
     "denied",
     "The token does not admit this machine.",
-    "vigocli envoys token create",
+    "on a server, make a new token with vigocli envoys token create HOSTNAME",
     "hostname-denied",
   ],
   VOUCHER_UNHEARD: [

@@ -133,7 +133,7 @@ export function enrollmentTokenRefused(why: string): Refusal {
   return {
     code: "VOUCHER_REFUSED",
     message: `The enrollment token was rejected: ${why}.`,
-    next: "vigocli envoys token create",
+    next: "on a server, make a new token with vigocli envoys token create HOSTNAME",
   };
 }
 

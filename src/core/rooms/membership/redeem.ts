@@ -103,7 +103,10 @@ function startAdmission(redemption: Redemption, room: MembershipRoom, ctx: Membe
     const why = "Another key may have used this invite; the disk failed as it was written down";
     return answerRefused(
       redemption,
-      { ...refusals.inviteUncertain(mint, why), next: "vigocli spanner bolt invite" },
+      {
+        ...refusals.inviteUncertain(mint, why),
+        next: "on a member, make a new invite with vigocli spanner bolt invite",
+      },
       ctx,
     );
   }

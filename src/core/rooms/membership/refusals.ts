@@ -7,7 +7,7 @@ import type { BoltId, RowId } from "../../kernel/id.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
 import { wallText } from "../../kernel/time.ts";
 
-const mintAgain = "vigocli spanner bolt invite";
+const mintAgain = "on a member, make a new invite with vigocli spanner bolt invite";
 
 export const notInSpannerMode: Refusal = {
   code: "NOT_IN_SPANNER_MODE",

@@ -244,7 +244,7 @@ function addJoin(group: Command, host: CliHost): void {
     const { bolt, sponsor, admit } = await join().catch((caught: unknown) => explainJoinRefusal(session, caught));
     showOutcome(session, {
       would: "make this server join the spanner",
-      done: "This server joins the spanner.",
+      done: "This server has joined the spanner.",
       facts: [
         ["bolt", bolt],
         ["sponsor", sponsor ?? "-"],

@@ -38,6 +38,7 @@ export function addInviteCommands(spanner: Command, host: CliHost): void {
   attachList(list, host, async (session) => {
     const { invites } = await session.ask("invite-list", {});
     session.show({ rows: invites, columns, nameOf: ({ id }) => id, json: (rows) => rows });
+    if (invites.length === 0 && session.isTable) session.note("No invites were found.");
   });
   const show = group
     .command("show")

@@ -58,6 +58,19 @@ function addInit(spanner: Command, host: CliHost): void {
   attachMutation<InitOptions>(command, host, init);
 }
 
+/** A repeated `init` meets the key file of the first, and another file name would not help. */
+async function explainInitRefusal(session: Session, caught: unknown): Promise<never> {
+  const refusal = refusalIn(caught);
+  if (refusal.code !== "FILE_EXISTS") return explainSkippedRestart(session, caught);
+  const status = await askStatus(session).catch(refusalIn);
+  if ("code" in status || status.mode !== "spanner" || status.phase !== "member") throw caught;
+  throw new Refused({
+    ...refusal,
+    message: `This server is already in the spanner ${status.spannerId}, so it needs no init. The existing file was not changed.`,
+    next: "keep the file, as it may hold your recovery key. To see the spanner, run vigocli spanner status",
+  });
+}
+
 interface Founding {
   readonly genesis: string | null;
   readonly recoveryKey: string | null;
@@ -102,7 +115,7 @@ export async function foundSpanner(session: Session, { dryRun, recoveryOut }: In
 
 async function init(session: Session, options: InitOptions): Promise<void> {
   const { key, ...founding } = await foundSpanner(session, options).catch((caught: unknown) =>
-    explainSkippedRestart(session, caught),
+    explainInitRefusal(session, caught),
   );
   const { dryRun } = options;
   const { genesis } = founding;

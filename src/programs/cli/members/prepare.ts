@@ -21,6 +21,9 @@ import { reloadCommand } from "../../../adapters/status/finding.ts";
 import type { StatusJson } from "../../../adapters/status/status-json.ts";
 import { countText } from "../../../adapters/wording/amount-text.ts";
 import { wallText } from "../../../core/kernel/time.ts";
+import { matches, parsePattern } from "../../../core/pattern/glob.ts";
+import { isHostname } from "../../../core/pattern/hostname.ts";
+import { envoyPageMax } from "../../../core/protocol/envoys.ts";
 import type { License } from "../../../core/rooms/license/terms.ts";
 import { attachMutation, showOutcome, withExample, type DryRunFields, type MutationOptions } from "../actions.ts";
 import type { CliHost } from "../host.ts";
@@ -96,6 +99,7 @@ async function prepare(session: Session, options: PrepareOptions): Promise<void>
     json: { file, spannerId, name, patterns, license: { id, nodes, expires } },
     name,
   });
+  if (own === null) await noteUnmatched(session, running, patterns);
   if (options.dryRun) return;
   if (running?.mode === "spanner" && running.phase === "member") {
     const isRenamed = name !== running.name || options.hostname !== undefined;
@@ -111,6 +115,27 @@ async function prepare(session: Session, options: PrepareOptions): Promise<void>
   );
   session.note("  vigocli spanner init --recovery-out recovery.key    on the first server");
   session.note("  vigocli spanner bolt join --code-file invite.txt    on every other server");
+}
+
+/** Warns of enrolled machines that the patterns leave out. Where it cannot see all machines, it states the rule. */
+async function noteUnmatched(session: Session, running: StatusJson | null, patterns: readonly string[]): Promise<void> {
+  const answer =
+    running?.mode === "standalone" ? await session.ask("envoys", { limit: envoyPageMax }).catch(refusalIn) : null;
+  const page = answer === null || "code" in answer ? null : answer;
+  const parsed = patterns.map((text) => parsePattern(text));
+  const names = (page?.envoys ?? [])
+    .map(({ hostname }) => hostname)
+    .filter((name) => isHostname(name) && !parsed.some((one) => one.ok && matches(one.value, name)));
+  if (names.length > 0) {
+    const some = `${names.slice(0, 3).join(", ")}${names.length > 3 ? " and others" : ""}`;
+    session.note(`Warning: the patterns leave out machines that this server manages: ${some}.`);
+    session.note(
+      "They stay enrolled, but new machines with such names cannot enroll until a bolt's patterns match them.",
+    );
+    session.note("To include them, repeat this command with --patterns that match their names.");
+  } else if (page?.next !== null) {
+    session.note("A new machine can enroll only if a bolt's patterns match its name. Enrolled machines are kept.");
+  }
 }
 
 /** The path of server.yaml with links resolved, its new text, and the config that this text gives. */

@@ -189,5 +189,6 @@ export function addRouteCommands(spanner: Command, host: CliHost): void {
   attachList(pins, host, async (session) => {
     const answer = await session.ask("pins", {});
     session.show({ rows: answer.pins, columns: pinColumns, nameOf: ({ hostname }) => hostname, json: (rows) => rows });
+    if (answer.pins.length === 0 && session.isTable) session.note("No hostname is pinned.");
   });
 }

@@ -197,6 +197,7 @@ async function showHistory(session: Session): Promise<void> {
     json: (rows) => ({ versions: rows, older }),
     heading,
   });
+  if (session.isTable && versions.length === 0) session.note("No published versions were found.");
   if (session.isTable && versions.some(({ by }) => by === null)) session.note(unknownPublisherText);
 }
 

@@ -97,3 +97,18 @@ test("HN-3 a name that was asked for counts under the hostname of that time, and
   notes.onReply(served);
   expect(state.loadAskedNames("web1")).toEqual([]);
 });
+
+test("status says that the machine must be admitted, until it is served", () => {
+  const state = new StateDir(join(tempFolder(), "state"), () => undefined);
+  state.lock()();
+  const notes = new ContactRecorder(state);
+  notes.onAnswered({ ...home, method: "CheckIn", isToOwner: false });
+  notes.onReply({ ...wait, refusal: { code: "ENVOY_UNCONFIRMED", message: "Bolt west was removed." } });
+  notes.onNoAnswer(home, "silent");
+  notes.onAnswered(home);
+  for (const reply of [wait, wait, wait]) notes.onReply(reply);
+  expect(statusText(state, "table")).toMatch(/ENVOY_UNCONFIRMED: .*on a server, run `vigocli envoys admit/u);
+  notes.onReply(served);
+  notes.onNoAnswer(home, "silent");
+  expect(state.loadContact()?.trouble).toBe("silent");
+});

@@ -73,13 +73,22 @@ test("with --recovery-out the key goes to a file of mode 0600 and not to stdout"
   expect(statSync(join(folder, "r.key")).mode & 0o777).toBe(0o600);
 });
 
-test("an existing recovery file is refused before anything is asked, and a refused init leaves none", async () => {
+test("an existing recovery file is refused before anything is founded, and a refused init leaves none", async () => {
   const folder = tempFolder();
   writeFileSync(join(folder, "r.key"), "old");
   const there = await runAt("spanner init --recovery-out r.key", founding, { workingFolder: folder });
   expect(there.code).toBe(2);
   expect(there.err).toContain("FILE_EXISTS");
-  expect(there.asked).toEqual([]);
+  expect(there.asked.map(({ verb }) => verb)).toEqual(["status"]);
+  for (const [phase, says] of [
+    ["member", "already in the spanner"],
+    ["unadmitted", "name another file"],
+  ] as const) {
+    const again = await runAt("spanner init --recovery-out r.key", () => statusAnswer({ phase }), {
+      workingFolder: folder,
+    });
+    expect(again.err).toMatch(new RegExp(`^FILE_EXISTS.*${says}`, "u"));
+  }
   const nowhere = await runAt("spanner init --recovery-out none/r.key", founding, { workingFolder: folder });
   expect([nowhere.code, nowhere.asked]).toEqual([2, []]);
   expect(nowhere.err).toContain("FILE_MISSING: The folder of this file does not exist.");
@@ -362,4 +371,11 @@ test("CL-2 --quiet leaves out remarks, never errors", async () => {
 test.each(["drain", "spanner drain", "envoys drain"])("%s names the group that has the command", async (line) => {
   const { code, err } = await runAt(`${line} west-1`);
   expect([code, err]).toEqual([2, expect.stringContaining("Next: vigocli spanner bolt drain --help")]);
+});
+
+test("an empty list says so on stderr", async () => {
+  const none = await runAt("spanner invite list", () => json({ type: "invites", invites: [] }));
+  expect(none).toMatchObject({ code: 0, out: "", err: "No invites were found.\n" });
+  const filtered = await runAt("spanner bolt list --filter name=nobody", () => statusAnswer());
+  expect(filtered).toMatchObject({ code: 0, out: "", err: "Nothing matches --filter.\n" });
 });
