@@ -82,13 +82,13 @@ describe.skipIf(!canFollowGuides)("the guides", () => {
   });
 
   test("two servers become a spanner, in which a rollout halts and a bolt is drained", longTest, async () => {
-    const site = new GuideSite(release, ["east", "west", "web1.west"]);
+    const site = new GuideSite(release, ["east", "west", "db1"]);
     for (const name of ["east", "west"]) await site.setUpServer(name);
     await site.follow("start/first-spanner.md");
 
-    await site.setUp("web1.west");
+    await site.setUp("db1");
     const east = site.shellOf("east");
-    site.shellOf("web1.west")(bootstrapLine(east, "web1.west.example.com"));
+    site.shellOf("db1")(bootstrapLine(east, "db1.example.com"));
     await expect.poll(() => east("vigocli envoys list --source fanout"), { interval: 2_000 }).toContain("online");
     for (const part of ["Before you begin", "A first staged publish", "After a halt"])
       await site.follow("policy/rollouts.md", { part, on: "east" });

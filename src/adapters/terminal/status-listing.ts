@@ -166,7 +166,8 @@ function headingOf(status: StatusJson, isWide: boolean): readonly HeadingLine[] 
   }
   if (mode === "standalone") return [...lines, ...problemLines(status, isWide)];
   lines.push(["spanner", `${spannerId}${genesis === null ? "" : ` (genesis ${shortId(genesis)})`}`]);
-  if (digest !== null) lines.push(["history", `${countText(rows, "signed change")} to the spanner, digest ${digest}`]);
+  if (digest !== null)
+    lines.push(["members", `listed below, after ${countText(rows, "signed change")}, digest ${digest}`]);
   if (status.multicastWorks !== null && !isolated) lines.push(["multicast", multicastText(status.multicastWorks)]);
   const dead = status.bolts.filter(isDead);
   const total = totalOf(fleetParts(status));

@@ -19,7 +19,6 @@ import { softwareVersion } from "../../core/kernel/software-version.ts";
 import { createLoggers, type Log, type LogLevel } from "../../adapters/os/log.ts";
 import { loadText } from "../../adapters/os/files.ts";
 import { Refused } from "../../adapters/os/refused.ts";
-import { shortId } from "../../adapters/wording/amount-text.ts";
 import { decodeText } from "../../adapters/input/text.ts";
 import { readTypedValues } from "../../adapters/input/command-line.ts";
 import type { Connections, ConnectionOptions } from "./running-agent.ts";
@@ -176,16 +175,11 @@ function onNoPolicy(hostname: string): void {
   process.stderr.write(`Warning: no line of the policy matches ${hostname}, so nothing is applied to it. ${next}\n`);
 }
 
-/** An assignment does not hold the bolt's name, so its addresses name it. */
-function serverText(key: string, addresses: readonly string[]): string {
-  return `${addresses.join(", ")} (server key ${shortId(key)})`;
-}
-
 async function renameHere(hostname: string | undefined, options: EnrollFlags): Promise<ExitCode> {
   const { rename } = await import("./identity.ts");
   const { from, place } = await rename(await askOptionsOf(options, hostname));
   const { hostname: to, placement, addresses } = place.assignment.message;
-  const where = `at ${serverText(placement.owner, addresses)}`;
+  const where = `at ${placement.owner} (${addresses.join(", ")})`;
   process.stdout.write(from === to ? `${to} has this name already.\n` : `${from} is now ${to}, ${where}.\n`);
   if (options.next) process.stderr.write(`Next: start the vigo service, or use vigo run${folderFlagsText(options)}\n`);
   return exitCodes.done;
@@ -204,7 +198,9 @@ async function enrollHere(options: EnrollFlags): Promise<ExitCode> {
   const { enrollWithNewKey } = await import("./identity.ts");
   const place = await (options.newKey === true ? enrollWithNewKey(asked) : enroll({ ...asked, isReenrollment }));
   const { placement, addresses } = place.assignment.message;
-  process.stdout.write(`${place.receipt.message.hostname} is enrolled at ${serverText(placement.owner, addresses)}.\n`);
+  process.stdout.write(
+    `${place.receipt.message.hostname} is enrolled at ${placement.owner} (${addresses.join(", ")}).\n`,
+  );
   if (options.next) process.stderr.write(`Next: ${startText(options)}\n`);
   return exitCodes.done;
 }
