@@ -1,6 +1,9 @@
 /** The codes of a spanner: its members, its envoys, and pairs of a primary and a standby. */
 // Each entry is [kind, meaning, next step, ...traits]; kinds.ts explains the kinds and the traits.
 
+export const makeNewInvite = "on a member, make a new invite with vigocli spanner bolt invite";
+export const makeNewToken = "on a server, make a new token with vigocli envoys token create HOSTNAME";
+
 export const membershipErrors = {
   ADDRESS_INVALID: ["invalid", "The address is not HOST:PORT.", "write it like b.example.com:1530"],
   ALREADY_MEMBER: ["conflict", "The server, key or successor is or was a member.", "vigocli spanner status"],
@@ -85,21 +88,9 @@ export const membershipErrors = {
     "remove bolts that no longer exist. To find them, run vigocli spanner bolt list",
     "shows-next",
   ],
-  TOKEN_EXPIRED: [
-    "denied",
-    "The invite has expired.",
-    "on a member, make a new invite with vigocli spanner bolt invite",
-  ],
-  TOKEN_REVOKED: [
-    "denied",
-    "The invite was revoked.",
-    "on a member, make a new invite with vigocli spanner bolt invite",
-  ],
-  TOKEN_SPENT: [
-    "conflict",
-    "The invite was used by another key.",
-    "on a member, make a new invite with vigocli spanner bolt invite",
-  ],
+  TOKEN_EXPIRED: ["denied", "The invite has expired.", makeNewInvite],
+  TOKEN_REVOKED: ["denied", "The invite was revoked.", makeNewInvite],
+  TOKEN_SPENT: ["conflict", "The invite was used by another key.", makeNewInvite],
   TOKEN_UNCERTAIN: [
     "pending",
     "The join got no answer, so the server may have been admitted.",
@@ -112,11 +103,7 @@ export const membershipErrors = {
     "check name, port and firewall, then join again",
     "invite-undecided",
   ],
-  TOKEN_VOID: [
-    "denied",
-    "The bolt that minted the invite is gone or has forgotten it.",
-    "on a member, make a new invite with vigocli spanner bolt invite",
-  ],
+  TOKEN_VOID: ["denied", "The bolt that minted the invite is gone or has forgotten it.", makeNewInvite],
   TOO_MANY_INVITES: ["denied", "The bolt has as many open invites as it allows.", "revoke those that are not needed"],
   TTL_INVALID: ["invalid", "The lifetime is out of range.", "give another --ttl"],
   VERSION_UNSUPPORTED: [
@@ -251,18 +238,8 @@ export const envoyErrors = {
   UPGRADE_FAILED: ["failed", "The upgrade of an agent failed.", "see the column WHY, then the same command again"],
   UPGRADE_INCOMPLETE: ["partial", "Some machines were not upgraded.", "see the column WHY, then run it again"],
   VOUCHER_AMBIGUOUS: ["misused", "Several enrollment tokens have this id prefix.", "vigocli envoys token list"],
-  VOUCHER_EXPIRED: [
-    "denied",
-    "The enrollment token has expired.",
-    "on a server, make a new token with vigocli envoys token create HOSTNAME",
-    "hostname-denied",
-  ],
-  VOUCHER_REFUSED: [
-    "denied",
-    "The token does not admit this machine.",
-    "on a server, make a new token with vigocli envoys token create HOSTNAME",
-    "hostname-denied",
-  ],
+  VOUCHER_EXPIRED: ["denied", "The enrollment token has expired.", makeNewToken, "hostname-denied"],
+  VOUCHER_REFUSED: ["denied", "The token does not admit this machine.", makeNewToken, "hostname-denied"],
   VOUCHER_UNHEARD: [
     "unanswered",
     "This bolt has not yet heard of the bolt that made the enrollment token.",

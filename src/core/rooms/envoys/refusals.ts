@@ -1,4 +1,5 @@
 /** The refusals of the envoys room, for agents and for operators. Codes call an enrollment token `VOUCHER`. */
+import { makeNewToken } from "../../kernel/errors/spanner-errors.ts";
 import { boltGone, enrollmentUncertain, envoyTakenOut, notAMember } from "../../fleet-model/agent.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
@@ -133,7 +134,7 @@ export function enrollmentTokenRefused(why: string): Refusal {
   return {
     code: "VOUCHER_REFUSED",
     message: `The enrollment token was rejected: ${why}.`,
-    next: "on a server, make a new token with vigocli envoys token create HOSTNAME",
+    next: makeNewToken,
   };
 }
 

@@ -18,6 +18,7 @@
  *      |------unreachable, nothing sent---> TOKEN_UNVERIFIABLE, or TOKEN_UNCERTAIN if it once was
  *      `------lost after it was sent------> TOKEN_UNCERTAIN, until an ADMIT or the minter's own refusal
  */
+import { makeNewInvite } from "../../kernel/errors/spanner-errors.ts";
 import { hasTrait } from "../../kernel/errors/catalog.ts";
 import { assertNever } from "../../kernel/assert.ts";
 import type { BoltId } from "../../kernel/id.ts";
@@ -101,14 +102,7 @@ function startAdmission(redemption: Redemption, room: MembershipRoom, ctx: Membe
   }
   if (current?.phase === "uncertain" && current.key !== key) {
     const why = "Another key may have used this invite; the disk failed as it was written down";
-    return answerRefused(
-      redemption,
-      {
-        ...refusals.inviteUncertain(mint, why),
-        next: "on a member, make a new invite with vigocli spanner bolt invite",
-      },
-      ctx,
-    );
+    return answerRefused(redemption, { ...refusals.inviteUncertain(mint, why), next: makeNewInvite }, ctx);
   }
   if (!queueRow(state, { type: "admit", mint })) return answerRefused(redemption, refusals.busy, ctx);
   state.waitingRedemptions++;

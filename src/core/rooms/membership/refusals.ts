@@ -2,12 +2,11 @@
  * The refusals of the membership room. Codes call an invite a token.
  * Codes are part of the interface; the sentences may be reworded.
  */
+import { makeNewInvite } from "../../kernel/errors/spanner-errors.ts";
 import { errorOf } from "../../kernel/errors/catalog.ts";
 import type { BoltId, RowId } from "../../kernel/id.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
 import { wallText } from "../../kernel/time.ts";
-
-const mintAgain = "on a member, make a new invite with vigocli spanner bolt invite";
 
 export const notInSpannerMode: Refusal = {
   code: "NOT_IN_SPANNER_MODE",
@@ -92,7 +91,7 @@ export function inviteSpent(mint: RowId, spentMs: number | null): Refusal {
     code: "TOKEN_SPENT",
     message: `This invite was used${when}. An invite admits only one server.`,
     value: mint,
-    next: mintAgain,
+    next: makeNewInvite,
   };
 }
 
@@ -101,16 +100,16 @@ export function inviteExpired(mint: RowId, expiresMs: number, wallMs: number): R
     code: "TOKEN_EXPIRED",
     message: `This invite expired at ${wallText(expiresMs)}; the server's time is ${wallText(wallMs)}.`,
     value: mint,
-    next: mintAgain,
+    next: makeNewInvite,
   };
 }
 
 export function inviteRevoked(mint: RowId): Refusal {
-  return { code: "TOKEN_REVOKED", message: "This invite was revoked.", value: mint, next: mintAgain };
+  return { code: "TOKEN_REVOKED", message: "This invite was revoked.", value: mint, next: makeNewInvite };
 }
 
 export function inviteVoid(mint: RowId, why: string): Refusal {
-  return { code: "TOKEN_VOID", message: `This invite is void: ${why}.`, value: mint, next: mintAgain };
+  return { code: "TOKEN_VOID", message: `This invite is void: ${why}.`, value: mint, next: makeNewInvite };
 }
 
 export function membersUnreachable(url: string, cause: string, others: number): Refusal {
