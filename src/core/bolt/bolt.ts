@@ -117,10 +117,12 @@ export class Bolt implements Machine<BoltImage> {
     if (now < this.#world.now) throw new Bug(`time went from ${this.#world.now} back to ${now}`);
     this.#world.now = now;
     if (this.#stopped) return [];
+    this.#world.isInStep = true;
     this.#route(input);
     if (showsPrimaryAway(input, this.#world)) this.#outbox.fact({ type: "primary-away" });
     this.#settle();
     this.#world.counters = this.#rooms.envoys.counters();
+    this.#world.isInStep = false;
     return this.#outbox.drain();
   }
 

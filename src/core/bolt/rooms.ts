@@ -153,8 +153,11 @@ export class Rooms {
     world.pausedAt = (machine, details): Paused | null => this.pauses.pausedAt(machine, details, world);
     world.pauses = (): PausesView => this.pauses.inForce(world);
     world.fleetHead = (): FleetHead => headOf(this.envoys.rows.upToDate(world));
-    world.fleetOf = (bolt): FleetTree | null =>
-      bolt === world.self ? this.envoys.rows.upToDate(world).tree : this.query.lastFleetOf(bolt);
+    world.fleetOf = (bolt): FleetTree | null => {
+      if (bolt !== world.self) return this.query.lastFleetOf(bolt);
+      const { rows } = this.envoys;
+      return (world.isInStep ? rows.upToDate(world) : rows.last)?.tree ?? null;
+    };
     world.unserved = this.query.unserved(world);
     world.duplicates = (): readonly DuplicateEnvoy[] => this.envoys.duplicates.current(world);
     world.moving = this.envoys.rows.moving(world);

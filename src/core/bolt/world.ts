@@ -70,6 +70,8 @@ export class SharedWorld implements World {
   rollout: ServedRollout | null;
   counters: Counters = noEnvoys;
   roster: Roster;
+  /** False between inputs. Whatever is read then must change nothing, because no recording has that reading. */
+  isInStep: boolean = false;
   /** This and the following fields, up to `license`, are placeholders that `Rooms` replaces once the rooms exist. */
   fleetHead: () => FleetHead = () => ({ version: 0, root: "" });
   moving: World["moving"] = noMoves;
