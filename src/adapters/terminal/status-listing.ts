@@ -225,7 +225,7 @@ const undoneShown = 20;
 function undoneLines(undone: StatusJson["undone"], isWide: boolean): readonly HeadingLine[] {
   const { length } = undone;
   if (length === 0) return [];
-  if (!isWide) return [["undone", `${countText(length, "statement")}, see -o wide`]];
+  if (!isWide) return [["undone", `${countText(length, "earlier change")} to the spanner; for details, add -o wide`]];
   const lines = undone
     .slice(0, undoneShown)
     .map(({ row, says }): HeadingLine => ["undone", `${shortId(row)}: ${says}`]);

@@ -76,7 +76,7 @@ export function tokenNotes({
   const each = new Map(kept.toReversed().map((one: KeptToken) => [`${one.issuer} ${one.heir ?? ""}`, one]));
   const notes = [...each.values()].map(({ issuer, issuerName, keptBy = "", asOfMs = 0, heir, cancelled }) => {
     const from =
-      `The tokens of server ${issuerName} (${shortId(issuer)}) are listed from the copy on server ${keptBy}, ` +
+      `The tokens of ${cancelled === undefined ? "server" : "the former server"} ${issuerName} (${shortId(issuer)}) are listed from the copy on server ${keptBy}, ` +
       `as of ${wallText(asOfMs)}.`;
     if (cancelled !== undefined)
       return `${from} The bolt that made them ${standingTexts[cancelled]}, so they are cancelled.`;

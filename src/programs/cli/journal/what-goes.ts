@@ -6,7 +6,7 @@ import { wallText } from "../../../core/kernel/time.ts";
 import { refusalIn, type Session } from "../session.ts";
 
 const withoutHeir =
-  "Only the journal entries that other servers have witnessed would be kept, so run `vigocli audit export` first. " +
+  "Save the server's audit log first, with `vigocli audit export`: entries that no other server has copied would be lost. " +
   "The server's enrollment tokens would be cancelled, unless its standby has taken over.";
 
 /** A promoted standby with a whole copy knows that more stays. `bolt` is a name or a key. */

@@ -38,7 +38,7 @@ import { commaSeparated, momentOf, repeated } from "../option-values.ts";
 import { addBoltPush } from "../runs/push-commands.ts";
 import { askForSecret, noteShortName } from "../access/secret-output.ts";
 import type { HeadingLine } from "../../../adapters/terminal/listing.ts";
-import { noteUndone, undoRemovals, warnOfFuture, type UndoneRemovals } from "./undo-removals.ts";
+import { noteSince, noteUndone, undoRemovals, warnOfFuture, type UndoneRemovals } from "./undo-removals.ts";
 import { waitingText } from "../../../adapters/wording/unserved-text.ts";
 
 export interface Outputs {
@@ -175,7 +175,8 @@ export async function invite(session: Session, options: InviteOptions, noteNext:
   const json = { invite: minted, bundle, code: shown, ...dryRunFields(dryRun, would) };
   if (!session.isTable) session.showFacts([], json, shown ?? minted?.id ?? "");
   if (dryRun || minted === null) return session.note(dryRunNote(would));
-  session.note(`Invite ${shortId(minted.id)}, ${who}, until ${wallText(minted.expiresMs)}.`);
+  const joiner = bound === null ? "any one server" : `only the server ${bound.name}`;
+  session.note(`Invite ${shortId(minted.id)} lets ${joiner} join. It is valid until ${wallText(minted.expiresMs)}.`);
   session.note(keptIn === null ? "Keep the invite secret, like a password." : `The invite is in ${keptIn}.`);
   noteShortName(session, bundle?.addresses);
   noteNext(session, minted);
@@ -345,6 +346,7 @@ function addRemove(group: Command, host: CliHost): void {
           `If ${bolt} signed something that only they have received, it is no longer valid.`,
       );
     if (undoneRemovals !== null) noteUndone(session, undoneRemovals, dryRun);
+    noteSince(session, sinceMs, dryRun && undoneRemovals !== null);
     if (!isOrphaned) await noteWhatIsLeft(session, removed.target, dryRun);
   });
 }

@@ -46,7 +46,7 @@ export async function askPreview(
 export function reviewCut(session: Session, preview: Preview): void {
   if (preview === undefined) return session.note(whatCutTakes);
   const { bolts, membersLeft, statements, statementCount } = preview;
-  if (statementCount > 0) session.note(`The cut undoes ${countText(statementCount, "statement")}:`);
+  if (statementCount > 0) session.note(`With this --cut, the removal undoes ${countText(statementCount, "change")}:`);
   for (const { row, signedMs, says } of statements) session.note(`  ${shortId(row)}  ${wallText(signedMs)}  ${says}`);
   if (statementCount > statements.length) session.note(`  and ${statementCount - statements.length} more`);
   if (bolts.length === 0) return session.note("No other bolt loses its membership because of this cut.");

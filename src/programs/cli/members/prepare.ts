@@ -87,8 +87,8 @@ async function prepare(session: Session, options: PrepareOptions): Promise<void>
   }
   const expires = wallText(expiresMs);
   showOutcome(session, {
-    would: `prepare this server to be the bolt ${name} of ${spannerId}`,
-    done: `This server is prepared to be the bolt ${name} of ${spannerId}.`,
+    would: `prepare this server for the spanner "${spannerId}", under the bolt name "${name}"`,
+    done: `This server is prepared for the spanner "${spannerId}", under the bolt name "${name}".`,
     facts: [
       ["settings", file],
       ["spanner", spannerId],

@@ -35,11 +35,22 @@ export async function undoRemovals(
 }
 
 export function noteUndone(session: Session, { count, envoys }: UndoneRemovals, dryRun: boolean): void {
-  session.note(`After the cut, ${countText(count, "machine")} had been removed at that bolt:`);
+  session.note(`That bolt was used to remove ${countText(count, "machine")} from the fleet:`);
   for (const { envoy, hostname, isNameTaken } of envoys) {
     const back = `${dryRun ? "would be" : "is"} let in again at its next check-in`;
     session.note(`  ${hostname} (${shortId(envoy)}) ${isNameTaken ? "stays out: another key has its hostname" : back}`);
   }
   if (count > envoys.length) session.note(`  and ${count - envoys.length} more`);
-  if (dryRun) session.note("If some of these removals are yours, add --removals-since with the time of the theft.");
+}
+
+/** Says how the time of --removals-since decides which machines come back. */
+export function noteSince(session: Session, sinceMs: number | null, wouldUndo: boolean): void {
+  if (sinceMs === null) {
+    if (wouldUndo)
+      session.note("To keep out machines that you removed yourself, add --removals-since with the time of the theft.");
+  } else if (sinceMs > 0) {
+    session.note(
+      `Machines that were removed before ${wallText(sinceMs)} stay removed. To bring those back too, give an earlier --removals-since.`,
+    );
+  }
 }

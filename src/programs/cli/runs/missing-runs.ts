@@ -9,6 +9,7 @@ export function runsMissing({ complete, bolts }: Pick<Answer<"runs">, "complete"
   const departed = bolts.filter(({ why }) => why?.endsWith(notHandedOver) === true);
   const silent = missingIn({ complete, bolts: bolts.filter((bolt) => !departed.includes(bolt)) });
   if (silent.length > 0 || departed.length === 0) return unanswered(missingIn({ complete, bolts }));
-  const message = "Some runs are missing, because a bolt left or was removed without handing them over.";
-  return new Refused({ code: "ANSWERS_MISSING", message, value: departed.map(({ name }) => name).join(", "), next });
+  const value = departed.map(({ name }) => name).join(", ");
+  const message = `The run history of ${value} is missing, because it was not handed over when the bolt left or was removed.`;
+  return new Refused({ code: "ANSWERS_MISSING", message, value, next });
 }

@@ -27,8 +27,8 @@ export interface Outputs {
 }
 
 const untilExpired =
-  "add --since with a time after that bolt's machines last moved. " +
-  "This error stops once the missing runs would have expired (database.retention, 30 days unless set)";
+  "to avoid this error, ask only for recent runs, for example with --since 10m. " +
+  "The error ends by itself after the time set in database.retention, by default 30 days";
 
 interface ListOptions {
   readonly bolt?: string;

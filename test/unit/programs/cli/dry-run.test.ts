@@ -265,7 +265,7 @@ const lines: Readonly<Record<string, readonly [line: string, would: string]>> = 
   "envoys release": [`envoys release ${hostname}`, "end 1 hold"],
   "spanner prepare": [
     "spanner prepare --spanner-id prod --authority-key authority.key",
-    "prepare this server to be the bolt east-1 of prod",
+    'prepare this server for the spanner "prod", under the bolt name "east-1"',
   ],
   "license install": ["license install good.lic", "install license lic-1"],
   "web end": ["web end --all", "sign 1 browser out"],

@@ -119,7 +119,7 @@ test("a list of runs does not call the removed bolt silent", async () => {
     bolts,
   }));
   expect(code).toBe(3);
-  expect(err).toMatch(/^ANSWERS_MISSING: .*was removed.*--since.*expired/su);
+  expect(err).toMatch(/^ANSWERS_MISSING: .*was removed.*--since.*retention/su);
 });
 
 test("a removal says what stays valid, and what to do about bolts that did not answer", async () => {
@@ -145,4 +145,11 @@ test("a shortened cut is refused with the way to the full id", async () => {
   const { code, err, asked } = await runAt("spanner bolt remove west-1 --cut a20ff0d684 --yes", undone());
   expect([code, asked]).toEqual([2, []]);
   expect(err).toMatch(/^REQUEST_INVALID: .*audit export \| grep -o 'a20ff0d684/u);
+});
+
+test("with --removals-since the output says what stays removed, and does not ask for the option", async () => {
+  expect((await runAt(`${line} --dry-run`, undone(web))).err).toContain("add --removals-since");
+  const { err } = await runAt(`${line} --dry-run --removals-since 2020-01-01T00:00:00Z`, undone(web));
+  expect(err).toContain("removed before 2020-01-01T00:00:00Z stay removed");
+  expect(err).not.toContain("add --removals-since");
 });

@@ -76,7 +76,7 @@ test("what was undone is counted in status and told by -o wide, twenty at most",
   const undone = Array.from({ length: 21 }, (_, at) => ({ row: genesis, by: genesis, says: `claim ${at}` }));
   const few = await runAt("spanner status", () => statusAnswer({ rows: 1, undone: undone.slice(0, 1) }));
   expect(few.out).toMatch(/^members: +listed below, after 1 signed change, digest /mu);
-  expect(few.out).toMatch(/^undone: +1 statement, see -o wide$/mu);
+  expect(few.out).toMatch(/^undone: +1 earlier change to the spanner; for details, add -o wide$/mu);
   const wide = await runAt("spanner status -o wide", () => statusAnswer({ undone }));
   expect(wide.out.match(/^undone: +9e9e9e9e9e: claim \d+$/gmu)).toHaveLength(20);
   expect(wide.out).toMatch(/^undone: +1 more, see -o json$/mu);
