@@ -33,16 +33,18 @@ export class FindingLog {
     this.#log = log;
   }
 
-  /** Logs how these findings differ from the previous ones. `nowMs` must be monotonic. */
-  follow(findings: readonly Finding[], nowMs: number, isAllHeard = true): void {
+  /** Logs how these findings differ from the previous ones. `nowMs` must be monotonic. `bolts` are the members. */
+  follow(findings: readonly Finding[], nowMs: number, isAllHeard = true, bolts?: ReadonlySet<string>): void {
     this.fleet.follow(findings, nowMs, isAllHeard);
     const problems = new Map(problemsOf(findings).map((one) => [`${one.check} ${one.bolt ?? ""}`, one]));
     for (const [key, { finding, sinceMs }] of this.#open) {
       if (problems.has(key)) continue;
       this.#open.delete(key);
-      const { check } = finding;
-      this.#journal(check, "check-ok", `${check} is ok again`);
-      this.#log.info(`${checkName(check)} is ok again`, { check, after: ageText(nowMs - sinceMs) });
+      const { check, bolt } = finding;
+      const isGone = bolt !== undefined && bolts?.has(bolt) === false;
+      const end = isGone ? "is no longer checked, because that bolt is out of the spanner" : "is ok again";
+      this.#journal(check, "check-ok", `${check} ${end}`);
+      this.#log.info(`${checkName(check)} ${end}`, { check, after: ageText(nowMs - sinceMs) });
     }
     for (const [key, finding] of problems) {
       const before = this.#open.get(key);

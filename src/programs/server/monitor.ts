@@ -99,7 +99,8 @@ export class Monitor {
       ...this.#reloadFindings(patterns.length > 0),
     ];
     const isAllHeard = status.bolts.every((bolt) => bolt.ageMs !== null || isDead(bolt));
-    this.#log.follow(findings, performance.now(), isAllHeard);
+    const checked = new Set(status.bolts.map(({ id }) => id));
+    this.#log.follow(findings, performance.now(), isAllHeard, checked);
     this.remember(status);
     return { findings, reloads: this.#reloads };
   }

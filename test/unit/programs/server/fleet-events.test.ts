@@ -31,7 +31,7 @@ function journal(unended: readonly string[] = []) {
   const log = new FindingLog(logs.of("bolt"), (verb, detail) => events.push(`${verb} ${detail}`), unended);
   const see = (nowMs: number, counters: Partial<Counters>, isAllHeard = true): void =>
     log.follow(runChecks(statusReport({ bolts: [here(counters)] }), {}), nowMs, isAllHeard);
-  return { events, see, unended: () => log.fleet.unended() };
+  return { log, events, see, unended: () => log.fleet.unended() };
 }
 
 test("failed and degraded envoys are a warning, at a server alone and at whichever bolt they are", () => {
@@ -115,4 +115,14 @@ test("a restart neither repeats the event nor ends it before all bolts are heard
   const later = journal(unended());
   later.see(0, {});
   expect([later.events, later.unended()]).toEqual([["check-ok convergence is ok again"], []]);
+});
+
+test.each([
+  [[east], "peer east-1 is ok again"],
+  [[], "peer east-1 is no longer checked, because that bolt is out of the spanner"],
+])("the end of a problem with a bolt says whether that bolt has recovered", (bolts, says) => {
+  const { log, events } = journal();
+  log.follow([{ check: "peer east-1", result: "warning", says: "it is silent", next: "start it", bolt: east }], 0);
+  log.follow([], minuteMs, true, new Set(bolts));
+  expect(events.at(-1)).toBe(`check-ok ${says}`);
 });
