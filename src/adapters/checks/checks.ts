@@ -155,7 +155,7 @@ function phaseFinding({ name, mode, phase, phaseWhy, pair, bolts }: StatusJson):
     "Then, on this server, run vigocli spanner bolt join --code-file FILE";
   const next = isOut ? out : phase === "unadmitted" ? first : isCutOff ? back : "vigocli spanner status";
   const title = `${name} is ${phase === "orphaned" || phase === "leaving" ? phase : "in no spanner"}`;
-  return { check: "phase", result: "warning", title, says: `${phase}: ${phaseWhy}`, next };
+  return { check: "phase", result: "warning", title, says: `${phaseWhy} Its phase is "${phase}".`, next };
 }
 
 function nameFindings({ bolts }: StatusJson): Finding[] {

@@ -74,7 +74,7 @@ export function coverageFindings(status: StatusJson, versions: readonly VersionS
     const own = `${countText(count, "envoy")} of this server`;
     const live = versions?.findLast(({ isLive }) => isLive)?.version;
     if (live === undefined)
-      return [{ ...warning, says: `no policy is live for ${own}`, next: "vigocli config publish" }];
+      return [{ ...warning, says: `no published policy is available for ${own}`, next: "vigocli config publish" }];
     const says = `version ${live} has not arrived here, so there is no policy for ${own}`;
     return [
       {

@@ -42,6 +42,8 @@ export interface Listing<Row> {
   readonly wideHeading?: readonly HeadingLine[];
   /** Lines below the table, about the answer itself: how many rows it has, and how old they are. */
   readonly footing?: readonly HeadingLine[];
+  /** The note that takes the place of a table without rows. */
+  readonly whenEmpty?: string;
 }
 
 export interface Selection {

@@ -22,6 +22,6 @@ export function usesText({ used }: Token, missing: readonly string[]): string {
 export function usedNotes(tokens: readonly Token[]): string[] {
   const note =
     "A token marked as used has reached its --count limit. " +
-    "Each bolt counts separately, so a bolt may still accept the token until you revoke it.";
+    "Each bolt counts its own enrollments, so another bolt may still accept the token. To prevent that, run vigocli envoys token revoke ID";
   return tokens.some((token) => tokenState(token) === "used") ? [note] : [];
 }

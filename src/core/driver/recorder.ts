@@ -15,7 +15,7 @@ import type { Observer } from "./driver.ts";
  * Raise this when a bolt's state changes shape, or when it reacts differently to the same input. A build replays only
  * recordings of its own version.
  */
-export const recordingVersion = 25;
+export const recordingVersion = 26;
 
 /** For each earlier version, a commit whose build replays it. */
 export const replayedBy: ReadonlyMap<unknown, string> = new Map([
@@ -39,6 +39,7 @@ export const replayedBy: ReadonlyMap<unknown, string> = new Map([
   [22, "f7bf938"],
   [23, "eb8a8c3"],
   [24, "9b31fca"],
+  [25, "82fb310"],
 ]);
 
 /** Receives the lines of a recording. `begin` starts a segment, and the sink may then drop the oldest one. */

@@ -8,7 +8,7 @@ import { filesOf } from "./file-source.ts";
 import { unescapeBraces } from "./fill.ts";
 import type { Policy, Variables } from "./policy.ts";
 import { hidePrivateKeys, holdsPrivateKey, namesOfKeysIn } from "./private-keys.ts";
-import { resourceId, type FileResource, type Resource } from "./resource.ts";
+import { keyOf, resourceId, type FileResource, type Resource } from "./resource.ts";
 import { planPath } from "./plan.ts";
 import { planText } from "./plan-review.ts";
 import { secrecyOf, shownName, type Secrecy } from "./secrecy.ts";
@@ -211,17 +211,12 @@ const unshown: ReadonlySet<string> = new Set([
   "usesFacts",
 ]);
 
-/** The key under which a field is written in a crate. */
-function keyOf(name: string): string {
-  return name === "wholeCheck" ? "check" : name.replace(/[A-Z]/gu, "_$&").toLowerCase();
-}
-
 export function resourceText(resource: Resource): string {
   const { source, template, content } = resource.kind === "file" ? resource : {};
   const rendered = template === undefined ? {} : { template: true, content: unescapeBraces(content ?? "") };
   const fields = Object.entries({ ...resource, source: source?.path, ...rendered }).map(([name, value]) => {
     const text = Array.isArray(value) ? value.join("\n") : String(value ?? "");
-    return unshown.has(name) || text === "" ? "" : field(keyOf(name), text);
+    return unshown.has(name) || text === "" ? "" : field(keyOf(resource, name), text);
   });
   return fields.sort().join("");
 }

@@ -120,7 +120,8 @@ export class Session {
       nowMs: this.host.nowMs(),
     });
     this.#put(text, changeKey ?? textWithoutAges(json(rows)));
-    if (this.isTable && headers && rows.length === 0 && listing.rows.length > 0) this.note("Nothing matches --filter.");
+    const whenEmpty = listing.rows.length === 0 ? listing.whenEmpty : "Nothing matches --filter.";
+    if (this.isTable && hasHeaders && rows.length === 0 && whenEmpty !== undefined) this.note(whenEmpty);
   }
 
   /**

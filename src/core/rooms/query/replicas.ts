@@ -337,7 +337,7 @@ export function localScan(
   const missing = (reason: string): EnvoySource => {
     return { bolt, name, source: "missing", ageMs: null, version: null, why: reason };
   };
-  if (held === null) return missing(why ?? "this bolt has no copy of its fleet");
+  if (held === null) return missing(why ?? "its list of envoys has not reached this server yet");
   if (at !== null && !held.has(at)) {
     return missing(`the copy here is at version ${versionText(held.version)}, and ${versionText(at)} is not kept`);
   }

@@ -64,8 +64,13 @@ export function addAuthCommands(root: Command, host: CliHost): void {
   const list = group.command("list").description("The tokens of this server, without their text.");
   attachList(withExample(list, "vigocli auth token list --filter state=active"), host, async (session) => {
     const { tokens } = await session.ask("auth-token-list", {});
-    session.show({ rows: tokens, columns, nameOf: ({ name }) => name, json: (rows) => rows });
-    if (tokens.length === 0 && session.isTable) session.note("No access tokens were found.");
+    session.show({
+      rows: tokens,
+      columns,
+      nameOf: ({ name }) => name,
+      json: (rows) => rows,
+      whenEmpty: "No access tokens were found.",
+    });
   });
   addRevoke(group, host);
   addRotate(group, host);

@@ -35,8 +35,13 @@ export function addLoginCommands(root: Command, host: CliHost): void {
     const servers = namedServer === undefined ? loggedInServers(host) : [loggedInAs(namedServer, host)];
     const chosen = defaultServer(host);
     const rows = servers.map((server) => ({ server, isDefault: server === chosen, ...trustAt(server, host) }));
-    session.show({ rows, columns, nameOf: ({ server }) => server, json: (shown) => shown });
-    if (rows.length === 0) session.note("There is no login. Next: vigocli login HOST --pin SHA256 --token-file FILE");
+    session.show({
+      rows,
+      columns,
+      nameOf: ({ server }) => server,
+      json: (shown) => shown,
+      whenEmpty: "There is no login. Next: vigocli login HOST --pin SHA256 --token-file FILE",
+    });
   });
   const logout = root
     .command("logout")

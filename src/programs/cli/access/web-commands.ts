@@ -44,8 +44,13 @@ export function addWebCommands(root: Command, host: CliHost): void {
     .description("Browsers that are signed in; each ends 15 minutes after its last page.");
   attachList(withExample(list, "vigocli web sessions -o wide"), host, async (session) => {
     const { sessions } = await session.ask("web-sessions", {});
-    session.show({ rows: sessions, columns, nameOf: ({ id }) => id, json: (rows) => rows });
-    if (sessions.length === 0) session.note("No browser is signed in.");
+    session.show({
+      rows: sessions,
+      columns,
+      nameOf: ({ id }) => id,
+      json: (rows) => rows,
+      whenEmpty: "No browser is signed in.",
+    });
   });
   addEnd(web, host);
 }

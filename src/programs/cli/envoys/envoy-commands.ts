@@ -318,8 +318,13 @@ function addEnvoysExpected(envoys: Command, host: CliHost): void {
   withExample(command, "vigocli envoys expected", "vigocli envoys remove web-1.east.example.com");
   attachList(command, host, async (session) => {
     const { envoys: rows, more, missing } = await session.ask("expected", {});
-    session.show({ rows, columns, nameOf: ({ hostname }) => hostname, json: (shown) => shown });
-    if (rows.length === 0) session.note("No envoys are expected.");
+    session.show({
+      rows,
+      columns,
+      nameOf: ({ hostname }) => hostname,
+      json: (shown) => shown,
+      whenEmpty: "No envoys are expected.",
+    });
     if (rows.some(({ why }) => why === "unconfirmed"))
       session.note(
         "Unconfirmed machines were known only to a former bolt. If one is yours, run vigocli envoys admit KEY",

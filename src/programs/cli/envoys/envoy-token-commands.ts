@@ -109,8 +109,13 @@ function addList(group: Command, host: CliHost): void {
   attachList(list, host, async (session) => {
     const answer = await session.ask("token-list", {});
     const { vouchers, more, missing } = answer;
-    session.show({ rows: vouchers, columns: tokenColumns(missing), nameOf: ({ id }) => id, json: (rows) => rows });
-    if (vouchers.length === 0 && session.isTable) session.note("No enrollment tokens were found.");
+    session.show({
+      rows: vouchers,
+      columns: tokenColumns(missing),
+      nameOf: ({ id }) => id,
+      json: (rows) => rows,
+      whenEmpty: "No enrollment tokens were found.",
+    });
     for (const note of [...tokenNotes(answer), ...usedNotes(vouchers)]) session.note(note);
     if (more) session.note("The list is truncated: it shows only the newest tokens.");
     if (missing.length > 0) throw unanswered(missing);
@@ -144,8 +149,13 @@ function addUses(group: Command, host: CliHost): void {
       after = page.next;
     } while (after !== null);
     rows.sort((a, b) => compareText(a.hostname, b.hostname));
-    session.show({ rows, columns: useColumns, nameOf: ({ hostname }) => hostname, json: (shown) => shown });
-    if (rows.length === 0 && session.isTable) session.note("No machines were found that enrolled with this token.");
+    session.show({
+      rows,
+      columns: useColumns,
+      nameOf: ({ hostname }) => hostname,
+      json: (shown) => shown,
+      whenEmpty: "No machines were found that enrolled with this token.",
+    });
     session.note("An envoy may be missing if the bolt that enrolled it has left, was removed, or has lost its data.");
     if (missing.size > 0) throw unanswered([...missing]);
   });

@@ -33,7 +33,12 @@ export function addEvidence(spanner: Command, host: CliHost): void {
     const { evidence } = await session.ask("evidence", { bolt: bolt ?? null, limit });
     const status = await askStatus(session);
     const rows = evidence.map((one): Piece => ({ ...one, name: nameOf(status, one.about) }));
-    session.show({ rows, columns, nameOf: ({ name }) => name, json: (shown) => shown });
-    if (rows.length === 0) session.note("No security events.");
+    session.show({
+      rows,
+      columns,
+      nameOf: ({ name }) => name,
+      json: (shown) => shown,
+      whenEmpty: "No security events.",
+    });
   });
 }

@@ -37,8 +37,13 @@ export function addInviteCommands(spanner: Command, host: CliHost): void {
   withExample(list, "vigocli spanner invite list -o wide");
   attachList(list, host, async (session) => {
     const { invites } = await session.ask("invite-list", {});
-    session.show({ rows: invites, columns, nameOf: ({ id }) => id, json: (rows) => rows });
-    if (invites.length === 0 && session.isTable) session.note("No invites were found.");
+    session.show({
+      rows: invites,
+      columns,
+      nameOf: ({ id }) => id,
+      json: (rows) => rows,
+      whenEmpty: "No invites were found.",
+    });
   });
   const show = group
     .command("show")

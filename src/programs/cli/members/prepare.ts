@@ -19,7 +19,7 @@ import { lockHolder } from "../../../adapters/os/lockfile.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { reloadCommand } from "../../../adapters/status/finding.ts";
 import type { StatusJson } from "../../../adapters/status/status-json.ts";
-import { countText } from "../../../adapters/wording/amount-text.ts";
+import { countText, namesText } from "../../../adapters/wording/amount-text.ts";
 import { wallText } from "../../../core/kernel/time.ts";
 import { matches, parsePattern } from "../../../core/pattern/glob.ts";
 import { isHostname } from "../../../core/pattern/hostname.ts";
@@ -127,8 +127,8 @@ async function noteUnmatched(session: Session, running: StatusJson | null, patte
     .map(({ hostname }) => hostname)
     .filter((name) => isHostname(name) && !parsed.some((one) => one.ok && matches(one.value, name)));
   if (names.length > 0) {
-    const some = `${names.slice(0, 3).join(", ")}${names.length > 3 ? " and others" : ""}`;
-    session.note(`Warning: the patterns leave out machines that this server manages: ${some}.`);
+    const some = namesText(names.slice(0, 3), names.length);
+    session.note(`Warning: the patterns leave out machines that this server manages: ${some}`);
     session.note(
       "They stay enrolled, but new machines with such names cannot enroll until a bolt's patterns match them.",
     );

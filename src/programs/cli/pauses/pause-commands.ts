@@ -182,8 +182,7 @@ async function showList(session: Session, of: "freeze" | "hold"): Promise<void> 
   const { pauses, more } = await session.ask("pauses", {});
   const rows = pauses.filter(({ kind }) => (kind === "freeze") === (of === "freeze"));
   const nameOf = ({ id, machines }: PauseJson): string => (of === "freeze" ? id : machines);
-  session.show({ rows, columns: columns[of], nameOf, json: (shown) => shown });
-  if (rows.length === 0) session.note(`No ${of} is in force.`);
+  session.show({ rows, columns: columns[of], nameOf, json: (shown) => shown, whenEmpty: `No ${of} is in force.` });
   if (more > 0 && of === "hold") session.note(`${more} more are not listed; vigocli envoys list marks them.`);
 }
 

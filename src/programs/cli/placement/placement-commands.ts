@@ -167,12 +167,7 @@ export function addRouteCommands(spanner: Command, host: CliHost): void {
     const { owner, ownerName } = route;
     const facts: HeadingLine[] = [
       ["hostname", route.hostname],
-      [
-        "owner",
-        owner === null
-          ? "none, so no new machine can enroll under this name"
-          : `${ownerName ?? "?"} (${shortId(owner)})`,
-      ],
+      ["owner", owner === null ? "nobody" : `${ownerName ?? "?"} (${shortId(owner)})`],
       ["pattern", route.pattern ?? "-"],
       ["pin", route.pin === null ? "-" : `${route.pin.name} (${stateText(route.pin.state)})`],
       ["because", route.because],
@@ -188,7 +183,12 @@ export function addRouteCommands(spanner: Command, host: CliHost): void {
   withExample(pins, "vigocli spanner route pins --filter bolt=west-1");
   attachList(pins, host, async (session) => {
     const answer = await session.ask("pins", {});
-    session.show({ rows: answer.pins, columns: pinColumns, nameOf: ({ hostname }) => hostname, json: (rows) => rows });
-    if (answer.pins.length === 0 && session.isTable) session.note("No hostname is pinned.");
+    session.show({
+      rows: answer.pins,
+      columns: pinColumns,
+      nameOf: ({ hostname }) => hostname,
+      json: (rows) => rows,
+      whenEmpty: "No hostname is pinned.",
+    });
   });
 }

@@ -196,8 +196,8 @@ async function showHistory(session: Session): Promise<void> {
     nameOf: ({ version }) => String(version),
     json: (rows) => ({ versions: rows, older }),
     heading,
+    whenEmpty: "No published versions were found.",
   });
-  if (session.isTable && versions.length === 0) session.note("No published versions were found.");
   if (session.isTable && versions.some(({ by }) => by === null)) session.note(unknownPublisherText);
 }
 

@@ -6,6 +6,7 @@ import type { Command } from "commander";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
 import type { Column, HeadingLine } from "../../../adapters/terminal/listing.ts";
+import { quoted } from "../../../core/kernel/text.ts";
 import { pushLimits } from "../../../core/protocol/push.ts";
 import {
   attachMutation,
@@ -147,6 +148,7 @@ function throwIfPartial({ report, missing }: Pick<Pushed, "report" | "missing">)
   const value = report.unknown.join(", ");
   const message = "No bolt serves an envoy of this name or key.";
   const pattern = report.unknown.find((name) => name.includes("*"));
-  const next = pattern === undefined ? "vigocli envoys list" : `to match hostnames with *, use --pattern '${pattern}'`;
+  const next =
+    pattern === undefined ? "vigocli envoys list" : `to match hostnames with *, use --pattern ${quoted(pattern)}`;
   throw new Refused({ code: "ENVOY_UNKNOWN", message, value, next });
 }

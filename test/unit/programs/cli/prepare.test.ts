@@ -161,6 +161,6 @@ test("prepare warns of enrolled machines that its patterns leave out", async () 
   };
   const answers: Answers = (verb) =>
     verb === "status" ? statusAnswer({ mode: "standalone" }) : (page as ReturnType<Answers>);
-  expect((await cli(`${prepare} --patterns db*`, answers)).err).toMatch(/^Warning: .*: web1\.example\.com\.$/mu);
+  expect((await cli(`${prepare} --patterns db*`, answers)).err).toMatch(/^Warning: .*: web1\.example\.com$/mu);
   expect((await cli(`${prepare} --patterns db*,web*`, answers)).err).not.toContain("patterns");
 });

@@ -308,7 +308,7 @@ test("route explain shows owner, reason and what would change it", async () => {
   expect(ofNobody.out).toMatch(
     /envoy: +served by east-1, where a drain moved it; it stays there until an operator moves it\n/u,
   );
-  expect(ofNobody.out).toMatch(/owner: +none, so no new machine can enroll/u);
+  expect(ofNobody.out).toMatch(/owner: +nobody\n/u);
   expect(out).toMatch(/owner: +west-1 \(eeeeeeeeee\)\n/u);
   expect(out).toContain("A pin.");
 });
@@ -376,6 +376,8 @@ test.each(["drain", "spanner drain", "envoys drain"])("%s names the group that h
 test("an empty list says so on stderr", async () => {
   const none = await runAt("spanner invite list", () => json({ type: "invites", invites: [] }));
   expect(none).toMatchObject({ code: 0, out: "", err: "No invites were found.\n" });
+  const asJson = await runAt("spanner invite list -o json", () => json({ type: "invites", invites: [] }));
+  expect(asJson).toMatchObject({ code: 0, out: "[]\n", err: "" });
   const filtered = await runAt("spanner bolt list --filter name=nobody", () => statusAnswer());
   expect(filtered).toMatchObject({ code: 0, out: "", err: "Nothing matches --filter.\n" });
 });

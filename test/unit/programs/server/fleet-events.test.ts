@@ -70,7 +70,7 @@ test("envoys warn that no line matches, and so do a server's own while no policy
   const machines = { ...counts, noPolicy: 5, noPolicyHostnames: ["a", "b", "c"] };
   expect(coverageOf({ machines })).toBe("no line of the live policy matches a, b, c and 2 more");
   expect(coverageOf({ machines: { ...machines, noPolicy: 0 } })).toBeUndefined();
-  expect(coverageOf({ policy: null })).toBe("no policy is live for 12 envoys of this server");
+  expect(coverageOf({ policy: null })).toBe("no published policy is available for 12 envoys of this server");
   expect(coverageOf({ policy: null, bolts: [here({ envoys: 0 })] })).toBeUndefined();
 });
 

@@ -333,3 +333,12 @@ test("an orphan is told how to come back, and its peer is not sent to the networ
   clock.ms += 600_000;
   expect(problems(silent)[0]).toMatch(/^isolation failed.*doctor on west-1/u);
 });
+
+test("the problem of a bolt that is removed does not end as a recovery", async () => {
+  const { problems, lines, clock } = await server();
+  problems();
+  clock.ms += 600_000;
+  problems(beside({ marks: ["stale"] }, { id: "c".repeat(64) as BoltId, name: "north-1" }));
+  problems(beside());
+  expect(lines.filter((line) => line.includes("west-1")).at(-1)).toContain("is no longer checked");
+});
