@@ -622,4 +622,6 @@ test("EX-105 one mistake that thousands of items repeat ends their entry", () =>
 test("a diff names the fields of a resource as its author wrote them", () => {
   const policy = policyOf('resources: [{file: /f, content: "{{ envoy.kernel }}", check: nginx -t}]');
   expect(changedTexts(null, policy).at(-1)?.after?.match(/^\w+/gmu)).toEqual(["check", "content", "ensure"]);
+  const command = policyOf("resources: [{command: c, run: date, creates: /f, timeout: 7}]");
+  expect(changedTexts(null, command).at(-1)?.after).toMatch(/^timeout: 7$/mu);
 });
