@@ -144,7 +144,9 @@ test("a timer's backups are kept by number, and the server knows how each ended,
   const west = server("west");
   const check = async (): Promise<string> => /^backup +(.*)$/mu.exec((await cli(west, ["doctor"])).out)?.[1] ?? "";
   const create = (): Promise<unknown> => done("create nightly --keep 1", west.configFile);
-  expect(await check()).toMatch(/^ok +regular backups are not set up; no successful backup is recorded\. To make one/u);
+  expect(await check()).toMatch(
+    /^ok +not watched, as regular backups are not set up; no successful backup is recorded\. To get/u,
+  );
   expectRefused(await backup("create nightly --keep 1", west.configFile), "FILE_MISSING");
   expect(await check()).toMatch(/^warning .* failed: FILE_MISSING/u);
   mkdirSync(pathOf("nightly"));

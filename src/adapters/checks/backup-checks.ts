@@ -53,8 +53,8 @@ export function backupFindings(state: BackupState | undefined): Finding[] {
     ];
   }
   if (!isSetUp) {
-    const advice = goodMs === null ? `. To make one, run ${again} on this server` : "";
-    return [ok(check, `regular backups are not set up; ${last}${advice}`)];
+    const advice = "To get nightly backups from the Debian package, put a passphrase in /etc/vigo/backup.pass";
+    return [ok(check, `not watched, as regular backups are not set up; ${last}. ${advice}`)];
   }
   if (goodMs !== null && isRecent(goodMs)) return [ok(check, last)];
   const title = goodMs === null ? "There is no backup" : "The last backup is old";

@@ -37,7 +37,7 @@ export function diskFinding({ storeFailed }: StatusJson, facts: DiskCheckFacts):
       : "follow the advice of the database check";
     return { check: "disk", result: "failed", title: "The database was changed under the server", says, next };
   }
-  if (storeFailed === null) return isHung(commitWaitMs, disk) ? hungDisk : ok("disk", "takes writes");
+  if (storeFailed === null) return isHung(commitWaitMs, disk) ? hungDisk : ok("disk", "the disk is writable");
   const look = {
     full: `free a tenth of the disk or 128 MiB (check with df -h ${placeOf(facts)})`,
     "read-only": `remount the disk read-write (find it with findmnt -T ${placeOf(facts)})`,

@@ -156,7 +156,7 @@ function headingOf(status: StatusJson, isWide: boolean): readonly HeadingLine[] 
     ["server", `${name}${self === null ? "" : ` (${shortId(self)})`}`],
     ...(self === null ? [] : [["key", self] as const]),
     ["mode", mode],
-    ["phase", phaseWhy === "" || phaseWhy === phase ? phase : `${phase}: ${phaseWhy}`],
+    ["phase", phaseWhy === "" || phaseWhy === phase ? phase : `${phase} (${phaseWhy.replace(/\.$/u, "")})`],
   ];
   lines.push(["license", licenseText(status.licence)]);
   if (status.version !== undefined) lines.push(["version", status.version]);
@@ -167,7 +167,10 @@ function headingOf(status: StatusJson, isWide: boolean): readonly HeadingLine[] 
   if (mode === "standalone") return [...lines, ...problemLines(status, isWide)];
   lines.push(["spanner", `${spannerId}${genesis === null ? "" : ` (genesis ${shortId(genesis)})`}`]);
   if (digest !== null)
-    lines.push(["members", `listed below, after ${countText(rows, "signed change")}, digest ${digest}`]);
+    lines.push([
+      "members",
+      `listed below (${isWide ? `${countText(rows, "row")}, ` : ""}checksum of the list: ${digest})`,
+    ]);
   if (status.multicastWorks !== null && !isolated) lines.push(["multicast", multicastText(status.multicastWorks)]);
   const dead = status.bolts.filter(isDead);
   const total = totalOf(fleetParts(status));
@@ -216,7 +219,7 @@ function totalText({ envoys, converged, degraded, failed, noData, changed, diver
     [offline, "offline"],
   ] as const;
   const shown = states.filter(([count]) => count > 0).map(([count, word]) => `${count} ${word}`);
-  return `${envoys}: ${shown.join(", ")}`;
+  return `${envoys} in all: ${shown.join(", ")}`;
 }
 
 const undoneShown = 20;

@@ -5,10 +5,10 @@ import type { Pause } from "../../core/roster/pause-rows.ts";
 
 type Listed = Pause & { readonly machines: string; readonly state?: HoldState };
 
-/** `by anna until 2026-03-01T14:00:00Z: new disks` */
+/** `by anna until 2026-03-01T14:00:00Z; reason: new disks` */
 export function termsText({ kind, by, reason, untilMs }: Pause): string {
   const until = untilMs === null ? "until it is ended" : `until ${wallText(untilMs)}`;
-  return `by ${by}${kind === "own-hold" ? " on the machine" : ""} ${until}: ${reason}`;
+  return `by ${by}${kind === "own-hold" ? " on the machine" : ""} ${until}; reason: ${reason}`;
 }
 
 /** What it makes of a machine: `frozen`, `held`, or why it is not held. */
@@ -27,7 +27,7 @@ export function pauseWords(pauses: readonly Listed[] = []): string[] {
   return [...new Set(pauses.map(pauseWord))];
 }
 
-/** `web1.example.com, by anna until ...: new disks` */
+/** `web1.example.com, by anna until ...; reason: new disks` */
 export function pauseText(pause: Listed): string {
   const remark = pause.state === "agent-too-old" ? " (its agent is too old, and runs on)" : "";
   return `${machinesText(pause)}${remark}, ${termsText(pause)}`;

@@ -28,6 +28,6 @@ export function fateText(name: string, why: Unserved): string {
 export function waitingText(waiting: number | null | undefined): string {
   if (waiting === undefined) return "not known";
   if (waiting === null) return "not known: this server has no list of its machines";
-  if (waiting === 0) return "no machines are left without a server, according to the last heartbeat";
+  if (waiting === 0) return "no machines, according to that bolt's last heartbeat";
   return `${countText(waiting, "machine")} without a server; for a list, run vigocli envoys expected`;
 }

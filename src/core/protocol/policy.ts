@@ -378,14 +378,14 @@ export function stacksBehind({ version, bolt, comment, withdrew, halted, isAfter
   // The comment that a rollback gets by default says nothing new.
   const said = /^(?:back to version \d+)?$/u.test(comment) ? "" : ` ("${comment}")`;
   const server = bolt === "this server" ? bolt : `server ${bolt}`;
-  const force = "To publish them anyway, add --force (no waves are skipped)";
+  const force = "To publish them anyway, add --force (a staged publish stays staged)";
   if (halted !== undefined)
     return {
       code: "ROLLOUT_UNDECIDED",
       message:
         `The rollout of version ${version}${said} is halted, ` +
         "and this publish would send that version's changes to more machines.",
-      details: changeLines("halted", halted.changes, halted.more),
+      details: changeLines("still in stacks/", halted.changes, halted.more),
       next: `correct or undo the listed changes in stacks/, or run \`vigocli rollout resume\`. ${force}`,
     };
   if (withdrew !== undefined) {
@@ -393,11 +393,11 @@ export function stacksBehind({ version, bolt, comment, withdrew, halted, isAfter
     const who = by === null ? `on ${server}` : `by user ${by} on ${server}`;
     return {
       code: "STACKS_BEHIND",
-      message: `Version ${withdrew.version} was rolled back ${who}${said}, and publishing stacks/ would bring back that version's changes.`,
-      details: changeLines("withdrawn", changes, more),
+      message: `Version ${withdrew.version} was rolled back ${who}${said}, but stacks/ still contains its changes, and a publish would bring them back.`,
+      details: changeLines("still in stacks/", changes, more),
       next:
         `correct or undo the listed changes in stacks/. ${force}. ` +
-        "To discard all your edits instead, run vigocli config pull",
+        "To replace stacks/ with the live version instead, run vigocli config pull",
     };
   }
   const named = comment === "" ? "" : ` ("${comment}")`;

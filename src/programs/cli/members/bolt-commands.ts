@@ -247,9 +247,9 @@ function addJoin(group: Command, host: CliHost): void {
       would: "make this server join the spanner",
       done: "This server has joined the spanner.",
       facts: [
-        ["bolt", bolt],
-        ["sponsor", sponsor ?? "-"],
-        ["admission", admit ?? "-"],
+        ["this bolt", bolt],
+        ["admitted by bolt", sponsor ?? "-"],
+        ["recorded as row", admit ?? "-"],
       ],
       json: { bolt, sponsor, admit },
       name: bolt,
@@ -331,11 +331,12 @@ function addRemove(group: Command, host: CliHost): void {
     const isOrphaned = preview?.bolts.some(({ isThisServer }) => isThisServer) === true;
     const undoing = { bolt: removed.target, cut: [...cut], sinceMs, dryRun };
     const undoneRemovals = cut.length === 0 ? null : await undoRemovals(session, undoing);
+    const takeOver = removed.waiting === 0 ? "" : " The other bolts take over its envoys as they check in.";
     showOutcome(session, {
       would: `remove ${bolt} from the spanner for good`,
       done: isOrphaned
         ? `Bolt ${bolt} is removed. Because of the cut, this server has lost its membership too. Next: vigocli doctor`
-        : `Bolt ${bolt} is removed from the spanner. The other bolts take over its envoys as they check in.`,
+        : `Bolt ${bolt} is removed from the spanner.${takeOver}`,
       facts: removalFacts(session, removed, recoveryKeyFile !== undefined),
       json: undoneRemovals === null ? removed : { ...removed, undoneRemovals },
       name: removed.target,

@@ -218,15 +218,16 @@ function addLeave(spanner: Command, host: CliHost): void {
     showOutcome(session, {
       would: `make this server leave the spanner for good${heir}`,
       done: "This server leaves the spanner.",
-      facts: [["leave row", row ?? "-"]],
+      facts: [["recorded as row", row ?? "-"]],
       json: journalKeptBy === undefined ? { row } : { row, journalKeptBy },
       name: row ?? "",
     });
     if (dryRun) return session.note(whatLeavingTakes);
     session.note(
-      "This server's key can still vouch for machines. " +
-        "If others may get its disk or backups, run this on another bolt:",
+      "Anyone who has this server's key can still get new machines accepted. " +
+        "If others may get its disk or backups, remove the key too.",
     );
+    session.note("To do so, run this on another bolt, with the key that `vigocli spanner identity` prints here:");
     session.note("  vigocli spanner bolt remove KEY");
     noteHandedOn(session, journalKeptBy);
     if (successor === null) return;

@@ -139,9 +139,9 @@ export async function showDryRun(
   // rollback, the changes that it withdrew, and that this publish would bring back, are listed too.
   const needs = elsewhere?.halted === undefined ? "needs a pull or --force" : "needs a resume or --force";
   const warning = elsewhere === null ? [] : [[needs, stacksBehind(elsewhere).message] as const];
-  const halted = (elsewhere?.halted?.changes ?? []).map((name) => ["halted", name] as const);
-  const returning = (elsewhere?.withdrew?.changes ?? []).map((name) => ["withdrawn", name] as const);
-  showPublished(session, { ...planned, dryRun: true }, [...facts, ...warning, ...returning, ...halted]);
+  const returning = [...(elsewhere?.withdrew?.changes ?? []), ...(elsewhere?.halted?.changes ?? [])];
+  const listed = returning.map((name) => ["still in stacks/", name] as const);
+  showPublished(session, { ...planned, dryRun: true }, [...facts, ...warning, ...listed]);
   return null;
 }
 
@@ -250,7 +250,7 @@ export const reaches = "This change goes to the whole fleet";
 
 /** The sentence after a publish. `missing` is the number of authors who still have to sign. */
 function doneText(published: Published, missing: number): string {
-  const { version, isNew, rollout } = published;
+  const { version, isNew, rollout, rollback } = published;
   if (!isNew) return `Version ${version} has the same content and is already live; nothing was changed.`;
   if (missing > 0)
     return (
@@ -258,7 +258,8 @@ function doneText(published: Published, missing: number): string {
       `To sign it, run vigocli config publish ${version}`
     );
   const command = rollout === undefined ? "config status" : "rollout status";
-  return `Version ${version} is published${inWaves(published)}. To follow its progress, run vigocli ${command} --watch`;
+  const restores = rollback === undefined ? "" : `, and restores the policy of version ${rollback.to}`;
+  return `Version ${version} is published${inWaves(published)}${restores}. To follow its progress, run vigocli ${command} --watch`;
 }
 
 function signedOf({ by, pin }: Signatures): readonly HeadingLine[] {

@@ -62,7 +62,7 @@ test("the history marks an aborted version, and a rollback to it warns", async (
 
 test("the refusal of withdrawn changes says what to do with good ones", async () => {
   const text = await shown("config publish --yes", aborted().publish("west", "bad", null, { stacks: "checked" }));
-  expect(text).toContain("To publish them anyway, add --force (no waves are skipped)");
+  expect(text).toContain("To publish them anyway, add --force (a staged publish stays staged)");
   expect(text).not.toContain("back to version");
 });
 

@@ -319,5 +319,5 @@ test("what is meant is told as done, and would is null", async () => {
   const done: Answers = () => json({ type: "left", row: genesis, dryRun: false });
   const { out, err } = await runAt("spanner leave --yes -o json", done);
   expect(JSON.parse(out)).toEqual({ row: genesis, dryRun: false, would: null });
-  expect(err).toMatch(/^This server leaves the spanner\.\nThis server's key can still vouch/u);
+  expect(err).toMatch(/^This server leaves the spanner\.\nAnyone who has this server's key/u);
 });

@@ -136,3 +136,9 @@ test("a rollback, which would reach all machines at once, does not take --staged
     verbs["config-rollback"].input.safeParse({ version: "3", staging }).success;
   expect([isTaken("staged"), isTaken("now")]).toEqual([false, true]);
 });
+
+test.each([0, 1])("a finished rollout says so if it left out frozen machines (%i)", async (paused) => {
+  const rollout = { ...running, state: "finished", waves: running.waves.map((wave) => ({ ...wave, paused })) } as const;
+  const { out } = await runAt("rollout status", () => json({ type: "rollout", rollout }));
+  expect(out.includes("get this version when their freeze or hold ends")).toBe(paused > 0);
+});

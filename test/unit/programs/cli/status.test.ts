@@ -18,7 +18,7 @@ test("status shows every bolt with key, marks, age, path and envoys below the st
   expect([code, err]).toEqual([0, ""]);
   expect(out).toMatch(/^server: +east-1 \(eaeaeaeaea\)\nkey: +(ea){32}\nmode: +spanner\nphase: +member\n/u);
   expect(out).toContain("alexander4-prod (genesis 9e9e9e9e9e)");
-  expect(out).toContain("7 signed changes, digest 0123456789abcdef0123456789abcdef");
+  expect(out).toContain("(checksum of the list: 0123456789abcdef0123456789abcdef");
   expect(out).toMatch(/multicast: +works/u);
   expect(out).toMatch(/NAME +KEY +STATUS +LAST SEEN +CONNECTION +ENVOYS/u);
   expect(out).toMatch(/east-1 +eaeaeaeaea +this bolt, online +0 ms +- +12/u);
@@ -67,15 +67,17 @@ test("status says what is off: marks, isolation, contests, alarms, multicast, fo
 test("the envoys of a dead bolt, which others adopt, are told apart and not counted twice", async () => {
   const dead = boltReport({ marks: ["stale", "link down", "fenced"], linkUp: false });
   const { out } = await runAt("spanner status", () => statusAnswer({ bolts: [boltReport({ id: east }), dead] }));
-  expect(out).toMatch(/^envoys: +12: 11 converged, 1 failed\nfenced: +west-1 was declared dead and had 12 envoys; /mu);
+  expect(out).toMatch(
+    /^envoys: +12 in all: 11 converged, 1 failed\nfenced: +west-1 was declared dead and had 12 envoys; /mu,
+  );
   const back = boltReport({ marks: ["fenced"] });
-  expect((await runAt("spanner status", () => statusAnswer({ bolts: [back] }))).out).toMatch(/^envoys: +12: /mu);
+  expect((await runAt("spanner status", () => statusAnswer({ bolts: [back] }))).out).toMatch(/^envoys: +12 in all: /mu);
 });
 
 test("what was undone is counted in status and told by -o wide, twenty at most", async () => {
   const undone = Array.from({ length: 21 }, (_, at) => ({ row: genesis, by: genesis, says: `claim ${at}` }));
   const few = await runAt("spanner status", () => statusAnswer({ rows: 1, undone: undone.slice(0, 1) }));
-  expect(few.out).toMatch(/^members: +listed below, after 1 signed change, digest /mu);
+  expect(few.out).toMatch(/^members: +listed below \(checksum of the list: /mu);
   expect(few.out).toMatch(/^undone: +1 earlier change to the spanner; for details, add -o wide$/mu);
   const wide = await runAt("spanner status -o wide", () => statusAnswer({ undone }));
   expect(wide.out.match(/^undone: +9e9e9e9e9e: claim \d+$/gmu)).toHaveLength(20);

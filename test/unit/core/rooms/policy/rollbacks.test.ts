@@ -71,7 +71,7 @@ function spanner(): { readonly bench: Bench; readonly east: BenchBolt; readonly 
 }
 
 const refusedFor = (version: number, who: string): string =>
-  `STACKS_BEHIND: Version ${version} was rolled back ${who}, and publishing stacks/ would bring back that version's changes.`;
+  `STACKS_BEHIND: Version ${version} was rolled back ${who}, but stacks/ still contains its changes, and a publish would bring them back.`;
 const byAnn = refusedFor(2, "by user ann on this server");
 
 test("PO-30 what was withdrawn is refused after a restart, a pull and a correction too, until it is forced", () => {

@@ -362,7 +362,7 @@ function publishBeside(
   return answer.type === "refused" ? `${answer.refusal.code} ${answer.refusal.details?.join()}` : answer.type;
 }
 
-const undecided = "ROLLOUT_UNDECIDED halted: crate scenario: file /etc/scenario";
+const undecided = "ROLLOUT_UNDECIDED still in stacks/: crate scenario: file /etc/scenario";
 
 test("WV-118 no unrelated publish gets a change past an operator's halt, and a correction or force does", () => {
   for (const [web, options] of [
