@@ -9,7 +9,7 @@ export type Finding = Json<typeof findingSchema>;
 export const results: readonly Finding["result"][] = ["ok", "warning", "failed"];
 
 /** Makes a server read server.yaml, TLS files and licenses again. */
-export const reloadCommand = "systemctl reload vigosrv (without systemd: vigocli license update)";
+export const reloadCommand = "systemctl reload vigosrv (without systemd, send vigosrv the signal SIGHUP)";
 
 export function ok(check: string, says: string): Finding {
   return { check, result: "ok", says, next: "" };

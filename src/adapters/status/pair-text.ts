@@ -37,7 +37,7 @@ export function primaryLines(status: StatusJson, primary: PrimaryJson): readonly
   ];
   const { room, coming } = seatsFor(status, primary);
   const basis = isCopyUnread(status, primary)
-    ? " by its last heartbeat; a promotion adds any newer ones from the copy"
+    ? " (as the primary last reported; machines that enrolled later are taken over too if they are in the copy)"
     : "";
   const license: Line = ["license", `room for ${countText(room, "machine")}, with ${coming} to take over${basis}`];
   // Only the check knows what the disk has done to a copy that has not stopped.
@@ -109,9 +109,9 @@ function sendingLines({ sending, sync, informed }: PairJson, envoys: number): re
 
 function syncText(sync: PairJson["sync"], sending: SendingJson): string {
   const { isSynchronous, asynchronousSinceMs: sinceMs, waitingWrites } = sending;
-  if (isSynchronous) return `one; ${countText(waitingWrites, "write")} waiting`;
-  if (sync === "one") return "one, as soon as the standby first answers";
-  return sinceMs === null ? "none" : `none since ${wallText(sinceMs)}`;
+  if (isSynchronous) return `one (every write waits for the standby); ${countText(waitingWrites, "write")} waiting now`;
+  if (sync === "one") return "one (every write will wait for the standby, once it has answered for the first time)";
+  return `none${sinceMs === null ? "" : ` since ${wallText(sinceMs)}`} (writes do not wait for the standby)`;
 }
 
 /** The state of the copy, as the primary sees it. */
@@ -133,7 +133,7 @@ export function keptText({ copy }: PrimaryJson): string {
   const { upToMs, sync } = copy.whole;
   const missing =
     sync === "one"
-      ? "nothing acknowledged is missing, unless the primary was set to sync: none after that time"
-      : "later writes are missing";
-  return `complete up to ${wallText(upToMs)}; sync was ${sync}: ${missing}`;
+      ? "No confirmed change is missing, because writes waited for this standby (sync was one), unless that was switched off later"
+      : "Later changes are missing, because writes did not wait for this standby (sync was none)";
+  return `complete up to ${wallText(upToMs)}. ${missing}`;
 }

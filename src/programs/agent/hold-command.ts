@@ -80,8 +80,9 @@ export function release(state: StateDir, isDryRun: boolean): string {
   const done = isDryRun ? "Dry run, nothing was changed: would end the hold." : "The hold is ended.";
   const ordered = state.holds.inForce().filter(({ kind }) => kind === "hold");
   return [
-    own === null ? "No hold was given on this machine; nothing was changed." : done,
-    ...ordered.map((one) => `It stays held until vigocli envoys release, ${sanitizeForTerminal(termsText(one))}`),
+    own === null ? "This machine has no hold from `vigo hold`; nothing was changed." : done,
+    ...ordered.map((one) => `It is still held from a server, ${sanitizeForTerminal(termsText(one))}`),
+    ...(ordered.length > 0 ? ["To end that hold, run this on a server: vigocli envoys release HOST"] : []),
     "",
   ].join("\n");
 }

@@ -174,7 +174,8 @@ const file = kind("file", {
         hasContent(one) ||
         (one.mode ?? one.owner ?? one.group) !== undefined ||
         one.ifMissing === "create",
-      message: "A file that should be there needs its content. To leave that alone, give its mode, owner or group.",
+      message:
+        "This file needs `content`, `source` or `url`. To manage only its permissions, give `mode`, `owner` or `group`.",
     },
     {
       at: "path",
@@ -245,7 +246,7 @@ const symlink = kind("symlink", {
     {
       at: "path",
       holds: (one) => one.ensure === "absent" || one.target !== "",
-      message: "A link that should be there needs its target.",
+      message: "This link needs a `target`.",
     },
   ],
   isFolder: true,
@@ -365,7 +366,7 @@ const archive = kind("archive", {
     {
       at: "path",
       holds: (one) => one.ensure === "absent" || (one.url !== undefined && one.sha256 !== undefined),
-      message: "An archive that should be there needs its `url` and its `sha256`.",
+      message: "This archive needs a `url` and a `sha256`.",
     },
   ],
   isFolder: true,

@@ -200,7 +200,7 @@ const cron = kind("cron", {
     {
       at: "name",
       holds: (one) => one.ensure === "absent" || (one.schedule !== undefined && one.command !== undefined),
-      message: "A job that should be there needs its `schedule` and what to `run`.",
+      message: "This job needs a `schedule` and a command to `run`.",
     },
   ],
   file: cronPath,
@@ -279,7 +279,7 @@ const sysctl = kind("sysctl", {
     {
       at: "name",
       holds: (one) => one.ensure === "absent" || one.value !== undefined,
-      message: "A setting that should be there needs its `value`.",
+      message: "This setting needs a `value`.",
     },
   ],
   file: sysctlPath,

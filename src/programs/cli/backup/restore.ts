@@ -169,7 +169,7 @@ function checkInUse({ config: { dataDir }, configFile, oldText, text }: Destinat
   throw new Refused({
     code: "RESTORE_OVER_DATA",
     message: isOfData
-      ? `The data directory is in use: it holds ${names.join(", ")}.`
+      ? `The data directory is not empty: it holds ${names.join(", ")}.`
       : "A different server.yaml already exists.",
     value: isOfData ? dataDir : configFile,
     next: isOfData

@@ -32,7 +32,8 @@ function detailText(entry: EntryJson): string {
     entry.superseded ? "superseded" : "",
     entry.aboutName ?? "",
     inputText(readableInput(entry.input)),
-    entry.detail,
+    // The outcome of an order often only repeats what it was given.
+    Object.values(entry.input).includes(entry.detail) ? "" : entry.detail,
     matchText(entry.matchedBy),
   ].filter((part) => part !== "");
   return withNames(parts.join(": "), entry.names);

@@ -110,7 +110,7 @@ async function invitePeer(session: Session, options: PeerInviteOptions): Promise
       );
     await beginPair(session, options);
     if (options.dryRun) {
-      const would = `invite ${pair.standby.name}; ${tokensEnd}`;
+      const would = `invite ${pair.standby.name}; ${pairingLoses}`;
       const json = { invite: null, bundle: null, code: null };
       return showOutcome(session, { would, done: "", facts: [], json, name: "" });
     }
@@ -122,7 +122,7 @@ async function invitePeer(session: Session, options: PeerInviteOptions): Promise
   });
 }
 
-const tokensEnd = "enrollment tokens created before the pairing become invalid";
+const pairingLoses = "earlier versions of the policy are discarded, and existing enrollment tokens become invalid";
 
 /** Founds the pair. That cannot be undone, so it first checks that the invite and its file can be made. */
 async function beginPair(session: Session, options: PeerInviteOptions): Promise<void> {
@@ -139,7 +139,7 @@ async function beginPair(session: Session, options: PeerInviteOptions): Promise<
     "Store the recovery key somewhere other than these two servers; it is never shown again. " +
       "If this server is lost, you need the key to remove the server from the pair.",
   );
-  session.note(`Enrolled machines and the policy are kept, but ${tokensEnd}.`);
+  session.note(`Enrolled machines and the live policy are kept, but ${pairingLoses}.`);
 }
 
 function addJoin(peer: Command, host: CliHost): void {

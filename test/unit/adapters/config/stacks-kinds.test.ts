@@ -95,7 +95,7 @@ test.for([
   ["{service: s, masked: true, enabled: true}", "neither run nor be enabled"],
   ["{package: aa, purge: true}", "ensure: absent"],
   ["{sysctl: ../x, value: 1}", "A key is written"],
-  ["{sysctl: vm.swappiness}", "needs its `value`"],
+  ["{sysctl: vm.swappiness}", "needs a `value`"],
 ] as const)("%s is refused", ([resource, why]) => {
   expect(told(read(resource))).toContain(why);
 });

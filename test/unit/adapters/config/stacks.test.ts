@@ -141,7 +141,7 @@ test("what is wrong with a resource is told at its key, with what was meant", ()
   const told = problemsOf({ envoys: "[]", web: crate.join("\n") });
   expect(told.map((text) => text.replace(/ CONFIG_INVALID/u, ""))).toEqual([
     expect.stringContaining("web.vgo:2:11 resources[0].file: A path begins with a /"),
-    expect.stringContaining("web.vgo:4:11 resources[1].file: A file that should be there needs its content."),
+    expect.stringContaining("web.vgo:4:11 resources[1].file: This file needs `content`, `source` or `url`."),
     expect.stringContaining("web.vgo:7:11 resources[2].mode: This must be a text, in quotes, such as"),
     expect.stringContaining("Did you mean command?"),
     expect.stringContaining("web.vgo:11:5 resources[4].runing: This key is not known here. Did you mean running?"),

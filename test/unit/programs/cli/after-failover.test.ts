@@ -37,7 +37,7 @@ function standby(isPromoted: boolean, order = 0): AnswerJson {
 }
 
 test.each([
-  [false, "1 to take over by its last heartbeat; a promotion adds"],
+  [false, "1 to take over (as the primary last reported;"],
   [true, " 1 to take over\n"],
 ])("the machines to come, promoted: %s", async (isPromoted, says) => {
   expect((await runAt("peer status", () => standby(isPromoted))).out).toContain(says);
