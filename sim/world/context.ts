@@ -20,6 +20,7 @@ import type { Harms } from "./harms.ts";
 import type { Catalogs } from "./machine.ts";
 import type { Streams } from "./streams.ts";
 import { boltsMax, type LinkConditions } from "./link-conditions.ts";
+import type { Write } from "../../src/core/protocol/durable.ts";
 
 /** A call to a join port. */
 export interface JoinCall {
@@ -51,6 +52,8 @@ export interface ProcessContext<Process> {
   onNote(process: Process, note: Note): void;
   /** Called when its disk has lost all that was stored since `toUs`. */
   onRewind(process: Process, toUs: number): void;
+  /** Lets all disks share equal settings in memory. */
+  share(write: Write): Write;
   onBug(process: Process, bug: Bug): void;
   onExit(process: Process, bolt: Bolt, withPower: boolean): void;
   /** Called when the state of the process may have changed. */

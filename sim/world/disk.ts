@@ -44,6 +44,22 @@ export const firstImage: KeptImage = { image: emptyDisk, takenUs: 0 };
 /** The contents of stored files that have rotted. Images share these objects, and so keep the damage. */
 const rottenFiles = new WeakSet<Uint8Array>();
 
+/**
+ * Returns a function that replaces the write of a setting by the last write of that name, if the two are equal. Every
+ * bolt stores the facts of all machines, so the disks of a large spanner fit into memory only if they share those texts.
+ */
+export function settingSharer(): (write: Write) => Write {
+  const latest = new Map<string, Extract<Write, { type: "setting" }>>();
+  return (write) => {
+    if (write.type !== "setting") return write;
+    const known = latest.get(write.name);
+    if (known?.value === write.value) return known;
+    const own = { ...write, name: known?.name ?? write.name };
+    latest.set(own.name, own);
+    return own;
+  };
+}
+
 export class SimDisk {
   #durable = new StoredState();
   /** The number of the last batch that is durable or lost. Numbers are never reused, not even after a crash. */
@@ -69,8 +85,10 @@ export class SimDisk {
   /** What it held at each moment after which it will lose its tail, by that moment. */
   readonly #tails = new Map<number, KeptImage & { readonly count: number }>();
   readonly #onRewind: (toUs: number) => void;
+  readonly #share: (write: Write) => Write;
 
-  constructor(onRewind: (toUs: number) => void = () => undefined) {
+  constructor(onRewind: (toUs: number) => void = () => undefined, share: (write: Write) => Write = (write) => write) {
+    this.#share = share;
     this.#onRewind = onRewind;
   }
 
@@ -187,7 +205,7 @@ export class SimDisk {
 
   /** Changes the durable content behind the back of the server. */
   overwrite(batch: Batch): void {
-    this.#durable.apply(batch);
+    this.#durable.apply(batch.map(this.#share));
   }
 
   /** The content that a start loads: with unsynced batches, which survive a crash of the process alone. */
@@ -224,7 +242,7 @@ export class SimDisk {
   #settle(count: number): void {
     const settled = this.#unsynced.splice(0, Math.max(0, count));
     for (const batch of settled) {
-      this.#durable.apply(batch);
+      this.#durable.apply(batch.map(this.#share));
       // Gossip brings other fleets again, so these do not count.
       if (batch.some(({ type }) => type !== "fleet-copy")) {
         this.count++;

@@ -65,7 +65,10 @@ interface Running {
 type State = { readonly phase: "down" } | { readonly phase: "up" | "paused"; readonly running: Running };
 
 export class SimProcess implements Endpoint {
-  readonly disk = new SimDisk((toUs) => this.#context.onRewind(this, toUs));
+  readonly disk = new SimDisk(
+    (toUs) => this.#context.onRewind(this, toUs),
+    (write) => this.#context.share(write),
+  );
   readonly copies = new CopiesDisk(this.disk);
   readonly diskWatch = new SimDiskWatch(this.disk, this.copies);
   /** Null until a fault sets its dates. */

@@ -34,6 +34,7 @@ import { Recordings } from "./recordings.ts";
 import { Streams, type Directory } from "./streams.ts";
 import type { AgentHabits, EnvoyContext, JoinCall, ProcessContext, Watch } from "./context.ts";
 import { LinkConditions } from "./link-conditions.ts";
+import { settingSharer } from "./disk.ts";
 
 /** The options of a world. */
 export interface WorldOptions {
@@ -342,6 +343,7 @@ export class SimWorld {
       indexOf: (bolt) => this.#indexes.get(bolt) ?? nobody,
       onNote: (process, note) => this.onNote?.({ atUs: loop.nowUs, process, note }),
       onRewind: (process, toUs) => this.onRewind?.(process, toUs),
+      share: settingSharer(),
       onBug: (process, bug) => this.bugs.push({ process, bug, atUs: loop.nowUs, event: loop.event() }),
       onExit: (process, bolt, withPower) => {
         this.streams.onExit(process, withPower);

@@ -2,7 +2,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { DiskStore } from "../../../sim/world/disk-store.ts";
-import { emptyDisk, SimDisk } from "../../../sim/world/disk.ts";
+import { emptyDisk, settingSharer, SimDisk } from "../../../sim/world/disk.ts";
 import { evidenceIn, evidenceWrite, settingWrite } from "../../support/durable-writes.ts";
 
 test("ST-3 T51 a crash at any moment keeps what was told and a prefix of the rest, batch by batch", () => {
@@ -126,4 +126,16 @@ test("a disk reports a rewind, and not the content that it gets from elsewhere",
   disk.restore(emptyDisk);
   disk.rewind({ image: emptyDisk, takenUs: 7 });
   expect([reported, disk.restores]).toEqual([[7], 2]);
+});
+
+test("disks share equal settings, and each keeps its own value", () => {
+  const share = settingSharer();
+  expect(share(settingWrite("a", "1"))).toBe(share(settingWrite("a", "1")));
+  const disks = ["1", "2", "1"].map((value) => {
+    const disk = new SimDisk(undefined, share);
+    disk.write([settingWrite("a", value)]);
+    disk.sync(1);
+    return disk;
+  });
+  expect(disks.map((disk) => disk.saved().settings.get("a"))).toEqual(["1", "2", "1"]);
 });
