@@ -1,9 +1,11 @@
 /** The crates from which scenarios put policies together. Between them they use every kind of resource. */
 import { sha256Hex } from "../../src/core/kernel/digest.ts";
 import { encodeUtf8 } from "../../src/core/kernel/utf8.ts";
+import { asComposed } from "../../src/core/policy/codec.ts";
 import { fileLimits } from "../../src/core/policy/file-source.ts";
 import type { Crate, Policy, PolicyLine } from "../../src/core/policy/policy.ts";
 import { resourceId, type FileSource, type Resource } from "../../src/core/policy/resource.ts";
+import { secretsLevel } from "../../src/core/policy/secrets.ts";
 import { crateSaying } from "./publish.ts";
 import { under } from "./sample-conditions.ts";
 import { teamCrate } from "./sample-team.ts";
@@ -131,7 +133,9 @@ export function policyOf({ says, lines: given, without, edition }: Recipe, hasSe
     const entries = resources.map((one) => ({ id: resourceId(one), content: "content" in one ? one.content : "" }));
     return { path: `configcrates/${name}.vgo`, text: textOf(entries) };
   });
-  return { lines, crates, sources: [...sources, { path: "envoys.vgo", text: textOf(given) }] };
+  const policy = { lines, crates, sources: [...sources, { path: "envoys.vgo", text: textOf(given) }] };
+  // A publish from stacks/ marks a policy that has a secret, even if no resource uses it.
+  return used.includes("db") ? asComposed(policy, secretsLevel) : policy;
 }
 
 function assets(edition: number): Resource[] {

@@ -30,7 +30,8 @@ export class Halts implements RolloutJudge {
   readonly #publications: Publications;
   readonly #courses: Courses;
   readonly #around: Surroundings;
-  readonly #judged = new Set<SeenHalt>();
+  /** The machines that each halt named when it was first seen. */
+  readonly #judged = new Map<SeenHalt, readonly string[]>();
   readonly #shown = new Map<SimProcess, Shown>();
 
   constructor(scene: Scene, publications: Publications, courses: Courses, around: Surroundings) {
@@ -107,14 +108,22 @@ export class Halts implements RolloutJudge {
     return !course.isConfused && rollout.changes(course) === true && rollout.wasFailing(course) === false;
   }
 
+  /** The machine that was last served under this hostname. A resume does not excuse its later namesakes. */
+  #machineOf(hostname: string): string {
+    const namesakes = this.#courses.all().filter((one) => one.hostname === hostname);
+    const [last] = namesakes.toSorted((a, b) => (b.service?.lastUs ?? 0) - (a.service?.lastUs ?? 0));
+    return `${hostname} ${last?.envoy.id}`;
+  }
+
   #judgeCause({ server, rollout }: Sight, halt: SeenHalt, excused: ReadonlySet<string>): void {
-    this.#judged.add(halt);
     const { why, bolt, hostnames } = halt.report;
+    const machines = hostnames.map((hostname) => this.#machineOf(hostname));
+    this.#judged.set(halt, machines);
     const fail = (promise: "R2" | "R3", text: string): void =>
       this.#scene.fail(promise, server, `shows a halt of ${rollout.name} by ${bolt} ${text}`);
     if (why === "order")
       return rollout.orders("rollout-halt").length === 0 ? fail("R3", "that nobody ordered") : undefined;
-    if (bolt === server.name && hostnames.every((hostname) => excused.has(hostname)))
+    if (bolt === server.name && machines.every((machine) => excused.has(machine)))
       return fail("R2", `for ${hostnames[0]}, which a resume has excused`);
     for (const hostname of hostnames) {
       const course = this.#courses.named(hostname);
@@ -154,7 +163,7 @@ export class Halts implements RolloutJudge {
     // A removal may cut the row of the halt out of the history.
     if (rollout.orders("remove", "remove-signed").length > 0) return;
     if (rollout.mayBeResumed(halt)) {
-      if (why !== "silent") for (const hostname of hostnames) excused.add(hostname);
+      if (why !== "silent") for (const machine of this.#judged.get(halt) ?? []) excused.add(machine);
       return;
     }
     const silentUs = Math.min(...halt.seenUs.values()) - 2 * this.#scene.scenario.bolts.checkin;
