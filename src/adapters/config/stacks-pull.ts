@@ -118,7 +118,7 @@ function whyDenied(folder: string, caught: unknown): Refused | null {
   const value = paths.flatMap((path) => (typeof path === "string" ? above(path) : [])).find(isClosed);
   if (value === undefined) return null;
   const user = process.geteuid?.() ?? 0;
-  const message = `The user ${user} may not write in this folder, as after an edit as root; nothing was changed.`;
+  const message = `The user with id ${user} may not write in this folder, perhaps because root created it; nothing was changed.`;
   return new Refused(
     { code: "STORAGE_DENIED", message, value, next: `chown -R ${user} ${quoted(value)}, and pull again` },
     caught,

@@ -32,13 +32,11 @@ export function primaryLines(status: StatusJson, primary: PrimaryJson): readonly
   const first: Line = ["primary", partnerText(status, primary)];
   if (primary.state !== "paired") return [first];
   const asked: Line = [
-    "asked here",
-    `${primary.asking} of its machines contacted this server since the link went down`,
+    "its machines",
+    `${primary.asking} could not use the primary, and have asked this server instead`,
   ];
   const { room, coming } = seatsFor(status, primary);
-  const basis = isCopyUnread(status, primary)
-    ? " (as the primary last reported; machines that enrolled later are taken over too if they are in the copy)"
-    : "";
+  const basis = isCopyUnread(status, primary) ? ", or more if some enrolled just before the failure" : "";
   const license: Line = ["license", `room for ${countText(room, "machine")}, with ${coming} to take over${basis}`];
   // Only the check knows what the disk has done to a copy that has not stopped.
   const failed = status.findings?.find(
@@ -133,7 +131,7 @@ export function keptText({ copy }: PrimaryJson): string {
   const { upToMs, sync } = copy.whole;
   const missing =
     sync === "one"
-      ? "No confirmed change is missing, because writes waited for this standby (sync was one), unless that was switched off later"
+      ? "The primary confirms no change without this standby (sync was one), so nothing is lost unless you have since set sync: none there"
       : "Later changes are missing, because writes did not wait for this standby (sync was none)";
   return `complete up to ${wallText(upToMs)}. ${missing}`;
 }

@@ -10,6 +10,7 @@ export type FleetPart = Pick<BoltJson, "name" | "counters">;
  */
 export function fleetParts({ bolts, unserved = [], overdue }: StatusJson): readonly FleetPart[] {
   const isGone = (bolt: BoltJson): boolean => bolt.marks.includes("fenced") && bolt.linkUp === false;
-  const moving = overdue === undefined ? [] : [{ name: "no bolt (moving)", counters: overdue }];
+  const moving =
+    overdue === undefined ? [] : [{ name: "a new bolt, where they have yet to check in", counters: overdue }];
   return [...bolts.filter((bolt) => !isGone(bolt)), ...unserved, ...moving];
 }

@@ -56,7 +56,11 @@ export function envoyColumns(
     brief: (row, nowMs) => `${roughlySeen.has(row.envoy) ? "<" : ""}${exact.brief?.(row, nowMs) ?? exact.of(row)}`,
   };
   if (!isForPeople) return [...rowColumns, { ...seen, wide: true }];
-  const remark = { ...remarkColumn, of: (envoy: EnvoyJson) => remarkOf(envoy, true) };
+  const remark: Column<EnvoyJson> = {
+    ...remarkColumn,
+    of: (envoy) => remarkOf(envoy, true),
+    brief: (envoy) => remarkOf(envoy, true, `moving to ${envoy.boltName}, not checked in there yet`),
+  };
   return rowColumns.flatMap((column) => (column === remarkColumn ? [seen, remark] : [column]));
 }
 
@@ -64,10 +68,11 @@ export function envoyColumns(
 function remarkOf(
   { misplaced, agent, duplicate, moving, policyState, status, unserved, pauses }: EnvoyJson,
   isForPeople: boolean,
+  movingText = "moving",
 ): string {
   const lost = unserved && unservedText(unserved).replaceAll(" ", isForPeople ? " " : "-");
   const remarks = [
-    ...(lost ? [lost] : moving ? ["moving"] : misplaced ? ["misplaced"] : []),
+    ...(lost ? [lost] : moving ? [movingText] : misplaced ? ["misplaced"] : []),
     ...(agent?.isTooOld === true ? ["agent too old"] : []),
   ];
   if (duplicate !== undefined) remarks.push(`duplicate (${duplicate.addresses.join(" and ")})`);
@@ -115,11 +120,16 @@ export function sourceLines(bolts: readonly SourceJson[], what = "envoys"): read
     .map((bolt) => [bolt.source, sourceText(bolt, what)]);
 }
 
+function agoText(ageMs: number | null): string {
+  if (ageMs === null) return "at an unknown time";
+  return ageMs < 1_000 ? "just now" : `${ageText(ageMs)} ago`;
+}
+
 function sourceText({ name, source, ageMs, why }: SourceJson, what: string): string {
   const reason = why === null ? "" : ` (${why})`;
   return source === "missing"
     ? `the ${what} of ${name}${reason} are not included`
-    : `the data for ${name}${reason} comes from a copy that is ${ageText(ageMs)} old`;
+    : `for ${name}${reason}, this answer uses what that server last reported, ${agoText(ageMs)}`;
 }
 
 /** The number of rows. */

@@ -2,8 +2,11 @@
 import type { PolicyChange } from "../../core/policy/difference.ts";
 import type { Published, Setback } from "../../core/protocol/policy.ts";
 
-export function changeName({ name, isDefault }: Pick<PolicyChange, "name" | "isDefault">): string {
-  return isDefault === true ? "the default waves of --staged" : name;
+export function changeName({ what, name, isDefault }: Pick<PolicyChange, "what" | "name" | "isDefault">): string {
+  if (isDefault !== true) return name;
+  return what === "removed"
+    ? "the previous version was published with --staged; this one goes to all machines at once"
+    : "the default waves of --staged";
 }
 
 const setbackTexts: Readonly<Record<Setback, string>> = {

@@ -170,7 +170,7 @@ export class Guard {
     const sick = sickIn(run).find(({ id }) => !sickBefore.includes(id));
     if (sick !== undefined) {
       mark("a machine took back the version that had made it unhealthy");
-      this.#refuse(held, `${sick.id} did not hold (${sick.detail.split("\n")[0]})`);
+      this.#refuse(held, `its resource "${sick.id}" failed (${sick.detail.split("\n")[0]})`);
     } else if (phase === "new" || run.counts.changed > 0) {
       // The time without contact goes on, or a resource that changes in every run would keep the guard from acting.
       this.saved = { ...this.saved, phase: "applied" };

@@ -15,7 +15,7 @@ export const busy: Refusal = {
 
 export const remembering: Refusal = {
   code: "REMEMBERING",
-  message: "This bolt has just started or was restored, and is asking its peers what it has missed.",
+  message: "The server has just started or was restored, and resumes by itself once it has caught up with its peers.",
   retryAfterS: 2,
 };
 

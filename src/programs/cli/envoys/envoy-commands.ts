@@ -329,6 +329,8 @@ function addEnvoysExpected(envoys: Command, host: CliHost): void {
       session.note(
         "Unconfirmed machines were known only to a former bolt. If one is yours, run vigocli envoys admit KEY",
       );
+    if (session.isTable && rows.some(({ why }) => why === "moved"))
+      session.note("A moved machine is assigned to the bolt shown. Its move is finished once it checks in there.");
     if (rows.some(({ unserved }) => unserved !== undefined)) session.note(unservedNote);
     if (more) session.note("The list is truncated: it shows only the first machines of each bolt.");
     if (missing.length > 0) throw unanswered(missing);

@@ -238,6 +238,7 @@ async function createToken(session: Session, options: CreateOptions, [pattern = 
   const { authorsOption } = await import("../authors/live.ts");
   // Both lines end in --token so far.
   const rest = `${keptIn === null ? " TEXT" : `-file ${quoted(basename(keptIn))}`}${await authorsOption(session)}`;
-  session.note(`Next, on the machine: vigo enroll --token${rest} && systemctl start vigo`);
+  const what = keptIn === null ? ", with the token in place of TEXT" : "";
+  session.note(`Next, on the machine${what}: vigo enroll --token${rest} && systemctl start vigo`);
   if (install !== undefined) session.note(`Or, to install vigo there too: ${install}${rest}`);
 }

@@ -18,7 +18,7 @@ import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
 import type { HeadingLine } from "../../../adapters/terminal/listing.ts";
 import { sanitizeForTerminal } from "../../../core/kernel/text.ts";
 import { stacksBehind } from "../../../core/protocol/policy.ts";
-import { asMutation, showOutcome, type DryRunFields, type MutationOptions } from "../actions.ts";
+import { asMutation, showOutcome, wideOnly, type DryRunFields, type MutationOptions } from "../actions.ts";
 import { showMachine } from "./machine-dry-run.ts";
 import { diffText } from "./policy-diff.ts";
 import { refusalIn, type Answer, type Session } from "../session.ts";
@@ -289,7 +289,7 @@ export function showPublished(
     facts: [
       ["version", String(version)],
       ["tree", shortId(tree)],
-      ...(row === null ? [] : [["row", shortId(row)] as const]),
+      ...(row === null ? [] : wideOnly(session, ["recorded as row", shortId(row)])),
       ...changesOf(published),
       ...machinesOf(published),
       ...rolloutOf(published),

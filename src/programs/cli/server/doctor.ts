@@ -68,7 +68,13 @@ export function addDoctor(root: Command, host: CliHost): void {
     if (healthy) return;
     const value = failed.map(({ check }) => (session.isTable ? checkName(check) : check)).join(", ");
     const message = `${failed.length} of ${findings.length} checks failed: ${value}.`;
-    throw new Refused({ code: "CHECKS_FAILED", message, value, next: "follow the advice in the NEXT column" });
+    const unfiltered = session.options.filter.length > 0 ? "run vigocli doctor without --filter, and " : "";
+    throw new Refused({
+      code: "CHECKS_FAILED",
+      message,
+      value,
+      next: `${unfiltered}follow the advice in the NEXT column`,
+    });
   });
 }
 

@@ -142,7 +142,7 @@ test("a failing test of health takes the version back at once, and an operator's
   site.stage(2, "b");
   site.pass(2 * intervalMs);
   expect(site.runs).toEqual(["1 plain", "b keep", "1 undo"]);
-  expect(site.reported.at(-1)?.outcomes[0]?.detail).toContain("health web did not hold (HEALTH_FAILED: no)");
+  expect(site.reported.at(-1)?.outcomes[0]?.detail).toContain('its resource "health web" failed (HEALTH_FAILED: no)');
   site.harm = null;
   site.served = { ...site.served, push: 1 };
   site.agent.onPush();

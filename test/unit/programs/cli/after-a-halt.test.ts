@@ -32,10 +32,9 @@ test("the plan of --staged is not called a file", async () => {
   const added = await shown("config publish --yes", fleet.publish("west", "new", null, { staging: "staged" }));
   const removed = await shown("config publish --dry-run", fleet.publish("west", "new", null, { dryRun: true }));
   const diff = await shown("config diff 2", fleet.bolt("west").execute({ type: "config-diff", version: "2" }));
-  for (const text of [added, removed, diff]) {
-    expect(text).toMatch(/plan: +the default waves of --staged/u);
-    expect(text).not.toContain("rollout.vgo");
-  }
+  for (const text of [added, diff]) expect(text).toMatch(/plan: +the default waves of --staged/u);
+  expect(removed).toMatch(/plan: +the previous version was published with --staged/u);
+  expect(added + removed + diff).not.toContain("rollout.vgo");
 });
 
 test("every bolt says that a machine has taken the version back, once it has", async () => {

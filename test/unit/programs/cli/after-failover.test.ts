@@ -37,7 +37,7 @@ function standby(isPromoted: boolean, order = 0): AnswerJson {
 }
 
 test.each([
-  [false, "1 to take over (as the primary last reported;"],
+  [false, "1 to take over, or more if"],
   [true, " 1 to take over\n"],
 ])("the machines to come, promoted: %s", async (isPromoted, says) => {
   expect((await runAt("peer status", () => standby(isPromoted))).out).toContain(says);
@@ -81,7 +81,7 @@ test("a machine of a former bolt is not called online, except for scripts", asyn
   } as const;
   const list = json({ type: "envoys", envoys: [left], next: null, complete: true, vector: "", bolts: [source] });
   expect((await runAt("envoys list", () => list)).out).toMatch(
-    /none +unknown .*cache: +the data for the former server west-1/su,
+    /none +unknown .*cache: +for the former server west-1/su,
   );
   expect((await runAt("envoys list --no-headers", () => list)).out).toMatch(/none\s+online/u);
 });

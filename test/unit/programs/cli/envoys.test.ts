@@ -223,7 +223,7 @@ test("a part that is not live is named with its age, and one that is not good en
   const partial = await runAt("envoys list", () => envoys({ complete: false, bolts: [live, old] }));
   expect(partial.code).toBe(3);
   expect(partial.out).toMatch(
-    /^cache: +the data for server west-1 \(unreachable\) comes from a copy that is 95 s old$/mu,
+    /^cache: +for server west-1 \(unreachable\), this answer uses what that server last reported, 95 s ago$/mu,
   );
   expect(partial.err).toMatch(/^ANSWERS_MISSING: .*did not answer: west-1\./u);
   const cached = await runAt("envoys list", listing({ bolts: [live, old] }));
@@ -379,7 +379,7 @@ test("a moving envoy has its remark, and is not told of a second time below the 
   const envoy = envoyReport(3, { moving: { from: west, fromName: "west-1", sinceMs: 1_000 } });
   const told = expecting(envoy, "moved");
   const listed = await runAt("envoys list", (verb) => (verb === "expected" ? told : envoys({ envoys: [envoy] })));
-  expect(listed.out).toMatch(/ moving$/mu);
+  expect(listed.out).toMatch(/ moving to east-1, not checked in there yet$/mu);
   expect(listed.err).not.toContain("more machine");
   const shown = json({ type: "envoy", envoy, token: null, seenMs: null, complete: true, vector: "", bolts: [live] });
   const { out } = await runAt(`envoys show ${envoy.hostname}`, () => shown);

@@ -15,7 +15,7 @@ export async function checkHealth(resource: ResourceOf<"health">, ctx: ResourceC
     requireEnded(result);
     if (result.type === "exit" && result.code === 0) return ok;
     const message = `The health check ${resultText(result)}.`;
-    if (left === 0) throw withOutput({ code: "HEALTH_FAILED", message, value: resource.name }, result);
+    if (left === 0) throw withOutput({ code: "HEALTH_FAILED", message }, result);
     await setTimeout(pauseMs);
   }
 }
