@@ -52,7 +52,7 @@ test("SY-14 PL-26 a removed server gets a new key, is unadmitted and joins; a me
   expect((await cli(west, ["spanner", "status"])).out).toMatch(
     /^next: +to join again with a new key, stop vigosrv, then run vigocli spanner identity --new/mu,
   );
-  expect((await cli(west, ["doctor"])).out).toMatch(/^phase +warning +removed: .*identity --new$/mu);
+  expect((await cli(west, ["doctor"])).out).toMatch(/^phase +warning +Removed by .*"removed".*identity --new$/mu);
   await west.end();
   const dry = await vigocli(west, ["spanner", "identity", "--new", "--dry-run", "-o", "json"]);
   const keptIn = join(west.dataDir, "retired", "1");

@@ -15,7 +15,7 @@ async function loseNoRun(pair: Pair): Promise<void> {
   await until("all report", () => agents.every(({ noted }) => noted.length > 0));
   await pair.kill(primary);
   pair.loseDatabase(primary);
-  expect(await pair.promote()).toContain("sync was one");
+  expect(await pair.promote()).toContain("every change that the primary confirmed");
   const waits = (): number[] => agents.map(({ refusals }) => refusals.filter((code) => code !== "BUSY").length);
   const before = waits();
   await pair.servedBy(standby);

@@ -108,11 +108,10 @@ export class Halts implements RolloutJudge {
     return !course.isConfused && rollout.changes(course) === true && rollout.wasFailing(course) === false;
   }
 
-  /** The machine that was last served under this hostname. A resume does not excuse its later namesakes. */
+  /** A hostname, with the number of machines served under it so far: a resume does not excuse a later namesake. */
   #machineOf(hostname: string): string {
-    const namesakes = this.#courses.all().filter((one) => one.hostname === hostname);
-    const [last] = namesakes.toSorted((a, b) => (b.service?.lastUs ?? 0) - (a.service?.lastUs ?? 0));
-    return `${hostname} ${last?.envoy.id}`;
+    const served = this.#courses.all().filter((one) => one.hostname === hostname && one.service !== null);
+    return `${hostname} ${served.length}`;
   }
 
   #judgeCause({ server, rollout }: Sight, halt: SeenHalt, excused: ReadonlySet<string>): void {

@@ -53,7 +53,7 @@ export function backupFindings(state: BackupState | undefined): Finding[] {
     ];
   }
   if (!isSetUp) {
-    const advice = "To get nightly backups from the Debian package, put a passphrase in /etc/vigo/backup.pass";
+    const advice = `To get nightly backups from the Debian package, put a passphrase in /etc/vigo/backup.pass. For a single one, run ${again}`;
     return [ok(check, `not watched, as regular backups are not set up; ${last}. ${advice}`)];
   }
   if (goodMs !== null && isRecent(goodMs)) return [ok(check, last)];

@@ -144,7 +144,9 @@ function phaseFinding({ name, mode, phase, phaseWhy, pair, bolts }: StatusJson):
   if (phase === "standalone")
     return ok(
       "phase",
-      pair !== undefined ? "standalone: one of a pair, in no spanner" : "standalone: no spanner to check",
+      pair !== undefined
+        ? "standalone: this pair of servers is not part of a spanner"
+        : "standalone: no spanner to check",
     );
   if (phase === "member") return ok("phase", phase);
   const isOut = phase === "left" || phase === "removed";

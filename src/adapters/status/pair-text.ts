@@ -36,7 +36,7 @@ export function primaryLines(status: StatusJson, primary: PrimaryJson): readonly
     `${primary.asking} could not use the primary, and have asked this server instead`,
   ];
   const { room, coming } = seatsFor(status, primary);
-  const basis = isCopyUnread(status, primary) ? ", or more if some enrolled just before the failure" : "";
+  const basis = isCopyUnread(status, primary) ? ", or more if some enrolled since the primary last reported" : "";
   const license: Line = ["license", `room for ${countText(room, "machine")}, with ${coming} to take over${basis}`];
   // Only the check knows what the disk has done to a copy that has not stopped.
   const failed = status.findings?.find(
@@ -101,7 +101,10 @@ function roleText(bolt: BoltJson | undefined): string {
 function sendingLines({ sending, sync, informed }: PairJson, envoys: number): readonly Line[] {
   const others =
     informed >= envoys ? "" : `; the rest have not checked in since the standby was added or this server restarted`;
-  const machines: Line = ["machines", `${informed} of ${envoys} know the standby's address${others}`];
+  const machines: Line = [
+    "machines",
+    envoys === 0 ? "none are served here" : `${informed} of ${envoys} know the standby's address${others}`,
+  ];
   return sending === null ? [machines] : [["sync", syncText(sync, sending)], ["copy", sentText(sending)], machines];
 }
 
@@ -131,7 +134,7 @@ export function keptText({ copy }: PrimaryJson): string {
   const { upToMs, sync } = copy.whole;
   const missing =
     sync === "one"
-      ? "The primary confirms no change without this standby (sync was one), so nothing is lost unless you have since set sync: none there"
-      : "Later changes are missing, because writes did not wait for this standby (sync was none)";
+      ? "It has every change that the primary confirmed, provided that the primary is still set to `sync: one`"
+      : "Later changes are missing, because the primary was set to `sync: none`";
   return `complete up to ${wallText(upToMs)}. ${missing}`;
 }

@@ -92,7 +92,7 @@ export function holdTexts({ heldBy, unfitCanaries, frozenBy, overdue }: RolloutB
 export function remarksOf(rollout: RolloutJson): string[] {
   const { halts, keeping, base, leftOut, waitingFor, state } = rollout;
   if (state === "finished" && rollout.waves.some(({ paused = 0 }) => paused > 0))
-    return ["Machines that are frozen or held get this version when their freeze or hold ends."];
+    return ["Machines that are frozen or held get no new version until their freeze or hold ends."];
   if (!isUnderWay(rollout)) return [];
   const keep = `${countText(keeping, "machine")} ${keeping === 1 ? "keeps" : "keep"}`;
   const holds = holdTexts(rollout);

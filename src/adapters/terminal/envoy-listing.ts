@@ -120,16 +120,16 @@ export function sourceLines(bolts: readonly SourceJson[], what = "envoys"): read
     .map((bolt) => [bolt.source, sourceText(bolt, what)]);
 }
 
-function agoText(ageMs: number | null): string {
-  if (ageMs === null) return "at an unknown time";
-  return ageMs < 1_000 ? "just now" : `${ageText(ageMs)} ago`;
+function freshnessText(ageMs: number | null): string {
+  if (ageMs === null) return "of unknown age";
+  return ageMs < 1_000 ? "less than a second old" : `${ageText(ageMs)} old`;
 }
 
 function sourceText({ name, source, ageMs, why }: SourceJson, what: string): string {
   const reason = why === null ? "" : ` (${why})`;
   return source === "missing"
     ? `the ${what} of ${name}${reason} are not included`
-    : `for ${name}${reason}, this answer uses what that server last reported, ${agoText(ageMs)}`;
+    : `the data from ${name}${reason} is ${freshnessText(ageMs)}`;
 }
 
 /** The number of rows. */

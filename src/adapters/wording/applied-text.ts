@@ -14,7 +14,7 @@ const policyRemarks: Readonly<Record<PolicyState, string | null>> = {
 
 /** A failing machine may have had its wave and taken the version back, which its row does not tell. */
 export function policyRemark(state: PolicyState, status: EnvoyStatus): string | null {
-  return state === "waiting" && isFailing(status) ? "without the new version" : policyRemarks[state];
+  return state === "waiting" && isFailing(status) ? "reverted the new version or waits for it" : policyRemarks[state];
 }
 
 /** "applied on 2 of 6 machines; 3 pending, 1 with no policy". */

@@ -5,7 +5,7 @@ import type { Published, Setback } from "../../core/protocol/policy.ts";
 export function changeName({ what, name, isDefault }: Pick<PolicyChange, "what" | "name" | "isDefault">): string {
   if (isDefault !== true) return name;
   return what === "removed"
-    ? "the previous version was published with --staged; this one goes to all machines at once"
+    ? "the waves of the previous version (this one is not staged)"
     : "the default waves of --staged";
 }
 

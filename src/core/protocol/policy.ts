@@ -378,7 +378,7 @@ export function stacksBehind({ version, bolt, comment, withdrew, halted, isAfter
   // The comment that a rollback gets by default says nothing new.
   const said = /^(?:back to version \d+)?$/u.test(comment) ? "" : ` ("${comment}")`;
   const server = bolt === "this server" ? bolt : `server ${bolt}`;
-  const force = "To publish them anyway, add --force (a staged publish stays staged)";
+  const force = "To publish them anyway, add --force (which keeps the waves of a rollout, if any)";
   if (halted !== undefined)
     return {
       code: "ROLLOUT_UNDECIDED",
@@ -386,7 +386,7 @@ export function stacksBehind({ version, bolt, comment, withdrew, halted, isAfter
         `The rollout of version ${version}${said} is halted, ` +
         "and this publish would send that version's changes to more machines.",
       details: changeLines("still in stacks/", halted.changes, halted.more),
-      next: `correct or undo the listed changes in stacks/, or run \`vigocli rollout resume\`. ${force}`,
+      next: `correct or undo the listed changes in stacks/, or withdraw them with \`vigocli rollout abort\`. If they are harmless, run \`vigocli rollout resume\`. ${force}`,
     };
   if (withdrew !== undefined) {
     const { by, changes, more } = withdrew;

@@ -116,8 +116,9 @@ function statusOf(state: StateDir): AgentStatus {
 
 function tableOf(status: AgentStatus, isWide: boolean): string {
   const { owner, placement, refused, lastRun } = status;
+  const isRemoved = status.contact?.trouble?.startsWith("ENVOY_REMOVED:") === true;
   const facts: readonly (readonly [string, string])[] = [
-    ["state", status.state],
+    ["state", isRemoved ? `${status.state}, but then removed from the fleet` : status.state],
     ["agent", status.process === null ? "does not run" : `runs, process ${status.process}`],
     ["contact", contactText(status.contact)],
     ["folder", status.folder],
@@ -133,6 +134,7 @@ function tableOf(status: AgentStatus, isWide: boolean): string {
     ["runs waiting", String(status.runsWaiting)],
     ["last run", lastRun === null ? "-" : runText(lastRun)],
     ["version", status.version],
+    ...(isRemoved ? [["next", "to stop applying the last policy, run systemctl disable --now vigo"] as const] : []),
   ];
   return factsText(facts.filter(([label]) => isWide || label !== "placement"));
 }

@@ -121,7 +121,7 @@ export class Session {
     });
     this.#put(text, changeKey ?? textWithoutAges(json(rows)));
     const whenEmpty = listing.rows.length === 0 ? listing.whenEmpty : "Nothing matches --filter.";
-    if (this.isTable && hasHeaders && rows.length === 0 && whenEmpty !== undefined) this.note(whenEmpty);
+    if (this.isTable && headers && rows.length === 0 && whenEmpty !== undefined) this.note(whenEmpty);
   }
 
   /**

@@ -138,6 +138,6 @@ export function draftPromotion({ target }: PromoteOrder, room: MembershipRoom, w
 }
 
 export function onPromoted({ call, target }: PromoteOrder, { message }: SignedRow, ctx: MembershipContext): void {
-  ctx.note({ what: "promoted", about: target, detail: "its standby takes over its machines" });
+  ctx.note({ what: "promoted", about: target, detail: `the standby takes over from ${nameOf(ctx.world, target)}` });
   ctx.respond(call, { type: "promoted", target, row: message.id, dryRun: false });
 }

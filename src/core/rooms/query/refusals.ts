@@ -98,7 +98,12 @@ export function runUnknown(
   const lost =
     departed.length === 0 ? "" : `; runs of this machine were left on ${namesOf(departed)} (no longer in the spanner)`;
   if (silent.length === 0)
-    return { code: "RUN_UNKNOWN", message: `No such run is stored for a machine of this name${lost}.`, value, next };
+    return {
+      code: "RUN_UNKNOWN",
+      message: `No such run is stored for a machine of this name or key${lost}.`,
+      value,
+      next,
+    };
   const message = `No bolt that answered keeps such a run; ${namesOf(silent)} did not answer.`;
   return { code: "ANSWERS_MISSING", message, value, next: "vigocli spanner status" };
 }

@@ -46,13 +46,12 @@ export function addLogin(root: Command, host: CliHost): void {
       if (before !== server)
         session.note(`The login at ${before} is kept, but is no longer the default. To use it, add --server.`);
     }
-    const next =
-      chosenServer({}, host) === server
-        ? "Next: vigocli"
-        : `On this machine, commands need --server to use it. Next: vigocli --server ${server}`;
+    const isDefault = chosenServer({}, host) === server;
+    const next = `vigocli${isDefault ? "" : ` --server ${server}`} spanner status`;
+    const remark = isDefault ? "" : " On this machine, commands need --server to use it.";
     showOutcome(session, {
       would: `save the login for ${server} in ${path}${replacing}`,
-      done: `Login saved in ${path}${replacing}. ${next} spanner status`,
+      done: `Login saved in ${path}${replacing}.${remark} Next: ${next}`,
       facts: Object.entries({ server, name, key: key ?? "-" }),
       json: { server, name, key },
       name: server,

@@ -32,11 +32,15 @@ function detailText(entry: EntryJson): string {
     entry.superseded ? "superseded" : "",
     entry.aboutName ?? "",
     inputText(readableInput(entry.input)),
-    // The outcome of an order often only repeats what it was given.
-    Object.values(entry.input).includes(entry.detail) ? "" : entry.detail,
+    entry.detail,
     matchText(entry.matchedBy),
   ].filter((part) => part !== "");
   return withNames(parts.join(": "), entry.names);
+}
+
+/** Leaves out the outcome of an order if that only repeats what the order was given. */
+function briefDetailText(entry: EntryJson): string {
+  return detailText(Object.values(entry.input).includes(entry.detail) ? { ...entry, detail: "" } : entry);
 }
 
 function whoText({ kind, actor, viaName }: EntryJson): string {
@@ -59,7 +63,7 @@ export function entryColumns(isBrief: boolean, hasAges: boolean): readonly Colum
     { name: "VERB", of: ({ verb }) => verb },
     { name: "RESULT", of: ({ result }) => result ?? "" },
     { name: "ROW", wide: true, of: ({ row }) => (row === null ? "" : shortId(row)) },
-    { name: "DETAIL", of: detailText },
+    { name: "DETAIL", of: detailText, brief: briefDetailText },
   ];
 }
 

@@ -59,7 +59,7 @@ function show(session: Session, pulled: Pulled): void {
       ["version", String(version)],
       ...written.map((path) => ["new content", path] as const),
       ...removed.map((path) => ["not in it", path] as const),
-      ...(keptIn === null ? [] : [["old files", keptIn] as const]),
+      ...(keptIn === null ? [] : [["old files saved in", keptIn] as const]),
     ],
     json: pulled,
     name: String(version),

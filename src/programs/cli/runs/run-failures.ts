@@ -103,7 +103,7 @@ async function showFailures(session: Session): Promise<void> {
     heading: [["failing", countText(failing, "envoy")]],
     footing: sourceLines(bolts, "runs"),
   });
-  const example = session.isTable ? failures[0]?.example : undefined;
+  const example = session.isTable && session.options.headers ? failures[0]?.example : undefined;
   if (example !== undefined)
     session.note(`To see the first example, run vigocli runs show ${example.hostname} ${example.number}`);
   if (more) session.note("The counts are incomplete: some resources are omitted, or some envoys' runs were not read.");

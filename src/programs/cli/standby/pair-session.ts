@@ -17,8 +17,9 @@ export type PairStatus = StatusJson & { readonly pair: PairJson };
 export async function askPair(session: Session): Promise<PairStatus> {
   const status = await askStatus(session);
   if (status.pair !== undefined) return { ...status, pair: status.pair };
-  const keys = "`peers: {standby: NAME}` on the primary and `peers: {standby_of: [NAME]}` on the standby";
-  const message = `This server (${status.name}) has no standby or primary configured.`;
+  const keys =
+    "`peers: {standby: STANDBY_NAME}` on the primary and `peers: {standby_of: [PRIMARY_NAME]}` on the standby";
+  const message = `This server (${status.name}) is not configured as one of a pair.`;
   throw new Refused({ code: "NO_PEERS", message, next: `in server.yaml, set ${keys}. Then run ${reloadCommand}` });
 }
 

@@ -157,6 +157,8 @@ function addJoin(peer: Command, host: CliHost): void {
       json: { bolt, sponsor, admit },
       name,
     });
+    if (!options.dryRun)
+      session.note("Then back up both servers: an earlier backup restores a server that is not paired.");
   };
   attachMutation(command, host, inPairWords(join));
 }

@@ -84,7 +84,7 @@ test("mode and owner merge into a file with content, in either order, and stand 
 });
 
 test.for([
-  ["{file: /x}", "give its mode, owner or group"],
+  ["{file: /x}", "give `mode`, `owner` or `group`"],
   ["{file: /x, mode: '600', check: 'true'}", "needs its content"],
   ["{file: /x, content: x, if_missing: skip}", "only mode and owner"],
   ["{file: /x, url: 'https://example.com/x'}", "both its `url` and its `sha256`"],

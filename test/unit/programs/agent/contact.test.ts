@@ -36,6 +36,7 @@ test("status says since when the agent is served, or why not, and whether it run
   // The next process goes on from there.
   new ContactRecorder(state).onReply(removed);
   expect(said()).toMatch(/^contact: +not served since \S+: ENVOY_REMOVED: It was taken\\u000aout\.\n/mu);
+  expect(said()).toMatch(/^state: .*removed from the fleet.*\nnext: +to stop applying/su);
   // A bolt that is busy now and then is no trouble; one that never takes it is.
   notes.onReply(served);
   for (const reply of [wait, wait, served, wait, wait]) notes.onReply(reply);

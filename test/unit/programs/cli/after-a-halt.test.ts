@@ -33,7 +33,7 @@ test("the plan of --staged is not called a file", async () => {
   const removed = await shown("config publish --dry-run", fleet.publish("west", "new", null, { dryRun: true }));
   const diff = await shown("config diff 2", fleet.bolt("west").execute({ type: "config-diff", version: "2" }));
   for (const text of [added, diff]) expect(text).toMatch(/plan: +the default waves of --staged/u);
-  expect(removed).toMatch(/plan: +the previous version was published with --staged/u);
+  expect(removed).toMatch(/plan: +the waves of the previous version/u);
   expect(added + removed + diff).not.toContain("rollout.vgo");
 });
 
@@ -61,7 +61,7 @@ test("the history marks an aborted version, and a rollback to it warns", async (
 
 test("the refusal of withdrawn changes says what to do with good ones", async () => {
   const text = await shown("config publish --yes", aborted().publish("west", "bad", null, { stacks: "checked" }));
-  expect(text).toContain("To publish them anyway, add --force (a staged publish stays staged)");
+  expect(text).toContain("To publish them anyway, add --force (which keeps the waves of a rollout, if any)");
   expect(text).not.toContain("back to version");
 });
 

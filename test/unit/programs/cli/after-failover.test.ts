@@ -81,7 +81,7 @@ test("a machine of a former bolt is not called online, except for scripts", asyn
   } as const;
   const list = json({ type: "envoys", envoys: [left], next: null, complete: true, vector: "", bolts: [source] });
   expect((await runAt("envoys list", () => list)).out).toMatch(
-    /none +unknown .*cache: +for the former server west-1/su,
+    /none +unknown .*cache: +the data from the former server west-1/su,
   );
   expect((await runAt("envoys list --no-headers", () => list)).out).toMatch(/none\s+online/u);
 });

@@ -90,7 +90,7 @@ test("runs failures shows resources with their number of envoys, and says when t
   const answered = (over: object = {}): AnswerJson =>
     json({ type: "run-failures", failures, failing: 13, more: false, complete: true, bolts: [live], ...over });
   const { code, out, err } = await runAt("runs failures", () => answered());
-  expect([code, err]).toEqual([0, ""]);
+  expect([code, err]).toEqual([0, "To see the first example, run vigocli runs show web-1.east.example.com 7\n"]);
   expect(out).toMatch(/^failing: +13 envoys\n/u);
   expect(out).toMatch(/\n12 +file:\/etc\/motd +20514 d +web-1\.east\.example\.com 7 +read-only/u);
   expect(out).toMatch(/\n1 +\(nothing was applied\) .* no catalog\n/u);
@@ -222,9 +222,7 @@ test("a list remarks that an agent is too old for its policy", async () => {
 test("a part that is not live is named with its age, and one that is not good enough ends with 3", async () => {
   const partial = await runAt("envoys list", () => envoys({ complete: false, bolts: [live, old] }));
   expect(partial.code).toBe(3);
-  expect(partial.out).toMatch(
-    /^cache: +for server west-1 \(unreachable\), this answer uses what that server last reported, 95 s ago$/mu,
-  );
+  expect(partial.out).toMatch(/^cache: +the data from server west-1 \(unreachable\) is 95 s old$/mu);
   expect(partial.err).toMatch(/^ANSWERS_MISSING: .*did not answer: west-1\./u);
   const cached = await runAt("envoys list", listing({ bolts: [live, old] }));
   expect([cached.code, cached.err]).toEqual([0, ""]);

@@ -140,5 +140,5 @@ test("a rollback, which would reach all machines at once, does not take --staged
 test.each([0, 1])("a finished rollout says so if it left out frozen machines (%i)", async (paused) => {
   const rollout = { ...running, state: "finished", waves: running.waves.map((wave) => ({ ...wave, paused })) } as const;
   const { out } = await runAt("rollout status", () => json({ type: "rollout", rollout }));
-  expect(out.includes("get this version when their freeze or hold ends")).toBe(paused > 0);
+  expect(out.includes("get no new version until their freeze or hold ends")).toBe(paused > 0);
 });
