@@ -37,7 +37,7 @@ function standby(isPromoted: boolean, order = 0): AnswerJson {
 }
 
 test.each([
-  [false, "1 to take over, or more if"],
+  [false, "1 to take over (the primary's last count;"],
   [true, " 1 to take over\n"],
 ])("the machines to come, promoted: %s", async (isPromoted, says) => {
   expect((await runAt("peer status", () => standby(isPromoted))).out).toContain(says);
