@@ -89,7 +89,7 @@ test.for([
   ["{file: /x, content: x, if_missing: skip}", "only mode and owner"],
   ["{file: /x, url: 'https://example.com/x'}", "both its `url` and its `sha256`"],
   [`{file: /x, content: x, ${fetched}}`, "has no `content`"],
-  ["{archive: /x, url: 'https://example.com/x'}", "its `sha256`"],
+  ["{archive: /x, url: 'https://example.com/x'}", "a `sha256`"],
   [`{archive: /x, url: 'ftp://example.com/x', ${sha}}`, "begins with https://"],
   ["{archive: /x, url: 'https://example.com/x', sha256: abc}", "64 hex digits"],
   ["{service: s, masked: true, enabled: true}", "neither run nor be enabled"],
