@@ -36,7 +36,9 @@ export function primaryLines(status: StatusJson, primary: PrimaryJson): readonly
     `${primary.asking} could not use the primary, and have asked this server instead`,
   ];
   const { room, coming } = seatsFor(status, primary);
-  const basis = isCopyUnread(status, primary) ? " (the primary's last count; more machines may have enrolled since)" : "";
+  const basis = isCopyUnread(status, primary)
+    ? " (the primary's last count; more machines may have enrolled since)"
+    : "";
   const license: Line = ["license", `room for ${countText(room, "machine")}, with ${coming} to take over${basis}`];
   // Only the check knows what the disk has done to a copy that has not stopped.
   const failed = status.findings?.find(
