@@ -141,13 +141,7 @@ function journalFindings({ brokenJournals = [] }: CheckFacts): Finding[] {
 }
 
 function phaseFinding({ name, mode, phase, phaseWhy, pair, bolts }: StatusJson): Finding {
-  if (phase === "standalone")
-    return ok(
-      "phase",
-      pair !== undefined
-        ? "standalone: this pair of servers is not part of a spanner"
-        : "standalone: no spanner to check",
-    );
+  if (phase === "standalone") return ok("phase", pair !== undefined ? phase : "standalone: no spanner to check");
   if (phase === "member") return ok("phase", phase);
   const isOut = phase === "left" || phase === "removed";
   const anew = mode === "spanner" ? "run vigocli spanner identity --new" : "start it on an empty data directory";
