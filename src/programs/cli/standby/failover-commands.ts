@@ -191,6 +191,9 @@ async function bringBack(session: Session, { rate, dryRun }: MoveOptions, [text]
   if (marks.includes("fenced")) await askPatiently(session, () => session.ask("return", { bolt, dryRun }));
   if (marks.includes("draining")) await session.ask("activate", { bolt, dryRun });
   if (!dryRun) {
+    // An activation is answered before the primary's new profile is written. Until then the servers agree that it is
+    // draining, and a rebalance would find nothing to move.
+    await awaitBriefly(session, async () => boltIn(await askPair(session), bolt)?.marks.includes("draining") !== true);
     await awaitAgreement(session);
     // The progress of all bolts. Throws if the primary or its standby did not answer.
     const reportsOf = ({ bolts }: Answer<"rebalance">): readonly MovesJson[] => {
