@@ -179,8 +179,8 @@ type BareRequest =
   | { readonly type: "note-tokens"; readonly notes: readonly TokenNote[] }
   /** Requests what the called bolt keeps of the tokens of former bolts and of these members, by a prefix of their ids. */
   | { readonly type: "noted-tokens"; readonly id: string; readonly silent: readonly BoltId[] }
-  /** Requests the number of enrollments at the called bolt with each of these tokens. */
-  | { readonly type: "enrollment-token-uses"; readonly ids: readonly string[] }
+  /** Requests the number of enrollments with each of these tokens, at the called bolt and in its copies of the silent. */
+  | { readonly type: "enrollment-token-uses"; readonly ids: readonly string[]; readonly silent: readonly BoltId[] }
   /** Requests the expected envoys of the called bolt; the reply is `located`, with unconfirmed ones as `held`. */
   | { readonly type: "expected" }
   /** Finds envoys that wait at the called bolt to be admitted; the reply is `located`. */

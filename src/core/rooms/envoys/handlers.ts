@@ -84,7 +84,7 @@ export function requestHandlers(room: EnvoysRoom, ctx: EnvoysContext): RequestHa
       "enrollment-tokens": ({ id }, call) => ctx.respond(call, tokens.issuedTokens(room, id, world)),
       "note-tokens": ({ notes }, call, from) => takeNotes(room, call, from, notes, ctx),
       "noted-tokens": (request, call) => ctx.respond(call, notesReply(room, request, world)),
-      "enrollment-token-uses": ({ ids }, call) => ctx.respond(call, tokens.tokenUses(room, ids, world)),
+      "enrollment-token-uses": (request, call) => ctx.respond(call, tokens.tokenUses(room, request, world)),
       "held-versions": ({ versions }, call, from) => takeHeldVersions(room, call, from, versions, ctx),
       "old-agents": ({ from }, call) => ctx.respond(call, { type: "old-agents", ...room.served.old.page(from) }),
       expected: (_, call) => ctx.respond(call, enrollment.expectedReply(room, world)),

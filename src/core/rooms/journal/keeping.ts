@@ -18,6 +18,7 @@ import type { LoadPage } from "../../protocol/durable.ts";
 import { entriesAfter, faultAfter } from "../../protocol/journal-chain.ts";
 import { emptyHead, journalLimits, type JournalHead, type JournalRecord } from "../../protocol/journal.ts";
 import { keptEntrySetting } from "../../protocol/kept-journals.ts";
+import type { PeerReply } from "../../protocol/peer.ts";
 import type { CallId, CallOutcome } from "../context.ts";
 import { keepersOf } from "../keepers.ts";
 import { whyNoWrites } from "../storage.ts";
@@ -29,6 +30,11 @@ const timeout = ofMs(5_000);
 const waitingMax = 16;
 
 export const notKept: Refusal = { code: "BUSY", message: "This server does not keep these entries.", retryAfterS: 5 };
+
+/** Whether the reply says that a shelf has given way to another. */
+export function isNotKept(reply: PeerReply | null): boolean {
+  return reply?.type === "refused" && reply.refusal.message === notKept.message;
+}
 
 /**
  * Brings the shelf of a bolt up to the head that is witnessed here, if this bolt is one of its keepers. `read` is the

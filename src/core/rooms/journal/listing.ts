@@ -20,6 +20,7 @@ import type { PeerReply } from "../../protocol/peer.ts";
 import type { CallId, World } from "../context.ts";
 import { whyMissing, type MemberReply } from "../gather.ts";
 import { isMemberKey, keepersOf } from "../keepers.ts";
+import { isNotKept } from "./keeping.ts";
 import { piecesFor, sought, withKeyOfSubject } from "./search.ts";
 import {
   askNextSource,
@@ -185,7 +186,7 @@ function basisOf(listing: Listing, chosen: readonly BoltId[], parts: readonly Pa
   const isSilent = (keeper: BoltId): boolean => survey.replies.get(keeper)?.reply === null && !fenced.has(keeper);
   const lacksShelf =
     [...unread.values()].some((sources) => sources.length > 0) ||
-    pages.some(({ source, answered }) => source.shelf !== null && answered.reply?.type !== "journal") ||
+    pages.some(isShelfUnread) ||
     former.some((bolt) => keepersOf(bolt, world).some(isSilent));
   const copies = [
     ...former.filter((bolt) => keptOf(bolt) === null).map((bolt) => copyOf(bolt, null, survey, world)),
@@ -198,6 +199,11 @@ function basisOf(listing: Listing, chosen: readonly BoltId[], parts: readonly Pa
     withoutJournal: chosen.filter(hasNone).map((bolt) => boltName(world, bolt)),
     copies,
   };
+}
+
+/** A superseded shelf that has given way since the survey is not missed, because no later listing has it either. */
+function isShelfUnread({ source, answered: { reply } }: Listing["pages"][number]): boolean {
+  return source.shelf !== null && reply?.type !== "journal" && !(isSuperseded(source) && isNotKept(reply));
 }
 
 /** The newest entry that an earlier page has left for this one, perhaps from a longer source; 0 if none is known. */

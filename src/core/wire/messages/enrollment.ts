@@ -75,6 +75,7 @@ export const notedTokensReply: Codec<Reply<"noted-tokens">, wire.NotedVouchersRe
 
 export const tokenUses: Codec<Request<"enrollment-token-uses">, wire.VoucherUses> = codec(wire.VoucherUsesSchema, {
   ids: list(tokenId, enrollmentTokenLimits.counted),
+  silent: list(boltId),
 });
 
 export const tokenUsesReply: Codec<Reply<"enrollment-token-uses">, wire.VoucherUsesReply> = codec(

@@ -10,7 +10,7 @@ import type { CallId, World } from "../../context.ts";
 import type { MemberReply } from "../../gather.ts";
 import { formerBolts } from "../../keepers.ts";
 import type { EnvoysContext, EnvoysRoom, TokenPurpose } from "../state.ts";
-import { countUses, isRevoked, onEnrollmentTokenFound, reportsOf } from "./enrollment-tokens.ts";
+import { countUses, isRevoked, onEnrollmentTokenFound, reportsOf, type Attendance } from "./enrollment-tokens.ts";
 import { heirOf, notesReply } from "./kept-tokens.ts";
 
 /** Goes on after the members have named their own tokens. */
@@ -21,15 +21,19 @@ export function onOwnTokens(
   own: readonly MemberReply[],
   ctx: EnvoysContext,
 ): void {
-  const hasAnswered = ({ reply }: MemberReply): boolean => reply?.type === "enrollment-tokens";
-  const silent = own.flatMap((one) => (hasAnswered(one) ? [] : [one.bolt]));
+  const { bolts, silent } = attendanceOf(own);
   if (silent.length === 0 && formerBolts(ctx.world).length === 0)
     return onNotedTokens(room, call, { purpose, own }, [], ctx);
   const id = purpose.type === "revoke" ? purpose.token.toLowerCase() : "";
   const request = { type: "noted-tokens", id, silent } as const;
-  const bolts = own.filter(hasAnswered).map(({ bolt }) => bolt);
   const question = { kind: "records", bolts, request, own: notesReply(room, request, ctx.world) } as const;
   ctx.gather(call, question, { type: "noted-tokens", purpose, own });
+}
+
+function attendanceOf(own: readonly MemberReply[]): Attendance {
+  const hasAnswered = ({ reply }: MemberReply): boolean => reply?.type === "enrollment-tokens";
+  const silent = own.flatMap((one) => (hasAnswered(one) ? [] : [one.bolt]));
+  return { bolts: own.filter(hasAnswered).map(({ bolt }) => bolt), silent };
 }
 
 export function onNotedTokens(
@@ -63,7 +67,7 @@ export function onNotedTokens(
     copies,
   };
   if (purpose.type === "revoke") onEnrollmentTokenFound(room, call, purpose, list, ctx);
-  else countUses(room, call, list, ctx);
+  else countUses(room, call, list, attendanceOf(own), ctx);
 }
 
 /** A copy is enough only for a bolt that counts as dead: one that is just unreachable may have made more. */

@@ -13,10 +13,11 @@ import { encodeEnrollmentToken, statementLimits } from "../../../fleet-model/sta
 import { required } from "../../../kernel/assert.ts";
 import { Writer } from "../../../kernel/bytes.ts";
 import { sha256Hex } from "../../../kernel/digest.ts";
+import type { BoltId } from "../../../kernel/id.ts";
 import type { Refusal } from "../../../kernel/refusal.ts";
 import { ofMs } from "../../../kernel/time.ts";
 import { parsePattern } from "../../../pattern/glob.ts";
-import type { PeerReply } from "../../../protocol/peer.ts";
+import type { PeerReply, PeerRequest } from "../../../protocol/peer.ts";
 import {
   enrollmentTokenLimits,
   type IssuedEnrollmentToken,
@@ -115,18 +116,35 @@ function tokensQuestion(room: EnvoysRoom, id: string, world: World): Question {
   return { kind: "records", request: { type: "enrollment-tokens", id }, own: issuedTokens(room, id, world) };
 }
 
-/** The second step of `envoys token list`: all bolts have named their tokens, and are now asked for the uses. */
-export function countUses(room: EnvoysRoom, call: CallId, list: EnrollmentTokenList, ctx: EnvoysContext): void {
+/** The members that have named their tokens, and those that have not. */
+export type Attendance = Record<"bolts" | "silent", readonly BoltId[]>;
+
+/** The second step of `envoys token list`: the bolts that have named their tokens are asked for the uses. */
+export function countUses(
+  room: EnvoysRoom,
+  call: CallId,
+  list: EnrollmentTokenList,
+  { bolts, silent }: Attendance,
+  ctx: EnvoysContext,
+): void {
   const ids = list.tokens.slice(0, enrollmentTokenLimits.counted).map(({ id }) => id);
   if (ids.length === 0) return answerTokens(call, list, [], ctx);
-  const request = { type: "enrollment-token-uses", ids } as const;
-  ctx.gather(call, { kind: "records", request, own: tokenUses(room, ids, ctx.world) }, { type: "uses", list });
+  const request = { type: "enrollment-token-uses", ids, silent } as const;
+  ctx.gather(
+    call,
+    { kind: "records", bolts, request, own: tokenUses(room, request, ctx.world) },
+    { type: "uses", list },
+  );
 }
 
 /** The number of agents enrolled with each token here, and at the absent primaries whose copies are here. */
-export function tokenUses(room: EnvoysRoom, ids: readonly string[], world: World): PeerReply {
+export function tokenUses(
+  room: EnvoysRoom,
+  { ids, silent }: Extract<PeerRequest, { type: "enrollment-token-uses" }>,
+  world: World,
+): PeerReply {
   const counts = ids.map(
-    (id) => room.ledger.usesOf(id) + forgottenUses(room, id, world) + usesAtAbsent(room, id, world),
+    (id) => room.ledger.usesOf(id) + forgottenUses(room, id, world) + usesAtAbsent(room, id, silent, world),
   );
   return { type: "enrollment-token-uses", counts };
 }
@@ -140,8 +158,7 @@ export function answerTokens(
 ): void {
   const counts = replies.flatMap(({ reply }) => (reply?.type === "enrollment-token-uses" ? [reply.counts] : []));
   const { more, copies } = list;
-  const awaited = replies.filter(({ bolt }) => copies.every((copy) => copy.bolt !== bolt));
-  const silent = missingBolts(awaited, "enrollment-token-uses", ctx.world);
+  const silent = missingBolts(replies, "enrollment-token-uses", ctx.world);
   const tokens = list.tokens.map((token, at) => {
     // The uses of a cancelled token have gone with its bolt.
     const isCounted = at < enrollmentTokenLimits.counted && token.cancelled === undefined;

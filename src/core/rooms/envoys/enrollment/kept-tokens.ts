@@ -217,10 +217,15 @@ function upToMsOf(bolt: BoltId, world: World): number | undefined {
   return upToMs === undefined ? undefined : Math.floor(upToMs);
 }
 
-/** The uses of a token in the copies of primaries that are away, and so do not count them for a list themselves. */
-export function usesAtAbsent({ pair }: EnvoysRoom, token: string, { links }: World): number {
+/** The bolt that asks decides who is silent, because it may reach a bolt that this one does not. */
+function isAbsent(bolt: BoltId, silent: readonly BoltId[], world: World): boolean {
+  return !isMemberKey(bolt, world) || silent.includes(bolt);
+}
+
+/** The uses of a token in the copies of primaries that are absent, and so do not count them for a list themselves. */
+export function usesAtAbsent({ pair }: EnvoysRoom, token: string, silent: readonly BoltId[], world: World): number {
   return [...pair.walks].reduce(
-    (sum, [primary, { uses }]) => sum + (links.has(primary) ? 0 : (uses?.get(token) ?? 0)),
+    (sum, [primary, { uses }]) => sum + (isAbsent(primary, silent, world) ? (uses?.get(token) ?? 0) : 0),
     0,
   );
 }
@@ -231,8 +236,7 @@ export function notesReply(
   { id, silent }: Extract<PeerRequest, { type: "noted-tokens" }>,
   world: World,
 ): PeerReply {
-  const isAbsent = (bolt: BoltId): boolean => !isMemberKey(bolt, world) || silent.includes(bolt);
-  const fitting = openNotes(room, world).filter((one) => one.id.startsWith(id) && isAbsent(one.issuer));
+  const fitting = openNotes(room, world).filter((one) => one.id.startsWith(id) && isAbsent(one.issuer, silent, world));
   const notes = fitting.sort((a, b) => b.madeMs - a.madeMs).slice(0, enrollmentTokenLimits.noted);
   const copies = [...room.tokenNotes.copies].flatMap(([bolt, { isRead }]) => {
     const asOfMs = upToMsOf(bolt, world);
