@@ -9,6 +9,14 @@ export const orderUnheard = declareExcuse({
   shownBy: { none: "No running member has the order." },
 });
 
+export const leaveForgotten = declareExcuse({
+  name: "all bolts that knew of a leave were restored",
+  of: "I12",
+  page: "reference/limits.md",
+  says: "If all bolts that knew of a bolt's leave are restored from earlier backups, they list that bolt as a silent member again.",
+  shownBy: ["bolt NAME"],
+});
+
 export const sidesSevered = declareExcuse({
   name: "the sides of a split have removed each other",
   of: "I2, I12, I13, P2",

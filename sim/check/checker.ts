@@ -19,6 +19,7 @@ import {
   agentUnconfirmed,
   countedTwice,
   hostnameTaken,
+  leaveForgotten,
   orderUnheard,
   sidesSevered,
   undoneRowUnspread,
@@ -105,6 +106,8 @@ export class Checker {
   readonly #exempt = new Map<SimProcess, number>();
   /** Machines that were removed at some time, even if the removal was undone. */
   readonly #removed = new Set<SimProcess>();
+  /** The bolts whose LEAVE was on the disk of another one when that was restored. */
+  readonly #forgottenLeavers = new Set<BoltId>();
   readonly #everFenced = new Set<BoltId>();
   #world: SimWorld | null = null;
   #checks = 0;
@@ -166,6 +169,8 @@ export class Checker {
   /** Excuses a machine from keeping what it acknowledged, because its disk was restored or its key was cloned. */
   exempt(process: SimProcess): void {
     this.#exempt.set(process, this.#world?.loop.nowUs ?? 0);
+    for (const { message } of process.disk.saved().rows)
+      if (message.body.kind === "leave" && message.origin !== process.id) this.#forgottenLeavers.add(message.origin);
   }
 
   /** Reports the registered secrets that appear in a text for people (I10). */
@@ -461,9 +466,9 @@ export class Checker {
     const isListedByAll = others.every((other) => {
       return other.bolt()?.roster.view().byId.get(process.id)?.standing.status === "member";
     });
-    if (phase !== "member" && others.length > 0 && isListedByAll) {
-      this.#report(process, [["I12", `is ${phase}, and all others have it as a member`]]);
-    }
+    if (phase === "member" || others.length === 0 || !isListedByAll) return;
+    if (phase === "left" && this.#forgottenLeavers.has(process.id)) this.excuse(leaveForgotten);
+    else this.#report(process, [["I12", `is ${phase}, and all others have it as a member`]]);
   }
 
   #checkFreshness(process: SimProcess, members: readonly SimProcess[]): void {

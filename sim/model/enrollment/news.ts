@@ -19,6 +19,17 @@ export class News {
   /** Restored bolts that can fetch it from any peer before they serve, and when they were restored. */
   readonly recalledUs = new Map<SimProcess, number>();
 
+  readonly #isLogged: boolean;
+
+  constructor(isLogged: boolean) {
+    this.#isLogged = isLogged;
+  }
+
+  /** Whether the server passes the news on. The earlier release has no removal log. */
+  isSpreadBy(server: SimProcess): boolean {
+    return this.heardUs.has(server) && !(this.#isLogged && server.build.isEarlier);
+  }
+
   isKnownTo(server: SimProcess, sinceUs: number): boolean {
     const heardUs = this.recalledUs.get(server) ?? this.heardUs.get(server);
     return heardUs !== undefined && heardUs <= sinceUs;
@@ -26,7 +37,7 @@ export class News {
 
   /** Whether no bolt is left that is sure to have it. */
   isLost(): boolean {
-    return ![...this.heardUs.keys()].some((one) => one.isUp() && !isOutside(one));
+    return ![...this.heardUs.keys()].some((one) => this.isSpreadBy(one) && one.isUp() && !isOutside(one));
   }
 }
 
@@ -43,9 +54,9 @@ export class Grapevine {
     this.#scene = scene;
   }
 
-  /** News that these bolts have from this moment on. */
-  tell(knowers: readonly (SimProcess | undefined)[]): News {
-    const news = new News();
+  /** News that these bolts have from this moment on. `isLogged` says that it travels only in the removal log. */
+  tell(knowers: readonly (SimProcess | undefined)[], { isLogged = false } = {}): News {
+    const news = new News(isLogged);
     for (const one of knowers) if (one !== undefined) news.heardUs.set(one, this.#scene.world.loop.nowUs);
     this.#news.push(news);
     this.watch();
@@ -95,7 +106,7 @@ export class Grapevine {
     for (const news of this.#news) {
       if ((news.heardUs.get(server) ?? -1) < toUs) continue;
       news.heardUs.delete(server);
-      const isAtHand = peers.every((one) => news.heardUs.has(one) && this.#cutOff.includes(one));
+      const isAtHand = peers.every((one) => news.isSpreadBy(one) && this.#cutOff.includes(one));
       if (toUs > 0 && isAtHand && peers.some((one) => this.#isAwaited(one, toUs))) news.recalledUs.set(server, atUs);
     }
   }
@@ -115,10 +126,14 @@ export class Grapevine {
     }
   }
 
-  #hasHeard(server: SimProcess, { heardUs }: News): boolean {
+  #hasHeard(server: SimProcess, news: News): boolean {
     const { nowUs } = this.#scene.world.loop;
-    for (const [knower, sinceUs] of heardUs)
-      if (Math.max(sinceUs, this.contactSinceUs(server, knower)) + this.spreadUs(server, knower) <= nowUs) return true;
+    for (const [knower, sinceUs] of news.heardUs)
+      if (
+        news.isSpreadBy(knower) &&
+        Math.max(sinceUs, this.contactSinceUs(server, knower)) + this.spreadUs(server, knower) <= nowUs
+      )
+        return true;
     return false;
   }
 

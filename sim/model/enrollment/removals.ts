@@ -55,7 +55,8 @@ export class Removals {
     const mayBeBack = machine.enrolledUs >= sent.sentUs && machine.last?.request.again === true;
     // A bolt whose disk has failed passes the order on, and forgets it at its next start.
     const knowers = [to, ...asked].filter((one) => one !== to || to.status()?.storeFailed === null);
-    if (!request.dryRun && !mayBeBack) machine.removal = { order: sent, news: grapevine.tell(knowers) };
+    if (!request.dryRun && !mayBeBack)
+      machine.removal = { order: sent, news: grapevine.tell(knowers, { isLogged: true }) };
   }
 
   onServed(machine: Machine, by: SimProcess): void {
@@ -88,7 +89,8 @@ export class Removals {
     const isOver = orders.every(
       (one) => outcomeOf(one) === "uncertain" && (one.answer !== null || one.to.epoch() !== one.epoch),
     );
-    if (isOver && machine.enrolledUs < order.sentUs) machine.removal = { order, news: grapevine.tell([by]) };
+    if (isOver && machine.enrolledUs < order.sentUs)
+      machine.removal = { order, news: grapevine.tell([by], { isLogged: true }) };
   }
 
   onAdmission(admission: Admission): void {

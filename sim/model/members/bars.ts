@@ -17,7 +17,7 @@ type Request<Type extends AdminRequest["type"]> = Extract<AdminRequest, { type: 
 
 /** The server that got an order, and all servers at that moment. */
 export interface Situation {
-  readonly scene: Pick<Scene, "world" | "history">;
+  readonly scene: Scene;
   readonly here: Sight;
   readonly all: readonly Sight[];
 }

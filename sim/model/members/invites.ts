@@ -1,9 +1,18 @@
 /** P6 for invites: the state of each, by the rows and the clock of the bolt that is asked (AD-2 to AD-6). */
 import type { RowId } from "../../../src/core/kernel/id.ts";
 import type { InviteReport, InviteState } from "../../../src/core/protocol/membership.ts";
+import { declareExcuse } from "../../check/excuse.ts";
 import type { Scene } from "../judge.ts";
 import type { MemberList, RowOf } from "./member-list.ts";
 import { differences, reportOf, type Sight } from "./sights.ts";
+
+const restoreTakenForRestart = declareExcuse({
+  name: "a server remembers an invite's maker from before its restore",
+  of: "P6",
+  page: "reference/limits.md",
+  says: "A server that last heard from a bolt before that bolt was restored may list the bolt's new invites as `void`.",
+  shownBy: { none: "The bolt that created the invite lists its true state." },
+});
 
 /** The invites whose ids begin with this text. */
 export function invitesNamed(list: MemberList, text: string): RowOf<"mint">[] {
@@ -16,10 +25,11 @@ export function usesOf(list: MemberList, mint: RowId): RowOf<"admit">[] {
 
 /** Which reasons close an invite. A reason is undefined where this bolt need not know it. */
 export function closedBy(
-  { world, history }: Pick<Scene, "world" | "history">,
+  scene: Scene,
   sight: Sight,
   mint: RowOf<"mint">,
 ): Record<Exclude<InviteState, "open">, boolean | undefined> {
+  const { world, history } = scene;
   const { list, server } = sight;
   const hasRestarted = (): boolean | undefined => {
     const made = history.requests.find(({ answer }) => answer?.type === "invited" && answer.bundle?.mint === mint.id);
@@ -27,10 +37,12 @@ export function closedBy(
     // A bolt that finds that it was restored begins anew, as at a restart.
     const isRestored = history.rewinds.some((one) => one.server === made.to);
     const own = isRestored ? made.to.status()?.bolts.find(({ id }) => id === mint.origin) : undefined;
-    if (made.epoch === made.to.epoch() && (own?.incarnation ?? 0) <= mint.incarnation)
-      return isRestored && hasRivalBranch(list, mint) ? undefined : false;
-    // Another bolt learns of the restart by a heartbeat.
-    return made.to === server || (reportOf(sight, mint.origin)?.incarnation ?? 0) > mint.incarnation ? true : undefined;
+    // Another bolt learns of a restart by a heartbeat.
+    const hasHeardLater = (reportOf(sight, mint.origin)?.incarnation ?? 0) > mint.incarnation;
+    if (made.epoch !== made.to.epoch() || (own?.incarnation ?? 0) > mint.incarnation)
+      return made.to === server || hasHeardLater ? true : undefined;
+    if (isRestored && hasHeardLater) scene.excuse(restoreTakenForRestart);
+    return isRestored && (hasHeardLater || hasRivalBranch(list, mint)) ? undefined : false;
   };
   // A bolt notices a jump of its clock late, and keeps its own time when the clock goes back or stands still.
   const hasWrongClock = history.events.some(
@@ -50,7 +62,7 @@ export function closedBy(
 
 /** What is wrong in reports that should be about these invites. */
 export function wrongInInvites(
-  scene: Pick<Scene, "world" | "history">,
+  scene: Scene,
   sight: Sight,
   mints: readonly RowOf<"mint">[],
   reports: readonly InviteReport[],

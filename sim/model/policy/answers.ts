@@ -24,8 +24,8 @@ type AnswerOf<Type> = Extract<PolicyAnswer, { type: Type }>;
 export class Answers implements Judge {
   readonly #scene: Scene;
   readonly #publications: Publications;
-  /** The requests that came while no version was under way, and whether all machines were served then. */
-  readonly #settled = new WeakMap<SentRequest, { readonly wereAllServed: boolean }>();
+  /** The requests that came while no version was under way, how many machines there were, and whether all were served. */
+  readonly #settled = new WeakMap<SentRequest, { readonly machines: number; readonly wereAllServed: boolean }>();
 
   /** The last run that changed each machine. */
   readonly #changedUs = new WeakMap<SimEnvoy["machine"], number>();
@@ -43,7 +43,7 @@ export class Answers implements Judge {
     const { request, to } = sent;
     const isCompared = ["config-publish", "config-rollback", "config-status"].includes(request.type);
     if (isCompared && this.#publications.isSettled(sent))
-      this.#settled.set(sent, { wereAllServed: this.#areAllServed(to) });
+      this.#settled.set(sent, { machines: this.#scene.world.envoys.length, wereAllServed: this.#areAllServed(to) });
   }
 
   onAnswer(sent: SentRequest, answer: AdminAnswer): void {
@@ -163,8 +163,12 @@ export class Answers implements Judge {
     const sinceUs = sent.sentUs - runUs - this.#scene.scenario.bolts.checkin;
     const isGiven = ({ machine, hostname }: SimEnvoy): boolean =>
       machine.fingerprint === fingerprintFor(old, hostname) && (this.#changedUs.get(machine) ?? 0) < sinceUs;
-    const given = envoys.filter(isGiven).map(({ hostname }) => hostname);
-    const least = old.plan === undefined ? dropped : droppedBetween(old, content, [...new Set(given)]);
+    // A machine that has enrolled since the request may be left out too.
+    const given = envoys
+      .slice(0, this.#settled.get(sent)?.machines)
+      .filter((one) => old.plan === undefined || isGiven(one))
+      .map(({ hostname }) => hostname);
+    const least = given.length === envoys.length ? dropped : droppedBetween(old, content, [...new Set(given)]);
     const { stays, jobs } = leaving ?? {};
     const listed = [...(stays?.resources ?? []), ...(jobs?.resources ?? [])];
     const isWhole = listed.length === (stays?.count ?? 0) + (jobs?.count ?? 0);

@@ -11,6 +11,7 @@ import type { ServedPolicy } from "../../../src/core/protocol/status.ts";
 import { keptAhead } from "../../check/admitted-limits.ts";
 import type { ScenarioEvent } from "../../scenario/grammar.ts";
 import { authorsOf, type SignedState, type SimAuthors, type WrittenRelease } from "../../world/authors.ts";
+import type { AgentAct } from "../../world/context.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { outcomeOf, type SentRequest } from "../history.ts";
@@ -22,8 +23,10 @@ import type { Publications } from "./publications.ts";
 
 interface Watched {
   trust: Trust | null;
-  /** The last run under authors: what the agent held, its life, and when the run began. */
-  ran: { readonly held: object; readonly life: number; readonly startedMs: number } | null;
+  /** What the agent held when its latest run began. */
+  heldAtStart: unknown;
+  /** The last run under authors: what the agent held at its start, its life, and when the run began. */
+  ran: { readonly held: unknown; readonly life: number; readonly startedMs: number } | null;
 }
 
 export class Signatures implements Judge {
@@ -31,7 +34,7 @@ export class Signatures implements Judge {
   readonly #publications: Publications;
   readonly #ahead: Ahead;
   readonly #authors: SimAuthors;
-  readonly #followed = new Followed<Watched>(() => ({ trust: null, ran: null }));
+  readonly #followed = new Followed<Watched>(() => ({ trust: null, heldAtStart: null, ran: null }));
   /** The last signed version that each server was seen to serve. */
   readonly #served = new Map<SimProcess, { readonly state: SignedState; readonly atUs: number }>();
   readonly #states = new Map<string, SignedState | null>();
@@ -78,6 +81,11 @@ export class Signatures implements Judge {
     }
   }
 
+  onAgent(envoy: SimEnvoy, act: AgentAct): void {
+    const watched = act === "applies" && envoy.authors !== null ? this.#followed.of(envoy) : undefined;
+    if (watched !== undefined) watched.heldAtStart = envoy.work?.policy;
+  }
+
   onRun(envoy: SimEnvoy, run: AppliedRun): void {
     if (envoy.authors === null && !this.#followed.states.has(envoy)) return;
     const watched = this.#followed.of(envoy);
@@ -88,7 +96,7 @@ export class Signatures implements Judge {
     watched.ran = null;
     if (trust === null || !this.#isOn(trust) || held?.catalog?.fingerprint !== run.fingerprint) return;
     const fail = (text: string): void => this.#scene.fail("P3", null, `${envoy.hostname} ${text}`);
-    watched.ran = { held, life: envoy.life(), startedMs: run.startedMs };
+    watched.ran = { held: watched.heldAtStart ?? held, life: envoy.life(), startedMs: run.startedMs };
     if (ran?.held === held && ran.life === envoy.life()) {
       if (1_000 * (run.startedMs - ran.startedMs + 1) < signedPauseUs) fail("runs a signed catalog again at once");
       return;

@@ -66,7 +66,8 @@ export function standingOf(evidence: Evidence, machine: Machine, span: Span): St
   const run = runs && (runs.at(-1) ?? null);
   // A bolt that has served the machine before, or has a record of it from a copy, may count from earlier runs.
   const isFirst = machine.stays.find(({ server }) => server === stay.server) === stay;
-  const drift = runs && (isFirst || run?.counts.changed === 0) ? driftBy(runs) : undefined;
+  const hasCleanRun = runs?.some(({ error, counts }) => error === null && counts.changed === 0) === true;
+  const drift = runs && (isFirst || hasCleanRun) ? driftBy(runs) : undefined;
   const status = run === undefined ? undefined : statusBy(run);
   const reachability = reachabilityOf(evidence, machine, stay, span);
   return { machine, stay, run, status, drift, reachability, machineFacts: sureFacts(evidence, machine, stay, span) };

@@ -112,6 +112,7 @@ export class MachineLog {
     const request = input.request.peer;
     if (request.type === "offer-envoy") this.machines.get(request.receipt.message.envoy)?.offeredTo.add(id);
     else if (request.type === "offer-expected") this.machines.get(request.expected.envoy)?.offeredTo.add(id);
+    else if (request.type === "enroll" && request.isRename) this.machines.get(request.envoy)?.offeredTo.add(id);
   }
 
   onBoltReply(agent: SimEnvoy, server: SimProcess, request: AgentRequest, reply: AgentReply, nowUs: number): void {
