@@ -462,7 +462,8 @@ export class Checker {
     if (phase === "joining" || phase === "founding") this.#report(process, [["I12", `is still ${phase}`]]);
     // A joiner without an answer knows nothing until its operator retries.
     if (genesis === null) return;
-    const others = members.filter((other) => other !== process);
+    // A LEAVE counts only in the spanner in which it was written.
+    const others = members.filter((other) => other !== process && (phase !== "left" || other.genesis() === genesis));
     const isListedByAll = others.every((other) => {
       return other.bolt()?.roster.view().byId.get(process.id)?.standing.status === "member";
     });

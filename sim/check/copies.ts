@@ -12,6 +12,7 @@ import type { StoredState } from "../../src/adapters/store/stored-state.ts";
 import type { Effect, Input, Ticket } from "../../src/core/bolt/machine.ts";
 import { required } from "../../src/core/kernel/assert.ts";
 import type { BoltId } from "../../src/core/kernel/id.ts";
+import type { Refusal } from "../../src/core/kernel/refusal.ts";
 import type { Position } from "../../src/core/protocol/copy.ts";
 import type { CopyOperation, Signed, Write } from "../../src/core/protocol/durable.ts";
 import type { DiskImage } from "../world/disk.ts";
@@ -79,7 +80,11 @@ export class PairCheck {
       onPerformed: (bolt, operation, isSynced) => this.#onPerformed(bolt, operation, isSynced),
       onRestored: () => this.#onCopyRestored(),
     });
-    const { onServed } = world;
+    const { onServed, onBoltReply } = world;
+    world.onBoltReply = (envoy, by, request, reply) => {
+      if (by === primary && reply.type === "wait") this.#onAgentDeferred(reply.refusal);
+      onBoltReply?.(envoy, by, request, reply);
+    };
     world.onServed = (envoy, by) => {
       this.#records.onServed(envoy, by);
       onServed?.(envoy, by);
@@ -226,6 +231,14 @@ export class PairCheck {
     if (!includes(this.#head(), this.#promised))
       this.#checker.fail("I15", this.primary.name, "started without writes that it had acknowledged");
     this.#promise(this.#head(), "started with");
+  }
+
+  /** I15: a starting primary takes back what only the copy has. It must not ask for a reseed, which would lose that. */
+  #onAgentDeferred({ message }: Refusal): void {
+    if (this.primary.bolt() !== null || this.#lost.length > 0 || !message.includes("COPY_DIVERGED")) return;
+    const [head, copied] = [this.#head(), this.#copy?.at ?? null];
+    if (head !== null && head !== copied && includes(copied, head))
+      this.#checker.fail("I15", this.primary.name, "calls a copy diverged that only continues its database");
   }
 
   /** Called when the primary is told that a write is stored, after which it may acknowledge that write. */

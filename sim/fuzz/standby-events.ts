@@ -197,14 +197,20 @@ const shortFault: EventGenerator = (context) => {
   return [{ atMs: nowMs + random.between(0, 5), event }, ...writesAt(nowMs, context)];
 };
 
+/** An order to reseed, which is often repeated while the first seed is under way. */
+function reseedsAt(atMs: number, on: string, { random }: GeneratorContext): TimedEvent[] {
+  const laterMs = Array.from({ length: random.pick([0, 1, 3]) }, () => random.between(0, random.pick([2, 60])));
+  return [0, ...laterMs].map((ms) => ({ atMs: atMs + ms, event: { do: "reseed", on } }));
+}
+
 const reseeded: EventGenerator = (context) => [
-  { atMs: context.nowMs, event: { do: "reseed", on: primary } },
+  ...reseedsAt(context.nowMs, primary, context),
   ...writesAt(context.nowMs, context),
 ];
 
 /** The operator reseeds both bolts, in case a copy has writes that its primary lacks. */
-function repairs({ faultsEndMs }: GeneratorContext): TimedEvent[] {
-  return [primary, standby].map((on) => ({ atMs: faultsEndMs + repairMs, event: { do: "reseed", on } }));
+function repairs(context: GeneratorContext): TimedEvent[] {
+  return [primary, standby].flatMap((on) => reseedsAt(context.faultsEndMs + repairMs, on, context));
 }
 
 /** The primary's setting `sync` changes. */

@@ -67,11 +67,15 @@ export function serversApart({ world, checker }: ScenarioRun): SimProcess[] {
   return running.filter((one) => !members.includes(one) || standalone.includes(one) || sidesWithRemoved(one));
 }
 
-/** Whether a restored server has the database of a standalone one, while a spanner has it as a member. */
+/** Whether a restored server is standalone, or has founded anew, while its former spanner has it as a member. */
 function isStandaloneAgain(server: SimProcess, members: readonly SimProcess[]): boolean {
   const own = server.bolt()?.roster.view();
-  if (server.disk.restores === 0 || own === undefined || !isStandalone(own)) return false;
-  return members.some((other) => other !== server && other.bolt()?.roster.view().byId.has(server.id) === true);
+  if (server.disk.restores === 0 || own === undefined) return false;
+  const isFounder = own.byId.get(server.id)?.sponsor === server.id;
+  return members.some((other) => {
+    const view = other === server ? undefined : other.bolt()?.roster.view();
+    return view?.byId.has(server.id) === true && (isStandalone(own) || (isFounder && view.genesis !== own.genesis));
+  });
 }
 
 /** Whether a member has this server as out by a removal whose signer the server does not know as a member. */

@@ -203,6 +203,7 @@ const stories: readonly Story[] = [
   silentForAWhile,
   canaryGone,
   haltBesideFinish,
+  haltBesideFinish,
   rivals,
   versionLost,
   versionForgotten,

@@ -213,7 +213,7 @@ function judgeTrend(evidence: Evidence, reading: ReadingOf<"run-trend", "run-tre
   for (const field of ["runs", "failedRuns"] as const) {
     const bounds = { least: 0, most: 0 };
     for (const machine of log.machines.values()) {
-      const { acknowledged, stays, made } = machine;
+      const { acknowledged, delivered, made } = machine;
       const counts = (run: Pick<Run, "error" | "counts">): boolean => field === "runs" || statusBy(run) !== "converged";
       const firsts = acknowledged.filter(
         ({ run }, at) => counts(run) && acknowledged.findIndex((one) => one.run.number === run.number) === at,
@@ -225,8 +225,9 @@ function judgeTrend(evidence: Evidence, reading: ReadingOf<"run-trend", "run-tre
       const isInFlight = unheard.some(
         (run) => startUsOf(machine, run) > fromUs - 10_000_000 && isNews(run, made[made.indexOf(run) - 1]),
       );
-      bounds.most +=
-        begun.length + (weather.had(/^(?!resource-fails)/u) ? unheard.length + stays.length : Number(isInFlight));
+      bounds.most += weather.had(/^(?!resource-fails)/u)
+        ? [...delivered.values()].filter(counts).length
+        : begun.length + Number(isInFlight);
     }
     const sum = answer.steps.reduce((total, step) => total + step[field], 0);
     if (sum < bounds.least || sum > bounds.most) fail(`counts ${sum} ${field} of ${bounds.least} to ${bounds.most}`);

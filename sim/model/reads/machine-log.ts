@@ -68,6 +68,10 @@ export interface Machine {
   /** The bolts that were asked to take it over. */
   readonly offeredTo: Set<BoltId>;
   readonly made: AppliedRun[];
+  /** Each run once for each bolt that its report has reached, unless that bolt had asked for it to be repeated. */
+  readonly delivered: Map<string, Run>;
+  /** The run that a bolt has asked it to repeat. */
+  wanted: { readonly server: SimProcess; readonly epoch: number; readonly number: number } | null;
   readonly acknowledged: Acknowledged[];
   /** The software in its check-ins, each time that it changed. */
   readonly reported: { readonly software: Software | undefined; readonly atUs: number }[];
@@ -107,7 +111,13 @@ export class MachineLog {
     if (this.#runs++ < runsMax) machine.made.push(run);
   }
 
-  onInput({ id }: SimProcess, input: Input): void {
+  onInput(server: SimProcess, input: Input): void {
+    const { id } = server;
+    if (input.type === "request" && input.from.type === "envoy" && "agent" in input.request) {
+      const machine = this.machines.get(input.from.envoy);
+      if (machine !== undefined && input.request.agent.type === "report")
+        noteReport(machine, server, input.request.agent.run);
+    }
     if (input.type !== "request" || !("peer" in input.request)) return;
     const request = input.request.peer;
     if (request.type === "offer-envoy") this.machines.get(request.receipt.message.envoy)?.offeredTo.add(id);
@@ -122,6 +132,7 @@ export class MachineLog {
     if (request.type === "check-in" && (reply.type === "same" || reply.type === "policy")) {
       noteServed(machine, server, request, 1_000 * reply.nextMs, nowUs);
       noteFacts(machine, agent, server, nowUs);
+      if (reply.wantsRun) machine.wanted = { server, epoch: server.epoch(), number: request.reported };
       const { software } = request;
       if (!isSameSoftware(machine.reported.at(-1)?.software, software))
         machine.reported.push({ software, atUs: nowUs });
@@ -144,6 +155,8 @@ export class MachineLog {
       stays: [],
       offeredTo: new Set<BoltId>(),
       made: [],
+      delivered: new Map<string, Run>(),
+      wanted: null,
       acknowledged: [],
       reported: [],
       periods: [],
@@ -156,6 +169,13 @@ export class MachineLog {
     this.machines.set(agent.id, machine);
     return machine;
   }
+}
+
+function noteReport(machine: Machine, server: SimProcess, run: Run): void {
+  const { wanted, delivered } = machine;
+  machine.wanted = null;
+  if (wanted?.server !== server || wanted.epoch !== server.epoch() || wanted.number !== run.number)
+    delivered.set(`${server.name} ${run.number} ${run.startedMs}`, run);
 }
 
 function noteLife(machine: Machine, agent: SimEnvoy, nowUs: number): void {

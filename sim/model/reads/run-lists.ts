@@ -15,6 +15,14 @@ import { heirAmong } from "./removed-machines.ts";
 import { judgeSources, type Sourced } from "./sources.ts";
 import type { Span } from "./weather.ts";
 
+const agedByOtherClock = declareExcuse({
+  name: "the age of a standby's copy rests on two clocks",
+  of: "P4",
+  page: "reference/runs.md",
+  says: "The age shown for runs from a standby's copy is wrong by as much as the servers' clocks differ.",
+  shownBy: ["clock", "clock of NAME"],
+});
+
 const wentWithDisk = declareExcuse({
   name: "runs go with the disk or the bolt that kept them",
   of: "P4",
@@ -261,8 +269,21 @@ function hasSource(evidence: Evidence, taken: Acknowledged, { answer, request, f
   if (isLost && (request.bolt ?? null) === null) scene.excuse(wentWithDisk);
   if (isLost) return false;
   if (source.source === "live") return true;
-  const isInCopy = isSynced || (!weather.had(/clock/u) && atUs < fromUs - 1_000 * (source.ageMs ?? 0) - 5_000_000);
-  return isInCopy && isCopyKept(evidence, server);
+  if (!isCopyKept(evidence, server)) return false;
+  const marginUs = fromUs - 1_000 * (source.ageMs ?? 0) - 5_000_000 - atUs;
+  if (isSynced || marginUs > clockSpreadUs(evidence)) return true;
+  if (marginUs > 0) scene.excuse(agedByOtherClock);
+  return false;
+}
+
+/** The most by which the wall clocks of two servers have differed. */
+function clockSpreadUs({ scene: { world }, weather }: Evidence): number {
+  if (weather.had(/clock/u)) return Infinity;
+  const spreadAt = (atUs: number): number => {
+    const times = world.processes.map(({ clock }) => clock.wallMs(atUs));
+    return Math.max(...times) - Math.min(...times);
+  };
+  return 1_000 * Math.max(spreadAt(0), spreadAt(world.loop.nowUs));
 }
 
 function judgeReport(
