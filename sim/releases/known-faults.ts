@@ -94,6 +94,7 @@ export const knownFaults: readonly EarlierExcuse[] = [
       of: "some bolt",
       after: /^(?:reassign|drain|rebalance) there/u,
     },
+    { finds: /^P1 the order drain of \S+ was refused with UNREACHABLE/u, of: "its bolt, still" },
     { finds: /^P1 the order upgrades of \S+ was refused with OWNER_UNAVAILABLE/u, of: "its bolt, still" },
     {
       finds: /^P2 has handed .* and no order in force says so/u,

@@ -171,6 +171,15 @@ export const limits: readonly EarlierExcuse[] = [
     after: laterLevel,
   }),
   limit(
+    "an abort leaves additions",
+    "An abort does not remove what a 0.1.0 agent has added, even if you upgrade the agent before the abort.",
+    {
+      finds: /^P3 \S+ keeps the .* which it has left/u,
+      of: "its agent",
+      after: /^rollout-abort/u,
+    },
+  ),
+  limit(
     "a rollout is held",
     "If a 0.1.0 bolt joins during a rollout, or a bolt is downgraded to 0.1.0 during one, the rollout is held until you upgrade that bolt or run `rollout skip`.",
     { finds: /^R2 .* stands still in wave \d+ for \S+, which runs/u, of: "some bolt", after: laterLevel },
@@ -182,6 +191,7 @@ export const limits: readonly EarlierExcuse[] = [
     { finds: /^I17 has not given \S+ its newest catalog/u, of: "its agent", after: laterLevel },
     { finds: /^P2 the answer to config-publish refuses a sound policy/u, of: "its bolt, still", after: laterLevel },
     { finds: /^P2 (?:ends with (?:version|nothing)|its history)/u, of: "its bolt, still", after: laterLevel },
+    { finds: /^P3 hands \S+ to \S+ which serves an older/u, of: "its bolt, still", after: laterLevel },
     { finds: /^P2 ends with another policy than/u, of: "some bolt", after: laterLevel },
     { finds: /^P3 (?:\S+ ends without the|gives \S+ another catalog)/u, of: "its agent", after: laterLevel },
   ),

@@ -203,7 +203,6 @@ const stories: readonly Story[] = [
   silentForAWhile,
   canaryGone,
   haltBesideFinish,
-  haltBesideFinish,
   rivals,
   versionLost,
   versionForgotten,

@@ -75,6 +75,8 @@ export class Machines implements Judge {
   readonly #scene: Scene;
   readonly #publications: Publications;
   readonly #ahead: Ahead;
+  /** Each move is judged once, because a restored agent is told again of one that was made long before. */
+  readonly #toldMoves = new Set<string>();
   readonly #followed = new Followed<Watched>(() => ({
     offers: new Map(),
     applied: null,
@@ -217,6 +219,9 @@ export class Machines implements Judge {
   #judgeMove(envoy: SimEnvoy, by: SimProcess, { owner, fence, generation }: Placement): void {
     const { world, history } = this.#scene;
     const publications = this.#publications;
+    const move = `${envoy.id} ${owner} ${fence} ${generation}`;
+    if (this.#toldMoves.has(move)) return;
+    this.#toldMoves.add(move);
     const { placement, served } = this.#followed.states.get(envoy)?.leaving ?? {};
     if (served === undefined || placement?.owner !== by.id || placement !== envoy.placement()) return;
     if (fence !== placement.fence || generation !== placement.generation + 1 || history.rewinds.length > 0) return;

@@ -68,7 +68,7 @@ export interface Machine {
   /** The bolts that were asked to take it over. */
   readonly offeredTo: Set<BoltId>;
   readonly made: AppliedRun[];
-  /** Each run once for each bolt that its report has reached, unless that bolt had asked for it to be repeated. */
+  /** Each run once for each bolt and spanner that its report has reached, unless the bolt had asked for a repeat. */
   readonly delivered: Map<string, Run>;
   /** The run that a bolt has asked it to repeat. */
   wanted: { readonly server: SimProcess; readonly epoch: number; readonly number: number } | null;
@@ -175,7 +175,7 @@ function noteReport(machine: Machine, server: SimProcess, run: Run): void {
   const { wanted, delivered } = machine;
   machine.wanted = null;
   if (wanted?.server !== server || wanted.epoch !== server.epoch() || wanted.number !== run.number)
-    delivered.set(`${server.name} ${run.number} ${run.startedMs}`, run);
+    delivered.set(`${server.name} ${server.genesis()} ${run.number} ${run.startedMs}`, run);
 }
 
 function noteLife(machine: Machine, agent: SimEnvoy, nowUs: number): void {

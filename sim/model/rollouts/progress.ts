@@ -3,6 +3,7 @@
  * that the manual gives it, or its status names what holds it. That has to be true: a bolt that is away or serves another
  * version, a canary that is not well, a machine that is still silent or is slow, or a freeze.
  */
+import { declareExcuse } from "../../check/excuse.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
 import { signedPauseUs } from "../policy/patience.ts";
@@ -11,6 +12,14 @@ import type { Surroundings } from "../trouble/surroundings.ts";
 import type { Courses } from "./courses.ts";
 import type { Rollout } from "./rollout.ts";
 import type { RolloutJudge, Sight } from "./rollouts.ts";
+
+const frozenByLateClock = declareExcuse({
+  name: "a freeze lasts longer at a bolt whose clock is behind",
+  of: "R2",
+  page: "reference/freezes.md",
+  says: "A bolt whose clock is behind ends a freeze late, and only that bolt then shows that the freeze holds a rollout.",
+  shownBy: ["clock", "clock of NAME"],
+});
 
 export class Progress implements RolloutJudge {
   readonly #scene: Scene;
@@ -71,8 +80,16 @@ export class Progress implements RolloutJudge {
     else if (near !== undefined) fail("R2", ` for ${near.name}, which runs and is in reach`);
     else if (fit !== undefined) fail("R3", ` for the canary ${fit}, which is well`);
     else if (prompt !== undefined) fail("R3", ` for the run of ${prompt}, which has ended`);
-    else if (state === "running" && heldBy.length + unfitCanaries.length + frozenBy.length + overdue.length === 0)
-      fail("R2", ", and nothing holds it");
+    else if (state === "running" && heldBy.length + unfitCanaries.length + frozenBy.length + overdue.length === 0) {
+      if (this.#isFrozenByLateClock(server)) this.#scene.excuse(frozenByLateClock);
+      else fail("R2", ", and nothing holds it");
+    }
+  }
+
+  #isFrozenByLateClock({ clock }: SimProcess): boolean {
+    const { nowUs } = this.#around;
+    const late = this.#scene.world.processes.filter((one) => one.clock.wallMs(nowUs) < clock.wallMs(nowUs) - 30_000);
+    return late.some((one) => one.status()?.rollout?.frozenBy !== undefined);
   }
 
   /** Whether the server is a member, or alone, and no key runs twice. */

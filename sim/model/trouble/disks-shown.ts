@@ -1,5 +1,6 @@
 /** P10 for disks that fail or hang, and for lost databases. */
 import type { Effect, Input } from "../../../src/core/bolt/machine.ts";
+import type { BoltId } from "../../../src/core/kernel/id.ts";
 import { soundDisk, type DiskReport } from "../../../src/core/protocol/disk.ts";
 import type { BoltReport } from "../../../src/core/protocol/status.ts";
 import type { SimProcess } from "../../world/process.ts";
@@ -17,6 +18,8 @@ interface Disk {
   /** What its host has said of the disk last, and when. */
   report: DiskReport;
   reportedUs: number;
+  /** When its stream to each peer last opened. A new stream has to carry the report again. */
+  readonly linkedUs: Map<BoltId, number>;
 }
 
 export class DisksShown {
@@ -24,10 +27,17 @@ export class DisksShown {
 
   onInput(server: SimProcess, input: Input, effects: readonly Effect[], nowUs: number): void {
     if (input.type === "start")
-      this.#disks[server.index] = { failedUs: null, waiting: null, report: soundDisk, reportedUs: nowUs };
+      this.#disks[server.index] = {
+        failedUs: null,
+        waiting: null,
+        report: soundDisk,
+        reportedUs: nowUs,
+        linkedUs: new Map(),
+      };
     const disk = this.#disks[server.index];
     if (disk === undefined) return;
     if (input.type === "disk") [disk.report, disk.reportedUs] = [input.report, nowUs];
+    if (input.type === "link" && input.up) disk.linkedUs.set(input.peer, nowUs);
     if (input.type === "store-failed") disk.failedUs ??= nowUs;
     if (input.type === "stored" || input.type === "store-failed") disk.waiting = null;
     const isHanging = server.disk.slowUs > hungUs && disk.failedUs === null;
@@ -76,7 +86,8 @@ export class DisksShown {
     if (disk === undefined) return;
     // A stream that breaks again and again may not have carried the news.
     if (around.hasHad("stream-corrupt") && around.linksCalmUs() === 0) return;
-    if (Math.min(around.nowUs - disk.reportedUs, around.steadyUs()) <= 2_000_000 + around.delayUs) return;
+    const sentUs = Math.max(disk.reportedUs, disk.linkedUs.get(server.id) ?? 0);
+    if (Math.min(around.nowUs - sentUs, around.steadyUs()) <= 2_000_000 + around.delayUs) return;
     const [trouble] = disk.report.damagedCopies.includes(server.id) ? ["copy-damaged"] : disk.report.states;
     if (trouble === undefined) expectNoCheck(look, check);
     else

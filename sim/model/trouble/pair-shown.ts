@@ -12,6 +12,7 @@ const lagUs = 70_000_000;
 const stallUs = { least: 4_000_000, most: 8_000_000 };
 /** A primary confirms an idle copy every ten seconds, and a status may be a second old. */
 const confirmedUs = 13_000_000;
+const tinyLogBytes = 4_096;
 
 export class PairShown {
   /** For each server with `peers`, when each write without an outcome began, the oldest first. */
@@ -66,13 +67,18 @@ function judgePair(look: Look, world: SimWorld): void {
     if (fellow === null || state !== "paired") continue;
     expectNoCheck(look, check);
     // After a restore the copy may have diverged, which lasts until an operator reseeds it.
-    if (around.mayHaveTwoHistories()) continue;
+    if (around.mayHaveTwoHistories() || (role === "standby" && mayHaveOverrunLog(look))) continue;
     expectNoCheck(look, role === "standby" ? "copy" : `copy of ${name}`);
     if (role === "standby") judgeSending(look);
   }
   for (const primary of primaries) judgeAge(look, primary);
   const keeper = standby?.state === "paired" && standby.bolt !== null ? world.byId(standby.bolt) : undefined;
   if (keeper !== undefined && around.withKey(keeper.id).length === 1) judgeLag(look, keeper);
+}
+
+/** The writes of one round trip can overrun a tiny replication log, and then a new copy is really being made (SB-8). */
+function mayHaveOverrunLog({ server, status }: Look): boolean {
+  return status.pair?.sending?.state === "seeding" && (server.config.peers?.journalBytes ?? Infinity) <= tinyLogBytes;
 }
 
 /** A write that the standby has not got for a minute is a warning. */

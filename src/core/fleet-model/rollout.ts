@@ -96,6 +96,8 @@ export interface Offer {
 }
 
 export interface VersionFor {
+  /** Set while the base of a rollout is being read, so that `policy` says nothing yet. */
+  readonly isLoading?: true;
   readonly policy: LivePolicy | null;
   /** Set if that is not the candidate. The wave is counted from 1. */
   readonly waitsFor?: { readonly version: number; readonly wave: number };

@@ -31,7 +31,9 @@ export function givePublished(
   const standing = world.standingOf({ envoy, hostname: question.hostname });
   if (standing.type !== "here") return ctx.respond(call, standing);
   const { hostname } = standing;
-  if (question.version === null) return give(call, hostname, world.versionFor(hostname).policy, ctx);
+  const due = world.versionFor(hostname);
+  if (due.isLoading) return ctx.respond(call, { type: "wait", retryMs: 1_000, refusal: refusals.baseLoading });
+  if (question.version === null) return give(call, hostname, due.policy, ctx);
   const history = historyOf(world, room.standaloneHistory);
   const found = findVersion(acceptedOf(world, history), question.version);
   if (!found.ok) {

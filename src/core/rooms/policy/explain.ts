@@ -1,15 +1,18 @@
 /** `config explain`: what the policy that this bolt serves gives one hostname, enrolled or not. */
 import { explain, nothingExplained } from "../../policy/explanation.ts";
-import type { NamedMachine, PolicyAnswer } from "../../protocol/policy.ts";
-import type { World } from "../context.ts";
-import type { PolicyRoom } from "./state.ts";
+import type { NamedMachine } from "../../protocol/policy.ts";
+import type { CallId } from "../context.ts";
+import { baseLoading } from "./refusals.ts";
+import type { PolicyContext, PolicyRoom } from "./state.ts";
 import { countingVersions } from "./versions.ts";
 
-export function explanationAnswer(room: PolicyRoom, machine: NamedMachine, world: World): PolicyAnswer {
-  const { policy, waitsFor } = world.versionFor(machine.hostname);
+export function answerExplanation(room: PolicyRoom, call: CallId, machine: NamedMachine, ctx: PolicyContext): void {
+  const { world } = ctx;
+  const { policy, waitsFor, isLoading } = world.versionFor(machine.hostname);
+  if (isLoading) return ctx.refuse(call, baseLoading);
   const newest = countingVersions(room, world).at(-1);
   const explanation = policy === null ? nothingExplained : explain(policy, machine.hostname);
-  return {
+  ctx.respond(call, {
     type: "policy-explained",
     machine,
     version: policy?.version ?? null,
@@ -17,5 +20,5 @@ export function explanationAnswer(room: PolicyRoom, machine: NamedMachine, world
     ...(waitsFor && { waitsFor }),
     isMatched: explanation.line !== null,
     ...explanation,
-  };
+  });
 }

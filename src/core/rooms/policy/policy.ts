@@ -28,7 +28,7 @@ import { followRollout, onBaseLoaded, serve } from "./base.ts";
 import { readsFirst } from "./large.ts";
 import { takeCensusPage } from "./census.ts";
 import { compare, onChangesFound, onComparedFile, onComparedLoaded } from "./compare.ts";
-import { explanationAnswer } from "./explain.ts";
+import { answerExplanation } from "./explain.ts";
 import { givePublished, onVersionLoaded } from "./dry-run-catalog.ts";
 import * as jobs from "./dry-run-jobs.ts";
 import {
@@ -169,7 +169,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
         "rollout-abort": (request, call) => abortRollout(room, call, request, ctx),
         "config-history": (_, call) => ctx.respond(call, historyAnswer(room, ctx.world)),
         "config-diff": (request, call) => compare(room, call, request, ctx),
-        "config-explain": ({ machine }, call) => ctx.respond(call, explanationAnswer(room, machine, ctx.world)),
+        "config-explain": ({ machine }, call) => answerExplanation(room, call, machine, ctx),
       },
       strangerRefusal: refusals.notKept,
       member: {

@@ -139,6 +139,12 @@ export const sourcesBusy: Refusal = { code: "BUSY", message: "Too many machines 
 
 export const dryRunsBusy: Refusal = { code: "BUSY", message: "Too many dry runs are under way here.", retryAfterS: 5 };
 
+export const baseLoading: Refusal = {
+  code: "BUSY",
+  message: "This server is still reading the policy from its disk.",
+  retryAfterS: 1,
+};
+
 export const dryRunOver: Refusal = {
   code: "NO_ANSWER",
   message: "The machine's bolt has given up waiting for this dry run.",

@@ -128,6 +128,7 @@ export function versionFor({ rollout, world }: Scene, hostname: Hostname): Versi
     .members.some(({ id }) =>
       [...(world.fleetOf(id)?.named(hostname) ?? [])].some(({ fingerprint }) => fingerprint === wanted),
     );
+  if (!hasRun && rollout.isLoading) return { policy: null, isLoading: true };
   if (hasRun || wanted === (base?.fingerprintFor(hostname) ?? "")) return { policy: candidate };
   return { policy: base, waitsFor: { version: version.version, wave: rollout.waveOf(hostname) + 1 } };
 }
