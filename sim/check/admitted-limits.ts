@@ -13,7 +13,7 @@ export const leaveForgotten = declareExcuse({
   name: "all bolts that knew of a leave were restored",
   of: "I12",
   page: "reference/limits.md",
-  says: "If all bolts that knew of a bolt's leave are restored from earlier backups, they list that bolt as a silent member again.",
+  says: "If all bolts that knew that a bolt had left are restored from earlier backups, they list that bolt as a silent member again.",
   shownBy: ["bolt NAME"],
 });
 

@@ -30,7 +30,7 @@ import { Counts } from "./counts.ts";
 import type { Excuse } from "./excuse.ts";
 import { Fleets } from "./fleets.ts";
 import { loadFindings, stateFindings } from "./bounds.ts";
-import { Logs } from "./logs.ts";
+import { leaversOn, Logs } from "./logs.ts";
 import { ownersOf, probesOf, scanFindings } from "./owners.ts";
 import {
   hasLostItsName,
@@ -169,8 +169,7 @@ export class Checker {
   /** Excuses a machine from keeping what it acknowledged, because its disk was restored or its key was cloned. */
   exempt(process: SimProcess): void {
     this.#exempt.set(process, this.#world?.loop.nowUs ?? 0);
-    for (const { message } of process.disk.saved().rows)
-      if (message.body.kind === "leave" && message.origin !== process.id) this.#forgottenLeavers.add(message.origin);
+    for (const leaver of leaversOn(process)) if (leaver !== process.id) this.#forgottenLeavers.add(leaver);
   }
 
   /** Reports the registered secrets that appear in a text for people (I10). */
@@ -468,7 +467,8 @@ export class Checker {
       return other.bolt()?.roster.view().byId.get(process.id)?.standing.status === "member";
     });
     if (phase === "member" || others.length === 0 || !isListedByAll) return;
-    if (phase === "left" && this.#forgottenLeavers.has(process.id)) this.excuse(leaveForgotten);
+    const isForgotten = this.#forgottenLeavers.has(process.id) && !others.flatMap(leaversOn).includes(process.id);
+    if (phase === "left" && isForgotten) this.excuse(leaveForgotten);
     else this.#report(process, [["I12", `is ${phase}, and all others have it as a member`]]);
   }
 

@@ -236,7 +236,8 @@ export class PairCheck {
   /** I15: a starting primary takes back what only the copy has. It must not ask for a reseed, which would lose that. */
   #onAgentDeferred({ message }: Refusal): void {
     if (this.primary.bolt() !== null || this.#lost.length > 0 || !message.includes("COPY_DIVERGED")) return;
-    const [head, copied] = [this.#head(), this.#copy?.at ?? null];
+    const head = this.#head();
+    const copied = this.#copy?.at ?? null;
     if (head !== null && head !== copied && includes(copied, head))
       this.#checker.fail("I15", this.primary.name, "calls a copy diverged that only continues its database");
   }

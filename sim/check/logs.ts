@@ -4,7 +4,7 @@
  * whatever disk it started from.
  */
 import type { Input } from "../../src/core/bolt/machine.ts";
-import type { RowId } from "../../src/core/kernel/id.ts";
+import type { BoltId, RowId } from "../../src/core/kernel/id.ts";
 import type { Row } from "../../src/core/roster/row.ts";
 import type { SimProcess } from "../world/process.ts";
 import { Admissions } from "./admissions.ts";
@@ -45,4 +45,9 @@ export class Logs {
     this.#last.set(process, { epoch: process.epoch(), genesis, seq: row.seq });
     return found;
   }
+}
+
+/** The bolts whose LEAVE is on the disk of this server. */
+export function leaversOn({ disk }: SimProcess): BoltId[] {
+  return disk.saved().rows.flatMap(({ message }) => (message.body.kind === "leave" ? [message.origin] : []));
 }

@@ -6,9 +6,11 @@ import { declareExcuse, type Excuse } from "../check/excuse.ts";
 
 /**
  * Who has to have run the earlier release by the time of the violation. `its bolt` is the one that is blamed, and
- * `its agent` and `its owner` are the agent and the bolt of a machine that the text names.
+ * `its agent` and `its owner` are the agent and the bolt of a machine that the text names. `in that version` asks that
+ * the earlier release has applied the policy version that the text names.
  */
-export type Culprit = "its bolt, still" | "its bolt" | "some bolt" | "its agent" | "its owner";
+export type Culprit =
+  "its bolt, still" | "its bolt" | "some bolt" | "its agent" | "its agent, in that version" | "its owner";
 
 export interface Case {
   /** Matches the oracle or promise, a space, and the text. */

@@ -175,7 +175,7 @@ export const limits: readonly EarlierExcuse[] = [
     "An abort does not remove what a 0.1.0 agent has added, even if you upgrade the agent before the abort.",
     {
       finds: /^P3 \S+ keeps the .* which it has left/u,
-      of: "its agent",
+      of: "its agent, in that version",
       after: /^rollout-abort/u,
     },
   ),

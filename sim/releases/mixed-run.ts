@@ -63,10 +63,17 @@ class MixedRun implements Installer {
   readonly #installs: Install[] = [];
   /** The agents that have had the earlier release at some time. */
   readonly #earlierAgents = new Set<EnvoyId>();
+  /** The key of an agent and the number of a version, for each run that the earlier release has made. */
+  readonly #earlierRuns = new Set<string>();
 
   constructor(world: SimWorld, checker: Checker) {
     this.#builds = buildsOf(world, checker);
     this.#world = world;
+    const { onRun } = world;
+    world.onRun = (envoy, run) => {
+      if (envoy.build.isEarlier) this.#earlierRuns.add(`${envoy.id} ${run.policyVersion}`);
+      onRun?.(envoy, run);
+    };
   }
 
   installServer(server: SimProcess, release: ReleaseName): boolean {
@@ -100,11 +107,13 @@ class MixedRun implements Installer {
     );
     const hasHadIt = (key: BoltId | undefined): boolean =>
       this.#installs.some(({ id, isEarlier }) => id === key && isEarlier);
+    const version = /version (\d+)/u.exec(text)?.[1];
     const culprits: readonly (readonly [Culprit, boolean])[] = [
       ["its bolt, still", blamed?.build.isEarlier === true],
       ["its bolt", hasHadIt(blamed?.id)],
       ["some bolt", this.#installs.some(({ isEarlier }) => isEarlier)],
       ["its agent", named.some(({ id }) => this.#earlierAgents.has(id))],
+      ["its agent, in that version", named.some(({ id }) => this.#earlierRuns.has(`${id} ${version}`))],
       ["its owner", named.some((envoy) => hasHadIt(envoy.placement()?.owner))],
     ];
     return {

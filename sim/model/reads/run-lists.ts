@@ -19,7 +19,7 @@ const agedByOtherClock = declareExcuse({
   name: "the age of a standby's copy rests on two clocks",
   of: "P4",
   page: "reference/runs.md",
-  says: "The age shown for runs from a standby's copy is wrong by as much as the servers' clocks differ.",
+  says: "The age shown for runs from a standby's copy may be wrong by as much as the clocks of the primary, the standby and the answering bolt differ.",
   shownBy: ["clock", "clock of NAME"],
 });
 

@@ -119,14 +119,28 @@ export function takePage(
 
 /**
  * Answers once all servers are done. One may have failed after the survey had chosen it. The pages are then read once
- * more, so that keepers stand in for it as for a server that was silent from the beginning (JO-101).
+ * more, so that keepers stand in for it as for a server that was silent from the beginning (JO-101). The same holds
+ * for a shelf that has given way since the survey.
  */
 export function onPagesRead(state: JournalState, call: CallId, listing: Listing, ctx: JournalContext): void {
   const { survey, pages, isRepeated } = listing;
   const failed = new Map(pages.flatMap(({ answered }) => (answered.reply === null ? [[answered.bolt, answered]] : [])));
-  if (failed.size === 0 || survey.shelves.size === 0 || isRepeated === true) return answerList(call, listing, ctx);
-  const remaining = surveyOf([...survey.replies.values()].map((one) => failed.get(one.bolt) ?? one));
+  const dropped = pages.flatMap(({ source, answered }) => (isNotKept(answered.reply) ? [source] : []));
+  if (failed.size + dropped.length === 0 || survey.shelves.size === 0 || isRepeated === true)
+    return answerList(call, listing, ctx);
+  const remaining = surveyOf(
+    [...survey.replies.values()].map((one) => failed.get(one.bolt) ?? withoutShelves(one, dropped)),
+  );
   readSurveyed(state, call, { ...listing, isRepeated: true }, { ...remaining, testimonies: survey.testimonies }, ctx);
+}
+
+function withoutShelves(answered: MemberReply, dropped: readonly Source[]): MemberReply {
+  const { bolt, reply } = answered;
+  if (reply?.type !== "testimonies") return answered;
+  const shelves = reply.shelves.filter(
+    ({ id }) => !dropped.some(({ server, shelf }) => server === bolt && shelf?.id === id),
+  );
+  return { ...answered, reply: { ...reply, shelves } };
 }
 
 /**
@@ -186,7 +200,7 @@ function basisOf(listing: Listing, chosen: readonly BoltId[], parts: readonly Pa
   const isSilent = (keeper: BoltId): boolean => survey.replies.get(keeper)?.reply === null && !fenced.has(keeper);
   const lacksShelf =
     [...unread.values()].some((sources) => sources.length > 0) ||
-    pages.some(isShelfUnread) ||
+    pages.some(({ source, answered }) => source.shelf !== null && answered.reply?.type !== "journal") ||
     former.some((bolt) => keepersOf(bolt, world).some(isSilent));
   const copies = [
     ...former.filter((bolt) => keptOf(bolt) === null).map((bolt) => copyOf(bolt, null, survey, world)),
@@ -199,11 +213,6 @@ function basisOf(listing: Listing, chosen: readonly BoltId[], parts: readonly Pa
     withoutJournal: chosen.filter(hasNone).map((bolt) => boltName(world, bolt)),
     copies,
   };
-}
-
-/** A superseded shelf that has given way since the survey is not missed, because no later listing has it either. */
-function isShelfUnread({ source, answered: { reply } }: Listing["pages"][number]): boolean {
-  return source.shelf !== null && reply?.type !== "journal" && !(isSuperseded(source) && isNotKept(reply));
 }
 
 /** The newest entry that an earlier page has left for this one, perhaps from a longer source; 0 if none is known. */

@@ -142,6 +142,7 @@ export const dryRunsBusy: Refusal = { code: "BUSY", message: "Too many dry runs 
 export const baseLoading: Refusal = {
   code: "BUSY",
   message: "This server is still reading the policy from its disk.",
+  next: "run the same command again",
   retryAfterS: 1,
 };
 
