@@ -7,10 +7,18 @@ import { declareExcuse, type Excuse } from "../check/excuse.ts";
 /**
  * Who has to have run the earlier release by the time of the violation. `its bolt` is the one that is blamed, and
  * `its agent` and `its owner` are the agent and the bolt of a machine that the text names. `in that version` asks that
- * the earlier release has applied the policy version that the text names.
+ * the earlier release has applied the policy version that the text names, and `refused as older` that the machine's
+ * last run says POLICY_OLDER.
  */
 export type Culprit =
-  "its bolt, still" | "its bolt" | "some bolt" | "its agent" | "its agent, in that version" | "its owner";
+  | "its bolt, still"
+  | "its bolt"
+  | "some bolt"
+  | "its agent"
+  | "its agent, in that version"
+  | "its owner"
+  | "its owner, still"
+  | "its owner, refused as older";
 
 export interface Case {
   /** Matches the oracle or promise, a space, and the text. */

@@ -185,6 +185,16 @@ export const limits: readonly EarlierExcuse[] = [
     { finds: /^R2 .* stands still in wave \d+ for \S+, which runs/u, of: "some bolt", after: laterLevel },
   ),
   limit(
+    "a machine at an old bolt counts as silent",
+    "A 0.1.0 bolt reports nothing about a rollout, so a machine that reaches it before the end of its bake counts as silent.",
+    { finds: /^R3 .* stands still in wave \d+ for the silence of/u, of: "its owner, still", after: laterLevel },
+  ),
+  limit(
+    "a machine keeps what its bolt cannot read",
+    "The machine keeps its newer version and continues to repair drift.",
+    { finds: /^P3 \S+ ends without the/u, of: "its owner, refused as older" },
+  ),
+  limit(
     "a policy cannot be read",
     "If a bolt or agent is too old to read a policy, it keeps the previous policy and switches to the new one once it is upgraded.",
     { finds: /^I17 does not serve policy/u, of: "its bolt, still", after: laterLevel },

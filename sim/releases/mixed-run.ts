@@ -65,11 +65,20 @@ class MixedRun implements Installer {
   readonly #earlierAgents = new Set<EnvoyId>();
   /** The key of an agent and the number of a version, for each run that the earlier release has made. */
   readonly #earlierRuns = new Set<string>();
+  /** The agents whose last reported run says that their bolt serves an older version. */
+  readonly #refusing = new Set<EnvoyId>();
 
   constructor(world: SimWorld, checker: Checker) {
     this.#builds = buildsOf(world, checker);
     this.#world = world;
-    const { onRun } = world;
+    const { onRun, onBoltReply } = world;
+    world.onBoltReply = (envoy, by, request, reply) => {
+      if (request.type === "report") {
+        if (request.run.outcomes.some(({ detail }) => detail.startsWith("POLICY_OLDER"))) this.#refusing.add(envoy.id);
+        else this.#refusing.delete(envoy.id);
+      }
+      onBoltReply?.(envoy, by, request, reply);
+    };
     world.onRun = (envoy, run) => {
       if (envoy.build.isEarlier) this.#earlierRuns.add(`${envoy.id} ${run.policyVersion}`);
       onRun?.(envoy, run);
@@ -107,6 +116,9 @@ class MixedRun implements Installer {
     );
     const hasHadIt = (key: BoltId | undefined): boolean =>
       this.#installs.some(({ id, isEarlier }) => id === key && isEarlier);
+    const atEarlier = named.filter((envoy) =>
+      processes.some(({ id, build }) => id === envoy.placement()?.owner && build.isEarlier),
+    );
     const version = /version (\d+)/u.exec(text)?.[1];
     const culprits: readonly (readonly [Culprit, boolean])[] = [
       ["its bolt, still", blamed?.build.isEarlier === true],
@@ -115,6 +127,8 @@ class MixedRun implements Installer {
       ["its agent", named.some(({ id }) => this.#earlierAgents.has(id))],
       ["its agent, in that version", named.some(({ id }) => this.#earlierRuns.has(`${id} ${version}`))],
       ["its owner", named.some((envoy) => hasHadIt(envoy.placement()?.owner))],
+      ["its owner, still", atEarlier.length > 0],
+      ["its owner, refused as older", atEarlier.some(({ id }) => this.#refusing.has(id))],
     ];
     return {
       culprits: culprits.flatMap(([culprit, isSo]) => (isSo ? culprit : [])),
