@@ -168,6 +168,7 @@ export class Rooms {
     world.ahead = (): Ahead => this.envoys.ahead(world);
     world.offerFor = (machine, details, isAhead, paused): Offer =>
       this.rollouts.offerFor(machine, details, isAhead, paused, world);
+    world.isWatched = (envoy): boolean => this.rollouts.isWatched(envoy);
     world.versionFor = (hostname): VersionFor => this.rollouts.versionFor(hostname, world);
     world.lacksFile = (): boolean => this.policy.lacksFile(world);
     world.isRolloutStuck = (): boolean => this.rollouts.isStuck(world);

@@ -86,6 +86,7 @@ export class SharedWorld implements World {
   offerFor: World["offerFor"] = () => {
     throw new Bug("a check-in was answered before the rooms were there");
   };
+  isWatched: World["isWatched"] = () => false;
   pausedAt: World["pausedAt"] = () => null;
   pauses: World["pauses"] = () => {
     throw new Bug("freezes and holds were read before the rooms were there");

@@ -142,6 +142,8 @@ export interface World {
   readonly rollout: ServedRollout | null;
   /** What a machine gets at a check-in during that rollout. `isAhead`: it holds a later version than the candidate. */
   offerFor(machine: Machine, details: CheckInDetails, isAhead: boolean, paused: Paused | null): Offer;
+  /** Whether a machine may hold an unfinished version that this bolt answers for. */
+  isWatched(envoy: EnvoyId): boolean;
   /** What freezes and holds mean for a check-in; null if nothing. */
   pausedAt(machine: FleetKey, details: CheckInDetails): Paused | null;
   /** The freezes and holds of this moment. */
@@ -253,6 +255,8 @@ export type Fact =
   | { readonly type: "policy"; readonly live: LivePolicy | null; readonly rollout?: ServedRollout }
   /** A machine has checked in during a rollout. After the step `record` it is not answered until `recorded`. */
   | ({ readonly type: "checked-in"; readonly offer: Offer } & WaitingCheckIn)
+  /** A watched machine has checked in while there is no rollout. */
+  | { readonly type: "heard"; readonly envoy: EnvoyId }
   | { readonly type: "recorded"; readonly checkIns: readonly WaitingCheckIn[] }
   /** A run is on disk during a rollout. `before` is the health that the machine had without it. */
   | { readonly type: "reported"; readonly envoy: EnvoyId; readonly run: Run; readonly before: Health }

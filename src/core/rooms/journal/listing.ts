@@ -120,14 +120,14 @@ export function takePage(
 /**
  * Answers once all servers are done. One may have failed after the survey had chosen it. The pages are then read once
  * more, so that keepers stand in for it as for a server that was silent from the beginning (JO-101). The same holds
- * for a shelf that has given way since the survey.
+ * for a shelf that has given way since the survey, however often: that takes no timeout, and leaves fewer shelves.
  */
 export function onPagesRead(state: JournalState, call: CallId, listing: Listing, ctx: JournalContext): void {
   const { survey, pages, isRepeated } = listing;
   const failed = new Map(pages.flatMap(({ answered }) => (answered.reply === null ? [[answered.bolt, answered]] : [])));
   const dropped = pages.flatMap(({ source, answered }) => (isNotKept(answered.reply) ? [source] : []));
-  if (failed.size + dropped.length === 0 || survey.shelves.size === 0 || isRepeated === true)
-    return answerList(call, listing, ctx);
+  const isFinal = failed.size === 0 ? dropped.length === 0 : isRepeated === true;
+  if (isFinal || survey.shelves.size === 0) return answerList(call, listing, ctx);
   const remaining = surveyOf(
     [...survey.replies.values()].map((one) => failed.get(one.bolt) ?? withoutShelves(one, dropped)),
   );

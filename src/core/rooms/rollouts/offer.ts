@@ -72,7 +72,7 @@ function stepOf(scene: Scene, machine: Machine, details: CheckInDetails, before:
   // A machine that an earlier candidate has made fail gets the next one first: that may be the fix.
   const watch = room.state.watches.get(envoy);
   const isUnwell = isFailing(health.status) || watch?.trouble === "restarting";
-  const isHarmed = isUnwell && before !== "failing" && (details.isTakenBack ?? !rollout.isOfBase(hostname, health));
+  const isHarmed = isUnwell && before !== "failing" && (details.isTakenBack ?? !hasRunBase(scene, machine, details));
   if (openWaves(scene) <= (isHarmed ? 0 : turnOf(scene, hostname, rollout.waveOf(hostname)))) return "wait";
   if (holds || !isChanged) return "give";
   // WV-114: what a bolt gives is on its disk first.
@@ -109,21 +109,30 @@ export function hasLastRun({ health }: Machine, { fingerprint, reported }: Check
  * How a machine was under the base. Its runs tell that only until it gets an unfinished version. From then on the watch
  * does, or the mark that the machine shows, since the bolt that gave it the version may be another (WV-108).
  */
-function conditionOf(
-  { room, rollout }: Scene,
-  { envoy, hostname, health }: Machine,
-  details: CheckInDetails,
-): Condition {
+function conditionOf(scene: Scene, machine: Machine, details: CheckInDetails): Condition {
+  const { room, rollout } = scene;
+  const { envoy, hostname, health } = machine;
   const watch = room.state.watches.get(envoy);
   const isGiven = rollout.changes(hostname) && [details.fingerprint, watch?.given].includes(rollout.wanted(hostname));
   // A machine that has taken a version back runs the base, and fails only by saying so.
-  const isOfBase = health.lastNumber > 0 && details.isTakenBack === undefined && rollout.isOfBase(hostname, health);
+  const isOfBase = health.lastNumber > 0 && details.isTakenBack === undefined && hasRunBase(scene, machine, details);
   if (isOfBase && (!isGiven || watch === undefined)) return conditionBy(health);
   const told = watch?.before ?? conditionIn(details.mark ?? "");
   // Without a word, only the candidate's own catalog can be to blame.
   if (told === undefined) return isGiven ? "well" : conditionBy(health);
   const hasRecovered = !isGiven && told === "failing" && health.status === "converged";
   return hasRecovered ? conditionBy(health) : told;
+}
+
+/**
+ * Whether a machine's last run was of the base, or of something older. A run names the version that first brought its
+ * catalog, so only the mark tells that a candidate above the base has brought the same one again.
+ */
+function hasRunBase({ rollout, world }: Scene, { hostname, health }: Machine, details: CheckInDetails): boolean {
+  const { fingerprint, policyVersion } = health;
+  const isInDoubt = policyVersion < rollout.baseVersion && fingerprint === details.fingerprint;
+  const marked = isInDoubt ? readMark(details.mark ?? "", world)?.version : undefined;
+  return rollout.isOfBase(hostname, { fingerprint, policyVersion: marked ?? policyVersion });
 }
 
 export function conditionBy({ status, changedInRow }: Health): Condition {

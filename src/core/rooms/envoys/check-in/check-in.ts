@@ -110,6 +110,7 @@ export function serve(
   if (paused !== null) ctx.offer({ type: "paused-check-in", machine: { envoy, hostname: seen.hostname }, details });
   const offer = rollout === null ? null : ctx.world.offerFor(seen, details, isAhead, paused);
   if (offer !== null) ctx.offer({ type: "checked-in", call, envoy, details, offer });
+  else if (ctx.world.isWatched(envoy)) ctx.offer({ type: "heard", envoy });
   if (offer?.step === "record") return;
   const wantsFacts = takeFacts(room, seen, details, ctx.world);
   const policy = offer === null ? unlessPaused(live, paused) : offer.policy;

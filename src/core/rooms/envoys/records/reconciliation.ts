@@ -161,7 +161,20 @@ export function onTaken(room: EnvoysRoom, outcome: CallOutcome, bolt: BoltId, ct
   // A member that does not reply is asked again in an interval.
   if (!outcome.ok || outcome.reply.type !== "reconcile-envoys") return void room.reconciliation.awaited.delete(bolt);
   storeTaken(room, outcome.reply, ctx);
+  const { envoys } = room.reconciliation;
+  if (next >= envoys.length && envoys.some((envoy) => isListedAt(bolt, ownRecord(room, envoy), ctx.world)))
+    reconcileOnce(room, ctx);
   askPage(room.reconciliation, bolt, next, ctx);
+}
+
+/**
+ * Whether a member lists a machine of this bolt at a higher placement. If it has shown no receipt, it may have lost its
+ * disk. It gets the receipt back at the next check-in, and no change of its list tells of that.
+ */
+function isListedAt(owner: BoltId, record: EnvoyRecord | null, world: World): boolean {
+  if (record?.state.type !== "held") return false;
+  const row = world.fleetOf(owner)?.get(record);
+  return row !== undefined && comparePlacements({ ...row, owner }, placementOf(record)) > 0;
 }
 
 function storeTaken(room: EnvoysRoom, { receipts, out }: Taken, ctx: EnvoysContext): void {
