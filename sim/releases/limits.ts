@@ -192,7 +192,7 @@ export const limits: readonly EarlierExcuse[] = [
   limit(
     "a machine keeps what its bolt cannot read",
     "The machine keeps its newer version and continues to repair drift.",
-    { finds: /^P3 \S+ ends without the/u, of: "its owner, refused as older" },
+    { finds: /^P3 \S+ ends without the .* of version/u, after: laterLevel, of: "its owner, refused as older" },
   ),
   limit(
     "a policy cannot be read",

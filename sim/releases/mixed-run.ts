@@ -65,8 +65,8 @@ class MixedRun implements Installer {
   readonly #earlierAgents = new Set<EnvoyId>();
   /** The key of an agent and the number of a version, for each run that the earlier release has made. */
   readonly #earlierRuns = new Set<string>();
-  /** The agents whose last reported run says that their bolt serves an older version. */
-  readonly #refusing = new Set<EnvoyId>();
+  /** The agents whose last reported run says that their bolt serves an older version, each with its own. */
+  readonly #refusing = new Map<EnvoyId, number>();
 
   constructor(world: SimWorld, checker: Checker) {
     this.#builds = buildsOf(world, checker);
@@ -74,7 +74,8 @@ class MixedRun implements Installer {
     const { onRun, onBoltReply } = world;
     world.onBoltReply = (envoy, by, request, reply) => {
       if (request.type === "report") {
-        if (request.run.outcomes.some(({ detail }) => detail.startsWith("POLICY_OLDER"))) this.#refusing.add(envoy.id);
+        if (request.run.outcomes.some(({ detail }) => detail.startsWith("POLICY_OLDER")))
+          this.#refusing.set(envoy.id, request.run.policyVersion);
         else this.#refusing.delete(envoy.id);
       }
       onBoltReply?.(envoy, by, request, reply);
@@ -128,7 +129,7 @@ class MixedRun implements Installer {
       ["its agent, in that version", named.some(({ id }) => this.#earlierRuns.has(`${id} ${version}`))],
       ["its owner", named.some((envoy) => hasHadIt(envoy.placement()?.owner))],
       ["its owner, still", atEarlier.length > 0],
-      ["its owner, refused as older", atEarlier.some(({ id }) => this.#refusing.has(id))],
+      ["its owner, refused as older", atEarlier.some(({ id }) => (this.#refusing.get(id) ?? 0) > Number(version))],
     ];
     return {
       culprits: culprits.flatMap(([culprit, isSo]) => (isSo ? culprit : [])),

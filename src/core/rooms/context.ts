@@ -255,8 +255,8 @@ export type Fact =
   | { readonly type: "policy"; readonly live: LivePolicy | null; readonly rollout?: ServedRollout }
   /** A machine has checked in during a rollout. After the step `record` it is not answered until `recorded`. */
   | ({ readonly type: "checked-in"; readonly offer: Offer } & WaitingCheckIn)
-  /** A watched machine has checked in while there is no rollout. */
-  | { readonly type: "heard"; readonly envoy: EnvoyId }
+  /** A watched machine has checked in while there is no rollout. `shown` and `given` are fingerprints. */
+  | { readonly type: "heard"; readonly envoy: EnvoyId; readonly shown: string; readonly given: string }
   | { readonly type: "recorded"; readonly checkIns: readonly WaitingCheckIn[] }
   /** A run is on disk during a rollout. `before` is the health that the machine had without it. */
   | { readonly type: "reported"; readonly envoy: EnvoyId; readonly run: Run; readonly before: Health }

@@ -125,13 +125,21 @@ export function takePage(
 export function onPagesRead(state: JournalState, call: CallId, listing: Listing, ctx: JournalContext): void {
   const { survey, pages, isRepeated } = listing;
   const failed = new Map(pages.flatMap(({ answered }) => (answered.reply === null ? [[answered.bolt, answered]] : [])));
-  const dropped = pages.flatMap(({ source, answered }) => (isNotKept(answered.reply) ? [source] : []));
+  const dropped = pages.flatMap(({ source, answered }) =>
+    source.shelf !== null && isNotKept(answered.reply) ? [source] : [],
+  );
   const isFinal = failed.size === 0 ? dropped.length === 0 : isRepeated === true;
   if (isFinal || survey.shelves.size === 0) return answerList(call, listing, ctx);
   const remaining = surveyOf(
     [...survey.replies.values()].map((one) => failed.get(one.bolt) ?? withoutShelves(one, dropped)),
   );
-  readSurveyed(state, call, { ...listing, isRepeated: true }, { ...remaining, testimonies: survey.testimonies }, ctx);
+  readSurveyed(
+    state,
+    call,
+    failed.size > 0 ? { ...listing, isRepeated: true } : listing,
+    { ...remaining, testimonies: survey.testimonies },
+    ctx,
+  );
 }
 
 function withoutShelves(answered: MemberReply, dropped: readonly Source[]): MemberReply {

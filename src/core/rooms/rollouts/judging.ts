@@ -78,7 +78,7 @@ export function onCheckIn(scene: Scene, machine: Machine, details: CheckInDetail
   return watch;
 }
 
-function beginAnew(watch: Watch, given: string): void {
+export function beginAnew(watch: Watch, given: string): void {
   Object.assign(watch, { given, isSaved: false, isHealthy: false, appliedAt: null, bakedAt: null });
   Object.assign(watch, { awaitedSince: null, restarts: 0, trouble: null, detail: "", pushedAt: null });
 }

@@ -1,7 +1,7 @@
 /**
  * The rollouts room: takes a version to this bolt's machines wave by wave, without a leader (docs/contributing/rules/ROLLOUTS.md).
  * Each bolt judges its own machines, reports how far it has come, and opens a wave once all bolts have passed the one
- * before. Without a rollout the room only waits to hear the machines that an aborted one has left.
+ * before. Without a rollout the room only waits to hear the machines that an aborted one has left (leftovers.ts).
  *
  *   a check-in --offer.ts--> the candidate, the base or nothing --judging.ts--> a watch, on disk before the answer
  *   a round (round.ts) --> the wave is closed --reports.ts--> all bolts --gate.ts--> the next wave is open
@@ -30,8 +30,9 @@ import { keyOf, ordersOf } from "../rollout-acts.ts";
 import type { Handlers, Room } from "../room.ts";
 import { failedWrite } from "../storage.ts";
 import { silencedIn } from "./acts.ts";
-import { dropAllWatches, dropWatch, onSaved, save, savedState } from "./disk.ts";
+import { onSaved, save, savedState } from "./disk.ts";
 import { isBaking, onCheckIn, onRun, waveOfWatch } from "./judging.ts";
+import { inheritLeftovers, keepLeftovers, onLeftoverHeard } from "./leftovers.ts";
 import { offerFor } from "./offer.ts";
 import { takeOrder } from "./orders.ts";
 import { onSigned, reportsOf, takeReports, tellOwn } from "./reports.ts";
@@ -118,10 +119,7 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
         merged: ({ rows }) => (rows.length > 0 ? this.#forget(world) : undefined),
         linked: ({ bolt }) => (world.rollout === null ? undefined : tellOwn(state, bolt, ctx)),
         "checked-in": (fact) => this.#onCheckIn(fact, ctx),
-        heard: ({ envoy }) => {
-          dropWatch(state, required(state.watches.get(envoy), "a machine without a watch was heard"));
-          roundSoon(state, world);
-        },
+        heard: (fact) => onLeftoverHeard(state, fact, world),
         reported: (fact) => this.#onRun(fact, world),
         acted: (fact) => this.#onActed(fact, ctx),
       },
@@ -203,7 +201,7 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
     const followed = `${rollout.key} ${rollout.base?.digest ?? ""}`;
     if (followed === state.followed) return;
     const isNew = state.progress?.of !== rollout.key;
-    if (isNew && state.progress?.final !== undefined) this.#dropSettledWatches();
+    inheritLeftovers(this.#room);
     if (isNew) state.progress = { of: rollout.key, passed: 0, witnessed: [], passedMs: [], isHalted: false };
     for (const watch of state.watches.values()) {
       watch.wave = waveOfWatch(rollout, watch);
@@ -216,14 +214,11 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
     Object.assign(state, { followed, unsorted: machines.all(), own: null, ramp: null, passedAllAt: null });
   }
 
-  /**
-   * The served version is finished or immediate. If it has replaced an unfinished one, that may have cut machines off.
-   * They stay watched until they are heard, or a later rollout of the same change would take them for switched off.
-   */
+  /** The served version is finished or immediate. */
   #end(ctx: RolloutsContext): void {
     const { state } = this.#room;
     const { progress, own } = state;
-    if (state.followed === "" && state.pages.length === 0) return;
+    if (state.followed === "" && (state.pages.length === 0 || progress?.hasLeftovers === true)) return;
     if (progress !== null && own !== null) {
       const others = [...state.reports.values()]
         .map(({ report }) => report)
@@ -232,20 +227,12 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
       state.isProgressDirty = true;
     }
     const version = this.#history.recent(ctx.world).find((one) => keyOf(one) === progress?.of);
-    const isFinished = version !== undefined && ordersOf(version, ctx.world).isFinished;
-    if (isFinished) ctx.note({ what: "rollout-finished", detail: `version ${version.version}` });
-    else this.#dropSettledWatches();
-    if (isFinished || state.watches.size === 0) dropAllWatches(state);
+    if (version !== undefined && ordersOf(version, ctx.world).isFinished)
+      ctx.note({ what: "rollout-finished", detail: `version ${version.version}` });
+    keepLeftovers(this.#room, ctx.world);
     state.waiters.clear();
     Object.assign(state, { followed: "", unsorted: [], own: null, ramp: null, roundAt: null });
-    state.lastRoundAt = ctx.world.now;
     save(state, ctx);
-  }
-
-  #dropSettledWatches(): void {
-    const { state, machines } = this.#room;
-    for (const watch of state.watches.values())
-      if (watch.isHealthy || machines.get(watch.envoy) === undefined) dropWatch(state, watch);
   }
 
   #onCheckIn({ call, envoy, details, offer }: Extract<Fact, { type: "checked-in" }>, ctx: RolloutsContext): void {

@@ -65,6 +65,8 @@ export interface SavedProgress {
   isHalted: boolean;
   /** The counts of all bolts, once it has ended. */
   final?: readonly WaveCounts[];
+  /** It has ended, and the watches on disk are those that were kept then. */
+  hasLeftovers?: true;
 }
 
 export interface HeldReport {

@@ -110,13 +110,14 @@ export function serve(
   if (paused !== null) ctx.offer({ type: "paused-check-in", machine: { envoy, hostname: seen.hostname }, details });
   const offer = rollout === null ? null : ctx.world.offerFor(seen, details, isAhead, paused);
   if (offer !== null) ctx.offer({ type: "checked-in", call, envoy, details, offer });
-  else if (ctx.world.isWatched(envoy)) ctx.offer({ type: "heard", envoy });
   if (offer?.step === "record") return;
   const wantsFacts = takeFacts(room, seen, details, ctx.world);
   const policy = offer === null ? unlessPaused(live, paused) : offer.policy;
   const isReadable = policy !== null && policy.levelFor(seen.hostname) <= levelOfAgent(software);
   const wanted = policy === live ? seen.fingerprint : policy?.fingerprintFor(seen.hostname);
   const isSame = !isReadable || wanted === fingerprint;
+  if (offer === null && ctx.world.isWatched(envoy))
+    ctx.offer({ type: "heard", envoy, shown: fingerprint, given: isSame || isAhead ? fingerprint : (wanted ?? "") });
   const fallback = fallbackFor(room, envoy, details, ctx);
   const nextMs = Math.round(toMs(config.checkinUs));
   const spreadMs = spreadOf(room.ledger.held(), nextMs);
