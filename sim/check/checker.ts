@@ -496,8 +496,12 @@ export class Checker {
         const owners = ownersOf(roster, asked);
         this.#report(process, scanFindings(roster, asked, owners));
         first.set(roster.digest(), { probes: asked, owners });
-      } else if (ownersOf(roster, before.probes).some((owner, at) => owner !== before.owners[at])) {
-        this.#report(process, [["I7", "owns other hostnames than a bolt with an equal roster"]]);
+      } else {
+        const owners = ownersOf(roster, before.probes);
+        const differing = before.probes.filter((_, at) => owners[at] !== before.owners[at]);
+        if (differing.length === 0) continue;
+        const which = differing.every((one) => roster.view().pins.has(one)) ? "pinned hostnames" : "hostnames";
+        this.#report(process, [["I7", `owns other ${which} than a bolt with an equal roster`]]);
       }
     }
   }

@@ -108,6 +108,7 @@ export const knownFaults: readonly EarlierExcuse[] = [
     "a successor loses pins",
     "If a bolt leaves and is later also removed, its successor loses the pins that it inherited.",
     { finds: /^I7 says that \S+ belongs to/u, of: "its bolt, still", after: /^leave/u },
+    { finds: /^I7 owns other pinned hostnames/u, of: "some bolt", after: /^leave/u },
     { finds: /^P2 the list of pins has the wrong entries/u, of: "its bolt, still", after: /^leave/u },
     { finds: /^P8 the route of \S+ has the wrong owner/u, of: "its bolt, still", after: /^leave/u },
   ),

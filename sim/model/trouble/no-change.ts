@@ -236,8 +236,9 @@ function settingsIn({ digest, policy, pair, bolts, licence }: StatusReport): unk
 /** How the answer to an order differs from that to its dry run; null when it does not, or may. */
 export function differenceOf(dry: AdminAnswer, real: AdminAnswer): string | null {
   if (isPassing(dry) || isPassing(real)) return null;
-  // The dry run of a publish shows in its preview what a folder lacks, for which the publish is refused.
-  if (dry.type === "published" && dry.preview?.elsewhere && wordOf(real) === "STACKS_BEHIND") return null;
+  // The dry run of a publish shows in its preview what a folder lacks or has of a halted version. Either is refused.
+  const elsewhere = dry.type === "published" ? dry.preview?.elsewhere : undefined;
+  if (elsewhere && wordOf(real) === (elsewhere.halted ? "ROLLOUT_UNDECIDED" : "STACKS_BEHIND")) return null;
   // A removal for a key that signs elsewhere is only drafted; its dry run shows the removal.
   if (dry.type === "removed" && real.type === "removal-draft") return null;
   if (wordOf(dry) !== wordOf(real)) return `${wordOf(real)} after ${wordOf(dry)}`;

@@ -5,6 +5,7 @@
  *   base not in memory --on disk--> loading --> in memory
  *                      --else--> the rollout goes on without it, and takes every machine for changed
  */
+import { relationOf } from "../../authors/standing.ts";
 import type { ServedRollout, Staged } from "../../fleet-model/rollout.ts";
 import { Malformed } from "../../kernel/bytes.ts";
 import { LivePolicy } from "../../policy/live.ts";
@@ -78,10 +79,21 @@ function candidateAndBase(room: PolicyRoom, live: LivePolicy, world: World): Omi
   if (stage === undefined || isDone(version, world)) return null;
   const isWhole = (tree: string): boolean =>
     !room.unservable.has(tree) && (room.authors.versions.get(tree)?.missing ?? 0) === 0;
-  const done = history.slice(0, at).findLast((one) => isWhole(one.tree) && isDone(one, world));
+  const isFit = (one: PolicyVersion): boolean => isWhole(one.tree) && isDone(one, world);
+  const earlier = history.slice(0, at);
+  let done = earlier.findLast(isFit);
+  // With authors the numbers of releases decide, so the later of two concurrent rows may never have been served.
+  for (const one of earlier)
+    if (done && isSignedBefore(room, done, one) && isSignedBefore(room, one, version) && isFit(one)) done = one;
   // The history of a standalone server is short, and that of a spanner begins at its founding.
   const base = done ?? (stage.base && { row: null, ...stage.base });
   return { candidate: { ...version, stage }, base: base && { row: base.row, version: base.version, tree: base.tree } };
+}
+
+function isSignedBefore({ authors }: PolicyRoom, first: PolicyVersion, second: PolicyVersion): boolean {
+  const one = authors.versions.get(first.tree);
+  const other = one && authors.versions.get(second.tree);
+  return one !== undefined && other !== undefined && relationOf(one, other) === "older";
 }
 
 /** The digest of the base, which is kept with its files however old it is; none without a rollout. */
