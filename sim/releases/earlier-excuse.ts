@@ -14,6 +14,7 @@ export type Culprit =
   | "its bolt, still"
   | "its bolt"
   | "some bolt"
+  | "all other bolts, still"
   | "its agent"
   | "its agent, in that version"
   | "its owner"

@@ -101,6 +101,7 @@ export const knownFaults: readonly EarlierExcuse[] = [
       of: "some bolt",
       after: /^(?:reassign|drain|rebalance) there/u,
     },
+    { finds: /^P2 accepts \w+ without a drain/u, of: "some bolt", after: /^refused drain: UNREACHABLE/u },
     { finds: /^P10 marks \S+ as draining, which nobody has ordered/u, of: "some bolt", after: /^drain there/u },
   ),
   // Members

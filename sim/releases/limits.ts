@@ -100,6 +100,15 @@ export const limits: readonly EarlierExcuse[] = [
     { finds: /^P6 lists the envoys of a token with \S+ which is out/u, of: "its owner" },
   ),
   limit(
+    "nobody tells a restored bolt of used tokens",
+    "If all other bolts run 0.1.0, a restored bolt cannot learn which tokens were used after its backup, and accepts them again.",
+    {
+      finds: /^P6 lets \S+ in with a token whose uses are spent/u,
+      of: "all other bolts, still",
+      after: /^(?:old-image|restore)/u,
+    },
+  ),
+  limit(
     "a lost bolt's machines are forgotten",
     "A 0.1.0 bolt does not list the machines of a removed bolt. It also lets machines with other keys take the hostnames of machines whose bolt was removed or declared dead.",
     { finds: /^P6 gives \S+ to a second key while nobody serves the first/u, of: "its bolt" },

@@ -120,11 +120,14 @@ class MixedRun implements Installer {
     const atEarlier = named.filter((envoy) =>
       processes.some(({ id, build }) => id === envoy.placement()?.owner && build.isEarlier),
     );
+    const members = blamed?.bolt()?.roster.view().members ?? [];
+    const others = processes.filter((one) => one !== blamed && members.some(({ id }) => id === one.id));
     const version = /version (\d+)/u.exec(text)?.[1];
     const culprits: readonly (readonly [Culprit, boolean])[] = [
       ["its bolt, still", blamed?.build.isEarlier === true],
       ["its bolt", hasHadIt(blamed?.id)],
       ["some bolt", this.#installs.some(({ isEarlier }) => isEarlier)],
+      ["all other bolts, still", others.length > 0 && others.every(({ build }) => build.isEarlier)],
       ["its agent", named.some(({ id }) => this.#earlierAgents.has(id))],
       ["its agent, in that version", named.some(({ id }) => this.#earlierRuns.has(`${id} ${version}`))],
       ["its owner", named.some((envoy) => hasHadIt(envoy.placement()?.owner))],

@@ -101,8 +101,14 @@ function judgeConflicts({ status, around, history, expect }: Look, world: SimWor
   if (conflicts.length === 0 || !around.isAtRest()) return;
   if (!history.requests.some((sent) => sent.request.type === "take-out" && outcomeOf(sent) === "confirmed")) return;
   const shared = world.processes.flatMap((one) => one.status()?.sharedHostnames ?? []);
+  const served = world.envoys.filter((one) => one.isHealthy() && one.refusal === null && one.servedPlacement !== null);
+  const isServedTwice = (name: string): boolean =>
+    new Set(served.flatMap(({ id, hostname }) => (hostname === name ? id : []))).size > 1;
   for (const { hostname } of conflicts)
-    expect(shared.includes(hostname), () => `warns of two machines named ${hostname}, which no bolt serves twice`);
+    expect(
+      shared.includes(hostname) || isServedTwice(hostname),
+      () => `warns of two machines named ${hostname}, which no bolt serves twice`,
+    );
 }
 
 /** What a primary says of a copy to which nothing has happened for long. */

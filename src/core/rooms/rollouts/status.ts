@@ -73,7 +73,9 @@ function takesPart(scene: Scene, bolt: BoltId): boolean {
 /** The first wave that has not passed, or the last one. A bolt that has restarted remembers what it saw pass. */
 export function presentWave(scene: Scene): number {
   const seen = scene.room.state.progress?.passedMs.length ?? 0;
-  return Math.min(Math.max(passedWaves(scene), seen), scene.rollout.lastWave);
+  // Each bolt may have closed a wave before it learned that the troubles of all are too many.
+  const passed = Math.min(passedWaves(scene), ...wavesOverTolerance(scene));
+  return Math.min(Math.max(passed, seen), scene.rollout.lastWave);
 }
 
 export function statusOf(scene: Scene): RolloutStatus {
