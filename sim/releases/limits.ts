@@ -97,6 +97,7 @@ export const limits: readonly EarlierExcuse[] = [
       of: "its bolt, still",
       after: /^(?:old-image|restore|wipe|lose-disk)/u,
     },
+    { finds: /^P6 refuses \S+ as taken/u, of: "its owner", after: /^(?:restore|old-image) there/u },
     { finds: /^P6 lists the envoys of a token with \S+ which is out/u, of: "its owner" },
   ),
   limit(

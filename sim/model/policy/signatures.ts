@@ -135,6 +135,9 @@ export class Signatures implements Judge {
           : trust === null || !this.#isOn(trust);
       const kept = this.#publications.keptAt(server) ?? [content];
       if (kept.some((one) => one === null || isHeld(this.#authors.stateOf(one.signing)))) continue;
+      // A bolt with `policy.accept` may have an older base than the bolt that the machine came from.
+      const bases = server.config.policyAccept === null ? null : this.#publications.basesAt(server);
+      if (bases?.some((base) => mayRefuse(this.#authors, envoy, base))) continue;
       if (this.#ahead.mayKeep(envoy, server, audit)) this.#scene.excuse(keptAhead);
       else this.#scene.fail("P3", server, `${envoy.hostname} ends without the live list and release`);
     }

@@ -2,11 +2,20 @@
 import type { BoltId } from "../kernel/id.ts";
 import type { Refusal } from "../kernel/refusal.ts";
 import { boltNamed, nameOf, ownName } from "../roster/names.ts";
+import { successorOf } from "../roster/routing.ts";
 import type { World } from "./context.ts";
 
 export function accepts({ config: { policyAccept }, self, roster }: World, bolt: BoltId): boolean {
   if (policyAccept === null || bolt === self) return true;
-  return policyAccept.some((text) => boltNamed(text, roster.view()) === bolt);
+  const view = roster.view();
+  // A name covers the earlier keys of its bolt. Otherwise a change of key would undo all that the bolt has published.
+  const present = successorOf(bolt, view.byId);
+  return (
+    present === self ||
+    policyAccept.some(
+      (text) => boltNamed(text, view) === (view.byId.has(text.toLowerCase() as BoltId) ? bolt : present),
+    )
+  );
 }
 
 /** The refusal to move an envoy to this bolt, or at its order (KE-8); null when the bolt is accepted. */

@@ -162,7 +162,7 @@ export class Routing {
 }
 
 /** The bolt that took over from this one, directly or through other successors; the bolt itself without any. */
-function successorOf(bolt: BoltId, byId: RoutingInput["byId"]): BoltId {
+export function successorOf(bolt: BoltId, byId: RoutingInput["byId"]): BoltId {
   let current = bolt;
   // No key is the successor of two others, so this ends.
   for (;;) {
