@@ -127,6 +127,15 @@ export const knownFaults: readonly EarlierExcuse[] = [
     "If the recovery key signs two removals at the same time, the bolts wrongly report a cloned server.",
     { finds: /^P10 has the alarm (?:fork|twin-rows) without a cause/u, of: "its bolt, still", after: /^remove/u },
   ),
+  fault(
+    "a stopped clone hides its original",
+    "After a clone has stopped, other bolts may show its original as stale for 20 heartbeat intervals.",
+    {
+      finds: /^P10 (?:shows (?:the last heartbeat of|incarnation)|nothing is wrong, .* its last heartbeat is old)/u,
+      of: "some bolt",
+      after: /^clone there/u,
+    },
+  ),
   fault("a clone goes unnoticed", "A clone whose clock differs from that of its original is not noticed.", {
     finds: /^P10 runs twice, and no bolt says so/u,
     of: "its bolt",
