@@ -15,12 +15,14 @@ import {
   fstatSync,
   fsyncSync,
   ftruncateSync,
+  lstatSync,
   mkdirSync,
   openSync,
   readSync,
   renameSync,
   rmSync,
   statfsSync,
+  unlinkSync,
   writeSync,
   type Stats,
 } from "node:fs";
@@ -152,7 +154,8 @@ export function makeFolder(path: string, mode: number): void {
 /** Removes a file if it exists; on disk when this returns. */
 export function removeFile(path: string): void {
   try {
-    rmSync(path, { force: true });
+    // Since Node 24, `rmSync` does not say that the disk is read-only.
+    if (lstatSync(path, { throwIfNoEntry: false }) !== undefined) unlinkSync(path);
     syncFolder(dirname(path));
   } catch (caught) {
     throw storageRefusal(path, caught);

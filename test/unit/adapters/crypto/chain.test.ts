@@ -109,7 +109,13 @@ test.each<[string, Order, Order]>([
 });
 
 test("an intermediate that is too weak to be served is named", async () => {
-  await expect(site({}, { options: "-sha1" }).open()).rejects.toThrow("CN=middle is signed with SHA-1");
+  const { open, problems } = site({}, { options: "-sha1" });
+  // The OpenSSL of Node 24 serves such a chain. Then the check has to fail instead.
+  const said = await open().then(
+    () => problems().join(),
+    (caught: unknown) => `failed: ${String(caught)}`,
+  );
+  expect(said).toMatch(/^failed: .*CN=middle is signed with SHA-1/u);
 });
 
 test("a chain that keeps its limits is ok", async () => {
