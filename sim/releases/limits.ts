@@ -200,6 +200,15 @@ export const limits: readonly EarlierExcuse[] = [
     { finds: /^R3 .* stands still in wave \d+ for the silence of/u, of: "its owner, still", after: laterLevel },
   ),
   limit(
+    "a failing machine moves and halts a rollout",
+    "If a failing machine moves to another bolt during a rollout, it may therefore halt the rollout.",
+    {
+      finds: /^R3 shows a halt .* which was failing before/u,
+      of: "its agent",
+      after: /^(?:reassign|drain|rebalance)/u,
+    },
+  ),
+  limit(
     "a machine keeps what its bolt cannot read",
     "The machine keeps its newer version and continues to repair drift.",
     { finds: /^P3 \S+ ends without the .* of version/u, after: laterLevel, of: "its owner, refused as older" },

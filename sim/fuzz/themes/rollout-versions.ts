@@ -45,7 +45,9 @@ export class Versions {
   /** A harm of the last version that shows at once, within the shortest bake, or after any. */
   harm({ random }: GeneratorContext, given: Partial<HarmInput> = {}): HarmInput {
     const after = momentText(random.pick([0, 0, 0.5, 1, 1.5, 6, 12]) * this.checkinMs);
-    const envoys = random.pick(["*", "*", "web1.*", random.pick(this.machines), `*.b${random.between(1, 2)}.*`]);
+    const drawn = random.pick(["*", "*", "web1.*", random.pick(this.machines), `*.b${random.between(1, 2)}.*`]);
+    // A scenario file with a pattern that matches no machine could not be read again.
+    const envoys = this.machines.some((hostname) => hostname.includes(drawn.replaceAll("*", ""))) ? drawn : "*";
     const port = { resource: "file /etc/site.conf", contains: `listen ${this.#port};` };
     return { does: random.pick(harmKinds), ...port, after, envoys, ...given };
   }

@@ -28,6 +28,8 @@ export interface Token extends MadeToken {
   readonly askers: Map<Machine, Set<string>>;
   /** One for each confirmed revocation. */
   readonly revocations: News[];
+  /** False for the token of a standalone server. */
+  readonly isOfSpanner: boolean;
 }
 
 export class Tokens {
@@ -67,6 +69,7 @@ export class Tokens {
         uses: [],
         askers: new Map(),
         revocations: [],
+        isOfSpanner: sent.to.config.mode === "spanner",
         contacts,
       });
     } else if (answer.type === "token-revoked" && !isDryRun(sent.request))
@@ -135,7 +138,7 @@ export class Tokens {
   }
 
   /** Whether its maker may be out of the spanner, or some server is in another spanner. */
-  mayBeVoid({ signed: { message } }: Token): boolean {
+  mayBeVoid({ signed: { message }, isOfSpanner }: Token): boolean {
     const { history, world } = this.#facts.scene;
     const maker = world.byId(message.issuer);
     const mayBeOut = history.requests.some((sent) => {
@@ -146,6 +149,8 @@ export class Tokens {
     });
     const isDoubted = (server: SimProcess): boolean => {
       const status = server.status();
+      // A restore may have taken it back to the time before it entered its spanner.
+      if (server === maker && isOfSpanner && status?.phase === "standalone") return true;
       if (status === null || status.genesis === null) return false;
       return (
         status.genesis !== message.genesis || (status.phase === "member" && !this.#isMember(message.issuer, server))

@@ -22,8 +22,8 @@ export interface Giving {
   readonly atUs: number;
   /** Whether the machine came to this bolt, or back to it, only after the bolt had closed the last wave. */
   readonly isLate: boolean;
-  /** Set if it was the candidate's: the name of that version, and the wave that the bolt showed as open. */
-  readonly staged: { readonly key: string; readonly turn: number } | null;
+  /** Set if it was the candidate's: the name and number of that version, and the wave that the bolt showed as open. */
+  readonly staged: { readonly key: string; readonly version: number; readonly turn: number } | null;
 }
 
 /** The runs of one catalog in a row. */

@@ -104,7 +104,11 @@ export class Guards implements Judge {
   onBoltReply(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void {
     if ((reply.type !== "same" && reply.type !== "policy") || request.type !== "check-in") return;
     const course = this.#courses.of(envoy);
-    const spell = course && this.#watched.get(course)?.spell;
+    const watched = course && this.#watched.get(course);
+    if (course === undefined || watched === undefined) return;
+    // A machine without a line makes no run that would show the change.
+    if (reply.type === "policy" && reply.catalog === null) watched.settled = null;
+    const { spell } = watched;
     if (!spell || spell.mayBeOver || reply.guard !== undefined) return;
     const given = reply.type === "same" ? request.fingerprint : reply.catalog?.fingerprint;
     if (given === spell.before?.fingerprint) return;

@@ -3,7 +3,6 @@
  * that the manual gives it, or its status names what holds it. That has to be true: a bolt that is away or serves another
  * version, a canary that is not well, a machine that is still silent or is slow, or a freeze.
  */
-import { declareExcuse } from "../../check/excuse.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
 import { signedPauseUs } from "../policy/patience.ts";
@@ -12,14 +11,6 @@ import type { Surroundings } from "../trouble/surroundings.ts";
 import type { Courses } from "./courses.ts";
 import type { Rollout } from "./rollout.ts";
 import type { RolloutJudge, Sight } from "./rollouts.ts";
-
-const frozenByLateClock = declareExcuse({
-  name: "a freeze lasts longer at a bolt whose clock is behind",
-  of: "R2",
-  page: "reference/freezes.md",
-  says: "A bolt whose clock is behind ends a freeze late, and only that bolt then shows that the freeze holds a rollout.",
-  shownBy: ["clock", "clock of NAME"],
-});
 
 export class Progress implements RolloutJudge {
   readonly #scene: Scene;
@@ -40,7 +31,7 @@ export class Progress implements RolloutJudge {
     const { server, rollout, brief } = sight;
     const { nowUs } = this.#around;
     if (brief === undefined) return void this.#standing.delete(server);
-    const text = `${brief.state} ${brief.wave} ${brief.heldBy.join()} ${brief.unfitCanaries.join()} ${brief.frozenBy?.join()}`;
+    const text = [brief.state, brief.wave, brief.heldBy, brief.unfitCanaries, brief.frozenBy, brief.frozenOn].join(" ");
     const standing = this.#standing.get(server);
     if (standing?.rollout !== rollout || standing.text !== text)
       return void this.#standing.set(server, { rollout, text, sinceUs: nowUs });
@@ -63,7 +54,7 @@ export class Progress implements RolloutJudge {
       const hasFailed = course.stints.some(({ failedUs }) => failedUs !== null);
       return !hasFailed && course.envoy.machine.harmLog().length === 0;
     };
-    const { state, halts, heldBy, unfitCanaries, frozenBy = [], overdue = [] } = brief;
+    const { state, halts, heldBy, unfitCanaries, frozenBy = [], frozenOn = [], overdue = [] } = brief;
     const lapsed = halts.find(
       ({ why, hostnames, machines }) => why === "silent" && machines === hostnames.length && hostnames.every(isWell),
     );
@@ -71,6 +62,10 @@ export class Progress implements RolloutJudge {
     const near = bolts.find(({ id, name }) => {
       const served = heldBy.includes(name) ? this.#around.fellowOf(server, id)?.status.policy : null;
       return served ? keyOf(served) === keyOf(rollout.served) : false;
+    });
+    const thawed = bolts.find(({ id, name }) => {
+      const status = frozenOn.includes(name) ? this.#around.fellowOf(server, id)?.status : undefined;
+      return status !== undefined && status.rollout?.frozenBy === undefined;
     });
     const fit = unfitCanaries.find(isWell);
     const prompt = overdue.find(
@@ -80,16 +75,9 @@ export class Progress implements RolloutJudge {
     else if (near !== undefined) fail("R2", ` for ${near.name}, which runs and is in reach`);
     else if (fit !== undefined) fail("R3", ` for the canary ${fit}, which is well`);
     else if (prompt !== undefined) fail("R3", ` for the run of ${prompt}, which has ended`);
-    else if (state === "running" && heldBy.length + unfitCanaries.length + frozenBy.length + overdue.length === 0) {
-      if (this.#isFrozenByLateClock(server)) this.#scene.excuse(frozenByLateClock);
-      else fail("R2", ", and nothing holds it");
-    }
-  }
-
-  #isFrozenByLateClock({ clock }: SimProcess): boolean {
-    const { nowUs } = this.#around;
-    const late = this.#scene.world.processes.filter((one) => one.clock.wallMs(nowUs) < clock.wallMs(nowUs) - 30_000);
-    return late.some((one) => one.status()?.rollout?.frozenBy !== undefined);
+    else if (thawed !== undefined) fail("R2", ` for a freeze on ${thawed.name}, which shows none`);
+    else if (state === "running" && [heldBy, unfitCanaries, frozenBy, frozenOn, overdue].flat().length === 0)
+      fail("R2", ", and nothing holds it");
   }
 
   /** Whether the server is a member, or alone, and no key runs twice. */

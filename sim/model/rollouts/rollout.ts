@@ -113,8 +113,9 @@ export class Rollout {
     const { stints, envoy, hostname } = course;
     const own = this.fingerprintFor(course);
     const ofBases = Array.from(this.bases, (base) => fingerprintFor(base ?? null, hostname));
+    const baseVersion = this.preview?.base ?? 0;
     const isBefore = ({ fingerprint, giving }: Stint): boolean =>
-      fingerprint !== own && (ofBases.includes(fingerprint) || !giving?.staged);
+      fingerprint !== own && (ofBases.includes(fingerprint) || !giving?.staged || giving.staged.version < baseVersion);
     const at = stints.findLastIndex(isBefore);
     const before = stints[at];
     if (before === undefined) return false;

@@ -77,7 +77,7 @@ export class Rollouts implements Judge {
     const given = this.#publications.givenBy(by, reply);
     const rollout = given === null ? undefined : this.of(given);
     const sight = rollout && (live?.rollout === rollout ? live : { server: by, rollout, brief: undefined, halts: [] });
-    const staged = given && sight?.brief ? { key: keyOf(given), turn: sight.brief.wave } : null;
+    const staged = given && sight?.brief ? { key: keyOf(given), version: given.version, turn: sight.brief.wave } : null;
     const atUs = this.#scene.world.loop.nowUs;
     const isLate = rollout?.latecomers.has(course) === true;
     course.givings.set(reply.catalog.fingerprint, { by, atUs, isLate, staged });

@@ -71,6 +71,9 @@ const brief = {
   ),
   unfitCanaries: strings.describe("Canaries that cannot give good news. A new publish chooses others."),
   frozenBy: strings.exactOptional().describe("The freezes that came after the publish, while it waits for them."),
+  frozenOn: strings
+    .exactOptional()
+    .describe("The first bolts that wait for a freeze which is not in force on this bolt."),
   overdue: strings.exactOptional().describe("The first machines whose run of it does not end, or is not reported."),
 };
 

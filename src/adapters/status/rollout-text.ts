@@ -76,7 +76,7 @@ export function haltText({ why, bolt, hostnames, machines }: HaltJson): string {
 }
 
 /** Why a rollout does not go on, without the halts. */
-export function holdTexts({ heldBy, unfitCanaries, frozenBy, overdue }: RolloutBriefJson): string[] {
+export function holdTexts({ heldBy, unfitCanaries, frozenBy, frozenOn, overdue }: RolloutBriefJson): string[] {
   const unfit = namesText(unfitCanaries.slice(0, 3), unfitCanaries.length);
   return [
     ...(heldBy.length > 0
@@ -84,6 +84,7 @@ export function holdTexts({ heldBy, unfitCanaries, frozenBy, overdue }: RolloutB
       : []),
     ...(unfitCanaries.length > 0 ? [`it waits for the canary ${unfit}, which is off, gone or unable to tell`] : []),
     ...(frozenBy === undefined ? [] : [`it waits for the end of the freeze ${frozenBy.join(", ")}`]),
+    ...(frozenOn === undefined ? [] : [`it waits for a freeze that is still in force on ${frozenOn.join(", ")}`]),
     ...(overdue === undefined ? [] : [`it waits for ${overdue.join(", ")}, whose run does not end or is not reported`]),
   ];
 }
@@ -133,6 +134,8 @@ export function nextStepOf(rollout: RolloutBriefJson): string | null {
   if (state !== "running") return null;
   if (rollout.frozenBy !== undefined)
     return "run vigocli config unfreeze. To continue without the frozen machines instead, publish again";
+  const [frozen] = rollout.frozenOn ?? [];
+  if (frozen !== undefined) return `if this lasts, run vigocli config unfreeze on bolt ${frozen}`;
   if (unfitCanaries.length > 0) return "start that machine, or publish again, which chooses other canaries";
   const [late] = rollout.overdue ?? [];
   if (late !== undefined)

@@ -106,6 +106,8 @@ export interface RolloutBrief {
   readonly unfitCanaries: readonly Hostname[];
   /** The ids of the freezes that came after the publish, while it waits for their machines; else left out. */
   readonly frozenBy?: readonly string[];
+  /** The names of the first bolts that wait for a freeze, if this bolt knows of none in force; else left out. */
+  readonly frozenOn?: readonly string[];
   /** The first machines that hold it since they check in, and their run does not end or is not reported; else left out. */
   readonly overdue?: readonly Hostname[];
 }

@@ -38,10 +38,6 @@ const firstReport = { heartbeats: 2, moreUs: 10 * secondUs } as const;
 export function briefOf(scene: Scene): RolloutBrief {
   const { rollout, orders, world } = scene;
   const unfit = canariesOf(scene).filter(({ state }) => state === "unfit");
-  const isFrozen = heededBolts(scene).some((bolt) => progressOf(scene, bolt)?.isFrozen === true);
-  const frozenBy = (isFrozen ? world.pauses().freezes() : [])
-    .map(({ id }) => id)
-    .filter((id) => !rollout.leavesOut(id));
   const overdue = heededBolts(scene).flatMap((bolt) => progressOf(scene, bolt)?.overdue ?? []);
   return {
     version: rollout.version.version,
@@ -56,9 +52,21 @@ export function briefOf(scene: Scene): RolloutBrief {
       world,
     ).slice(0, namedMax),
     unfitCanaries: unfit.map(({ hostname }) => hostname),
-    ...(frozenBy.length > 0 && { frozenBy }),
+    ...holdingFreezes(scene),
     ...(overdue.length > 0 && { overdue: overdue.toSorted().slice(0, namedMax) }),
   };
+}
+
+/** A freeze that has ended here lasts at a bolt whose clock is behind, or that does not accept the order to end it. */
+function holdingFreezes(scene: Scene): Pick<RolloutBrief, "frozenBy" | "frozenOn"> {
+  const { rollout, world } = scene;
+  const frozen = heededBolts(scene).filter((bolt) => progressOf(scene, bolt)?.isFrozen === true);
+  if (frozen.length === 0) return {};
+  const freezes = world.pauses().freezes();
+  const frozenBy = freezes.map(({ id }) => id).filter((id) => !rollout.leavesOut(id));
+  if (frozenBy.length > 0) return { frozenBy };
+  const others = frozen.filter((bolt) => bolt !== world.self && takesPart(scene, bolt));
+  return others.length === 0 ? {} : { frozenOn: namesOf(others, world).slice(0, namedMax) };
 }
 
 /** Whether further reports of the candidate can be expected from another bolt. */
