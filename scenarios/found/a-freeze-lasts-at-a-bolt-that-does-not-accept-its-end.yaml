@@ -24,3 +24,7 @@ steps:
   - {at: 7m37s, do: repair, activate: true}
   - {at: 7m52s, do: repair, activate: true}
   - {at: 8m7s, do: repair, activate: true}
+  - {at: 9m1s, do: unfreeze, on: b4}
+expect:
+  - {at: 9m, expect: {on: b2, check: rollout, is: warning}}
+  - {at: 11m, expect: {on: b2, rollout: finished}}

@@ -8,7 +8,7 @@ import { declareExcuse, type Excuse } from "../check/excuse.ts";
  * Who has to have run the earlier release by the time of the violation. `its bolt` is the one that is blamed, and
  * `its agent` and `its owner` are the agent and the bolt of a machine that the text names. `in that version` asks that
  * the earlier release has applied the policy version that the text names, and `refused as older` that the machine's
- * last run says POLICY_OLDER.
+ * last run says POLICY_OLDER. `moved in that version` asks that two bolts have served it that version during its rollout.
  */
 export type Culprit =
   | "its bolt, still"
@@ -17,6 +17,7 @@ export type Culprit =
   | "all other bolts, still"
   | "its agent"
   | "its agent, in that version"
+  | "its agent, moved in that version"
   | "its owner"
   | "its owner, still"
   | "its owner, refused as older";

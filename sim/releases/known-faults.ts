@@ -101,8 +101,12 @@ export const knownFaults: readonly EarlierExcuse[] = [
       of: "some bolt",
       after: /^(?:reassign|drain|rebalance) there/u,
     },
-    { finds: /^P2 turns \S+ away, which nobody/u, of: "some bolt", after: /^refused take-out: UNREACHABLE/u },
-    { finds: /^P7 is active with \d+ machines to go/u, of: "some bolt", after: /^refused take-out: UNREACHABLE/u },
+    { finds: /^P2 turns \S+ away, which nobody/u, of: "some bolt", after: /^refused take-out: UNREACHABLE there/u },
+    {
+      finds: /^P7 is active with \d+ machines to go/u,
+      of: "some bolt",
+      after: /^refused take-out: UNREACHABLE there/u,
+    },
     { finds: /^P2 accepts \w+ without a drain/u, of: "some bolt", after: /^refused drain: UNREACHABLE/u },
     { finds: /^P10 marks \S+ as draining, which nobody has ordered/u, of: "some bolt", after: /^drain there/u },
   ),
@@ -137,7 +141,6 @@ export const knownFaults: readonly EarlierExcuse[] = [
       of: "some bolt",
       after: /^clone there/u,
     },
-    { finds: /^I12 still sees \S+ as stale, duplicate/u, of: "some bolt", after: /^clone there/u },
   ),
   fault("a clone goes unnoticed", "A clone whose clock differs from that of its original is not noticed.", {
     finds: /^P10 runs twice, and no bolt says so/u,

@@ -202,11 +202,7 @@ export const limits: readonly EarlierExcuse[] = [
   limit(
     "a failing machine moves and halts a rollout",
     "If a failing machine moves to another bolt during a rollout, it may therefore halt the rollout.",
-    {
-      finds: /^R3 shows a halt .* which was failing before/u,
-      of: "its agent",
-      after: /^(?:reassign|drain|rebalance)/u,
-    },
+    { finds: /^R3 shows a halt .* which was failing before/u, of: "its agent, moved in that version" },
   ),
   limit(
     "a machine keeps what its bolt cannot read",

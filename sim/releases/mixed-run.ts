@@ -65,6 +65,8 @@ class MixedRun implements Installer {
   readonly #earlierAgents = new Set<EnvoyId>();
   /** The key of an agent and the number of a version, for each run that the earlier release has made. */
   readonly #earlierRuns = new Set<string>();
+  /** By the same keys, the bolts that have served an unfinished version to an agent of the earlier release. */
+  readonly #servers = new Map<string, Set<BoltId>>();
   /** The agents whose last reported run says that their bolt serves an older version, each with its own. */
   readonly #refusing = new Map<EnvoyId, number>();
 
@@ -77,6 +79,10 @@ class MixedRun implements Installer {
         if (request.run.outcomes.some(({ detail }) => detail.startsWith("POLICY_OLDER")))
           this.#refusing.set(envoy.id, request.run.policyVersion);
         else this.#refusing.delete(envoy.id);
+      }
+      if (envoy.build.isEarlier && (reply.type === "policy" || reply.type === "same") && reply.guard !== undefined) {
+        const key = `${envoy.id} ${by.status()?.policy?.version}`;
+        this.#servers.set(key, (this.#servers.get(key) ?? new Set<BoltId>()).add(by.id));
       }
       onBoltReply?.(envoy, by, request, reply);
     };
@@ -130,6 +136,10 @@ class MixedRun implements Installer {
       ["all other bolts, still", others.length > 0 && others.every(({ build }) => build.isEarlier)],
       ["its agent", named.some(({ id }) => this.#earlierAgents.has(id))],
       ["its agent, in that version", named.some(({ id }) => this.#earlierRuns.has(`${id} ${version}`))],
+      [
+        "its agent, moved in that version",
+        named.some(({ id }) => (this.#servers.get(`${id} ${version}`)?.size ?? 0) > 1),
+      ],
       ["its owner", named.some((envoy) => hasHadIt(envoy.placement()?.owner))],
       ["its owner, still", atEarlier.length > 0],
       ["its owner, refused as older", atEarlier.some(({ id }) => (this.#refusing.get(id) ?? 0) > Number(version))],
@@ -155,7 +165,7 @@ class MixedRun implements Installer {
     });
     const ofRequests = requests.flatMap(({ request, to, sentUs, answer }) => [
       ...namesOf(request.type, to, sentUs),
-      ...(answer?.type === "refused" ? [`refused ${request.type}: ${answer.refusal.code}`] : []),
+      ...(answer?.type === "refused" ? namesOf(`refused ${request.type}: ${answer.refusal.code}`, to, sentUs) : []),
       ...(request.type === "config-publish" && isTooNew(request) ? ["a later level"] : []),
     ]);
     return [...ofEvents, ...ofRequests];

@@ -1714,7 +1714,7 @@ export type Status = {
     /** The first bolts that have to pass the wave, and cannot be reached, are too old or do not report this version. */ readonly heldBy: ReadonlyArray<string>;
     /** Canaries that cannot give good news. A new publish chooses others. */ readonly unfitCanaries: ReadonlyArray<string>;
     /** The freezes that came after the publish, while it waits for them. */ readonly frozenBy?: ReadonlyArray<string>;
-    /** The first bolts that wait for a freeze which is not in force on this bolt. */ readonly frozenOn?: ReadonlyArray<string>;
+    /** Up to ten other bolts on which a freeze holds the rollout. It is left out if frozenBy is set. */ readonly frozenOn?: ReadonlyArray<string>;
     /** The first machines whose run of it does not end, or is not reported. */ readonly overdue?: ReadonlyArray<string>;
   };
   /** The freezes and holds in force; left out without any. */ readonly pauses?: {

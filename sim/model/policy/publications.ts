@@ -137,17 +137,17 @@ export class Publications implements Judge {
 
   /**
    * What machines may have in the end while a bolt shows a rollout: its base, then the candidate, and the candidates
-   * before it that the base has not replaced. Null where the bolt shows none.
+   * and lost versions before it that the base has not replaced. Null where the bolt shows none.
    */
   keptAt(server: SimProcess): (Policy | null)[] | null {
     const { policy: served, rollout } = server.status() ?? {};
     if (!served || rollout === undefined) return null;
     const bases = [...this.#seen.values()].filter(({ version }) => version === rollout.base);
     // A bolt cannot tell that a version which it lacks is older than the base, so a machine keeps that until its turn.
-    const mayBeLost = ({ sent }: Publication): boolean =>
-      this.#scene.history.rewinds.some((one) => one.server === sent.to && one.atUs >= sent.sentUs);
+    const isLost = ({ sent }: Publication): boolean =>
+      this.#scene.history.hasForgotten(sent.to, sent.answeredUs ?? sent.sentUs);
     const isOpen = (one: Publication): boolean =>
-      (one.answer === null || one.answer.rollout !== undefined || mayBeLost(one)) &&
+      (one.answer === null || one.answer.rollout !== undefined || isLost(one)) &&
       (bases.length === 0 || bases.some((base) => !this.replace(this.behind(base), [one])));
     const listOf = (one: Policy | null): string => String(one?.signing?.lists.at(-1)?.bytes);
     // Machines that have seen the candidate's list of authors would refuse a base under another, so none gets that.

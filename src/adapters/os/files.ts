@@ -47,7 +47,7 @@ export function saveFile(path: string, bytes: Uint8Array, mode: number, owner?: 
   const temporary = join(dirname(path), `.${basename(path)}.new`);
   try {
     // It may be left by a crash, or be a link that another user put there: never write through it.
-    rmSync(temporary, { force: true });
+    unlinkIfThere(temporary);
     makeFile(temporary, mode, (descriptor) => {
       if (owner !== undefined) handOver(descriptor, mode, owner);
       writeAll(descriptor, bytes);
@@ -154,12 +154,16 @@ export function makeFolder(path: string, mode: number): void {
 /** Removes a file if it exists; on disk when this returns. */
 export function removeFile(path: string): void {
   try {
-    // Since Node 24, `rmSync` does not say that the disk is read-only.
-    if (lstatSync(path, { throwIfNoEntry: false }) !== undefined) unlinkSync(path);
+    unlinkIfThere(path);
     syncFolder(dirname(path));
   } catch (caught) {
     throw storageRefusal(path, caught);
   }
+}
+
+/** The error of `rmSync` in Node 24 does not say that the disk is read-only. */
+function unlinkIfThere(path: string): void {
+  if (lstatSync(path, { throwIfNoEntry: false }) !== undefined) unlinkSync(path);
 }
 
 /** Syncs a folder's entries to the disk: without this a power cut may undo a rename. */

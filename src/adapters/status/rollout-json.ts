@@ -73,7 +73,7 @@ const brief = {
   frozenBy: strings.exactOptional().describe("The freezes that came after the publish, while it waits for them."),
   frozenOn: strings
     .exactOptional()
-    .describe("The first bolts that wait for a freeze which is not in force on this bolt."),
+    .describe("Up to ten other bolts on which a freeze holds the rollout. It is left out if frozenBy is set."),
   overdue: strings.exactOptional().describe("The first machines whose run of it does not end, or is not reported."),
 };
 

@@ -84,7 +84,7 @@ export function holdTexts({ heldBy, unfitCanaries, frozenBy, frozenOn, overdue }
       : []),
     ...(unfitCanaries.length > 0 ? [`it waits for the canary ${unfit}, which is off, gone or unable to tell`] : []),
     ...(frozenBy === undefined ? [] : [`it waits for the end of the freeze ${frozenBy.join(", ")}`]),
-    ...(frozenOn === undefined ? [] : [`it waits for a freeze that is still in force on ${frozenOn.join(", ")}`]),
+    ...(frozenOn === undefined ? [] : [`it waits for a freeze that is in force on ${frozenOn.join(", ")}`]),
     ...(overdue === undefined ? [] : [`it waits for ${overdue.join(", ")}, whose run does not end or is not reported`]),
   ];
 }
@@ -135,7 +135,8 @@ export function nextStepOf(rollout: RolloutBriefJson): string | null {
   if (rollout.frozenBy !== undefined)
     return "run vigocli config unfreeze. To continue without the frozen machines instead, publish again";
   const [frozen] = rollout.frozenOn ?? [];
-  if (frozen !== undefined) return `if this lasts, run vigocli config unfreeze on bolt ${frozen}`;
+  if (frozen !== undefined)
+    return `run vigocli config freezes on bolt ${frozen}. If the freeze should be over, run vigocli config unfreeze there`;
   if (unfitCanaries.length > 0) return "start that machine, or publish again, which chooses other canaries";
   const [late] = rollout.overdue ?? [];
   if (late !== undefined)

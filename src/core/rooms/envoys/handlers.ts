@@ -21,6 +21,7 @@ import * as unconfirmed from "./check-in/unconfirmed.ts";
 import type { ContactRequest } from "../../fleet-model/agent.ts";
 import type { EnvoyId } from "../../kernel/id.ts";
 import { parseHostname } from "../../pattern/hostname.ts";
+import { hasDeparted } from "../../roster/view.ts";
 import type { CallId, World } from "../context.ts";
 import { waitReply } from "./check-in/replies.ts";
 import { askCopies, catchUp, foundIn, needsCopiesForName, whyNotByCopies } from "./standby/copy-lookup.ts";
@@ -99,7 +100,11 @@ function enrollOrRename(
   { call, request, from }: Extract<CopiedEnrollment, { type: "peer-enroll" }>,
   ctx: EnvoysContext,
 ): void {
-  if (request.isRename !== true || request.last === null) enrollment.enrollForPeer(room, call, request, ctx);
+  const { roster, self } = ctx.world;
+  // The peer may not have heard that this bolt is out, and that its records count for nothing.
+  if (self !== null && hasDeparted(roster.view(), self))
+    ctx.respond(call, enrollment.refusedReply("peer-enrolled", refusals.ownerUnavailable(null)));
+  else if (request.isRename !== true || request.last === null) enrollment.enrollForPeer(room, call, request, ctx);
   else renameForPeer(room, call, from, { ...request, last: request.last }, ctx);
 }
 

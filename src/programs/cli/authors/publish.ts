@@ -71,10 +71,11 @@ export async function publishFolder(
   return showPublished(session, withWarnings(same, warned));
 }
 
-/** Whether the live policy is published again, to end its rollout with --now or to get other canaries. */
+/** Whether the live policy is published again, for --now, for other canaries, or to leave frozen machines out. */
 async function needsNewRollout(session: Session, { now }: PublishOptions, { plan }: Policy): Promise<boolean> {
   const rollout = plan === undefined ? null : (await session.ask("rollout-status", {})).rollout;
-  return rollout !== null && isUnderWay(rollout) && (now === true || rollout.unfitCanaries.length > 0);
+  if (rollout === null || !isUnderWay(rollout)) return false;
+  return now === true || rollout.unfitCanaries.length > 0 || rollout.frozenBy !== undefined;
 }
 
 /** Signs the policy of an old version again, and publishes it as a new version. */

@@ -1,14 +1,19 @@
 /** What vigocli and the checks say of a rollout, and how `--wait` ends. */
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect, test } from "vitest";
 import { rolloutFindings } from "../../../../src/adapters/checks/rollout-checks.ts";
 import { encodePolicy } from "../../../../src/core/policy/codec.ts";
+import { policyDigest } from "../../../../src/core/policy/live.ts";
 import { authorNeeded } from "../../../../src/core/protocol/policy.ts";
 import type { RolloutStatus } from "../../../../src/core/protocol/rollouts.ts";
 import { ClientRefused } from "../../../../src/programs/admin-api/client.ts";
 import { verbs } from "../../../../src/programs/admin-api/verbs.ts";
+import { readOwnStacks } from "../../../../src/programs/cli/authors/live.ts";
 import { policySaying, released } from "../../../support/authors.ts";
 import { envoyReport, json, runAt, runReport, statusReport, type Run } from "../../../support/cli-world.ts";
 import { haltedRollout } from "../../../support/sample-rollout.ts";
+import { tempFolder } from "../../../support/temp-folder.ts";
 
 const running: RolloutStatus = { ...haltedRollout, state: "running", halts: [] };
 
@@ -81,6 +86,34 @@ test("the check fails at a halt without quoting a machine, and warns of a bolt t
   expect([halt?.result, hold?.result, calm?.result]).toEqual(["failed", "warning", "ok"]);
   expect(halt?.says).toBe("version 12 is halted in wave 2 of 3: web7.west.example.com and 1 more failed");
   expect(hold?.next).toContain("vigocli rollout skip west-1");
+});
+
+test("the status names another bolt on which a freeze holds the rollout", async () => {
+  const rollout = { ...running, frozenOn: ["west-1"] };
+  const { out, err } = await runAt("rollout status", () => json({ type: "rollout", rollout }));
+  expect(out + err).toMatch(/a freeze that is in force on west-1.*config freezes on bolt west-1/su);
+});
+
+test.each([
+  [{}, false],
+  [{ frozenBy: ["28045448772e"] }, true],
+])("authors can publish unchanged files again only if the rollout is stuck (%j)", async (hold, isNew) => {
+  const stacks = tempFolder();
+  mkdirSync(join(stacks, "configcrates"));
+  writeFileSync(join(stacks, "configcrates", "a.vgo"), "resources: [{file: /motd, content: hello}]");
+  writeFileSync(join(stacks, "envoys.vgo"), '- {match: "*", crates: [a]}');
+  writeFileSync(join(stacks, "rollout.vgo"), "waves: [{canaries: 1}, rest]");
+  const bytes = encodePolicy(released(1, { policy: readOwnStacks(stacks).policy }));
+  const live = { version: 12, tree: policyDigest(bytes), row: null, author: null, authorName: "east-1", comment: "" };
+  const versions = [{ ...live, wallMs: 0, isLive: true, isHeld: true, refusedFor: null }];
+  const { asked } = await runAt(`config publish --dry-run --stacks ${stacks}`, (verb) => {
+    if (verb === "authors") return json({ type: "authors", isOn: true, signing: null });
+    if (verb === "rollout-status") return json({ type: "rollout", rollout: { ...running, ...hold } });
+    if (verb === "config-history") return json({ type: "policy-history", versions, older: 0 });
+    if (verb === "config-export") return json({ type: "policy-export", version: 12, bytes, unseen: null });
+    return json({ type: "refused", refusal: authorNeeded, row: null });
+  });
+  expect(asked.at(-1)?.verb).toBe(isNew ? "config-release" : "rollout-status");
 });
 
 test("a signed abort is not held up by bolts that are too old for the base", async () => {

@@ -77,12 +77,9 @@ export function enrollAt(bolt: BoltId, call: CallId, newcomer: EnrollmentRequest
 /** Enrolls an agent for a peer. This bolt must be the owner of the hostname; it does not pass the agent on. */
 export function enrollForPeer(room: EnvoysRoom, call: CallId, newcomer: EnrollmentRequest, ctx: EnvoysContext): void {
   const { envoy, hostname } = newcomer;
-  const { roster, self } = ctx.world;
-  // The peer may not have heard that this bolt is out, and that its records count for nothing.
-  const isOut = self !== null && hasDeparted(roster.view(), self);
-  if (!isOut && isKnown(room, envoy)) return answerKnown(room, call, envoy, "peer-enrolled", ctx);
-  const owner = roster.routing().route(hostname)?.owner.bolt;
-  if (owner !== self) {
+  if (isKnown(room, envoy)) return answerKnown(room, call, envoy, "peer-enrolled", ctx);
+  const owner = ctx.world.roster.routing().route(hostname)?.owner.bolt;
+  if (owner !== ctx.world.self) {
     mark("a relayed enrollment reached a bolt that does not own the hostname");
     const refusal = refusals.ownerUnavailable(owner === undefined ? null : nameOf(ctx.world, owner));
     return ctx.respond(call, refusedReply("peer-enrolled", refusal));
