@@ -4,15 +4,16 @@
  */
 import type { HeldPolicy } from "../../../src/core/agent/machine.ts";
 import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
+import type { AppliedRun } from "../../../src/core/fleet-model/run.ts";
 import type { AgentAct } from "../../world/context.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { Judge, Scene } from "../judge.ts";
-import { Followed } from "./patience.ts";
+import { Followed, isOwnTakeBack } from "./patience.ts";
 
 interface Watched {
   /** The life in which it has taken a push that no check-in has followed, and the checks that found it idle since. */
   push: { readonly life: number; idle: number } | null;
-  run: { readonly policy: HeldPolicy; isWithdrawn: boolean; isCut: boolean } | null;
+  run: { policy: HeldPolicy; isWithdrawn: boolean; isCut: boolean } | null;
 }
 
 export class Interruptions implements Judge {
@@ -21,6 +22,12 @@ export class Interruptions implements Judge {
 
   constructor(scene: Scene) {
     this.#scene = scene;
+  }
+
+  /** A machine that has taken its version back runs another catalog than the one that it holds. */
+  onRun(envoy: SimEnvoy, { fingerprint }: AppliedRun): void {
+    const run = this.#followed.states.get(envoy)?.run;
+    if (run && isOwnTakeBack(envoy, fingerprint)) run.policy = envoy.work?.guard?.before ?? run.policy;
   }
 
   onAgent(envoy: SimEnvoy, act: AgentAct, message?: AgentRequest | AgentReply): void {
