@@ -985,7 +985,7 @@ rollouts:
     about: rollouts
     in: src/core/rooms/rollouts/rollouts.ts
     replace: for (const watch of state.watches.values()) {
-    with: if (isNew) dropAllWatches(state); for (const watch of state.watches.values()) {
+    with: if (isNew) state.watches.clear(); for (const watch of state.watches.values()) {
   failing-before-forgotten:
     bug: A bolt does not read from a machine's mark that it was failing before.
     about: rollouts
