@@ -26,7 +26,7 @@ import { nameOf, ownName } from "../../../roster/names.ts";
 import type { World } from "../../context.ts";
 import { whyNoWrites } from "../../storage.ts";
 import { offer } from "./hand-over.ts";
-import { isMovable } from "./known-moves.ts";
+import { isMovable, isOfferedBack } from "./known-moves.ts";
 import * as refusals from "../refusals.ts";
 import { envoysLimits, refuseHandOver, type EnvoysRoom, type EnvoysContext } from "../state.ts";
 import { accepts, whyNotAccepted } from "../../accepted-bolts.ts";
@@ -52,7 +52,7 @@ export function whyNotDrain(room: EnvoysRoom, request: DrainRequest, world: Worl
     case "cancel": {
       const name = ownName(world);
       if (room.moves.orderedDrain === null) return refusals.notDraining(name);
-      return leftToDrain(room, world) + room.ledger.underway() === 0 ? refusals.drainDone(name) : null;
+      return leftToDrain(room, world) + underwayFrom(room, world) === 0 ? refusals.drainDone(name) : null;
     }
     case "start": {
       const others = targets(world);
@@ -144,10 +144,18 @@ function handOverDrained(room: EnvoysRoom, envoy: EnvoyId, drain: Drain, others:
 
 export function drainReport(room: EnvoysRoom, drain: Drain | null, plan: MoveReport["plan"], world: World): MoveReport {
   const left = leftToDrain(room, world);
-  const underway = room.ledger.underway();
+  const underway = underwayFrom(room, world);
   const bolt = world.self ?? ("" as BoltId);
   const began = drain?.began === undefined ? {} : { began: drain.began };
-  return { bolt, state: stateOf(drain, left, underway), left, underway, ...began, plan, stragglers: stragglers(room) };
+  return {
+    bolt,
+    state: stateOf(drain, left, underway),
+    left,
+    underway,
+    ...began,
+    plan,
+    stragglers: stragglers(room, world),
+  };
 }
 
 /** Served envoys, and expected ones unless their target is too old to take them. */
@@ -155,6 +163,17 @@ function leftToDrain(room: EnvoysRoom, world: World): number {
   const isLeft = (envoy: EnvoyId): boolean =>
     !isTargetTooOld(room, envoy) && isMovable(room, room.ledger.get(envoy)?.record, world);
   return room.ledger.held() + [...room.ledger.expectedEnvoys()].filter(isLeft).length;
+}
+
+/** How many envoys were handed over and have not arrived anywhere. */
+export function underwayFrom(room: EnvoysRoom, world: World): number {
+  return room.ledger.underway() + offeredBack(room, world).length;
+}
+
+function offeredBack(room: EnvoysRoom, world: World): readonly EnvoyRecord[] {
+  return [...room.ledger.expectedEnvoys()]
+    .flatMap((envoy) => room.ledger.get(envoy)?.record ?? [])
+    .filter((record) => isOfferedBack(room, record, world));
 }
 
 export function isTargetTooOld({ moves }: EnvoysRoom, envoy: EnvoyId): boolean {
@@ -222,7 +241,7 @@ export function homeTarget({ hostname, placedBy }: EnvoyRecord, world: World): M
 }
 
 /** Envoys that could not be handed over, then those that were and have not arrived. */
-export function stragglers(room: EnvoysRoom): MoveReport["stragglers"] {
+export function stragglers(room: EnvoysRoom, world: World): MoveReport["stragglers"] {
   const named: { envoy: EnvoyId; hostname: Hostname; why: string }[] = [];
   for (const [envoy, { why }] of room.moves.refused) {
     const record = room.ledger.get(envoy)?.record;
@@ -236,6 +255,9 @@ export function stragglers(room: EnvoysRoom): MoveReport["stragglers"] {
       named.push({ envoy, hostname: record.hostname, why: notArrived });
     }
   }
+  for (const { envoy, hostname } of offeredBack(room, world))
+    if (named.length < drainLimits.stragglers && !room.moves.refused.has(envoy))
+      named.push({ envoy, hostname, why: notArrived });
   return named;
 }
 

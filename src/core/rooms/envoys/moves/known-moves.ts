@@ -222,6 +222,17 @@ export function isMovable(room: Room, record: EnvoyRecord | undefined, world: Wo
 }
 
 /**
+ * Whether the envoy was handed over from here, never arrived, and has been offered back without a confirmation. The
+ * offer has replaced the record of the hand-over, but the agent still knows this bolt as its own.
+ */
+export function isOfferedBack(room: Room, record: EnvoyRecord, world: World): boolean {
+  if (record.state.type !== "granted" || record.state.how !== "offered" || record.state.base?.owner !== world.self)
+    return false;
+  const isServed = world.roster.view().members.some(({ id }) => servedAt(room, id, record, world) !== undefined);
+  return !isServed && !isMovable(room, record, world);
+}
+
+/**
  * Whether a grant may come from a rename, which uses a token and skips a generation. Such an envoy is in its source's
  * fleet under the old hostname, so no look-up under the new one shows whether the source still serves it.
  */

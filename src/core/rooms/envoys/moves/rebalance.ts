@@ -37,6 +37,7 @@ import {
   isTargetTooOld,
   movePageMax,
   stragglers,
+  underwayFrom,
   targets,
   moveInterval,
   whyNotDrain,
@@ -149,10 +150,10 @@ export function rebalanceReport(
     bolt: world.self ?? ("" as BoltId),
     state: rebalance === null ? "active" : "rebalancing",
     left: plan.reduce((sum, { envoys }) => sum + envoys, 0),
-    underway: room.ledger.underway(),
+    underway: underwayFrom(room, world),
     plan,
     // Those under way are named even after the rebalance has ended.
-    stragglers: stragglers(room),
+    stragglers: stragglers(room, world),
   };
 }
 
