@@ -157,9 +157,13 @@ export class Waves implements RolloutJudge {
   #mayBePassedOver(rollout: Rollout, server: SimProcess): boolean {
     const isChoosy = this.#scene.world.processes.some((one) => !acceptsFrom(server, one));
     const isFenced = server.status()?.bolts.some(({ id, marks }) => id === server.id && marks.includes("fenced"));
+    const hasReturned = rollout
+      .orders("return")
+      .some(({ answer }) => answer?.type !== "returned" || answer.bolt === server.id);
     return (
       isChoosy ||
       isFenced === true ||
+      hasReturned ||
       rollout.mayBeLeftOut(server) ||
       rollout.orders("takeover", "promote", "remove", "join").length > 0
     );
