@@ -1,8 +1,7 @@
 /** Installs releases on the servers and agents of a run, and remembers for the excuses who has had the earlier one. */
 import { Malformed } from "../../src/core/kernel/bytes.ts";
 import type { BoltId, EnvoyId } from "../../src/core/kernel/id.ts";
-import { matches, parsePattern } from "../../src/core/pattern/glob.ts";
-import { parseHostname } from "../../src/core/pattern/hostname.ts";
+import { matchesText } from "../../src/core/pattern/glob.ts";
 import { decodePolicy, policyLevel } from "../../src/core/policy/codec.ts";
 import type { AdminRequest } from "../../src/core/protocol/admin.ts";
 import type { Checker } from "../check/checker.ts";
@@ -38,15 +37,9 @@ export function mixReleases(
   for (const server of world.processes)
     run.installServer(server, bolts.each[server.name]?.release ?? bolts.release ?? "current");
   world.onNewEnvoy = (envoy) => {
-    const own = Object.entries(agents?.each ?? {}).find(([pattern]) => isMatch(pattern, envoy.hostname));
+    const own = Object.entries(agents?.each ?? {}).find(([pattern]) => matchesText(pattern, envoy.hostname));
     run.installAgent(envoy, own?.[1].release ?? agents?.release ?? "current");
   };
-}
-
-function isMatch(patternText: string, hostnameText: string): boolean {
-  const pattern = parsePattern(patternText);
-  const hostname = parseHostname(hostnameText);
-  return pattern.ok && hostname.ok && matches(pattern.value, hostname.value);
 }
 
 interface Install {

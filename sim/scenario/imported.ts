@@ -7,8 +7,8 @@ import { Document } from "yaml";
 import { z } from "zod";
 import { append } from "../../src/core/kernel/collections.ts";
 import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
-import { matches, parsePattern } from "../../src/core/pattern/glob.ts";
-import { isHostname, parseHostname } from "../../src/core/pattern/hostname.ts";
+import { matchesText } from "../../src/core/pattern/glob.ts";
+import { isHostname } from "../../src/core/pattern/hostname.ts";
 import { validateValue } from "../../src/adapters/yaml/complaints.ts";
 import { hostnamesMax } from "./steps/enrollment-steps.ts";
 
@@ -162,14 +162,8 @@ function hostnameFor(bolt: AliasedBolt, aliased: readonly AliasedBolt[]): string
  * The alias of the bolt that owns a hostname. The oldest bolt that matches wins, as in a roster without later claims.
  */
 function ownerOf(numbered: string, n: number, aliased: readonly AliasedBolt[]): string | undefined {
-  const hostname = parseHostname(numbered.replaceAll("{n}", String(n)));
-  if (!hostname.ok) return undefined;
-  return aliased.find(({ patterns }) =>
-    patterns.some((text) => {
-      const pattern = parsePattern(text);
-      return pattern.ok && matches(pattern.value, hostname.value);
-    }),
-  )?.alias;
+  const hostname = numbered.replaceAll("{n}", String(n));
+  return aliased.find(({ patterns }) => patterns.some((pattern) => matchesText(pattern, hostname)))?.alias;
 }
 
 function commentOf(

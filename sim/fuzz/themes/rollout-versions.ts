@@ -1,4 +1,5 @@
 /** The versions of the topic `rollouts`. They differ in the ports of their lines, so each changes some machines or all. */
+import { matchesText } from "../../../src/core/pattern/glob.ts";
 import { harmKinds } from "../../world/harms.ts";
 import { someBolt } from "../config-events.ts";
 import { momentText, type EventInput, type GeneratorContext } from "../event-group.ts";
@@ -47,7 +48,7 @@ export class Versions {
     const after = momentText(random.pick([0, 0, 0.5, 1, 1.5, 6, 12]) * this.checkinMs);
     const drawn = random.pick(["*", "*", "web1.*", random.pick(this.machines), `*.b${random.between(1, 2)}.*`]);
     // A scenario file with a pattern that matches no machine could not be read again.
-    const envoys = this.machines.some((hostname) => hostname.includes(drawn.replaceAll("*", ""))) ? drawn : "*";
+    const envoys = this.machines.some((hostname) => matchesText(drawn, hostname)) ? drawn : "*";
     const port = { resource: "file /etc/site.conf", contains: `listen ${this.#port};` };
     return { does: random.pick(harmKinds), ...port, after, envoys, ...given };
   }

@@ -10,8 +10,7 @@ import {
 } from "../../../src/core/fleet-model/statement.ts";
 import { memoized } from "../../../src/core/kernel/collections.ts";
 import type { EnvoyId } from "../../../src/core/kernel/id.ts";
-import { matches, parsePattern } from "../../../src/core/pattern/glob.ts";
-import { parseHostname } from "../../../src/core/pattern/hostname.ts";
+import { matchesText } from "../../../src/core/pattern/glob.ts";
 import type { ScenarioEvent } from "../../scenario/grammar.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
@@ -118,7 +117,7 @@ export class Machines {
     const asksAnew = "do" in event && ["rename", "rename-with", "enrol-again"].includes(event.do);
     if (!asksAnew || !("envoys" in event) || typeof event.envoys !== "string") return;
     for (const machine of this.#byKey.values())
-      if (fits(event.envoys, machine.envoy.hostname)) machine.askingSinceUs ??= this.#enteredUs;
+      if (matchesText(event.envoys, machine.envoy.hostname)) machine.askingSinceUs ??= this.#enteredUs;
   }
 
   onRequest(sent: SentRequest): void {
@@ -194,10 +193,4 @@ export function isNamed({ envoy, asked }: Machine, text: string): boolean {
   const wanted = text.toLowerCase();
   const names = [...asked, ...envoy.askedNames];
   return envoy.id.startsWith(wanted) || names.some((name) => `${name}.`.startsWith(`${wanted}.`));
-}
-
-export function fits(pattern: string, name: string): boolean {
-  const parsed = parsePattern(pattern);
-  const hostname = parseHostname(name);
-  return parsed.ok && hostname.ok && matches(parsed.value, hostname.value);
 }

@@ -3,13 +3,14 @@
  * revoked, and at each bolt only its count. A machine is refused a token only for one of these reasons.
  */
 import type { Refusal } from "../../../src/core/kernel/refusal.ts";
+import { matchesText } from "../../../src/core/pattern/glob.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
 import { ignoranceOf, useGivenBack } from "./excuses.ts";
 import { mayBeCut, mayHaveForgotten, type Facts } from "./facts.ts";
 import { mayBeInherited, type MadeToken } from "./kept-tokens.ts";
-import { fits, idOf, type Admission, type Enroll, type Machine } from "./machines.ts";
+import { idOf, type Admission, type Enroll, type Machine } from "./machines.ts";
 import type { News } from "./news.ts";
 
 /** A restored bolt gets back each use of a token for at most this many machines. */
@@ -99,7 +100,7 @@ export class Tokens {
 
     const news = isFollowed ? grapevine.tell([owner]) : null;
     token.uses.push({ ...admission, atUs: scene.world.loop.nowUs, news });
-    if (!fits(pattern, assignment.hostname)) fail("for other hostnames");
+    if (!matchesText(pattern, assignment.hostname)) fail("for other hostnames");
     if (deciders.every((one) => clocks.earliestMs(one, sinceUs) >= expiresMs)) fail("that has expired");
     const departure = this.#departures.get(issuer);
     const isOut = departure !== undefined && isKnown(departure) && !mayBeCut(scene) && !this.#isMember(issuer, owner);
@@ -120,7 +121,7 @@ export class Tokens {
     const isRight =
       code === "VOUCHER_EXPIRED"
         ? clocks.latestOfAllMs() >= expiresMs
-        : !fits(pattern, request.hostname) ||
+        : !matchesText(pattern, request.hostname) ||
           machines.isSample() ||
           this.mayBeRevoked(token) ||
           this.mayBeVoid(token) ||

@@ -5,7 +5,7 @@
 import { memoizedByText } from "../kernel/collections.ts";
 import { done, refused, type Outcome, type Refusal } from "../kernel/refusal.ts";
 import { alphabet, firstAlphanumeric, hasCharacter, onlyCharacter, placeOf } from "./alphabet.ts";
-import { isHostname, type Hostname } from "./hostname.ts";
+import { isHostname, parseHostname, type Hostname } from "./hostname.ts";
 import { anyName, tokenize, type Step } from "./steps.ts";
 import { shortestHostname } from "./witness.ts";
 
@@ -117,6 +117,13 @@ function literalRun(steps: readonly Step[]): string[] {
     characters.push(character);
   }
   return characters;
+}
+
+/** Like `matches`, for texts that have not been parsed. An invalid pattern or hostname matches nothing. */
+export function matchesText(pattern: string, hostname: string): boolean {
+  const parsed = parsePattern(pattern);
+  const name = parseHostname(hostname);
+  return parsed.ok && name.ok && matches(parsed.value, name.value);
 }
 
 /**

@@ -158,6 +158,11 @@ export type RolloutAnswer =
       readonly dryRun: boolean;
     };
 
+/** Whether publishing the same policy again gets the rollout going: with other canaries, or without frozen machines. */
+export function isStuck(rollout: { readonly unfitCanaries: readonly string[]; readonly frozenBy?: unknown }): boolean {
+  return rollout.unfitCanaries.length > 0 || rollout.frozenBy !== undefined;
+}
+
 /** `named` is the version that an order names, and `candidate` the one that is being rolled out. */
 export function noRollout(named: number | undefined, candidate: number | null): Refusal {
   const message =

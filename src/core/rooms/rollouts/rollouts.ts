@@ -23,7 +23,7 @@ import { clonePlain } from "../../kernel/collections.ts";
 import type { EnvoyId } from "../../kernel/id.ts";
 import type { Deadline } from "../../kernel/time.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
-import type { RolloutBrief, RolloutStatus } from "../../protocol/rollouts.ts";
+import { isStuck, type RolloutBrief, type RolloutStatus } from "../../protocol/rollouts.ts";
 import { accepts } from "../accepted-bolts.ts";
 import type { CallId, Fact, World } from "../context.ts";
 import { keyOf, ordersOf } from "../rollout-acts.ts";
@@ -153,7 +153,7 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
 
   isStuck(world: World): boolean {
     const brief = this.brief(world);
-    return brief !== null && (brief.unfitCanaries.length > 0 || brief.frozenBy !== undefined);
+    return brief !== null && isStuck(brief);
   }
 
   standaloneActs(): readonly RecordedAct[] {

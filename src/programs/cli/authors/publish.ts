@@ -15,6 +15,7 @@ import { wallText } from "../../../core/kernel/time.ts";
 import { withPlan } from "../../../core/policy/codec.ts";
 import type { Policy } from "../../../core/policy/policy.ts";
 import { planChanged } from "../../../core/protocol/policy.ts";
+import { isStuck } from "../../../core/protocol/rollouts.ts";
 import { versionIsLive, versionUnreadable } from "../../../core/rooms/policy/refusals.ts";
 import { showPublished, type Published, type PublishOptions } from "../policy/publish-output.ts";
 import { badUsage, type Session } from "../session.ts";
@@ -75,7 +76,7 @@ export async function publishFolder(
 async function needsNewRollout(session: Session, { now }: PublishOptions, { plan }: Policy): Promise<boolean> {
   const rollout = plan === undefined ? null : (await session.ask("rollout-status", {})).rollout;
   if (rollout === null || !isUnderWay(rollout)) return false;
-  return now === true || rollout.unfitCanaries.length > 0 || rollout.frozenBy !== undefined;
+  return now === true || isStuck(rollout);
 }
 
 /** Signs the policy of an old version again, and publishes it as a new version. */
