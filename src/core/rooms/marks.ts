@@ -96,10 +96,12 @@ export function isAhead({ version, published }: HeldVersion, world: World): bool
   if (published === null) return !isLastWordHere(world) && isNumberAhead(version, world);
   const { policies } = world.roster.view();
   const served = policies.findLastIndex(({ row }) => row === world.policy?.row);
-  if (world.roster.get(published.row) !== undefined)
-    return policies
-      .slice(served + 1)
-      .some(({ row, author, tree }) => row === published.row && accepts(world, author) && !world.isBarred(tree));
+  if (world.roster.get(published.row) !== undefined) {
+    const held = policies.slice(served + 1).find(({ row }) => row === published.row);
+    if (held === undefined || !accepts(world, held.author)) return false;
+    // A new list of authors bars the served version too, while the files of the next one are still being fetched.
+    return !world.isBarred(held.tree) || (world.policy !== null && world.isBarred(world.policy.digest));
+  }
   const isAbsurd = version > highestNumber(world) + leadMax;
   return !policies
     .slice(0, served + 1)
