@@ -125,7 +125,8 @@ export function checkLines(lines: readonly PolicyLine[], reads: readonly LoadedC
   const items = checkWhole(first, reads, found);
   if (others.length === 0) return;
   // What an expanded crate has for single lines is made anew for each of them.
-  const owns = new Map(lines.map((line) => [line, itemsOf(reads, line, addedFor)]));
+  const expanded = reads.filter(({ crate }) => crate.expansion !== undefined);
+  const owns = new Map(expanded.length === 0 ? [] : lines.map((line) => [line, itemsOf(expanded, line, addedFor)]));
   const ownSubjects = new Set([...owns.values()].flatMap((own) => own.map(({ resource }) => subjectKey(resource))));
   const usual = items.filter(({ from, at }) => at < usualCount(from.crate));
   const varying = varyingItems(usual, new Set(first.variables.map(([name]) => name)), ownSubjects);

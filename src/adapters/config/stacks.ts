@@ -57,6 +57,7 @@ import { secretsLevel } from "../../core/policy/secrets.ts";
 import { resolveConditions, selectionKey } from "./stacks-conditions.ts";
 import { resolveRequires } from "./stacks-requires.ts";
 import { SharedValues } from "./stacks-shared.ts";
+import { smallerPolicy } from "./stacks-sources.ts";
 
 /** A policy as it is published. */
 export interface StacksRead {
@@ -95,10 +96,6 @@ const sections: ReadonlySet<unknown> = new Set([
   "notify",
 ]);
 const mayBeEmpty = (path: Path): boolean => sections.has(path.at(-1)) && !isText(path);
-
-/** The advice for a policy that is too large as a whole. */
-export const smallerPolicy =
-  "Let one pattern stand for machines that are alike, and put large contents into files/, named with `source`.";
 
 /** A line, and where it was written. */
 interface PlacedLine {
@@ -300,7 +297,7 @@ function checkTogether(
   found.add(files.secrets.resolve(crates));
   found.add(files.shared.trim(crates));
   const readsOf = (names: readonly string[]): readonly LoadedCrate[] =>
-    [...new Set(names)].flatMap((name) => crates.get(name) ?? []);
+    [...new Set(names)].map((name) => crates.get(name)).filter((read) => read !== undefined);
   const alike = new Map<string, PolicyLine[]>();
   const byMatch = new Map<string, PlacedLine>();
   for (const placed of files.lines) {

@@ -1,4 +1,4 @@
-/** Tunes V8's garbage collector for a process that holds many connections. */
+/** Tunes V8's garbage collector for a server. */
 import { setFlagsFromString } from "node:v8";
 
 /** The releases of V8, those of Node 24 to 26, that are known to have the flag; others complain of it on stderr. */
@@ -13,4 +13,12 @@ const lastV8 = 14;
 export function collectForManyConnections(): void {
   const v8 = Number.parseInt(process.versions.v8, 10);
   if (v8 >= firstV8 && v8 <= lastV8) setFlagsFromString("--external-memory-accounted-in-global-limit");
+}
+
+/**
+ * Lets the threads that start from now on fill 256 MiB before their first full collection. A thread that builds one
+ * large value and then ends has little to free, and would mark all that it has built each time its heap grows.
+ */
+export function collectLateInNewThreads(): void {
+  setFlagsFromString("--initial-old-space-size=256");
 }

@@ -18,6 +18,14 @@ export function envoyValues(hostname: string, facts: Facts, os: string = "linux"
 
 const placeholder = /\{\{\{\{|\{\{\s*([a-z][a-z0-9_.]*)\s*\}\}/gu;
 
+/** `matchAll` would copy the expression for each text. */
+function placeholdersIn(text: string): RegExpExecArray[] {
+  const all = [];
+  placeholder.lastIndex = 0;
+  for (let found = placeholder.exec(text); found !== null; found = placeholder.exec(text)) all.push(found);
+  return all;
+}
+
 /** The text with all known names replaced by their values. */
 export function fillText(text: string, valueOf: (name: string) => string | undefined): string {
   if (!text.includes("{{")) return text;
@@ -31,7 +39,7 @@ export function fillText(text: string, valueOf: (name: string) => string | undef
 /** Maximum growth of a text in bytes when its names get values of at most these lengths. */
 export function growthBytes(text: string, longest: ReadonlyMap<string, number>): number {
   let growth = 0;
-  for (const [whole, name] of text.matchAll(placeholder)) {
+  for (const [whole, name] of placeholdersIn(text)) {
     if (name !== undefined) growth += Math.max(0, (longest.get(name) ?? 0) - whole.length);
   }
   return growth;
@@ -39,9 +47,9 @@ export function growthBytes(text: string, longest: ReadonlyMap<string, number>):
 
 /** The names left in a text, each once, in order. */
 export function namesIn(text: string): string[] {
-  const names = new Set<string>();
   if (!text.includes("{{")) return [];
-  for (const [, name] of text.matchAll(placeholder)) if (name !== undefined) names.add(name);
+  const names = new Set<string>();
+  for (const [, name] of placeholdersIn(text)) if (name !== undefined) names.add(name);
   return [...names];
 }
 

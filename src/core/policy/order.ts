@@ -28,7 +28,10 @@ export function sortResources(declared: readonly Resource[], known?: Known): Sor
 /** A cycle in the relations of all these declarations together, whatever their conditions are; null without one. */
 export function cycleIn(declared: readonly Resource[]): readonly string[] | null {
   const joined = new Map<string, Resource>();
+  const related = new Set(declared.flatMap(({ dependsOn, notify }) => [...dependsOn, ...notify]));
+  for (const one of declared) if (one.dependsOn.length + one.notify.length > 0) related.add(resourceId(one));
   for (const one of declared) {
+    if (!related.has(resourceId(one))) continue;
     const { dependsOn = [], notify = [] } = joined.get(resourceId(one)) ?? {};
     const both = { dependsOn: [...dependsOn, ...one.dependsOn], notify: [...notify, ...one.notify] };
     joined.set(resourceId(one), { ...one, ...both });

@@ -1,7 +1,8 @@
 /** Runs a job on the YAML of a policy in a thread of its own (stacks-worker.ts). */
 import { Worker } from "node:worker_threads";
-import type { StacksPrint } from "../../adapters/config/stacks-folder.ts";
+import type { StacksPrint } from "../../adapters/config/stacks-sources.ts";
 import type { PlanFile } from "../../adapters/config/stacks-rollout.ts";
+import { collectLateInNewThreads } from "../../adapters/os/garbage-collector.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import type { SourceFile } from "../../core/policy/policy.ts";
 
@@ -34,6 +35,7 @@ const resourceLimits = { maxYoungGenerationSizeMb: 96 };
 export function inThread(job: ReadJob): Promise<StacksResult | null>;
 export function inThread(job: HideJob): Promise<readonly SourceFile[] | null>;
 export function inThread(job: StacksJob): Promise<unknown> {
+  collectLateInNewThreads();
   return new Promise((resolve, reject) => {
     const thread = new Worker(threadUrl(), { workerData: job, resourceLimits });
     const timer = setTimeout(() => {

@@ -1,0 +1,122 @@
+/**
+ * Reads the files of stacks/ from disk: plain files in fixed places, no links, with limits on number and size (T42,
+ * T47). Nothing here parses YAML, so `isUnchanged` does not pay for loading the parser and the schemas.
+ */
+import { lstatSync, readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { sha256Hex } from "../../core/kernel/digest.ts";
+import { filesOf } from "../../core/policy/file-source.ts";
+import { policyLimits, type Policy, type SourceFile } from "../../core/policy/policy.ts";
+import type { FileSource } from "../../core/policy/resource.ts";
+import { cratesFolder, linesPath, policyFolders } from "../../core/policy/validity.ts";
+import { createProblem, type Problem } from "../yaml/problem.ts";
+import { readWithDigest } from "./stacks-pull.ts";
+import { decodeText, notUtf8 } from "../input/text.ts";
+import { filesFolder } from "../../core/policy/kinds/files.ts";
+
+/** The advice for a policy that is too large as a whole. */
+export const smallerPolicy =
+  "Let one pattern stand for machines that are alike, and put large contents into files/, named with `source`.";
+
+/** Identifies all that a policy was made from: its .vgo files by one digest, and the files that those name. */
+export interface StacksPrint {
+  readonly sources: string;
+  readonly files: readonly FileSource[];
+}
+
+export function printOf(policy: Policy): StacksPrint {
+  return { sources: digestOf(policy.sources), files: filesOf(policy) };
+}
+
+/** Whether the folder still gives the policy of this print. That takes a fraction of the time of reading it. */
+export function isUnchanged(folder: string, { sources, files }: StacksPrint): boolean {
+  const found = findFiles(folder, folder);
+  if (found.problems.length > 0 || digestOf(found.files) !== sources) return false;
+  return files.every(({ path, digest }) => readWithDigest(folder, path, digest) !== null);
+}
+
+function digestOf(sources: readonly SourceFile[]): string {
+  return sha256Hex(JSON.stringify(sources.map(({ path, text }) => `${path} ${sha256Hex(text)}`).sort()));
+}
+
+interface FoundFiles {
+  readonly files: SourceFile[];
+  readonly problems: Problem[];
+}
+
+export function findFiles(folder: string, shownAs: string): FoundFiles {
+  const found: FoundFiles = { files: [], problems: [] };
+  const addProblem = (path: string, message: string, line = 1): void =>
+    void found.problems.push(
+      createProblem("CONFIG_INVALID", join(shownAs, path), { line, column: 1 }, [], { message }),
+    );
+  let left: number = policyLimits.bytes;
+  const take = (path: string): void => {
+    if (found.files.length >= policyLimits.sources)
+      return addProblem(path, `More than ${policyLimits.sources} files are not read; join small ones.`);
+    const read = readSource(join(folder, path), left);
+    if ("trouble" in read) return addProblem(path, read.trouble, read.line);
+    left -= read.size;
+    found.files.push({ path, text: read.text });
+  };
+  const walk = (inner: string): void => {
+    for (const entry of entriesOf(join(folder, inner), addProblem)) {
+      const path = inner === "" ? entry.name : `${inner}/${entry.name}`;
+      // Files of editors and version control are skipped.
+      if (entry.name.startsWith(".") || entry.name.endsWith("~")) continue;
+      // A file in there is read only when a resource names it as its `source`.
+      if (entry.isDirectory() && path === filesFolder) continue;
+      if (entry.isFile()) take(path);
+      else if (entry.isDirectory() && policyFolders.includes(path)) walk(path);
+      else addProblem(path, "Neither links nor further folders are read here.");
+      if (found.problems.length > 20) return;
+    }
+  };
+  walk("");
+  return found;
+}
+
+interface Entry {
+  readonly name: string;
+  readonly isFile: () => boolean;
+  readonly isDirectory: () => boolean;
+}
+
+function entriesOf(folder: string, addProblem: (path: string, message: string) => void): readonly Entry[] {
+  try {
+    return readdirSync(folder, { withFileTypes: true }).sort((a, b) => (a.name < b.name ? -1 : 1));
+  } catch (caught) {
+    addProblem("", troubleOf(caught));
+    return [];
+  }
+}
+
+type Reading = { readonly text: string; readonly size: number } | { readonly trouble: string; readonly line?: number };
+
+function readSource(path: string, limitBytes: number): Reading {
+  try {
+    const { size } = lstatSync(path);
+    if (size > limitBytes)
+      return { trouble: `The files together have more than ${policyLimits.bytes} bytes. ${smallerPolicy}` };
+    const { text, badLine } = decodeText(readFileSync(path));
+    return badLine === null ? { text, size } : { trouble: notUtf8, line: badLine };
+  } catch (caught) {
+    return { trouble: troubleOf(caught) };
+  }
+}
+
+/** The error as a sentence for the editors of these files, who may not be the user that reads them. */
+function troubleOf(caught: unknown): string {
+  const { code } = caught as NodeJS.ErrnoException;
+  switch (code) {
+    case "ENOENT":
+      return `There is no such folder or file; stacks/ holds ${linesPath} and ${cratesFolder}/.`;
+    case "ENOTDIR":
+      return `This is no folder; stacks/ holds ${linesPath} and ${cratesFolder}/.`;
+    case "EACCES":
+    case "EPERM":
+      return "The user of vigosrv may not read it; give the files to that user.";
+    default:
+      return `It cannot be read: ${code ?? String(caught)}.`;
+  }
+}
