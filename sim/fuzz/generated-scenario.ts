@@ -18,7 +18,7 @@ import { membershipTheme } from "./membership-events.ts";
 import { policyTheme } from "./policy-events.ts";
 import { processEvents } from "./process-events.ts";
 import { momentText, type EventGenerator, type EventGroup, type GeneratorContext } from "./event-group.ts";
-import { namedTwice, longFailover, standbyEvents } from "./standby-events.ts";
+import { namedTwice, standbyEpilogues, standbyEvents } from "./standby-events.ts";
 import { ifItFits, nextGroup, someOf } from "./swarm.ts";
 import { agentFaults, networkFaults, serverFaults } from "./temporary-faults.ts";
 import type { Theme, ThemePlan } from "./theme.ts";
@@ -46,7 +46,7 @@ const standbyTheme: Theme = (context) => {
   return {
     groups: early === null ? [] : [early],
     events: standbyEvents(world.isMutual || random.percent(75) ? "b1" : "b2"),
-    epilogues: [longFailover],
+    epilogues: standbyEpilogues,
   };
 };
 

@@ -150,7 +150,7 @@ export const namedTwice: EventGenerator = (context) => {
  * The standby takes over, and is asked at last for the runs that it holds itself. Where there is a third bolt, the
  * standby is off in between, so the machines of the primary ask that bolt.
  */
-export const longFailover: EventGenerator = ({ actors, world, nowMs, faultsEndMs }) => {
+const longFailover: EventGenerator = ({ actors, world, nowMs, faultsEndMs }) => {
   const backMs = nowMs + 12_000 + 5 * world.checkinMs;
   if (backMs > faultsEndMs) return null;
   const until = momentText(backMs);
@@ -164,6 +164,30 @@ export const longFailover: EventGenerator = ({ actors, world, nowMs, faultsEndMs
     { atMs: backMs + repairMs + world.checkinMs, event: { do: "read-runs", on: standby, of: standby, limit: 500 } },
   ];
 };
+
+/** The standby's own database is restored from before a removal, so only its copy of the dead primary knows of that. */
+const removalInCopy: EventGenerator = ({ actors, world, nowMs, faultsEndMs }) => {
+  const backMs = nowMs + 15_000 + world.staleMs + 5 * world.checkinMs;
+  if (backMs > faultsEndMs) return null;
+  const envoy = `out${nowMs}.b1.example.com`;
+  const image = `unaware-${nowMs}`;
+  const others = actors.members().filter(({ name }) => name !== standby);
+  const dies = (bolt: string): EventInput => ({ fault: "crash", bolt, until: momentText(backMs) });
+  return [
+    { atMs: nowMs, event: { do: "enrol", on: primary, hostname: envoy } },
+    { atMs: nowMs + 2_000, event: { fault: "agent-crash", envoys: envoy, until: momentText(nowMs + 12_000) } },
+    { atMs: nowMs + 2_000, event: { fault: "keep-image", bolt: standby, as: image } },
+    { atMs: nowMs + 3_000, event: { do: "take-out", on: primary, envoy } },
+    ...others.map(({ name }) => ({ atMs: nowMs + 5_000, event: dies(name) })),
+    { atMs: nowMs + 6_000, event: { fault: "old-image", bolt: standby, image } },
+    { atMs: nowMs + 11_000, event: { do: "promote", on: standby } },
+    { atMs: backMs + repairMs, event: { do: "return", on: standby, bolt: primary } },
+    ...[primary, standby].map((on): TimedEvent => ({ atMs: backMs + repairMs, event: { do: "reseed", on } })),
+  ];
+};
+
+/** The stories that a pair goes through after all faults. */
+export const standbyEpilogues: readonly EventGenerator[] = [longFailover, removalInCopy];
 
 /** The standby is promoted although it has missed publishes. */
 const behind: EventGenerator = (context) =>

@@ -11,6 +11,7 @@ import {
   type GeneratorContext,
 } from "../event-group.ts";
 import { unpaired } from "../lasting-faults.ts";
+import { ifItFits } from "../swarm.ts";
 import type { PlanInput, Publish, Versions } from "./rollout-versions.ts";
 
 /** The cast and the clock of a story. Its moments are counted in check-in intervals from the publish. */
@@ -209,8 +210,18 @@ const stories: readonly Story[] = [
   publishedBesideHalt,
 ];
 
-/** One of the stories. It begins with a publish that ends whatever rollout there was. */
+/** One of the stories. A halt meets a finish in hardly any other way, so that story often follows. */
 export function rolloutStory(versions: Versions): EventGenerator {
+  return (context): EventGroup => {
+    const told = oneOf(stories, versions)(context);
+    const later = { ...context, nowMs: Math.max(...told.map(({ atMs }) => atMs)) };
+    const next = context.random.percent(30) ? ifItFits(() => oneOf([haltBesideFinish], versions)(later)) : null;
+    return [...told, ...(next ?? [])];
+  };
+}
+
+/** The story begins with a publish that ends whatever rollout there was. */
+function oneOf(choices: readonly Story[], versions: Versions): (context: GeneratorContext) => EventGroup {
   return (context): EventGroup => {
     const { actors, random, nowMs } = context;
     const first = random.pick(versions.named);
@@ -222,7 +233,7 @@ export function rolloutStory(versions: Versions): EventGenerator {
     const middle = random.percent(50) ? [{ share: "50%" }] : [];
     const plan: PlanInput = { waves: [{ match: [first] }, ...middle, "rest"] };
     const publish = { ...versions.next(context), plan };
-    const told = random.pick(stories)({ ...context, versions, first, home, other, publish, when });
+    const told = random.pick(choices)({ ...context, versions, first, home, other, publish, when });
     const endMs = Math.max(...told.map(([atMs, event]) => ("until" in event ? msOf(event.until) : atMs)));
     return [
       { atMs: nowMs, event: calm },
