@@ -31,6 +31,14 @@ const copyPutBack = declareExcuse({
   shownBy: ["copy"],
 });
 
+const removedWhileWaiting = declareExcuse({
+  name: "a removed primary waits for its standby",
+  of: "I12",
+  page: "concepts/standby.md",
+  says: "A removed primary that starts with `sync: one` waits for its standby until you stop it.",
+  shownBy: { none: "The server is out of the spanner, and no member answers it." },
+});
+
 export const copyStates = ["none", "behind", "current", "diverged"] as const;
 
 /** The time in which a healthy pair connects and catches up, and the lag of a copy that counts as current. */
@@ -163,6 +171,8 @@ export class PairCheck {
     const { primary, standby } = this;
     if (this.#copy !== null) this.#compare(this.#copy, standby);
     if (quietUs < catchUpUs || !healthy.includes(primary) || !healthy.includes(standby)) return;
+    const isRemoved = standby.bolt()?.roster.view().byId.get(primary.id)?.standing.status === "removed";
+    if (primary.bolt() === null && isRemoved) return this.#checker.excuse(removedWhileWaiting);
     if (primary.bolt() === null) return this.#checker.fail("I12", primary.name, "still waits for its standby");
     const isAgreed = [primary, standby].every((one) => {
       return one.status()?.phase === "member" && one.bolt()?.roster.view().standbys.get(primary.id) === standby.id;

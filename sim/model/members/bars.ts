@@ -114,7 +114,7 @@ function inviteBars({ ttlMs, bound }: Request<"invite">, here: Sight): Bars {
   return {
     TTL_INVALID: ttlMs < 60_000 || ttlMs > 30 * 86_400_000,
     TOO_MANY_INVITES: false,
-    REMOVED: standing === "removed",
+    REMOVED: bound !== null && here.list.isKeptOut(bound.key),
     ALREADY_MEMBER: standing !== undefined,
     CLAIM_INVALID: !patterns.every(isValidPattern) || undefined,
     PATTERN_OVERLAP: bound !== null && overlaps(here, patterns, bound.key),
@@ -259,8 +259,8 @@ export function joinBars(
   const seat = list.seats.get(joiner.id);
   const isAdmittedByIt = usesOf(list, bundle.mint).some((row) => row.body.key === joiner.id && list.admits(row));
   const isHeir = seat !== undefined && list.rows.get(seat.admittedBy)?.body.kind === "leave";
-  if (seat !== undefined && seat.standing !== "member")
-    return { REMOVED: seat.standing === "removed", ALREADY_MEMBER: seat.standing === "left" };
+  if (list.isKeptOut(joiner.id) || seat?.standing === "left")
+    return { REMOVED: list.isKeptOut(joiner.id), ALREADY_MEMBER: seat?.standing === "left" };
   const open = {
     TOKEN_SPENT: false,
     TOKEN_REVOKED: false,

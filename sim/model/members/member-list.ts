@@ -101,6 +101,12 @@ export class MemberList {
     return this.seats.get(bolt)?.standing === "member";
   }
 
+  /** Whether the key is removed, or would be as soon as it was admitted. */
+  isKeptOut(key: BoltId): boolean {
+    const seat = this.seats.get(key);
+    return seat ? seat.standing === "removed" : this.counting("remove").some(({ body }) => body.target === key);
+  }
+
   isFenced(bolt: BoltId): boolean {
     return this.takeovers.some(({ body }) => body.target === bolt);
   }

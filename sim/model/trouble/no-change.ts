@@ -39,6 +39,14 @@ const targetNotAsked = declareExcuse({
   shownBy: { none: "The answer to the order says it." },
 });
 
+const boltBroughtBack = declareExcuse({
+  name: "a dry run of a removal counts without the bolts that its cut brings back",
+  of: "P1",
+  page: "reference/scripting.md",
+  says: "If the cut undoes the removal of another bolt, the dry run still counts that bolt's machines as waiting.",
+  shownBy: { none: "The answer to the order has the right number." },
+});
+
 const cutNotGathered = declareExcuse({
   name: "a dry run of a removal does not collect the bolt's last rows",
   of: "P1",
@@ -165,6 +173,7 @@ export class NoChange implements Judge {
         : order.hasAskedMembers && /^in removed\.(?:cut|by|waiting)/u.test(difference)
     )
       this.#scene.excuse(cutNotGathered);
+    else if (difference === "in removed.waiting" && this.#bringsBack(sent)) this.#scene.excuse(boltBroughtBack);
     else if (order.preview?.type === "removals-undone" && wordOf(answer) === "CUT_INVALID" && !this.#isRemoved(sent))
       this.#scene.excuse(notRemovedYet);
     else this.#fail(order, `answers otherwise than its dry run: ${difference}`);
@@ -178,6 +187,14 @@ export class NoChange implements Judge {
       one.answer?.type === "removed" && !one.answer.dryRun && one.answer.target === request.bolt;
     const removals = this.#scene.history.requests.filter(isConfirmed);
     return isListed === false && removals.some((one) => one.to === to && one.epoch === epoch);
+  }
+
+  /** Whether the cut of this removal has undone another removal, whose bolt is listed again. */
+  #bringsBack({ to, answer }: SentRequest): boolean {
+    return this.#scene.history.requests.some(({ answer: earlier }) => {
+      if (answer?.type !== "removed" || earlier?.type !== "removed" || earlier.dryRun) return false;
+      return earlier.by === answer.target && to.status()?.bolts.some(({ id }) => id === earlier.target) === true;
+    });
   }
 
   #dryRunBefore({ to, request, sentUs }: SentRequest): Order | null {

@@ -206,7 +206,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     reconcileUnheard(this.#room, ctx.world);
     followFence(this.#room, ctx);
     followPairs(this.#room, ctx.world);
-    notices.retellMoves(this.#room, null);
+    notices.retellMoves(this.#room);
     tokens.recallRevoked(this.#room, ctx.world);
     tokens.offerRevoked(this.#room, ctx);
     startRemovals(this.#room, ctx);
@@ -336,7 +336,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
         "rolled-back": ({ before }) => this.#rollbackPush.begin(room, before, ctx.world.now),
         linked: ({ bolt }) => {
           room.pair.asking.delete(bolt);
-          notices.retellMoves(room, bolt);
+          notices.onLinked(room, bolt, ctx.world.now);
           tellHeldVersions(room, [bolt], ctx);
           fetchLeft(room, ctx);
           onLinked(room, bolt, ctx);

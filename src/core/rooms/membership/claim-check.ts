@@ -7,7 +7,6 @@
  * effects, so the admitting bolt repeats them just before it writes the ADMIT row.
  */
 import { sameTexts } from "../../kernel/collections.ts";
-import { required } from "../../kernel/assert.ts";
 import type { BoltId, RowId } from "../../kernel/id.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
 import { encodeUtf8 } from "../../kernel/utf8.ts";
@@ -21,7 +20,7 @@ import { whyNoWrites } from "../storage.ts";
 import { whyVoidByRestart, whyVoidByRoster } from "./invite-state.ts";
 import * as refusals from "./refusals.ts";
 import { claimInvalid } from "./refusals.ts";
-import { isMember } from "./standing.ts";
+import { isMember, removalOf } from "./standing.ts";
 import type { Neighbors } from "./state.ts";
 import { whyPairFull, whyUnexpected } from "./pairing.ts";
 
@@ -72,16 +71,11 @@ function rejected(refusal: Refusal, row: SignedRow | null = null): Verdict {
 
 /** The verdict on a key that is or was a member: the row that admitted it, or a refusal. Null for any other key. */
 function knownKeyVerdict(claim: JoinClaim, view: RosterView, invite: Invite | undefined, world: World): Verdict | null {
+  const removal = removalOf(claim.key, world);
+  if (removal !== undefined) return rejected(refusals.removedKey(claim.key), removal);
   const member = view.byId.get(claim.key);
   if (member === undefined) return null;
-  const { standing } = member;
-  if (standing.status === "removed") {
-    return rejected(
-      refusals.removedKey(claim.key),
-      required(world.roster.get(standing.row), "a counting REMOVE is missing from the roster"),
-    );
-  }
-  if (standing.status === "left") {
+  if (member.standing.status === "left") {
     return rejected(refusals.alreadyMember("This key was a member and left for good.", refusals.newKey));
   }
   // The joiner repeats a request that has succeeded, as when the answer was lost. It gets the same ADMIT again.

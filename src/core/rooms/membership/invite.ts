@@ -19,7 +19,7 @@ import { whyNoWrites } from "../storage.ts";
 import { claimRefusal, overlapRefusal } from "./claim-check.ts";
 import { stateOf } from "./invite-state.ts";
 import * as refusals from "./refusals.ts";
-import { isMember } from "./standing.ts";
+import { isMember, removalOf } from "./standing.ts";
 import {
   membershipLimits,
   queueRow,
@@ -81,7 +81,7 @@ function mintRefusal(bound: InviteBound | null, room: MembershipRoom, world: Wor
 function boundRefusal(bound: InviteBound, room: MembershipRoom, world: World): Refusal | null {
   const view = world.roster.view();
   const member = view.byId.get(bound.key);
-  if (member?.standing.status === "removed") return refusals.removedKey(bound.key);
+  if (removalOf(bound.key, world) !== undefined) return refusals.removedKey(bound.key);
   if (member?.standing.status === "member" && member.id !== world.self) {
     const next =
       `if that server reports that it is orphaned, run \`vigocli spanner bolt remove ${member.name}\`. ` +

@@ -13,7 +13,7 @@ import { assertNever } from "../../kernel/assert.ts";
 import type { BoltId, RowId } from "../../kernel/id.ts";
 import { isWithinHeads } from "../../roster/ancestry.ts";
 import type { Roster } from "../../roster/roster.ts";
-import type { Row } from "../../roster/row.ts";
+import type { Row, SignedRow } from "../../roster/row.ts";
 import { nameIn } from "../../roster/names.ts";
 import { isStandalone, type Member, type RosterView } from "../../roster/view.ts";
 import type { Phase } from "../../protocol/status.ts";
@@ -175,4 +175,12 @@ export function isAlone({ self, roster }: World): boolean {
 /** Whether the key is a member. */
 export function isMemberKey(view: RosterView, key: BoltId): boolean {
   return view.byId.get(key)?.standing.status === "member";
+}
+
+/** The REMOVE that keeps this key out. If its admission was undone, that is one which would count after a new one. */
+export function removalOf(key: BoltId, { roster }: World): SignedRow | undefined {
+  const view = roster.view();
+  const standing = view.byId.get(key)?.standing;
+  if (standing === undefined) return roster.index.removesOf(key).find(({ message }) => view.counts(message.id));
+  return standing.status === "removed" ? roster.get(standing.row) : undefined;
 }

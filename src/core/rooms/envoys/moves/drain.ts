@@ -26,7 +26,7 @@ import { nameOf, ownName } from "../../../roster/names.ts";
 import type { World } from "../../context.ts";
 import { whyNoWrites } from "../../storage.ts";
 import { offer } from "./hand-over.ts";
-import { isMovable, isOfferedBack } from "./known-moves.ts";
+import { isInDoubt, isMovable, isOfferedBack } from "./known-moves.ts";
 import * as refusals from "../refusals.ts";
 import { envoysLimits, refuseHandOver, type EnvoysRoom, type EnvoysContext } from "../state.ts";
 import { accepts, whyNotAccepted } from "../../accepted-bolts.ts";
@@ -160,8 +160,10 @@ export function drainReport(room: EnvoysRoom, drain: Drain | null, plan: MoveRep
 
 /** Served envoys, and expected ones unless their target is too old to take them. */
 function leftToDrain(room: EnvoysRoom, world: World): number {
-  const isLeft = (envoy: EnvoyId): boolean =>
-    !isTargetTooOld(room, envoy) && isMovable(room, room.ledger.get(envoy)?.record, world);
+  const isLeft = (envoy: EnvoyId): boolean => {
+    const record = room.ledger.get(envoy)?.record;
+    return !isTargetTooOld(room, envoy) && (isInDoubt(room, record, world) || isMovable(room, record, world));
+  };
   return room.ledger.held() + [...room.ledger.expectedEnvoys()].filter(isLeft).length;
 }
 

@@ -19,7 +19,6 @@ import { arrivedState } from "../records/placement-transitions.ts";
 import { writeRecords } from "../records/record-writer.ts";
 import type { EnvoysContext, EnvoysRoom } from "../state.ts";
 
-const timeout = ofMs(5_000);
 /** The pause between two messages, short enough to keep up with the fastest drain. */
 const gap = ofMs(50);
 
@@ -39,9 +38,14 @@ export function noteMove(room: EnvoysRoom, record: EnvoyRecord, ctx: EnvoysConte
   if (state.type === "held") ctx.offer({ type: "moved" });
 }
 
-/** Queues all open moves of this bolt to be sent again. `linked` is the peer whose new stream is the cause, if any. */
-export function retellMoves(room: EnvoysRoom, linked: BoltId | null): void {
-  if (linked !== null) known.doubtMovesOf(room, linked);
+/** A stream to this peer has opened. Either side may have lost notices. */
+export function onLinked(room: EnvoysRoom, bolt: BoltId, now: Micros): void {
+  known.doubtMovesOf(room, bolt, now);
+  retellMoves(room);
+}
+
+/** Queues all open moves of this bolt to be sent again. */
+export function retellMoves(room: EnvoysRoom): void {
   for (const envoy of room.ledger.movingEnvoys()) {
     if (room.moving.untold.size >= movingLimits.kept) return;
     room.moving.untold.add(envoy);
@@ -58,7 +62,7 @@ export function tellMoves(room: EnvoysRoom, ctx: EnvoysContext): void {
   const { now, roster, links } = ctx.world;
   if (moving.renewAt !== null && moving.renewAt <= now) {
     known.forgetOldMoves(room, ctx.world);
-    retellMoves(room, null);
+    retellMoves(room);
     moving.renewAt = moving.known.size === 0 ? null : after(now, known.renewInterval);
   }
   if (moving.untold.size === 0 || moving.tellAt > now) return;
@@ -68,7 +72,7 @@ export function tellMoves(room: EnvoysRoom, ctx: EnvoysContext): void {
   const notices = page.flatMap((envoy) => renewedNotice(room, envoy, ctx.world) ?? []);
   if (notices.length === 0) return;
   for (const { id } of roster.view().members) {
-    if (links.has(id)) ctx.call({ bolt: id }, { type: "moving", notices }, timeout, { type: "moves-told" });
+    if (links.has(id)) ctx.call({ bolt: id }, { type: "moving", notices }, known.noticeTimeout, { type: "moves-told" });
   }
 }
 
