@@ -22,6 +22,7 @@ import {
   mayHaveEnrolled,
   notAMember,
   retryMsMax,
+  standbyAwaited,
   type AgentReply,
 } from "../fleet-model/agent.ts";
 import type { BoltEndpoint, AdoptionRequest } from "../fleet-model/statement.ts";
@@ -51,6 +52,9 @@ import { Work } from "./work.ts";
 
 type Placed = Extract<AgentReply, { type: "placed" }>;
 type Enrolled = Extract<AgentReply, { type: "enrolled" }>;
+/** After so many answers that its owner waits for a standby, which is more than a start takes, the agent asks others. */
+const standbyWaitsMax = 15;
+
 type Rejected = Extract<AgentReply, { type: "wait" | "refused" }>;
 
 /** Requests in a row without a reply after which the owner counts as gone. */
@@ -370,6 +374,8 @@ export class Agent implements AgentMachine {
       return this.#tryFallback(saved, now);
     }
     if (reply.refusal.code === notAMember) return this.#onFailure(now);
+    if (reply.refusal.code === standbyAwaited)
+      return ++this.#failures < standbyWaitsMax ? this.#waitAfter(reply, now) : this.#tryFallback(saved, now);
     if (reply.type === "refused") this.#work.onAnswer(now);
     this.#failures = 0;
     if (reply.refusal.code !== envoyTakenOut || saved.isRemoved) return this.#waitAfter(reply, now);

@@ -39,6 +39,9 @@ export const boltGone = "BOLT_GONE";
 /** Refusal: the server is in no spanner; its own agents take that like no reply (PL-26). */
 export const notAMember = "NOT_A_MEMBER";
 
+/** Refusal: a primary waits for its standby. It may have been removed or declared dead, and never learn of that. */
+export const standbyAwaited = "STANDBY_AWAITED";
+
 /** Refusal: an operator took the envoy out of the fleet, so its agent asks no other bolt to adopt it. */
 export const envoyTakenOut = "ENVOY_REMOVED";
 /** Only a bolt that is out of the spanner has placed the agent, and an operator has to admit it. */

@@ -281,7 +281,10 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
   ): void {
     const { phase } = ctx.world;
     if (!servesAgents(ctx.world)) return ctx.respond(call, waitReply(refusals.notServing(phase), 30_000));
-    if (isRemembering(this.#room, ctx.world)) return ctx.respond(call, waitReply(refusals.remembering, 2_000));
+    if (isRemembering(this.#room, ctx.world)) {
+      this.#room.served.onTurnedAway(envoy, ctx.world.now);
+      return ctx.respond(call, waitReply(refusals.remembering, 2_000));
+    }
     switch (request.type) {
       case "check-in":
         return checkIn(this.#room, call, envoy, request, ctx, hasAskedCopies);

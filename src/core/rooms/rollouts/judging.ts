@@ -101,7 +101,8 @@ function onHeardWell(scene: Scene, watch: Watch, wave: number): void {
 export function healthyFrom({ rollout, world }: Scene, { appliedAt, bakedAt }: Watch, wave: number): number {
   if (appliedAt === null || bakedAt === null) return Infinity;
   const { checkinUs } = world.config;
-  const pauseUs = servedRelease(rollout.candidate)?.isOn === true ? signedPause : 0;
+  // A version that turns authors off may take over a bake that began under them.
+  const pauseUs = [rollout.candidate, rollout.base].some((one) => servedRelease(one)?.isOn) ? signedPause : 0;
   return Math.max(bakedAt + pauseUs + checkinUs / 2, appliedAt + rollout.bakeUs(wave, world) + 1.5 * checkinUs);
 }
 

@@ -144,6 +144,13 @@ export class ServedEnvoys {
     }
   }
 
+  /** This bolt has told an agent to wait because it serves nobody yet. That time does not count as silence. */
+  onTurnedAway(envoy: EnvoyId, now: Micros): void {
+    if (!this.#served.has(envoy)) return;
+    this.#listensSince = wholeMs(now);
+    this.#lost.delete(envoy);
+  }
+
   /** Adds a served envoy, or replaces the receipt of one that is served already. */
   add(receipt: Receipt, interval: Micros): void {
     const { envoy } = receipt;
