@@ -141,6 +141,7 @@ export const knownFaults: readonly EarlierExcuse[] = [
       of: "some bolt",
       after: /^clone there/u,
     },
+    { finds: /^I12 still sees \S+ as stale, duplicate/u, of: "some bolt", after: /^a recent clone there/u },
   ),
   fault("a clone goes unnoticed", "A clone whose clock differs from that of its original is not noticed.", {
     finds: /^P10 runs twice, and no bolt says so/u,
@@ -242,8 +243,8 @@ export const knownFaults: readonly EarlierExcuse[] = [
   ),
   fault(
     "verify does not pass over a restore",
-    "`audit verify --since` may report a restore that lies before that time.",
-    { finds: /^P9 audit verify does not pass over the restore/u, of: "its bolt" },
+    "`audit verify --since` may report a restore that lies before that time, also if only a former witness runs this release.",
+    { finds: /^P9 audit verify does not pass over the restore/u, of: "some bolt" },
   ),
   fault(
     "a refusal is not in the journal",

@@ -182,17 +182,26 @@ export const limits: readonly EarlierExcuse[] = [
   }),
   limit(
     "an abort leaves additions",
-    "An abort does not remove what a 0.1.0 agent has added, even if you upgrade the agent before the abort.",
+    "An abort does not remove what a 0.1.0 agent has added, even if you upgrade the agent before the abort. Neither does a downgrade of its bolt.",
     {
       finds: /^P3 \S+ keeps the .* which it has left/u,
       of: "its agent, in that version",
-      after: /^rollout-abort/u,
+      after: /^(?:rollout-abort|downgrade)/u,
     },
   ),
   limit(
     "a rollout is held",
     "If a 0.1.0 bolt joins during a rollout, or a bolt is downgraded to 0.1.0 during one, the rollout is held until you upgrade that bolt or run `rollout skip`.",
     { finds: /^R2 .* stands still in wave \d+ for \S+, which runs/u, of: "some bolt", after: laterLevel },
+  ),
+  limit(
+    "the counts of a downgraded bolt stay",
+    "The status of the rollout keeps the last counts of a bolt that was downgraded.",
+    {
+      finds: /^P2 the status of its rollout counts/u,
+      of: "some bolt",
+      after: /^downgrade/u,
+    },
   ),
   limit(
     "a machine at an old bolt counts as silent",

@@ -21,6 +21,9 @@ import { earlierLevel, earlierRelease, versions, type ReleaseName, type ReleaseS
 /** How long the first run of a new agent takes, when its bolt upgrades it. */
 const trialUs = 2_000_000;
 
+/** For so many heartbeat intervals a stopped clone of the earlier release hides its original. */
+const hiddenIntervals = 20;
+
 const excuses = [...limits, ...knownFaults];
 
 /** Gives each server, and each agent that is yet to come, the release that it begins with. */
@@ -154,7 +157,12 @@ class MixedRun implements Installer {
       const goesBackEmpty = ({ id, atUs, isEarlier, isEmpty }: Install): boolean =>
         id === server?.id && atUs > event.at && isEarlier && isEmpty;
       const isInherited = (name === "lose-disk" || name === "wipe") && this.#installs.some(goesBackEmpty);
-      return [...namesOf(name, server, event.at), ...(isInherited ? ["going back without a database"] : [])];
+      const recent = server !== undefined && name === "clone" && this.#isHidden(server, events);
+      return [
+        ...namesOf(name, server, event.at),
+        ...(recent ? namesOf("a recent clone", server, event.at) : []),
+        ...(isInherited ? ["going back without a database"] : []),
+      ];
     });
     const ofRequests = requests.flatMap(({ request, to, sentUs, answer }) => [
       ...namesOf(request.type, to, sentUs),
@@ -162,6 +170,14 @@ class MixedRun implements Installer {
       ...(request.type === "config-publish" && isTooNew(request) ? ["a later level"] : []),
     ]);
     return [...ofEvents, ...ofRequests];
+  }
+
+  /** Whether a step has ended a clone of this server within the time for which peers hold on to its heartbeat. */
+  #isHidden(original: SimProcess, events: History["events"]): boolean {
+    const { processes, loop } = this.#world;
+    const clones = processes.flatMap((one) => (one !== original && one.id === original.id ? one.name : []));
+    const sinceUs = loop.nowUs - hiddenIntervals * original.config.tier1Us;
+    return events.some((event) => event.at >= sinceUs && "bolt" in event && clones.some((name) => name === event.bolt));
   }
 }
 
