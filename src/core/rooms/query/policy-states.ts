@@ -3,7 +3,7 @@
  * look up every hostname, and needs the fingerprints of their catalogs. A small spanner does that at once. A large one
  * takes many steps, between which check-ins are answered, and until the last of them every state is `unknown`.
  */
-import { FleetTree } from "../../fleet-model/fleet-tree.ts";
+import { FleetTree, type RowChange } from "../../fleet-model/fleet-tree.ts";
 import { isServedRow, type FleetRow } from "../../fleet-model/fleet-row.ts";
 import { PolicyStates, wantedBy } from "../../fleet-model/policy-state.ts";
 import { extended } from "../../kernel/collections.ts";
@@ -91,18 +91,29 @@ export class MachineCounter {
     const { members, fenced } = roster.view();
     const fleets = new Map([[self, room.ownFleet.last?.tree ?? FleetTree.empty]]);
     const uncounted: string[] = [];
+    const moved = new Map<BoltId, readonly RowChange[]>();
     for (const { id } of members) {
       if (id === self) continue;
       const tree = room.replicas.get(id)?.history.tree;
       if (tree === undefined && !room.lastFleets.inherited.has(id)) uncounted.push(nameOf(world, id));
-      else if (tree !== undefined && whyGone(id, world) === null) fleets.set(id, tree);
+      if (tree === undefined || whyGone(id, world) !== null) continue;
+      fleets.set(id, tree);
+      // The copy of an unreachable bolt keeps the machines that it handed over last.
+      if (!world.links.has(id))
+        moved.set(
+          id,
+          world.moving.changesOf(id, tree).filter(({ after }) => after === null),
+        );
     }
     for (const { bolt, tree, enrolled } of unservedFleets(room, world))
       fleets.set(bolt, tree.with(enrolled.map((before) => ({ before, after: null }))));
     const dead = [...fenced.keys()].filter((bolt) => bolt !== self && whyGone(bolt, world) === null);
-    const from = [policy, rollout, ...dead, ...fleets.keys(), ...fleets.values()];
-    if (this.#last?.from.length !== from.length || this.#last.from.some((one, at) => one !== from[at]))
+    const movedRows = [...moved.values()].flat().map(({ before }) => before);
+    const from = [policy, rollout, ...dead, ...fleets.keys(), ...fleets.values(), ...movedRows];
+    if (this.#last?.from.length !== from.length || this.#last.from.some((one, at) => one !== from[at])) {
+      for (const [id, tree] of fleets) fleets.set(id, tree.with(moved.get(id) ?? []));
       this.#last = { from, counted: countMachines(fleets, self, dead, wantedBy(policy, rollout).states) };
+    }
     return extended(this.#last.counted, { uncounted });
   }
 }
