@@ -70,6 +70,7 @@ export const knownFaults: readonly EarlierExcuse[] = [
       of: "some bolt",
       after: /^agent-(?:old-image|clone)/u,
     },
+    { finds: /^P5 counts \d+ envoys where .*, by status/u, of: "some bolt", after: /^agent-(?:old-image|clone)/u },
   ),
   // Drains and moves
   fault("drained too early", "A bolt reports that it is drained before all its machines have reached another bolt.", {

@@ -107,10 +107,11 @@ function pullFromNextPeer(room: QueryRoom, askedPeers: readonly BoltId[], ctx: Q
 
 /**
  * The request for one fleet. If there is no beacon of the author, it names a version that nobody has, so that the peer
- * sends the newest one it can prove.
+ * sends the newest one it can prove. So does a restored bolt for its own fleet, of which a refresh may have given the
+ * peer a later version than its last heartbeat.
  */
 function fleetRequestFor(room: QueryRoom, author: BoltId, ctx: QueryContext): FleetRequest {
-  const beacon = newestBeaconOf(room, author, ctx.world);
+  const beacon = author === ctx.world.self ? null : newestBeaconOf(room, author, ctx.world);
   const held = room.replicas.get(author)?.history.version ?? null;
   return { author, held, requested: beacon === null ? versionZero : beaconVersion(beacon), after: null };
 }
