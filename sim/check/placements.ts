@@ -7,6 +7,7 @@
  */
 import type { Bolt } from "../../src/core/bolt/bolt.ts";
 import {
+  adoptedBy,
   compareHeights,
   comparePlacements,
   isSamePlacement,
@@ -310,7 +311,15 @@ function roundUs({ saved, interval }: SimEnvoy, healthy: readonly SimProcess[]):
 function isTakenOut(envoy: SimEnvoy, healthy: readonly SimProcess[], all: readonly SimProcess[]): boolean {
   const held = envoy.placement();
   if (held === null) return false;
-  if (envoy.removedPlacement !== null && comparePlacements(envoy.removedPlacement, held) >= 0) return true;
+  const removed = envoy.removedPlacement;
+  if (removed !== null && comparePlacements(removed, held) >= 0) return true;
+  // A bolt that had not heard of the removal may have sent the agent on to a standby, which then refused it.
+  if (
+    removed !== null &&
+    envoy.saved?.isRemoved === true &&
+    comparePlacements(adoptedBy(removed, held.owner), held) === 0
+  )
+    return true;
   const off = envoy.saved?.isRemoved === true ? all.filter((one) => one.id === held.owner && !one.isUp()) : [];
   const ends = (last: Placement): boolean => comparePlacements(last, held) >= 0;
   const isOut = (record: EnvoyRecord | undefined): boolean =>

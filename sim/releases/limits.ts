@@ -219,6 +219,15 @@ export const limits: readonly EarlierExcuse[] = [
     { finds: /^P3 \S+ ends without the .* of version/u, after: laterLevel, of: "its owner, refused as older" },
   ),
   limit(
+    "the files of unread versions are deleted",
+    "A downgraded bolt deletes the files of versions that it cannot read. If every bolt has done so, you cannot roll back to these versions.",
+    {
+      finds: /^P2 its history (?:has lost version|names other files)/u,
+      of: "all other bolts, still",
+      after: laterLevel,
+    },
+  ),
+  limit(
     "a policy cannot be read",
     "If a bolt or agent is too old to read a policy, it keeps the previous policy and switches to the new one once it is upgraded.",
     { finds: /^I17 does not serve policy/u, of: "its bolt, still", after: laterLevel },
