@@ -19,6 +19,14 @@ import { fitsRequest, judgeSurvivors, witnessedUs, type Due, type Page } from ".
 import { groupBy, lastOf, readingsOf, walksOf, type Reading, type ReadingOf, type Walk } from "./readings.ts";
 import { judgeSources } from "./sources.ts";
 
+const witnessesDead = declareExcuse({
+  name: "dead witnesses are not heard",
+  of: "P9",
+  page: "concepts/journals.md",
+  says: "A witness that was declared dead and does not answer is left out, so a journal whose witnesses are all dead is only checked against itself.",
+  shownBy: { none: "The answer lists no witness for that journal." },
+});
+
 const notJournaled = declareExcuse({
   name: "a disk that takes no writes takes no entries",
   of: "P9",
@@ -372,8 +380,11 @@ export class JournalJudge {
       if (request.sinceMs !== null) continue;
       if (entries !== head?.seq) fail(`has not read all of the journal of ${name}`);
       if (length < 0 && !isWhole(server)) fail(`calls the torn journal of ${name} intact`);
-      if (complete && members.includes(bolt) && this.#lostWhatWasWitnessed(evidence, server, reading))
-        fail(`calls the journal of ${name} intact, which has lost entries`);
+      if (complete && members.includes(bolt) && this.#lostWhatWasWitnessed(evidence, server, reading)) {
+        const isAlone = members.every((id) => id === bolt || isCopy(id));
+        if (isAlone && witnesses.length === 0) this.#scene.excuse(witnessesDead);
+        else fail(`calls the journal of ${name} intact, which has lost entries`);
+      }
       const vouching = witnesses.filter(({ seq }) => seq === head?.seq).length;
       const isOld = (entriesOn(server).at(-1)?.wallMs ?? 0) < server.clock.wallMs(reading.fromUs - witnessedUs);
       if (
