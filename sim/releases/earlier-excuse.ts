@@ -9,14 +9,19 @@ import { declareExcuse, type Excuse } from "../check/excuse.ts";
  * `its agent` and `its owner` are the agent and the bolt of a machine that the text names. `in that version` asks that
  * the earlier release has applied the policy version that the text names, and `refused as older` that the machine's
  * last run says POLICY_OLDER. `moved in that version` asks that two bolts have served it that version during its rollout.
+ * `some owner` is the bolt of any machine.
  */
 export type Culprit =
   | "its bolt, still"
   | "its bolt"
   | "some bolt"
+  | "some bolt, still"
+  | "some owner"
+  | "all bolts"
   | "all other bolts, still"
   | "its agent"
   | "its agent, in that version"
+  | "its agent, in that version, and its owner, still"
   | "its agent, moved in that version"
   | "its owner"
   | "its owner, still"
@@ -30,7 +35,8 @@ export interface Case {
    * Matches the name of a step, fault or request that the run must have had. One that met a server of the earlier
    * release also counts as `NAME there`, a refusal as `refused NAME: CODE`, the publish of a policy that the release
    * cannot read as `a later level`, and the downgrade of a server that has lost its disk and is still empty as
-   * `going back without a database`.
+   * `going back without a database`. There is `a recent clone` for 20 heartbeat intervals after a step has ended one,
+   * and `going back from a later level` while a server that was downgraded after such a publish stays so.
    */
   readonly after?: RegExp;
 }

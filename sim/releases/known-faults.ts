@@ -70,7 +70,7 @@ export const knownFaults: readonly EarlierExcuse[] = [
       of: "some bolt",
       after: /^agent-(?:old-image|clone)/u,
     },
-    { finds: /^P5 counts \d+ envoys where .*, by status/u, of: "some bolt", after: /^agent-(?:old-image|clone)/u },
+    { finds: /^P5 counts \d+ envoys where .*, by status/u, of: "some owner", after: /^agent-(?:old-image|clone)/u },
   ),
   // Drains and moves
   fault("drained too early", "A bolt reports that it is drained before all its machines have reached another bolt.", {
@@ -245,7 +245,8 @@ export const knownFaults: readonly EarlierExcuse[] = [
   fault(
     "verify does not pass over a restore",
     "`audit verify --since` may report a restore that lies before that time, also if only a former witness runs this release.",
-    { finds: /^P9 audit verify does not pass over the restore/u, of: "some bolt" },
+    { finds: /^P9 audit verify does not pass over the restore/u, of: "its bolt" },
+    { finds: /^P9 audit verify does not pass over the restore/u, of: "some bolt, still" },
   ),
   fault(
     "a refusal is not in the journal",

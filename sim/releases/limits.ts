@@ -182,12 +182,13 @@ export const limits: readonly EarlierExcuse[] = [
   }),
   limit(
     "an abort leaves additions",
-    "An abort does not remove what a 0.1.0 agent has added, even if you upgrade the agent before the abort. Neither does a downgrade of its bolt.",
+    "An abort does not remove what a 0.1.0 agent has added, even if you upgrade the agent before the abort. Downgrading the agent's bolt does not remove these additions either.",
     {
       finds: /^P3 \S+ keeps the .* which it has left/u,
       of: "its agent, in that version",
-      after: /^(?:rollout-abort|downgrade)/u,
+      after: /^rollout-abort/u,
     },
+    { finds: /^P3 \S+ keeps the .* which it has left/u, of: "its agent, in that version, and its owner, still" },
   ),
   limit(
     "a rollout is held",
@@ -200,7 +201,7 @@ export const limits: readonly EarlierExcuse[] = [
     {
       finds: /^P2 the status of its rollout counts/u,
       of: "some bolt",
-      after: /^downgrade/u,
+      after: /^going back from a later level/u,
     },
   ),
   limit(
@@ -223,7 +224,7 @@ export const limits: readonly EarlierExcuse[] = [
     "A downgraded bolt deletes the files of versions that it cannot read. If every bolt has done so, you cannot roll back to these versions.",
     {
       finds: /^P2 its history (?:has lost version|names other files)/u,
-      of: "all other bolts, still",
+      of: "all bolts",
       after: laterLevel,
     },
   ),

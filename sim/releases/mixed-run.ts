@@ -129,12 +129,19 @@ class MixedRun implements Installer {
       ["its bolt, still", blamed?.build.isEarlier === true],
       ["its bolt", hasHadIt(blamed?.id)],
       ["some bolt", this.#installs.some(({ isEarlier }) => isEarlier)],
+      ["some bolt, still", processes.some(({ build }) => build.isEarlier)],
+      ["some owner", envoys.some((envoy) => hasHadIt(envoy.placement()?.owner))],
+      ["all bolts", hasHadIt(blamed?.id) && others.every(({ id }) => hasHadIt(id))],
       ["all other bolts, still", others.length > 0 && others.every(({ build }) => build.isEarlier)],
       ["its agent", named.some(({ id }) => this.#earlierAgents.has(id))],
       ["its agent, in that version", named.some(({ id }) => this.#earlierRuns.has(`${id} ${version}`))],
       [
         "its agent, moved in that version",
         named.some(({ id }) => (this.#servers.get(`${id} ${version}`)?.size ?? 0) > 1),
+      ],
+      [
+        "its agent, in that version, and its owner, still",
+        atEarlier.some(({ id }) => this.#earlierRuns.has(`${id} ${version}`)),
       ],
       ["its owner", named.some((envoy) => hasHadIt(envoy.placement()?.owner))],
       ["its owner, still", atEarlier.length > 0],
@@ -169,7 +176,12 @@ class MixedRun implements Installer {
       ...(answer?.type === "refused" ? namesOf(`refused ${request.type}: ${answer.refusal.code}`, to, sentUs) : []),
       ...(request.type === "config-publish" && isTooNew(request) ? ["a later level"] : []),
     ]);
-    return [...ofEvents, ...ofRequests];
+    const laterUs = requests.find(({ request }) => request.type === "config-publish" && isTooNew(request))?.sentUs;
+    const hasGoneBack = this.#world.processes.some(({ id }) => {
+      const last = this.#installs.findLast((one) => one.id === id);
+      return last?.isEarlier === true && last.atUs > (laterUs ?? Infinity);
+    });
+    return [...ofEvents, ...ofRequests, ...(hasGoneBack ? ["going back from a later level"] : [])];
   }
 
   /** Whether a step has ended a clone of this server within the time for which peers hold on to its heartbeat. */

@@ -381,7 +381,7 @@ export class JournalJudge {
       if (entries !== head?.seq) fail(`has not read all of the journal of ${name}`);
       if (length < 0 && !isWhole(server)) fail(`calls the torn journal of ${name} intact`);
       if (complete && members.includes(bolt) && this.#lostWhatWasWitnessed(evidence, server, reading)) {
-        const isAlone = members.every((id) => id === bolt || isCopy(id));
+        const isAlone = members.every((id) => id === bolt || (isCopy(id) && this.#wasDeclaredDead(id)));
         if (isAlone && witnesses.length === 0) this.#scene.excuse(witnessesDead);
         else fail(`calls the journal of ${name} intact, which has lost entries`);
       }
@@ -396,6 +396,13 @@ export class JournalJudge {
       )
         fail(`finds too few witnesses of the newest entry of ${name}`);
     }
+  }
+
+  #wasDeclaredDead(bolt: BoltId): boolean {
+    return this.#scene.history.requests.some(
+      ({ answer }) =>
+        (answer?.type === "fenced" || answer?.type === "promoted") && !answer.dryRun && answer.target === bolt,
+    );
   }
 
   /** Whether an entry that witnesses knew was lost or forged before the question, and all of them can still say so. */

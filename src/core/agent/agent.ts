@@ -52,7 +52,7 @@ import { Work } from "./work.ts";
 
 type Placed = Extract<AgentReply, { type: "placed" }>;
 type Enrolled = Extract<AgentReply, { type: "enrolled" }>;
-/** After so many answers that its owner waits for a standby, which is more than a start takes, the agent asks others. */
+/** After so many answers that its owner waits for a standby, which is more than a start takes, it asks one other bolt. */
 const standbyWaitsMax = 15;
 
 type Rejected = Extract<AgentReply, { type: "wait" | "refused" }>;
@@ -94,6 +94,8 @@ export class Agent implements AgentMachine {
   #isAskingAll = false;
   /** Requests in a row that got no reply. */
   #failures = 0;
+  /** Replies in a row in which the owner said that it waits for its standby. */
+  #standbyWaits = 0;
   /** New placements accepted in a row without being served in between. */
   #redirects = 0;
   /** The number of the push in the last reply, to be acknowledged; 0 without one. */
@@ -289,6 +291,10 @@ export class Agent implements AgentMachine {
   }
 
   #onOutcome(outcome: AgentOutcome, contact: Requesting, now: Micros): readonly AgentEffect[] {
+    const code = outcome.ok && outcome.reply.type === "wait" ? outcome.reply.refusal.code : null;
+    if (!contact.isFallback) this.#standbyWaits = code === standbyAwaited ? this.#standbyWaits + 1 : 0;
+    // The owner is there and may serve at any moment, so it is asked again soon.
+    else if (this.#standbyWaits > 0 && (!outcome.ok || code !== null)) return this.#retryLater(now);
     if (outcome.ok) return this.#onReply(outcome.reply, contact, now);
     this.#mayBeEnrolled = true;
     return this.#onFailure(now);
@@ -366,7 +372,8 @@ export class Agent implements AgentMachine {
 
   /**
    * Handles a refusal by the owner. An owner that is out of the spanner counts as gone at once, and one that is in no
-   * spanner counts as not having replied. If an operator has removed the envoy, the agent saves that fact.
+   * spanner counts as not having replied. One that waits long for its standby may be out without knowing it, so now and
+   * then another bolt is asked. If an operator has removed the envoy, the agent saves that fact.
    */
   #onOwnerRefusal(reply: Rejected, saved: SavedEnrollment, now: Micros): readonly AgentEffect[] {
     if (reply.refusal.code === boltGone) {
@@ -374,10 +381,12 @@ export class Agent implements AgentMachine {
       return this.#tryFallback(saved, now);
     }
     if (reply.refusal.code === notAMember) return this.#onFailure(now);
-    if (reply.refusal.code === standbyAwaited)
-      return ++this.#failures < standbyWaitsMax ? this.#waitAfter(reply, now) : this.#tryFallback(saved, now);
     if (reply.type === "refused") this.#work.onAnswer(now);
     this.#failures = 0;
+    const isLong =
+      reply.refusal.code === standbyAwaited && this.#standbyWaits % standbyWaitsMax === 0 && !saved.isRemoved;
+    const other = isLong ? this.#endpoints.nextFallback(saved, false) : undefined;
+    if (other !== undefined) return this.#checkIn(saved, other, true);
     if (reply.refusal.code !== envoyTakenOut || saved.isRemoved) return this.#waitAfter(reply, now);
     // The removal applies at once, even if it cannot be saved.
     this.#enrollment = { phase: "enrolled", saved: { ...saved, isRemoved: true } };

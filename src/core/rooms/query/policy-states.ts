@@ -5,6 +5,7 @@
  */
 import { FleetTree, type RowChange } from "../../fleet-model/fleet-tree.ts";
 import { isServedRow, type FleetRow } from "../../fleet-model/fleet-row.ts";
+import { compareHeights } from "../../fleet-model/placement.ts";
 import { PolicyStates, wantedBy } from "../../fleet-model/policy-state.ts";
 import { extended } from "../../kernel/collections.ts";
 import type { BoltId, EnvoyId } from "../../kernel/id.ts";
@@ -91,20 +92,13 @@ export class MachineCounter {
     const { members, fenced } = roster.view();
     const fleets = new Map([[self, room.ownFleet.last?.tree ?? FleetTree.empty]]);
     const uncounted: string[] = [];
-    const moved = new Map<BoltId, readonly RowChange[]>();
     for (const { id } of members) {
       if (id === self) continue;
       const tree = room.replicas.get(id)?.history.tree;
       if (tree === undefined && !room.lastFleets.inherited.has(id)) uncounted.push(nameOf(world, id));
-      if (tree === undefined || whyGone(id, world) !== null) continue;
-      fleets.set(id, tree);
-      // The copy of an unreachable bolt keeps the machines that it handed over last.
-      if (!world.links.has(id))
-        moved.set(
-          id,
-          world.moving.changesOf(id, tree).filter(({ after }) => after === null),
-        );
+      else if (tree !== undefined && whyGone(id, world) === null) fleets.set(id, tree);
     }
+    const moved = new Map([...fleets].map(([id, tree]) => [id, movedAway(id, tree, fleets, world)]));
     for (const { bolt, tree, enrolled } of unservedFleets(room, world))
       fleets.set(bolt, tree.with(enrolled.map((before) => ({ before, after: null }))));
     const dead = [...fenced.keys()].filter((bolt) => bolt !== self && whyGone(bolt, world) === null);
@@ -116,6 +110,21 @@ export class MachineCounter {
     }
     return extended(this.#last.counted, { uncounted });
   }
+}
+
+/** The copy of an unreachable bolt keeps the machines that it handed over last. These are in another fleet too. */
+function movedAway(
+  bolt: BoltId,
+  tree: FleetTree,
+  fleets: Fleets,
+  { self, links, moving }: World,
+): readonly RowChange[] {
+  if (bolt === self || links.has(bolt)) return [];
+  const others = [...fleets.values()].filter((other) => other !== tree);
+  const isLater = (row: FleetRow): boolean => others.some((other) => compareHeights(other.get(row) ?? row, row) > 0);
+  return moving
+    .changesOf(bolt, tree)
+    .filter(({ before, after }) => after === null && before !== null && isLater(before));
 }
 
 function countMachines(fleets: Fleets, self: BoltId, dead: readonly BoltId[], states: PolicyStates): Counted {

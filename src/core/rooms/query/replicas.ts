@@ -7,7 +7,7 @@
  * signed by the author, that has the replica's root hash. So it does not matter which peer relayed the rows (FT-6).
  *
  * Replicas also serve for recovery. A bolt that was restored from a backup has an outdated fleet. When a peer shows it
- * a beacon that it sent before the restore, it fetches the fleet of that beacon back from the peers' replicas.
+ * a beacon that it sent before the restore, it fetches its newest earlier fleet back from the peers' replicas.
  */
 import { FleetHistory, compareFleetVersions, type FleetVersion } from "../../fleet-model/fleet-history.ts";
 import { isServedRow, type FleetKey, type FleetRow } from "../../fleet-model/fleet-row.ts";
@@ -413,7 +413,7 @@ export function finishRecovery(room: QueryRoom, ctx: QueryContext): void {
   ctx.offer({ type: "past-fleet", rows: [...replica.history.tree.rows()] });
 }
 
-/** The newest beacon of a bolt; for this bolt, the one with the fleet to recover. */
+/** The newest beacon of a bolt; for this bolt, the one that began its recovery. */
 export function newestBeaconOf(room: QueryRoom, bolt: BoltId, { self }: World): SignedBeacon | null {
   return bolt === self ? room.beforeRestore : room.beacons.newestOf(bolt);
 }

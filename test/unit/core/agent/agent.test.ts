@@ -134,6 +134,21 @@ test("PL-26 PL-9 an owner that says that it is out: one of the fallback list is 
   expect(bench.agent.saved()?.receipt.message.placement).toEqual(adopted);
 });
 
+test("an agent whose owner waits for its standby asks others now and then, and its owner as often as before", () => {
+  const bench = new AgentBench({ saved: savedAt(firstPlacement(east)), interval: intervalDefault });
+  const waiting: AgentReply = { type: "wait", retryMs: 2_000, refusal: { code: "STANDBY_AWAITED", message: "" } };
+  const elsewhere: AgentReply = { type: "wait", retryMs: 300_000, refusal: { code: "OWNER_ELSEWHERE", message: "" } };
+  for (const end of [() => bench.end(lost), () => bench.answer(elsewhere)]) {
+    for (let round = 0; round < 15; round++) {
+      expect(bench.next()).toMatchObject({ door: { bolt: east }, adoption: null });
+      bench.answer(waiting);
+    }
+    expect(bench.sent.at(-1)?.adoption).not.toBeNull();
+    end();
+    expect(required(bench.agent.deadline(), "it rests") - bench.clock).toBeLessThan(5_000_000);
+  }
+});
+
 const takenOut = { type: "refused", refusal: { code: "ENVOY_REMOVED", message: "It was taken out." } } as const;
 
 test("T52 an agent that was taken out asks nobody to adopt it when its owner dies, full disk or not", () => {

@@ -46,8 +46,8 @@ export interface MovingState {
   tellAt: Micros;
   /** When open moves are sent again, and old ones forgotten; null while none is known. */
   renewAt: Micros | null;
-  /** Until then a bolt that has just been linked may still report moves. */
-  doubtedUntil: Micros;
+  /** Until when each bolt may still report moves, after its stream has opened. */
+  readonly doubtedUntil: Map<BoltId, Micros>;
 }
 
 /** How long a notice may be on its way. */
@@ -64,7 +64,7 @@ const copyIntervals = 4;
 const sourcesMax = 4;
 
 export function nothingMoving(): MovingState {
-  return { known: new Map(), untold: new Set(), tellAt: ofMs(0), renewAt: null, doubtedUntil: ofMs(0) };
+  return { known: new Map(), untold: new Set(), tellAt: ofMs(0), renewAt: null, doubtedUntil: new Map() };
 }
 
 /** What a record of this bolt says about a move; null for a grant that is no part of one. */
@@ -138,9 +138,8 @@ export function confirmPromise(room: Room, { envoy, to }: HandedOverEnvoy, world
  * A source that has just been linked may have restarted from an older disk and serve its envoys again, and a target may
  * have told of arrivals in vain. So their moves go back to `promised` until the source reports them again.
  */
-export function doubtMovesOf({ moving }: Room, bolt: BoltId, now: Micros): void {
-  const { known } = moving;
-  moving.doubtedUntil = after(now, noticeTimeout);
+export function doubtMovesOf({ moving: { known, doubtedUntil } }: Room, bolt: BoltId, now: Micros): void {
+  doubtedUntil.set(bolt, after(now, noticeTimeout));
   for (const [envoy, move] of known) {
     if (move.stage === "moving" && (move.from === bolt || move.to === bolt))
       known.set(envoy, { ...move, stage: "promised" });
@@ -148,11 +147,10 @@ export function doubtMovesOf({ moving }: Room, bolt: BoltId, now: Micros): void 
 }
 
 /** Whether the envoy was offered to this bolt, and the notice that its source has let it go may be on its way. */
-export function isInDoubt({ moving }: Room, record: EnvoyRecord | undefined, { now, self }: World): boolean {
+export function isInDoubt({ moving }: Room, record: EnvoyRecord | undefined, { now }: World): boolean {
   const state = record?.state;
-  return (
-    now < moving.doubtedUntil && state?.type === "granted" && state.how === "offered" && state.base?.owner !== self
-  );
+  const source = state?.type === "granted" && state.how === "offered" ? state.base?.owner : undefined;
+  return source !== undefined && now < (moving.doubtedUntil.get(source) ?? now);
 }
 
 /** Forgets old moves, except arrivals from a silent bolt whose last fleet still has the envoy. */
