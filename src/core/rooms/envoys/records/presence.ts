@@ -60,8 +60,8 @@ export interface ServedEnvoysState {
 }
 
 /**
- * An agent whose stream has ended, and when it will count as offline. The entry is valid only while the envoy's
- * `seenAt` is still this one, so a check-in voids it without a look-up.
+ * An agent whose stream has ended or that was turned away, and when it will count as offline. The entry is valid only
+ * while the envoy's `seenAt` is still this one, so a check-in voids it without a look-up.
  */
 interface LostStream {
   readonly seenAt: number;
@@ -144,11 +144,11 @@ export class ServedEnvoys {
     }
   }
 
-  /** This bolt has told an agent to wait because it serves nobody yet. That time does not count as silence. */
+  /** This bolt has told an agent to wait because it serves nobody yet. The agent's silence counts from now on. */
   onTurnedAway(envoy: EnvoyId, now: Micros): void {
-    if (!this.#served.has(envoy)) return;
-    this.#listensSince = wholeMs(now);
-    this.#lost.delete(envoy);
+    const entry = this.#served.get(envoy);
+    if (entry !== undefined && entry.dueAt !== never)
+      this.#expectUntil(entry, wholeMs(now) + Math.ceil(entry.cadence * silentCadences));
   }
 
   /** Adds a served envoy, or replaces the receipt of one that is served already. */
@@ -241,8 +241,11 @@ export class ServedEnvoys {
     const entry = this.#served.get(envoy);
     if (entry === undefined || entry.dueAt === never || entry.seenAt === never) return;
     const backAt = wholeMs(now) + spreadMs;
-    const offlineAt = Math.min(Math.max(this.#silentAt(entry), backAt), backAt + comeBackMs);
-    this.#lost.set(envoy, { seenAt: entry.seenAt, offlineAt });
+    this.#expectUntil(entry, Math.min(Math.max(this.#silentAt(entry), backAt), backAt + comeBackMs));
+  }
+
+  #expectUntil(entry: ServedEnvoyEntry, offlineAt: number): void {
+    this.#lost.set(entry.envoy, { seenAt: entry.seenAt, offlineAt });
     this.#wheel.remove(entry, entry.dueAt);
     this.#watch(entry);
   }
