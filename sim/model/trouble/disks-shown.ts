@@ -18,7 +18,7 @@ interface Disk {
   /** What its host has said of the disk last, and when. */
   report: DiskReport;
   reportedUs: number;
-  /** When its stream to each peer last opened. A new stream has to carry the report again. */
+  /** When its stream to each peer opened; Infinity while it has none. A new stream has to carry the report again. */
   readonly linkedUs: Map<BoltId, number>;
 }
 
@@ -37,7 +37,7 @@ export class DisksShown {
     const disk = this.#disks[server.index];
     if (disk === undefined) return;
     if (input.type === "disk") [disk.report, disk.reportedUs] = [input.report, nowUs];
-    if (input.type === "link" && input.up) disk.linkedUs.set(input.peer, nowUs);
+    if (input.type === "link") disk.linkedUs.set(input.peer, input.up ? nowUs : Infinity);
     if (input.type === "store-failed") disk.failedUs ??= nowUs;
     if (input.type === "stored" || input.type === "store-failed") disk.waiting = null;
     const isHanging = server.disk.slowUs > hungUs && disk.failedUs === null;
