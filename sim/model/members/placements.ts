@@ -50,6 +50,8 @@ export class Placements {
     // A clone that is gone may have taken the key elsewhere.
     const given = this.#given.get(envoy.id) ?? [];
     if (given.some(({ placement, to }) => to !== envoy && comparePlacements(placement, held) > 0)) return false;
+    // It never arrived, and another bolt has adopted it. If that reply was lost, it gets the same again there.
+    if (this.servedUs(envoy) === 0 && given.some(({ placement }) => placement.fence > held.fence)) return false;
     return !this.#scene.world.envoys.some((other) => other !== envoy && other.id === envoy.id);
   }
 

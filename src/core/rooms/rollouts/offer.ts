@@ -155,6 +155,8 @@ function holdsMoreThan(base: LivePolicy, scene: Scene, machine: Machine, details
   const held = mark === "" ? null : readMark(mark, scene.world);
   if (held !== null) return isAbove(held, base, scene);
   if (fingerprint === "" || fingerprint === base.fingerprintFor(machine.hostname)) return false;
+  // A machine never runs a catalog again that it has taken back, so the base takes nothing from it.
+  if (details.isTakenBack && fingerprint !== scene.rollout.wanted(machine.hostname)) return false;
   // Without a mark, only the last run tells which version the catalog is of.
   return !hasLastRun(machine, details) || machine.health.policyVersion > base.version;
 }
