@@ -6,6 +6,7 @@
  * trees never change, so what was found in each is kept for as long as the policy is served.
  */
 import { memoized } from "../kernel/collections.ts";
+import { atOnce, eachInSlices, memoizedInSlices, type Sliced } from "../kernel/slices.ts";
 import { countFor } from "../policy/expansion.ts";
 import type { LivePolicy } from "../policy/live.ts";
 import type { PolicyLine } from "../policy/policy.ts";
@@ -127,31 +128,41 @@ function wantedDuring({ staged, base }: ServedRollout, ofCandidate: Wanted): Wan
   return { catalogs: [...ofCandidate.catalogs, ...(ofBase?.catalogs ?? [])], placesFor, states };
 }
 
-type PlacedCatalog = WantedCatalog & { readonly place: number };
+/** Lines with the same crates and variables share a catalog. `firsts` has one line for each, and `places` points there. */
+const distinctLines = memoizedInSlices(function* (_: null, lines: readonly PolicyLine[]) {
+  const byContent = new Map<string, number>();
+  const firsts: PolicyLine[] = [];
+  const places = new Map<PolicyLine | undefined, number>();
+  yield* eachInSlices(lines, (line) => {
+    const content = JSON.stringify([line.crates, line.variables]);
+    const place = byContent.get(content) ?? firsts.push(line) - 1;
+    byContent.set(content, place);
+    places.set(line, place);
+  });
+  return { firsts, places };
+});
+
+/** Does the costly part of `wantedBy` beforehand. */
+export function* groupInSlices(lines: readonly PolicyLine[]): Sliced<void> {
+  yield* distinctLines(null, lines);
+}
 
 const wantedByPolicy: (live: LivePolicy) => Wanted = memoized((live: LivePolicy) => {
   const crates = new Map(live.policy.crates.map((crate) => [crate.name, crate]));
-  const byContent = new Map<string, PlacedCatalog>();
-  const byLine = new Map<PolicyLine | undefined, PlacedCatalog>();
-  for (const line of live.policy.lines) {
-    const content = JSON.stringify([line.crates, line.variables]);
-    const catalog = byContent.get(content) ?? {
-      place: byContent.size,
-      resources: () =>
-        line.crates.flatMap((name) => crates.get(name) ?? []).reduce((sum, crate) => sum + countFor(crate, line), 0),
-      fingerprint: () => live.fingerprintOf(line),
-    };
-    byContent.set(content, catalog);
-    byLine.set(line, catalog);
-  }
+  const { firsts, places } = atOnce(distinctLines(null, live.policy.lines));
+  const catalogs = firsts.map((line): WantedCatalog => ({
+    resources: () =>
+      line.crates.flatMap((name) => crates.get(name) ?? []).reduce((sum, crate) => sum + countFor(crate, line), 0),
+    fingerprint: () => live.fingerprintOf(line),
+  }));
   const states = new PolicyStates(({ hostname, fingerprint }) => {
-    const catalog = byLine.get(live.lineFor(hostname));
+    const catalog = catalogs[places.get(live.lineFor(hostname)) ?? catalogs.length];
     if (catalog === undefined) return "no-policy";
     return fingerprint !== "" && catalog.fingerprint() === fingerprint ? "applied" : "pending";
   });
   const placesFor = ({ hostname }: FleetRow): readonly number[] => {
-    const catalog = byLine.get(live.lineFor(hostname));
-    return catalog === undefined ? [] : [catalog.place];
+    const place = places.get(live.lineFor(hostname));
+    return place === undefined ? [] : [place];
   };
-  return { catalogs: [...byContent.values()], placesFor, states };
+  return { catalogs, placesFor, states };
 });

@@ -193,6 +193,7 @@ function* readUnsigned(bytes: Uint8Array): Sliced<Policy> {
     throw new Malformed("a newer policy without its envelope");
   }
   const { body, level } = fromEnvelope(read);
+  yield;
   const plain = yield* readPolicy(body);
   const inside = level >= composedLevel && plain.plan === undefined ? asComposed(plain, level) : plain;
   const isWhole = level > 1 && level === policyLevel(inside) && !isEnvelope(inside);

@@ -3,7 +3,7 @@
  * computed without filling, which could exhaust memory: a text of 256 KiB can have 50,000 names, each with a value of 4
  * KiB (PO-17, T47). Every name counts with its longest value in any line or crate, so the sizes are upper bounds.
  */
-import { memoized } from "../kernel/collections.ts";
+import { atOnce, memoizedInSlices, type Sliced } from "../kernel/slices.ts";
 import { utf8Length } from "../kernel/utf8.ts";
 import { encodeCatalog } from "./codec.ts";
 import { countFor, selectionFor, usualCount } from "./expansion.ts";
@@ -51,7 +51,7 @@ export function excessOf(
   { catalogBytes, resources: most }: CatalogLimits = catalogLimits,
 ): readonly Excess[] {
   const { lines } = policy;
-  const { weights, texts } = weighed(policy);
+  const { weights, texts } = atOnce(weighed(null, policy));
   const excess = [...texts];
   for (const [at, line] of lines.entries()) {
     let bytes = 0;
@@ -67,14 +67,24 @@ export function excessOf(
   return excess;
 }
 
+/** Does the costly part of `excessOf` beforehand. */
+export function* weighInSlices(policy: Policy): Sliced<void> {
+  yield* weighed(null, policy);
+}
+
 /** The weights of the crates by name, and the texts that are too long. A policy is held against two sets of limits. */
-const weighed = memoized(({ lines, crates }: Pick<Policy, "lines" | "crates">) => {
+const weighed = memoizedInSlices(function* (_: null, { lines, crates }: Pick<Policy, "lines" | "crates">) {
   const owners = [...crates, ...lines];
   const plain = longestValues(owners, (value) => value);
   let escaped: typeof plain | undefined;
   const longest: Longest = (text) => (holdsCollection(text) ? (escaped ??= longestValues(owners, withinJson)) : plain);
   const texts: Excess[] = [];
-  return { weights: new Map(crates.map((crate) => [crate.name, weigh(crate, longest, texts)])), texts };
+  const weights = new Map<string, Weight>();
+  for (const crate of crates) {
+    weights.set(crate.name, weigh(crate, longest, texts));
+    yield;
+  }
+  return { weights, texts };
 });
 
 function longestValues(

@@ -2,13 +2,14 @@
  * The policy that was decoded and validated last. A publish or a fetch needs it in several steps, and reading a large
  * one keeps check-ins waiting. It is no part of an image: a bolt does the same without it.
  */
+import { groupInSlices } from "../../fleet-model/policy-state.ts";
 import { Malformed } from "../../kernel/bytes.ts";
 import { atOnce, type Sliced } from "../../kernel/slices.ts";
 import { decodeInSlices } from "../../policy/codec.ts";
 import { tableOf } from "../../policy/line-table.ts";
 import type { Policy } from "../../policy/policy.ts";
 import { policyFault } from "../../policy/validity.ts";
-import { excessOf } from "../../policy/weight.ts";
+import { weighInSlices } from "../../policy/weight.ts";
 import { standingOf } from "../../authors/standing.ts";
 import { bodyDigestInSlices, fitsRelease } from "../../authors/release.ts";
 
@@ -24,7 +25,10 @@ export class PolicyCache {
     if (this.#last?.tree === tree) return this.#last.read;
     const read = yield* validInSlices(bytes);
     yield;
-    if (!(read instanceof Malformed)) tableOf(read.lines);
+    if (!(read instanceof Malformed)) {
+      tableOf(read.lines);
+      yield* groupInSlices(read.lines);
+    }
     this.#last = { tree, read };
     return read;
   }
@@ -39,8 +43,8 @@ export function* validInSlices(bytes: Uint8Array): Sliced<Policy | Malformed> {
   const policy = yield* decodeInSlices(bytes);
   if (policy instanceof Malformed) return policy;
   yield;
-  // The weights and the digest are kept, and each takes a slice of its own.
-  yield void excessOf(policy);
+  // The weights and the digest are kept for the checks below.
+  yield* weighInSlices(policy);
   if (policy.signing !== undefined) yield* bodyDigestInSlices(null, policy);
   const isWhole = policy.signing === undefined || (standingOf(policy.signing) !== null && fitsRelease(policy));
   const fault = isWhole ? policyFault(policy) : "its signatures are not those of this policy";
