@@ -82,4 +82,10 @@ test("ST-19 a start without the log fails a check until the loss is accepted or 
   await backUp("restore", backup, "--replace", "--yes");
   await fleet.start("one");
   expect(await failedAt(server)).toEqual([]);
+
+  const restores = async () => (await order(server, "events --verb restored")).match(/from the backup of/gu);
+  await expect.poll(restores).toHaveLength(1);
+  await server.end();
+  await fleet.start("one");
+  expect(await restores()).toHaveLength(1);
 });

@@ -14,7 +14,7 @@ import { Refused } from "../os/refused.ts";
 import { parts } from "./archive.ts";
 
 /** These files are not in a backup, but describe the state that it replaces, so they are set aside too. */
-const derived = /^(?:\.live.*|last-seen\.json|retiring|clock-trusted)$/u;
+const derived = /^(?:\.live.*|last-seen\.json|retiring|restored|clock-trusted)$/u;
 
 const markOf = (dataDir: string): string => join(dataDir, "restoring");
 

@@ -47,7 +47,7 @@ import type { AgentsStats } from "../../../transports/grpc/agents.ts";
 import { openNet, type Net } from "./net.ts";
 import { fingerprintOf, type ServerContext } from "./server-context.ts";
 import { openRecorder } from "./recording.ts";
-import { recordEvent, recordWrongToken } from "./server-entries.ts";
+import { recordEvent, recordRestore, recordWrongToken } from "./server-entries.ts";
 import { webPlaceOf } from "./web-place.ts";
 import { backupOf } from "./backup.ts";
 import { OwnStacks } from "./stacks.ts";
@@ -170,6 +170,7 @@ export class RunningServer {
     if (running.#driver.isStarted() && isUseless(running.#bolt, running.monitor)) await running.#claimOrStop();
     running.#startTimer = whenStarted(running.#driver, log, () => {
       running.#checkTimer = setInterval(() => running.#check(), checkEveryMs);
+      recordRestore(running, config.dataDir, log);
       running.#check();
       running.#live.follow(running.#bolt.policy);
       log.info("ready", { mode: config.mode, grpc: net.grpcPort, api: running.apiPort, version: softwareVersion });

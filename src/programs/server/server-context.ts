@@ -16,6 +16,7 @@ import { openSqliteStore, type SqliteStore } from "../../adapters/sqlite/store.t
 import { wallMs } from "../../adapters/os/clock.ts";
 
 import { withWaysBack } from "../../adapters/backup/database-health.ts";
+import { leaveRestoreNotice } from "../../adapters/backup/restore-notice.ts";
 import { requireRestored } from "../../adapters/backup/swap.ts";
 import { openAdminToken } from "../../adapters/os/admin-token.ts";
 import { missingDiskRefusal, requireDisk } from "../../adapters/os/data-disk.ts";
@@ -115,8 +116,11 @@ async function openLocked(options: OpenServerOptions, lock: DataDirLock): Promis
   // A database that was taken back from the standby replaces the old one here. The old one is read first, because it
   // knows which version of the policy the stacks/ folder holds.
   const former = await readFormerState(databaseFile, signatures);
-  // The standby's copy may lack the last moments, and is still the best that there is.
-  if (existsSync(`${databaseFile}.restored`)) forgetLosses(dataDir);
+  if (existsSync(`${databaseFile}.restored`)) {
+    // The standby's copy may lack the last moments, and is still the best that there is.
+    forgetLosses(dataDir);
+    leaveRestoreNotice(dataDir, "the standby's copy", wallMs());
+  }
   if (adoptRestored(databaseFile))
     log.warn("the database was taken back from the standby; any older one is vigo.db.previous");
   const self = boltIdOf(identity.key.publicKey);

@@ -1,4 +1,6 @@
 /** Entries of the journal about what the server does and sees outside of its bolt (JO-3). Nothing waits for them. */
+import { takeRestoreNotice } from "../../adapters/backup/restore-notice.ts";
+import type { Log } from "../../adapters/os/log.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import type { EntryDraft, Order } from "../../core/protocol/journal.ts";
 import type { AskBolt } from "../admin-api/server-parts.ts";
@@ -15,18 +17,25 @@ export const reloadOrder: Order = {
 };
 
 export function recordEvent(server: Server, verb: string, detail: string): void {
-  record(server, { kind: "event", verb, detail });
+  void record(server, { kind: "event", verb, detail });
+}
+
+/** Records that the database was replaced before this start, if it was. */
+export function recordRestore(server: Server, dataDir: string, log: Log): void {
+  takeRestoreNotice(dataDir, (detail) => record(server, { kind: "event", verb: "restored", detail })).catch(
+    (err: unknown) => log.warn("the notice of a restore could not be read or removed", { err }),
+  );
 }
 
 export function recordWrongToken(server: Server, address: string): void {
   const input = [["address", address]] as const;
-  record(server, { kind: "order", verb: "authenticate", actor: null, input, result: "UNAUTHORISED" });
+  void record(server, { kind: "order", verb: "authenticate", actor: null, input, result: "UNAUTHORISED" });
 }
 
 export function recordRefusedReload(server: Server, { code, message }: Refusal): void {
-  record(server, { ...reloadOrder, kind: "order", result: code, detail: message });
+  void record(server, { ...reloadOrder, kind: "order", result: code, detail: message });
 }
 
-function record(server: Server, draft: EntryDraft): void {
-  void server.ask("journal", { type: "journal-record", draft });
+function record(server: Server, draft: EntryDraft): Promise<unknown> {
+  return server.ask("journal", { type: "journal-record", draft });
 }

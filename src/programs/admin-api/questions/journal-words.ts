@@ -9,6 +9,7 @@ const ordersOfServers = ["sign-in", "sign-out", "authenticate", "reload", "backu
 const eventsOfServers = [
   "started",
   "stopping",
+  "restored",
   "license-switched",
   "check-ok",
   "check-warning",

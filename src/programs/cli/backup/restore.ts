@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import type { Archive, Manifest } from "../../../adapters/backup/archive.ts";
 import { damaged } from "../../../adapters/backup/frames.ts";
+import { leaveRestoreNotice } from "../../../adapters/backup/restore-notice.ts";
 import { isRestoring, namesInUse, nextAside, requireMovable, swapIn } from "../../../adapters/backup/swap.ts";
 import { checkUnpacked, unpack, type Checked } from "../../../adapters/backup/unpack.ts";
 import { loadMemberMark } from "../../../adapters/config/member-mark.ts";
@@ -17,6 +18,7 @@ import { makeFolder, openFileMode, saveFile, secretFolderMode } from "../../../a
 import type { DataDirLock } from "../../../adapters/os/lockfile.ts";
 import { asRefusal, Refused } from "../../../adapters/os/refused.ts";
 import { quoted } from "../../../core/kernel/text.ts";
+import { wallText } from "../../../core/kernel/time.ts";
 import { AdminClient } from "../../admin-api/client.ts";
 import { showOutcome } from "../actions.ts";
 import { requireLocalServer } from "../server/local-server.ts";
@@ -97,6 +99,7 @@ export async function restoreBackup(session: Session, file: string, options: Res
       noteWhatIsBack(session, found, backup.manifest.createdMs);
       if (isReplacing) warnOfOtherServer(session, dataDir, unpacked.json);
       if (isReplacing) await session.confirm(question, options.dryRun, "This replaces the server of this machine");
+      leaveRestoreNotice(folder, `the backup of ${wallText(backup.manifest.createdMs)}`, session.host.nowMs());
       finish(session, unpacked, destination, found.isAlone ? found.back : null, options.dryRun);
     });
     if (!options.dryRun) session.note(nextStep(backup.manifest, destination));
