@@ -12,7 +12,7 @@ import {
 } from "../../../adapters/wording/explanation-text.ts";
 import { attachShow, withExample } from "../actions.ts";
 import type { CliHost } from "../host.ts";
-import type { Answer, Session } from "../session.ts";
+import { refusalIn, type Answer, type Session } from "../session.ts";
 
 export interface Outputs {
   readonly "config explain": Explained;
@@ -37,8 +37,20 @@ export function addExplain(group: Command, host: CliHost): void {
   attachShow(command, host, (session, _options, [envoy = ""]) => showExplanation(session, envoy));
 }
 
+/** During a rollout the server is busy until it has read the base from its disk, so this asks until --timeout. */
+async function askExplanation(session: Session, envoy: string): Promise<Answer<"config-explain">> {
+  const pauseMs = 500;
+  for (let leftMs = session.timeoutMs; ; leftMs -= pauseMs) {
+    try {
+      return await session.ask("config-explain", { envoy });
+    } catch (caught) {
+      if (refusalIn(caught).code !== "BUSY" || leftMs < pauseMs || !(await session.host.pause(pauseMs))) throw caught;
+    }
+  }
+}
+
 async function showExplanation(session: Session, envoy: string): Promise<void> {
-  const explained = await session.ask("config-explain", { envoy });
+  const explained = await askExplanation(session, envoy);
   const { machine, crates, more } = explained;
   const heading = factsOf(explained);
   if (!session.isTable || !session.options.headers) return session.showFacts(heading, explained, machine.hostname);

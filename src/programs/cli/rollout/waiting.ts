@@ -8,6 +8,7 @@ import type { RolloutJson } from "../../../adapters/status/rollout-json.ts";
 import { holdTexts, nextStepOf, progressText, remarksOf } from "../../../adapters/status/rollout-text.ts";
 import { countText } from "../../../adapters/wording/amount-text.ts";
 import { sanitizeForTerminal } from "../../../core/kernel/text.ts";
+import { spanText } from "../../../core/policy/plan-review.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
 import { missingIn, unanswered, watch } from "../actions.ts";
 import { refusalIn, type Answer, type Session } from "../session.ts";
@@ -63,10 +64,11 @@ export async function waitForRollout(session: Session, named: Named): Promise<Ro
 
 function runningText(rollout: RolloutJson): string {
   const { wave, waveCount, waves } = rollout;
-  const { applied = 0, healthy = 0, machines = 0 } = waves[wave - 1] ?? {};
+  const { applied = 0, healthy = 0, machines = 0, bakeMs = 0 } = waves[wave - 1] ?? {};
   const holds = holdTexts(rollout);
   const held = holds.length === 0 ? "" : `; ${holds.join("; ")}. Next: ${nextStepOf(rollout) ?? ""}`;
-  return `Wave ${wave} of ${waveCount}: ${applied} of ${machines} applied, ${healthy} healthy${held}.`;
+  const bake = applied > healthy && bakeMs > 0 ? ` so far (the bake takes ${spanText(bakeMs)})` : "";
+  return `Wave ${wave} of ${waveCount}: ${applied} of ${machines} applied, ${healthy} healthy${bake}${held}.`;
 }
 
 /** For a version without waves: waits until all bolts that answer serve it, and their online machines have run it. */

@@ -7,6 +7,7 @@ import { encodePolicy } from "../../../../src/core/policy/codec.ts";
 import { policyDigest } from "../../../../src/core/policy/live.ts";
 import { authorNeeded } from "../../../../src/core/protocol/policy.ts";
 import type { RolloutStatus } from "../../../../src/core/protocol/rollouts.ts";
+import { baseLoading } from "../../../../src/core/rooms/policy/refusals.ts";
 import { ClientRefused } from "../../../../src/programs/admin-api/client.ts";
 import { verbs } from "../../../../src/programs/admin-api/verbs.ts";
 import { readOwnStacks } from "../../../../src/programs/cli/authors/live.ts";
@@ -62,7 +63,7 @@ function waitFor(...statuses: (RolloutStatus | "away")[]): Promise<Run> {
 test("--wait outlasts a restart of its server, and ends with 0 only for its own finished rollout", async () => {
   const finished = await waitFor(running, "away", running, { ...running, state: "finished" });
   expect([finished.code, finished.asked[0]?.input]).toMatchObject([0, { staging: "staged" }]);
-  expect(finished.err.match(/Wave 2 of 3: 38 of 412 applied, 30 healthy/gu)).toHaveLength(1);
+  expect(finished.err.match(/Wave 2 of 3: 38 of 412 applied, 30 healthy so far \(the bake takes \d/gu)).toHaveLength(1);
   const halted = await waitFor(running, haltedRollout);
   expect(`${halted.code} ${halted.err}`).toMatch(/^7 .*ssl_sesion_cache.*ROLLOUT_HALTED.*rollout abort/su);
   expect((await waitFor({ ...running, state: "aborted" })).code).toBe(7);
@@ -174,4 +175,14 @@ test.each([0, 1])("a finished rollout says so if it left out frozen machines (%i
   const rollout = { ...running, state: "finished", waves: running.waves.map((wave) => ({ ...wave, paused })) } as const;
   const { out } = await runAt("rollout status", () => json({ type: "rollout", rollout }));
   expect(out.includes("get no new version until their freeze or hold ends")).toBe(paused > 0);
+});
+
+test("config explain asks again while the server reads the base, but not for ever", async () => {
+  const explain = (busyTimes: number): Promise<Run> => {
+    const unknown = { code: "ENVOY_UNKNOWN", message: "There is none." } as const;
+    const answer = () => json({ type: "refused", refusal: busyTimes-- > 0 ? baseLoading : unknown });
+    return runAt("config explain web3", answer, { pause: async () => true });
+  };
+  expect((await explain(2)).err).toContain("ENVOY_UNKNOWN");
+  expect((await explain(Infinity)).err).toContain("BUSY");
 });
