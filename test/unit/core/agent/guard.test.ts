@@ -35,6 +35,8 @@ class Site extends AgentBench {
   /** The catalog of each run by its digit, and what it did for the guard. */
   readonly runs: string[] = [];
   readonly reported: Run[] = [];
+  /** How long each request could wait for a handshake, and the run before it. */
+  readonly handshakes: { run: string | undefined; ms: number }[] = [];
   #isConnected = false;
 
   constructor(isOnce = false, others: typeof fallback | null = null) {
@@ -60,6 +62,7 @@ class Site extends AgentBench {
   }
 
   #answer(request: AgentRequest): AgentReply | null {
+    this.handshakes.push({ run: this.runs.at(-1), ms: this.agent.handshakeMs() });
     const isClosed = this.harm === "closes the firewall" && this.runs.at(-1)?.startsWith("b") === true;
     if (this.isOtherUp && this.sent.at(-1)?.door.bolt === north) return same;
     if (this.isBoltDown || (isClosed && !this.#isConnected)) return null;
@@ -134,6 +137,17 @@ test("a machine whose own bolt is down asks all others before it goes back", () 
   site.isBoltDown = site.isOtherUp = true;
   site.pass(10 * intervalMs);
   expect([site.runs, site.refused]).toEqual([["1 plain", "2 keep"], null]);
+});
+
+test("an agent waits ever longer for a handshake, but not while its guard asks all bolts", () => {
+  const site = new Site();
+  site.stage(2, "2");
+  site.pass(2 * intervalMs);
+  site.isBoltDown = true;
+  site.pass(3 * silenceMs);
+  const waitsAfter = (run: string) => site.handshakes.flatMap((one) => (one.run === run ? one.ms : []));
+  expect(Math.max(...waitsAfter("2 keep"))).toBeGreaterThan(5_000);
+  expect(new Set(waitsAfter("1 undo"))).toEqual(new Set([5_000]));
 });
 
 test("a failing test of health takes the version back at once, and an operator's push has it tried again", () => {
