@@ -44,7 +44,12 @@ export function edited(code: string, edit: Edit, file: string): string {
   const [match] = found;
   if (match === undefined || found.length > 1) {
     const message = `"${sanitizeForTerminal(edit.replace, 200)}" has to occur once, and occurs ${found.length} times.`;
-    throw simError({ code: "MUTANT_INVALID", message, next: `look for the text in ${file}` });
+    const lines = found.slice(0, 5).map(({ index }) => code.slice(0, index).split("\n").length);
+    const next =
+      lines.length === 0
+        ? "look for the text in"
+        : `add more of the text around it; see the lines ${lines.join(", ")} of`;
+    throw simError({ code: "MUTANT_INVALID", message, next: `${next} ${file}` });
   }
   const [whole, ...names] = match;
   const numbered = new Map(names.map((name, at) => [pieces[2 * at + 1], name] as const).filter(([a, b]) => a !== b));

@@ -64,7 +64,9 @@ function frozenCopy(given: unknown): unknown {
 }
 
 /** The content of a valid scenario file. One with folders of stacks says where they lie, as it leaves its file. */
-export function readContent(given: string): Scenario {
+export function readContent(given: unknown): Scenario {
+  if (given instanceof URL)
+    throw wrongCall("The file is a URL, not a path.", "pass it through fileURLToPath of node:url");
   const file = argument("file", z.string().min(1), given);
   try {
     if (statSync(file, { throwIfNoEntry: false })?.isDirectory() === true)

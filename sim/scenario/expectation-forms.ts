@@ -37,7 +37,10 @@ export const spannerStates = [
 
 export const stateForms = [
   z.strictObject({ that: z.enum(spannerStates).describe("A state of all members that are up.") }),
-  z.strictObject({ members: names("All members, in every member's view.") }),
+  z.strictObject({
+    members: names("All members, in every member's view."),
+    on: name("Only this member's view counts, as when there are several spanners.").optional(),
+  }),
   z.strictObject({
     bolt,
     is: z

@@ -106,7 +106,7 @@ function isAwaited(expectation: Expectation): boolean {
 function reasonText(run: ObservedRun, state: State): string {
   if (isMachineState(state)) return `; ${run.machines(state).actual}`;
   if (isLoadState(state) && run.load !== undefined) return `; it was ${actualLoadText(run.load, state)}`;
-  return "on" in state && !run.bolt(state.on).isUp() ? `; ${state.on} is off` : "";
+  return "on" in state && state.on !== undefined && !run.bolt(state.on).isUp() ? `; ${state.on} is off` : "";
 }
 
 /** The actual value, where a few words describe it. */

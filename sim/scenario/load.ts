@@ -86,13 +86,21 @@ function checked(
   } catch (caught) {
     if (!(caught instanceof TooManyProblems)) throw caught;
   }
-  return problems.length === 0 ? { ok: true, scenario, warnings } : { ok: false, problems };
+  if (problems.length === 0) return { ok: true, scenario, warnings };
+  // Such a hostname is the cause when later lines name machines that do not exist.
+  return { ok: false, problems: [...warnings.filter(({ message }) => message === unfilled), ...problems] };
 }
 
 /** Names of all servers of a scenario, in order. */
 export function boltNames(scenario: Scenario): string[] {
   const counted = Array.from({ length: scenario.bolts.count }, (_, index) => `b${index + 1}`);
   return [...counted, ...(scenario.bolts.also ?? [])];
+}
+
+/** As `boltNames`, with the names that steps give to clones and to renamed bolts. */
+export function everyBoltName(scenario: Scenario): string[] {
+  const newNames = scenario.steps.flatMap((step) => ("do" in step && step.do === "set-name" ? step.name : []));
+  return [...knownNames(scenario).bolts.keys(), ...newNames];
 }
 
 /** The patterns of a bolt, its name filled in. */
@@ -119,6 +127,8 @@ interface DefinedNames {
   readonly marks: ReadonlyMap<string, DefinedAt>;
   readonly ids: ReadonlyMap<string, DefinedAt>;
 }
+
+const unfilled = "Nothing is filled in for this, so no machine can have this hostname.";
 
 const beginning: DefinedAt = { at: 0, step: -1 };
 const end: DefinedAt = { at: Infinity, step: Infinity };
@@ -147,10 +157,10 @@ function checkNames(scenario: Scenario, complain: Complain, warn: Complain): voi
   scenario.steps.forEach((event, step) => {
     checkEvent(event, step, "fault" in event && isLinkFault(event) ? withSites : known, complain);
     checkPairUse(scenario, event, ["steps", step], complain);
+    checkPlaceholders(event, ["steps", step], warn);
     if (!("do" in event && expectedToFail.has(event.id))) checkEnvoys(event, ["steps", step], hostnames, complain);
   });
-  const newNames = scenario.steps.flatMap((step) => ("do" in step && step.do === "set-name" ? step.name : []));
-  const names = { bolts: [...known.bolts.keys(), ...newNames], policies };
+  const names = { bolts: everyBoltName(scenario), policies };
   scenario.expect.forEach((expectation, at) => {
     // `when` is the key under which the expectation has its state: `always`, `finally`, `expect` and so on.
     const [when, state] = Object.entries(expectation).find(([, value]) => typeof value === "object") ?? [];
@@ -170,6 +180,12 @@ function checkNames(scenario: Scenario, complain: Complain, warn: Complain): voi
 function stepsExpectedToFail({ expect }: Scenario): ReadonlySet<string | undefined> {
   const states = expect.filter((one) => !("never" in one)).map(stateOf);
   return new Set(states.flatMap((state) => ("answer" in state && state.is.some(isCode) ? state.answer : [])));
+}
+
+/** Warns of a hostname such as `web{i}`, which keeps its braces and so is invalid. */
+function checkPlaceholders(event: ScenarioEvent, path: Path, warn: Complain): void {
+  const value = "hostname" in event ? /\{(?!n\}|name\})\w*\}/u.exec(event.hostname ?? "")?.[0] : undefined;
+  if (value !== undefined) warn([...path, "hostname"], { message: unfilled, value, suggestion: "{n}" });
 }
 
 function checkEnvoys(holder: ScenarioEvent | State, path: Path, hostnames: Hostnames, complain: Complain): void {

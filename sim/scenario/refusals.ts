@@ -6,7 +6,9 @@ import { endOf } from "./bounds.ts";
 import type { Expectation } from "./expectation-forms.ts";
 import { stateOf } from "./expectations.ts";
 import type { Scenario } from "./grammar.ts";
+import { everyBoltName } from "./load.ts";
 import type { RefusedOrder, ScenarioRun } from "./scenario-run.ts";
+import { unknownCheck } from "./state-words.ts";
 
 export interface RunRefusal {
   readonly atUs: number;
@@ -45,10 +47,14 @@ export function refusalsOf(run: RefusingRun, endUs: number): readonly RunRefusal
 
 /** The violations that `--strict` adds to a run. */
 export function strictViolations(scenario: Scenario, refusals: readonly RunRefusal[]): string[] {
+  const bolts = everyBoltName(scenario);
   const counts = {
     "refusals that no expectation asks for": refusals.filter(({ isExpected }) => !isExpected).length,
     "expectations after the end of the run": scenario.expect.filter((one) => "at" in one && one.at > endOf(scenario))
       .length,
+    "expectations of checks that do not exist": scenario.expect.filter(
+      (one) => unknownCheck(stateOf(one), bolts) !== null,
+    ).length,
   };
   return Object.entries(counts).flatMap(([what, count]) => (count === 0 ? [] : `${what}: ${count}`));
 }

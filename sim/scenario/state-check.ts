@@ -17,7 +17,7 @@ export function holds(run: ObservedRun, state: State): boolean {
   if (isMachineState(state)) return run.machines(state).holds;
   if ("that" in state) return holdsEverywhere(run, state.that);
   if (isLoadState(state)) return run.load !== undefined && loadHolds(run.load, state);
-  if ("members" in state) return everyViewHas(run, state.members);
+  if ("members" in state) return everyViewHas(run, state.members, state.on);
   if ("up" in state) return run.bolt(state.bolt).isUp() === state.up;
   if ("joined" in state) return isJoinAnswer(run, state.bolt, ["joined"]) === state.joined;
   if ("bolt" in state && "refused" in state) return isJoinAnswer(run, state.bolt, state.refused);
@@ -150,9 +150,9 @@ function memberStatuses(run: ObservedRun): { readonly bolt: ObservedBolt; readon
   });
 }
 
-function everyViewHas(run: ObservedRun, names: readonly string[]): boolean {
+function everyViewHas(run: ObservedRun, names: readonly string[], on: string | undefined): boolean {
   const wanted = new Set<string>(names.map((name) => run.bolt(name).id));
-  const members = memberStatuses(run);
+  const members = memberStatuses(run).filter(({ bolt }) => on === undefined || bolt.name === on);
   return (
     members.length > 0 &&
     members.every(({ bolt }) => {

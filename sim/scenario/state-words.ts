@@ -69,17 +69,22 @@ export function isCode(answer: string): boolean {
   return /^[A-Z_]+$/u.test(answer);
 }
 
+/** The complaint about a state whose check does not exist for these bolts; else null. */
+export function unknownCheck(state: State, bolts: readonly string[]): Complaint | null {
+  if (!("check" in state) || machineCheck.test(state.check)) return null;
+  const known = [...plainChecks, ...boltChecks.flatMap((check) => bolts.map((bolt) => `${check} ${bolt}`))];
+  if (known.includes(checkName(state.check))) return null;
+  return { ...unknown("check", state.check, known), message: "There is no such check, so it always counts as ok." };
+}
+
 /** `names` has all that the scenario's bolts and policies are ever called. */
 export function checkWords(
   state: State,
   names: { readonly bolts: readonly string[]; readonly policies: readonly string[] },
   warn: (field: string, complaint: Complaint) => void,
 ): void {
-  if ("check" in state && !machineCheck.test(state.check)) {
-    const known = [...plainChecks, ...boltChecks.flatMap((check) => names.bolts.map((bolt) => `${check} ${bolt}`))];
-    const message = "There is no such check, so it always counts as ok.";
-    if (!known.includes(checkName(state.check))) warn("check", { ...unknown("check", state.check, known), message });
-  }
+  const complaint = unknownCheck(state, names.bolts);
+  if (complaint !== null) warn("check", complaint);
   if ("applied" in state && !names.policies.includes(state.applied))
     warn("applied", unknown("policy", state.applied, names.policies));
   const answers = "refused" in state ? state.refused : "answer" in state ? state.is : [];

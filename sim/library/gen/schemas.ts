@@ -1284,6 +1284,7 @@ export type State = (
     }
   | {
       /** All members, in every member's view. */ readonly members: string | ReadonlyArray<string>;
+      /** Only this member's view counts, as when there are several spanners. */ readonly on?: string;
     }
   | {
       /** The bolt. */ readonly bolt: string;

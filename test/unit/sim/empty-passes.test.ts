@@ -40,6 +40,28 @@ test("an expectation that is never checked fails a strict run", () => {
   expect(texts).toEqual([[], ["expectations after the end of the run: 1"]]);
 });
 
+test("a misspelled check fails a strict run", () => {
+  const strictly = (check: string) =>
+    playLines([...two, `expect: [{never: {on: b1, check: ${check}, is: failed}}]`], { isStrict: true }).violations;
+  expect(strictly("peer b2")).toEqual([]);
+  expect(strictly("databse")).toMatchObject([{ text: "expectations of checks that do not exist: 1" }]);
+});
+
+test("a wrong placeholder is named at its own line, also when a later line misses the machine", () => {
+  const text = two.join("\n").replace("{n}", "{i}");
+  const slip = { path: "steps[2].hostname", suggestion: "{n}" };
+  expect(loadScenario(text, "two.yaml")).toMatchObject({ warnings: [slip] });
+  const expecting = `${text}\nexpect: [{never: {envoy: web1.b1.example.com, offline: true}}]`;
+  expect(loadScenario(expecting, "two.yaml")).toMatchObject({ problems: [slip, { path: "expect[0].never.envoy" }] });
+});
+
+test("the members of one of two spanners can be expected", () => {
+  const passes = (state: string): boolean =>
+    playLines([...two, "  - {at: 30s, do: found, on: b3}", `expect: [{finally: ${state}}]`]).violations.length === 0;
+  const states = ["{on: b1, members: [b1, b2]}", "{on: b3, members: [b1, b2]}", "{members: [b1, b2]}"];
+  expect(states.map(passes)).toEqual([true, false, false]);
+});
+
 test("refusals that are expected are not told", () => {
   const code = playLines(refused).run.envoys.get("db.b1.example.com")?.refusal;
   const expected = [

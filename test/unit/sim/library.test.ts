@@ -119,7 +119,9 @@ test("the arbitrary shrinks to a valid scenario with little more than the proper
 test("a planted bug keeps the numbers that the bundler gave to names", () => {
   const edit = { replace: "f(held, held.held)", with: "{ held: held.held, ...held, f } + $&" };
   expect(edited("a(); f2(held7,\n  held7.held);", edit, "")).toBe("a(); { held: held7.held, ...held7, f2 } + $&;");
-  expect(() => edited("f(held, held.held) f1(held, held.held)", edit, "")).toThrow(/^MUTANT_INVALID: .* occurs 2/u);
+  expect(() => edited("f(held, held.held)\nf1(held, held.held)", edit, "")).toThrow(
+    /^MUTANT_INVALID: .* occurs 2 .* lines 1, 2 of/u,
+  );
 });
 
 /** What plain JavaScript may pass. */
@@ -137,6 +139,7 @@ test.each<[() => unknown, RegExp]>([
     /^CALL_INVALID: The function setup returned a promise/u,
   ],
   [() => loadScenario("none.yaml"), /^SCENARIO_MISSING: none.yaml/u],
+  [() => loadScenario(wrong(new URL(import.meta.url))), /^CALL_INVALID: .* fileURLToPath/u],
   [() => loadScenario("scenarios"), /^CALL_INVALID: scenarios is a folder/u],
   [() => start(fleet).runFor(wrong(5)), /^CALL_INVALID: duration: /u],
   [() => start(fleet).bolt("b3"), /^BOLT_UNKNOWN: /u],
