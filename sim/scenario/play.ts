@@ -166,6 +166,9 @@ export function beginPlay(scenario: Scenario, options: PlayOptions): Playing {
   };
 }
 
+/** How long after the end of a run an answer may still arrive. */
+const lastAnswerUs = 1_000_000;
+
 function judgeEnd(run: ScenarioRun, expectations: Expectations, options: PlayOptions, endUs: number): Verdict {
   const { scenario, world, checker } = run;
   world.run(endUs);
@@ -174,6 +177,8 @@ function judgeEnd(run: ScenarioRun, expectations: Expectations, options: PlayOpt
   if (options.isStrict === true)
     for (const text of strictViolations(scenario, refusals)) checker.fail("strict", "", text);
   const unjudged = whyUnjudged(run);
+  // A step with `retry` may have asked again in the last moment.
+  if (unjudged === null) while (run.pending().length > 0 && world.loop.next(endUs + lastAnswerUs));
   const running = unjudged === null ? world.processes.filter((process) => process.isUp() && !process.isPaused()) : [];
   const hasClones = unjudged === keyUsedTwice.name;
   const apart = unjudged === null || hasClones ? serversApart(run) : [];

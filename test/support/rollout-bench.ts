@@ -86,12 +86,6 @@ export class BenchMachine {
     this.#report(this.#last);
   }
 
-  /** Its last report arrives after all, and later ones are not lost. */
-  reportAgain(): void {
-    this.losesReports = false;
-    this.#report(required(this.#last, "it has made no run"));
-  }
-
   #checkIn(): AgentReply {
     const { held, fingerprint, mark } = this;
     const shown = { held, fingerprint, reported: this.#noted, software: ownSoftware };
