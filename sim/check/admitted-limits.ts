@@ -93,7 +93,7 @@ export const agentAtClone = declareExcuse({
   name: "an agent knows only the address of a clone",
   of: "I1, I8",
   page: "reference/limits.md",
-  says: "If an agent was given the address of a clone but not of any running member, you must run `vigo enroll --again` on its machine once the clone is shut down.",
+  says: "If an agent was given the address of a clone, but not the present address and TLS key of any running member, you must run `vigo enroll --again` on its machine once the clone is shut down.",
   shownBy: { none: "The agent reaches no server that could tell." },
 });
 

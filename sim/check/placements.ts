@@ -223,13 +223,18 @@ export function knowsOnlyOldAddresses({ saved }: SimEnvoy, healthy: readonly Sim
   return healthy.every((one) => hasMoved(one) || !isMember(one)) && healthy.some(isMember);
 }
 
-/** Whether the agent was told the address of a clone, and has the right address of no running member. */
+/** Whether the agent was told the address of a clone, and has the right address and pin of no running member. */
 export function knowsOnlyClones({ saved }: SimEnvoy, all: readonly SimProcess[]): boolean {
   if (saved === null) return false;
-  const { placement, addresses } = saved.assignment.message;
-  const endpoints = [{ bolt: placement.owner, addresses }, ...(saved.fallback?.message.endpoints ?? [])];
+  const { placement, addresses, tlsPin } = saved.assignment.message;
+  const endpoints = [{ bolt: placement.owner, addresses, tlsPin }, ...(saved.fallback?.message.endpoints ?? [])];
   const known = all.filter(({ id, config }) =>
-    endpoints.some((one) => one.bolt === id && one.addresses.some((at) => config.addresses.grpc.includes(at))),
+    endpoints.some(
+      (one) =>
+        one.bolt === id &&
+        one.tlsPin === config.tlsPin &&
+        one.addresses.some((at) => config.addresses.grpc.includes(at)),
+    ),
   );
   const isClone = ({ id, index }: SimProcess): boolean => all.some((one) => one.id === id && one.index < index);
   return known.some(isClone) && !known.some((process) => process.status()?.phase === "member");

@@ -91,7 +91,14 @@ function settledRuns({ weather }: Evidence, machine: Machine, stay: Stay, span: 
   // The bolt may have stored a run and died before it said so, and a restored agent never reports that run again.
   const later = { fromUs: last.atUs, toUs: Infinity };
   if (weather.had(/agent-old-image/u, later) && !weather.wasLeftAlone(stay.server.name, later)) return undefined;
-  return taken.map(({ run }) => run).filter((run, at, all) => run.number !== all[at - 1]?.number);
+  return distinctRuns(taken);
+}
+
+/** Leaves out reports that were repeated. A restored agent uses a number again, for another run. */
+function distinctRuns(taken: readonly Acknowledged[]): Run[] {
+  return taken
+    .map(({ run }) => run)
+    .filter((run, at, all) => run.number !== all[at - 1]?.number || run.startedMs !== all[at - 1]?.startedMs);
 }
 
 /** What the runs up to the one that a row names say, however old the row is; null if nobody acknowledged that run. */
@@ -102,10 +109,7 @@ export function healthAt(
 ): Pick<Standing, "status" | "drift"> | null {
   const taken = acknowledged.filter(({ server }) => server.id === row.bolt);
   const at = taken.findIndex(({ run }) => run.number === row.lastRun && run.startedMs === row.lastRunMs);
-  const runs = taken
-    .slice(0, at + 1)
-    .map(({ run }) => run)
-    .filter((run, place, all) => run.number !== all[place - 1]?.number);
+  const runs = distinctRuns(taken.slice(0, at + 1));
   const last = runs.at(-1);
   if (last === undefined) return null;
   const hasAll = runs.every(({ number }, place) => number === place + 1) && scene.history.rewinds.length === 0;

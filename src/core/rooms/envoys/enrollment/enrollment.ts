@@ -379,13 +379,16 @@ export function answerExpected(call: CallId, replies: readonly MemberReply[], ct
   const each = new Map(
     named.sort((a, b) => comparePlacements(a.placement, b.placement)).map((one) => [one.envoy, one]),
   );
+  const waiting = unserved.slice(0, unservedMax);
+  // A grant that the agent has yet to take serves nobody, so such an envoy is listed as the check `unserved` counts it.
+  for (const { envoy } of waiting) if (each.get(envoy)?.state === "granted") each.delete(envoy);
   const told = [...each.values()].map(({ envoy, hostname, state, placement }): ExpectedEnvoy => {
     const why = state === "held" ? "unconfirmed" : state === "moved" ? "moved" : "enrolled";
     const { owner: bolt } = placement;
     const gone = why === "moved" ? whyGone(bolt, ctx.world) : null;
     return { envoy, hostname, why, bolt, boltName: nameOf(ctx.world, bolt), ...(gone !== null && { unserved: gone }) };
   });
-  const envoys = [...told, ...unserved.slice(0, unservedMax).filter(({ envoy }) => !each.has(envoy))];
+  const envoys = [...told, ...waiting.filter(({ envoy }) => !each.has(envoy))];
   const missing = missingBolts(replies, "located", ctx.world);
   ctx.respond(call, { type: "expected", envoys: envoys.sort(compareKeys), more, missing });
 }
