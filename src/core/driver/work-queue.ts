@@ -9,9 +9,14 @@ export interface WorkQueueLimits {
   readonly waitingMax: number;
   /** Length of one slice, ms. A slice does at least one piece of work. */
   readonly sliceMs: number;
+  /**
+   * Until it has done so many pieces, a slice may last as long as it has waited for its turn. On a slow bolt, handshakes
+   * would otherwise leave requests so little time that they time out, and each timeout brings another handshake.
+   */
+  readonly fairPieces?: number;
 }
 
-export const workQueueLimits: WorkQueueLimits = { waitingMax: 2_048, sliceMs: 5 };
+export const workQueueLimits: WorkQueueLimits = { waitingMax: 2_048, sliceMs: 5, fairPieces: 16 };
 /** Parts of files have a queue of their own, of which one is started in each turn, so that they delay no check-in (FI-7). */
 export const fileQueueLimits: WorkQueueLimits = { waitingMax: 256, sliceMs: 0 };
 /**
@@ -69,15 +74,18 @@ export class WorkQueue {
   #plan(): void {
     if (this.#isDue) return;
     this.#isDue = true;
-    this.#thread.soon(() => this.#slice());
+    const plannedMs = this.#thread.nowMs();
+    this.#thread.soon(() => this.#slice(plannedMs));
   }
 
-  #slice(): void {
+  #slice(plannedMs: number): void {
     this.#isDue = false;
-    const endMs = this.#thread.nowMs() + this.#limits.sliceMs;
+    const { sliceMs, fairPieces = 0 } = this.#limits;
+    const startMs = this.#thread.nowMs();
+    const fairMs = Math.max(sliceMs, startMs - plannedMs);
     while (this.#at < this.#waiting.length) {
       this.#waiting[this.#at++]?.();
-      if (this.#thread.nowMs() >= endMs) break;
+      if (this.#thread.nowMs() >= startMs + (this.#at < fairPieces ? fairMs : sliceMs)) break;
     }
     // Finished work is removed after each slice, because under steady load the queue never runs empty.
     this.#waiting.splice(0, this.#at);
