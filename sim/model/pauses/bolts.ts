@@ -5,6 +5,7 @@
  */
 import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
+import { declareExcuse } from "../../check/excuse.ts";
 import { checksOf } from "../../world/doctor.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
@@ -14,13 +15,29 @@ import { isMatch } from "../policy/catalog-twin.ts";
 import { serverOf, spareUs } from "../policy/patience.ts";
 import { Orders } from "./orders.ts";
 
+const holdNotStored = declareExcuse({
+  name: "a bolt that could not write forgets a machine's own hold",
+  of: "R3",
+  page: "reference/freezes.md",
+  says: "A rollout may also do so if the bolt could not write at that check-in, and restarts before the next one.",
+  shownBy: ["disk"],
+});
+
+interface Shown {
+  readonly by: SimProcess;
+  readonly fromMs: number;
+  readonly untilMs: number;
+  /** The life of the bolt's process in which it heard of the hold, if it could write at none of those check-ins. */
+  readonly onlyInEpoch: number | null;
+}
+
 export class PausedBolts implements Judge {
   readonly #scene: Scene;
   readonly #orders: Orders;
   /** The numbers and digests of the versions that were live, or the base, when a freeze was ordered. */
   readonly #frozenAt: { readonly version: number | null; readonly tree: string | null }[] = [];
   /** The machines whose last check-in showed a hold of their own, with the bolt and its clock at the first such check-in. */
-  readonly #shown = new Map<SimEnvoy, { readonly by: SimProcess; readonly fromMs: number; readonly untilMs: number }>();
+  readonly #shown = new Map<SimEnvoy, Shown>();
 
   constructor(scene: Scene) {
     this.#scene = scene;
@@ -72,12 +89,15 @@ export class PausedBolts implements Judge {
     }
     const leftMs = by.build.isEarlier ? 0 : (holds.find(({ kind }) => kind === "own-hold")?.untilMs ?? 0);
     const before = this.#shown.get(envoy);
+    const isStored =
+      (before?.by === by && before.onlyInEpoch === null) || (by.disk.fault === "none" && !by.hasFailedWrite());
     if (leftMs === 0) this.#shown.delete(envoy);
     else
       this.#shown.set(envoy, {
         by,
         fromMs: before?.by === by ? before.fromMs : by.wallMs(),
         untilMs: by.wallMs() + leftMs,
+        onlyInEpoch: isStored ? null : by.epoch(),
       });
   }
 
@@ -103,14 +123,15 @@ export class PausedBolts implements Judge {
   /** A machine that has told its bolt of its own hold may be switched off. */
   check(): void {
     if (this.#scene.history.rewinds.length > 0) return;
-    for (const [envoy, { by, fromMs, untilMs }] of this.#shown) {
+    for (const [envoy, { by, fromMs, untilMs, onlyInEpoch }] of this.#shown) {
       if (envoy.placement()?.owner !== by.id || envoy.servedBy !== null || this.#orders.hasWrongClock(by)) continue;
       const isBlamed = by.status()?.rollout?.halts.some(({ why, bolt, hostnames, wallMs }) => {
         const isDuring = wallMs > fromMs + 3_000 && wallMs < untilMs - 20_000;
         return why === "silent" && bolt === by.name && isDuring && hostnames.some((one) => one === envoy.hostname);
       });
-      if (isBlamed === true)
-        this.#scene.fail("R3", by, `halts a rollout for the silence of ${envoy.hostname}, which is held`);
+      if (isBlamed !== true) continue;
+      if (onlyInEpoch !== null && onlyInEpoch !== by.epoch()) this.#scene.excuse(holdNotStored);
+      else this.#scene.fail("R3", by, `halts a rollout for the silence of ${envoy.hostname}, which is held`);
     }
   }
 

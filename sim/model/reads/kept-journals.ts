@@ -99,7 +99,10 @@ export function judgeSurvivors(
     } else if (due.linked.includes(asked.id) && !wasRewound(evidence, asked)) {
       const isNamed = ({ answer }: Page): boolean =>
         [...answer.bolts, ...answer.copies].some(({ bolt }) => bolt === server.id);
-      if (!walk.some(isNamed) && asked.status()?.genesis === server.status()?.genesis) fail("says nothing of");
+      // A link does not show that the asked bolt could store the admission of its peer.
+      const isUnknown = !members.includes(server.id) && weather.had(/^disk-/u, { fromUs: atUs, toUs: fromUs });
+      if (!isUnknown && !walk.some(isNamed) && asked.status()?.genesis === server.status()?.genesis)
+        fail("says nothing of");
     }
   }
 }

@@ -106,11 +106,13 @@ export class Waves implements RolloutJudge {
       if (why === null || rollout.mayBeExcused(course) || rollout.wasFailing(course) !== false) continue;
       if (!isCanary && rollout.mayBeHeld(course)) continue;
       const excuse = isCanary ? null : this.#whyUnwatched(rollout, course, stint);
-      if (excuse === null) append(troubles, turn, `${course.hostname} of wave ${turn} ${why}`);
+      // A latecomer counts against the tolerance of its own wave.
+      const wave = isCanary ? turn : (rollout.waveOf(course) ?? turn);
+      if (excuse === null) append(troubles, wave, `${course.hostname} of wave ${turn} ${why}`);
       else if (excuse !== "ordered") this.#scene.excuse(excuse);
     }
-    for (const [turn, [first, ...more]] of troubles)
-      if (more.length >= rollout.tolerated(turn)) fail("R1", `${first}${more.length > 0 ? ", like others" : ""}`);
+    for (const [wave, [first, ...more]] of troubles)
+      if (more.length >= rollout.tolerated(wave)) fail("R1", `${first}${more.length > 0 ? ", like others" : ""}`);
   }
 
   #turnOf(rollout: Rollout, course: Course, { giving }: Stint): number {

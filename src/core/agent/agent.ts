@@ -25,7 +25,6 @@ import {
   standbyAwaited,
   type AgentReply,
 } from "../fleet-model/agent.ts";
-import { beginsFence } from "../fleet-model/placement.ts";
 import type { BoltEndpoint, AdoptionRequest } from "../fleet-model/statement.ts";
 import { afterRequest, scheduleReconnect, type Reconnect } from "./reconnect.ts";
 import { OwnerEndpoints } from "./owner-endpoints.ts";
@@ -455,8 +454,8 @@ export class Agent implements AgentMachine {
     if (typeof enrollment === "string")
       return [{ type: "note", what: "assignment-refused", detail: enrollment }, ...this.#retryLater(now)];
     if (isPushed) this.#work.requestRun("push");
-    // A restored agent may have been adopted twice, so the next bolt may have another run under its last number.
-    if (beginsFence(this.#enrollment.saved.assignment.message.placement)) this.#work.resendLast();
+    // A restored agent may have been at the next bolt before, which then has another run under its last number.
+    this.#work.resendLast();
     this.#failures = 0;
     this.#redirects++;
     return this.#save(enrollment);

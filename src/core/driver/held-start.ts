@@ -23,7 +23,7 @@ export class HeldStart {
   readonly #own: Input[];
   /** A reading of the clock. Without one the bolt would go on from the time at which its process began. */
   #wall: readonly Input[] = [];
-  /** For each connected peer, its `link` input and the messages since. */
+  /** For each connected peer, its `link` input and the messages and notices since. */
   readonly #ofPeers = new Map<BoltId, Input[]>();
   /** For each connected peer, its last beacon and when that came. Without it the peer would look stale at the start. */
   readonly #beacons = new Map<BoltId, { readonly input: Extract<Input, { type: "message" }>; readonly at: Micros }>();
@@ -55,7 +55,10 @@ export class HeldStart {
       else if (held.length < heldMax) held.push(input);
     } else if (input.type === "wall" && input.isTrusted === true) this.#own.push(input);
     else if (input.type === "wall") this.#wall = [input];
-    else if (input.type === "request" && "admin" in input.request) {
+    else if (input.type === "request" && input.from.type === "bolt") {
+      const held = this.#ofPeers.get(input.from.bolt);
+      if (held !== undefined && held.length < heldMax) held.push(input);
+    } else if (input.type === "request" && "admin" in input.request) {
       const { request } = input;
       if (request.admin.type === "reconfigure")
         this.#own.push({ ...input, request: { ...request, admin: { ...request.admin, isConfirmed: true } } });

@@ -16,7 +16,7 @@ import { whyStandbyAwaited } from "../rooms/storage.ts";
 import type { CopyPart } from "../wire/frame.ts";
 import type { CopyAnswer, CopyRequest, CopyStatus, SendingStatus } from "../protocol/copy.ts";
 import type { PeerSettings } from "../protocol/pair.ts";
-import type { PeerReply } from "../protocol/peer.ts";
+import { notices, type PeerReply } from "../protocol/peer.ts";
 import { limitOf } from "../protocol/tiny-limits.ts";
 import type { CallId } from "../rooms/context.ts";
 import { CopyingStore } from "./copying-store.ts";
@@ -163,6 +163,9 @@ export class Replication {
       this.#start?.hold(input, ports.clock.now());
       const reloaded = { type: "reconfigured", claimed: false, dryRun: false } as const;
       if (input.type === "request") respond(input.call, peers === undefined ? { type: "journal-recorded" } : reloaded);
+    } else if ("peer" in input.request && notices.has(input.request.peer.type)) {
+      this.#start?.hold(input, ports.clock.now());
+      respond(input.call, { type: "accepted" });
     } else respond(input.call, refusedAnswer("agent" in input.request, refusal));
     return false;
   }

@@ -71,8 +71,3 @@ export function endedByRemoval(known: Placement, wallMs: number): Placement {
 export function adoptedBy(held: Placement, owner: BoltId): Placement {
   return { fence: held.fence + 1, generation: 0, owner };
 }
-
-/** Whether no earlier owner has handed the machine over to this placement, as after an adoption. */
-export function beginsFence({ generation }: Placement): boolean {
-  return generation === 0;
-}
