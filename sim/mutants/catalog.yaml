@@ -640,6 +640,12 @@ subtle:
     in: src/core/rooms/envoys/enrollment/enrollment-tokens.ts
     replace: if (noWrites !== null) return refuse(caller, noWrites, ctx);
     with: if (noWrites !== null && !dryRun) return refuse(caller, noWrites, ctx);
+  revocation-names-no-unheard:
+    bug: The answer to a revocation does not name the bolts that were not told.
+    about: enrollment
+    in: src/core/rooms/envoys/removals/log-writer.ts
+    replace: given.type === "token-revoked" && names.length > 0
+    with: "false"
   dry-revoke-by-text-revokes:
     bug: A dry run of revoking a token by its text, while its maker is down, really revokes it.
     in: src/core/rooms/envoys/enrollment/enrollment-tokens.ts

@@ -37,6 +37,8 @@ export class Tokens {
   readonly byId = new Map<string, Token>();
   readonly #facts: Facts;
   readonly #revokes: SentRequest[] = [];
+  /** For each of those orders, the bolts to which its server had no link when it was given. */
+  readonly #unlinked = new Map<SentRequest, readonly string[]>();
   /** When each bolt was seen to be out of the spanner, which cancels its tokens. */
   readonly #departures = new Map<string, News>();
 
@@ -55,7 +57,9 @@ export class Tokens {
   }
 
   onRequest(sent: SentRequest): void {
-    if (sent.request.type === "token-revoke" && !isDryRun(sent.request)) this.#revokes.push(sent);
+    if (sent.request.type !== "token-revoke" || isDryRun(sent.request)) return;
+    this.#revokes.push(sent);
+    this.#unlinked.set(sent, sent.to.status()?.bolts.flatMap(({ id, linkUp }) => (linkUp === false ? id : [])) ?? []);
   }
 
   onAnswer(sent: SentRequest, answer: AdminAnswer): void {
@@ -74,11 +78,23 @@ export class Tokens {
         contacts,
       });
     } else if (answer.type === "token-revoked" && !isDryRun(sent.request))
-      this.byId
-        .get(answer.token.id)
-        ?.revocations.push(grapevine.tell([sent.to, ...grapevine.contactsOf(sent.to, sent.sentUs)]));
+      this.byId.get(answer.token.id)?.revocations.push(grapevine.tell(this.#toldOf(sent, answer.unheard ?? [])));
     else if (answer.type === "removed" && !answer.dryRun && this.byId.size > 0 && !this.#departures.has(answer.target))
       this.#departures.set(answer.target, grapevine.tell([sent.to]));
+  }
+
+  /** The bolts that have to know a revocation: all that its answer does not name. The earlier release names none. */
+  #toldOf(sent: SentRequest, unheard: readonly string[]): SimProcess[] {
+    const { scene, grapevine } = this.#facts;
+    const { to, sentUs } = sent;
+    const contacts = grapevine.contactsOf(to, sentUs).filter(({ config }) => !unheard.includes(config.name));
+    const unnamed = to.status()?.bolts.find(({ id, name, linkUp, marks }) => {
+      const isMember = id !== to.id && !marks.includes("orphaned");
+      return isMember && linkUp === false && !unheard.includes(name) && this.#unlinked.get(sent)?.includes(id) === true;
+    });
+    if (unnamed !== undefined && !to.build.isEarlier)
+      scene.fail("P6", to, `revokes a token, and does not say that ${unnamed.name} was not told`);
+    return [to, ...contacts];
   }
 
   /** Notes who may have used a token. `isInVain`: no request of this machine can have succeeded so far. */

@@ -16,6 +16,14 @@ import type { Audit, Judge, Scene } from "../judge.ts";
 import { peersOf, spareUs, watchedMax } from "./patience.ts";
 import { bytesOf, described, isPublishing, type Publication, type Publications } from "./publications.ts";
 
+const noneAfterCut = declareExcuse({
+  name: "a restarted bolt serves nothing in place of a signed version that a cut has undone",
+  of: "P2",
+  page: "operating/stolen-server.md",
+  says: "A bolt never goes back from a signed version, so after a restart it may serve no policy at all until an author publishes again.",
+  shownBy: ["policy coverage"],
+});
+
 const cutServed = declareExcuse({
   name: "a bolt serves a signed version that a cut has undone",
   of: "P2",
@@ -83,14 +91,24 @@ export class LastWord implements Judge {
       if ((other?.row ?? status.policy?.row ?? null) === null || other?.tree === status.policy?.tree) continue;
       if (!peers.includes(first) && !peersOf(first, audit).includes(server)) this.#scene.excuse(sidesSevered);
       else if (this.#servesUndone(first, audit) || this.#servesUndone(server, audit)) this.#scene.excuse(cutServed);
+      else if (this.#hasLostUndone(first, audit) || this.#hasLostUndone(server, audit))
+        this.#scene.excuse(noneAfterCut);
       else this.#scene.fail("P2", server, `ends with another policy than ${first.name}`);
     }
   }
 
-  /** Whether a cut has taken a signed version out of the history of a server that serves it. */
   #servesUndone(server: SimProcess, audit: Audit): boolean {
+    return this.#isUndone(server.status()?.policy ?? null, server, audit);
+  }
+
+  #hasLostUndone(server: SimProcess, audit: Audit): boolean {
+    const last = this.#sightings.findLast((one) => one.server === server)?.served ?? null;
+    return server.status()?.policy === null && this.#isUndone(last, server, audit);
+  }
+
+  /** Whether this is a signed version that a cut has taken out of the history of the server. */
+  #isUndone(served: ServedPolicy | null, server: SimProcess, audit: Audit): boolean {
     const publications = this.#publications;
-    const served = server.status()?.policy ?? null;
     if (served === null || !publications.mayBeUndone(served) || !publications.contentOf(served.tree)?.signing)
       return false;
     const answer = audit.ask(server, { type: "config-history" });

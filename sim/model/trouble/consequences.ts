@@ -71,6 +71,9 @@ export class Consequences {
     const trail = this.#trailOf(server, input, steps);
     if (trail === undefined) return;
     trail.onStep(server, steps.count);
+    // The files of a refused publish may complete a version of another bolt. Serving that is no part of the order.
+    if (input.type === "loaded" && effects.some((one) => one.type === "note" && one.note.what === "policy-live"))
+      return;
     for (const effect of effects) this.#onEffect(server, effect, trail, steps);
   }
 

@@ -12,7 +12,7 @@ import { ok, type Finding } from "../status/finding.ts";
 import { timeAdvice, timeWarning } from "../wording/license-time.ts";
 import { spannerFindings, standaloneFindings, type SpannerFacts } from "./spanner-checks.ts";
 import type { StatusJson } from "../status/status-json.ts";
-import { lackText, refusedAbove, shortNameWarning, type VersionState } from "../status/trouble-text.ts";
+import { lackText, noneLiveText, refusedAbove, shortNameWarning, type VersionState } from "../status/trouble-text.ts";
 import { slipFindings, type SlipFacts } from "./slip-checks.ts";
 import { pairFindings } from "./pair-checks.ts";
 import { versionFindings } from "./version-checks.ts";
@@ -97,7 +97,7 @@ function policyFinding(versions: readonly VersionState[]): Finding {
       "Otherwise start a bolt that has the file, or publish again from stacks/";
     return { check, result: "failed", title: "A file of the policy is missing", says: lackText(lacks), next };
   }
-  if (refused === undefined) return ok(check, live === undefined ? "nothing was published" : `version ${live} is live`);
+  if (refused === undefined) return ok(check, live === undefined ? noneLiveText(versions) : `version ${live} is live`);
   const instead = live === undefined ? "nothing" : `version ${live}`;
   const says = `no bolt may serve version ${refused.version}, so agents get ${instead}: ${refused.refusedFor ?? ""}`;
   const next = "fix the policy in stacks/, then run vigocli config validate && vigocli config publish";

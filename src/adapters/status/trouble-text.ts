@@ -89,6 +89,11 @@ export interface VersionState {
   readonly lacks?: { readonly files: number; readonly first: string; readonly why: string | null };
 }
 
+/** For a server without a live version. It may know of versions that it does not accept, or may not go back to. */
+export function noneLiveText(versions: readonly VersionState[]): string {
+  return versions.length === 0 ? "nothing was published" : "none of the published versions is live on this server";
+}
+
 export function lackText({ files, first, why }: NonNullable<VersionState["lacks"]>): string {
   const others = files === 1 ? "" : ` and ${countText(files - 1, "other file")}`;
   return `this bolt lacks ${first}${others}: ${why ?? "it is still fetching"}`;

@@ -25,3 +25,8 @@ export function usedNotes(tokens: readonly Token[]): string[] {
     "Each bolt counts its own enrollments, so another bolt may still accept the token. To prevent that, run vigocli envoys token revoke ID";
   return tokens.some((token) => tokenState(token) === "used") ? [note] : [];
 }
+
+export function unheardRevocationText(bolts: readonly string[]): string {
+  const risk = `The token may still work on ${bolts.join(", ")}, which did not confirm the revocation.`;
+  return `${risk} If such a bolt is running, revoke the token there too.`;
+}

@@ -5,17 +5,21 @@
 import type { BoltEndpoint, Endpoint } from "../fleet-model/statement.ts";
 import type { SavedEnrollment } from "./machine.ts";
 
-/** The owner's endpoints, the newest first: from another bolt, from the owner's fallback list, from the assignment. */
+/**
+ * The owner's endpoints, the newest first: from another bolt, from the owner's fallback list, from the assignment, from
+ * the list of a former owner.
+ */
 export function endpointsOfOwner(
   { assignment, fallback }: SavedEnrollment,
   reported: Endpoint | null,
 ): readonly [BoltEndpoint, ...BoltEndpoint[]] {
   const { placement, addresses, tlsPin } = assignment.message;
   const bolt = placement.owner;
-  const list = fallback?.message.issuer === bolt ? fallback.message.endpoints : [];
-  const own = list.filter((endpoint) => endpoint.bolt === bolt);
+  const listed = fallback?.message.endpoints.filter((endpoint) => endpoint.bolt === bolt) ?? [];
+  const own = fallback?.message.issuer === bolt ? listed : [];
   const assigned: BoltEndpoint = { bolt, addresses, tlsPin };
-  return reported === null ? [own[0] ?? assigned, assigned] : [{ bolt, ...reported }, ...own, assigned];
+  const older = [assigned, ...listed.filter((one) => isNewEndpoint([...own, assigned], one))];
+  return reported === null ? [own[0] ?? assigned, ...older] : [{ bolt, ...reported }, ...own, ...older];
 }
 
 function isNewEndpoint(known: readonly BoltEndpoint[], { addresses, tlsPin }: Endpoint): boolean {

@@ -150,7 +150,13 @@ export type EnrollmentTokenAnswer =
       EnrollmentTokenList,
       "more" | "missing"
     >)
-  | { readonly type: "token-revoked"; readonly token: RevokedEnrollmentToken; readonly dryRun: boolean };
+  | {
+      readonly type: "token-revoked";
+      readonly token: RevokedEnrollmentToken;
+      /** The names of the members that have not confirmed it, if there are any. */
+      readonly unheard?: readonly string[];
+      readonly dryRun: boolean;
+    };
 
 export const enrollmentTokenLimits = {
   /** The range of lifetimes that a token may have. */

@@ -3,7 +3,7 @@ import type { JSX } from "preact";
 import { shortId } from "../../adapters/wording/amount-text.ts";
 import { fateText } from "../../adapters/wording/unserved-text.ts";
 import { tokenNotes } from "../../adapters/wording/journal-text.ts";
-import { tokenState, usedNotes, usesText } from "../../adapters/wording/token-text.ts";
+import { tokenState, unheardRevocationText, usedNotes, usesText } from "../../adapters/wording/token-text.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { ask } from "./ask.ts";
 import { commandFor } from "./command.ts";
@@ -152,6 +152,6 @@ function revokeToken({ id: token, pattern }: Token): Order<"token-revoke"> {
     input: () => ({ token }),
     command: () => commandFor("vigocli envoys token revoke", shortId(token)),
     preview: () => "No machine will be able to enroll with this token. Those that have enrolled stay.",
-    done: () => "The token is revoked, at each bolt as soon as it hears of it.",
+    done: ({ unheard }) => `The token is revoked, at each bolt as soon as it hears of it.${unheard === undefined ? "" : ` ${unheardRevocationText(unheard)}`}`,
   };
 }

@@ -117,10 +117,18 @@ export const enrollmentVerbs = {
       ).describe("What the text of the token says; then it is withdrawn also while the bolt that made it is away."),
       dryRun,
     }),
-    output: answer("voucher-revoked", { voucher: voucherSchema, dryRun: z.boolean() }),
+    output: answer("voucher-revoked", {
+      voucher: voucherSchema,
+      unheard: z
+        .array(z.string())
+        .readonly()
+        .optional()
+        .describe("The bolts that have not confirmed the revocation, and may still accept the token."),
+      dryRun: z.boolean(),
+    }),
     request: (input) => ({ type: "token-revoke", ...input }),
     from: "token-revoked",
-    json: ({ token, dryRun }) => ({ voucher: token, dryRun }),
+    json: ({ token, unheard, dryRun }) => ({ voucher: token, ...(unheard && { unheard }), dryRun }),
   }),
   "token-envoys": verb({
     route: "GET /envoys/tokens/{token}/envoys",

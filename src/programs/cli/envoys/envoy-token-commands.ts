@@ -4,7 +4,7 @@ import type { Command } from "commander";
 import { enrollmentTokenId } from "../../../core/fleet-model/statement.ts";
 import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
 import { tokenNotes } from "../../../adapters/wording/journal-text.ts";
-import { tokenState, usedNotes, usesText } from "../../../adapters/wording/token-text.ts";
+import { tokenState, unheardRevocationText, usedNotes, usesText } from "../../../adapters/wording/token-text.ts";
 import { quoted } from "../../../core/kernel/text.ts";
 import { parsePattern } from "../../../core/pattern/glob.ts";
 import { overlap } from "../../../core/pattern/overlap.ts";
@@ -37,7 +37,7 @@ export interface Outputs {
   readonly "envoys token create": Mutation<"token-create", "voucher" | "doors" | "token">;
   readonly "envoys token list": Answer<"token-list">["vouchers"];
   readonly "envoys token uses": Answer<"token-envoys">["envoys"];
-  readonly "envoys token revoke": Mutation<"token-revoke", "voucher">;
+  readonly "envoys token revoke": Mutation<"token-revoke", "voucher" | "unheard">;
 }
 
 interface CreateOptions extends MutationOptions {
@@ -171,7 +171,7 @@ function addRevoke(group: Command, host: CliHost): void {
     const terms = isTokenText(argument) ? termsOf(argument) : null;
     const token = terms?.id ?? argument;
     await session.confirm(`Withdraw the token ${terms === null ? token : shortId(token)} for good?`, dryRun);
-    const { voucher } = await session.ask("token-revoke", { token, terms, dryRun });
+    const { voucher, unheard } = await session.ask("token-revoke", { token, terms, dryRun });
     showOutcome(session, {
       would: `withdraw the token ${shortId(voucher.id)} for ${voucher.pattern}`,
       done: `Token ${shortId(voucher.id)} is revoked. Each bolt refuses the token as soon as the revocation reaches that bolt.`,
@@ -181,9 +181,10 @@ function addRevoke(group: Command, host: CliHost): void {
         ["made by", `${voucher.issuerName} (${shortId(voucher.issuer)})`],
         ["expires", wallText(voucher.expiresMs)],
       ],
-      json: { voucher },
+      json: { voucher, ...(unheard && { unheard }) },
       name: voucher.id,
     });
+    if (unheard !== undefined) session.note(`Warning: ${unheardRevocationText(unheard)}`);
   });
 }
 

@@ -23,7 +23,7 @@ import { addPull } from "./pull-command.ts";
 import { changesOf } from "./publish-output.ts";
 import type { RolloutJson } from "../../../adapters/status/rollout-json.ts";
 import { isUnderWay, progressText } from "../../../adapters/status/rollout-text.ts";
-import { lackText, refusedAbove } from "../../../adapters/status/trouble-text.ts";
+import { lackText, noneLiveText, refusedAbove } from "../../../adapters/status/trouble-text.ts";
 import {
   aheadAdvice,
   aheadText,
@@ -106,7 +106,7 @@ async function showStatus(session: Session): Promise<void> {
     complete,
   });
   const heading: readonly HeadingLine[] = [
-    ["live", live === null ? "nothing was published" : `version ${live.version}, tree ${shortId(live.tree)}`],
+    ["live", live === null ? noneLiveText(versions) : `version ${live.version}, tree ${shortId(live.tree)}`],
     ...(rollout === undefined ? [] : [["rollout", `${progressText(rollout)} (vigocli rollout status)`] as const]),
     ...appliedLines(counts),
     ...versions.flatMap(({ lacks }): HeadingLine[] => (lacks === undefined ? [] : [["files", lackText(lacks)]])),

@@ -245,8 +245,14 @@ test("T5 a token is revoked by its text, which does not leave this machine", asy
   const signed = signEnrollmentToken({ ...said, genesis: "1a".repeat(32) as RowId, nonce: new Uint8Array(16) }, signer);
   const text = encodeToken({ token: signed, endpoints: [] });
   const id = enrollmentTokenId(signed);
-  const revoked = json({ type: "token-revoked", token: { ...said, id, issuerName: "west-1" }, dryRun: false });
+  const revoked = json({
+    type: "token-revoked",
+    token: { ...said, id, issuerName: "west-1" },
+    unheard: ["west-1"],
+    dryRun: false,
+  });
   const done = await runAt(`envoys token revoke ${text} --yes`, () => revoked);
+  expect(done.err).toContain("The token may still work on west-1");
   expect([done.code, done.asked.map(({ input }) => input)]).toEqual([
     0,
     [{ token: id, terms: { id, ...said }, dryRun: false }],

@@ -323,6 +323,8 @@ test("PO-17 doctor names a version that no bolt may serve, why, and what agents 
   expect([code, err]).toEqual([1, expect.stringContaining("checks failed: policy.")]);
   const mended = await run("doctor", doctored({}, [refused, { ...live, version: 8 }]), { workingFolder: folder });
   expect(mended.out).toMatch(/^policy +ok +version 8 is live +-$/mu);
+  const none = await run("doctor", doctored({}, [{ ...live, isLive: false }]), { workingFolder: folder });
+  expect(none.out).toContain("none of the published versions is live");
 });
 
 test("every command and group has help with an example that names it", async () => {

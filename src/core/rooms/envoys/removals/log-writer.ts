@@ -262,6 +262,7 @@ function answer(waiting: readonly Announcement[], missed: ReadonlySet<BoltId>, c
   for (const { call, answer: given } of waiting) {
     if (given.type === "taken-out")
       ctx.respond(call, { ...given, missing: [...new Set([...given.missing, ...names])] });
+    else if (given.type === "token-revoked" && names.length > 0) ctx.respond(call, { ...given, unheard: names });
     else ctx.respond(call, given);
   }
 }
