@@ -77,7 +77,7 @@ export function missingEffects(
   { request }: SentRequest,
   answer: AdminAnswer,
   before: Sight,
-  { list, server }: Sight,
+  { list, server, status }: Sight,
 ): string[] {
   const lacks = (isThere: boolean, what: string): string[] =>
     isThere ? [] : [`has confirmed ${what}, which has no effect`];
@@ -128,7 +128,10 @@ export function missingEffects(
     case "reconfigure": {
       const own = list.seats.get(server.id);
       const isHeir = own !== undefined && list.rows.get(own.admittedBy)?.body.kind === "leave";
-      const isFree = before.status.phase !== "member" || (isHeir && answer.type === "reconfigured" && !answer.claimed);
+      // A bolt can learn of its removal from a row that it does not store.
+      const isFree =
+        before.status.phase !== "member" ||
+        ((isHeir || status.phase === "removed") && answer.type === "reconfigured" && !answer.claimed);
       return lacks(
         isFree || own?.claims.map(({ pattern }) => pattern).join() === request.settings.patterns.join(),
         "a claim",

@@ -158,12 +158,15 @@ export class LastWord implements Judge {
     const authors = authorsOf(world);
     const held = authors.stateOf(this.#publications.contentOf(served?.tree ?? null)?.signing);
     let trusted = held?.release ? [held.list.hash] : [];
+    let lastAnswerUs = 0;
     for (const sent of history.requests) {
       const { request, to, answeredUs } = sent;
       if (to !== server || request.type !== "authors-reset" || request.dryRun || outcomeOf(sent) === "refused")
         continue;
       const isKept = outcomeOf(sent) === "confirmed" && !history.hasForgotten(server, answeredUs ?? sent.sentUs);
-      trusted = [...(isKept ? [] : trusted), request.pin.list];
+      // Of two resets that were under way together, either may have come last.
+      trusted = [...(isKept && lastAnswerUs <= sent.sentUs ? [] : trusted), request.pin.list];
+      lastAnswerUs = Math.max(lastAnswerUs, answeredUs ?? 0);
     }
     const list = authors.stateOf(this.#publications.contentOf(other.tree)?.signing)?.list;
     return trusted.some((hash) => list === undefined || !authors.descends(list, hash));

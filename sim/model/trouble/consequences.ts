@@ -72,9 +72,11 @@ export class Consequences {
     if (trail === undefined) return;
     trail.onStep(server, steps.count);
     // The files of a refused publish may complete a version of another bolt. Serving that is no part of the order.
-    if (input.type === "loaded" && effects.some((one) => one.type === "note" && one.note.what === "policy-live"))
-      return;
-    for (const effect of effects) this.#onEffect(server, effect, trail, steps);
+    const goesLive =
+      input.type === "loaded" && effects.some((one) => one.type === "note" && one.note.what === "policy-live");
+    const isOfServing = (effect: Effect): boolean =>
+      effect.type === "store" && lastingIn(effect) === "a write of policy-history";
+    for (const effect of effects) if (!goesLive || !isOfServing(effect)) this.#onEffect(server, effect, trail, steps);
   }
 
   #trailOf(server: SimProcess, input: Input, { tickets, calls }: ServerSteps): Trail | undefined {

@@ -14,10 +14,8 @@ export function leaveRestoreNotice(dataDir: string, source: string, nowMs: numbe
   saveFile(fileIn(dataDir), Buffer.from(`at ${wallText(nowMs)}, from ${source}`), openFileMode);
 }
 
-/** Passes a waiting notice to `record`, and removes it afterwards. Rejects with `Refused`. */
-export async function takeRestoreNotice(dataDir: string, record: (text: string) => Promise<unknown>): Promise<void> {
+/** Passes a waiting notice to `record`, and removes it if that has stored it. Rejects with `Refused`. */
+export async function takeRestoreNotice(dataDir: string, record: (text: string) => Promise<boolean>): Promise<void> {
   const text = loadText(fileIn(dataDir), bytesMax);
-  if (text === undefined) return;
-  await record(text);
-  removeFile(fileIn(dataDir));
+  if (text !== undefined && (await record(text))) removeFile(fileIn(dataDir));
 }

@@ -64,7 +64,10 @@ export class OwnerEndpoints {
 
   /** Whether this endpoint of the owner is a new one; then it is tried next. */
   learn(saved: SavedEnrollment, reported: Endpoint | undefined): boolean {
-    if (reported === undefined || !isNewEndpoint(endpointsOfOwner(saved, this.#reported), reported)) return false;
+    // An endpoint on the list of a former owner is tried last, so it is news that it is the present one.
+    const isOwnList = saved.fallback?.message.issuer === saved.assignment.message.placement.owner;
+    const known = endpointsOfOwner(isOwnList ? saved : { ...saved, fallback: null }, this.#reported);
+    if (reported === undefined || !isNewEndpoint(known, reported)) return false;
     this.#reported = reported;
     this.#failures = 0;
     return true;

@@ -107,14 +107,6 @@ export interface EnrollmentRequest {
 /** `actor` is the operator whose order the request relays; older releases do not send it. */
 export type PeerRequest = BareRequest & { readonly actor?: Actor };
 
-/** The requests that only tell news. Their sender reads no reply, and does not repeat them on the same stream. */
-export const notices: ReadonlySet<PeerRequest["type"]> = new Set([
-  "duplicate",
-  "held-versions",
-  "note-tokens",
-  "shown-holds",
-]);
-
 type BareRequest =
   | JournalPeerRequest
   | RemovalPeerRequest

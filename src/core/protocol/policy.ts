@@ -421,6 +421,6 @@ export function versionNotHere(version: number): Refusal {
 
 export const nothingPublished: Refusal = {
   code: "VERSION_UNKNOWN",
-  message: "No policy was published yet.",
-  next: "write stacks/envoys.vgo, then run vigocli config publish",
+  message: "No policy is live on this server.",
+  next: "if `vigocli config history` lists no version, write stacks/envoys.vgo, then run vigocli config publish",
 };

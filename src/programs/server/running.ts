@@ -170,7 +170,7 @@ export class RunningServer {
     if (running.#driver.isStarted() && isUseless(running.#bolt, running.monitor)) await running.#claimOrStop();
     running.#startTimer = whenStarted(running.#driver, log, () => {
       running.#checkTimer = setInterval(() => running.#check(), checkEveryMs);
-      recordRestore(running, config.dataDir, log);
+      recordRestore(running, options.ctx, log);
       running.#check();
       running.#live.follow(running.#bolt.policy);
       log.info("ready", { mode: config.mode, grpc: net.grpcPort, api: running.apiPort, version: softwareVersion });

@@ -116,13 +116,9 @@ async function openLocked(options: OpenServerOptions, lock: DataDirLock): Promis
   // A database that was taken back from the standby replaces the old one here. The old one is read first, because it
   // knows which version of the policy the stacks/ folder holds.
   const former = await readFormerState(databaseFile, signatures);
-  if (existsSync(`${databaseFile}.restored`)) {
-    // The standby's copy may lack the last moments, and is still the best that there is.
-    forgetLosses(dataDir);
-    leaveRestoreNotice(dataDir, "the standby's copy", wallMs());
-  }
-  if (adoptRestored(databaseFile))
-    log.warn("the database was taken back from the standby; any older one is vigo.db.previous");
+  // The standby's copy may lack the last moments, and is still the best that there is.
+  if (existsSync(`${databaseFile}.restored`)) forgetLosses(dataDir);
+  if (adoptRestored(databaseFile)) noteTakenBack(dataDir, log);
   const self = boltIdOf(identity.key.publicKey);
   const found = loadMemberMark(dataDir);
   const mark = found?.key === self ? found : null;
@@ -156,6 +152,17 @@ async function openLocked(options: OpenServerOptions, lock: DataDirLock): Promis
   };
   const licensed = { license, licenseFile, isLicenseAwaited, machine };
   return { config, tls, ...licensed, identity, mark, database, losses, files, copies, adminToken, hasRecovered, close };
+}
+
+/** The copy may have filled the disk, which must not keep the server from starting. */
+function noteTakenBack(dataDir: string, log: Log): void {
+  log.warn("the database was taken back from the standby; any older one is vigo.db.previous");
+  try {
+    leaveRestoreNotice(dataDir, "the standby's copy", wallMs());
+  } catch (caught) {
+    if (!(caught instanceof Refused)) throw caught;
+    log.warn("the journal will have no entry of that", { code: caught.refusal.code });
+  }
 }
 
 /** Checks that the database is this server's, and has all that was acknowledged. Closes it before it throws. */

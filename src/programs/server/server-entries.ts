@@ -4,6 +4,7 @@ import type { Log } from "../../adapters/os/log.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import type { EntryDraft, Order } from "../../core/protocol/journal.ts";
 import type { AskBolt } from "../admin-api/server-parts.ts";
+import type { ServerContext } from "./server-context.ts";
 
 interface Server {
   readonly ask: AskBolt;
@@ -21,9 +22,13 @@ export function recordEvent(server: Server, verb: string, detail: string): void 
 }
 
 /** Records that the database was replaced before this start, if it was. */
-export function recordRestore(server: Server, dataDir: string, log: Log): void {
-  takeRestoreNotice(dataDir, (detail) => record(server, { kind: "event", verb: "restored", detail })).catch(
-    (err: unknown) => log.warn("the notice of a restore could not be read or removed", { err }),
+export function recordRestore(server: Server, { config, database }: ServerContext, log: Log): void {
+  const isStored = async (detail: string): Promise<boolean> => {
+    await record(server, { kind: "event", verb: "restored", detail });
+    return database.stats().failure === null;
+  };
+  takeRestoreNotice(config.dataDir, isStored).catch((err: unknown) =>
+    log.warn("the notice of a restore could not be read or removed", { err }),
   );
 }
 

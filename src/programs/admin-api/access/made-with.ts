@@ -9,6 +9,7 @@
  * access tokens and invites.
  */
 import { shortId } from "../../../adapters/wording/amount-text.ts";
+import { unheardRevocationText } from "../../../adapters/wording/token-text.ts";
 import type { BoltJson, StatusJson } from "../../../adapters/status/status-json.ts";
 import { enrollmentTokenLimits } from "../../../core/protocol/enrollment-tokens.ts";
 import type { AccessTokenJson, MadeJson } from "./access-json.ts";
@@ -215,7 +216,9 @@ async function end(one: MadeJson, { cascade, dryRun, by, order }: Search): Promi
     : kind === "invite"
       ? order("invite-revoke", { invite: id, dryRun })
       : order("token-revoke", { token: id, terms: null, dryRun }));
-  if (answer.answer !== "refused") return { ...one, state: "revoked", next: null };
+  const unheard = answer.answer === "voucher-revoked" ? answer.unheard : undefined;
+  const why = unheard === undefined ? null : unheardRevocationText(unheard);
+  if (answer.answer !== "refused") return { ...one, state: "revoked", why, next: null };
   return { ...stays(one, answer.refusal.message), next: answer.refusal.next ?? one.next };
 }
 
