@@ -236,6 +236,8 @@ export class Streams {
       dialler.run((driver) => driver.onMessage(peer, departure));
       return false;
     }
+    // The other bolt may have been removed while it was being dialled.
+    if (!links.peers.has(peer)) return false;
     if (links.current.get(peer)?.isOpen === true && theirs.current.get(dialler.id)?.isOpen === true) return true;
     this.#replace(dialler, links.current.get(peer));
     this.#replace(acceptor, theirs.current.get(dialler.id));

@@ -31,13 +31,19 @@ const unseenMachines = declareExcuse({
   shownBy: { none: "The bolt cannot know whether the machine has taken the placement." },
 });
 
+/** A machine at the moment of a request. Its bolt may count long before the answer arrives. */
+interface Held {
+  readonly placement: Placement | null;
+  readonly wasServed: boolean;
+}
+
 export class DrainsJudge implements Judge {
   readonly #scene: Scene;
   readonly #sights: Sights;
   readonly #orders: MoveOrders;
   readonly #placements: Placements;
   /** For each open request about a drain, the placements at that bolt when it was sent. */
-  readonly #held = new Map<SentRequest, ReadonlyMap<SimEnvoy, Placement | null>>();
+  readonly #held = new Map<SentRequest, ReadonlyMap<SimEnvoy, Held>>();
 
   constructor(scene: Scene, sights: Sights, orders: MoveOrders, placements: Placements) {
     this.#scene = scene;
@@ -98,29 +104,27 @@ export class DrainsJudge implements Judge {
     }
   }
 
-  #machinesAt(bolt: string | undefined): Map<SimEnvoy, Placement | null> {
+  #machinesAt(bolt: string | undefined): Map<SimEnvoy, Held> {
     const here = this.#scene.world.envoys.filter((envoy) => envoy.placement()?.owner === bolt);
-    return new Map(here.map((envoy) => [envoy, envoy.placement()]));
+    return new Map(
+      here.map((envoy) => [envoy, { placement: envoy.placement(), wasServed: this.#placements.servedUs(envoy) !== 0 }]),
+    );
   }
 
   /** Every machine that knows no other bolt as its own is left or under way. So a drained bolt has none. */
-  #judgeCounts(
-    server: SimProcess,
-    { state, left, underway }: MoveReport,
-    held: ReadonlyMap<SimEnvoy, Placement | null>,
-  ): void {
+  #judgeCounts(server: SimProcess, { state, left, underway }: MoveReport, held: ReadonlyMap<SimEnvoy, Held>): void {
     const { history, world } = this.#scene;
     // Of two servers with one key, each knows only its own machines.
     if (!this.#sights.isSmallWorld() || world.processes.some((other) => other !== server && other.id === server.id))
       return;
     const counted = state === "drained" ? 0 : left + underway;
     if (held.size <= counted) return;
-    const machines = [...held].flatMap(([envoy, placement]) =>
+    const machines = [...held].flatMap(([envoy, { placement }]) =>
       envoy.placement() === placement && this.#placements.dependsOnOwner(envoy) ? envoy : [],
     );
     const rewoundUs = history.rewinds.findLast((one) => one.server === server)?.atUs ?? -1;
     const remembered = machines.filter((envoy) => this.#placements.servedUs(envoy) > rewoundUs);
-    const known = remembered.filter((envoy) => !this.#isUnseen(envoy, server));
+    const known = remembered.filter((envoy) => held.get(envoy)?.wasServed === true || !this.#isUntold(envoy, server));
     if (known.length > counted)
       this.#scene.fail(
         "P7",
@@ -132,15 +136,14 @@ export class DrainsJudge implements Judge {
   }
 
   /**
-   * Whether the machine was not served by its placement, and has that from a failover, which begins at generation 0, from
+   * Whether the machine has its placement from a failover, which begins at generation 0, from
    * a rename, or from a bolt to which the server has no stream.
    */
-  #isUnseen(envoy: SimEnvoy, server: SimProcess): boolean {
+  #isUntold(envoy: SimEnvoy, server: SimProcess): boolean {
     const source = server.status()?.bolts.find(({ id }) => id === envoy.servedPlacement?.owner);
     const isRenamed =
       envoy.hostname !== envoy.enrollment.hostname && envoy.servedSaved?.receipt.message.hostname !== envoy.hostname;
-    const isUntold = envoy.placement()?.generation === 0 || isRenamed || source?.linkUp === false;
-    return this.#placements.servedUs(envoy) === 0 && isUntold;
+    return envoy.placement()?.generation === 0 || isRenamed || source?.linkUp === false;
   }
 
   #judgeState(server: SimProcess, { state, left, underway }: MoveReport, fromUs: number): void {

@@ -33,7 +33,7 @@ export const madeSchema = z
     createdBy: z.string().nullable(),
     boltName: z.string().describe("Where it was made."),
     state: z.enum(["valid", "revoked"]).describe("After this order; in a dry run, as it would be."),
-    why: z.string().nullable().describe("Why `cascade` leaves it valid."),
+    why: z.string().nullable().describe("Why `cascade` leaves it valid, or where it may still work."),
     next: z.string().nullable().describe("How to revoke it, if it is valid."),
   })
   .meta({ id: "Made", description: "An invite or token that goes back to a revoked token, and was valid until then." });

@@ -180,7 +180,7 @@ test.each([0, 1])("a finished rollout says so if it left out frozen machines (%i
 test("config explain asks again while the server reads the base, but not for ever", async () => {
   const explain = (busyTimes: number): Promise<Run> => {
     const unknown = { code: "ENVOY_UNKNOWN", message: "There is none." } as const;
-    const answer = () => json({ type: "refused", refusal: busyTimes-- > 0 ? baseLoading : unknown });
+    const answer = () => json({ type: "refused", row: null, refusal: busyTimes-- > 0 ? baseLoading : unknown });
     return runAt("config explain web3", answer, { pause: async () => true });
   };
   expect((await explain(2)).err).toContain("ENVOY_UNKNOWN");
