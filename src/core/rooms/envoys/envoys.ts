@@ -77,7 +77,7 @@ import type { StatusReport } from "../../protocol/status.ts";
 import type { EnvoyLocation } from "../../protocol/peer.ts";
 import { savedPages } from "../../protocol/removals.ts";
 import { continueCatchUp, isCatchingUp, isUnchecked, park } from "./removals/catch-up.ts";
-import { checkDeadFleets, enforce, withRemovals } from "./removals/enforcement.ts";
+import { checkDeadFleets, checkUnservedRecords, enforce, withRemovals } from "./removals/enforcement.ts";
 import { continueRounds, onLinked } from "./removals/exchange.ts";
 import { flush } from "./removals/log-writer.ts";
 import { RemovalLog } from "./removals/removal-log.ts";
@@ -331,6 +331,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
         renamed: (fact) => followRenames(room, fact, ctx),
         "dead-bolts": () => {
           tellRemoved(room);
+          checkUnservedRecords(room, ctx);
           checkDeadFleets(room, ctx);
         },
         "primary-away": () => fetchLeft(room, ctx),

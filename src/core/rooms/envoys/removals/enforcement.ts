@@ -74,6 +74,14 @@ export function checkRecord({ ledger, removals }: EnvoysRoom, envoy: EnvoyId, wo
   else removals.overruled.delete(envoy);
 }
 
+/** The removal of a bolt ends its undoings. Records that are not served were left as they were while those counted. */
+export function checkUnservedRecords(room: EnvoysRoom, ctx: EnvoysContext): void {
+  if (room.ledger.log.isEmpty()) return;
+  for (const { record } of room.ledger.entries())
+    if (record.state.type === "granted" || record.state.type === "moved") checkRecord(room, record.envoy, ctx.world);
+  enforce(room, ctx);
+}
+
 /** Rewrites the overruled records that can be written now. It is called again whenever records have been stored. */
 export function enforce(room: EnvoysRoom, ctx: EnvoysContext): void {
   const { ledger, writing, removals } = room;
