@@ -196,12 +196,15 @@ export class LocationsJudge implements Judge {
       home: isHome ? null : owner.bolt,
     }).forEach(fail);
     const isReassigned = this.#placements.wasReassignedTo(found.envoy, found.placement);
-    if (
-      isReassigned &&
-      found.state === "served" &&
-      found.placedBy !== "operator" &&
-      this.#scene.history.rewinds.length === 0
-    )
+    if (isReassigned && found.state === "served" && found.placedBy !== "operator" && !this.#mayBeHandedTwice())
       fail(`has forgotten that an operator has placed ${found.hostname}`);
+  }
+
+  /** A restored bolt knows nothing of a reassignment. Nor does a clone, which may give the same placement again. */
+  #mayBeHandedTwice(): boolean {
+    const { history, world } = this.#scene;
+    const hasClone = new Set(world.processes.map(({ id }) => id)).size < world.processes.length;
+    const wereMoved = history.requests.some(({ request }) => request.type === "rebalance" || request.type === "drain");
+    return history.rewinds.length > 0 || (hasClone && wereMoved);
   }
 }

@@ -1,6 +1,7 @@
 /** P10 for what a server shows of the bolts: their marks, ages and clocks, and the checks that follow from these. */
 import type { BoltReport, Mark } from "../../../src/core/protocol/status.ts";
 import type { AdminRequest } from "../../../src/core/protocol/admin.ts";
+import { declareExcuse } from "../../check/excuse.ts";
 import { segmentsOf } from "../../scenario/segments.ts";
 import { retransmittedUsMax } from "../../world/connection.ts";
 import type { SimProcess } from "../../world/process.ts";
@@ -8,6 +9,14 @@ import type { SimWorld } from "../../world/world.ts";
 import { isDryRun, outcomeOf } from "../history.ts";
 import type { Scene } from "../judge.ts";
 import { expectCheck, expectNoCheck, type Look } from "./look.ts";
+
+const ownPastMistaken = declareExcuse({
+  name: "a bolt with a wrong clock takes its earlier heartbeats for a clone's",
+  of: "P10",
+  page: "operating/new-key.md",
+  says: "If a bolt's clock was set back or stood still before a restart, the bolt may mistake its own earlier heartbeats for those of a clone.",
+  shownBy: ["bolt NAME"],
+});
 
 /** A dead stream is noticed by its keepalive within this time. */
 const linkLostUs = 8_000_000;
@@ -17,10 +26,11 @@ const driftMax = 0.11;
 const clockReadUs = 31_000_000;
 const skewMaxMs = 5_000;
 
-export function judgeBolts(look: Look, { world, scenario }: Scene): void {
+export function judgeBolts(look: Look, scene: Scene): void {
+  const { world, scenario } = scene;
   const { status, server } = look;
   const peers = status.bolts.filter(({ id }) => id !== server.id);
-  for (const bolt of status.bolts) judgeStanding(look, bolt);
+  for (const bolt of status.bolts) judgeStanding(look, bolt, scene);
   if (status.phase !== "member" && status.phase !== "standalone") return;
   for (const peer of peers) {
     judgeSilence(look, peer, world);
@@ -98,7 +108,7 @@ const ordersOfMarks: readonly (readonly [Mark, readonly AdminRequest["type"][]])
   ["leaving", ["leave"]],
 ];
 
-function judgeStanding(look: Look, { id, name, marks, patterns }: BoltReport): void {
+function judgeStanding(look: Look, { id, name, marks, patterns }: BoltReport, scene: Scene): void {
   const { around, history, status, server } = look;
   look.expect(marks.includes("this bolt") === (id === server.id), () => `is wrong on whether it is ${name}`);
   for (const [mark, types] of ordersOfMarks) {
@@ -111,8 +121,10 @@ function judgeStanding(look: Look, { id, name, marks, patterns }: BoltReport): v
   const isContested = status.contested.some(({ winner, loser }) => winner === id || loser === id);
   look.expect(marks.includes("contested") === isContested, () => `is unclear on conflicts of ${patterns.join()}`);
   const odd = marks.find((mark) => mark === "duplicate" || mark === "forked");
-  if (!around.mayHaveTwoHistories() && !around.hasHad("flood"))
-    look.expect(odd === undefined, () => `marks ${name} as ${odd}, whose disk was never copied or restored`);
+  if (!around.mayHaveTwoHistories() && !around.hasHad("flood")) {
+    if (odd === "duplicate" && id === server.id && wasClockHeldBack(look)) scene.excuse(ownPastMistaken);
+    else look.expect(odd === undefined, () => `marks ${name} as ${odd}, whose disk was never copied or restored`);
+  }
   if (marks.includes("duplicate")) expectCheck(look, `bolt ${name}`, `${name} runs twice`);
   if (status.mode !== "spanner") return;
   if (marks.includes("fenced")) expectCheck(look, `bolt ${name}`, `${name} is fenced`);
@@ -158,4 +170,13 @@ function judgeClocks(look: Look, peers: readonly BoltReport[]): void {
     look.expect(!isWarned, () => "warns of a clock, and all agree");
   else if (skews.some((skewMs) => skewMs !== null && skewMs > skewMaxMs))
     look.expect(isWarned, () => "warns of no clock, and one differs by more than 5 s");
+}
+
+function wasClockHeldBack({ history, server }: Look): boolean {
+  return history.events.some(
+    (one) =>
+      "fault" in one &&
+      (one.fault === "clock-freeze" || (one.fault === "clock-jump" && one.by < 0)) &&
+      one.bolt === server.name,
+  );
 }
