@@ -34,7 +34,7 @@ const unseenMachines = declareExcuse({
 /** A machine at the moment of a request. Its bolt may count long before the answer arrives. */
 interface Held {
   readonly placement: Placement | null;
-  readonly wasServed: boolean;
+  readonly servedUs: number;
 }
 
 export class DrainsJudge implements Judge {
@@ -107,7 +107,7 @@ export class DrainsJudge implements Judge {
   #machinesAt(bolt: string | undefined): Map<SimEnvoy, Held> {
     const here = this.#scene.world.envoys.filter((envoy) => envoy.placement()?.owner === bolt);
     return new Map(
-      here.map((envoy) => [envoy, { placement: envoy.placement(), wasServed: this.#placements.servedUs(envoy) !== 0 }]),
+      here.map((envoy) => [envoy, { placement: envoy.placement(), servedUs: this.#placements.servedUs(envoy) }]),
     );
   }
 
@@ -123,8 +123,9 @@ export class DrainsJudge implements Judge {
       envoy.placement() === placement && this.#placements.dependsOnOwner(envoy) ? envoy : [],
     );
     const rewoundUs = history.rewinds.findLast((one) => one.server === server)?.atUs ?? -1;
-    const remembered = machines.filter((envoy) => this.#placements.servedUs(envoy) > rewoundUs);
-    const known = remembered.filter((envoy) => held.get(envoy)?.wasServed === true || !this.#isUntold(envoy, server));
+    const servedUs = (envoy: SimEnvoy): number => held.get(envoy)?.servedUs ?? 0;
+    const remembered = machines.filter((envoy) => servedUs(envoy) > rewoundUs);
+    const known = remembered.filter((envoy) => servedUs(envoy) > 0 || !this.#isUntold(envoy, server));
     if (known.length > counted)
       this.#scene.fail(
         "P7",

@@ -308,9 +308,13 @@ export class JournalJudge {
       const isRead = walk.every(({ answer }) =>
         answer.bolts.some(({ bolt, source }) => bolt === server.id && source === "live"),
       );
-      const lacksOne = fitting.some((seq) => seq <= length && !listed.some((entry) => entry.seq === seq));
-      if (isRead && lacksOne && lastOf(walk).answer.next === null && !evidence.weather.had(/disk-fsync/u))
-        fail(`ends without an entry of ${server.name}`);
+      const lacked = fitting.filter((seq) => seq <= length && !listed.some((entry) => entry.seq === seq));
+      if (!isRead || lacked.length === 0 || lastOf(walk).answer.next !== null || evidence.weather.had(/disk-fsync/u))
+        continue;
+      const isNamed = entriesOn(server).some(
+        ({ seq, verb }) => lacked.includes(seq) && verb === (request.verb ?? verb),
+      );
+      fail(`ends without an entry of ${server.name}${isNamed ? "" : " that has a related verb"}`);
     }
     const sign = request.isForward ? 1 : -1;
     const isMerged = walk[0].answer.entries.every(

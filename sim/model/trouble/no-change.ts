@@ -47,6 +47,14 @@ const boltBroughtBack = declareExcuse({
   shownBy: { none: "The answer to the order has the right number." },
 });
 
+const otherWitnesses = declareExcuse({
+  name: "a dry run of a takeover asks other bolts than the order",
+  of: "P1",
+  page: "reference/scripting.md",
+  says: "Before a bolt is declared dead, two other bolts, chosen at random, are asked whether they still hear it. A dry run may ask different bolts than the real order, so only one of the two may be refused with `NOT_DEAD`.",
+  shownBy: { none: "The refusal names the bolt that still hears it." },
+});
+
 const cutNotGathered = declareExcuse({
   name: "a dry run of a removal does not collect the bolt's last rows",
   of: "P1",
@@ -176,6 +184,8 @@ export class NoChange implements Judge {
     else if (difference === "in removed.waiting" && this.#bringsBack(sent)) this.#scene.excuse(boltBroughtBack);
     else if (order.preview?.type === "removals-undone" && wordOf(answer) === "CUT_INVALID" && !this.#isRemoved(sent))
       this.#scene.excuse(notRemovedYet);
+    else if ([order.preview, answer].some(isHeardByOther) && (sent.to.outline()?.links.size ?? 0) > 2)
+      this.#scene.excuse(otherWitnesses);
     else this.#fail(order, `answers otherwise than its dry run: ${difference}`);
   }
 
@@ -226,6 +236,12 @@ export class NoChange implements Judge {
   #fail({ sent }: Order, text: string): void {
     this.#scene.fail("P1", sent.to, `the order ${sent.request.type} of ${sent.sentUs / 1e6}s ${text}`);
   }
+}
+
+function isHeardByOther(answer: AdminAnswer | null): boolean {
+  return (
+    answer?.type === "refused" && answer.refusal.code === "NOT_DEAD" && answer.refusal.message.includes(" saw it ")
+  );
 }
 
 function knownRefusalOf(server: SimProcess): Refusal["code"] | null {

@@ -145,7 +145,8 @@ export function onProbed(
 
 /** The TAKEOVER to write. The checks are repeated, because the target may have sent a beacon meanwhile. */
 export function draftTakeover({ target }: TakeoverOrder, room: MembershipRoom, world: World): Outcome<Takeover> {
-  const member = required(world.roster.view().byId.get(target), "the target of a takeover is missing from the roster");
+  const member = world.roster.view().byId.get(target);
+  if (member === undefined) return refused(refusals.keyUnknown(target));
   const refusal = isMember(world) ? aliveRefusal(member, room, world) : refusals.notAMember(world.phase);
   return refusal === null ? done({ kind: "takeover", target }) : refused(refusal);
 }

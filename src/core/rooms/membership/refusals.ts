@@ -259,6 +259,11 @@ export function takeoverOfItself(name: string): Refusal {
   };
 }
 
+/** Also for an order that has waited while a cut undid the admission of its bolt. */
+export function keyUnknown(key: BoltId): Refusal {
+  return { code: "BOLT_UNKNOWN", message: "No bolt on the member list has this key.", value: key };
+}
+
 export function boltGone(name: string): Refusal {
   return {
     code: "BOLT_GONE",

@@ -15,7 +15,6 @@
  *   all done --> the REMOVE is queued
  */
 import { hasTrait } from "../../kernel/errors/catalog.ts";
-import { required } from "../../kernel/assert.ts";
 import type { BoltId, RowId } from "../../kernel/id.ts";
 import { done, refused, type Outcome, type Refusal } from "../../kernel/refusal.ts";
 import { ofMs } from "../../kernel/time.ts";
@@ -161,13 +160,7 @@ export function onPeerRemove(
   const requester: Requester = { type: "peer", call, readsUnasked: request.readsUnasked === true };
   if (!isMember(world)) return refuse(requester, refusals.notAMember(standingOf(world).phase), ctx);
   const target = view.byId.get(request.target);
-  if (target === undefined) {
-    return refuse(
-      requester,
-      { code: "BOLT_UNKNOWN", message: "No bolt on the member list has this key.", value: request.target },
-      ctx,
-    );
-  }
+  if (target === undefined) return refuse(requester, refusals.keyUnknown(request.target), ctx);
   const refusal = removeRefusal(target, request.cut, null, world);
   if (refusal !== null) return refuse(requester, refusal, ctx);
   ctx.note({ what: "removal-relayed", about: request.target, detail: from });
@@ -193,10 +186,8 @@ function beginRemoval(
 
 /** The REMOVE to write, checked again. */
 export function draftRemove(order: RemoveOrder, world: World): Outcome<Remove> {
-  const target = required(
-    world.roster.view().byId.get(order.target),
-    "the target of a removal is missing from the roster",
-  );
+  const target = world.roster.view().byId.get(order.target);
+  if (target === undefined) return refused(refusals.keyUnknown(order.target));
   const refusal = removeRefusal(target, order.cut, order.recovery, world);
   if (refusal !== null) return refused(refusal);
   return done({ kind: "remove", target: order.target, cut: order.cut ?? cutHeld(world.roster, target) });
