@@ -1,122 +1,17 @@
 name: a machine is removed before it hears of its enrollment
-about: Only envoys replace gives a use back, so the machine finds its token spent when it asks again.
-seed: 99202981
-network: {latency: 50us..100us}
-bolts: {count: 2, tier1: 5s, tier2: 30s, checkin: 4s, multicast: false, each: {b1: {clock: -3000ms, nodes: 10, license_mode: local, standalone: false, peers: {standby: b2, sync: one, journal: 64MiB}}, b2: {clock: -200ms, nodes: 6, license_mode: aggregate, license_ends: 2m19s683ms, standalone: false}}}
-settle: 2m26s
+about: Its request got no reply, and has spent the use of its token.
+
+seed: 124000260
+bolts: {count: 3, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {standalone: false, peers: {standby: b2, sync: one, journal: 64MiB}}, b2: {standalone: false}}}
+settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
-  - {at: 1s, do: admit, bolts: [b2], by: b1}
+  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
   - {at: 30s, do: enrol, on: b1, envoys: 1, hostname: "web{n}.b1.example.com", dry_run: first}
-  - {at: 31s, do: enrol, on: b2, envoys: 2, hostname: "web{n}.b2.example.com", dry_run: first}
-  - {at: 40s, do: publish-crates, on: b1, says: at 40s, lines: [{match: web1.b2.example.com, crates: [tools], port: 82}, {match: web2.*, crates: [web], port: 82}, {match: "*", crates: [accounts, db]}], without: [], edition: 5, dry_run: first}
-  - {at: 44s, do: publish-crates, on: b1, says: at 40s bad, lines: [{match: web1.b2.example.com, crates: [tools], port: 82}, {match: web2.*, crates: [web], port: 82}, {match: "*", crates: [accounts, db]}], without: [], edition: 5, dry_run: first}
-  - {at: 48s, do: roll-back-by, on: b1, versions: 1, dry_run: first}
-  - {at: 52s, do: publish-crates, on: b1, says: at 40s bad, lines: [{match: web1.b2.example.com, crates: [tools], port: 82}, {match: web2.*, crates: [web], port: 82}, {match: "*", crates: [accounts, db]}], without: [], edition: 6, stacks: checked}
-  - {at: 59s, do: make-token, on: b1, as: t1x60000, hostnames: t1x60000-*, uses: 5, ttl: 1d}
-  - {at: 59s1ms, do: make-token, on: b2, as: t4x60001, hostnames: web2.b2.example.com, uses: 2, ttl: 1d}
-  - {at: 59s2ms, do: make-token, on: b1, as: t5x60002, hostnames: t5x60002-*, uses: 2, ttl: 2m}
-  - {at: 1m, do: enrol-with, enrollment_token: t1x60000, hostname: "other-2-{n}.b1.example.com", envoys: 3}
-  - {at: 1m1ms, do: take-out, on: b2, envoy: web2.b2.example.com, replace: false, by_key: false, dry_run: first}
-  - {at: 1m2ms, do: backup, bolt: b2, as: at-60002}
-  - {at: 1m725ms, do: take-out, on: b1, envoy: web1.b2.example.com, replace: false, by_key: true}
-  - {at: 1m795ms, do: enrol-again, enrollment_token: t4x60001, envoys: web2.b2.example.com, via: b2}
-  - {at: 1m1s225ms, do: enrol, on: b2, hostname: web1.b2.example.com}
-  - {at: 1m5s816ms, do: enrol-with, enrollment_token: t5x60002, hostname: "t5x60002-6-{n}.b2.example.com", envoys: 2}
-  - {at: 1m9s151ms, do: restore, bolt: b2, backup: at-60002, keep_config: true}
-  - {at: 1m9s950ms, fault: isolate, bolts: b2, until: 1m54s785ms}
-  - {at: 1m10s189ms, do: enrol, on: b2, envoys: 2, hostname: "at70189-{n}.b2.example.com", dry_run: first}
-  - {at: 1m12s275ms, do: enrol-with, enrollment_token: t1x60000, hostname: "t1x60000-3-{n}.b2.example.com", envoys: 2}
-  - {at: 1m13s212ms, do: enrol, on: b1, envoys: 3, hostname: "at73212-{n}.b2.example.com", dry_run: first}
-  - {at: 1m14s523ms, do: rollback, on: b2, version: "4", push: false}
-  - {at: 1m15s544ms, do: publish-crates, on: b1, says: at 1m15s544ms, lines: [{match: web1.b2.example.com, crates: [assets, accounts, base]}, {match: "*.b2.example.com", crates: [base, tools, accounts, assets]}], without: [], edition: 0, dry_run: first}
-  - {at: 1m15s547ms, do: publish-crates, on: b1, says: at 1m15s544ms bad, lines: [{match: web1.b2.example.com, crates: [assets, accounts, base]}, {match: "*.b2.example.com", crates: [base, tools, accounts, assets]}], without: [], edition: 1}
-  - {at: 1m15s550ms, do: publish-crates, on: b1, says: at 1m15s544ms worse, lines: [{match: web1.b2.example.com, crates: [assets, accounts, base]}, {match: "*.b2.example.com", crates: [base, tools, accounts, assets]}], without: [], edition: 0}
-  - {at: 1m15s550ms, do: publish-crates, on: b1, says: at 1m15s544ms bad, lines: [{match: web1.b2.example.com, crates: [assets, accounts, base]}, {match: "*.b2.example.com", crates: [base, tools, accounts, assets]}], without: [], edition: 1, dry_run: first}
-  - {at: 1m15s553ms, do: roll-back-by, on: b1, versions: 2}
-  - {at: 1m15s556ms, do: publish-crates, on: b1, says: at 1m15s544ms later, lines: [{match: web1.b2.example.com, crates: [assets, accounts, base]}, {match: "*.b2.example.com", crates: [base, tools, accounts, assets]}], without: [], edition: 0}
-  - {at: 1m15s559ms, do: roll-back-by, on: b1, versions: 1, dry_run: first}
-  - {at: 1m15s562ms, do: publish-crates, on: b1, says: at 1m15s544ms bad, lines: [{match: web1.b2.example.com, crates: [assets, accounts, base]}, {match: "*.b2.example.com", crates: [base, tools, accounts, assets]}], without: [], edition: 1, stacks: checked, dry_run: first}
-  - {at: 1m15s704ms, do: follow-advice}
-  - {at: 1m16s291ms, do: follow-advice}
-  - {at: 1m17s64ms, do: reassign, on: b1, envoy: at73212-3.b2.example.com, from: b2, to: b1}
-  - {at: 1m17s151ms, do: verify-journals, on: b1, since: 1m16s151ms}
-  - {at: 1m21s151ms, fault: restart, bolt: b1}
-  - {at: 1m33s487ms, do: enrol, on: b2, envoys: 4, hostname: "slow93490-{n}.b1.example.com", dry_run: first}
-  - {at: 1m33s490ms, do: enrol, on: b1, envoys: 4, hostname: "slow93490-{n}.b1.example.com", dry_run: first}
-  - {at: 1m34s107ms, do: enrol-with, enrollment_token: t5x60002, hostname: "other-7-{n}.example.org", envoys: 1, via: b1}
-  - {at: 1m35s490ms, do: pin, on: b1, hostname: slow93490-1.b1.example.com, to: b2, dry_run: first}
-  - {at: 1m35s490ms, do: pin, on: b1, hostname: slow93490-2.b1.example.com, to: b2, dry_run: first}
-  - {at: 1m35s490ms, do: pin, on: b1, hostname: slow93490-3.b1.example.com, to: b2, dry_run: first}
-  - {at: 1m35s490ms, do: pin, on: b1, hostname: slow93490-4.b1.example.com, to: b2, dry_run: first}
-  - {at: 1m35s490ms, do: pin, on: b1, hostname: slow93490-1.b1.example.com, to: b2, dry_run: first}
-  - {at: 1m36s490ms, do: rebalance, on: b1, rate: 1}
-  - {at: 1m37s370ms, do: rebalance-order, on: b1, order: stop, dry_run: first}
-  - {at: 1m37s430ms, do: follow-advice}
-  - {at: 1m43s981ms, do: drain, on: b2, bolt: b2, rate: 2, to: b2, dry_run: first}
-  - {at: 1m44s84ms, do: drain-status, on: b1, bolt: b2, dry_run: first}
-  - {at: 1m44s237ms, fault: clock-jump, bolt: b2, by: 15d}
-  - {at: 1m44s374ms, fault: clock-drift, bolt: b2, ppm: 16662, until: 1m51s311ms}
-  - {at: 1m44s388ms, do: token-uses, on: b2, enrollment_token: t1x60000}
-  - {at: 1m44s487ms, do: pin, on: b1, hostname: web1.b1.example.com, to: b1}
-  - {at: 1m44s487ms, do: pin, on: b1, hostname: web1.b2.example.com, to: b2}
-  - {at: 1m44s487ms, do: pin, on: b1, hostname: other-2-1.b1.example.com, to: b2, dry_run: first}
-  - {at: 1m44s487ms, do: pin, on: b1, hostname: at70189-1.b2.example.com, to: b1, dry_run: first}
-  - {at: 1m44s487ms, do: pin, on: b1, hostname: at70189-2.b2.example.com, to: b1}
-  - {at: 1m44s487ms, do: pin, on: b1, hostname: at73212-1.b2.example.com, to: b2, dry_run: first}
-  - {at: 1m44s487ms, do: pin, on: b1, hostname: at73212-2.b2.example.com, to: b1, dry_run: first}
-  - {at: 1m44s487ms, do: pin, on: b1, hostname: at73212-3.b2.example.com, to: b2, dry_run: first}
-  - {at: 1m45s198ms, do: rebalance, on: b1, rate: 50, dry_run: first}
-  - {at: 1m45s621ms, do: drain-order, on: b2, bolt: b2, order: activate, dry_run: first}
-  - {at: 1m47s585ms, do: rebalance-order, on: b1, order: stop, dry_run: first}
-  - {at: 2m768ms, do: takeover, on: b1, bolt: b2}
-  - {at: 2m1s709ms, do: make-token, on: b1, as: t8x122709, hostnames: at101402-3.b2.example.com, uses: 5, ttl: 1d, dry_run: first}
-  - {at: 2m2s183ms, fault: clock-drift, bolt: b1, ppm: 39563, until: 2m18s819ms}
-  - {at: 2m2s196ms, fault: pause, bolt: b1, until: 3m28s269ms}
-  - {at: 2m2s709ms, do: take-out, on: b2, envoy: at101402-3.b2.example.com, replace: true, by_key: false}
-  - {at: 2m2s736ms, do: return, on: b2, bolt: b2, dry_run: first}
-  - {at: 2m6s61ms, do: enrol, on: b2, envoys: 4, hostname: "slow126061-{n}.b2.example.com", dry_run: first}
-  - {at: 2m9s61ms, do: drain, on: b2, bolt: b2, rate: 1, dry_run: first}
-  - {at: 2m9s820ms, do: drain-order, on: b2, bolt: b2, order: pause}
-  - {at: 2m10s20ms, fault: restart, bolt: b2}
-  - {at: 2m13s61ms, do: drain-status, on: b2, bolt: b2}
-  - {at: 2m16s479ms, do: rollback, on: b2, version: "4", push: false}
-  - {at: 2m19s237ms, do: enrol, on: b2, hostname: weeks104237.b2.example.com}
-  - {at: 2m19s378ms, fault: agent-crash, envoys: slow93490-1.b1.example.com, until: 3m29s182ms}
-  - {at: 2m21s556ms, fault: agent-crash, envoys: "*", until: 3m51s163ms}
-  - {at: 2m21s931ms, do: explain-route, on: b1, hostname: at101402-1.b2.example.com}
-  - {at: 2m24s386ms, do: enrol-with, enrollment_token: t8x122709, hostname: at101402-3.b2.example.com, via: b2, reinstalled: false}
-  - {at: 2m25s103ms, do: follow-advice}
-  - {at: 2m28s859ms, do: peer-check, on: b1}
-  - {at: 2m32s415ms, do: drain-order, on: b2, bolt: b2, order: resume, dry_run: first}
-  - {at: 2m48s699ms, do: enrol, on: b1, envoys: 2, hostname: "at70189-{n}.b2.example.com", dry_run: first}
-  - {at: 3m933ms, do: drain, on: b2, bolt: b2, rate: 50}
-  - {at: 3m21s135ms, do: explain-route, on: b2, hostname: at73212-1.b2.example.com}
-  - {at: 3m37s667ms, do: enrol, on: b1, hostname: slow126061-1.b2.example.com, dry_run: first}
-  - {at: 3m40s828ms, do: drain-order, on: b1, bolt: b2, order: resume}
-  - {at: 3m41s597ms, do: where, on: b1, hostname: at101402-3.b2.example.com, dry_run: first}
-  - {at: 3m42s147ms, do: follow-advice}
-  - {at: 3m44s501ms, do: take-out, on: b2, envoy: slow93490-2.b1.example.com, replace: false, by_key: false}
-  - {at: 3m46s230ms, do: push, on: b1, envoys: web1.*}
-  - {at: 3m51s237ms, do: publish, on: b1, says: at 3m51s235ms on b1}
-  - {at: 3m55s60ms, do: follow-advice}
-  - {at: 4m7s763ms, do: enrol, on: b2, envoys: 1, hostname: "at263233-{n}.b2.example.com", dry_run: first}
-  - {at: 4m8s844ms, do: reassign, on: b2, envoy: slow93490-2.b1.example.com, from: b1, to: b2, dry_run: first}
-  - {at: 4m10s226ms, do: follow-advice}
-  - {at: 4m21s195ms, do: push, on: b2, envoys: web1.*, dry_run: first}
-  - {at: 4m22s725ms, do: rollback, on: b2, version: "3", push: true}
-  - {at: 4m23s638ms, do: peer-check, on: b2, dry_run: first}
-  - {at: 4m26s850ms, do: enrol, on: b1, envoys: 4, hostname: "slow268191-{n}.b1.example.com", dry_run: first}
-  - {at: 4m30s192ms, do: pin, on: b1, hostname: slow268191-2.b1.example.com, to: b2, dry_run: first}
-  - {at: 4m31s321ms, do: rebalance-order, on: b2, order: stop}
-  - {at: 4m33s636ms, do: follow-advice}
-  - {at: 4m43s385ms, do: pin, on: b2, hostname: slow268191-3.b1.example.com, to: b2, dry_run: first}
-  - {at: 4m46s859ms, do: follow-advice}
-  - {at: 5m5s197ms, do: return, on: b2, bolt: b1, dry_run: first}
-  - {at: 5m7s519ms, do: follow-advice}
-  - {at: 5m12s124ms, do: drain-order, on: b2, bolt: b2, order: activate}
-  - {at: 6m13s, do: return, on: b2, bolt: b2}
-  - {at: 6m43s, do: drain-order, on: b2, bolt: b2, order: activate}
-  - {at: 6m48s, do: repair, activate: false}
-  - {at: 7m3s, do: repair, activate: false}
-  - {at: 7m18s, do: repair, activate: false}
+  - {at: 2m3s520ms, fault: crash-at-effect, bolt: b1, number: 7, until: 2m3s854ms}
+  - {at: 2m3s523ms, do: claim, bolt: b2, patterns: ["aba0.a.[xe-]ast.o[r-z][a-g]", "*.b2.example.com"], dry_run: first}
+  - {at: 2m3s537ms, do: enrol, on: b1, hostname: aba0.a.east.org, dry_run: first}
+  - {at: 2m10s169ms, do: take-out, on: b1, envoy: aba0.a.east.org, dry_run: first}
+  - {at: 3m7s, do: repair, activate: true}
+  - {at: 3m22s, do: repair, activate: true}
+  - {at: 3m37s, do: repair, activate: true}

@@ -185,7 +185,9 @@ export class Tokens {
       // A request that has got no reply may have been carried out.
       const mayHaveAsked = machine.askingSinceUs !== null && (isOwn || machine.given.size > 0);
       if (machine === asker)
-        uses += this.#mayHaveSpent(machine) ? names.size : [...names].filter((one) => one !== hostname).length;
+        uses += this.#mayHaveSpent(machine)
+          ? Math.max(names.size, Number(isOwn && machine.given.size === 0))
+          : [...names].filter((one) => one !== hostname).length;
       else if (!this.#isFreed(machine))
         uses +=
           Math.max(names.size, Number(mayHaveAsked)) + Number(mayHaveAsked && names.size > 0 && machine.given.size > 0);

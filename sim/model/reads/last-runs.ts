@@ -39,7 +39,11 @@ function judgeState({ scene }: Evidence, machine: Machine, stay: Stay, sinceUs: 
   const isTrue = (shown: typeof taken): boolean =>
     shown?.refusedPolicy !== undefined ||
     (shown?.fingerprint === real.fingerprint && statusBy(shown) === statusBy(real) && shown.counts.changed === 0);
-  if (!held.some(isTrue)) scene.fail("P4", stay.server, `has another state of ${stay.hostname} than its last run left`);
+  if (held.some(isTrue)) return;
+  // The bolt may have stored a run of the former bolt, and died before it said so.
+  const stored = stay.server.disk.saved().health.find(({ envoy }) => envoy === machine.agent.id)?.health;
+  if (!isTrue(earlier) || stored?.lastRunMs !== earlier?.startedMs)
+    scene.fail("P4", stay.server, `has another state of ${stay.hostname} than its last run left`);
 }
 
 function judgeChanges({ scene, weather }: Evidence, machine: Machine, stay: Stay, untilUs: number): void {

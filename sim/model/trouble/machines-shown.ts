@@ -33,9 +33,15 @@ export class MachinesShown {
   /** The counters that each server has shown of itself, and since when. */
   readonly #own = new Map<SimProcess, { readonly text: string; readonly sinceUs: number }>();
   readonly #moving = new Map<SimProcess, { readonly count: number; readonly sinceUs: number }>();
+  /** The span for coming back that each server has named last. It grows with the fleet, for all machines. */
+  readonly #spreadsUs = new Map<SimProcess, number>();
 
   onInput(server: SimProcess, input: Input, nowUs: number): void {
-    if (input.type === "vanished") this.#contact(server, input.envoy).vanishedUs ??= nowUs;
+    if (input.type === "vanished") {
+      const contact = this.#contact(server, input.envoy);
+      contact.vanishedUs ??= nowUs;
+      contact.spreadUs = Math.max(contact.spreadUs, this.#spreadsUs.get(server) ?? 0);
+    }
     if (input.type === "request" && input.from.type === "envoy")
       this.#contact(server, input.from.envoy).heardUs = nowUs;
   }
@@ -52,6 +58,7 @@ export class MachinesShown {
     contact.gapUs = Math.max(contact.gapUs, 1_000 * reply.nextMs, contact.servedUs < 0 ? 0 : nowUs - contact.servedUs);
     contact.servedUs = contact.heardUs = nowUs;
     contact.spreadUs = 1_000 * reply.spreadMs;
+    this.#spreadsUs.set(by, contact.spreadUs);
     contact.vanishedUs = null;
   }
 

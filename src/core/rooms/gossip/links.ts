@@ -66,6 +66,17 @@ export function onHearingReport(
   if (link === undefined || link === null) return;
   if (isDiskFailed === true) link.isDiskFailed = true;
   if (disk !== undefined) link.disk = disk;
+  if (link.isKnownThere !== true) {
+    // A peer drops what it is told before it knows of this bolt's admission. Its first report shows that it does.
+    link.isKnownThere = true;
+    if (link.saidDisk !== undefined || link.saidDiskFailed === true) {
+      const said = {
+        ...(link.saidDisk && { disk: link.saidDisk }),
+        ...(link.saidDiskFailed === true && { isDiskFailed: true as const }),
+      };
+      ctx.tell(id, { type: "hearing", multicast: link.saidHearing === true, ...said });
+    }
+  }
   if (link.hearsUs === hears) return;
   link.hearsUs = hears;
   if (!hears) sendBeaconSoon(room, ctx);

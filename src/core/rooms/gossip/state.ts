@@ -92,6 +92,8 @@ export interface Link {
   isDiskFailed?: true;
   /** The states of its disk that this bolt, and that the peer, has last reported (disk-reports.ts). */
   saidDisk?: readonly DiskState[];
+  /** The peer has reported on this stream, and so takes this bolt for a member. */
+  isKnownThere?: true;
   disk?: readonly DiskState[];
 }
 

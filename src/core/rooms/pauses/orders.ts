@@ -21,6 +21,7 @@ import { whyNoWrites } from "../storage.ts";
 import { InForce, reportOf } from "./in-force.ts";
 import { addLocal } from "./local.ts";
 import * as refusals from "./refusals.ts";
+import { standingOf } from "./standing.ts";
 import type { Fleets, OpenOrder, PausesContext, PausesRoom } from "./state.ts";
 
 type Change = Omit<OpenOrder, "dryRun">;
@@ -115,7 +116,10 @@ export function onWritten(room: PausesRoom, call: CallId, refusal: Refusal | nul
 
 function askOthers({ state }: PausesRoom, call: CallId, ctx: PausesContext): void {
   const { body, pauses, dryRun } = required(state.orders.get(call), "bolts are asked of no order");
-  const id = dryRun ? undefined : pauses[0]?.id;
+  // A bolt with `policy.accept` may take the end of only those that this bolt began, so it is asked about another.
+  const { begun } = standingOf(state, ctx.world);
+  const foreign = pauses.find((one) => (begun.get(one.id) ?? ctx.world.self) !== ctx.world.self);
+  const id = dryRun ? undefined : (foreign ?? pauses[0])?.id;
   const request = { type: "pause-heard", ...(id !== undefined && { id }), isEnd: body.begins === null } as const;
   ctx.gather(call, { kind: "pauses", request, own: { type: "accepted" } }, { type: "heard" });
 }
