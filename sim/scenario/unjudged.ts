@@ -4,7 +4,7 @@
  */
 import { isStandalone } from "../../src/core/roster/view.ts";
 import { cutUnknown, keyUsedTwice, removerUnknown, restoredToStandalone } from "../check/admitted-limits.ts";
-import type { SimProcess } from "../world/process.ts";
+import { shareKey, type SimProcess } from "../world/process.ts";
 import { endOfFault } from "./bounds.ts";
 import type { ScenarioRun } from "./scenario-run.ts";
 
@@ -41,7 +41,7 @@ export function whyUnjudged({ scenario, world, checker }: ScenarioRun): string |
   if (endless !== undefined) return `the fault ${endless.fault} never ends`;
   if (lasting.length > 0 && scenario.settle < afterHealUs) return "after a heal, settle has to be at least 5m";
   const running = world.processes.filter((process) => process.isUp());
-  if (new Set(running.map(({ id }) => id)).size === running.length) return null;
+  if (!shareKey(running)) return null;
   // Two servers with one key keep overwriting each other's PROFILE, at every bolt.
   checker.excuse(keyUsedTwice);
   return keyUsedTwice.name;

@@ -551,3 +551,8 @@ export class SimProcess implements Endpoint {
     };
   }
 }
+
+/** Whether two of these servers have one key. */
+export function shareKey(servers: readonly SimProcess[]): boolean {
+  return new Set(servers.map(({ id }) => id)).size < servers.length;
+}

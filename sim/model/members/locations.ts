@@ -6,7 +6,7 @@ import { comparePlacements, type Placement } from "../../../src/core/fleet-model
 import type { WhereReport } from "../../../src/core/protocol/moves.ts";
 import type { Row } from "../../../src/core/roster/row.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
-import type { SimProcess } from "../../world/process.ts";
+import { shareKey, type SimProcess } from "../../world/process.ts";
 import type { SentRequest } from "../history.ts";
 import type { Audit, Judge, Scene } from "../judge.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
@@ -203,7 +203,7 @@ export class LocationsJudge implements Judge {
   /** A restored bolt knows nothing of a reassignment. Nor does a clone, which may give the same placement again. */
   #mayBeHandedTwice(): boolean {
     const { history, world } = this.#scene;
-    const hasClone = new Set(world.processes.map(({ id }) => id)).size < world.processes.length;
+    const hasClone = shareKey(world.processes);
     const wereMoved = history.requests.some(({ request }) => request.type === "rebalance" || request.type === "drain");
     return history.rewinds.length > 0 || (hasClone && wereMoved);
   }

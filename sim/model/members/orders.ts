@@ -9,7 +9,7 @@ import type { RowId } from "../../../src/core/kernel/id.ts";
 import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin.ts";
 import type { Row } from "../../../src/core/roster/row.ts";
 import { revocationUnheard } from "../../check/admitted-limits.ts";
-import type { SimProcess } from "../../world/process.ts";
+import { shareKey, type SimProcess } from "../../world/process.ts";
 import { mayHaveForgotten } from "../enrollment/facts.ts";
 import { isDryRun, type SentRequest } from "../history.ts";
 import type { Audit, Judge, PromiseId, Scene } from "../judge.ts";
@@ -164,7 +164,7 @@ export class OrdersJudge implements Judge {
   #bars(sent: SentRequest, all: readonly Sight[]): Bars {
     const { request, to } = sent;
     const scene = this.#scene;
-    if (new Set(scene.world.processes.map(({ id }) => id)).size < scene.world.processes.length) return {};
+    if (shareKey(scene.world.processes)) return {};
     const here = all.find(({ server }) => server === to);
     if (request.type !== "join") {
       if (here?.status.phase === "removed" || here?.status.phase === "left")

@@ -4,7 +4,7 @@
  * version, a canary that is not well, a machine that is still silent or is slow, or a freeze.
  */
 import { declareExcuse } from "../../check/excuse.ts";
-import type { SimProcess } from "../../world/process.ts";
+import { shareKey, type SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
 import { signedPauseUs } from "../policy/patience.ts";
 import { keyOf, type Publications } from "../policy/publications.ts";
@@ -98,8 +98,6 @@ export class Progress implements RolloutJudge {
   #isWhole(server: SimProcess): boolean {
     const running = this.#scene.world.processes.filter((one) => one.isUp());
     const phase = server.status()?.phase;
-    return (
-      (phase === "member" || phase === "standalone") && new Set(running.map(({ id }) => id)).size === running.length
-    );
+    return (phase === "member" || phase === "standalone") && !shareKey(running);
   }
 }

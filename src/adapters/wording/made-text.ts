@@ -10,15 +10,17 @@ interface Made {
   readonly name: string;
   readonly createdBy: string | null;
   readonly boltName: string;
+  readonly why: string | null;
 }
 
-export function madeText({ kind, id, name, createdBy, boltName }: Made): string {
+export function madeText({ kind, id, name, createdBy, boltName, why }: Made): string {
   const what = {
     "access-token": `access token ${name}`,
     invite: `invite ${shortId(id)} for ${name || "whoever carries it"}`,
     "envoy-token": `enrollment token ${shortId(id)} for ${name}`,
   }[kind];
-  return `${what}, made ${createdBy === null ? "" : `by ${createdBy} `}at ${boltName}`;
+  const made = `${what}, made ${createdBy === null ? "" : `by ${createdBy} `}at ${boltName}`;
+  return why === null ? made : `${made}. ${why}`;
 }
 
 export function admittedText(names: readonly string[]): string {

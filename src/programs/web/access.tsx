@@ -174,10 +174,7 @@ function revoke({ name, state, createdMs }: Token): Order<"auth-token-revoke"> {
 }
 
 function Made({ made = [], admitted = [], gaps = [], dryRun }: VerbAnswer<"auth-token-revoke">): JSX.Element {
-  const textsOf = (wanted: string): string[] =>
-    made
-      .filter(({ state }) => state === wanted)
-      .map((one) => (one.why === null ? madeText(one) : `${madeText(one)}. ${one.why}`));
+  const textsOf = (wanted: string): string[] => made.filter(({ state }) => state === wanted).map(madeText);
   const lists = [
     [dryRun ? "These will be revoked too:" : "These are revoked too:", textsOf("revoked")],
     ["These stay valid:", textsOf("valid")],

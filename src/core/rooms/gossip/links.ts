@@ -29,7 +29,7 @@ import {
   type PendingExchange,
 } from "./state.ts";
 import type { PeerNotification } from "../../protocol/peer.ts";
-import { tellDisk } from "./disk-reports.ts";
+import { repeatDisk, tellDisk } from "./disk-reports.ts";
 
 /** A stream has opened or closed. Closing it discards what both sides reported on it. */
 export function onLink(room: GossipRoom, id: BoltId, up: boolean, ctx: GossipContext): void {
@@ -69,13 +69,7 @@ export function onHearingReport(
   if (link.isKnownThere !== true) {
     // A peer drops what it is told before it knows of this bolt's admission. Its first report shows that it does.
     link.isKnownThere = true;
-    if (link.saidDisk !== undefined || link.saidDiskFailed === true) {
-      const said = {
-        ...(link.saidDisk && { disk: link.saidDisk }),
-        ...(link.saidDiskFailed === true && { isDiskFailed: true as const }),
-      };
-      ctx.tell(id, { type: "hearing", multicast: link.saidHearing === true, ...said });
-    }
+    repeatDisk(id, link, ctx);
   }
   if (link.hearsUs === hears) return;
   link.hearsUs = hears;

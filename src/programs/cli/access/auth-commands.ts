@@ -151,12 +151,9 @@ function madeLines(revoked: Answer<"auth-token-revoke">): string[] {
   const valid = made.filter(({ state }) => state === "valid");
   const ended = made.filter(({ state }) => state === "revoked");
   const validText = (one: MadeJson): string =>
-    one.why === null ? madeText(one) : `${madeText(one)}. ${one.why} Next: ${one.next ?? ""}`;
+    one.why === null ? madeText(one) : `${madeText(one)} Next: ${one.next ?? ""}`;
   return [
-    ...under(
-      `These were made with it and ${dryRun ? "would be" : "are"} revoked too:`,
-      ended.map((one) => (one.why === null ? madeText(one) : `${madeText(one)}. ${one.why}`)),
-    ),
+    ...under(`These were made with it and ${dryRun ? "would be" : "are"} revoked too:`, ended.map(madeText)),
     ...under("These stay valid:", valid.map(validText)),
     ...(valid.some(({ why }) => why === null)
       ? [`To revoke them: vigocli auth token revoke ${info.name} --cascade`]
