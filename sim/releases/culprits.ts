@@ -33,7 +33,8 @@ interface Suspects {
   /** The bolt that the violation blames, and the other members of its spanner. */
   readonly blamed: SimProcess | undefined;
   readonly others: readonly SimProcess[];
-  /** The machines and the policy version that its text names. */
+  /** The words of its text, and the machines and the policy version that they name. */
+  readonly words: readonly string[];
   readonly named: readonly Machine[];
   readonly version: number;
   /** The policy files that bolts had when they were downgraded. */
@@ -49,6 +50,8 @@ const tests = {
   "its bolt": ({ blamed, hasHadIt }) => hasHadIt(blamed?.id),
   "its bolt, still": ({ blamed }) => hasIt(blamed),
   "its bolt, with open moves": ({ blamed }) => hasIt(blamed) && (blamed?.status()?.moving ?? 0) > 0,
+  "the bolt that it names": ({ world, words, hasHadIt }) =>
+    world.processes.some(({ id, name }) => words.includes(name) && hasHadIt(id)),
   "some bolt": ({ world, hasHadIt }) => world.processes.some(({ id }) => hasHadIt(id)),
   "some bolt, still": ({ world }) => world.processes.some(hasIt),
   "all other bolts, still": ({ others }) => others.length > 0 && others.every(hasIt),
@@ -136,6 +139,7 @@ export class Culprits {
     const suspects: Suspects = {
       world: this.#world,
       blamed,
+      words,
       others: processes.filter((one) => one !== blamed && members.some(({ id }) => id === one.id)),
       named: named.map((envoy) => {
         const owners = processes.filter(({ id }) => id === envoy.placement()?.owner);

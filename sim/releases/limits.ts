@@ -150,7 +150,10 @@ export const limits: readonly EarlierExcuse[] = [
   limit(
     "a search knows no groups of verbs",
     "An ab8d57b0 bolt searches its journal only for the very word in `--verb`, so `--verb drain` does not find its takeovers.",
-    { finds: /^P9 a list of entries ends without an entry of \S+ that has a related verb/u, of: "its bolt" },
+    {
+      finds: /^P9 a list of entries ends without an entry of \S+ that has a related verb/u,
+      of: "the bolt that it names",
+    },
   ),
   limit("a machine that is ahead goes back", "The machine is reverted to the bolt's version.", {
     finds: /^P3 \S+ goes back from/u,

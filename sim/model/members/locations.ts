@@ -3,6 +3,7 @@
  * whether it belongs there. A confirmed rebalance brings every machine home, also across restarts (DR-1).
  */
 import { comparePlacements, type Placement } from "../../../src/core/fleet-model/placement.ts";
+import type { EnvoyId } from "../../../src/core/kernel/id.ts";
 import type { WhereReport } from "../../../src/core/protocol/moves.ts";
 import type { Row } from "../../../src/core/roster/row.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
@@ -196,15 +197,17 @@ export class LocationsJudge implements Judge {
       home: isHome ? null : owner.bolt,
     }).forEach(fail);
     const isReassigned = this.#placements.wasReassignedTo(found.envoy, found.placement);
-    if (isReassigned && found.state === "served" && found.placedBy !== "operator" && !this.#mayBeHandedTwice())
+    if (isReassigned && found.state === "served" && found.placedBy !== "operator" && !this.#mayBeHandedTwice(found))
       fail(`has forgotten that an operator has placed ${found.hostname}`);
   }
 
   /** A restored bolt knows nothing of a reassignment. Nor does a clone, which may give the same placement again. */
-  #mayBeHandedTwice(): boolean {
+  #mayBeHandedTwice({ envoy, placement }: { readonly envoy: EnvoyId; readonly placement: Placement }): boolean {
     const { history, world } = this.#scene;
-    const hasClone = shareKey(world.processes);
+    const senders = world.processes.filter(
+      ({ id, disk }) => id !== placement.owner && disk.saved().envoys.some(({ record }) => record.envoy === envoy),
+    );
     const wereMoved = history.requests.some(({ request }) => request.type === "rebalance" || request.type === "drain");
-    return history.rewinds.length > 0 || (hasClone && wereMoved);
+    return history.rewinds.length > 0 || (shareKey(senders) && wereMoved);
   }
 }

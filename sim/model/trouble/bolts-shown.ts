@@ -172,11 +172,13 @@ function judgeClocks(look: Look, peers: readonly BoltReport[]): void {
     look.expect(isWarned, () => "warns of no clock, and one differs by more than 5 s");
 }
 
-function wasClockHeldBack({ history, server }: Look): boolean {
+/** Whether the clock stood still or was set back before the last start. */
+function wasClockHeldBack({ history, server, around }: Look): boolean {
   return history.events.some(
     (one) =>
       "fault" in one &&
       (one.fault === "clock-freeze" || (one.fault === "clock-jump" && one.by < 0)) &&
-      one.bolt === server.name,
+      one.bolt === server.name &&
+      one.at <= around.nowUs - around.unchangedUs(server),
   );
 }
