@@ -6,25 +6,10 @@ import type { Boot, Input, Keyring, CopyPlan } from "../bolt/machine.ts";
 import { wallFloorOf } from "../bolt/wall-clock.ts";
 import type { BoltId } from "../kernel/id.ts";
 import { after, between, ofMs, toMs, type Micros } from "../kernel/time.ts";
-import type { PeerRequest } from "../protocol/peer.ts";
-import { byClock } from "../roster/pause-rows.ts";
 import type { StandbyContact } from "./ports.ts";
 
 const patience = ofMs(10_000);
 const heldMax = 64;
-
-/** A request that only tells news. Its sender reads no reply, and does not repeat it on the same stream. */
-type Notice = Extract<PeerRequest, { type: "held-versions" | "note-tokens" | "shown-holds" }>;
-
-interface HeldNotice {
-  readonly input: Extract<Input, { type: "request" }>;
-  readonly notice: Notice;
-  readonly at: Micros;
-}
-
-export function isNotice(request: PeerRequest): request is Notice {
-  return request.type === "held-versions" || request.type === "note-tokens" || request.type === "shown-holds";
-}
 
 export class HeldStart {
   readonly hasDatabase: boolean;
@@ -36,14 +21,14 @@ export class HeldStart {
   readonly keyring: Keyring;
   /** The inputs from this server itself (operators, the clock), beginning with `start`. */
   readonly #own: Input[];
+  /** What the last reload says of the pair. It is in force already. */
+  #peers: Boot["config"]["peers"];
   /** A reading of the clock. Without one the bolt would go on from the time at which its process began. */
   #wall: readonly Input[] = [];
   /** For each connected peer, its `link` input and the messages since. */
   readonly #ofPeers = new Map<BoltId, Input[]>();
   /** For each connected peer, its last beacon and when that came. Without it the peer would look stale at the start. */
   readonly #beacons = new Map<BoltId, { readonly input: Extract<Input, { type: "message" }>; readonly at: Micros }>();
-  /** For each connected peer, its notices. */
-  readonly #notices = new Map<BoltId, readonly HeldNotice[]>();
 
   constructor(boot: Boot, plan: CopyPlan, contact: StandbyContact | null, now: Micros) {
     this.#own = [{ type: "start", boot }];
@@ -63,7 +48,6 @@ export class HeldStart {
   hold(input: Input, now: Micros): void {
     if (input.type === "link") {
       this.#beacons.delete(input.peer);
-      this.#notices.delete(input.peer);
       if (input.up) this.#ofPeers.set(input.peer, [input]);
       else this.#ofPeers.delete(input.peer);
     } else if (input.type === "message") {
@@ -74,36 +58,26 @@ export class HeldStart {
     } else if (input.type === "wall" && input.isTrusted === true) this.#own.push(input);
     else if (input.type === "wall") this.#wall = [input];
     else if (input.type === "request" && "admin" in input.request) {
-      const { request } = input;
-      if (request.admin.type === "reconfigure")
-        this.#own.push({ ...input, request: { ...request, admin: { ...request.admin, isConfirmed: true } } });
-      else if (this.#own.length < heldMax) this.#own.push(input);
+      const { admin } = input.request;
+      if (admin.type === "reconfigure") this.#peers = admin.settings.peers;
+      if (admin.type === "reconfigure" || this.#own.length < heldMax) this.#own.push(input);
     }
-  }
-
-  /** Keeps a notice until the start. Only notes of tokens add to the earlier ones; the others replace them. */
-  holdNotice(held: HeldNotice): void {
-    const { from } = held.input;
-    const { type } = held.notice;
-    if (from.type !== "bolt") return;
-    const earlier = this.#notices.get(from.bolt) ?? [];
-    if (type !== "note-tokens")
-      this.#notices.set(from.bolt, [...earlier.filter(({ notice }) => notice.type !== type), held]);
-    else if (earlier.length < heldMax) this.#notices.set(from.bolt, [...earlier, held]);
   }
 
   inputs(now: Micros): readonly Input[] {
     const beacons = [...this.#beacons.values()].map(({ input, at }) => {
       return { ...input, heldMs: input.heldMs + Math.ceil(toMs(between(at, now))) };
     });
-    const notices = [...this.#notices.values()].flat().map((held) => aged(held, now));
-    return [...this.#own.toSpliced(1, 0, ...this.#wall), ...[...this.#ofPeers.values()].flat(), ...beacons, ...notices];
+    const own = this.#own.map((input) => this.#confirmed(input));
+    return [...own.toSpliced(1, 0, ...this.#wall), ...[...this.#ofPeers.values()].flat(), ...beacons];
   }
-}
 
-/** Holds are told with the time that is left of them. */
-function aged({ input, notice, at }: HeldNotice, now: Micros): Input {
-  if (notice.type !== "shown-holds") return input;
-  const holds = notice.holds.map((hold) => ({ ...hold, ...byClock(hold, toMs(between(at, now)), 0) }));
-  return { ...input, request: { peer: { ...notice, holds } } };
+  /** A reload was answered when it came. An earlier one must not undo the `peers` of the last, even for a moment. */
+  #confirmed(input: Input): Input {
+    if (input.type !== "request" || !("admin" in input.request)) return input;
+    const { admin } = input.request;
+    if (admin.type !== "reconfigure") return input;
+    const settings = { ...admin.settings, ...(this.#peers && { peers: this.#peers }) };
+    return { ...input, request: { ...input.request, admin: { ...admin, settings, isConfirmed: true } } };
+  }
 }

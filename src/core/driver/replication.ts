@@ -20,7 +20,7 @@ import type { PeerReply } from "../protocol/peer.ts";
 import { limitOf } from "../protocol/tiny-limits.ts";
 import type { CallId } from "../rooms/context.ts";
 import { CopyingStore } from "./copying-store.ts";
-import { HeldStart, isNotice } from "./held-start.ts";
+import { HeldStart } from "./held-start.ts";
 import type { CopyContext } from "./keeper-driver.ts";
 import { KeptCopies } from "./kept-copies.ts";
 import { SenderDriver } from "./sender-driver.ts";
@@ -163,9 +163,6 @@ export class Replication {
       this.#start?.hold(input, ports.clock.now());
       const reloaded = { type: "reconfigured", claimed: false, dryRun: false } as const;
       if (input.type === "request") respond(input.call, peers === undefined ? { type: "journal-recorded" } : reloaded);
-    } else if ("peer" in input.request && isNotice(input.request.peer)) {
-      this.#start?.holdNotice({ input, notice: input.request.peer, at: ports.clock.now() });
-      respond(input.call, { type: "accepted" });
     } else respond(input.call, refusedAnswer("agent" in input.request, refusal));
     return false;
   }

@@ -306,6 +306,8 @@ export type Fact =
   | { readonly type: "ordered"; readonly bolts: readonly BoltId[] }
   /** A stream with this member has opened. */
   | { readonly type: "linked"; readonly bolt: BoltId }
+  /** This member may lack what it was told so far. Offered when its stream opens, and again once it is sure to listen. */
+  | { readonly type: "untold"; readonly bolt: BoltId }
   /** A stream has closed while rows wait for others, which it might have brought. */
   | { readonly type: "unlinked" }
   /** A complete copy is kept here, and no stream to its primary is open. Repeated when either may have changed. */

@@ -341,9 +341,11 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
         linked: ({ bolt }) => {
           room.pair.asking.delete(bolt);
           notices.onLinked(room, bolt, ctx.world.now);
-          tellHeldVersions(room, [bolt], ctx);
           fetchLeft(room, ctx);
           onLinked(room, bolt, ctx);
+        },
+        untold: ({ bolt }) => {
+          tellHeldVersions(room, [bolt], ctx);
           tellTokens(room, [bolt], ctx);
         },
         merged: ({ profiles }) => {

@@ -19,10 +19,3 @@ export function tellDisk({ state }: GossipRoom, id: BoltId, link: Link, ctx: Gos
   link.saidDisk = disk;
   ctx.tell(id, { type: "hearing", multicast: link.saidHearing === true, disk });
 }
-
-/** Says again whatever this bolt has said of its disk on this stream. */
-export function repeatDisk(id: BoltId, { saidHearing, saidDisk, saidDiskFailed }: Link, ctx: GossipContext): void {
-  if (saidDisk === undefined && saidDiskFailed === undefined) return;
-  const said = { ...(saidDisk && { disk: saidDisk }), ...(saidDiskFailed && { isDiskFailed: saidDiskFailed }) };
-  ctx.tell(id, { type: "hearing", multicast: saidHearing === true, ...said });
-}

@@ -25,11 +25,12 @@ import {
   type Exchanges,
   type GossipContext,
   type HighWaterMark,
+  type Link,
   type Peer,
   type PendingExchange,
 } from "./state.ts";
 import type { PeerNotification } from "../../protocol/peer.ts";
-import { repeatDisk, tellDisk } from "./disk-reports.ts";
+import { tellDisk } from "./disk-reports.ts";
 
 /** A stream has opened or closed. Closing it discards what both sides reported on it. */
 export function onLink(room: GossipRoom, id: BoltId, up: boolean, ctx: GossipContext): void {
@@ -42,7 +43,6 @@ export function onLink(room: GossipRoom, id: BoltId, up: boolean, ctx: GossipCon
 export function onPeerLinked(room: GossipRoom, id: BoltId, peer: Peer, ctx: GossipContext): void {
   peer.link = { saidHearing: null, hearsUs: false };
   reportHearing(id, peer, ctx);
-  tellDisk(room, id, peer.link, ctx);
   // The peer may have restarted from an old disk, and its first multicast beacon may have come before the stream. So it
   // is also sent the last beacon of its previous incarnation.
   for (const beacon of [peer.lastLife, peer.newest]) {
@@ -53,6 +53,16 @@ export function onPeerLinked(room: GossipRoom, id: BoltId, peer: Peer, ctx: Goss
   sendBeaconSoon(room, ctx);
   planExchangeOnLink(room, id, peer, ctx);
   ctx.offer({ type: "linked", bolt: id });
+  tellAnew(room, id, peer.link, ctx);
+}
+
+/** Has all rooms tell a peer what they otherwise send only when it changes. */
+function tellAnew(room: GossipRoom, id: BoltId, link: Link, ctx: GossipContext): void {
+  delete link.saidDisk;
+  delete link.saidDiskFailed;
+  tellDisk(room, id, link, ctx);
+  reportDisk(room, ctx);
+  ctx.offer({ type: "untold", bolt: id });
 }
 
 /** The peer says whether it hears us by multicast. If not, it gets our beacons on the stream from now on. */
@@ -67,9 +77,9 @@ export function onHearingReport(
   if (isDiskFailed === true) link.isDiskFailed = true;
   if (disk !== undefined) link.disk = disk;
   if (link.isKnownThere !== true) {
-    // A peer drops what it is told before it knows of this bolt's admission. Its first report shows that it does.
+    // A peer drops what it is told until it has started and knows of this bolt's admission. Only then does it report.
     link.isKnownThere = true;
-    repeatDisk(id, link, ctx);
+    tellAnew(room, id, link, ctx);
   }
   if (link.hearsUs === hears) return;
   link.hearsUs = hears;

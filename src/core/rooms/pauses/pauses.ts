@@ -101,10 +101,8 @@ export class Pauses implements Room<PausesContinuations, PausesState> {
         "paused-check-in": ({ machine, details }) => noteShown(state, machine, details, world),
         moved: () => (state.shown.size > 0 ? tellSoon(state, world) : undefined),
         // A bolt with nothing to say says nothing, so what it said on an earlier stream is void.
-        linked: ({ bolt }) => {
-          state.shownElsewhere.delete(bolt);
-          if (state.told.length > 0) tell(state, bolt, ctx);
-        },
+        linked: ({ bolt }) => void state.shownElsewhere.delete(bolt),
+        untold: ({ bolt }) => (state.told.length > 0 ? tell(state, bolt, ctx) : undefined),
       },
     };
   }
