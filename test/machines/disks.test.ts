@@ -46,6 +46,7 @@ test("ST-20 ST-21 a rotted copy and a deleted database are seen at both servers 
   pair.loseDatabase(primary);
   await pair.fleet.start("one");
   await fails(primary);
+  await expect.poll(() => order(primary, "events --verb restored")).toContain("from the standby's copy");
 });
 
 test("ST-19 a start without the log fails a check until the loss is accepted or a backup restored", async () => {
@@ -88,4 +89,10 @@ test("ST-19 a start without the log fails a check until the loss is accepted or 
   await server.end();
   await fleet.start("one");
   expect(await restores()).toHaveLength(1);
+
+  // A damaged notice of a restore stops no start.
+  await server.end();
+  writeFileSync(join(server.dataDir, "restored"), Buffer.alloc(1_000, "ff000a1b", "hex"));
+  await fleet.start("one");
+  await expect.poll(() => server.ask("audit-log", { verb: "restored" })).toMatchObject({ entries: [{}, {}] });
 });
