@@ -1,8 +1,9 @@
 /** What the answer of a fallback bolt does to an agent's next question to its owner. */
 import { expect, test } from "vitest";
 import type { AgentOutcome } from "../../../../src/core/agent/machine.ts";
+import { OwnerEndpoints } from "../../../../src/core/agent/owner-endpoints.ts";
 import { firstPlacement } from "../../../../src/core/fleet-model/placement.ts";
-import { AgentBench, east, lost, savedAt } from "../../../support/agent-bench.ts";
+import { AgentBench, door, east, lost, savedAt, west } from "../../../support/agent-bench.ts";
 
 /** The moments of the first requests of an agent whose owner is gone. */
 function momentsAfter(fromFallback: AgentOutcome): readonly number[] {
@@ -28,4 +29,14 @@ test("an agent that was never served asks at least once a minute", () => {
   }
   const gaps = bench.sentAt.slice(1).map((moment, at) => moment - (bench.sentAt[at] ?? 0));
   expect(Math.max(...gaps)).toBeLessThanOrEqual(60_001_000);
+});
+
+test("a reported endpoint of the owner is tried next if only a former owner's list has it", () => {
+  // The fallback list is that of east.
+  const moved = savedAt(firstPlacement(west));
+  const endpoints = new OwnerEndpoints();
+  expect(endpoints.owner(moved).addresses).toEqual(moved.assignment.message.addresses);
+  expect([endpoints.learn(moved, door(west)), endpoints.owner(moved)]).toEqual([true, door(west)]);
+  expect(endpoints.learn(moved, door(west))).toBe(false);
+  expect(new OwnerEndpoints().learn(savedAt(firstPlacement(east)), door(east))).toBe(false);
 });
