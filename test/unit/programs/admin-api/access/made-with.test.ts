@@ -168,3 +168,14 @@ test("a revocation that fails is named with its cause, and holds up no other", a
     { name: "*", state: "valid", why: expect.stringMatching(/disk/u) as unknown },
   ]);
 });
+
+test("a cascade names the bolt that did not confirm the revocation of an enrollment token", async () => {
+  const { bench, east, west } = await spanner();
+  await east.envoyToken("alice", "*");
+  expect((await east.revoke({ cascade: true })).made).toMatchObject([{ state: "revoked", why: null }]);
+  await east.owner("admin", "bob");
+  await east.envoyToken("bob", "*");
+  bench.setLink(east.bolt, west.bolt, false);
+  const { err } = await east.cli("auth token revoke bob --cascade --yes");
+  expect(err).toMatch(/revoked too:\n +enrollment token .* may still work on west, which did not confirm/u);
+});
