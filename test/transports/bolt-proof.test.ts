@@ -1,11 +1,12 @@
 /** How a bolt proves its key to agents, over real TLS on loopback. */
 import { once } from "node:events";
+import { createSecureServer } from "node:http2";
 import type { AddressInfo } from "node:net";
 import { connect, createServer } from "node:tls";
 import { expect, onTestFinished, test } from "vitest";
 import type { BoltEndpoint } from "../../src/core/fleet-model/statement.ts";
 import type { BoltId } from "../../src/core/kernel/id.ts";
-import type { AgentCallOutcome } from "../../transports/grpc/agent-connection.ts";
+import { AgentConnection, type AgentCallOutcome } from "../../transports/grpc/agent-connection.ts";
 import { AgentConnections } from "../../transports/grpc/agent-connections.ts";
 import { AgentPort, TestAgent, checkIn, enrollment } from "../support/agent-port.ts";
 import { patienceMs } from "../support/patience.ts";
@@ -63,4 +64,19 @@ test("KE-1 T61 a proxy with the pinned TLS key cannot pass the proof on", async 
   const door = { ...real.door, tlsPin: pin, addresses: [`127.0.0.1:${(proxy.address() as AddressInfo).port}`] };
   expect(await ask(door, new Set(), "CheckIn")).toMatchObject({ ok: true });
   expect(await ask(door, new Set([self.id]), "CheckIn")).toMatchObject(refused);
+});
+
+test("an agent waits as long for the proof as for the handshake", async () => {
+  const { certPem, keyPem, pin } = await newTls();
+  const slow = createSecureServer({ cert: certPem, key: keyPem }, (_, response) => {
+    setTimeout(() => response.end(), 1_500);
+  });
+  await once(slow.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void slow.close());
+  const door = { bolt: self.id, tlsPin: pin, addresses: [`127.0.0.1:${(slow.address() as AddressInfo).port}`] };
+  const ignore = (): void => undefined;
+  const options = { door, tls, proven: new Set<BoltId>(), connectMs: 1_000, onPush: ignore, onDown: ignore };
+  const line = await AgentConnection.connect({ ...options, handshakeMs: patienceMs });
+  expect(line).toBeInstanceOf(AgentConnection);
+  (line as AgentConnection).close();
 });

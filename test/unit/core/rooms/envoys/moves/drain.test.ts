@@ -3,14 +3,15 @@ import { expect, test } from "vitest";
 import { servingBolts } from "../../../../../../sim/check/placements.ts";
 import type { Verdict } from "../../../../../../sim/scenario/play.ts";
 import type { AgentReply } from "../../../../../../src/core/fleet-model/agent.ts";
+import { firstPlacement, handedTo } from "../../../../../../src/core/fleet-model/placement.ts";
 import type { AdminAnswer, AdminRequest } from "../../../../../../src/core/protocol/admin.ts";
 import type { MoveReport } from "../../../../../../src/core/protocol/moves.ts";
-import { checkIn, checkInOf } from "../../../../../support/bench-agents.ts";
+import { checkIn, checkInOf, hostOf } from "../../../../../support/bench-agents.ts";
 import type { BenchBolt } from "../../../../../support/bench-bolt.ts";
 import { Bench } from "../../../../../support/bench.ts";
 import { askSim } from "../../../../../support/sim-fleet.ts";
 import { playLines } from "../../../../../support/play-lines.ts";
-import { envoyOf } from "../../../../../support/toy-signatures.ts";
+import { envoyOf, keyOf } from "../../../../../support/toy-signatures.ts";
 
 const four = [
   "name: four",
@@ -198,6 +199,24 @@ test("T52 how a drain stands is told though the disk takes no writes; nothing el
   };
   expect(answerTo("status")).toMatchObject({ type: "drain", report: { state: "active" } });
   expect(answerTo("pause")).toMatchObject({ type: "refused", refusal: { code: "STORAGE_READONLY" } });
+});
+
+test("a machine that was offered back is among those with which a drain began", () => {
+  const bench = new Bench("north", "west");
+  const [north] = bench.boot(["north", "west"]) as [BenchBolt];
+  const base = firstPlacement(north.id);
+  const placement = handedTo(handedTo(base, keyOf("west")), north.id);
+  const state = { type: "granted", how: "offered", placement, base } as const;
+  const record = { envoy: envoyOf("off"), hostname: hostOf("off"), placedBy: "operator", token: null, state } as const;
+  north.crash();
+  north.write([{ type: "envoy", record, assignment: null }]);
+  north.boot();
+  bench.link();
+  checkIn(north, "served");
+  const request = { type: "start", to: null, perS: 1, dryRun: false } as const;
+  expect(north.execute({ type: "drain", bolt: "north", to: null, request })).toMatchObject({
+    report: { began: 2, left: 1, underway: 1 },
+  });
 });
 
 test("a report on very many envoys is made in pieces, and agents are answered in between", () => {
