@@ -4,11 +4,13 @@ import { chmodSync, cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFi
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { processHost, type CliHost } from "../../src/programs/cli/host.ts";
+import { fieldsOf } from "../../src/programs/cli/session.ts";
+import type { TrialServer } from "../../src/programs/trial/trial.ts";
 import { json, run } from "../support/cli-world.ts";
 import { patienceMs } from "../support/patience.ts";
 import { programs } from "../support/run-program.ts";
 import { TrialAgent, tokenOf } from "../support/trial-agent.ts";
-import { sharedFleet } from "../support/trial-fleet.ts";
+import { sharedFleet, TrialFleet } from "../support/trial-fleet.ts";
 
 const server = sharedFleet({ names: ["east", "west"], multicast: "off", checkin: "1s" });
 const home = (...path: string[]): string => join(server("east").folder, "laptop", ...path);
@@ -19,7 +21,7 @@ const motd = (): string => readFileSync(home("machine", "motd"), "utf8");
 const environment = { PATH: process.env["PATH"], USER: "anna" };
 
 /** Exit code, stdout and stderr as one text. Questions are answered with yes. */
-async function cli(line: string, at = "east", changes: Partial<CliHost> = {}): Promise<string> {
+async function cli(line: string, at: string | TrialServer = "east", changes: Partial<CliHost> = {}): Promise<string> {
   const host = {
     connect: processHost.connect,
     nowMs: Date.now,
@@ -28,7 +30,8 @@ async function cli(line: string, at = "east", changes: Partial<CliHost> = {}): P
     environment,
   };
   const asking = { canConfirm: !line.includes("--yes"), confirm: () => Promise.resolve(true) };
-  const { code, out, err } = await run(`${line} --config ${server(at).configFile}`, undefined, {
+  const { configFile } = typeof at === "string" ? server(at) : at;
+  const { code, out, err } = await run(`${line} --config ${configFile}`, undefined, {
     ...host,
     ...asking,
     ...changes,
@@ -187,4 +190,49 @@ test("a server that has lost its database gets its authors back, and machines go
   expect((await machine().vigo("enroll", "--again", "--token", await tokenOf(east, "*"))).code).toBe(0);
   expect([(await machine().vigo("run", "--once")).code, motd()]).toEqual([0, "five"]);
   expect(machine().status().authors).toMatchObject({ list: { number: 3 } });
+});
+
+test.each(["has", "has not"])("after a cut, an author who %s seen the undone version restores", async (seen) => {
+  const fleet = await TrialFleet.founded({ names: ["east", "west"], multicast: "off", checkin: "1s" });
+  onTestFinished(() => fleet.end());
+  const east = fleet.server("east");
+  const west = fleet.server("west");
+  const desk = (...path: string[]): string => join(east.folder, "desk", ...path);
+  const by = (who: string, line: string, at = east) => cli(line, at, { homeFolder: desk(who), workingFolder: desk() });
+  const applied = () => soon(() => readFileSync(desk("machine", "motd"), "utf8"));
+  for (const folder of [east.dataDir, desk()]) write(join(folder, "stacks"), "one");
+  execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", desk("key")]);
+  for (const line of ["config publish", "authors init --key-here --key key"])
+    expect(await by("anna", line)).toMatch(/^0 /u);
+  await soon(() => by("anna", "config status")).toMatch(/east .* live\nwest .* live\n/u);
+  const agent = new TrialAgent("web1.west.example.com", desk("machine"));
+  await agent.enroll(await tokenOf(west, "*"));
+  agent.start();
+  await applied().toBe("one");
+
+  // Only a version whose rollout has not ended is lost in the restart.
+  write(desk("stacks"), "two");
+  writeFileSync(desk("stacks", "rollout.vgo"), "waves: [{canaries: 1}, rest]\nbake: 1h\n");
+  await soon(() => by("anna", "config status", west)).toContain("applied on 1 of 1");
+  expect(await by(seen === "has" ? "anna" : "thief", "config publish --force --key key", west)).toMatch(/^0 /u);
+  await applied().toBe("two");
+  await soon(() => by("anna", "config status")).toMatch(/live: +version 3/u);
+  const [joined] = fieldsOf("audit-log", await west.ask("audit-log", { bolt: "west", verb: "join" })).entries;
+  await west.end();
+  expect(await by("root", `spanner bolt remove west --cut ${joined?.row}`)).toMatch(/^0 .*policy 3 of west/su);
+  await soon(() => by("root", "doctor")).toMatch(/^policy +warning +agents still get version 3.*config publish/mu);
+
+  await east.end();
+  await fleet.start("east");
+  await soon(() => by("root", "doctor")).toMatch(/^policy +failed .*agents get nothing.*vigocli authors restore/mu);
+  for (const line of ["config pull", "config publish"])
+    expect(await by("anna", line)).toMatch(/^6 .*serves no policy, run `vigocli authors restore`/u);
+  expect(await by("root", "config pull")).toMatch(/^2 .*vigocli doctor/u);
+  expect(await by("root", "config publish")).toMatch(/^6 .*vigocli authors restore/u);
+
+  rmSync(desk("stacks"), { recursive: true });
+  write(desk("stacks"), "three");
+  expect(await by("anna", "authors restore --key key")).toMatch(/^0 /u);
+  await applied().toBe("three");
+  await soon(() => by("root", "doctor")).toMatch(/^0 .*policy +ok/su);
 });

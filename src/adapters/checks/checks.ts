@@ -43,7 +43,9 @@ export function runChecks(status: StatusJson, facts: CheckFacts): Finding[] {
     diskFinding(status, facts),
     ...databaseFindings(status, facts),
     ...diskTroubleFindings(status, facts),
-    ...(facts.versions === undefined ? [] : [policyFinding(facts.versions)]),
+    ...(facts.versions === undefined
+      ? []
+      : [lostReleaseFinding(status, facts.versions) ?? policyFinding(facts.versions)]),
     ...versionFindings(status),
     ...rolloutFindings(status),
     ...pauseFindings(status),
@@ -81,6 +83,20 @@ function licenseFinding({ stage, why, counted, nodes, expiresMs, blockedAtMs }: 
     "for details, run vigocli license explain. " +
     "To install a new license, run vigocli license install FILE && vigocli license update";
   return { check, result: stage === "blocked" ? "failed" : "warning", title, says: `${stage}: ${why}`, next };
+}
+
+/** A bolt never goes back from a signed version, so none in its history is live once a cut has undone that one. */
+function lostReleaseFinding({ policy }: StatusJson, versions: readonly VersionState[]): Finding | null {
+  const newest = versions.findLast(({ signatures }) => signatures?.missing === 0)?.signatures?.state;
+  if (versions.some(({ isLive }) => isLive) || (newest !== "signed" && newest !== "unsigned")) return null;
+  const about = { check: "policy", title: "The newest signed policy is not in the history" } as const;
+  const why = "the newest signed version was undone by a cut, or has not arrived here";
+  if (policy !== null) {
+    const next = "as an author, review stacks/, then run vigocli config publish";
+    return { ...about, result: "warning", says: `agents still get version ${policy.version}: ${why}`, next };
+  }
+  const next = "as an author, publish at a bolt that serves a policy. If none does, run vigocli authors restore";
+  return { ...about, result: "failed", says: `agents get nothing: ${why}`, next };
 }
 
 /**

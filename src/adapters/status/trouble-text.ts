@@ -1,5 +1,6 @@
 /** Troubles of a server in words, for the checks and for the commands that show them among other facts. */
 import { assertNever } from "../../core/kernel/assert.ts";
+import type { SignatureReport } from "../../core/protocol/policy.ts";
 import { countText, shortId } from "../wording/amount-text.ts";
 import type { BoltJson, StatusJson } from "./status-json.ts";
 
@@ -86,6 +87,7 @@ export interface VersionState {
   readonly version: number;
   readonly isLive: boolean;
   readonly refusedFor: string | null;
+  readonly signatures?: Pick<SignatureReport, "state" | "missing">;
   readonly lacks?: { readonly files: number; readonly first: string; readonly why: string | null };
 }
 

@@ -422,5 +422,7 @@ export function versionNotHere(version: number): Refusal {
 export const nothingPublished: Refusal = {
   code: "VERSION_UNKNOWN",
   message: "No policy is live on this server.",
-  next: "if `vigocli config history` lists no version, write stacks/envoys.vgo, then run vigocli config publish",
+  next:
+    "if `vigocli config history` lists a version, run `vigocli doctor`. " +
+    "Otherwise write stacks/envoys.vgo, then run vigocli config publish",
 };

@@ -84,10 +84,14 @@ function requireSignedLive(
   throw new Refused({ code: "POLICY_NOT_SIGNED", message, next: "use another bolt; this one may be compromised" });
 }
 
-/** Throws `Refused` when authors are off in this version. */
+/** Throws `Refused` when authors are off in this version, or the bolt serves none. */
 export function withAuthors(fetched: Fetched): SignedVersion {
   const { standing } = fetched;
   const list = fetched.lists.at(-1);
+  if (fetched.tree === "") {
+    const next = `if it had one, an author can run \`vigocli authors restore\`. Otherwise ${authorsOff.next}`;
+    throw new Refused({ ...authorsOff, message: "No signed policy is live on this server.", next });
+  }
   if (standing?.isOn !== true || list === undefined) throw new Refused(authorsOff);
   return { ...fetched, standing, list };
 }

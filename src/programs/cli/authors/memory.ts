@@ -148,7 +148,7 @@ export function acceptLive(
     const others =
       `If the authors were replaced, run \`vigocli authors trust PIN\`. ` +
       `If this is another fleet, run rm ${quoted(path)}`;
-    const next = `if the bolt has lost its data, run \`vigocli authors restore\`. ${others}`;
+    const next = `if the bolt has lost its data or serves no policy, run \`vigocli authors restore\`. ${others}`;
     throw new Refused({ code: "AUTHORS_DIFFER", message, next });
   }
   if (relations.has("beside") && !allowsConflict) {

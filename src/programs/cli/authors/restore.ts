@@ -2,6 +2,7 @@
  * `authors restore` gives a server that has lost its data the lists of authors that vigocli remembers, and publishes
  * the user's stacks/ under them. Machines need no reset, because they follow those lists already.
  */
+import { setTimeout as sleep } from "node:timers/promises";
 import { stacksReader } from "../../../adapters/config/stacks-pull.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { pinText } from "../../../core/authors/release.ts";
@@ -11,9 +12,11 @@ import { hexOfBytes } from "../../admin-api/words.ts";
 import { reaches, showPublished, type PublishOptions } from "../policy/publish-output.ts";
 import type { Session } from "../session.ts";
 import { draftOf, dutiesOf, missingSignatures, noAuthor, signersFor } from "./draft.ts";
-import { fetchVersion, ownStacks, readOwnStacks } from "./live.ts";
+import { fetchVersion, ownStacks, readOwnStacks, type Fetched } from "./live.ts";
 import { newestKnown, rememberedLists } from "./memory.ts";
 import { release } from "./release.ts";
+
+const loading = { tries: 50, pauseMs: 100 } as const;
 
 export async function restore(session: Session, options: PublishOptions): Promise<void> {
   const known = newestKnown(session);
@@ -24,7 +27,7 @@ export async function restore(session: Session, options: PublishOptions): Promis
       "If the server has a new address, first run vigocli authors trust PIN";
     throw new Refused({ code: "AUTHORS_OFF", message: "vigocli holds no list of authors for this server.", next });
   }
-  const live = await fetchVersion(session);
+  let live = await fetchVersion(session);
   const relation = live.standing === null ? "foreign" : relationOf(live.standing, known);
   // There is something to restore only if the bolt has no list, an unrelated one ("foreign"), or an older release.
   if (relation !== "foreign" && relation !== "older") {
@@ -43,7 +46,17 @@ export async function restore(session: Session, options: PublishOptions): Promis
   if (relation === "foreign" || live.standing?.isOn !== true) {
     await session.confirm("Make this bolt follow the authors that vigocli knows?", false, reaches);
     await session.ask("authors-reset", { pin: pinText(known) });
+    live = await liveAfterReset(session);
   }
   const message = options.message || "authors: restore";
   await release(session, { live, draft, options: { ...options, message, force: true }, folder: stacksReader(folder) });
+}
+
+/** If a cut has undone a release that vigocli never saw, the reset lets the bolt load and serve an earlier one. */
+async function liveAfterReset(session: Session): Promise<Fetched> {
+  for (let tries = 1; ; tries++) {
+    const live = await fetchVersion(session);
+    if (live.unseen === null || tries === loading.tries) return live;
+    await sleep(loading.pauseMs);
+  }
 }
