@@ -174,7 +174,10 @@ export class Machines {
     machine.askingSinceUs = null;
     if (!isNew) return null;
     const isFirstReply = !request.again || nowUs - sinceUs < atOnceUs || assignment.placement.generation === 1;
-    const owner = isFirstReply ? (world.byId(assignment.placement.owner) ?? null) : null;
+    // Of two servers with one key, each names its own address.
+    const twins = world.processes.filter(({ id }) => id === assignment.placement.owner);
+    const named = twins.find(({ config }) => config.addresses.grpc[0] === assignment.addresses[0]);
+    const owner = isFirstReply ? (named ?? world.byId(assignment.placement.owner) ?? null) : null;
     return { machine, request, assignment, owner, sinceUs };
   }
 

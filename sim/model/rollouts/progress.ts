@@ -40,7 +40,8 @@ export class Progress implements RolloutJudge {
     const { server, rollout, brief } = sight;
     const { nowUs } = this.#around;
     if (brief === undefined) return void this.#standing.delete(server);
-    const text = [brief.state, brief.wave, brief.heldBy, brief.unfitCanaries, brief.frozenBy, brief.frozenOn].join(" ");
+    const { state, wave, heldBy, unfitCanaries, frozenBy, frozenOn, ignoredOn } = brief;
+    const text = [state, wave, heldBy, unfitCanaries, frozenBy, frozenOn, ignoredOn].join(" ");
     const standing = this.#standing.get(server);
     if (standing?.rollout !== rollout || standing.text !== text)
       return void this.#standing.set(server, { rollout, text, sinceUs: nowUs });
@@ -63,7 +64,7 @@ export class Progress implements RolloutJudge {
       const hasFailed = course.stints.some(({ failedUs }) => failedUs !== null);
       return !hasFailed && course.envoy.machine.harmLog().length === 0;
     };
-    const { state, halts, heldBy, unfitCanaries, frozenBy = [], frozenOn = [], overdue = [] } = brief;
+    const { state, halts, heldBy, unfitCanaries, frozenBy = [], frozenOn = [], ignoredOn = [], overdue = [] } = brief;
     const lapsed = halts.find(
       ({ why, hostnames, machines }) => why === "silent" && machines === hostnames.length && hostnames.every(isWell),
     );
@@ -75,6 +76,10 @@ export class Progress implements RolloutJudge {
     const thawed = bolts.find(({ id, name }) => {
       const status = frozenOn.includes(name) ? this.#around.fellowOf(server, id)?.status : undefined;
       return status !== undefined && status.rollout?.frozenBy === undefined;
+    });
+    const obeying = bolts.find(({ id, name }) => {
+      const fellow = ignoredOn.includes(name) ? this.#around.fellowOf(server, id) : null;
+      return fellow !== null && (fellow.peer.config.policyAccept === null || fellow.status.rollout === undefined);
     });
     const fit = unfitCanaries.find(isWell);
     const prompt = overdue.find(
@@ -90,7 +95,8 @@ export class Progress implements RolloutJudge {
     else if (fit !== undefined) fail("R3", ` for the canary ${fit}, which is well`);
     else if (prompt !== undefined) fail("R3", ` for the run of ${prompt}, which has ended`);
     else if (thawed !== undefined) fail("R2", ` for a freeze on ${thawed.name}, which shows none`);
-    else if (state === "running" && [heldBy, unfitCanaries, frozenBy, frozenOn, overdue].flat().length === 0)
+    else if (obeying !== undefined) fail("R2", ` for an order that ${obeying.name} does not ignore`);
+    else if (state === "running" && [heldBy, unfitCanaries, frozenBy, frozenOn, ignoredOn, overdue].flat().length === 0)
       fail("R2", ", and nothing holds it");
   }
 

@@ -74,6 +74,11 @@ const brief = {
   frozenOn: strings
     .exactOptional()
     .describe("Up to ten other bolts on which a freeze holds the rollout. It is left out if frozenBy is set."),
+  ignoredOn: strings
+    .exactOptional()
+    .describe(
+      "Up to ten other bolts that hold the rollout because their policy.accept makes them ignore a resume or a skip.",
+    ),
   overdue: strings.exactOptional().describe("The first machines whose run of it does not end, or is not reported."),
 };
 

@@ -76,7 +76,8 @@ export function haltText({ why, bolt, hostnames, machines }: HaltJson): string {
 }
 
 /** Why a rollout does not go on, without the halts. */
-export function holdTexts({ heldBy, unfitCanaries, frozenBy, frozenOn, overdue }: RolloutBriefJson): string[] {
+export function holdTexts(rollout: RolloutBriefJson): string[] {
+  const { heldBy, unfitCanaries, frozenBy, frozenOn, ignoredOn, overdue } = rollout;
   const unfit = namesText(unfitCanaries.slice(0, 3), unfitCanaries.length);
   return [
     ...(heldBy.length > 0
@@ -85,6 +86,9 @@ export function holdTexts({ heldBy, unfitCanaries, frozenBy, frozenOn, overdue }
     ...(unfitCanaries.length > 0 ? [`it waits for the canary ${unfit}, which is off, gone or unable to tell`] : []),
     ...(frozenBy === undefined ? [] : [`it waits for the end of the freeze ${frozenBy.join(", ")}`]),
     ...(frozenOn === undefined ? [] : [`it waits for a freeze that is in force on ${frozenOn.join(", ")}`]),
+    ...(ignoredOn === undefined
+      ? []
+      : [`a resume or skip was ignored on ${ignoredOn.join(", ")} because of policy.accept`]),
     ...(overdue === undefined ? [] : [`it waits for ${overdue.join(", ")}, whose run does not end or is not reported`]),
   ];
 }
@@ -137,6 +141,9 @@ export function nextStepOf(rollout: RolloutBriefJson): string | null {
   const [frozen] = rollout.frozenOn ?? [];
   if (frozen !== undefined)
     return `run vigocli config freezes on bolt ${frozen}. If the freeze should be over, run vigocli config unfreeze there`;
+  const [ignoring] = rollout.ignoredOn ?? [];
+  if (ignoring !== undefined)
+    return `run vigocli rollout status on bolt ${ignoring}, and repeat the resume or skip there`;
   if (unfitCanaries.length > 0) return "start that machine, or publish again, which chooses other canaries";
   const [late] = rollout.overdue ?? [];
   if (late !== undefined)

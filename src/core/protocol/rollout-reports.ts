@@ -40,6 +40,8 @@ export interface Progress {
   readonly keeping: number;
   /** Set while a freeze that came after the publish keeps machines whose turn has come from it. */
   readonly isFrozen?: true;
+  /** Set while it stands still because a resume or a skip came from a bolt that it does not accept. */
+  readonly ignoresOrder?: true;
   /** Those that it knows something of, by their index in the STAGE row. */
   readonly canaries: readonly { readonly at: number; readonly state: CanaryState }[];
   /** The first of its machines that check in, and whose run of the candidate is overdue. */
@@ -90,17 +92,18 @@ export function encodeReport(report: Report): Uint8Array {
     writer.list(keys, (to, key) => to.hex(key));
   writer.list(report.overdue, (to, hostname) => to.text(hostname));
   const paused = report.waves.map((wave) => wave.paused ?? 0);
-  if (report.isFrozen === true || paused.some((count) => count > 0))
+  if (report.isFrozen === true || report.ignoresOrder === true || paused.some((count) => count > 0))
     writer.byte(Number(report.isFrozen === true)).list(paused, (to, count) => to.varint(count));
+  if (report.ignoresOrder === true) writer.byte(1);
   return writer.finish();
 }
 
 export function decodeReport(payload: Uint8Array): Report | Malformed {
-  return decodeWhole(payload, (reader) => withPauses(readReport(reader), reader));
+  return decodeWhole(payload, (reader) => withHolds(readReport(reader), reader));
 }
 
-/** What freezes and holds do to a rollout comes last, and only if they do anything. */
-function withPauses(report: Report, reader: Reader): Report {
+/** What freezes, holds and ignored orders do to a rollout comes last, and only if they do anything. */
+function withHolds(report: Report, reader: Reader): Report {
   if (reader.left() === 0) return report;
   const isFrozen = reader.flag();
   const counts = reader.list(planLimits.waves, (from) => from.varint());
@@ -108,7 +111,8 @@ function withPauses(report: Report, reader: Reader): Report {
     ...wave,
     ...((counts[at] ?? 0) > 0 && { paused: counts[at] ?? 0 }),
   }));
-  return { ...report, waves, ...(isFrozen && { isFrozen }) };
+  const ignoresOrder = reader.left() > 0 && reader.flag();
+  return { ...report, waves, ...(isFrozen && { isFrozen }), ...(ignoresOrder && { ignoresOrder }) };
 }
 
 function readReport(reader: Reader): Report {

@@ -20,6 +20,8 @@ export interface Orders {
   /** The bolts that the rollout goes on without. */
   readonly skipped: ReadonlySet<BoltId>;
   readonly isFinished: boolean;
+  /** The orders that do not count here because of `policy.accept`, and that no accepted bolt has repeated. */
+  readonly ignored: { readonly hasResume: boolean; readonly skips: readonly BoltId[] };
 }
 
 /** The name of a version in acts and reports: its row, or on a standalone server a digest in the place of one. */
@@ -66,6 +68,10 @@ export function ordersOf(version: Version, world: World): Orders {
     skipped,
     // WV-111: no finish counts while a halt stands.
     isFinished: hasFinish && standing.size === 0,
+    ignored: {
+      hasResume: acts.some(({ act }) => act.type === "resume" && act.halts.some((id) => standing.has(id))),
+      skips: acts.flatMap(({ act }) => (act.type === "skip" && !skipped.has(act.bolt) ? act.bolt : [])),
+    },
   };
 }
 

@@ -15,7 +15,7 @@ import { shortKey } from "../../roster/rollout-rows.ts";
 import type { World } from "../context.ts";
 import { whyGone } from "../gone-bolts.ts";
 import { actIfDue } from "./acts.ts";
-import { awaitedBolts, openWaves, passedWaves } from "./gate.ts";
+import { awaitedBolts, openWaves, passedByBolt, passedWaves } from "./gate.ts";
 import { healthyFrom } from "./judging.ts";
 import { canGive } from "./offer.ts";
 import { askForReports, tellIfNew } from "./reports.ts";
@@ -119,6 +119,7 @@ function setOwn(scene: Scene, { of, passed }: SavedProgress, tally: Tally): void
     waves: tally.waves,
     keeping: room.state.waiters.size,
     ...(tally.frozen.has(Math.min(passed, rollout.lastWave)) && { isFrozen: true }),
+    ...(ignoresOrder(scene, passed) && { ignoresOrder: true }),
     canaries: rollout.version.stage.canaries.flatMap((hostname, at) => {
       const state = tally.canaries.get(hostname);
       return state === undefined ? [] : { at, state };
@@ -129,6 +130,14 @@ function setOwn(scene: Scene, { of, passed }: SavedProgress, tally: Tally): void
   };
   room.state.own = own;
   room.derived.open = null;
+}
+
+/** Whether this bolt stands still for a halt or a bolt that the others have been told to pass over. */
+function ignoresOrder(scene: Scene, passed: number): boolean {
+  const { hasResume, skips } = scene.orders.ignored;
+  return (
+    hasResume || skips.some((bolt) => bolt !== scene.world.self && (passedByBolt(scene).get(bolt) ?? passed) < passed)
+  );
 }
 
 /**

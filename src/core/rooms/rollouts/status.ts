@@ -39,6 +39,8 @@ export function briefOf(scene: Scene): RolloutBrief {
   const { rollout, orders, world } = scene;
   const unfit = canariesOf(scene).filter(({ state }) => state === "unfit");
   const overdue = heededBolts(scene).flatMap((bolt) => progressOf(scene, bolt)?.overdue ?? []);
+  const others = holdingBolts(scene).filter((bolt) => bolt !== world.self);
+  const ignoring = others.filter((bolt) => takesPart(scene, bolt) && progressOf(scene, bolt)?.ignoresOrder === true);
   return {
     version: rollout.version.version,
     base: rollout.baseVersion === 0 ? null : rollout.baseVersion,
@@ -48,11 +50,12 @@ export function briefOf(scene: Scene): RolloutBrief {
     startedMs: rollout.version.wallMs,
     halts: orders.halts.slice(0, haltsNamed).map((halt) => haltReport(halt, world)),
     heldBy: namesOf(
-      holdingBolts(scene).filter((bolt) => bolt !== world.self && !takesPart(scene, bolt)),
+      others.filter((bolt) => !takesPart(scene, bolt)),
       world,
     ).slice(0, namedMax),
     unfitCanaries: unfit.map(({ hostname }) => hostname),
     ...holdingFreezes(scene),
+    ...(ignoring.length > 0 && { ignoredOn: namesOf(ignoring, world).slice(0, namedMax) }),
     ...(overdue.length > 0 && { overdue: overdue.toSorted().slice(0, namedMax) }),
   };
 }

@@ -89,10 +89,13 @@ test("the check fails at a halt without quoting a machine, and warns of a bolt t
   expect(hold?.next).toContain("vigocli rollout skip west-1");
 });
 
-test("the status names another bolt on which a freeze holds the rollout", async () => {
-  const rollout = { ...running, frozenOn: ["west-1"] };
+test.each([
+  ["frozenOn", /a freeze that is in force on west-1.*config freezes on bolt west-1/su],
+  ["ignoredOn", /ignored on west-1 because of policy.accept.*on bolt west-1, and repeat/su],
+])("the status names another bolt that holds the rollout (%s)", async (field, text) => {
+  const rollout = { ...running, [field]: ["west-1"] };
   const { out, err } = await runAt("rollout status", () => json({ type: "rollout", rollout }));
-  expect(out + err).toMatch(/a freeze that is in force on west-1.*config freezes on bolt west-1/su);
+  expect(out + err).toMatch(text);
 });
 
 test.each([
