@@ -91,6 +91,13 @@ export class Guard {
     return { type: "undo", key, isOwnCatalog: this.target(held) !== held };
   }
 
+  /** What is left of an unsigned guard once authors are on: a refusal stands, with nothing to apply in its place. */
+  underAuthors(): Guard | null {
+    if (this.refusal() === null) return null;
+    const before = { ...this.saved.before, catalog: emptyCatalog() };
+    return new Guard({ ...this.saved, before, isSigned: true }, false);
+  }
+
   /** Why the held version is refused; null if it is not. */
   refusal(): string | null {
     return this.saved.phase === "refusing" ? this.saved.why : null;

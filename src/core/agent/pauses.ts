@@ -27,12 +27,16 @@ export function pausesLeft(saved: SavedPauses | null, wallMs: number): readonly 
 }
 
 const none: readonly Pause[] = [];
+/** After the last hold, runs wait so long at most for the version that the bolt has kept back. */
+const answerWaitMs = 10_000;
 
 export class PausingAgent extends Agent {
   #pauses = none;
   /** What was last saved, and the holds that its bolt was last shown or is about to be. */
   #saved = "";
   #shown = "";
+  /** Set from the end of the last hold until the next check-in has an outcome. A run before that would undo manual work. */
+  #awaited: { readonly untilMs: number; isAsked: boolean } | null = null;
 
   constructor(boot: AgentBoot, now: Micros) {
     super(boot, now);
@@ -45,30 +49,42 @@ export class PausingAgent extends Agent {
   override step(input: AgentInput, now: Micros): readonly AgentEffect[] {
     const reply = input.type === "reply" && input.outcome.ok ? input.outcome.reply : null;
     const served = reply?.type === "same" || reply?.type === "policy" ? reply : null;
-    if (this.#pauses === none && input.type !== "hold" && served?.pauses === undefined) return super.step(input, now);
+    if (this.#pauses === none && this.#awaited === null && input.type !== "hold" && served?.pauses === undefined)
+      return super.step(input, now);
     const nowMs = toMs(now);
+    const wasHeld = this.#pauses.some(isHold);
+    const hasOutcome = input.type === "reply" && (served !== null || reply === null);
+    if (this.#awaited !== null && ((hasOutcome && this.#awaited.isAsked) || nowMs >= this.#awaited.untilMs))
+      this.#awaited = null;
     if (served !== null) this.#take(afterAnswer(this.#pauses, served.pauses, nowMs));
     if (input.type === "hold") {
       const others = this.#pauses.filter(({ kind }) => kind !== "own-hold");
       this.#take(input.hold === null ? others : [fromMessage(input.hold, nowMs), ...others]);
     }
+    const inForce = this.#pauses.filter((one) => isInForce(one, nowMs));
+    const isReleased = wasHeld && !inForce.some(isHold);
+    if (isReleased) this.#awaited = { untilMs: Math.ceil(nowMs) + answerWaitMs, isAsked: false };
+    this.#take(inForce.length === 0 ? none : inForce);
     const effects = super.step(input, now);
     const pauses = leftAt(this.#pauses, nowMs);
     const isRunning = this.isApplying() && pauses.some(isHold);
     if (isRunning) mark("a hold met a run");
     const holds = isRunning ? [] : pauses.filter(isHold);
-    const checkIn = idsOf(holds) === this.#shown ? [] : super.step({ type: "pushed" }, now);
+    const checkIn = idsOf(holds) === this.#shown && !isReleased ? [] : super.step({ type: "pushed" }, now);
     const saved = `${idsOf(pauses)}${isRunning ? " running" : ""}`;
     const save = saved === this.#saved ? [] : [{ type: "save-pauses", pauses, isRunning } as const];
     this.#shown = idsOf(holds);
     this.#saved = saved;
-    if (pauses.length === 0) this.#take(none);
+    if (this.#awaited !== null)
+      this.#awaited.isAsked ||= [...effects, ...checkIn].some(
+        (one) => one.type === "send" && one.request.type === "check-in",
+      );
     return [...save, ...effects, ...checkIn].map((effect) => withHolds(effect, holds));
   }
 
   #take(pauses: readonly Pause[]): void {
     this.#pauses = pauses;
-    this.pauseRuns(ofMs(longest(pauses.filter(isHold))?.untilMs ?? 0));
+    this.pauseRuns(ofMs(longest(pauses.filter(isHold))?.untilMs ?? this.#awaited?.untilMs ?? 0));
   }
 }
 

@@ -184,18 +184,19 @@ export class Work {
 
   /**
    * Ends the guard once the rollout is over, and has a refused version tried again for an operator who can know of the
-   * refusal. Returns whether it did either.
+   * refusal. Returns whether it did either. A frozen or held machine would not have heard of an abort, and tries nothing.
    */
   #guardSameCatalog(guard: Guard, reply: Served): boolean {
+    const isPushed = reply.push > 0 && this.pausedUntil === 0 && (reply.pauses?.pauses.length ?? 0) === 0;
     if (guard.saved.phase === "proven" && reply.guard === undefined) this.#guard = null;
-    else if (guard.refusal() !== null && reply.push > 0 && this.#last?.refusedPolicy !== undefined) guard.retry();
+    else if (guard.refusal() !== null && isPushed && this.#last?.refusedPolicy !== undefined) guard.retry();
     else return false;
     return true;
   }
 
   /** Authors have vouched for nothing that was kept before they were on. */
   #dropUnsignedGuard(): void {
-    if (this.#hasAuthors && this.#guard?.saved.isSigned === false) this.#guard = null;
+    if (this.#hasAuthors && this.#guard?.saved.isSigned === false) this.#guard = this.#guard.underAuthors();
   }
 
   /** Tells the guard whether a request was answered. */

@@ -7,6 +7,7 @@
  *
  * This file routes requests, facts and outcomes, and decides about check-ins.
  */
+import { parsePin } from "../../authors/release.ts";
 import type { FleetKey } from "../../fleet-model/fleet-row.ts";
 import type { Paused } from "../../fleet-model/pauses.ts";
 import type { CheckInDetails, OwnMachines } from "../../fleet-model/rollout.ts";
@@ -108,7 +109,11 @@ export class Pauses implements Room<PausesContinuations, PausesState> {
   }
 
   /** Null for a machine that is neither frozen nor held, and was not held at its last check-in. */
-  pausedAt({ envoy, hostname }: FleetKey, { holds, fingerprint }: CheckInDetails, world: World): Paused | null {
+  pausedAt(
+    { envoy, hostname }: FleetKey,
+    { holds, fingerprint, software }: CheckInDetails,
+    world: World,
+  ): Paused | null {
     const { state } = this.#room;
     const standing = standingOf(state, world);
     const isKnown = holds !== undefined || (state.shown.size > 0 && state.shown.has(envoy));
@@ -119,8 +124,10 @@ export class Pauses implements Room<PausesContinuations, PausesState> {
     const pauses = [longest(freezes) ?? [], longest(ordered) ?? []].flat().map((one) => byClock(one, world.wallMs, 0));
     const released = (holds ?? []).flatMap(({ id, kind }) => (kind === "hold" && standing.ended.has(id) ? id : []));
     const isHeld = ordered.length > 0 || (holds?.length ?? 0) > released.length;
+    // With authors, a machine cannot use its catalog without a release for its hostname, as after a rename.
+    const hasPolicy = fingerprint !== "" && parsePin(software?.authors ?? "")?.number !== 0;
     // The oldest freeze names the version that the others under it have.
-    const but = isHeld || fingerprint !== "" ? null : (freezes[0]?.tree ?? null);
+    const but = isHeld || hasPolicy ? null : (freezes[0]?.tree ?? null);
     return { told: { pauses, released }, keeps: isHeld || freezes.length > 0, but };
   }
 
