@@ -27,6 +27,7 @@ import {
 } from "../actions.ts";
 import { badUsage, type Answer, type Session } from "../session.ts";
 import { askStatus } from "../members/status.ts";
+import { awaitBriefly } from "../standby/pair-session.ts";
 import type { CliHost } from "../host.ts";
 import { rateOf } from "../option-values.ts";
 import { runsLeftText } from "../../../adapters/status/runs-left.ts";
@@ -140,6 +141,7 @@ function addOrder(
   withExample(command, `vigocli spanner bolt ${verb} west-1`);
   attachMutation(command, host, async (session, { dryRun }, [bolt = ""]) => {
     const { report } = await session.ask(verb, { bolt, dryRun });
+    if (report.state === "active" && !dryRun) await awaitActive(session, report.bolt);
     const name = nameOf(await askStatus(session), report.bolt);
     showOutcome(session, {
       would: would(name),
@@ -148,6 +150,14 @@ function addOrder(
       json: { report },
       name,
     });
+  });
+}
+
+/** The end of a drain is answered before the other bolts know of it. Until then a rebalance would move nothing back. */
+async function awaitActive(session: Session, bolt: string): Promise<void> {
+  await awaitBriefly(session, async () => {
+    const { bolts } = await askStatus(session);
+    return !bolts.some(({ id, marks }) => id === bolt && marks.includes("draining"));
   });
 }
 

@@ -58,7 +58,7 @@ export function addRebalance(spanner: Command, host: CliHost): void {
     const status = await askStatus(session);
     const moves = `move ${countText(totalOf(answer).left, "misplaced envoy")}`;
     const would = stop ? "stop the rebalance" : `${moves} to where they belong, each bolt ${rate} a second`;
-    if (!dryRun && !stop && (wait || session.options.watch)) return follow(session, movedTexts(answer, status));
+    if (!dryRun && !stop && (wait || session.options.watch)) return follow(session, answer, movedTexts(answer, status));
     showReport(session, listingOf(answer, status, dryRunFields(dryRun, would)));
     if (dryRun) session.note(dryRunNote(would));
     if (before !== null && isNoRebalance(before)) session.note(noRebalanceText);
@@ -102,7 +102,7 @@ function movedTexts({ bolts }: Rebalance, status: StatusJson): readonly string[]
  * Waits until no bolt is moving envoys any more. Throws `Refused` if the wait ends earlier, or a bolt did not take
  * part.
  */
-async function follow(session: Session, moved: readonly string[]): Promise<void> {
+async function follow(session: Session, ordered: Rebalance, moved: readonly string[]): Promise<void> {
   let last: Rebalance | undefined;
   const ended = await watch(
     session,
@@ -115,12 +115,23 @@ async function follow(session: Session, moved: readonly string[]): Promise<void>
   const { left, underway } = last === undefined ? { left: 0, underway: 0 } : totalOf(last);
   if (ended === "over" && last !== undefined) {
     requireComplete(last);
+    // A bolt that has refused the order still answers for its status.
+    if (left > 0) requireComplete(ordered);
     if (left === 0) for (const text of moved) session.note(text);
-    return session.note(left === 0 ? "Every envoy is at the bolt where it belongs." : "The rebalance was stopped.");
+    return session.note(endText(last));
   }
   const code = ended === "timed out" ? "TIMEOUT" : "DRAIN_UNDER_WAY";
   const message = `The rebalance continues in the background, with ${countText(left + underway, "envoy")} still to arrive.`;
   throw new Refused({ code, message, next: "vigocli spanner rebalance-status" });
+}
+
+function endText(last: Rebalance): string {
+  if (totalOf(last).left > 0)
+    return "The rebalance was stopped, or more envoys became misplaced while it ran. To move them, run it again.";
+  const kept = last.bolts.filter(({ report }) => report?.stragglers.some(({ why }) => why === "BOLT_NOT_ACCEPTED"));
+  if (kept.length === 0) return "Every envoy is at the bolt where it belongs.";
+  const names = kept.map(({ name }) => name).join(", ");
+  return `Some envoys stay on ${names}, whose policy.accept leaves out the bolt where they belong. To see them, run vigocli spanner rebalance-status`;
 }
 
 function isOver({ bolts }: Rebalance): boolean {

@@ -215,3 +215,25 @@ test.each([0, 1])("a rebalance that is waited for says what moved, unless it was
   });
   expect(err.includes("Moved 3 envoys from west-1.")).toBe(left === 0);
 });
+
+test("a rebalance that is waited for fails if a bolt has refused it, and names a bolt that keeps envoys", async () => {
+  const report = { bolt: west, state: "active", left: 0, underway: 0, plan: [], stragglers: [] } as const;
+  const answerOf = (changes: object | null) => {
+    const bolts = [
+      {
+        bolt: west,
+        name: "west-1",
+        report: changes && { ...report, ...changes },
+        missing: changes ? null : "STORAGE_READONLY",
+      },
+    ];
+    return json({ type: "rebalance", bolts, complete: changes !== null });
+  };
+  const waitFor = (ordered: object | null, last: object) =>
+    runAt("spanner rebalance --wait", (verb) =>
+      verb === "status" ? statusAnswer() : answerOf(verb === "rebalance" ? ordered : last),
+    );
+  expect((await waitFor(null, { left: 2 })).code).toBe(3);
+  const stragglers = [{ envoy: west, hostname: "db1.example.com", why: "BOLT_NOT_ACCEPTED" }];
+  expect((await waitFor({}, { stragglers })).err).toContain("Some envoys stay on west-1");
+});

@@ -236,10 +236,15 @@ export function drainTarget(
 }
 
 /** The bolt where a served envoy belongs; null when that is this one, or one that is not accepted here. */
-export function homeTarget({ hostname, placedBy }: EnvoyRecord, world: World): MoveTarget | null {
-  const { roster, self } = world;
+export function homeTarget(record: EnvoyRecord, world: World): MoveTarget | null {
+  const home = homeOf(record, world);
+  return home !== null && accepts(world, home.to) ? home : null;
+}
+
+/** The same, whether that bolt is accepted or not. */
+export function homeOf({ hostname, placedBy }: EnvoyRecord, { roster, self }: World): MoveTarget | null {
   const wrong = self === null ? null : misplaced(roster.routing(), { hostname, placedBy, at: self });
-  return wrong === null || !accepts(world, wrong.to) ? null : { to: wrong.to, reason: wrong.by };
+  return wrong === null ? null : { to: wrong.to, reason: wrong.by };
 }
 
 /** Envoys that could not be handed over, then those that were and have not arrived. */

@@ -32,6 +32,7 @@ import {
   drainAfter,
   drainTarget,
   drainReport,
+  homeOf,
   homeTarget,
   isBackedOff,
   isTargetTooOld,
@@ -123,7 +124,8 @@ function bringHome(room: EnvoysRoom, envoy: EnvoyId, ctx: EnvoysContext): boolea
   if (!isMovable(room, record, ctx.world) || room.offers.has(envoy)) return false;
   const choice = homeTarget(record, ctx.world);
   if (choice === null) {
-    room.moves.refused.delete(envoy);
+    if (homeOf(record, ctx.world) === null) room.moves.refused.delete(envoy);
+    else room.moves.refused.set(envoy, { why: "BOLT_NOT_ACCEPTED", until: ctx.world.now, times: 0 });
     return false;
   }
   if (room.writing.has(envoy) || isBackedOff(room, envoy, ctx.world.now)) {
