@@ -37,6 +37,11 @@ export const knownFaults: readonly EarlierExcuse[] = [
     { finds: /^I8 does not count/u, of: "its bolt", after: /^(?:old-image|restore) there/u },
   ),
   fault(
+    "a restored bolt serves too early",
+    "A restored bolt serves machines before it has got its list of machines back from its peers.",
+    { finds: /^I21 was restored, and has not got/u, of: "its bolt, still" },
+  ),
+  fault(
     "a placement falls",
     "When a removed bolt's machine enrolls again, its placement number, which should only ever rise, may fall.",
     {

@@ -61,12 +61,12 @@ export function compareAnswers(
 function reportDifferences(run: ScenarioRun, answers: readonly Given[]): string {
   const [first, ...others] = answers;
   if (first === undefined || others.length === 0) return "alone";
-  const misplacedIn = ({ envoys }: Envoys): string => envoys.map(({ misplaced }) => misplaced).join();
+  const misplaced = new Map(first.answer.envoys.map((one) => [`${one.envoy} ${one.bolt}`, one.misplaced]));
   const odd = others.filter((given) => {
     const { build, answer, digest } = given;
     if (!areAlike(given, answers.find((one) => one.build === build) ?? first)) return true;
     if (!areAlike(given, first)) return true;
-    if (misplacedIn(answer) === misplacedIn(first.answer)) return false;
+    if (answer.envoys.every((one) => misplaced.get(`${one.envoy} ${one.bolt}`) !== !one.misplaced)) return false;
     if (digest !== first.digest) run.checker.excuse(ownRouting);
     return digest === first.digest;
   });
@@ -81,7 +81,14 @@ function areAlike(a: Given, b: Given): boolean {
   if (a.build === b.build) return comparedText(a.answer) === comparedText(b.answer);
   const [earlier, later] = a.build.isEarlier ? [a.answer, b.answer] : [b.answer, a.answer];
   const fields = earlier.envoys.flatMap(Object.keys).filter((one) => one !== "misplaced" && one !== "policyState");
-  const served = later.envoys.filter(({ bolt }) => earlier.bolts.some((source) => source.bolt === bolt));
+  const dead =
+    (a.build.isEarlier ? b : a).process.status()?.bolts.filter(({ marks }) => marks.includes("fenced")) ?? [];
+  // Nor have they a machine that was handed to a dead bolt after its last heartbeat.
+  const served = later.envoys.filter(
+    ({ bolt, envoy, lastRun }) =>
+      earlier.bolts.some((source) => source.bolt === bolt) &&
+      (lastRun > 0 || !dead.some(({ id }) => id === bolt) || earlier.envoys.some((one) => one.envoy === envoy)),
+  );
   return JSON.stringify([earlier.vector, earlier.envoys], fields) === JSON.stringify([later.vector, served], fields);
 }
 

@@ -116,7 +116,7 @@ export class CopyEnds {
       });
     const clock = { now: () => ofMs(this.nowMs), wallMs: () => this.nowMs };
     const randomBytes = (length: number): Uint8Array => new Uint8Array(length).fill(life);
-    const ports = { clock, store, net: { call }, randomBytes, stopped: ignore };
+    const ports = { clock, store, net: { call }, randomBytes, stopped: ignore, note: ignore };
     const parts = {
       self: end.id,
       ports,

@@ -1716,7 +1716,8 @@ export type Status = {
     /** Canaries that cannot give good news. A new publish chooses others. */ readonly unfitCanaries: ReadonlyArray<string>;
     /** The freezes that came after the publish, while it waits for them. */ readonly frozenBy?: ReadonlyArray<string>;
     /** Up to ten other bolts on which a freeze holds the rollout. It is left out if frozenBy is set. */ readonly frozenOn?: ReadonlyArray<string>;
-    /** Up to ten other bolts that hold the rollout because their policy.accept makes them ignore a resume or a skip. */ readonly ignoredOn?: ReadonlyArray<string>;
+    /** Up to ten other bolts that hold the rollout because their policy.accept makes them ignore a skip or the end of a halt. */ readonly ignoredOn?: ReadonlyArray<string>;
+    /** Up to ten bolts that hold the rollout because they cannot write, or lack a file. */ readonly blockedOn?: ReadonlyArray<string>;
     /** The first machines whose run of it does not end, or is not reported. */ readonly overdue?: ReadonlyArray<string>;
   };
   /** The freezes and holds in force; left out without any. */ readonly pauses?: {

@@ -78,7 +78,14 @@ export class TokenAnswers {
       if (!id.startsWith(asked.token) || isAmbiguous)
         scene.fail("P2", sent.to, "revokes a token that may not be meant");
     }
-    if (answer.type !== "refused" || answer.refusal.code !== "VOUCHER_UNKNOWN") return;
+    if (answer.type !== "refused") return;
+    if (
+      answer.refusal.code === "STORAGE_READONLY" &&
+      sent.to.status()?.storeFailed === null &&
+      !sent.to.build.isEarlier
+    )
+      scene.fail("P2", sent.to, "refuses to revoke a token because another bolt cannot write");
+    if (answer.refusal.code !== "VOUCHER_UNKNOWN") return;
     const isOpen = asked.terms !== null && asked.terms.expiresMs > clocks.latestOfAllMs();
     const isAllAsked = !answer.refusal.message.includes("did not answer");
     if (isOpen || (isAllAsked && meant.some((token) => this.#isKept(token, sent, []))))

@@ -207,7 +207,7 @@ export class Tokens {
     const isReplace = ({ request }: SentRequest): boolean => request.type === "take-out" && request.kind === "replace";
     const lasting = token.uses.filter(({ machine }) => {
       const takeOuts = machines.takeOutsOf(machine);
-      if (takeOuts.some(isReplace)) return false;
+      if (takeOuts.some(isReplace) && !this.#isEndedByRemoval(token, machine)) return false;
       if (takeOuts.length === 0 || token.signed.message.count <= exactUsesMax) return true;
       const hasOther = [...this.byId.values()].some((other) => other !== token && other.askers.has(machine));
       if (!hasOther && machine.askingSinceUs === null) return true;
@@ -215,6 +215,20 @@ export class Tokens {
       return false;
     });
     return [...new Map(lasting.map((use) => [use.machine, use])).values()];
+  }
+
+  /** Whether the machine was removed for sure, and had enrolled with another token before anybody replaced it. */
+  #isEndedByRemoval(token: Token, machine: Machine): boolean {
+    const { scene, machines } = this.#facts;
+    const [first, second] = machines.takeOutsOf(machine);
+    if (first?.answer?.type !== "taken-out" || first.answer.kind !== "remove" || first.answer.missing.length > 0)
+      return false;
+    if (mayBeCut(scene) || scene.history.rewinds.length > 0 || token.signed.message.count > exactUsesMax) return false;
+    const timesOf = ({ uses }: Token): number[] => uses.flatMap((use) => (use.machine === machine ? use.atUs : []));
+    const isBetween = (atUs: number): boolean => atUs > (first.answeredUs ?? 0) && atUs < (second?.sentUs ?? 0);
+    return (
+      timesOf(token).every((atUs) => atUs < first.sentUs) && [...this.byId.values()].flatMap(timesOf).some(isBetween)
+    );
   }
 
   #judgeCount(token: Token, owner: SimProcess, sinceUs: number, fail: (what: string) => void): void {

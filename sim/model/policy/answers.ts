@@ -12,7 +12,7 @@ import type { ServedPolicy } from "../../../src/core/protocol/status.ts";
 import { sampleSecret } from "../../scenario/sample-crates.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
-import type { SentRequest } from "../history.ts";
+import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
 import type { Audit, Judge, Scene } from "../judge.ts";
 import { fingerprintFor } from "./catalog-twin.ts";
 import { changesBetween, droppedBetween, plainId } from "./changes-twin.ts";
@@ -121,9 +121,20 @@ export class Answers implements Judge {
     // The live bytes make a new version where that settles a conflict, or brings them to machines or bolts.
     const isLive = answer.tree === before?.tree;
     const isUnshared = before?.row === null && (to.config.mode === "spanner" || to.config.peers !== undefined);
+    // They have to after a takeover that the live version knows nothing of, since the dead bolt may have a later one.
+    const fences = this.#scene.history.requests.filter(
+      (one) =>
+        /^(?:takeover|promote)$/u.test(one.request.type) && !isDryRun(one.request) && outcomeOf(one) !== "refused",
+    );
+    if (isLive && !answer.isNew && content.plan === undefined && this.#isFirstAfter(sent, fences))
+      return "leaves the last word to a bolt that was declared dead";
     // They also do to skip their plan, or to get other canaries.
     const mayRepeat =
-      isUnshared || content.plan !== undefined || !publications.areAllKnown() || !publications.areInOneLine();
+      isUnshared ||
+      fences.length > 0 ||
+      content.plan !== undefined ||
+      !publications.areAllKnown() ||
+      !publications.areInOneLine();
     if (answer.isNew === isLive && !(isLive && mayRepeat) && !publications.hasAuthors())
       return "is wrong about what is live";
     if (request.dryRun && answer.preview?.after !== (before?.tree ?? "")) return "names another version as live";
@@ -274,6 +285,18 @@ export class Answers implements Judge {
     const isOnlyOne = publications.areAllKnown() && publications.treesNumbered(Number(request.version)).size === 1;
     const isDue = code === "VERSION_UNKNOWN" || (!mayBeGone && isOnlyOne);
     return own !== undefined && isDue ? `is ${code} for a version that this bolt has confirmed` : null;
+  }
+
+  /** Whether the one takeover so far was confirmed by this bolt and stands, and nothing was published since. */
+  #isFirstAfter(sent: SentRequest, [fence, ...others]: readonly SentRequest[]): boolean {
+    const { to, sentUs } = sent;
+    if (fence?.to !== to || others.length > 0 || (fence.answeredUs ?? Infinity) >= sentUs || to.build.isEarlier)
+      return false;
+    const stands = to.status()?.bolts.some(({ id, marks }) => id !== to.id && marks.includes("fenced")) === true;
+    return (
+      stands &&
+      this.#publications.all.every((one) => one.sent === sent || (one.sent.answeredUs ?? Infinity) < fence.sentUs)
+    );
   }
 
   #isAsPreviewed(sent: SentRequest, after: string | undefined): boolean {

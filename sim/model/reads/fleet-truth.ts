@@ -14,6 +14,15 @@ import { mayHaveStopped, type Acknowledged, type Machine, type MachineLog, type 
 import { fitsFacts, sureFacts } from "./machine-facts.ts";
 import type { Facts as MachineFacts } from "../../../src/core/policy/facts.ts";
 import { overlaps, type Span, type Weather } from "./weather.ts";
+import { declareExcuse } from "../../check/excuse.ts";
+
+const restoredOnItsWay = declareExcuse({
+  name: "a machine that is restored on its way stays listed as moving",
+  of: "P5",
+  page: "reference/limits.md",
+  says: "If you restore a machine from an image while an adopter is handing it on, it may return to its first bolt and also stay listed as moving.",
+  shownBy: ["fleet"],
+});
 
 /** What the judges of readings are given. */
 export interface Evidence {
@@ -227,8 +236,18 @@ export function mayBePromised({ scene, weather }: Evidence, { hostnames }: Machi
  * Whether a bolt that the machine has left may still list it: one that was dead or cut off when another adopted the
  * machine, or whose disk or agent was restored. They find that out when they hear each other again.
  */
-export function mayLinger({ scene, weather }: Evidence, { stays, isCloned }: Machine, span: Span): boolean {
+export function mayLinger({ scene, weather }: Evidence, { stays, isCloned, agent }: Machine, span: Span): boolean {
   if (isCloned || weather.had(/^(?:clone|thief)$/u)) return true;
+  const fence = agent.placement()?.fence ?? Infinity;
+  const isAwaitedAbove = (): boolean =>
+    scene.world.processes.some((one) => {
+      const state = one.bolt()?.ledger.get(agent.id)?.record.state;
+      return state?.type === "granted" && state.how === "offered" && state.placement.fence > fence;
+    });
+  if (weather.had(/agent-old-image/u) && isAwaitedAbove()) {
+    scene.excuse(restoredOnItsWay);
+    return true;
+  }
   if (weather.isCalm(span)) return false;
   const wasRestored = scene.history.rewinds.length > 0 || weather.had(/agent-old-image/u);
   return wasRestored || stays.some(({ placement }) => placement.fence > 0);

@@ -44,6 +44,8 @@ export class Course {
   readonly givings = new Map<string, Giving>();
   readonly stints: Stint[] = [];
   askedUs = 0;
+  /** When a bolt last served a check-in at which it showed no hold. */
+  heardUnheldUs = 0;
   /** The process that served it last, and since when that has served each check-in of one agent's process. */
   service: { readonly by: SimProcess; readonly lives: string; readonly sinceUs: number; lastUs: number } | null = null;
   /** Its placement at the last check-in, and whether a freeze or a hold was on it then. */
@@ -134,6 +136,7 @@ export class Courses implements Judge {
       const { service, standing } = course;
       const placement = `${request.held.fence} ${request.held.generation} ${by.index}`;
       const wasOffline = nowUs - (service?.lastUs ?? 0) > offlineAfter * this.#scene.scenario.bolts.checkin;
+      if (request.holds === undefined) course.heardUnheldUs = nowUs;
       course.hasArrived = wasOffline || standing?.placement !== placement || standing.isPaused;
       course.standing = { placement, isPaused: (reply.pauses?.pauses.length ?? 0) > 0 };
     }

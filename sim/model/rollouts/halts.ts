@@ -70,7 +70,7 @@ export class Halts implements RolloutJudge {
     const isHeld =
       brief !== undefined &&
       (brief.heldBy.length + brief.unfitCanaries.length > 0 ||
-        (brief.frozenBy ?? brief.frozenOn ?? brief.ignoredOn ?? brief.overdue) !== undefined);
+        (brief.frozenBy ?? brief.frozenOn ?? brief.ignoredOn ?? brief.blockedOn ?? brief.overdue) !== undefined);
     if (isShown !== halts.length > 0 && !(isShown && isHeld))
       this.#scene.fail("P10", server, `has ${halts.length} halts, and the check rollout is ${isShown ? "not " : ""}ok`);
   }
@@ -181,7 +181,15 @@ export class Halts implements RolloutJudge {
     const silentUs = Math.min(...halt.seenUs.values()) - 2 * this.#scene.scenario.bolts.checkin;
     const isHeard = (hostname: string): boolean => {
       const course = this.#courses.named(hostname);
-      return course === undefined || !course.envoy.isCutOff() || (course.service?.lastUs ?? 0) > silentUs;
+      if (course === undefined) return true;
+      // A held machine may be back only because somebody has undone the version.
+      if (
+        course.envoy.heldUntilUs >= 0 &&
+        course.heardUnheldUs < silentUs &&
+        this.#around.linksCalmUs() > this.#around.nowUs - course.heardUnheldUs
+      )
+        return false;
+      return !course.envoy.isCutOff() || (course.service?.lastUs ?? 0) > silentUs;
     };
     if (why !== "silent" || !hostnames.every(isHeard))
       this.#scene.fail("R1", server, `ends the halt of ${rollout.name} by ${bolt} (${why}) without a resume`);

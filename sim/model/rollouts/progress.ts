@@ -3,7 +3,10 @@
  * that the manual gives it, or its status names what holds it. That has to be true: a bolt that is away or serves another
  * version, a canary that is not well, a machine that is still silent or is slow, or a freeze.
  */
+import { problemsOf } from "../../../src/adapters/status/finding.ts";
+import type { BoltId } from "../../../src/core/kernel/id.ts";
 import { declareExcuse } from "../../check/excuse.ts";
+import { checksOf } from "../../world/doctor.ts";
 import { shareKey, type SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
 import { signedPauseUs } from "../policy/patience.ts";
@@ -12,6 +15,14 @@ import type { Surroundings } from "../trouble/surroundings.ts";
 import type { Courses } from "./courses.ts";
 import type { Rollout } from "./rollout.ts";
 import type { RolloutJudge, Sight } from "./rollouts.ts";
+
+const skipIgnored = declareExcuse({
+  name: "a bolt that has ignored a skip waits alone",
+  of: "R2",
+  page: "policy/rollouts.md",
+  says: "A bolt that has ignored a skip may still wait after the others have finished.",
+  shownBy: ["rollout"],
+});
 
 const servedElsewhere = declareExcuse({
   name: "a machine at a bolt with another version counts as silent",
@@ -40,8 +51,8 @@ export class Progress implements RolloutJudge {
     const { server, rollout, brief } = sight;
     const { nowUs } = this.#around;
     if (brief === undefined) return void this.#standing.delete(server);
-    const { state, wave, heldBy, unfitCanaries, frozenBy, frozenOn, ignoredOn } = brief;
-    const text = [state, wave, heldBy, unfitCanaries, frozenBy, frozenOn, ignoredOn].join(" ");
+    const { state, wave, heldBy, unfitCanaries, frozenBy, frozenOn, ignoredOn, blockedOn } = brief;
+    const text = [state, wave, heldBy, unfitCanaries, frozenBy, frozenOn, ignoredOn, blockedOn].join(" ");
     const standing = this.#standing.get(server);
     if (standing?.rollout !== rollout || standing.text !== text)
       return void this.#standing.set(server, { rollout, text, sinceUs: nowUs });
@@ -64,7 +75,17 @@ export class Progress implements RolloutJudge {
       const hasFailed = course.stints.some(({ failedUs }) => failedUs !== null);
       return !hasFailed && course.envoy.machine.harmLog().length === 0;
     };
-    const { state, halts, heldBy, unfitCanaries, frozenBy = [], frozenOn = [], ignoredOn = [], overdue = [] } = brief;
+    const {
+      state,
+      halts,
+      heldBy,
+      unfitCanaries,
+      frozenBy = [],
+      frozenOn = [],
+      ignoredOn = [],
+      blockedOn = [],
+      overdue = [],
+    } = brief;
     const lapsed = halts.find(
       ({ why, hostnames, machines }) => why === "silent" && machines === hostnames.length && hostnames.every(isWell),
     );
@@ -81,6 +102,11 @@ export class Progress implements RolloutJudge {
       const fellow = ignoredOn.includes(name) ? this.#around.fellowOf(server, id) : null;
       return fellow !== null && (fellow.peer.config.policyAccept === null || fellow.status.rollout === undefined);
     });
+    const sound = bolts.find(({ id, name }) => {
+      const named = id === server.id ? server : this.#around.fellowOf(server, id)?.peer;
+      if (named === undefined || !blockedOn.includes(name)) return false;
+      return problemsOf(checksOf(named)).every(({ check }) => check === "rollout");
+    });
     const fit = unfitCanaries.find(isWell);
     const prompt = overdue.find(
       (hostname) => this.#courses.named(hostname)?.envoy.isSlow() === false && isWell(hostname),
@@ -91,13 +117,23 @@ export class Progress implements RolloutJudge {
     };
     if (lapsed?.hostnames.some(isElsewhere) === true) this.#scene.excuse(servedElsewhere);
     else if (lapsed !== undefined) fail("R3", ` for the silence of ${lapsed.hostnames[0]}, which is heard well`);
+    else if (near !== undefined && this.#hasIgnoredSkip(server, near.id, rollout)) this.#scene.excuse(skipIgnored);
     else if (near !== undefined) fail("R2", ` for ${near.name}, which runs and is in reach`);
     else if (fit !== undefined) fail("R3", ` for the canary ${fit}, which is well`);
     else if (prompt !== undefined) fail("R3", ` for the run of ${prompt}, which has ended`);
     else if (thawed !== undefined) fail("R2", ` for a freeze on ${thawed.name}, which shows none`);
+    else if (sound !== undefined) fail("R2", ` for a trouble of ${sound.name}, whose checks show none`);
     else if (obeying !== undefined) fail("R2", ` for an order that ${obeying.name} does not ignore`);
-    else if (state === "running" && [heldBy, unfitCanaries, frozenBy, frozenOn, ignoredOn, overdue].flat().length === 0)
+    else if (
+      state === "running" &&
+      [heldBy, unfitCanaries, frozenBy, frozenOn, ignoredOn, blockedOn, overdue].flat().length === 0
+    )
       fail("R2", ", and nothing holds it");
+  }
+
+  #hasIgnoredSkip(server: SimProcess, bolt: BoltId, rollout: Sight["rollout"]): boolean {
+    const fellow = server.config.policyAccept === null ? null : this.#around.fellowOf(server, bolt);
+    return fellow !== null && fellow.status.rollout === undefined && rollout.mayBeSkipped(fellow.peer);
   }
 
   /** Whether the server is a member, or alone, and no key runs twice. */

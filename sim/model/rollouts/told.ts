@@ -83,8 +83,18 @@ export class Told implements Judge {
     );
     if (isOvertaken || request.sent === "proposal" || to.build.isEarlier) return;
     const stands = [...halted.halts.values()].some((halt) => {
-      const { why } = halt.report;
-      const counts = why === "order" || (waves === undefined && why !== "silent");
+      const { why, hostnames } = halt.report;
+      const isStillSilent = (hostname: string): boolean => {
+        const course = this.#courses.named(hostname);
+        const harm = course?.envoy.machine.harms().find(({ kind }) => kind === "cuts-off");
+        return (
+          harm !== undefined && harm.sinceUs < (halt.seenUs.get(to) ?? 0) && course?.stints.at(-1)?.failedUs === null
+        );
+      };
+      const counts =
+        why === "silent"
+          ? halted.halts.size === 1 && hostnames.some(isStillSilent)
+          : why === "order" || waves === undefined;
       return counts && (halt.seenUs.get(to) ?? Infinity) < sent.sentUs && !halted.mayBeResumed(halt);
     });
     const reached = this.#courses

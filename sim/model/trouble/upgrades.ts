@@ -110,7 +110,13 @@ export class Upgrades implements Judge {
     } else if (request.type === "file-part" && request.digest === archiveOf(target).digest) {
       if (reply.type === "file-part" && !dealings.wasOffered)
         this.#fail(by, `gives its program to ${envoy.hostname}, which was offered none`);
-      if (reply.type !== "file-part" && this.#isUnderWay(dealings, target) && dealings.attempt?.isOffered === true)
+      const isDamaged = reply.type === "wait" && reply.refusal.message.includes("arrived damaged");
+      if (
+        reply.type !== "file-part" &&
+        !isDamaged &&
+        this.#isUnderWay(dealings, target) &&
+        dealings.attempt?.isOffered === true
+      )
         this.#fail(by, `withholds its program from ${envoy.hostname}`);
     } else if (request.type === "upgrade") this.#onProgress(envoy, by, request, reply);
   }

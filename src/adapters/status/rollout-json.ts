@@ -77,8 +77,11 @@ const brief = {
   ignoredOn: strings
     .exactOptional()
     .describe(
-      "Up to ten other bolts that hold the rollout because their policy.accept makes them ignore a resume or a skip.",
+      "Up to ten other bolts that hold the rollout because their policy.accept makes them ignore a skip or the end of a halt.",
     ),
+  blockedOn: strings
+    .exactOptional()
+    .describe("Up to ten bolts that hold the rollout because they cannot write, or lack a file."),
   overdue: strings.exactOptional().describe("The first machines whose run of it does not end, or is not reported."),
 };
 

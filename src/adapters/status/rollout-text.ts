@@ -77,29 +77,31 @@ export function haltText({ why, bolt, hostnames, machines }: HaltJson): string {
 
 /** Why a rollout does not go on, without the halts. */
 export function holdTexts(rollout: RolloutBriefJson): string[] {
-  const { heldBy, unfitCanaries, frozenBy, frozenOn, ignoredOn, overdue } = rollout;
+  const { heldBy, unfitCanaries, frozenBy, frozenOn, ignoredOn, blockedOn, overdue } = rollout;
   const unfit = namesText(unfitCanaries.slice(0, 3), unfitCanaries.length);
   return [
     ...(heldBy.length > 0
       ? [`it waits for ${heldBy.join(", ")}, which cannot be reached, is too old or does not report this version`]
       : []),
-    ...(unfitCanaries.length > 0 ? [`it waits for the canary ${unfit}, which is off, gone or unable to tell`] : []),
+    ...(unfitCanaries.length > 0
+      ? [`it waits for the canary ${unfit}, which is off, held, gone or unable to tell`]
+      : []),
     ...(frozenBy === undefined ? [] : [`it waits for the end of the freeze ${frozenBy.join(", ")}`]),
     ...(frozenOn === undefined ? [] : [`it waits for a freeze that is in force on ${frozenOn.join(", ")}`]),
     ...(ignoredOn === undefined
       ? []
-      : [`a resume or skip was ignored on ${ignoredOn.join(", ")} because of policy.accept`]),
+      : [`a skip or the end of a halt was ignored on ${ignoredOn.join(", ")} because of policy.accept`]),
+    ...(blockedOn === undefined ? [] : [`it waits for ${blockedOn.join(", ")}, which cannot write or lacks a file`]),
     ...(overdue === undefined ? [] : [`it waits for ${overdue.join(", ")}, whose run does not end or is not reported`]),
   ];
 }
 
 /** What has happened and what holds, a line each: the causes first. */
 export function remarksOf(rollout: RolloutJson): string[] {
-  const { halts, keeping, base, leftOut, waitingFor, state } = rollout;
+  const { halts, keeping, leftOut, waitingFor, state } = rollout;
   if (state === "finished" && rollout.waves.some(({ paused = 0 }) => paused > 0))
     return ["Machines that are frozen or held get no new version until their freeze or hold ends."];
   if (!isUnderWay(rollout)) return [];
-  const keep = `${countText(keeping, "machine")} ${keeping === 1 ? "keeps" : "keep"}`;
   const holds = holdTexts(rollout);
   const isWaiting = state === "running" && holds.length === 0 && waitingFor.length > 0;
   return [
@@ -115,8 +117,15 @@ export function remarksOf(rollout: RolloutJson): string[] {
     ...(leftOut.length > 0
       ? [`These bolts are left out, so their machines get the version in the last wave: ${leftOut.join(", ")}.`]
       : []),
-    ...(keeping > 0 ? [base === null ? `${keep} waiting.` : `${keep} version ${base}.`] : []),
+    ...(keeping > 0 ? [keepingText(rollout)] : []),
   ];
+}
+
+/** A version between the base and this one may have reached some of the machines before it was replaced. */
+function keepingText({ keeping, base, version }: RolloutJson): string {
+  const keep = `${countText(keeping, "machine")} ${keeping === 1 ? "keeps" : "keep"}`;
+  if (base === null) return `${keep} waiting.`;
+  return `${keep} version ${base}${version > base + 1 ? ", or a later version whose rollout was replaced" : ""}.`;
 }
 
 function takenBackTexts({ takenBack, version }: RolloutJson): string[] {
@@ -142,9 +151,10 @@ export function nextStepOf(rollout: RolloutBriefJson): string | null {
   if (frozen !== undefined)
     return `run vigocli config freezes on bolt ${frozen}. If the freeze should be over, run vigocli config unfreeze there`;
   const [ignoring] = rollout.ignoredOn ?? [];
-  if (ignoring !== undefined)
-    return `run vigocli rollout status on bolt ${ignoring}, and repeat the resume or skip there`;
-  if (unfitCanaries.length > 0) return "start that machine, or publish again, which chooses other canaries";
+  if (ignoring !== undefined) return `run vigocli rollout status on bolt ${ignoring}, and resume or skip there`;
+  const [blocked] = rollout.blockedOn ?? [];
+  if (blocked !== undefined) return `run vigocli doctor on bolt ${blocked}`;
+  if (unfitCanaries.length > 0) return "start or release that machine, or publish again, which chooses other canaries";
   const [late] = rollout.overdue ?? [];
   if (late !== undefined)
     return (

@@ -15,7 +15,9 @@ import type { CopiesPort, NetPort, Ports } from "./ports.ts";
 /** The dependencies that the primary's and the standby's drivers share. */
 export interface CopyContext {
   readonly self: BoltId;
-  readonly ports: Pick<Ports, "clock" | "store" | "randomBytes" | "stopped"> & { readonly net: Pick<NetPort, "call"> };
+  readonly ports: Pick<Ports, "clock" | "store" | "randomBytes" | "stopped" | "note"> & {
+    readonly net: Pick<NetPort, "call">;
+  };
   readonly copies: CopiesPort;
   readonly verifier: Verifier;
   /** To be called after each outcome. */

@@ -161,6 +161,8 @@ export class Replication {
     } else if (input.type !== "request" || peers !== undefined || admin?.type === "journal-record") {
       // A reload and an entry of the journal are answered now, and carried out after the start.
       this.#start?.hold(input, ports.clock.now());
+      // The start may never come, and only so many entries wait for it.
+      if (admin?.type === "journal-record") ports.note({ what: "not-journaled", detail: JSON.stringify(admin.draft) });
       const reloaded = { type: "reconfigured", claimed: false, dryRun: false } as const;
       if (input.type === "request") respond(input.call, peers === undefined ? { type: "journal-recorded" } : reloaded);
     } else respond(input.call, refusedAnswer("agent" in input.request, refusal));

@@ -302,7 +302,13 @@ export type PolicyAnswer =
       readonly dryRun: boolean;
     } & PolicyDifference)
   /** The newest versions, oldest of them first; `older`: the number of earlier ones. */
-  | { readonly type: "policy-history"; readonly versions: readonly VersionReport[]; readonly older: number }
+  | {
+      readonly type: "policy-history";
+      readonly versions: readonly VersionReport[];
+      readonly older: number;
+      /** Publishing the live policy again would make a new version. */
+      readonly isDisputed?: true;
+    }
   /** `before`: the number of the version that it was compared with; null for the first one. */
   | ({
       readonly type: "policy-changes";

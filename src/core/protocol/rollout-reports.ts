@@ -40,7 +40,7 @@ export interface Progress {
   readonly keeping: number;
   /** Set while a freeze that came after the publish keeps machines whose turn has come from it. */
   readonly isFrozen?: true;
-  /** Set while it stands still because a resume or a skip came from a bolt that it does not accept. */
+  /** Set while it stands still because the end of a halt, or a skip, came from a bolt that it does not accept. */
   readonly ignoresOrder?: true;
   /** Those that it knows something of, by their index in the STAGE row. */
   readonly canaries: readonly { readonly at: number; readonly state: CanaryState }[];
@@ -79,6 +79,8 @@ export interface ReportsReply {
   readonly acceptsCaller: boolean;
   /** The called bolt serves no unfinished version, so its last report will not change. */
   readonly isIdle?: true;
+  /** The called bolt cannot write, or lacks a file. No report can say so, since signing one takes a write. */
+  readonly isBlocked?: true;
 }
 
 export function encodeReport(report: Report): Uint8Array {

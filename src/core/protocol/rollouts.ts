@@ -108,8 +108,10 @@ export interface RolloutBrief {
   readonly frozenBy?: readonly string[];
   /** The names of the first bolts that wait for a freeze, if this bolt knows of none in force; else left out. */
   readonly frozenOn?: readonly string[];
-  /** The names of the first other bolts that hold it since they do not accept a resume or a skip; else left out. */
+  /** The names of the first other bolts that hold it since they do not accept a skip or the end of a halt. */
   readonly ignoredOn?: readonly string[];
+  /** The names of the first bolts that hold it since they cannot write, or lack a file; else left out. */
+  readonly blockedOn?: readonly string[];
   /** The first machines that hold it since they check in, and their run does not end or is not reported; else left out. */
   readonly overdue?: readonly Hostname[];
 }

@@ -16,7 +16,7 @@ import type { HeldVersion, Publication } from "../protocol/policy.ts";
 import { prefaceOf, returnsBefore } from "../roster/policy-order.ts";
 import type { RowIndex } from "../roster/row-index.ts";
 import { rowLimits, type Row } from "../roster/row.ts";
-import { isStandalone } from "../roster/view.ts";
+import { hasDeparted, isStandalone } from "../roster/view.ts";
 import { accepts } from "./accepted-bolts.ts";
 import type { World } from "./context.ts";
 
@@ -149,5 +149,16 @@ function standsAbove(version: RowId, { row, author, awareBelow }: Publication, w
   return (
     preface.shown.includes(row) ||
     preface.fenced.some(({ bolt, takeover }) => bolt === member?.id && awareBelow <= rankOf(takeover))
+  );
+}
+
+/** Whether a bolt counts as dead, and the served version was published before that was known. */
+export function isUnsettledTakeover({ roster, policy, self }: World): boolean {
+  const view = roster.view();
+  const row = policy?.row ?? null;
+  const named = row === null ? [] : (prefaceOf(roster.index, row)?.fenced ?? []);
+  return [...view.fenced].some(
+    ([bolt, takeovers]) =>
+      bolt !== self && !hasDeparted(view, bolt) && !named.some(({ takeover }) => takeovers.includes(takeover)),
   );
 }

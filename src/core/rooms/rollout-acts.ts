@@ -5,7 +5,7 @@ import { rowIdOf, type BoltId, type EnvoyId, type RowId } from "../kernel/id.ts"
 import { mark } from "../kernel/mark.ts";
 import { encodeUtf8 } from "../kernel/utf8.ts";
 import type { Hostname } from "../pattern/hostname.ts";
-import type { Halt } from "../roster/rollout-rows.ts";
+import type { Act, Halt } from "../roster/rollout-rows.ts";
 import { accepts } from "./accepted-bolts.ts";
 import type { World } from "./context.ts";
 
@@ -21,7 +21,7 @@ export interface Orders {
   readonly skipped: ReadonlySet<BoltId>;
   readonly isFinished: boolean;
   /** The orders that do not count here because of `policy.accept`, and that no accepted bolt has repeated. */
-  readonly ignored: { readonly hasResume: boolean; readonly skips: readonly BoltId[] };
+  readonly ignored: { readonly endsHalt: boolean; readonly skips: readonly BoltId[] };
 }
 
 /** The name of a version in acts and reports: its row, or on a standalone server a digest in the place of one. */
@@ -69,10 +69,33 @@ export function ordersOf(version: Version, world: World): Orders {
     // WV-111: no finish counts while a halt stands.
     isFinished: hasFinish && standing.size === 0,
     ignored: {
-      hasResume: acts.some(({ act }) => act.type === "resume" && act.halts.some((id) => standing.has(id))),
+      endsHalt: acts.some(({ act }) => wouldEnd(act, standing)),
       skips: acts.flatMap(({ act }) => (act.type === "skip" && !skipped.has(act.bolt) ? act.bolt : [])),
     },
   };
+}
+
+function wouldEnd(act: Act, standing: ReadonlyMap<RowId, RecordedHalt>): boolean {
+  if (act.type === "resume") return act.halts.some((id) => standing.has(id));
+  return (
+    act.type === "lapse" &&
+    standing.get(act.halt)?.act.machines.some(({ envoy }) => act.envoys.includes(envoy)) === true
+  );
+}
+
+/** A lapse of one of this bolt's halts that only another bolt has written. All bolts accept it from this one. */
+export function unrepeatedLapse(version: Version, world: World): Act | null {
+  const acts = actsOf(version, world);
+  const own = acts.filter(({ author }) => author === world.self);
+  for (const { author, act } of acts) {
+    if (act.type !== "lapse" || author === null || !accepts(world, author) || !own.some(({ id }) => id === act.halt))
+      continue;
+    const said = new Set(
+      own.flatMap(({ act: mine }) => (mine.type === "lapse" && mine.halt === act.halt ? mine.envoys : [])),
+    );
+    if (!act.envoys.every((envoy) => said.has(envoy))) return act;
+  }
+  return null;
 }
 
 function lapse(standing: Map<RowId, RecordedHalt>, id: RowId, heard: ReadonlySet<EnvoyId>): void {

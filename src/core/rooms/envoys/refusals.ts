@@ -205,8 +205,15 @@ export function noEnvoyFound(text: string, silent: readonly string[]): Refusal {
   return { code: "ENVOY_UNKNOWN", message, value: text, next: "vigocli envoys list" };
 }
 
-export function alreadyRemoved(hostname: Hostname): Refusal {
-  return { code: envoyTakenOut, message: "This envoy was already removed; nothing was changed.", value: hostname };
+export function alreadyRemoved(hostname: Hostname, silent: readonly string[]): Refusal {
+  const refusal = {
+    code: envoyTakenOut,
+    message: "This envoy was already removed; nothing was changed.",
+    value: hostname,
+  } as const;
+  if (silent.length === 0) return refusal;
+  const message = `${refusal.message} It may have enrolled again on ${silent.join(", ")}, which did not answer.`;
+  return { ...refusal, message, next: "repeat the command once all bolts can be reached" };
 }
 
 export function envoyAmbiguous(text: string, count: number): Refusal {

@@ -174,14 +174,14 @@ export function publishFirst(room: PolicyRoom, ctx: PolicyContext): void {
 const carriedMax = 16;
 
 /**
- * A rollout that is under way at the founding begins anew in the spanner. One of its halts goes with it, if possible one
- * that cannot lapse; the troubles of other machines are found again.
+ * A rollout that is under way at the founding begins anew in the spanner. One of its halts goes with it, an operator's
+ * or else one that cannot lapse; the troubles of other machines are found again.
  */
 function stageCarriedOver(world: World): readonly Stage[] {
   if (world.rollout === null) return [];
   const { candidate } = world.rollout.staged;
   const halts = ordersOf(candidate, world).halts.map(({ act }) => act);
-  const halt = halts.find(({ why }) => why !== "silent") ?? halts[0];
+  const halt = halts.find(({ why }) => why === "order") ?? halts.find(({ why }) => why !== "silent") ?? halts[0];
   return [{ ...candidate.stage, halt: halt ? { ...halt, machines: halt.machines.slice(0, carriedMax) } : null }];
 }
 

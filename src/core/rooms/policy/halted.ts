@@ -3,7 +3,7 @@
  * machines. This file says which publishes must not have such a change (WV-118); withdrawn-check.ts compares them.
  *
  * A machine's halt lets a publish in waves pass: that may be the fix, and else the machine halts it again. No machine
- * would repeat an operator's halt.
+ * would repeat an operator's halt, and a silent one would only count as off.
  */
 import { Malformed } from "../../kernel/bytes.ts";
 import type { World } from "../context.ts";
@@ -19,8 +19,16 @@ export function haltedFor(room: PolicyRoom, tree: string, request: PublishReques
   if (halts.length === 0 || (tree === staged.candidate.tree && !isRestaged(request, world))) return null;
   const policy = room.cache.read(tree, request.bytes);
   const hasWaves = !(policy instanceof Malformed) && policy.plan !== undefined && request.staging !== "now";
-  if (hasWaves && halts.every(({ act }) => act.why !== "order")) return null;
+  if (hasWaves && wouldRecur(halts)) return null;
   return { version: staged.candidate, base: staged.base?.tree ?? null };
+}
+
+/** Whether the machines of these halts can halt the next version. A silent one that has failed since is back. */
+function wouldRecur(halts: readonly RecordedHalt[]): boolean {
+  const heard = new Set(
+    halts.flatMap(({ act }) => (act.why === "silent" ? [] : act.machines.map(({ envoy }) => envoy))),
+  );
+  return halts.every(({ act }) => act.why !== "order" && act.machines.every(({ envoy }) => heard.has(envoy)));
 }
 
 /** A release without a folder is a proposal that has got its signatures, perhaps from before the halt. */
@@ -32,7 +40,7 @@ function heedsHalts({ stacks, sent, rollback, pastHalt }: PublishRequest): boole
 /** Differs whenever the halts do in a way that `haltedFor` looks at. */
 export function haltsMoment(world: World): string {
   const halts = haltsIn(world);
-  return `${halts.length > 0} ${halts.some(({ act }) => act.why === "order")}`;
+  return `${halts.length > 0} ${wouldRecur(halts)}`;
 }
 
 function haltsIn(world: World): readonly RecordedHalt[] {

@@ -23,7 +23,6 @@ import { policyLimits, type Policy } from "../../policy/policy.ts";
 import type { LoadPage, SavedState, Write } from "../../protocol/durable.ts";
 import { authorNeeded, type PolicyRequest, type Published } from "../../protocol/policy.ts";
 import { draftPreface, saysNothing } from "../../roster/preface.ts";
-import { isStandalone } from "../../roster/view.ts";
 import type { CallId, World } from "../context.ts";
 import { isLastWordHere, isNumberAhead } from "../marks.ts";
 import { whyNoWrites } from "../storage.ts";
@@ -56,8 +55,7 @@ import { packed, unpacked } from "../../kernel/packed.ts";
 import { advanceHeld, initialAuthors, learnSigning, mayServe, whyNotSigned } from "./authors.ts";
 import { baseOf, firstBaseWrites, noteForgottenSince, noteLacking, saveBase } from "./stacks-base.ts";
 import { answerPublished } from "./standby-files.ts";
-import { rivalsOf } from "./rivals.ts";
-import { findVersion, setbackFinder } from "./versions.ts";
+import { findVersion, isDisputed, isStandaloneServer, setbackFinder } from "./versions.ts";
 import { previewOf, whyBehind, whyNotAsMeant } from "./preview.ts";
 import { needsWithdrawnCheck, onCheckStep, startWithdrawnCheck, type CheckInput } from "./withdrawn-check.ts";
 import { draftStaging, isRestaged, planOf, type Staging } from "./staging.ts";
@@ -170,15 +168,6 @@ function unseenVersion(room: PolicyRoom, world: World): number | null {
   const newest = acceptedOf(world, historyOf(world, room.standaloneHistory)).at(-1);
   if (newest === undefined || newest.tree === world.policy?.digest) return null;
   return room.held.has(newest.tree) && !isAwaitingFiles(room.files, newest.tree) ? null : newest.version;
-}
-
-/**
- * Whether the live version has rivals, machines hold a later one, or the other bolts know nothing of it. Publishing it
- * again then settles that.
- */
-function isDisputed(room: PolicyRoom, world: World): boolean {
-  if (world.policy?.row === null && !isStandaloneServer(world)) return true;
-  return rivalsOf(room, world).length > 0 || world.ahead().versions.length > 0;
 }
 
 /** What was found out about a policy that may be published. */
@@ -328,11 +317,6 @@ function validate(room: PolicyRoom, tree: string, bytes: Uint8Array, world: Worl
   if (refusal !== null) return refused(refusal);
   const policy = room.cache.read(tree, bytes);
   return policy instanceof Malformed ? refused(refusals.policyInvalid(policy.message)) : done(policy);
-}
-
-/** Whether this server writes no POLICY rows: in standalone mode its roster has only the GENESIS. */
-function isStandaloneServer({ phase, roster }: World): boolean {
-  return phase === "standalone" || isStandalone(roster.view());
 }
 
 function publishStandalone(

@@ -5,7 +5,9 @@ import type { AdminAnswer } from "../../protocol/admin.ts";
 import type { VersionReport, Setback, SignatureReport } from "../../protocol/policy.ts";
 import type { NamedVersion, StatusReport } from "../../protocol/status.ts";
 import { nameOf } from "../../roster/names.ts";
+import { isStandalone } from "../../roster/view.ts";
 import type { World } from "../context.ts";
+import { isUnsettledTakeover } from "../marks.ts";
 import { keyOf, ordersOf } from "../rollout-acts.ts";
 import { acceptedOf, historyOf, type PolicyVersion } from "./history.ts";
 import * as refusals from "./refusals.ts";
@@ -51,7 +53,23 @@ function isBeginning(text: string, row: PolicyVersion["row"]): boolean {
 export function historyAnswer(room: PolicyRoom, world: World): Extract<AdminAnswer, { type: "policy-history" }> {
   const history = historyOf(world, room.standaloneHistory);
   const versions = versionReports(room, world, history.slice(-historyMax));
-  return { type: "policy-history", versions, older: Math.max(0, history.length - historyMax) };
+  return {
+    type: "policy-history",
+    versions,
+    older: Math.max(0, history.length - historyMax),
+    ...(isDisputed(room, world) && { isDisputed: true }),
+  };
+}
+
+/**
+ * Whether the live version has rivals, machines hold a later one, a dead bolt may hold one, or the other bolts know
+ * nothing of it. Publishing it again then settles that.
+ */
+export function isDisputed(room: PolicyRoom, world: World): boolean {
+  if (world.policy?.row === null && !isStandaloneServer(world)) return true;
+  // A mere suspicion must not begin a rollout anew, which would end its halts.
+  if (world.policy !== null && world.rollout === null && isUnsettledTakeover(world)) return true;
+  return rivalsOf(room, world).length > 0 || world.ahead().versions.length > 0;
 }
 
 /** These versions of the history, with what this bolt knows of each. */
@@ -143,3 +161,8 @@ const notServedFor: Partial<Record<SignatureReport["state"], string>> = {
   beside: "its list of authors stands beside the one held here (vigocli authors merge)",
   foreign: "it is signed by other authors than this bolt follows (vigocli authors)",
 };
+
+/** Whether this server writes no POLICY rows: in standalone mode its roster has only the GENESIS. */
+export function isStandaloneServer({ phase, roster }: World): boolean {
+  return phase === "standalone" || isStandalone(roster.view());
+}

@@ -8,10 +8,10 @@ import { mark } from "../../kernel/mark.ts";
 import { secondUs } from "../../kernel/time.ts";
 import { rolloutRowLimits, type Act, type HaltedMachine } from "../../roster/rollout-rows.ts";
 import type { CallId } from "../context.ts";
-import { madeUpId } from "../rollout-acts.ts";
+import { madeUpId, unrepeatedLapse } from "../rollout-acts.ts";
 import { whyNoWrites } from "../storage.ts";
 import { actsWrite } from "./disk.ts";
-import { awaitedBolts, openWaves, wavesOverTolerance } from "./gate.ts";
+import { awaitedBolts, openWaves, progressOf, wavesOverTolerance } from "./gate.ts";
 import type { Scene } from "./rollout.ts";
 import type { RolloutsContext, Watch } from "./state.ts";
 
@@ -101,7 +101,8 @@ function lapseOf(scene: Scene): Act | null {
     mark("a machine of a halt for silence was heard healthy");
     if (envoys.length === act.machines.length || hasRested(scene)) return { type: "lapse", halt: id, envoys };
   }
-  return null;
+  const isIgnored = awaitedBolts(scene).some((bolt) => progressOf(scene, bolt)?.ignoresOrder === true);
+  return isIgnored && hasRested(scene) ? unrepeatedLapse(scene.rollout.version, scene.world) : null;
 }
 
 /** All bolts see the last wave pass at once. Each waits a second for every bolt with a lower key, so that one writes. */

@@ -58,7 +58,7 @@ export function savedState(settings: ReadonlyMap<string, string>): RolloutsState
 
 /** Times are not stored, because no clock can be trusted across a restart: a bake that had not ended begins anew. */
 function watchOf(
-  { envoy, hostname, given, shown, before, isHealthy }: SavedWatch,
+  { envoy, hostname, given, shown, before, isHealthy, trouble = null }: SavedWatch,
   page: number,
   isSaved: boolean,
 ): Watch {
@@ -76,7 +76,7 @@ function watchOf(
     bakedAt: null,
     awaitedSince: null,
     restarts: 0,
-    trouble: null,
+    trouble,
     detail: "",
     pushedAt: null,
     missedSince: null,
@@ -147,13 +147,14 @@ function release(checkIns: readonly WaitingCheckIn[], ctx: RolloutsContext): voi
 function pageText({ watches }: RolloutsState, envoys: readonly EnvoyId[] | undefined): string {
   const saved = envoys
     ?.flatMap((envoy) => watches.get(envoy) ?? [])
-    .map(({ envoy, hostname, given, shown, before, isHealthy }) => ({
+    .map(({ envoy, hostname, given, shown, before, isHealthy, trouble }) => ({
       envoy,
       hostname,
       given,
       shown,
       before,
       isHealthy,
+      ...(trouble !== null && trouble !== "silent" && { trouble }),
     }));
   return saved === undefined ? "" : JSON.stringify(saved);
 }

@@ -67,7 +67,8 @@ export function onCheckIn(scene: Scene, machine: Machine, details: CheckInDetail
   watch.before = before;
   watch.wave = waveOfWatch(rollout, watch);
   watch.missedSince = null;
-  if (watch.trouble === "silent") watch.trouble = null;
+  // It may be heard only because somebody has undone the version under the hold.
+  if (watch.trouble === "silent" && !isHeld(scene, envoy, details)) watch.trouble = null;
   if (watch.wave === null) return null;
   judgeByRecord(scene, watch, machine);
   // Its report may have gone to another bolt, or have named an earlier candidate with the same catalog.
@@ -76,6 +77,11 @@ export function onCheckIn(scene: Scene, machine: Machine, details: CheckInDetail
     shown === rollout.wanted(hostname) && hasLastRun(machine, details) && !isFailing(machine.health.status);
   if (isWell && details.owesReport === undefined && watch.trouble === null) onHeardWell(scene, watch, watch.wave);
   return watch;
+}
+
+/** Whether a machine that checks in has a hold, or is about to be told of one. */
+export function isHeld({ world }: Scene, envoy: EnvoyId, { holds }: CheckInDetails): boolean {
+  return holds !== undefined || world.pauses().isHeld(envoy);
 }
 
 export function beginAnew(watch: Watch, given: string): void {
@@ -124,6 +130,7 @@ export function setTrouble({ room }: Scene, watch: Watch, trouble: Trouble, deta
   if (watch.before === "failing" || (watch.trouble !== null && watch.trouble !== "silent")) return;
   watch.trouble = trouble;
   watch.detail = quotable(detail);
+  if (trouble !== "silent") touch(room.state, watch);
 }
 
 /** A text as a halt has room for it. A long one loses its middle, since the cause of a failure tends to come last. */

@@ -30,8 +30,8 @@ import { keyOf, ordersOf } from "../rollout-acts.ts";
 import type { Handlers, Room } from "../room.ts";
 import { failedWrite } from "../storage.ts";
 import { silencedIn } from "./acts.ts";
-import { onSaved, save, savedState } from "./disk.ts";
-import { isBaking, onCheckIn, onRun, waveOfWatch } from "./judging.ts";
+import { onSaved, save, savedState, touch } from "./disk.ts";
+import { isBaking, isHeld, onCheckIn, onRun, waveOfWatch } from "./judging.ts";
 import { inheritLeftovers, keepLeftovers, onLeftoverHeard } from "./leftovers.ts";
 import { offerFor } from "./offer.ts";
 import { takeOrder } from "./orders.ts";
@@ -39,7 +39,7 @@ import { onSigned, reportsOf, takeReports, tellOwn } from "./reports.ts";
 import { sceneOf, type Scene } from "./rollout.ts";
 import { addWaiter, makeRound, roundSoon } from "./round.ts";
 import type { RolloutsContext, RolloutsContinuations, RolloutsRoom, RolloutsState } from "./state.ts";
-import { briefOf, endedStatus, statusOf, summed, versionFor } from "./status.ts";
+import { briefOf, endedStatus, isBlocked, statusOf, summed, versionFor } from "./status.ts";
 import type { Paused } from "../../fleet-model/pauses.ts";
 
 /** What this room reads of the policy room. */
@@ -85,6 +85,7 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
             reports: reportsOf(state, wanted),
             acceptsCaller: accepts(world, from),
             ...(world.rollout === null && { isIdle: true }),
+            ...(isBlocked(state, world) && { isBlocked: true }),
           });
         },
       },
@@ -96,7 +97,8 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
           state.tooOld.delete(bolt);
           if (takeReports(room, reply.reports, world)) this.#reconsider(world);
           const held = state.reports.get(bolt);
-          if (held !== undefined) held.isIdle = reply.isIdle === true;
+          if (held !== undefined)
+            Object.assign(held, { isIdle: reply.isIdle === true, isBlocked: reply.isBlocked === true });
         },
       },
       stored: {
@@ -203,10 +205,13 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
     const isNew = state.progress?.of !== rollout.key;
     inheritLeftovers(this.#room);
     if (isNew) state.progress = { of: rollout.key, passed: 0, witnessed: [], passedMs: [], isHalted: false };
+    const pauses = ctx.world.pauses();
     for (const watch of state.watches.values()) {
       watch.wave = waveOfWatch(rollout, watch);
-      // What still holds of a failure is found again, but a machine may have recovered from it.
-      if (isNew && watch.trouble !== "restarting") watch.trouble = null;
+      // What still holds of a failure is found again, but a machine may have recovered from it, unless it is held.
+      if (!isNew || watch.trouble === null || watch.trouble === "restarting" || pauses.isHeld(watch.envoy)) continue;
+      watch.trouble = null;
+      touch(state, watch);
     }
     state.waiters.clear();
     state.recovered.clear();
@@ -294,7 +299,9 @@ function noteCheckIn(scene: Scene, machine: Machine, details: CheckInDetails, of
   else if (waiter !== undefined && offer.step === "defer") waiter.deferredAt ??= world.now;
   else if (waiter !== undefined) waiter.pushedAt = null;
   const isRecovered =
-    silencedIn(scene).has(envoy) && (watch === null || (watch.trouble === null && !isBaking(watch, scene)));
+    silencedIn(scene).has(envoy) &&
+    !isHeld(scene, envoy, details) &&
+    (watch === null || (watch.trouble === null && !isBaking(watch, scene)));
   if (isRecovered) state.recovered.add(envoy);
   if (isRecovered || (watch?.isHealthy === true && !wasHealthy)) roundSoon(state, world);
 }

@@ -117,7 +117,7 @@ function setOwn(scene: Scene, { of, passed }: SavedProgress, tally: Tally): void
     gone: gone.map(shortKey),
     settled: gone.length === 0 ? 0 : Math.min(passed, lowestBaking(tally), ...missing),
     waves: tally.waves,
-    keeping: room.state.waiters.size,
+    keeping: tally.keeping,
     ...(tally.frozen.has(Math.min(passed, rollout.lastWave)) && { isFrozen: true }),
     ...(ignoresOrder(scene, passed) && { ignoresOrder: true }),
     canaries: rollout.version.stage.canaries.flatMap((hostname, at) => {
@@ -134,9 +134,9 @@ function setOwn(scene: Scene, { of, passed }: SavedProgress, tally: Tally): void
 
 /** Whether this bolt stands still for a halt or a bolt that the others have been told to pass over. */
 function ignoresOrder(scene: Scene, passed: number): boolean {
-  const { hasResume, skips } = scene.orders.ignored;
+  const { endsHalt, skips } = scene.orders.ignored;
   return (
-    hasResume || skips.some((bolt) => bolt !== scene.world.self && (passedByBolt(scene).get(bolt) ?? passed) < passed)
+    endsHalt || skips.some((bolt) => bolt !== scene.world.self && (passedByBolt(scene).get(bolt) ?? passed) < passed)
   );
 }
 

@@ -22,6 +22,8 @@ export interface SavedWatch {
   before: Condition;
   /** It was heard healthy after the bake. */
   isHealthy: boolean;
+  /** Any trouble but silence, which shows anew. A held machine makes no run that would show a failure again. */
+  trouble?: Trouble | null;
 }
 
 export interface Watch extends SavedWatch {
@@ -74,6 +76,8 @@ export interface HeldReport {
   readonly signed: SignedReport;
   /** Its bolt has said since that it serves no unfinished version. */
   isIdle?: boolean;
+  /** Its bolt has said since that it cannot write, or lacks a file. */
+  isBlocked?: boolean;
 }
 
 /** The pace of one wave: since when this bolt has been giving it, and to how many machines. */

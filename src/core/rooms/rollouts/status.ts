@@ -16,8 +16,10 @@ import type {
   WaveStatus,
 } from "../../protocol/rollouts.ts";
 import { nameOf, ownName } from "../../roster/names.ts";
+import { shortKey } from "../../roster/rollout-rows.ts";
 import type { World } from "../context.ts";
 import { keyOf, ordersOf, type RecordedHalt } from "../rollout-acts.ts";
+import { whyNoWrites } from "../storage.ts";
 import {
   awaitedBolts,
   heededBolts,
@@ -39,7 +41,14 @@ export function briefOf(scene: Scene): RolloutBrief {
   const { rollout, orders, world } = scene;
   const unfit = canariesOf(scene).filter(({ state }) => state === "unfit");
   const overdue = heededBolts(scene).flatMap((bolt) => progressOf(scene, bolt)?.overdue ?? []);
-  const others = holdingBolts(scene).filter((bolt) => bolt !== world.self);
+  const holding = holdingBolts(scene);
+  const others = holding.filter((bolt) => bolt !== world.self);
+  const { state } = scene.room;
+  const blocked = holding.filter((bolt) =>
+    bolt === world.self
+      ? isBlocked(state, world)
+      : takesPart(scene, bolt) && state.reports.get(bolt)?.isBlocked === true,
+  );
   const ignoring = others.filter((bolt) => takesPart(scene, bolt) && progressOf(scene, bolt)?.ignoresOrder === true);
   return {
     version: rollout.version.version,
@@ -56,6 +65,7 @@ export function briefOf(scene: Scene): RolloutBrief {
     unfitCanaries: unfit.map(({ hostname }) => hostname),
     ...holdingFreezes(scene),
     ...(ignoring.length > 0 && { ignoredOn: namesOf(ignoring, world).slice(0, namedMax) }),
+    ...(blocked.length > 0 && { blockedOn: namesOf(blocked, world).slice(0, namedMax) }),
     ...(overdue.length > 0 && { overdue: overdue.toSorted().slice(0, namedMax) }),
   };
 }
@@ -74,11 +84,20 @@ function holdingFreezes(scene: Scene): Pick<RolloutBrief, "frozenBy" | "frozenOn
 
 /** Whether further reports of the candidate can be expected from another bolt. */
 function takesPart(scene: Scene, bolt: BoltId): boolean {
-  const { tooOld, reports, followedAt } = scene.room.state;
-  const { links, now, config } = scene.world;
-  if (!links.has(bolt) || tooOld.has(bolt)) return false;
+  const { tooOld, reports } = scene.room.state;
+  if (!scene.world.links.has(bolt) || tooOld.has(bolt)) return false;
   if (progressOf(scene, bolt) !== undefined) return reports.get(bolt)?.isIdle !== true;
+  return isJustBegun(scene.room.state, scene.world);
+}
+
+function isJustBegun({ followedAt }: RolloutsState, { now, config }: World): boolean {
   return now - (followedAt ?? now) <= firstReport.heartbeats * config.tier1Us + firstReport.moreUs;
+}
+
+/** Whether this bolt can neither judge machines nor report, or keeps machines waiting for a file that it lacks. */
+export function isBlocked(state: RolloutsState, world: World): boolean {
+  if (world.rollout === null) return false;
+  return whyNoWrites(world) !== null || (state.waiters.size > 0 && world.lacksFile() && !isJustBegun(state, world));
 }
 
 /** The first wave that has not passed, or the last one. A bolt that has restarted remembers what it saw pass. */
@@ -232,7 +251,10 @@ function holdingBolts(scene: Scene): readonly BoltId[] {
   const over = scene.orders.halts.length > 0 ? [] : wavesOverTolerance(scene);
   const isTroubled = (bolt: BoltId): boolean =>
     over.some((one) => (progressOf(scene, bolt)?.waves[one]?.troubled ?? 0) > 0);
-  return [...new Set([...behind, ...heededBolts(scene).filter(isTroubled)])];
+  // A machine that has moved keeps its former bolt from passing while the new one says that it bakes.
+  const asked = new Set(behind.flatMap((bolt) => progressOf(scene, bolt)?.asked.map(shortKey) ?? []));
+  const isAsked = (bolt: BoltId): boolean => progressOf(scene, bolt)?.baking.some((key) => asked.has(key)) === true;
+  return [...new Set([...behind, ...heededBolts(scene).filter((bolt) => isTroubled(bolt) || isAsked(bolt))])];
 }
 
 /** A canary that no bolt has is unfit, once all bolts that could have it have reported. */

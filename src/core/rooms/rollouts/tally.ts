@@ -8,7 +8,7 @@ import { reportLimits, type ReportedWave } from "../../protocol/rollout-reports.
 import type { CanaryState } from "../../protocol/rollouts.ts";
 import { shortKey } from "../../roster/rollout-rows.ts";
 import { dropWatch } from "./disk.ts";
-import { allBolts, progressOf, turnOf } from "./gate.ts";
+import { allBolts, heededBolts, progressOf, turnOf } from "./gate.ts";
 import { isBaking, isOverdue, judgeByRecord, setTrouble } from "./judging.ts";
 import type { Scene } from "./rollout.ts";
 import type { Watch } from "./state.ts";
@@ -33,6 +33,8 @@ export interface Tally {
   readonly frozen: Set<number>;
   /** The machines that have left this bolt, and that it still answers for. */
   readonly asked: EnvoyId[];
+  /** The waiters, without those that ran the candidate before a hold. */
+  keeping: number;
 }
 
 export function tallyOf(scene: Scene): Tally {
@@ -46,6 +48,7 @@ export function tallyOf(scene: Scene): Tally {
     due: rollout.plan.waves.map(() => []),
     frozen: new Set(),
     asked: [],
+    keeping: 0,
   };
   const answers = answersOfOthers(scene);
   const pauses = scene.world.pauses();
@@ -85,6 +88,7 @@ export function tallyOf(scene: Scene): Tally {
     }
     const isPaused = pauses.isPaused({ envoy, hostname });
     const isAwaited = !isOffline && (!isPaused || isFrozenLater(scene, pauses, envoy, hostname));
+    if (!isPaused || room.machines.get(envoy)?.health.fingerprint !== rollout.wanted(hostname)) tally.keeping++;
     if (isOffline) counts.off++;
     else if (isPaused) counts.paused = (counts.paused ?? 0) + 1;
     else tally.due[turnOf(scene, hostname, wave)]?.push(envoy);
@@ -129,10 +133,16 @@ interface Answers {
 }
 
 function answersOfOthers(scene: Scene): Answers {
-  const reports = allBolts(scene).flatMap((bolt) => (bolt === scene.world.self ? [] : (progressOf(scene, bolt) ?? [])));
+  const { room, world } = scene;
+  const others = allBolts(scene).filter((bolt) => bolt !== world.self);
+  const heeded = new Set(heededBolts(scene));
+  // A bolt that was given up, and reports no more, would say for ever that a machine bakes.
+  const current = others.filter(
+    (bolt) => heeded.has(bolt) || (world.links.has(bolt) && room.state.reports.get(bolt)?.isIdle !== true),
+  );
   return {
-    baking: new Set(reports.flatMap(({ baking }) => baking)),
-    judged: new Set(reports.flatMap(({ judged }) => judged)),
+    baking: new Set(current.flatMap((bolt) => progressOf(scene, bolt)?.baking ?? [])),
+    judged: new Set(others.flatMap((bolt) => progressOf(scene, bolt)?.judged ?? [])),
   };
 }
 

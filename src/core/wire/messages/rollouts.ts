@@ -31,5 +31,5 @@ export const reports: Codec<Request<"rollout-reports">, wire.RolloutReports> = c
 
 export const reportsReply: Codec<Reply<"rollout-reports">, wire.RolloutReportsReply> = codec(
   wire.RolloutReportsReplySchema,
-  { reports: list(report, reportLimits.reports), acceptsCaller: flag, isIdle: trueOrAbsent },
+  { reports: list(report, reportLimits.reports), acceptsCaller: flag, isIdle: trueOrAbsent, isBlocked: trueOrAbsent },
 );

@@ -405,7 +405,14 @@ export const policyVerbs = {
     role: "viewer",
     about: "The versions that were published.",
     input: noInput,
-    output: answer("policy-history", { versions: z.array(versionSchema), older: z.number() }),
+    output: answer("policy-history", {
+      versions: z.array(versionSchema),
+      older: z.number(),
+      isDisputed: z
+        .literal(true)
+        .exactOptional()
+        .describe("Another version may displace the live one. Publishing the live policy again settles that."),
+    }),
     request: () => ({ type: "config-history" }),
   }),
   "config-diff": verb({

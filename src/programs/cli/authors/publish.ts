@@ -48,13 +48,13 @@ export async function publishFolder(
   // Authors sign the plan too, so that of --staged is added before the signing.
   const policy = options.staged === true ? withPlan(written) : written;
   const folder = stacksReader(path);
-  const { versions } = await session.ask("config-history", {});
+  const { versions, isDisputed = false } = await session.ask("config-history", {});
   const row = versions.find(({ isLive }) => isLive);
   // An unchanged policy is still released again if the newest version was refused, or if the bolt has lost files of the
   // live one: a new release mends both.
   const isWhole = row?.tree === live.tree && row.lacks === undefined && versions.at(-1)?.refusedFor === null;
-  // It also settles a conflict with versions that were published beside the live one.
-  const isSound = isWhole && !versions.some(({ isRival }) => isRival === true);
+  // It also settles a conflict with other versions. An earlier release tells only of rivals.
+  const isSound = isWhole && !isDisputed && !versions.some(({ isRival }) => isRival === true);
   if (
     bodyDigest(policy) !== bodyDigest(live.policy) ||
     options.on !== undefined ||
@@ -83,7 +83,9 @@ async function needsNewRollout(session: Session, { now }: PublishOptions, { plan
 export async function rollBack(session: Session, options: PublishOptions, named: string): Promise<Published | null> {
   const live = withAuthors(await fetchLive(session));
   const old = await fetchVersion(session, named);
-  if (bodyDigest(old.policy) === bodyDigest(live.policy)) throw new Refused(versionIsLive(old.version));
+  const isLive = bodyDigest(old.policy) === bodyDigest(live.policy);
+  if (isLive && (await session.ask("config-history", {})).isDisputed !== true)
+    throw new Refused(versionIsLive(old.version));
   // Its signatures vouch for the old version only if they are complete, and made under today's list or a predecessor.
   const isOurs = old.standing?.missing === 0 && live.standing.lists.includes(old.standing.list);
   requireVouched(session, old, isOurs ? releaseSigners(old, live) : [], options, true);

@@ -49,7 +49,8 @@ export function noteHandedOn(session: Session, keepers: readonly string[] = []):
   else
     session.note(
       "Warning: no other bolt has a complete copy of this server's journal. " +
-        "To save it, run `vigocli audit export` here.",
+        "To save it, run `vigocli audit export` here. " +
+        "If you removed machines or revoked tokens here while it was cut off, repeat that on another bolt.",
     );
 }
 

@@ -91,7 +91,8 @@ test("the check fails at a halt without quoting a machine, and warns of a bolt t
 
 test.each([
   ["frozenOn", /a freeze that is in force on west-1.*config freezes on bolt west-1/su],
-  ["ignoredOn", /ignored on west-1 because of policy.accept.*on bolt west-1, and repeat/su],
+  ["ignoredOn", /ignored on west-1 because of policy.accept.*on bolt west-1, and resume/su],
+  ["blockedOn", /west-1, which cannot write or lacks a file.*doctor on bolt west-1/su],
 ])("the status names another bolt that holds the rollout (%s)", async (field, text) => {
   const rollout = { ...running, [field]: ["west-1"] };
   const { out, err } = await runAt("rollout status", () => json({ type: "rollout", rollout }));

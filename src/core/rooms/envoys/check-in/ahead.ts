@@ -9,10 +9,9 @@ import type { BoltId } from "../../../kernel/id.ts";
 import { mark } from "../../../kernel/mark.ts";
 import { ofMs } from "../../../kernel/time.ts";
 import { heldLimits, type HeldVersion } from "../../../protocol/policy.ts";
-import { prefaceOf } from "../../../roster/policy-order.ts";
 import { hasDeparted } from "../../../roster/view.ts";
 import type { Ahead, CallId, World } from "../../context.ts";
-import { isAhead, isLastWordHere, readMark } from "../../marks.ts";
+import { isAhead, isLastWordHere, isUnsettledTakeover, readMark } from "../../marks.ts";
 import type { CheckedInEnvoy } from "../records/presence.ts";
 import type { EnvoysContext, EnvoysRoom } from "../state.ts";
 
@@ -104,17 +103,6 @@ function heldByLastRun(
   if (!hasLostRuns && !ahead.has(envoy) && !isUnsettledTakeover(world)) return null;
   if (lacksRun) return untold;
   return health.fingerprint === fingerprint ? { version: health.policyVersion, published: null } : null;
-}
-
-/** Whether a bolt counts as dead, and the served version was published before that was known. */
-function isUnsettledTakeover({ roster, policy, self }: World): boolean {
-  const view = roster.view();
-  const row = policy?.row ?? null;
-  const named = row === null ? [] : (prefaceOf(roster.index, row)?.fenced ?? []);
-  return [...view.fenced].some(
-    ([bolt, takeovers]) =>
-      bolt !== self && !hasDeparted(view, bolt) && !named.some(({ takeover }) => takeovers.includes(takeover)),
-  );
 }
 
 /** What was ahead when it was shown, and still is. */

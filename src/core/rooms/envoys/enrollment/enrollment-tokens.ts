@@ -3,8 +3,9 @@
  * This bolt signs them and remembers them until they expire; the owner of a hostname counts their uses (EN-2).
  *
  * The maker of a token revokes it: its PROFILE names the id to every owner until the token would have expired (EN-7).
- * When the maker is away, or has forgotten the token, the bolt that is asked does so, by its text or a keeper's note.
+ * When the maker is away or refuses, the bolt that is asked does so, by the token's text or a keeper's note.
  * Earlier releases know only that way. The revocation also enters the removal log, which no restore takes back.
+ * When the PROFILE is full, it enters only the log.
  *
  *   request --who made it?--> the maker --stored--> named in its PROFILE
  *                             away or unknown, terms known --stored here--> named in this bolt's PROFILE
@@ -41,6 +42,7 @@ import {
   type OperatorCaller,
 } from "../state.ts";
 import { announce, expectEntry } from "../removals/log-writer.ts";
+import type { Announcement } from "../removals/removals-state.ts";
 import { forgottenUses } from "../removals/token-uses.ts";
 import { usesAtAbsent } from "./kept-tokens.ts";
 import { openTokens, tokensSetting } from "./token-store.ts";
@@ -265,10 +267,8 @@ export function onRelayedRevoke(
   ctx: EnvoysContext,
 ): void {
   const caller: OperatorCaller = { type: "admin", call };
-  const refusal = outcome.ok && outcome.reply.type === "refused" ? outcome.reply.refusal : null;
-  // The maker may have forgotten the token since it listed it, by a restore.
-  if (!outcome.ok || refusal?.code === "VOUCHER_UNKNOWN") return revokeForMaker(room, caller, token, dryRun, ctx);
-  if (refusal !== null) return refuse(caller, refusal, ctx);
+  // The maker may be unable to write, or may have forgotten the token since it listed it, by a restore.
+  if (!outcome.ok || outcome.reply.type === "refused") return revokeForMaker(room, caller, token, dryRun, ctx);
   answerRevoked(room, caller, token, dryRun, ctx);
 }
 
@@ -308,11 +308,16 @@ function storeRevoked(
   ctx: EnvoysContext,
 ): void {
   const { world } = ctx;
-  const open = openTokens(room, world);
-  const refusal = whyNotRevoke(token, open, world);
+  const others = openTokens(room, world).filter((one) => one.isRevoked && one.id !== token.id);
+  const isFull = others.length >= enrollmentTokenLimits.revoked;
+  // A peer that is refused revokes the token itself.
+  const refusal =
+    whyNoWrites(world) ??
+    (isFull && caller.type === "peer" ? refusals.tooManyRevoked(enrollmentTokenLimits.revoked) : null);
   if (refusal !== null) return refuse(caller, refusal, ctx);
   const answer = revokedEnrollmentToken(token, world);
   if (dryRun) return answerRevoked(room, caller, answer, dryRun, ctx);
+  if (isFull) return logRevocation(room, { call: caller.call, isOnlyLogged: true }, answer, ctx);
   // A token that is revoked already is stored again, because the first write may not be on disk yet.
   const revoked = { ...token, isRevoked: true };
   const held = rememberedTokens(room, world);
@@ -320,12 +325,6 @@ function storeRevoked(
   const isNew = !held.some((one) => one.id === token.id && one.isRevoked);
   room.tokens = isKnown ? held.map((one) => (one.id === token.id ? revoked : one)) : [...held, revoked];
   ctx.store([tokensSetting(room)], [], { type: "revoked", forCall: caller.call, caller, token: answer, isNew });
-}
-
-function whyNotRevoke({ id }: KeptEnrollmentToken, open: readonly KeptEnrollmentToken[], world: World): Refusal | null {
-  const revoked = open.filter((one) => one.isRevoked && one.id !== id).length;
-  const isFull = revoked >= enrollmentTokenLimits.revoked;
-  return whyNoWrites(world) ?? (isFull ? refusals.tooManyRevoked(enrollmentTokenLimits.revoked) : null);
 }
 
 /** Called when the revocation is on disk: the PROFILE names it from now on. */
@@ -372,11 +371,22 @@ function answerRevoked(
   ctx: EnvoysContext,
 ): void {
   if (caller.type === "peer") return ctx.respond(caller.call, { type: "accepted" });
+  if (dryRun) return ctx.respond(caller.call, revokedAnswer(token, dryRun));
+  logRevocation(room, { call: caller.call }, token, ctx);
+}
+
+function logRevocation(
+  room: EnvoysRoom,
+  waiting: Omit<Announcement, "answer">,
+  token: RevokedEnrollmentToken,
+  ctx: EnvoysContext,
+): void {
+  announce(room, [{ type: "revocation", token: token.id }], { ...waiting, answer: revokedAnswer(token, false) }, ctx);
+}
+
+function revokedAnswer(token: RevokedEnrollmentToken, dryRun: boolean): Announcement["answer"] {
   const { id, issuer, issuerName, pattern, count, expiresMs } = token;
-  const revoked = { id, issuer, issuerName, pattern, count, expiresMs };
-  const answer = { type: "token-revoked", token: revoked, dryRun } as const;
-  if (dryRun) return ctx.respond(caller.call, answer);
-  announce(room, [{ type: "revocation", token: id }], { call: caller.call, answer }, ctx);
+  return { type: "token-revoked", token: { id, issuer, issuerName, pattern, count, expiresMs }, dryRun };
 }
 
 function revokedEnrollmentToken(token: KeptEnrollmentToken, world: World): RevokedEnrollmentToken {

@@ -16,7 +16,7 @@ import type { PeerReply, PeerRequest } from "../../../protocol/peer.ts";
 import type { CallId, World } from "../../context.ts";
 import { isMemberKey, keepersOf } from "../../keepers.ts";
 import { whyNoWrites } from "../../storage.ts";
-import { forgottenUses } from "../removals/token-uses.ts";
+import { forgottenUses, usesAtPrimary } from "../removals/token-uses.ts";
 import type { EnvoysContext, EnvoysRoom, TokenNotes } from "../state.ts";
 import { openTokens, savedEnrollmentTokens, tokensSetting } from "./token-store.ts";
 import { wholeUpTo } from "../../copy-keeper.ts";
@@ -187,7 +187,7 @@ export function followPrimaries(room: EnvoysRoom, ctx: EnvoysContext): void {
     const { id, issuer, heir } = note;
     if (!fenced.has(issuer) || namings.get(issuer)?.standby !== world.self) return [];
     if (heir !== world.self && (!isMemberKey(issuer, world) || world.links.has(issuer))) return [];
-    const there = room.pair.walks.get(issuer)?.uses?.get(id) ?? 0;
+    const there = usesAtPrimary(room, id, issuer);
     const spent = there + room.ledger.usesOf(id) + forgottenUses(room, id, world);
     return { ...note, heir: world.self, spent: Math.max(spent, note.spent) };
   });
@@ -223,9 +223,9 @@ function isAbsent(bolt: BoltId, silent: readonly BoltId[], world: World): boolea
 }
 
 /** The uses of a token in the copies of primaries that are absent, and so do not count them for a list themselves. */
-export function usesAtAbsent({ pair }: EnvoysRoom, token: string, silent: readonly BoltId[], world: World): number {
-  return [...pair.walks].reduce(
-    (sum, [primary, { uses }]) => sum + (isAbsent(primary, silent, world) ? (uses?.get(token) ?? 0) : 0),
+export function usesAtAbsent(room: EnvoysRoom, token: string, silent: readonly BoltId[], world: World): number {
+  return [...room.pair.walks.keys()].reduce(
+    (sum, primary) => sum + (isAbsent(primary, silent, world) ? usesAtPrimary(room, token, primary) : 0),
     0,
   );
 }

@@ -49,7 +49,7 @@ export function onTakeOutLookedUp(
   const [highest] = room.ledger.log.removalsOf(first.envoy);
   const isNew = first.state !== "removed" || (highest !== undefined && isUndone(highest, ctx.world));
   const left = boltsToCall(first, isNew, heldRecords(replies), ctx.world);
-  if (left.length === 0) return refuse(caller, refusals.alreadyRemoved(first.hostname), ctx);
+  if (left.length === 0) return refuse(caller, refusals.alreadyRemoved(first.hostname, missing), ctx);
   const { envoy, hostname, placement } = first;
   const last = isNew ? endedByRemoval(placement, ctx.world.wallMs) : placement;
   const order = { envoy, hostname, last, kind, dryRun };

@@ -52,7 +52,10 @@ function verdictOn(
   const [removal] = ending;
   if (removal === undefined) return null;
   const isOfThisSpanner = givenIn === world.roster.view().genesis;
-  return { removal, isLifted: ending.every((one) => isUndone(one, world) || (one.isFormer && isOfThisSpanner)) };
+  // A server that was restored to the time before its join may have given the placement itself, before the removal.
+  const isEnrolledApart = ({ isFormer, last }: KnownRemoval): boolean =>
+    isFormer && isOfThisSpanner && placement.owner !== last.owner;
+  return { removal, isLifted: ending.every((one) => isUndone(one, world) || isEnrolledApart(one)) };
 }
 
 /** The record that the log demands in place of this one; null when it stands. */

@@ -99,7 +99,11 @@ export function announce(
   ctx: EnvoysContext,
 ): void {
   const { writer } = room.removals;
-  if (whyNoWrites(ctx.world) !== null) return answerUntold([waiting], ctx);
+  if (whyNoWrites(ctx.world) !== null) {
+    // A standby may come back, and only this bolt's entry can say that a removal is final.
+    if (ctx.world.storeFailed === null && waiting.isOnlyLogged !== true) writer.queued = writer.queued.concat(entries);
+    return answerUntold([waiting], ctx);
+  }
   writer.queued = writer.queued.concat(entries);
   writer.waiting.push(waiting);
   flush(room, ctx);
@@ -238,6 +242,7 @@ export function onOfferReply(
   const { offer: number, bolt, isFirst } = sent;
   const offer = required(writer.offers.get(number), "a reply came for no offer");
   if (isFirst && outcome.ok && keepsNoLog(outcome.reply)) {
+    if (offer.waiting.some(({ isOnlyLogged }) => isOnlyLogged)) offer.missed.add(bolt);
     for (const request of offer.waiting.flatMap(({ order }) => order ?? [])) {
       offer.open++;
       ctx.call({ bolt }, { type: "take-out", request }, offerTimeout, { ...sent, isFirst: false });
@@ -251,8 +256,7 @@ export function onOfferReply(
 
 function answerUntold(waiting: readonly Announcement[], ctx: EnvoysContext): void {
   for (const one of waiting) {
-    // An undoing is nothing but its entries.
-    if (one.answer.type === "removals-undone") ctx.refuse(one.call, failedWrite(ctx.world.storeFailed ?? "full"));
+    if (one.isOnlyLogged === true) ctx.refuse(one.call, failedWrite(ctx.world.storeFailed ?? "full"));
     else answer([one], new Set(otherMembers(ctx.world)), ctx);
   }
 }

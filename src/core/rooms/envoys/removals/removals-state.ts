@@ -25,6 +25,8 @@ export interface Announcement {
   readonly answer: AdminAnswer;
   /** The removal of an envoy, as bolts without a log understand it. */
   readonly order?: TakeOut;
+  /** The order is nothing but its entries, so it fails with them, and misses the bolts without a log. */
+  readonly isOnlyLogged?: true;
 }
 
 /** This bolt's own entries on their way into the log; see log-writer.ts. */

@@ -61,7 +61,7 @@ export function undoRemovals(room: EnvoysRoom, call: CallId, request: UndoRemova
     );
   if (dryRun || entries.length === 0) return ctx.respond(call, answer);
   mark("a cut undid removals of machines");
-  announce(room, entries, { call, answer }, ctx);
+  announce(room, entries, { call, answer, isOnlyLogged: true }, ctx);
 }
 
 /** The rank of the cut's newest row. A bolt that held that row, or a later one, had at least this rank. */

@@ -6,7 +6,9 @@
  * spanner), the walk also takes over which envoys were removed and which hostnames are taken (SB-35). When the copy has
  * changed, the walk is repeated, at most once in a tier-2 interval.
  */
+import { placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
 import { required } from "../../../kernel/assert.ts";
+import { append } from "../../../kernel/collections.ts";
 import type { BoltId } from "../../../kernel/id.ts";
 import { after } from "../../../kernel/time.ts";
 import type { KeptStatus } from "../../../protocol/copy.ts";
@@ -16,8 +18,9 @@ import { isLost } from "../../../roster/view.ts";
 import type { World } from "../../context.ts";
 import { whyNoWrites } from "../../storage.ts";
 import { recordFrom } from "./copy-lookup.ts";
-import type { CopyWalk } from "./pair-state.ts";
+import type { CopiedUse, CopyWalk } from "./pair-state.ts";
 import { writeRecords } from "../records/record-writer.ts";
+import { usesAtPrimary } from "../removals/token-uses.ts";
 import type { EnvoysContext, EnvoysRoom } from "../state.ts";
 
 const pageRecords = 500;
@@ -47,7 +50,7 @@ export function continueWalks(room: EnvoysRoom, ctx: EnvoysContext): boolean {
     const isOfLost = isLost(roster.view(), primary);
     const isOutdated = last?.isOfLost !== isOfLost || (last.position !== position && last.againAt <= now);
     if (!isOutdated || (last !== undefined && last.next !== null)) continue;
-    const begun = { next: "", isLoading: false, counting: new Map<string, number>(), uses: last?.uses ?? null };
+    const begun = { next: "", isLoading: false, counting: new Map<string, CopiedUse[]>(), uses: last?.uses ?? null };
     walks.set(primary, { ...begun, position, isOfLost, againAt: after(now, config.tier2Us) });
   }
   for (const [primary, walk] of walks) loadPage(primary, walk, room, ctx);
@@ -71,8 +74,7 @@ export function onCopyPage(room: EnvoysRoom, primary: BoltId, page: LoadPage, ct
   if (page.type !== "scan") walk.position = -1;
   const { writes, next } = page.type === "scan" ? page : { writes: [], next: null };
   const copied = writes.flatMap((write) => (write.type === "envoy" ? [write.record] : []));
-  for (const id of copied.flatMap(({ token, earlierTokens = [] }) => earlierTokens.concat(token ?? [])))
-    walk.counting.set(id, (walk.counting.get(id) ?? 0) + 1);
+  for (const record of copied) countUses(walk, record);
   const free =
     walk.isOfLost && ctx.world.storeFailed === null ? copied.filter(({ envoy }) => !room.writing.has(envoy)) : [];
   writeRecords(
@@ -86,13 +88,22 @@ export function onCopyPage(room: EnvoysRoom, primary: BoltId, page: LoadPage, ct
   loadPage(primary, walk, room, ctx);
 }
 
+function countUses({ counting }: CopyWalk, record: EnvoyRecord): void {
+  const { envoy, token, earlierTokens = [], state } = record;
+  const final = { envoy, fence: Number.MAX_SAFE_INTEGER };
+  for (const id of earlierTokens) append(counting, id, final);
+  if (token !== null)
+    append(counting, token, state.type === "removed" ? final : { envoy, fence: placementOf(record).fence });
+}
+
 /** The uses of a token at the primaries that this bolt replaces; null until they are counted. */
-export function usesInCopies({ pair }: EnvoysRoom, token: string, world: World): number | null {
+export function usesInCopies(room: EnvoysRoom, token: string, world: World): number | null {
+  const { pair } = room;
   if (replacedCopies(world).some(({ primary }) => !pair.walks.has(primary))) return null;
   let sum = 0;
-  for (const { uses } of pair.walks.values()) {
+  for (const [primary, { uses }] of pair.walks) {
     if (uses === null) return null;
-    sum += uses.get(token) ?? 0;
+    sum += usesAtPrimary(room, token, primary);
   }
   return sum;
 }

@@ -47,9 +47,9 @@ export interface CopyWalk {
   /** The earliest time for another walk after the copy has changed. */
   readonly againAt: Micros;
   /** The uses of each token that this walk has counted so far. */
-  readonly counting: Map<string, number>;
+  readonly counting: Map<string, CopiedUse[]>;
   /** The uses by the last walk that has ended; null before the first. */
-  uses: ReadonlyMap<string, number> | null;
+  uses: ReadonlyMap<string, readonly CopiedUse[]> | null;
 }
 
 export interface CopiedCheckIn {
@@ -125,4 +125,10 @@ export function pairReport({ informed, asking, conflicts }: PairState, world: Wo
     informed: informed.size,
     conflicts,
   };
+}
+
+/** An `envoys replace` above `fence` gives this use of a token back. */
+export interface CopiedUse {
+  readonly envoy: EnvoyId;
+  readonly fence: number;
 }

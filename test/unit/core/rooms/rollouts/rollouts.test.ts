@@ -398,6 +398,14 @@ test("WV-118 after a machine's halt the change may go in waves again, and not to
   expect(publishBeside(fleet, "bad")).toBe("published");
 });
 
+test("WV-118 after a halt for silence the change may not even go in waves, since its machine would count as off", () => {
+  const fleet = new RolloutBench({ west: ["a", "b"] });
+  fleet.machine("a").does = (says) => (says === "bad" ? "dies" : "well");
+  fleet.publish("west", "bad", inOrder);
+  fleet.pass(8);
+  expect([publishBeside(fleet, "bad"), publishBeside(fleet, "fixed")]).toEqual([undecided, "published"]);
+});
+
 test("WV-119 a machine whose run never ends is named at every bolt, and a hold goes on without it", () => {
   const fleet = new RolloutBench({ west: ["a", "b"], east: ["c"] });
   fleet.machine("a").losesReports = true;

@@ -133,6 +133,20 @@ test("EN-7 with its text a token is revoked while its maker is away, and stays s
   expect(comes("web4.b1.example.com")).toBe(false);
 });
 
+test("EN-7 more tokens can be revoked than a PROFILE names, and stay so after a restart", () => {
+  const bolt = new Bench("north").bolt("north");
+  for (let count = 0; count <= enrollmentTokenLimits.revoked; count++) {
+    const made = bolt.execute({ type: "token-create", pattern: "*", count: 1, ttlMs: 600_000, dryRun: false });
+    if (made.type !== "token-created" || made.token === null) throw new Error("no token");
+    const token = enrollmentTokenId(made.token);
+    expect(codeOf(bolt.execute({ type: "token-revoke", token, terms: null, dryRun: false }))).toBe("token-revoked");
+  }
+  bolt.crash();
+  bolt.boot();
+  const list = bolt.execute({ type: "token-list" });
+  expect(list.type === "token-list" && new Set(list.tokens.map(({ isRevoked }) => isRevoked))).toEqual(new Set([true]));
+});
+
 test("a bolt has so many open tokens and no more", () => {
   const verdict = three();
   const make = (): string =>
