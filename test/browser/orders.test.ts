@@ -104,6 +104,14 @@ test("OR-3 a rollback shows its changes anew when somebody has published meanwhi
   await expectSaid("config history", "back to version 1");
 });
 
+test("a rollback warns that frozen machines keep their version", async () => {
+  await said("config freeze --reason incident");
+  await ann.visit("/policy?version=2");
+  await ann.begin("Roll back");
+  await ann.sees("Frozen and held machines keep their version");
+  await said("config unfreeze");
+});
+
 test("the policy is applied to one envoy, to those of a bolt, and to those of a filter", async () => {
   for (const path of [envoyPage, await pageOf("west"), "/envoys?q=web", "/envoys?q=web&reachability=online"]) {
     await bob.visit(path);

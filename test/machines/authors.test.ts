@@ -124,7 +124,9 @@ test("AU-7 AU-15 a second author signs from an ssh-agent, and the spare replaces
   write(home("stacks"), "three, corrected");
   const overtaken = waitingIn(await cli("config propose"));
   write(home("stacks"), "four");
-  const waiting = waitingIn(await cli("config publish"));
+  const proposed = await cli("config publish --wait");
+  expect(proposed).toMatch(/^4 .*AUTHOR_NEEDED/su);
+  const waiting = waitingIn(proposed);
   expect(await cli(waiting)).toMatch(/^4 .*can be signed by spare, bob/su);
   expect(await cli(waiting, "east", asBob)).toMatch(/^0 .*signed by anna.*says the same.*\+ four/su);
   await soon(motd).toBe("four");

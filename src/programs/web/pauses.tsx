@@ -73,12 +73,27 @@ function Outcome({ of, says }: { of: VerbAnswer<"config-freeze">; says: string }
       <p>
         <b>{says}</b> {of.pauses.map(pauseText).join("; ")}
       </p>
+      {of.left.map((one) => (
+        <p key={one.id}>
+          <State shape="warn">Still in force:</State> {pauseText(one)}
+        </p>
+      ))}
       {of.missing.length > 0 && (
         <p>
           <State shape="warn">Not heard:</State> {of.missing.map(unheardText).join("; ")}.
         </p>
       )}
     </>
+  );
+}
+
+/** The warning of a publish, a rollback or an abort that some machines will not get for now. */
+export function KeptBack({ by }: { by: VerbAnswer<"config-rollback">["pauses"] }): JSX.Element | null {
+  if (by === undefined) return null;
+  return (
+    <p>
+      <State shape="warn">Frozen and held machines keep their version:</State> {by.first.map(pauseText).join("; ")}
+    </p>
   );
 }
 

@@ -20,7 +20,7 @@ import { Blank, Cli, Facts, Head, Headings, Part, State, Trouble, Waiting } from
 import { printable } from "./printable.ts";
 import { Action } from "./orders/action.tsx";
 import type { Order } from "./orders/use-order.ts";
-import { AllPauses, freeze } from "./pauses.tsx";
+import { AllPauses, freeze, KeptBack } from "./pauses.tsx";
 import { Rollout } from "./rollout.tsx";
 import { ChangeTable, VersionChanges } from "./version-changes.tsx";
 import { view } from "./view.ts";
@@ -212,6 +212,7 @@ function RollbackPreview({ of }: { of: VerbAnswer<"config-rollback"> }): JSX.Ele
         </b>
       </p>
       {warning !== null && <p class="state warn">{warning}</p>}
+      <KeptBack by={of.pauses} />
       {of.unseen !== null && <State shape="warn">Version {of.unseen} has not arrived here, and is not compared.</State>}
       <ChangeTable changes={of.changes} more={of.more} />
       {of.preview?.texts

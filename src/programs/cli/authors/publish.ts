@@ -82,6 +82,8 @@ async function needsNewRollout(session: Session, { now }: PublishOptions, { plan
 /** Signs the policy of an old version again, and publishes it as a new version. */
 export async function rollBack(session: Session, options: PublishOptions, named: string): Promise<Published | null> {
   const live = withAuthors(await fetchLive(session));
+  if ((options.aborts ?? live.version) !== live.version)
+    throw new Refused(planChanged(`version ${live.version} was published since`));
   const old = await fetchVersion(session, named);
   const isLive = bodyDigest(old.policy) === bodyDigest(live.policy);
   if (isLive && (await session.ask("config-history", {})).isDisputed !== true)

@@ -86,7 +86,7 @@ function attachPublish(command: Command, host: CliHost, publish: Publish): void 
     .option("--wait", waitHelp, false);
   attach<PublishOptions>(command, host, async (session, typed, [version]) => {
     const published = await publish(session, await prepare(session, typed), version);
-    if (typed.wait === true && published !== null) await waitForVersion(session, published);
+    if (typed.wait === true && !typed.dryRun) await waitForVersion(session, published);
   });
 }
 

@@ -298,7 +298,7 @@ export function showPublished(
       ...behindOf(published),
       ...unheardOf(published),
       ...displacedOf(published),
-      ...rollbackOf(published),
+      ...((signatures?.missing ?? 0) > 0 ? [] : rollbackOf(published)),
       ...(unmatched === undefined ? [] : [["warning", unmatchedText(unmatched)] as const]),
       ...warningsOf(published),
       ...facts,

@@ -51,7 +51,25 @@ export function addRolloutCommands(root: Command, host: CliHost): void {
     if (wait && session.options.watch)
       throw badUsage("--wait and --watch exclude each other.", "--wait", "use only one of them");
     const { rollout } = await session.ask("rollout-status", {});
-    showRollout(session, wait && rollout !== null ? await waitForRollout(session, rollout) : rollout);
+    if (!wait || rollout === null) return showRollout(session, rollout);
+    const last = await waitForRollout(session, rollout);
+    if (last.version === rollout.version) return showRollout(session, last);
+    // The next rollout has begun already, so the counts of this one are gone.
+    const { version, base, row, comment, bolt, startedMs, waveCount, leftOut } = rollout;
+    const none = { waves: [], halts: [], heldBy: [], unfitCanaries: [], canaries: [], waitingFor: [], keeping: 0 };
+    showRollout(session, {
+      version,
+      base,
+      row,
+      comment,
+      bolt,
+      startedMs,
+      waveCount,
+      leftOut,
+      ...none,
+      state: "finished",
+      wave: waveCount,
+    });
   });
   addOrders(group, host);
   const abort = asSigning(group.command("abort"))
@@ -61,7 +79,7 @@ export function addRolloutCommands(root: Command, host: CliHost): void {
   withExample(abort, "vigocli rollout abort --wait");
   attach<PublishOptions>(abort, host, async (session, options, [version]) => {
     const published = await abortRollout(session, options, numberOf(version));
-    if (options.wait === true && published !== null) await waitForVersion(session, published);
+    if (options.wait === true && !options.dryRun) await waitForVersion(session, published);
   });
 }
 

@@ -16,15 +16,24 @@ import { pauseWords } from "../../../adapters/wording/pause-text.ts";
 
 export const waitHelp = "wait until the machines have it; exit 7 if its rollout halts";
 
+const namedMax = 3;
+/** The failing machines whose last runs are read, one request each. */
+const examinedMax = 100;
+
 type Named = Pick<RolloutJson, "version" | "row">;
 
 /** The result once the wait is over, or else a line about its progress. */
 type Look<Result> = { readonly result: Result } | { readonly progress: string };
 
-export async function waitForVersion(session: Session, published: Answer<"config-publish">): Promise<void> {
+/** `published` is null for a proposal. */
+export async function waitForVersion(session: Session, published: Answer<"config-publish"> | null): Promise<void> {
+  if (published === null) {
+    const message = "The proposal is stored, but no machine gets it until another author has signed it.";
+    throw new Refused({ code: "AUTHOR_NEEDED", message, next: "vigocli config history" });
+  }
   // A version that was live already may be in the midst of its rollout.
   const isStaged = published.rollout !== undefined || (!published.isNew && (await hasRollout(session, published)));
-  if (!isStaged) return waitForMachines(session, published.version);
+  if (!isStaged) return waitForMachines(session, published);
   const { waves } = await waitForRollout(session, published);
   const off = waves.reduce((sum, wave) => sum + wave.off, 0);
   session.note(`The rollout of version ${published.version} has finished.`);
@@ -72,11 +81,12 @@ function runningText(rollout: RolloutJson): string {
 }
 
 /** For a version without waves: waits until all bolts that answer serve it, and their online machines have run it. */
-async function waitForMachines(session: Session, version: number): Promise<void> {
+async function waitForMachines(session: Session, { version, tree }: Answer<"config-publish">): Promise<void> {
   const some = (filter: VerbInput<"envoys">): Promise<Answer<"envoys">> =>
-    session.ask("envoys", { ...filter, source: "fanout", limit: 3 });
-  const last = await waitUntil<Answer<"envoys">>(session, "vigocli config status", async () => {
-    const { bolts } = await session.ask("config-status", {});
+    session.ask("envoys", { source: "fanout", limit: namedMax, ...filter });
+  const last = await waitUntil<Answer<"envoys"> | "replaced">(session, "vigocli config status", async () => {
+    const { bolts, live } = await session.ask("config-status", {});
+    if (live !== null && live.version >= version && live.tree !== tree) return { result: "replaced" };
     const behind = bolts.filter(({ missing, serves }) => missing === null && (serves?.version ?? 0) < version);
     if (behind.length > 0) return { progress: `Waiting for ${behind.map(({ name }) => name).join(", ")}.` };
     // While the bolt works out the catalogs of a large policy, it calls no machine pending.
@@ -84,11 +94,20 @@ async function waitForMachines(session: Session, version: number): Promise<void>
     if (unknown.envoys.length > 0) return { progress: "Waiting for the server to determine each machine's version." };
     const pending = await some({ policyState: "pending", reachability: "online" });
     if (pending.envoys.length > 0) return { progress: `Waiting for ${hostnamesIn(pending)}.` };
-    const failing = await some({ status: ["failed", "degraded"], reachability: "online" });
+    const failing = await some({
+      status: ["failed", "degraded"],
+      reachability: "online",
+      policyState: "applied",
+      limit: examinedMax,
+    });
     const envoys = await refusingEarlier(session, failing, version);
     if (envoys.length === 0) return { result: pending };
     return { progress: `Waiting for ${hostnamesIn({ ...failing, envoys, next: null })}.` };
   });
+  if (last === "replaced") {
+    const message = `Version ${version} was replaced by another version before all machines were seen to have it.`;
+    throw new Refused({ code: "ROLLOUT_ENDED", message, next: "vigocli config history" });
+  }
   if (!last.complete) throw unanswered(missingIn(last));
   session.note(`The online machines have version ${version}.`);
   const off = await some({ policyState: "pending" });
@@ -98,7 +117,7 @@ async function waitForMachines(session: Session, version: number): Promise<void>
 }
 
 /**
- * The machines whose last run refuses a version before this one. A machine that has taken a version back runs the base
+ * The first machines whose last run refuses a version before this one. A machine that has taken a version back runs the base
  * already, so an abort does not make it pending. Only its next run tells how it is.
  */
 async function refusingEarlier(
@@ -111,6 +130,7 @@ async function refusingEarlier(
     const answer = await session.ask("runs", { envoy: one.envoy, limit: 1 }).catch(refusalIn);
     const run = "runs" in answer ? answer.runs[0] : undefined;
     if (run?.number === one.lastRun && (run.refusedPolicy ?? version) < version) refusing.push(one);
+    if (refusing.length === namedMax) break;
   }
   return refusing;
 }

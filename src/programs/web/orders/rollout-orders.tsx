@@ -4,6 +4,7 @@ import type { RolloutJson } from "../../../adapters/status/rollout-json.ts";
 import { haltText } from "../../../adapters/status/rollout-text.ts";
 import { countText } from "../../../adapters/wording/amount-text.ts";
 import { commandFor, optionText } from "../command.ts";
+import { KeptBack } from "../pauses.tsx";
 import { ChangeTable } from "../version-changes.tsx";
 import { Action } from "./action.tsx";
 import type { Order } from "./use-order.ts";
@@ -80,6 +81,7 @@ function abort({ version, base }: RolloutJson): Order<"rollout-abort"> {
           </b>{" "}
           The machines that have version {version} go back at once.
         </p>
+        <KeptBack by={answer.pauses} />
         <ChangeTable changes={answer.changes} more={answer.more} />
       </>
     ),

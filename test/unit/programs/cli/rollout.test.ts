@@ -168,6 +168,27 @@ test("--wait waits for the next run of a machine that had taken the aborted vers
   expect(err).not.toContain("Failing");
 });
 
+test("--wait without waves ends with 7 once another version is live", async () => {
+  const told = { version: 12, row: null, tree: "ab", isNew: true, unseen: null, dryRun: false, changes: [], more: 0 };
+  const live = { version: 13, row: null, tree: "cd" };
+  const { code, err } = await runAt("config publish --wait --yes", (verb) =>
+    json(
+      verb === "config-publish"
+        ? { type: "published", ...told }
+        : { type: "policy-status", live, bolts: [], complete: true },
+    ),
+  );
+  expect(`${code} ${err}`).toMatch(/^7 .*Version 12 was replaced/su);
+});
+
+test("status --wait shows the rollout that it has waited for, also if the next has begun", async () => {
+  const later = [running];
+  const { out } = await runAt("rollout status --wait -o json", () =>
+    json({ type: "rollout", rollout: later.shift() ?? { ...running, version: 13, base: 12 } }),
+  );
+  expect(out).toMatch(/"version": ?12.*"state": ?"finished"/su);
+});
+
 test("a rollback, which would reach all machines at once, does not take --staged", async () => {
   expect(await runAt("config rollback 3 --staged --yes")).toMatchObject({ code: 2, asked: [] });
   const isTaken = (staging: string): boolean =>
