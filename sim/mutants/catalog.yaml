@@ -806,8 +806,6 @@ subtle:
     in: src/core/rooms/envoys/enrollment/kept-tokens.ts
     replace: "!isMemberKey(bolt, world) || silent.includes(bolt);"
     with: "silent.includes(bolt);"
-
-# The last draw by someone who had read neither oracles nor this file, two for each promise.
   replace-frees-earlier-token:
     bug: "Breaks: envoys replace gives back only the use of the machine's last token."
     in: src/core/rooms/envoys/removals/token-uses.ts
@@ -818,6 +816,8 @@ subtle:
     in: src/core/rooms/policy/versions.ts
     replace: isUnsettledTakeover(world)) return true;
     with: false) return true;
+
+# The last draw by someone who had read neither oracles nor this file, two for each promise.
 blind:
   dry-revoke-marks-token:
     bug: "P1: after a dry run of `envoys token revoke` the token is listed as revoked, and after the next token write and a restart it admits nobody."

@@ -213,6 +213,11 @@ export class SimEnvoy implements AgentPorts {
     return this.isUp() && !this.ignoresRedirects && !this.isSlow() && !this.isCutOff();
   }
 
+  /** From when no hold keeps it from runs. The manual lets an agent wait 10 s for its bolt after the last one. */
+  freeFromUs(): number {
+    return this.heldUntilUs < 0 ? -1 : this.heldUntilUs + 10_000_000;
+  }
+
   /** Whether a freeze or hold is in force, or has ended too recently for a new version to be on the machine. */
   wasPausedLately(): boolean {
     const endUs = Math.max(this.pausedUs, this.heldUntilUs);

@@ -49,7 +49,7 @@ export function agentStartsJudge(scene: Scene): Judge {
       // A hold has an agent ask at once, which does not bring its first run forward.
       if (life.isOnItsOwn) life.applyByUs = (agent.heldUntilUs < 0 ? nowUs : life.askByUs) + answerUs;
     }
-    if (nowUs > Math.max(life.applyByUs, agent.heldUntilUs) + slackUs && agent.work?.policy?.catalog)
+    if (nowUs > Math.max(life.applyByUs, agent.freeFromUs()) + slackUs && agent.work?.policy?.catalog)
       fail(agent, "does not apply its stored policy while no bolt answers");
   };
 

@@ -131,7 +131,7 @@ export class Answers implements Judge {
     // They also do to skip their plan, or to get other canaries.
     const mayRepeat =
       isUnshared ||
-      fences.length > 0 ||
+      (fences.length > 0 && !this.#isSettledHere(sent, fences)) ||
       content.plan !== undefined ||
       !publications.areAllKnown() ||
       !publications.areInOneLine();
@@ -297,6 +297,13 @@ export class Answers implements Judge {
       stands &&
       this.#publications.all.every((one) => one.sent === sent || (one.sent.answeredUs ?? Infinity) < fence.sentUs)
     );
+  }
+
+  /** Whether the live version was published by a bolt that showed the one takeover so far. */
+  #isSettledHere(sent: SentRequest, fences: readonly SentRequest[]): boolean {
+    const row = this.#publications.servedBefore.get(sent)?.row;
+    const live = this.#publications.all.find(({ answer }) => answer?.row === row);
+    return fences.length === 1 && live !== undefined && live.fenced.length > 0 && this.#scene.history.doubts === null;
   }
 
   #isAsPreviewed(sent: SentRequest, after: string | undefined): boolean {

@@ -160,7 +160,7 @@ export class Machines implements Judge {
     const pauseUs = this.#publications.hasAuthors() ? signedPauseUs : 0;
     for (const [envoy, watched] of this.#followed.states) {
       if (watched.life !== envoy.life() || (envoy.work?.policy?.catalog ?? null) === null) watched.life = -1;
-      if (envoy.isFetching || envoy.isSlow() || envoy.heldUntilUs > world.loop.nowUs - 2_000_000)
+      if (envoy.isFetching || envoy.isSlow() || envoy.freeFromUs() > world.loop.nowUs - 2_000_000)
         watched.ranUs = world.loop.nowUs;
       const gapUs = Math.max(1.5 * (envoy.interval ?? scenario.bolts.checkin), pauseUs) + 2 * runUs;
       if (watched.life < 0 || world.loop.nowUs - watched.ranUs <= gapUs) continue;

@@ -143,7 +143,7 @@ export class Pushes implements Judge {
     const { latency, between = latency } = scenario.network;
     const pauseUs = this.#publications.hasAuthors() ? signedPauseUs : 0;
     const soonUs = 2 * runUs + pauseUs + 50 * Math.max(latency.max, between.max);
-    if (envoy.isFetching || envoy.isAsking || envoy.heldUntilUs > world.loop.nowUs) owed.busyUs = world.loop.nowUs;
+    if (envoy.isFetching || envoy.isAsking || envoy.freeFromUs() > world.loop.nowUs) owed.busyUs = world.loop.nowUs;
     if (world.loop.nowUs <= owed.busyUs + soonUs) return true;
     if (checkIn === "served") {
       if (this.#mayBeLost(owed)) this.#scene.excuse(pushLost);

@@ -168,7 +168,7 @@ export class Guards implements Judge {
     if (watched.back !== null || harm.placedUs < sinceUs) return false;
     const pauseUs = this.#publications.hasAuthors() ? signedPauseUs : 0;
     const lagUs = 2 * this.#scene.scenario.bolts.checkin + pauseUs + 2 * runUs;
-    const freeUs = Math.max(watched.startedUs, course.envoy.heldUntilUs);
+    const freeUs = Math.max(watched.startedUs, course.envoy.freeFromUs());
     const sufferedUs = this.#around.nowUs - Math.max(harm.sinceUs, freeUs, watched.heardUs);
     if (harm.kind === "cuts-off")
       return sufferedUs > guardUsOf(rollout) * 4 ** watched.trials + this.#roundUs() + lagUs;

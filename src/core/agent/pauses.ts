@@ -31,15 +31,17 @@ const none: readonly Pause[] = [];
 const answerWaitMs = 10_000;
 
 export class PausingAgent extends Agent {
+  readonly #isOnce: boolean;
   #pauses = none;
   /** What was last saved, and the holds that its bolt was last shown or is about to be. */
   #saved = "";
   #shown = "";
-  /** Set from the end of the last hold until the next check-in has an outcome. A run before that would undo manual work. */
+  /** Set from the end of the last hold until a later check-in is served. A run before that would undo manual work. */
   #awaited: { readonly untilMs: number; isAsked: boolean } | null = null;
 
   constructor(boot: AgentBoot, now: Micros) {
     super(boot, now);
+    this.#isOnce = boot.isOnce;
     if (boot.pauses === undefined) return;
     this.#take(boot.pauses.flatMap((one) => (one.kind === "own-hold" ? [] : fromMessage(one, toMs(now)))));
     this.#saved = idsOf(boot.pauses);
@@ -53,7 +55,8 @@ export class PausingAgent extends Agent {
       return super.step(input, now);
     const nowMs = toMs(now);
     const wasHeld = this.#pauses.some(isHold);
-    const hasOutcome = input.type === "reply" && (served !== null || reply === null);
+    // With `--once` no further check-in follows one that has failed.
+    const hasOutcome = served !== null || (this.#isOnce && input.type === "reply" && reply === null);
     if (this.#awaited !== null && ((hasOutcome && this.#awaited.isAsked) || nowMs >= this.#awaited.untilMs))
       this.#awaited = null;
     if (served !== null) this.#take(afterAnswer(this.#pauses, served.pauses, nowMs));

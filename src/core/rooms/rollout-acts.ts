@@ -20,6 +20,8 @@ export interface Orders {
   /** The bolts that the rollout goes on without. */
   readonly skipped: ReadonlySet<BoltId>;
   readonly isFinished: boolean;
+  /** The bolts that have written a finish, whether it counts here or not. */
+  readonly finishers: readonly BoltId[];
   /** The orders that do not count here because of `policy.accept`, and that no accepted bolt has repeated. */
   readonly ignored: { readonly endsHalt: boolean; readonly skips: readonly BoltId[] };
 }
@@ -68,6 +70,7 @@ export function ordersOf(version: Version, world: World): Orders {
     skipped,
     // WV-111: no finish counts while a halt stands.
     isFinished: hasFinish && standing.size === 0,
+    finishers: acts.flatMap(({ author, act }) => (act.type === "finish" ? (author ?? []) : [])),
     ignored: {
       endsHalt: acts.some(({ act }) => wouldEnd(act, standing)),
       skips: acts.flatMap(({ act }) => (act.type === "skip" && !skipped.has(act.bolt) ? act.bolt : [])),

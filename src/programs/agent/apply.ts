@@ -70,7 +70,9 @@ export interface ApplyOptions extends Pick<JobOptions, "uptime"> {
   readonly undoing?: UndoingOptions;
   /** What the run does for the machine's guard. Without this option, what earlier runs have kept is not touched. */
   readonly guard?:
-    ({ readonly type: "keep" } & KeepingOptions) | { readonly type: "undo"; readonly key: string } | null;
+    | ({ readonly type: "keep" } & KeepingOptions)
+    | { readonly type: "undo"; readonly key: string; readonly isOwnCatalog?: boolean }
+    | null;
   /** Runs programs; by default those of this machine. */
   readonly run?: RunProgram;
   /** Called after each resource, with details that are not cut to the size of a run. */
@@ -104,7 +106,9 @@ export async function apply(resources: readonly Resource[], options: ApplyOption
       report.add(shown, result === "unknown" ? "changed" : result, detail);
       options.onResult?.(shown, result, detail);
     };
-    for (const outcome of [...run.putBack(), ...sweepJobs(ordered, options)]) tell(outcome.id, outcome);
+    const isWhole = !isPlaceholder(ordered, options);
+    for (const outcome of [...run.putBack(), ...(isWhole ? sweepJobs(ordered, options) : [])])
+      tell(outcome.id, outcome);
     const values = new Map<string, string>(options.dryRun ? Object.entries(options.values) : []);
     for (const { id, why } of options.dryRun ? leftOutOf(resources, (name) => values.get(name)) : [])
       tell(id, { result: "skipped", detail: why });
@@ -119,7 +123,7 @@ export async function apply(resources: readonly Resource[], options: ApplyOption
       sliceEnd = performance.now() + sliceMs;
     }
     run.finish(report);
-    refreshes.keepOnly(ordered.map(resourceId));
+    if (isWhole) refreshes.keepOnly(ordered.map(resourceId));
     return { counts: report.counts(), outcomes: report.outcomes(), error: null };
   } catch (caught) {
     const error = cutBytes(refusalLine(refusalOf(options.root ?? "/", caught)), runLimits.errorBytes);
@@ -127,6 +131,11 @@ export async function apply(resources: readonly Resource[], options: ApplyOption
   } finally {
     tree?.release();
   }
+}
+
+/** A guard without a signed catalog to go back to applies an empty one. Nothing has left the policy then. */
+function isPlaceholder(catalog: readonly Resource[], { guard }: ApplyOptions): boolean {
+  return catalog.length === 0 && guard?.type === "undo" && guard.isOwnCatalog === true;
 }
 
 class ApplyRun {
@@ -148,7 +157,7 @@ class ApplyRun {
     this.#refreshes = refreshes;
     const run = options.run ?? createProgramRunner(options.cancel, options.shutdown);
     const cache = options.stateFolder === null ? null : new SourceCache(options.stateFolder);
-    if (!options.dryRun) cache?.keepOnly(sourcesIn(catalog));
+    if (!options.dryRun && !isPlaceholder(catalog, options)) cache?.keepOnly(sourcesIn(catalog));
     const sources = { cache, download: options.dryRun ? null : (options.download ?? null) };
     const secrets = new RunSecrets(catalog, options.stateFolder);
     if (!options.dryRun) secrets.save();

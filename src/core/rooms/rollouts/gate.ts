@@ -64,7 +64,9 @@ export function passedByBolt(scene: Scene): ReadonlyMap<BoltId, number> {
     Math.min(...living.map((one) => (one?.gone.includes(shortKey(bolt)) === true ? one.settled : 0)));
   return new Map(
     awaited.map((bolt) => {
-      const passed = progressOf(scene, bolt)?.passed ?? 0;
+      // A bolt reports no more after its finish, so that has to stand for a last report that was lost.
+      const hasFinished = bolt !== self && scene.orders.finishers.includes(bolt);
+      const passed = hasFinished ? scene.rollout.lastWave + 1 : (progressOf(scene, bolt)?.passed ?? 0);
       if (!isAlive(bolt) && settledWithout(bolt) > passed) mark("a wave passed without a fenced bolt");
       return [bolt, isAlive(bolt) ? passed : Math.max(passed, settledWithout(bolt))];
     }),

@@ -30,6 +30,15 @@ test("a job goes after an hour that the machine has run, which begins anew when 
   expect([jobsIn(root), readdirSync(stateFolder)]).toEqual([[], []]);
 });
 
+test("a job stays while a guard has no catalog to go back to", async () => {
+  const root = tempFolder();
+  const stateFolder = tempFolder();
+  await applyIn(root, [job("a")], { stateFolder });
+  const guard = { type: "undo", key: "2", isOwnCatalog: true } as const;
+  for (const when of [at(0), at(61)]) await applyIn(root, [], { stateFolder, guard, ...when });
+  expect(jobsIn(root)).toEqual(["vigo-a"]);
+});
+
 test("jobs of older agents, files of others and what another resource keeps stay", async () => {
   const root = tempFolder();
   const stateFolder = tempFolder();

@@ -14,7 +14,13 @@
  * From step 4 on, a removal in the log counts like a tombstone here (enforcement.ts).
  */
 import type { AgentReply, CheckIn } from "../../../fleet-model/agent.ts";
-import { canRise, comparePlacements, isSamePlacement, type Placement } from "../../../fleet-model/placement.ts";
+import {
+  canRise,
+  compareHeights,
+  comparePlacements,
+  isSamePlacement,
+  type Placement,
+} from "../../../fleet-model/placement.ts";
 import { placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
 import type { SignedReceipt } from "../../../fleet-model/statement.ts";
 import { required } from "../../../kernel/assert.ts";
@@ -26,6 +32,7 @@ import type { World } from "../../context.ts";
 import {
   decideLifted,
   decidePlacement,
+  regrantedRecord,
   isOfThisSpanner,
   type PlacementContext,
   type PlacementDecision,
@@ -135,7 +142,11 @@ function decideAnswer(
   const record = required(write ?? onRecord, "a changed placement has no record to write");
   // Any member's report can change a record, so the bolt that it names may be one that is not trusted here (KE-8).
   const rejected = answer === "placed" ? whyNotAccepted(placementOf(record).owner, world) : null;
-  if (rejected !== null) return refuse(rejected);
+  if (rejected !== null) {
+    // A restored agent was adopted twice, and the other adopter has won the tie. It cannot be sent there, so it stays.
+    const isTie = held.owner === world.self && compareHeights(placementOf(record), held) === 0;
+    return isTie ? { type: "write", record: regrantedRecord(record, held.owner), answer } : refuse(rejected);
+  }
   if (entry === undefined && isFull(room)) return wait(refusals.tooManyEnvoys, 60_000);
   if (answer !== "placed") return { type: "write", record, answer };
   // An adoption on record is not redirected: the agent may have received it already.

@@ -123,9 +123,14 @@ export function isOfThisSpanner(
 
 /** Grants the next placement here, when the record or the agent's receipt is of another spanner (GR-5). */
 function grantInThisSpanner(record: EnvoyRecord, { self }: PlacementContext): PlacementDecision {
+  return { type: "placed", write: regrantedRecord(record, self) };
+}
+
+/** The record with a grant of the next placement at this bolt. */
+export function regrantedRecord(record: EnvoyRecord, self: BoltId): EnvoyRecord {
   const base = placementOf(record);
   const state: Granted = { type: "granted", how: "followed", placement: handedTo(base, self), base };
-  return { type: "placed", write: { ...record, state } };
+  return { ...record, state };
 }
 
 const placedOnRecord: PlacementDecision = { type: "placed", write: null };
