@@ -494,8 +494,8 @@ promises:
   rebalance-ignores-policy-accept:
     bug: "Breaks: only the bolts that policy.accept lists can receive a bolt's envoys, in a rebalance too."
     in: src/core/rooms/envoys/moves/drain.ts
-    replace: return wrong === null || !accepts(world, wrong.to) ? null
-    with: return wrong === null ? null
+    replace: home !== null && accepts(world, home.to)
+    with: home !== null
   simultaneous-enrollments-overspend-token:
     bug: "Breaks: a token lets no more machines enroll at a bolt than its count, even when they ask at the same moment."
     in: src/core/rooms/envoys/removals/token-uses.ts
@@ -966,8 +966,8 @@ rollouts:
     bug: Nobody waits for a bolt that has not reported a machine in the rollout.
     about: rollouts
     in: src/core/rooms/rollouts/gate.ts
-    replace: bolt !== world.self && !rollout.isWithout(bolt, orders)
-    with: bolt !== world.self && !rollout.isWithout(bolt, orders) && progressOf(scene, bolt) !== undefined
+    replace: (!rollout.isWithout(bolt, orders) || isBack(scene, bolt))
+    with: (!rollout.isWithout(bolt, orders) || isBack(scene, bolt)) && progressOf(scene, bolt) !== undefined
   giver-forgets-moved:
     bug: A bolt stops answering for a machine that it hands over.
     about: rollouts

@@ -36,15 +36,17 @@ export function carryOver(state: PausesState, ctx: PausesContext): void {
   const view = world.roster.view();
   if (isStandalone(view)) return;
   const { ended } = standingOf(state, world);
-  const inRows = new Set(
-    world.roster.index.pauses().map(({ message: { body } }) => (body.kind === "pause" ? body.begins?.id : undefined)),
-  );
+  const rows = world.roster.index.pauses().flatMap(({ message: { body } }) => (body.kind === "pause" ? body : []));
+  const inRows = new Set(rows.map(({ begins }) => begins?.id));
   const left = state.written.filter(
     ({ begins }) => begins === null || !(inRows.has(begins.id) || ended.has(begins.id)),
   );
   const isCarried = ({ begins }: PauseRow): boolean =>
     begins !== null && isInForce(begins, world.wallMs) && (view.founder === world.self || !isFreeze(begins));
-  const body = left.find(isCarried);
+  // An agent that was off at its release may come back to another bolt.
+  const shown = new Set([...state.shown.values()].flat().map(({ id }) => id));
+  const isUntold = (id: string): boolean => shown.has(id) && !rows.some(({ ends }) => ends.includes(id));
+  const body = left.find((one) => isCarried(one) || (one.begins === null && one.ends.some(isUntold)));
   if (body === undefined) return left.length < state.written.length ? write(state, left, null, ctx) : undefined;
   mark("a freeze or hold of a standalone server was carried into its spanner");
   state.isCarrying = true;

@@ -22,6 +22,10 @@ export function exportVersion(room: PolicyRoom, call: CallId, text: string | nul
     return ctx.respond(call, { type: "policy-export", version, bytes, unseen });
   }
   const found = findVersion(historyOf(world, room.standaloneHistory), text);
+  // A signed abort needs the base, which the history lacks if the rollout began before the spanner did.
+  const base = world.rollout?.base;
+  if (!found.ok && found.refusal.code === "VERSION_UNKNOWN" && base && text === String(base.version))
+    return ctx.respond(call, { type: "policy-export", version: base.version, bytes: base.bytes(), unseen: null });
   if (!found.ok) return refuse(call, found.refusal, ctx);
   const query = { type: "policy", digest: found.value.tree, from: 0, limit: policyLimits.bytes } as const;
   ctx.load(query, { type: "export", call, version: found.value });

@@ -47,8 +47,20 @@ export function allBolts({ world }: Scene): readonly BoltId[] {
 /** The bolts that have to pass each wave. A bolt always waits for itself. */
 export function awaitedBolts(scene: Scene): readonly BoltId[] {
   const { rollout, orders, world } = scene;
-  const others = allBolts(scene).filter((bolt) => bolt !== world.self && !rollout.isWithout(bolt, orders));
+  const others = allBolts(scene).filter(
+    (bolt) => bolt !== world.self && (!rollout.isWithout(bolt, orders) || isBack(scene, bolt)),
+  );
   return world.self === null ? others : [world.self, ...others];
+}
+
+/**
+ * Whether a bolt that was left out at the publish takes part by now. A finish would give its machines the candidate all
+ * at once, and a primary that has returned may have the whole fleet.
+ */
+function isBack(scene: Scene, bolt: BoltId): boolean {
+  const { room, orders, world } = scene;
+  if (orders.skipped.has(bolt) || !world.links.has(bolt) || isLost(world.roster.view(), bolt)) return false;
+  return progressOf(scene, bolt) !== undefined && room.state.reports.get(bolt)?.isIdle !== true;
 }
 
 /**
