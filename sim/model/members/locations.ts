@@ -197,16 +197,22 @@ export class LocationsJudge implements Judge {
       home: isHome ? null : owner.bolt,
     }).forEach(fail);
     const isReassigned = this.#placements.wasReassignedTo(found.envoy, found.placement);
-    if (isReassigned && found.state === "served" && found.placedBy !== "operator" && !this.#mayBeHandedTwice(found))
+    if (
+      isReassigned &&
+      found.state === "served" &&
+      found.placedBy !== "operator" &&
+      !this.#mayBeHandedTwice(found.envoy)
+    )
       fail(`has forgotten that an operator has placed ${found.hostname}`);
   }
 
   /** A restored bolt knows nothing of a reassignment. Nor does a clone, which may give the same placement again. */
-  #mayBeHandedTwice({ envoy, placement }: { readonly envoy: EnvoyId; readonly placement: Placement }): boolean {
+  #mayBeHandedTwice(envoy: EnvoyId): boolean {
     const { history, world } = this.#scene;
-    const senders = world.processes.filter(
-      ({ id, disk }) => id !== placement.owner && disk.saved().envoys.some(({ record }) => record.envoy === envoy),
+    const sources = history.requests.flatMap(({ request, answer }) =>
+      request.type === "reassign" && answer?.type === "reassigned" && answer.envoy === envoy ? request.from : [],
     );
+    const senders = world.processes.filter(({ id, config }) => sources.includes(id) || sources.includes(config.name));
     const wereMoved = history.requests.some(({ request }) => request.type === "rebalance" || request.type === "drain");
     return history.rewinds.length > 0 || (shareKey(senders) && wereMoved);
   }

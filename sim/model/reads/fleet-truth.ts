@@ -236,14 +236,14 @@ export function mayBePromised({ scene, weather }: Evidence, { hostnames }: Machi
  * Whether a bolt that the machine has left may still list it: one that was dead or cut off when another adopted the
  * machine, or whose disk or agent was restored. They find that out when they hear each other again.
  */
-export function mayLinger({ scene, weather }: Evidence, { stays, isCloned, agent }: Machine, span: Span): boolean {
+export function mayLinger(
+  { scene, weather }: Evidence,
+  { stays, isCloned, agent, offeredTo }: Machine,
+  span: Span,
+): boolean {
   if (isCloned || weather.had(/^(?:clone|thief)$/u)) return true;
   const fence = agent.placement()?.fence ?? Infinity;
-  const isAwaitedAbove = (): boolean =>
-    scene.world.processes.some((one) => {
-      const state = one.bolt()?.ledger.get(agent.id)?.record.state;
-      return state?.type === "granted" && state.how === "offered" && state.placement.fence > fence;
-    });
+  const isAwaitedAbove = (): boolean => offeredTo.size > 0 && stays.some(({ placement }) => placement.fence > fence);
   if (weather.had(/agent-old-image/u) && isAwaitedAbove()) {
     scene.excuse(restoredOnItsWay);
     return true;

@@ -15,7 +15,6 @@ import { required } from "../../../kernel/assert.ts";
 import { Writer } from "../../../kernel/bytes.ts";
 import { sha256Hex } from "../../../kernel/digest.ts";
 import type { BoltId } from "../../../kernel/id.ts";
-import type { Refusal } from "../../../kernel/refusal.ts";
 import { ofMs } from "../../../kernel/time.ts";
 import { parsePattern } from "../../../pattern/glob.ts";
 import type { PeerReply, PeerRequest } from "../../../protocol/peer.ts";
