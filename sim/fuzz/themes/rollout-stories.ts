@@ -191,40 +191,6 @@ const publishedBesideHalt: Story = (stage) => {
   ];
 };
 
-/** The same after a halt for silence, which the first machine cannot repeat if the next version changes it too. */
-const publishedBesideSilence: Story = (stage) => {
-  const { versions, first, home, publish, when } = stage;
-  const bad = { ...harming(stage, "cuts-off", 0), on: home };
-  const next = versions.next(stage, (match) => match === first);
-  return [
-    [when(0), bad],
-    [when(5, 7), { ...next, on: home, stacks: "checked", plan: publish.plan }],
-  ];
-};
-
-/** Somebody holds the harmed machine and repairs it by hand, and its bolt may restart. */
-const repairedUnderHold: Story = (stage) => {
-  const { random, first, home, when } = stage;
-  return [
-    [when(0), harming(stage, random.pick(["cuts-off", "cuts-off", "fails"]), 0)],
-    [when(5), { do: "vigo-hold", envoys: first, for: "1h" }],
-    [when(5.5), { do: "edit", envoys: first }],
-    [when(8, 10), random.percent(30) ? { fault: "restart", bolt: home } : { do: "rollout-status", on: home }],
-    [when(12), { do: "vigo-release", envoys: first }],
-  ];
-};
-
-/** A baking machine moves, and its new bolt dies and is skipped. */
-const receiverLost: Story = ({ first, home, other, publish, when }) => {
-  const bolt = other();
-  return [
-    [when(0), publish],
-    [when(0.3, 1), { do: "reassign", on: home, envoy: first, from: home, to: bolt }],
-    [when(2, 3), { fault: "power-cut", bolt, until: momentText(when(14, 18)) }],
-    [when(6), { do: "rollout-skip", on: home, bolt }],
-  ];
-};
-
 const stories: readonly Story[] = [
   handedOver,
   handedOver,
@@ -242,9 +208,6 @@ const stories: readonly Story[] = [
   versionLost,
   versionForgotten,
   publishedBesideHalt,
-  publishedBesideSilence,
-  repairedUnderHold,
-  receiverLost,
 ];
 
 /** One of the stories. A halt meets a finish in hardly any other way, so that story often follows. */

@@ -125,7 +125,8 @@ export class Pauses implements Room<PausesContinuations, PausesState> {
     const released = (holds ?? []).flatMap(({ id, kind }) => (kind === "hold" && standing.ended.has(id) ? id : []));
     const isHeld = ordered.length > 0 || (holds?.length ?? 0) > released.length;
     // With authors, a machine cannot use its catalog without a release for its hostname, as after a rename.
-    const hasPolicy = fingerprint !== "" && parsePin(software?.authors ?? "")?.number !== 0;
+    const lacksRelease = parsePin(software?.authors ?? "")?.number === 0;
+    const hasPolicy = fingerprint !== "" && !(lacksRelease && world.policy?.fingerprintFor(hostname) === fingerprint);
     // The oldest freeze names the version that the others under it have.
     const but = isHeld || hasPolicy ? null : (freezes[0]?.tree ?? null);
     return { told: { pauses, released }, keeps: isHeld || freezes.length > 0, but };
