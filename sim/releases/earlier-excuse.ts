@@ -16,6 +16,7 @@ export interface Case {
    * cannot read as `a later level`, and the downgrade of a server that has lost its disk and is still empty as
    * `going back without a database`. There is `a recent clone` for 20 heartbeat intervals after a step has ended one,
    * and `going back from a later level` while a server that was downgraded after such a publish stays so.
+   * Each server that a removal names as not asked has `a missed removal`.
    */
   readonly after?: RegExp;
 }

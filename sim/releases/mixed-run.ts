@@ -122,6 +122,11 @@ class MixedRun implements Installer {
       ...namesOf(request.type, to, sentUs),
       ...(answer?.type === "refused" ? namesOf(`refused ${request.type}: ${answer.refusal.code}`, to, sentUs) : []),
       ...(request.type === "config-publish" && isTooNew(request) ? ["a later level"] : []),
+      ...(answer?.type === "taken-out"
+        ? this.#world.processes
+            .filter(({ name }) => answer.missing.includes(name))
+            .flatMap((server) => namesOf("a missed removal", server, sentUs))
+        : []),
     ]);
     const laterUs = requests.find(({ request }) => request.type === "config-publish" && isTooNew(request))?.sentUs;
     const hasGoneBack = this.#world.processes.some(({ id }) => {

@@ -28,6 +28,14 @@ const ownRouting = declareExcuse({
   shownBy: { none: "It passes as soon as the rosters agree." },
 });
 
+const inheritedRows = declareExcuse({
+  name: "bolts differ on machines that a dead bolt never announced",
+  of: "I13",
+  page: "reference/scripting.md",
+  says: "A dead bolt may have machines that are known only from its standby's copy or from a move. They belong to no version of its list, so one bolt may show them before another does, and a 0.1.0 bolt never shows them.",
+  shownBy: ["unserved"],
+});
+
 /**
  * The result is `equal` when two or more complete answers agree, `alone` when there are fewer, and `differ` when they
  * disagree, which is a violation too.
@@ -52,9 +60,24 @@ export function compareAnswers(
       run.ask(process, order, (other: OperatorAnswer) => {
         if (other.type === "envoys" && other.complete)
           answers.push({ process, build: process.build, answer: other, digest: process.status()?.digest });
-        if (--open === 0) onResult(reportDifferences(run, answers));
+        if (--open === 0) onResult(reportDifferences(run, withoutInherited(run, answers)));
       });
     }
+  });
+}
+
+/** Leaves out the machines that only some answers have, and that the signed list of their dead bolt lacks. */
+function withoutInherited({ checker }: ScenarioRun, answers: readonly Given[]): readonly Given[] {
+  return answers.map((given) => {
+    const bolt = given.process.bolt();
+    const isInherited = (row: Envoys["envoys"][number]): boolean =>
+      bolt?.roster.view().fenced.has(row.bolt) === true &&
+      row.bolt !== given.process.id &&
+      bolt.replicaOf(row.bolt)?.tree.get(row) === undefined &&
+      answers.some(({ answer }) => !answer.envoys.some(({ envoy }) => envoy === row.envoy));
+    const envoys = given.answer.envoys.filter((row) => !isInherited(row));
+    if (envoys.length < given.answer.envoys.length) checker.excuse(inheritedRows);
+    return { ...given, answer: { ...given.answer, envoys } };
   });
 }
 
@@ -81,14 +104,7 @@ function areAlike(a: Given, b: Given): boolean {
   if (a.build === b.build) return comparedText(a.answer) === comparedText(b.answer);
   const [earlier, later] = a.build.isEarlier ? [a.answer, b.answer] : [b.answer, a.answer];
   const fields = earlier.envoys.flatMap(Object.keys).filter((one) => one !== "misplaced" && one !== "policyState");
-  const dead =
-    (a.build.isEarlier ? b : a).process.status()?.bolts.filter(({ marks }) => marks.includes("fenced")) ?? [];
-  // Nor have they a machine that was handed to a dead bolt after its last heartbeat.
-  const served = later.envoys.filter(
-    ({ bolt, envoy, lastRun }) =>
-      earlier.bolts.some((source) => source.bolt === bolt) &&
-      (lastRun > 0 || !dead.some(({ id }) => id === bolt) || earlier.envoys.some((one) => one.envoy === envoy)),
-  );
+  const served = later.envoys.filter(({ bolt }) => earlier.bolts.some((source) => source.bolt === bolt));
   return JSON.stringify([earlier.vector, earlier.envoys], fields) === JSON.stringify([later.vector, served], fields);
 }
 

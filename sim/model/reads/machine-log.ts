@@ -68,7 +68,7 @@ export interface Machine {
   /** The bolts that were asked to take it over. */
   readonly offeredTo: Set<BoltId>;
   readonly made: AppliedRun[];
-  /** Each run once for each bolt and spanner that its report has reached, unless the bolt had asked for a repeat. */
+  /** Each run once for each placement under which its report has reached a bolt, unless the bolt had asked for a repeat. */
   readonly delivered: Map<string, Run>;
   /** The run that a bolt has asked it to repeat. */
   wanted: { readonly server: SimProcess; readonly epoch: number; readonly number: number } | null;
@@ -116,7 +116,7 @@ export class MachineLog {
     if (input.type === "request" && input.from.type === "envoy" && "agent" in input.request) {
       const machine = this.machines.get(input.from.envoy);
       if (machine !== undefined && input.request.agent.type === "report")
-        noteReport(machine, server, input.request.agent.run);
+        noteReport(machine, server, input.request.agent);
     }
     if (input.type !== "request" || !("peer" in input.request)) return;
     const request = input.request.peer;
@@ -171,11 +171,14 @@ export class MachineLog {
   }
 }
 
-function noteReport(machine: Machine, server: SimProcess, run: Run): void {
+function noteReport(machine: Machine, server: SimProcess, { run, held }: { run: Run; held: Placement }): void {
   const { wanted, delivered } = machine;
   machine.wanted = null;
   if (wanted?.server !== server || wanted.epoch !== server.epoch() || wanted.number !== run.number)
-    delivered.set(`${server.name} ${server.genesis()} ${run.number} ${run.startedMs}`, run);
+    delivered.set(
+      `${server.name} ${server.genesis()} ${held.fence} ${held.generation} ${run.number} ${run.startedMs}`,
+      run,
+    );
 }
 
 function noteLife(machine: Machine, agent: SimEnvoy, nowUs: number): void {

@@ -84,8 +84,11 @@ export class DisksShown {
     if (peer === undefined || around.fellowOf(server, id) === null) return;
     const disk = this.#disks[peer.index];
     if (disk === undefined) return;
-    // A stream that breaks again and again, or loses packets, may not have carried the news.
-    if (around.hasHad("stream-corrupt", "loss") && around.linksCalmUs() <= 0) return;
+    const { streamLossPerMillion, streamCorruptPerMillion, badMemoryPerMillion } = world.conditions.link(
+      peer.index,
+      server.index,
+    );
+    if (streamLossPerMillion + streamCorruptPerMillion + badMemoryPerMillion > 0) return;
     const sentUs = Math.max(disk.reportedUs, disk.linkedUs.get(server.id) ?? 0);
     if (Math.min(around.nowUs - sentUs, around.steadyUs()) <= 2_000_000 + around.delayUs) return;
     const [trouble] = disk.report.damagedCopies.includes(server.id) ? ["copy-damaged"] : disk.report.states;

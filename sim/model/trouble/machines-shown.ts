@@ -4,6 +4,7 @@
  */
 import type { Input } from "../../../src/core/bolt/machine.ts";
 import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
+import { append } from "../../../src/core/kernel/collections.ts";
 import type { BoltId, EnvoyId } from "../../../src/core/kernel/id.ts";
 import type { Counters } from "../../../src/core/protocol/fleet.ts";
 import type { SimProcess } from "../../world/process.ts";
@@ -36,7 +37,12 @@ export class MachinesShown {
   /** The span for coming back that each server has named last. It grows with the fleet, for all machines. */
   readonly #spreadsUs = new Map<SimProcess, number>();
 
+  /** The machines whose first check-in waits for the standby of a server. */
+  readonly #unstored = new Map<SimProcess, EnvoyId[]>();
+
   onInput(server: SimProcess, input: Input, nowUs: number): void {
+    if (input.type === "stored")
+      for (const envoy of this.#unstored.get(server)?.splice(0) ?? []) this.#contact(server, envoy).heardUs = nowUs;
     if (input.type === "vanished") {
       const contact = this.#contact(server, input.envoy);
       contact.vanishedUs ??= nowUs;
@@ -51,6 +57,8 @@ export class MachinesShown {
       const { error, counts } = request.run;
       this.#reports.set(envoy, { isFailing: error !== null || counts.failed > 0, atUs: nowUs });
     }
+    if (reply.type === "wait" && reply.refusal.code === "STANDBY_AWAITED" && this.#contact(by, envoy).servedUs < 0)
+      append(this.#unstored, by, envoy);
     if (reply.type !== "same" && reply.type !== "policy") return;
     // An agent that was restored to before its first run cannot tell a new bolt of its last one.
     if (request.type === "check-in" && request.reported === 0) this.#reports.delete(envoy);

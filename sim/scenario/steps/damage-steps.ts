@@ -99,7 +99,8 @@ function enrollAgain(envoy: SimEnvoy, simulator: Simulator): void {
   );
   const server = serving.find(({ id }) => id === envoy.placement()?.owner) ?? serving[0];
   if (server === undefined) return;
-  const hostname = envoy.saved?.receipt.message.hostname ?? envoy.hostname;
+  // A restored bolt may know the key by an earlier hostname, which `vigo enroll` then names (HOSTNAME_ON_RECORD).
+  const { hostname } = server.bolt()?.ledger.receiptOf(envoy.id)?.message ?? envoy.saved?.receipt.message ?? envoy;
   // A hostname may have lost its bolt since the machine first enrolled.
   const parsed = parseHostname(hostname);
   if (parsed.ok && server.bolt()?.roster.routing().route(parsed.value) === undefined)

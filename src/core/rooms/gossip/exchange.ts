@@ -274,8 +274,12 @@ function endExchange({ room, peer: id, exchange, ctx }: ExchangeRun, how: "done"
   const peer = peers.get(id);
   if (peer === undefined) return;
   const hasProgressed = !exchange.isHeldBack && (exchange.hasOffered || world.roster.digest() !== exchange.digest);
+  const told = peer.newest?.message.digest;
+  // A peer that needed nothing has caught up since a beacon with one of our earlier digests.
+  const isEven =
+    told === ownDigest(exchanges, world) || (!exchange.isHeldBack && exchanges.past.some((one) => one === told));
   if (how === "presented" || (how === "done" && hasProgressed)) peer.failures = 0;
-  else if (how === "broke-off" || peer.newest?.message.digest !== ownDigest(exchanges, world)) peer.failures++;
+  else if (how === "broke-off" || !isEven) peer.failures++;
   if (peer.failures > 0) peer.backoffUntil = after(world.now, backoff(peer.failures, ctx));
   if (how !== "done") retryExchange(exchanges, id, peer, ctx);
   retryMissingRows(room, ctx);

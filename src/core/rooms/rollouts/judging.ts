@@ -16,6 +16,7 @@ import { secondUs } from "../../kernel/time.ts";
 import type { Trouble } from "../../roster/rollout-rows.ts";
 import { whyNoWrites } from "../storage.ts";
 import { addWatch, touch } from "./disk.ts";
+import { wavesOverTolerance } from "./gate.ts";
 import { conditionBy, hasLastRun } from "./offer.ts";
 import type { Rollout, Scene } from "./rollout.ts";
 import type { Watch } from "./state.ts";
@@ -39,6 +40,11 @@ export function isBaking(watch: Watch, { orders }: Scene): boolean {
   return !watch.isHealthy && watch.trouble === null && watch.before !== "failing" && !orders.excused.has(watch.envoy);
 }
 
+/** Whether a watched machine is judged, and has no trouble or one that the plan tolerates. */
+export function letsWavePass(watch: Watch, scene: Scene): boolean {
+  return watch.trouble === null ? !isBaking(watch, scene) : !wavesOverTolerance(scene).includes(watch.wave ?? 0);
+}
+
 /** Whether the good news of a machine is late: its run of the candidate does not end, or its reports do not arrive. */
 export function isOverdue({ awaitedSince, appliedAt, wave }: Watch, { rollout, world }: Scene): boolean {
   if (awaitedSince === null) return false;
@@ -55,8 +61,9 @@ export function onCheckIn(scene: Scene, machine: Machine, details: CheckInDetail
   const isJudged = rollout.changes(hostname) && [given, shown].includes(rollout.wanted(hostname));
   const { before } = offer;
   const known = room.state.watches.get(envoy);
-  // A held machine makes no run, so it can speak neither for the version nor against it.
-  if (known === undefined && (!isJudged || details.holds !== undefined)) return null;
+  // A held machine makes no run, so it can speak neither for the version nor against it. But the answer that gives it the
+  // candidate also ends its hold, and waits until its watch is on disk.
+  if (known === undefined && offer.step !== "record" && (!isJudged || details.holds !== undefined)) return null;
   const watch = known ?? addWatch(room.state, { envoy, hostname, given, shown, before, isHealthy: false });
   const isSame =
     watch.given === given && watch.shown === shown && watch.before === before && watch.hostname === hostname;

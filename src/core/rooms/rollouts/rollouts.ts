@@ -31,7 +31,7 @@ import type { Handlers, Room } from "../room.ts";
 import { failedWrite } from "../storage.ts";
 import { silencedIn } from "./acts.ts";
 import { onSaved, save, savedState, touch } from "./disk.ts";
-import { isBaking, isHeld, onCheckIn, onRun, waveOfWatch } from "./judging.ts";
+import { isHeld, letsWavePass, onCheckIn, onRun, waveOfWatch } from "./judging.ts";
 import { inheritLeftovers, keepLeftovers, onLeftoverHeard } from "./leftovers.ts";
 import { offerFor } from "./offer.ts";
 import { takeOrder } from "./orders.ts";
@@ -299,9 +299,7 @@ function noteCheckIn(scene: Scene, machine: Machine, details: CheckInDetails, of
   else if (waiter !== undefined && offer.step === "defer") waiter.deferredAt ??= world.now;
   else if (waiter !== undefined) waiter.pushedAt = null;
   const isRecovered =
-    silencedIn(scene).has(envoy) &&
-    !isHeld(scene, envoy, details) &&
-    (watch === null || (watch.trouble === null && !isBaking(watch, scene)));
+    silencedIn(scene).has(envoy) && !isHeld(scene, envoy, details) && (watch === null || letsWavePass(watch, scene));
   if (isRecovered) state.recovered.add(envoy);
   if (isRecovered || (watch?.isHealthy === true && !wasHealthy)) roundSoon(state, world);
 }

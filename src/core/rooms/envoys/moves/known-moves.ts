@@ -193,8 +193,9 @@ function wasRemoved({ ledger }: Room, { row }: MoveNotice): boolean {
 }
 
 /**
- * Whether the envoy is on its way. A mere promise does not count while a linked source serves it. No move counts once a
- * third bolt has the envoy; a source that is there and has let it go reports that itself.
+ * Whether the envoy is on its way. A mere promise does not count while a linked bolt serves it: a source that offered
+ * the envoy before it had arrived there is not on record. No move counts once a third bolt has the envoy;
+ * a source that is there and has let it go reports that itself.
  */
 function isOpen(room: Room, move: KnownMove, world: World): boolean {
   if (!isPending(move) || move.until <= world.now || hasReached(room, move.to, move, world)) return false;
@@ -202,7 +203,8 @@ function isOpen(room: Room, move: KnownMove, world: World): boolean {
   const isThere = (bolt: BoltId): boolean => bolt === world.self || world.links.has(bolt);
   if (move.stage === "moving") return isThere(move.from) || !isOvertaken(room, move, world);
   const servesOn = (bolt: BoltId): boolean => isThere(bolt) && servedAt(room, bolt, move.row, world) !== undefined;
-  return !move.sources.some(servesOn) && !isOvertaken(room, move, world);
+  const isServed = world.roster.view().members.some(({ id }) => id !== move.to && servesOn(id));
+  return !isServed && !isOvertaken(room, move, world);
 }
 
 /** Whether any bolt has the envoy by a placement as high as that of this move. */
