@@ -145,7 +145,7 @@ export function generateScenario(about: Topic, seed: number): GeneratedScenario 
   const careless = carelessOrders(planned, random.pick([0, 0, 15, 50]), context);
   const activates = random.percent(60);
   const groups = withDryRuns([...first, ...planned, ...careless], random);
-  const epilogues = own.length === 0 ? [] : (plans[0]?.epilogues ?? []);
+  const teller = plans.slice(0, own.length).find(({ epilogues }) => epilogues !== undefined);
   return {
     about,
     seed,
@@ -156,21 +156,25 @@ export function generateScenario(about: Topic, seed: number): GeneratedScenario 
     runSettings: [...runSettings, ...plans.flatMap((plan) => plan.run ?? [])],
     faultsMs: [beginMs, faultsEndMs],
     activates,
-    eventGroups: [...groups, ...drawEpilogue(epilogues, groups, context)],
+    eventGroups: [...groups, ...(teller === undefined ? [] : drawEpilogues(teller, groups, context))],
   };
 }
 
-/** One of the stories or none. It begins when the bolts have had time to recover from the faults. */
-function drawEpilogue(
-  stories: readonly EventGenerator[],
+/** Some of the stories or none. The first begins when the bolts have had time to recover from the faults. */
+function drawEpilogues(
+  { epilogues = [], epilogueCount = 1 }: ThemePlan,
   before: readonly EventGroup[],
   context: GeneratorContext,
 ): EventGroup[] {
   const { random, world, faultsEndMs } = context;
-  if (stories.length === 0 || world.isLarge || random.percent(50)) return [];
-  const nowMs = 5_000 + Math.max(faultsEndMs + 30_000, ...before.flat().map(({ atMs }) => atMs));
-  const group = ifItFits(() => random.pick(stories)({ ...context, nowMs, faultsEndMs: nowMs + 120_000 }));
-  return group === null ? [] : [group];
+  if (world.isLarge || random.percent(50)) return [];
+  const told: EventGroup[] = [];
+  for (let count = 0; count < epilogueCount; count++) {
+    const nowMs = 5_000 + Math.max(faultsEndMs + 30_000, ...[...before, ...told].flat().map(({ atMs }) => atMs));
+    const group = ifItFits(() => random.pick(epilogues)({ ...context, nowMs, faultsEndMs: nowMs + 120_000 }));
+    if (group !== null) told.push(group);
+  }
+  return told;
 }
 
 function drawShape(own: readonly Theme[], random: ScenarioRandom): Shape {

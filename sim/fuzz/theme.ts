@@ -13,10 +13,12 @@ export interface ThemePlan {
   /** A generator that is listed several times is picked more often. */
   readonly events: readonly EventGenerator[];
   /**
-   * Stories of many steps, which seldom get through faults. If the theme is the first of the topic, some seeds have one
-   * of them after all other events. They are drawn last, so a new one changes no other event of any seed.
+   * Stories of many steps, which seldom get through faults. The first theme of the topic that has any tells them,
+   * in some seeds, after all other events. They are drawn last, so a new one changes no other event of any seed.
    */
   readonly epilogues?: readonly EventGenerator[];
+  /** How many of them are told in a row; one unless given. Each story should come up often in a thousand seeds. */
+  readonly epilogueCount?: number;
 }
 
 /** Called once for each scenario, with `nowMs` at the beginning of the faults. Its generators may share state. */

@@ -806,6 +806,16 @@ subtle:
     in: src/core/rooms/envoys/enrollment/kept-tokens.ts
     replace: "!isMemberKey(bolt, world) || silent.includes(bolt);"
     with: "silent.includes(bolt);"
+  replace-frees-earlier-token:
+    bug: "Breaks: envoys replace gives back only the use of the machine's last token."
+    in: src/core/rooms/envoys/removals/token-uses.ts
+    replace: kind === "replace" && last.fence === first
+    with: kind === "replace"
+  unchanged-publish-after-takeover:
+    bug: "Breaks: a dead bolt that comes back does not undo what was published after it was declared dead."
+    in: src/core/rooms/policy/versions.ts
+    replace: isUnsettledTakeover(world)) return true;
+    with: false) return true;
 
 # The last draw by someone who had read neither oracles nor this file, two for each promise.
 blind:
@@ -1022,3 +1032,21 @@ rollouts:
     in: src/core/rooms/rollouts/disk.ts
     replace: for (const one of saved) state.watches.set(one.envoy, watchOf(one, page, true));
     with: ""
+  hold-ends-silence:
+    bug: A halt for silence lapses when its machine checks in under a hold.
+    about: rollouts
+    in: src/core/rooms/rollouts/judging.ts
+    replace: return holds !== undefined || world.pauses().isHeld(envoy);
+    with: return false;
+  silent-change-staged-again:
+    bug: A change that has cut a machine off may be published in waves again.
+    about: rollouts
+    in: src/core/rooms/policy/halted.ts
+    replace: act.machines.every(({ envoy }) => heard.has(envoy))
+    with: "true"
+  released-canary-unanswered:
+    bug: A check-in that names a hold which has ended waits for a watch that is never made.
+    about: rollouts
+    in: src/core/rooms/rollouts/judging.ts
+    replace: known === undefined && offer.step !== "record" &&
+    with: known === undefined &&

@@ -377,6 +377,23 @@ class EnrollmentEvents {
     return steps.map((step, number) => at(nowMs + 1_000 * number, step));
   };
 
+  /** A machine enrolls with one token and then with another, and is replaced. A stranger tries the first. */
+  readonly replacedLater: EventGenerator = (context) => {
+    const on = anyBolt(context);
+    const name = `t${++this.#names}x${context.nowMs}`;
+    const second = `${name}-again`;
+    const envoy = `${name}-first.${on}.example.com`;
+    const steps: EventInput[] = [
+      ...[name, second].map((as) => ({ do: "make-token", on, as, hostnames: `${name}-*` }) as const),
+      { do: "enrol-with", enrollment_token: name, hostname: envoy },
+      { do: "take-out", on, envoy },
+      { do: "enrol-again", enrollment_token: second, envoys: envoy },
+      { do: "take-out", on, envoy, replace: true },
+      { do: "enrol-with", enrollment_token: name, hostname: `${name}-stranger.${on}.example.com` },
+    ];
+    return steps.map((step, number) => at(context.nowMs + 1_000 * number, step));
+  };
+
   /** A bolt makes a token and is removed. Then a machine tries the token at another bolt. */
   readonly cancelled: EventGenerator = (context) => {
     const { actors, random, world, nowMs, faultsEndMs } = context;
@@ -437,5 +454,11 @@ export const enrollmentTheme: Theme = (context) => {
   const story = context.random.pick([own.renamedAndRestored, own.undoneInVain, own.undone]);
   const early = context.random.percent(35) ? ifItFits(() => story(context)) : null;
   const groups = [...first, ...(licenses.groups ?? []), ...(early === null ? [] : [early])];
-  return { ...licenses, groups, events, epilogues: [own.newcomerRenamed, own.newcomerRenamed, own.rehearsed] };
+  return {
+    ...licenses,
+    groups,
+    events,
+    epilogues: [own.newcomerRenamed, own.newcomerRenamed, own.rehearsed, own.replacedLater],
+    epilogueCount: 3,
+  };
 };

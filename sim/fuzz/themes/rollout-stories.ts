@@ -11,7 +11,6 @@ import {
   type GeneratorContext,
 } from "../event-group.ts";
 import { unpaired } from "../lasting-faults.ts";
-import { ifItFits } from "../swarm.ts";
 import type { PlanInput, Publish, Versions } from "./rollout-versions.ts";
 
 /** The cast and the clock of a story. Its moments are counted in check-in intervals from the publish. */
@@ -191,6 +190,54 @@ const publishedBesideHalt: Story = (stage) => {
   ];
 };
 
+/** The same after a halt for silence, which the first machine cannot repeat if the next version changes it too. */
+const publishedBesideSilence: Story = (stage) => {
+  const { versions, first, home, publish, when } = stage;
+  const bad = { ...harming(stage, "cuts-off", 0), on: home };
+  const next = versions.next(stage, (match) => match === first);
+  return [
+    [when(0), bad],
+    [when(5, 7), { ...next, on: home, stacks: "checked", plan: publish.plan }],
+  ];
+};
+
+/** Somebody holds the harmed machine and repairs it by hand, and its bolt may restart. */
+const repairedUnderHold: Story = (stage) => {
+  const { random, first, home, when } = stage;
+  return [
+    [when(0), harming(stage, random.pick(["cuts-off", "cuts-off", "fails"]), 0)],
+    [when(5), { do: "vigo-hold", envoys: first, for: "1h" }],
+    [when(5.5), { do: "edit", envoys: first }],
+    [when(8, 10), random.percent(30) ? { fault: "restart", bolt: home } : { do: "rollout-status", on: home }],
+    [when(12), { do: "vigo-release", envoys: first }],
+  ];
+};
+
+/** The first machine is the only canary. It is held before it has had the version, or in its bake, and then released. */
+const canaryHeld: Story = (stage) => {
+  const { random, versions, first, home, publish, when } = stage;
+  const plan: PlanInput = { waves: [{ canaries: 1 }, "rest"] };
+  const away = { fault: "agent-crash", envoys: first, until: momentText(when(1)) } as const;
+  return [
+    [when(-4), { ...publish, now: true }],
+    ...(random.percent(60) ? [[when(0), away] as const] : []),
+    [when(0), { ...versions.next(stage, (match) => match === first), plan }],
+    [when(0.5), { do: "hold", on: home, envoy: first, for: "1h" }],
+    [when(4, 6), { do: "release", on: home, envoy: first }],
+  ];
+};
+
+/** A baking machine moves, and its new bolt dies and is skipped. */
+const receiverLost: Story = ({ first, home, other, publish, when }) => {
+  const bolt = other();
+  return [
+    [when(0), publish],
+    [when(0.3, 1), { do: "reassign", on: home, envoy: first, from: home, to: bolt }],
+    [when(2, 3), { fault: "power-cut", bolt, until: momentText(when(14, 18)) }],
+    [when(6), { do: "rollout-skip", on: home, bolt }],
+  ];
+};
+
 const stories: readonly Story[] = [
   handedOver,
   handedOver,
@@ -204,28 +251,27 @@ const stories: readonly Story[] = [
   silentForAWhile,
   canaryGone,
   haltBesideFinish,
+  haltBesideFinish,
   rivals,
   versionLost,
   versionForgotten,
   publishedBesideHalt,
+  publishedBesideSilence,
+  repairedUnderHold,
+  receiverLost,
+  canaryHeld,
 ];
 
-/** One of the stories. A halt meets a finish in hardly any other way, so that story often follows. */
+/**
+ * One of the stories. It begins with repairs, and with a publish that ends whatever rollout there was. Its first machine
+ * is new, so that no earlier event has moved or harmed it.
+ */
 export function rolloutStory(versions: Versions): EventGenerator {
   return (context): EventGroup => {
-    const told = oneOf(stories, versions)(context);
-    const later = { ...context, nowMs: Math.max(...told.map(({ atMs }) => atMs)) };
-    const next = context.random.percent(30) ? ifItFits(() => oneOf([haltBesideFinish], versions)(later)) : null;
-    return [...told, ...(next ?? [])];
-  };
-}
-
-/** The story begins with a publish that ends whatever rollout there was. */
-function oneOf(choices: readonly Story[], versions: Versions): (context: GeneratorContext) => EventGroup {
-  return (context): EventGroup => {
-    const { actors, random, nowMs } = context;
-    const first = random.pick(versions.named);
-    const home = actors.envoys.get(first) ?? actors.anchor.name;
+    const { actors, random, world, nowMs } = context;
+    const home = random.pick(actors.members().filter(({ name }) => world.shape !== "pair" || name !== "b2")).name;
+    const first = `first${nowMs}.${home}.example.com`;
+    versions.addLine(first);
     const other = (): string => random.pick(actors.members().filter(({ name }) => name !== home)).name;
     const when = (least: number, most = least): number =>
       nowMs + random.between(Math.round((6 + least) * versions.checkinMs), Math.round((6 + most) * versions.checkinMs));
@@ -233,10 +279,12 @@ function oneOf(choices: readonly Story[], versions: Versions): (context: Generat
     const middle = random.percent(50) ? [{ share: "50%" }] : [];
     const plan: PlanInput = { waves: [{ match: [first] }, ...middle, "rest"] };
     const publish = { ...versions.next(context), plan };
-    const told = random.pick(choices)({ ...context, versions, first, home, other, publish, when });
+    const told = random.pick(stories)({ ...context, versions, first, home, other, publish, when });
     const endMs = Math.max(...told.map(([atMs, event]) => ("until" in event ? msOf(event.until) : atMs)));
     return [
+      { atMs: nowMs - 3_000, event: { do: "repair", activate: true } },
       { atMs: nowMs, event: calm },
+      { atMs: nowMs + 1_000, event: { do: "enrol", on: home, envoys: 1, hostname: first } },
       ...told.map(([atMs, event]) => ({ atMs, event })),
       { atMs: endMs + 8 * versions.checkinMs, event: { do: "rollout-status", on: actors.anchor.name } },
     ];

@@ -17,7 +17,7 @@ export class Versions {
   /** The hostnames of the machines that are there from the beginning. */
   readonly machines: readonly string[];
   /** The port of each line, by its pattern. */
-  readonly #ports = new Map<string, number>();
+  #ports = new Map<string, number>();
   readonly #hasFiles: boolean;
   #port = 8_000;
 
@@ -29,8 +29,9 @@ export class Versions {
     for (const match of [...named, "*"]) this.#ports.set(match, this.#port);
   }
 
-  get named(): string[] {
-    return [...this.#ports.keys()].slice(0, -1);
+  /** Gives a further machine a line of its own in the versions from now on. */
+  addLine(hostname: string): void {
+    this.#ports = new Map([[hostname, this.#port], ...this.#ports]);
   }
 
   /** A version that changes the lines that `isChanged` picks, and keeps the others of the last one. */

@@ -101,5 +101,6 @@ export const rolloutsTheme: Theme = (context) => {
     groups: groups.filter((group) => group !== null),
     events: [...publishes, ordered, ordered, read, read, unwell(versions), asked, triedVersion],
     epilogues: [story],
+    epilogueCount: 6,
   };
 };
