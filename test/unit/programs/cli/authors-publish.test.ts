@@ -1,0 +1,63 @@
+/** When vigocli goes on to sign a version, and what it tells the author first. */
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { encodePolicy } from "../../../../src/core/policy/codec.ts";
+import { policyDigest } from "../../../../src/core/policy/live.ts";
+import type { Policy } from "../../../../src/core/policy/policy.ts";
+import { authorNeeded } from "../../../../src/core/protocol/policy.ts";
+import { readOwnStacks } from "../../../../src/programs/cli/authors/live.ts";
+import { released } from "../../../support/authors.ts";
+import { json, runAt } from "../../../support/cli-world.ts";
+import { haltedRollout } from "../../../support/sample-rollout.ts";
+import { tempFolder } from "../../../support/temp-folder.ts";
+
+interface Bolt {
+  readonly live: Policy;
+  readonly version?: number;
+  /** What the bolt has under any other number. */
+  readonly other?: Policy;
+  readonly unseen?: number;
+  readonly history?: { readonly isDisputed?: true };
+}
+
+/** All that a dry run prints at a bolt which says that the rollout of version 12 is halted. */
+async function dryRun(line: string, { live, version = 12, other = live, unseen, history }: Bolt): Promise<string> {
+  const row = { version, tree: policyDigest(encodePolicy(live)), row: null };
+  const told = { author: null, authorName: "east-1", comment: "", wallMs: 0, refusedFor: null };
+  const versions = [{ ...row, ...told, isLive: true, isHeld: true }];
+  const planned = { ...row, version: 20, isNew: true, unseen: null, dryRun: true, changes: [], more: 0 };
+  const { out, err } = await runAt(`${line} --dry-run`, (verb, input) => {
+    if (verb === "authors") return json({ type: "authors", isOn: true, signing: null });
+    if (verb === "rollout-status") return json({ type: "rollout", rollout: haltedRollout });
+    if (verb === "config-history") return json({ type: "policy-history", versions, older: 0, ...history });
+    if (verb === "config-release") return json({ type: "published", ...planned });
+    if (verb !== "config-export") return json({ type: "refused", refusal: authorNeeded, row: null });
+    const named = Number((input as { version?: string }).version ?? version);
+    const bytes = encodePolicy(named === version ? live : other);
+    return json({ type: "policy-export", version: named, bytes, unseen: unseen ?? null });
+  });
+  return out + err;
+}
+
+const goesOn = "would publish version 20";
+
+test("a signed abort does not undo a version that was published after the rollout was looked up", async () => {
+  const bolt = { live: released(2), other: released(1) };
+  expect(await dryRun("rollout abort", bolt)).toContain(goesOn);
+  expect(await dryRun("rollout abort", { ...bolt, version: 13 })).toMatch(/PLAN_CHANGED.*version 13/su);
+});
+
+test.each([
+  ["config publish", "would publish nothing"],
+  ["config rollback 12", "VERSION_IS_LIVE"],
+])("%s signs the live policy again only if it is disputed", async (command, otherwise) => {
+  const stacks = tempFolder();
+  mkdirSync(join(stacks, "configcrates"));
+  writeFileSync(join(stacks, "configcrates", "a.vgo"), "resources: [{file: /motd, content: hello}]");
+  writeFileSync(join(stacks, "envoys.vgo"), '- {match: "*", crates: [a]}');
+  const live = released(1, { policy: readOwnStacks(stacks).policy });
+  const line = `${command} --stacks ${stacks}`;
+  expect(await dryRun(line, { live })).toContain(otherwise);
+  expect(await dryRun(line, { live, history: { isDisputed: true } })).toContain(goesOn);
+});
