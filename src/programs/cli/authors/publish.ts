@@ -85,7 +85,7 @@ export async function rollBack(session: Session, options: PublishOptions, named:
   if ((options.aborts ?? live.version) !== live.version)
     throw new Refused(planChanged(`version ${live.version} was published since`));
   const old = await fetchVersion(session, named);
-  const isLive = bodyDigest(old.policy) === bodyDigest(live.policy);
+  const isLive = live.unseen === null && bodyDigest(old.policy) === bodyDigest(live.policy);
   if (isLive && (await session.ask("config-history", {})).isDisputed !== true)
     throw new Refused(versionIsLive(old.version));
   // Its signatures vouch for the old version only if they are complete, and made under today's list or a predecessor.

@@ -61,3 +61,7 @@ test.each([
   expect(await dryRun(line, { live })).toContain(otherwise);
   expect(await dryRun(line, { live, history: { isDisputed: true } })).toContain(goesOn);
 });
+
+test("a signed rollback withdraws a version that has not reached the bolt", async () => {
+  expect(await dryRun("config rollback 12", { live: released(1), unseen: 13 })).toContain(goesOn);
+});
