@@ -59,6 +59,20 @@ export async function requireNoHalt(session: Session, { plan }: Policy): Promise
   });
 }
 
+/** Throws `Refused` if a new list must not become live now. Each author who signs it checks that anew. */
+export async function requireReadyForList(
+  session: Session,
+  options: PublishOptions,
+  live: SignedVersion,
+): Promise<void> {
+  // A newer version has not reached this bolt. Signing the older policy again would undo that version.
+  if (live.unseen !== null && options.force !== true) {
+    const next = "try again in a moment. If the version never arrives, add --force";
+    throw new Refused({ ...versionNotHere(live.unseen), next });
+  }
+  await requireNoHalt(session, live.policy);
+}
+
 /** Publishes the live policy again under the last of `lists`, which is the new one. `summary` goes into the history. */
 async function signList(
   session: Session,
@@ -67,12 +81,7 @@ async function signList(
   lists: readonly AuthorList[],
   summary: string,
 ): Promise<void> {
-  // A newer version has not reached this bolt. Signing the older policy again would undo that version.
-  if (live.unseen !== null && options.force !== true) {
-    const next = "try again in a moment. If the version never arrives, add --force";
-    throw new Refused({ ...versionNotHere(live.unseen), next });
-  }
-  await requireNoHalt(session, live.policy);
+  await requireReadyForList(session, options, live);
   if (options.force !== true) await requireFollowers(session, lists);
   const draft = draftOf(live.policy, lists, session.host.nowMs());
   await release(session, { live, draft, options: { ...options, message: options.message || `authors: ${summary}` } });

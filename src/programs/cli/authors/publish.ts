@@ -20,6 +20,7 @@ import { versionIsLive, versionUnreadable } from "../../../core/rooms/policy/ref
 import { showPublished, type Published, type PublishOptions } from "../policy/publish-output.ts";
 import { badUsage, type Session } from "../session.ts";
 import { draftOf, type Draft } from "./draft.ts";
+import { requireReadyForList } from "./list-changes.ts";
 import {
   fetchLive,
   fetchVersion,
@@ -124,8 +125,11 @@ export async function publishProposal(
   if (signing.release !== null && !equalBytes(signing.release.bytes, releaseOf(policy, signing.salt, standing)))
     throw new Refused(versionUnreadable(version, "its release names other catalogs than its policy gives"));
   const changesList = list.hash !== live.list.hash;
-  if (changesList && !followsOnly(lists, live.standing.lists))
-    throw new Refused(versionUnreadable(version, "its list of authors would also count in another fleet"));
+  if (changesList) {
+    if (!followsOnly(lists, live.standing.lists))
+      throw new Refused(versionUnreadable(version, "its list of authors would also count in another fleet"));
+    await requireReadyForList(session, options, live);
+  }
   // A change of the list must keep the live policy. If it does not, the signatures on the list vouch for nothing.
   const keepsPolicy = bodyDigest(policy) === bodyDigest(live.policy);
   const listSigners = keepsPolicy ? signersOf(list, "vigo-authors", live.list) : [];

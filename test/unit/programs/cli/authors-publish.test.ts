@@ -2,12 +2,12 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { encodePolicy } from "../../../../src/core/policy/codec.ts";
+import { encodePolicy, withPlan } from "../../../../src/core/policy/codec.ts";
 import { policyDigest } from "../../../../src/core/policy/live.ts";
 import type { Policy } from "../../../../src/core/policy/policy.ts";
 import { authorNeeded } from "../../../../src/core/protocol/policy.ts";
 import { readOwnStacks } from "../../../../src/programs/cli/authors/live.ts";
-import { released } from "../../../support/authors.ts";
+import { anna, bob, firstList, listOf, policySaying, released, spare } from "../../../support/authors.ts";
 import { json, runAt } from "../../../support/cli-world.ts";
 import { haltedRollout } from "../../../support/sample-rollout.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
@@ -64,4 +64,17 @@ test.each([
 
 test("a signed rollback withdraws a version that has not reached the bolt", async () => {
   expect(await dryRun("config rollback 12", { live: released(1), unseen: 13 })).toContain(goesOn);
+});
+
+test("the second signature on a list of authors neither ends a halt nor undoes a version on its way", async () => {
+  const lists = [firstList, listOf([firstList], [anna, bob, spare], [anna], 2)];
+  const proposing = (policy: Policy): Bolt => ({
+    live: released(1, { policy }),
+    other: released(2, { policy, lists }),
+  });
+  const plain = proposing(policySaying("one"));
+  expect(await dryRun("config publish 13", plain)).toContain(goesOn);
+  expect.soft(await dryRun("config publish 13", { ...plain, unseen: 14 })).toContain("POLICY_BEHIND");
+  expect(await dryRun("config publish 13 --force", { ...plain, unseen: 14 })).toContain(goesOn);
+  expect(await dryRun("config publish 13", proposing(withPlan(policySaying("bad"))))).toContain("ROLLOUT_UNDECIDED");
 });
