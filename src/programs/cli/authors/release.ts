@@ -11,7 +11,7 @@ import { keyFingerprint } from "../../../adapters/os/authorized-key.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { countText } from "../../../adapters/wording/amount-text.ts";
 import type { HeadingLine } from "../../../adapters/terminal/listing.ts";
-import { parseLists, type AuthorList } from "../../../core/authors/list.ts";
+import { lineage, parseLists, type AuthorList } from "../../../core/authors/list.ts";
 import { pinText, releaseBytes, saltedHash, treeHash } from "../../../core/authors/release.ts";
 import { standingOf } from "../../../core/authors/standing.ts";
 import { required } from "../../../core/kernel/assert.ts";
@@ -105,7 +105,8 @@ export async function release(session: Session, order: Order): Promise<Published
   };
   const planned = { ...checked, tree, preview, ...(await machinesOf(session, order)) };
   const readFile: FileReader = async (file) => (await folder?.(file)) ?? serverReader(session)(file);
-  const authors = listChanges(live.lists.at(-1), parseLists(draft.signing.lists).at(-1));
+  const lists = parseLists(draft.signing.lists);
+  const authors = [...listChanges(live.lists.at(-1), lists.at(-1)), ...mergeWarnings(live.lists, lists)];
   if (options.dryRun) return showDryRun(session, planned, readFile, [...authors, ["for --tree", tree]]);
   const isProposal = missingSignatures(duties, signers) > 0;
   const names = signers.map(({ name }) => name).join(" and ");
@@ -145,15 +146,37 @@ export function showSigned(
 export function listChanges(before: AuthorList | undefined, after: AuthorList | undefined): HeadingLine[] {
   if (after === undefined || before?.hash === after.hash) return [];
   if (after.need === 0) return [["authors", "off: anyone who controls a bolt can again decide what its machines run"]];
-  const named = (list?: AuthorList): string[] =>
-    (list?.authors ?? []).map(({ name, key }) => `${name} ${keyFingerprint(key) ?? ""}`);
-  const old = named(before);
-  const next = named(after);
+  const old = keyNames(before);
+  const next = keyNames(after);
   return [
     ["authors", `list ${after.number}, ${countText(after.need, "signature")} needed`],
     ...next.filter((one) => !old.includes(one)).map((one) => ["new key", one] as const),
     ...old.filter((one) => !next.includes(one)).map((one) => ["no longer", one] as const),
   ];
+}
+
+function keyNames(list: AuthorList | undefined): string[] {
+  return (list?.authors ?? []).map(({ name, key }) => `${name} ${keyFingerprint(key) ?? ""}`);
+}
+
+/** If the last of `lists` merges the live list with another, the changes of that other list which it drops. */
+function mergeWarnings(live: readonly AuthorList[], lists: readonly AuthorList[]): HeadingLine[] {
+  const isOurs = ({ hash }: AuthorList): boolean => live.some((one) => one.hash === hash);
+  const merged = lists.at(-1);
+  const before = lists.filter(({ hash }) => merged?.after.includes(hash) === true);
+  const theirs = before.find((one) => !isOurs(one));
+  if (merged === undefined || theirs === undefined || !before.some(isOurs)) return [];
+  if (theirs.need === 0) return [["warning", "authors stay on, although the other list has turned them off"]];
+  const common = keyNames(lineage(lists.slice(0, lists.indexOf(theirs) + 1)).findLast(isOurs));
+  const there = keyNames(theirs);
+  const next = keyNames(merged);
+  const kept = next.filter((one) => common.includes(one) && !there.includes(one));
+  const dropped = there.filter((one) => !common.includes(one) && !next.includes(one));
+  return [
+    ...kept.map((one) => `${one} stays, although the other list has removed this key`),
+    ...dropped.map((one) => `${one} is left out, although the other list has added this key`),
+    ...(theirs.need > merged.need ? [`the other list needs ${countText(theirs.need, "signature")}`] : []),
+  ].map((text) => ["warning", text]);
 }
 
 /** Found here and not by the bolt, like the changes themselves. Left out where nobody reads it. */

@@ -7,7 +7,7 @@ import { policyDigest } from "../../../../src/core/policy/live.ts";
 import type { Policy } from "../../../../src/core/policy/policy.ts";
 import { authorNeeded } from "../../../../src/core/protocol/policy.ts";
 import { readOwnStacks } from "../../../../src/programs/cli/authors/live.ts";
-import { anna, bob, firstList, listOf, policySaying, released, spare } from "../../../support/authors.ts";
+import { anna, bob, eve, firstList, listOf, policySaying, released, spare } from "../../../support/authors.ts";
 import { json, runAt } from "../../../support/cli-world.ts";
 import { haltedRollout } from "../../../support/sample-rollout.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
@@ -77,4 +77,19 @@ test("the second signature on a list of authors neither ends a halt nor undoes a
   expect.soft(await dryRun("config publish 13", { ...plain, unseen: 14 })).toContain("POLICY_BEHIND");
   expect(await dryRun("config publish 13 --force", { ...plain, unseen: 14 })).toContain(goesOn);
   expect(await dryRun("config publish 13", proposing(withPlan(policySaying("bad"))))).toContain("ROLLOUT_UNDECIDED");
+});
+
+test("a merge names what it does not take from the other list", async () => {
+  const common = listOf([], [anna, bob, spare]);
+  const ours = listOf([common], [anna, bob]);
+  const merging = (theirs: typeof ours): Promise<string> => {
+    const lists = [common, ours, theirs, listOf([ours, theirs], ours.authors, [])];
+    return dryRun("config publish 13", { live: released(1, { lists: [common, ours] }), other: released(1, { lists }) });
+  };
+  const removed = await merging(listOf([common], [anna, spare]));
+  expect(removed).toMatch(/warning: +bob \S+ stays, although the other list has removed/u);
+  const added = await merging(listOf([common], [anna, bob, spare, eve], [anna, bob], 2));
+  expect(added).toMatch(/warning: +eve \S+ is left out.*the other list needs 2 signatures/su);
+  expect(removed + added).not.toMatch(/warning: +(anna|spare)/u);
+  expect(await merging(listOf([common], [], [anna], 0))).toContain("authors stay on");
 });
