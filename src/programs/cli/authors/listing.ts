@@ -50,7 +50,7 @@ const columns: readonly Column<AuthorRow>[] = [
 export async function showAuthors(session: Session, { out }: { readonly out?: string }): Promise<void> {
   const { isOn, signing, standing } = await askAuthors(session);
   const { versions } = await session.ask("config-history", {});
-  const machines = await countMachines(session, standing);
+  const { missing, ...machines } = await countMachines(session, standing);
   const list = parseLists(signing?.lists ?? []).at(-1);
   const rows = (list?.authors ?? []).map(({ name, key }) => {
     const lastSigned = versions.findLast(({ signatures }) => signatures?.by.includes(name) === true)?.version ?? null;
@@ -69,12 +69,15 @@ export async function showAuthors(session: Session, { out }: { readonly out?: st
     machines,
   };
   const json = (authors: readonly AuthorRow[]): AuthorsOutput => ({ ...facts, authors });
-  session.show({ rows, columns, nameOf: ({ name }) => name, json, heading: headingOf(json(rows)) });
+  session.show({ rows, columns, nameOf: ({ name }) => name, json, heading: headingOf(json(rows), missing) });
   const release = signing?.release ?? null;
   if (out !== undefined && list !== undefined && release !== null) writeRelease(session, out, release, list);
 }
 
-function headingOf({ isOn, list, need, pin, waiting, beside, machines }: AuthorsOutput): HeadingLine[] {
+function headingOf(
+  { isOn, list, need, pin, waiting, beside, machines }: AuthorsOutput,
+  missing: readonly string[],
+): HeadingLine[] {
   const without = isOn ? "on, but no release of them has reached this bolt" : "off; vigocli authors init turns them on";
   const counts = [
     `${machines.checking.count} check signatures`,
@@ -87,6 +90,7 @@ function headingOf({ isOn, list, need, pin, waiting, beside, machines }: Authors
     ["authors", pin === null ? without : `list ${list ?? 0}, ${countText(need, "signature")} needed`],
     ...(pin === null ? [] : [["pin", pin] as const]),
     ["machines", counts.join(", ")],
+    ...missing.map((name) => ["warning", `${name} did not answer, so the counts may lack its machines`] as const),
     ...waiting.map((version) => ["waiting", `for an author: vigocli config publish ${version}`] as const),
     ...beside
       .slice(-1)

@@ -28,8 +28,12 @@ export interface MachineCounts {
 
 const namedMax = 5;
 
-export async function countMachines(session: Session, live: Standing | null): Promise<MachineCounts> {
-  const { envoys } = await askAllEnvoys(session, { source: "fanout" });
+/** `missing` names the bolts that did not answer. Their machines are counted only as far as a copy has them. */
+export async function countMachines(
+  session: Session,
+  live: Standing | null,
+): Promise<MachineCounts & { readonly missing: readonly string[] }> {
+  const { envoys, missing } = await askAllEnvoys(session, { source: "fanout" });
   const kindOf = ({ agent }: EnvoyJson): keyof MachineCounts | "off" => {
     if (agent === null || agent === undefined) return "unknown";
     if (agent.level < signedLevel) return "tooOld";
@@ -48,6 +52,7 @@ export async function countMachines(session: Session, live: Standing | null): Pr
     otherList: group("otherList"),
     tooOld: group("tooOld"),
     unknown: group("unknown"),
+    missing,
   };
 }
 

@@ -8,7 +8,7 @@ import type { Policy } from "../../../../src/core/policy/policy.ts";
 import { authorNeeded } from "../../../../src/core/protocol/policy.ts";
 import { readOwnStacks } from "../../../../src/programs/cli/authors/live.ts";
 import { anna, bob, eve, firstList, listOf, policySaying, released, spare } from "../../../support/authors.ts";
-import { json, runAt } from "../../../support/cli-world.ts";
+import { json, runAt, west } from "../../../support/cli-world.ts";
 import { haltedRollout } from "../../../support/sample-rollout.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 
@@ -92,4 +92,14 @@ test("a merge names what it does not take from the other list", async () => {
   expect(added).toMatch(/warning: +eve \S+ is left out.*the other list needs 2 signatures/su);
   expect(removed + added).not.toMatch(/warning: +(anna|spare)/u);
   expect(await merging(listOf([common], [], [anna], 0))).toContain("authors stay on");
+});
+
+test("the count of machines that check signatures names a bolt that did not answer", async () => {
+  const bolts = [{ bolt: west, name: "west-1", source: "missing", ageMs: null, stand: null, why: "late" }] as const;
+  const { out } = await runAt("authors", (verb) => {
+    if (verb === "authors") return json({ type: "authors", isOn: true, signing: null });
+    if (verb === "config-history") return json({ type: "policy-history", versions: [], older: 0 });
+    return json({ type: "envoys", envoys: [], next: null, complete: false, vector: "", bolts });
+  });
+  expect(out).toMatch(/warning: +west-1 did not answer/u);
 });
