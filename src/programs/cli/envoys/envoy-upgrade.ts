@@ -74,11 +74,11 @@ async function upgradeAll(session: Session, options: Options): Promise<void> {
   const versions = [...new Set(pending.map(({ to }) => to))].join(" or ");
   const what = pending.length === 0 ? "no agent" : `${countText(pending.length, "agent")} to ${versions}`;
   let refusal: Refusal | null = null;
-  if (pending.length > 0 && !dryRun) {
+  if (pending.length > 0 && (!dryRun || options.checksums !== undefined)) {
     // With authors on, an upgrade has to be signed. The keys are checked before the question, and used only after it.
     const sign = await (await import("../authors/upgrade.ts")).prepareSigning(session, options);
-    await session.confirm(`Upgrade ${what}?`, false, "This replaces a program on each machine");
-    refusal = await new Rollout(session, sign?.()).run(pending, pace);
+    await session.confirm(`Upgrade ${what}?`, dryRun, "This replaces a program on each machine");
+    if (!dryRun) refusal = await new Rollout(session, sign?.()).run(pending, pace);
   }
   const counts = { upgraded: 0, failed: 0, skipped: 0, started: 0, pending: 0, current: 0 };
   for (const { state } of rows) counts[state]++;
@@ -141,9 +141,14 @@ function rowOf(listed: EnvoyJson, owner: Answer<"upgrades"> | Refusal): UpgradeR
   if ("code" in owner) return { ...row, to: null, state: "skipped", why: owner.message };
   const to = owner.version;
   if (row.from === to) return { ...row, to, state: "current", why: "" };
+  if (isHeld(listed)) return { ...row, to, state: "skipped", why: "it is held, and an upgrade needs a run" };
   // `why` is the reason to skip the envoy, or null. It is also null if nothing is known about the agent: the bolt then
   // decides when it gets the order.
   const hindered = agent?.hindrance === undefined ? null : hindranceTexts[agent.hindrance];
   const why = reachability === "offline" ? "it is offline" : agent && (whyNotUpgradable(row.from, to) ?? hindered);
   return { ...row, to, state: why === null ? "pending" : "skipped", why: why ?? "" };
+}
+
+function isHeld({ pauses = [] }: EnvoyJson): boolean {
+  return pauses.some(({ kind, state }) => kind !== "freeze" && state !== "agent-too-old");
 }

@@ -58,3 +58,19 @@ test.each(["", "--yes --rate 0", "--yes --rate 1/d", "--yes --max-failures 0", "
     expect([code > 1, begun]).toEqual([true, []]);
   },
 );
+
+test("a dry run foretells that a held machine is skipped, and that a frozen one is not", async () => {
+  const pause = { id: "ab", machines: "web-*", by: "anna", reason: "repair", untilMs: null };
+  const envoys = [
+    { ...envoyReport(1), agent: null, pauses: [{ ...pause, kind: "hold", state: "held" }] },
+    { ...envoyReport(2), agent: null, pauses: [{ ...pause, kind: "freeze" }] },
+  ] as const;
+  const { out } = await runAt("envoys upgrade --pattern web-* --dry-run", (verb) =>
+    verb === "envoys" ? { ...envoysAnswer([]), envoys } : { answer: "upgrades", version: "2.0.0", upgrades: [] },
+  );
+  expect(out).toMatch(/web-1.*skipped +it is held.*\nweb-2.*pending/u);
+});
+
+test("a dry run refuses checksums that the upgrade would refuse", async () => {
+  expect(await upgrade("--dry-run --checksums sums")).toEqual(await upgrade("--yes --checksums sums"));
+});
