@@ -7,7 +7,7 @@ import type { ErrorCode } from "../../src/core/kernel/errors/catalog.ts";
 import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
 import { importedScenario, readEnvoys, readStatus, type LiveEnvoys } from "../scenario/imported.ts";
 import { decodeText } from "../../src/adapters/input/text.ts";
-import { parseYaml } from "../../src/adapters/yaml/yaml-source.ts";
+import { ordinaryLimits, parseYaml } from "../../src/adapters/yaml/yaml-source.ts";
 import { notWrittenText } from "./out-file.ts";
 
 interface ImportOptions {
@@ -120,6 +120,10 @@ function statusIn(text: string): ReturnType<typeof readStatus> {
 }
 
 function writeScenario(scenario: string, out: string | undefined): void {
+  if (scenario.length > ordinaryLimits.characters) {
+    const message = `The scenario would have ${scenario.length} characters; at most ${ordinaryLimits.characters} are read.`;
+    return refuse("STATUS_INVALID", message, "import without hostnames, or give --envoys a list of fewer machines");
+  }
   if (out === undefined) return void process.stdout.write(scenario);
   try {
     writeFileSync(out, scenario, { flag: "wx" });

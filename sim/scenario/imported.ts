@@ -63,6 +63,7 @@ const envoysSchema = z.object({
     }),
   ),
   next: z.string().nullish(),
+  complete: z.boolean().optional(),
 });
 
 export type LiveEnvoys = z.infer<typeof envoysSchema>["envoys"];
@@ -76,7 +77,8 @@ export function readEnvoys(json: unknown): { readonly envoys: LiveEnvoys } | { r
       why: path.length === 0 ? "it is no object with envoys" : `${path.join(".")}: ${message.replace(/\.$/u, "")}`,
     };
   }
-  const { envoys, next } = read.value;
+  const { envoys, next, complete } = read.value;
+  if (complete === false) return { why: "it lacks the envoys of a bolt that did not answer" };
   if (envoys.length > namedMax)
     return { why: `it has ${envoys.length} envoys, and at most ${namedMax} keep their hostnames` };
   return typeof next === "string" ? { why: "it is only one page" } : { envoys };
@@ -125,8 +127,12 @@ function settingsOf({ patterns, intervalMs }: AliasedBolt, tier1: number | null)
 }
 
 function enrollments({ alias, counters: { envoys } }: AliasedBolt, hostname: string | null): object[] {
-  if (hostname === null || envoys === 0) return [];
-  return [{ at: "5m", do: "enrol", on: alias, envoys: Math.min(envoys, enrollMax), hostname }];
+  if (hostname === null) return [];
+  return Array.from({ length: Math.ceil(envoys / enrollMax) }, (_, part) => {
+    // Each step counts from 1, so later ones need other names.
+    const own = part === 0 ? hostname : hostname.replace("{n}", `{n}x${part}`);
+    return { at: "5m", do: "enrol", on: alias, envoys: Math.min(envoys - part * enrollMax, enrollMax), hostname: own };
+  });
 }
 
 /** Each envoy asks the bolt that serves it, or the first one if that is no member. */

@@ -67,3 +67,17 @@ test("what is no status is refused with the place where it is not", () => {
   );
   expect(readStatus(undefined)).toHaveProperty("why");
 });
+
+test("a saved list that lacks the machines of a bolt is refused", () => {
+  expect(readEnvoys({ envoys: [], next: null, complete: false })).toHaveProperty("why");
+  expect(readEnvoys({ envoys: [], next: null, complete: true })).toEqual({ envoys: [] });
+});
+
+test("a bolt keeps all its machines, also if one step cannot enroll so many", () => {
+  const loaded = loadScenario(importedScenario({ ...live, bolts: [bolt("all", 0, ["*"], 250_000)] }), "imported.yaml");
+  expect(loaded.ok && loaded.scenario.steps.slice(1)).toMatchObject([
+    { envoys: 100_000, hostname: "n{n}" },
+    { envoys: 100_000, hostname: "n{n}x1" },
+    { envoys: 50_000, hostname: "n{n}x2" },
+  ]);
+});
