@@ -38,6 +38,8 @@ export function reportPage(runs: readonly ReportedRun[], mode: RunMode, script =
   const count = `${runs.length} ${runs.length === 1 ? "run" : "runs"}`;
   const shown = [...failed, ...runs.filter(({ report }) => report.ok)].slice(0, rowsMax);
   const more = runs.length - shown.length;
+  const moreFailed = Math.max(0, failed.length - rowsMax);
+  const rest = `${moreFailed === 0 ? "" : `${moreFailed} more failed, and `}${more - moreFailed} more passed.`;
   const page = markup`<html lang="en">
 <head>
 <meta charset="utf-8"/>
@@ -57,7 +59,7 @@ export function reportPage(runs: readonly ReportedRun[], mode: RunMode, script =
 ${shown.map(({ report }) => rowOf(report, mode))}
 </tbody>
 </table>
-${more === 0 ? "" : markup`<p>${more} more passed.</p>`}
+${more === 0 ? "" : markup`<p>${rest}</p>`}
 ${runs.flatMap((run) => sectionOf(run, mode) ?? [])}
 </main>
 ${script === "" ? "" : new Markup([`<script>${script}</script>`], [])}
@@ -68,8 +70,10 @@ ${script === "" ? "" : new Markup([`<script>${script}</script>`], [])}
 }
 
 function rowOf(run: RunReport, mode: RunMode): Markup {
-  const { scenario, seed, simulated_ms, events, fingerprint } = run;
-  return markup`<tr><td>${verdictOf(run)}</td><td>${scenario}</td><td>${seed}</td>
+  const { scenario, seed, simulated_ms, events, fingerprint, unjudged } = run;
+  const caveat =
+    unjudged === undefined ? "" : markup` <span class="quiet">(no oracle judged the end: ${unjudged})</span>`;
+  return markup`<tr><td>${verdictOf(run)}</td><td>${scenario}${caveat}</td><td>${seed}</td>
 <td>${spanText(simulated_ms)}</td><td>${events}</td><td><code>${fingerprint}</code></td>
 <td><code>${repeatCommand(run, mode)}</code></td></tr>`;
 }

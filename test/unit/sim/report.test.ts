@@ -7,6 +7,7 @@ import { timelineOf, type RunTimeline } from "../../../sim/report/timeline.ts";
 import { TimeAxis } from "../../../sim/report/time-axis.ts";
 import { loadScenario } from "../../../sim/scenario/load.ts";
 import { play } from "../../../sim/scenario/play.ts";
+import { playLines } from "../../support/play-lines.ts";
 
 const mode = { bytes: false, realCrypto: false };
 
@@ -152,4 +153,15 @@ test("the story has the ends and starts of processes, and a repeated note once",
   const ofB2 = story.logEntries.filter(({ bolt, atUs }) => bolt === "b2" && atUs >= 50e6).map(({ text }) => text);
   expect(ofB2.slice(0, 2)).toEqual(["goes down", "starts"]);
   expect(ofB2.filter((text) => text.startsWith("store-failed")).at(-1)).toMatch(/\(\d+ times, until /u);
+});
+
+test("a report says that the end of a run was not judged", () => {
+  const { page } = told([...split.slice(0, 5), "  - {at: 30s, fault: isolate, bolts: [b1]}", "settle: 5s"]);
+  expect(page).toContain("no oracle judged the end: the fault isolate never ends");
+});
+
+test("failed runs that do not fit into the table are not counted as passed", () => {
+  const passed = reportOf("one.yaml", playLines([...split.slice(0, 4), "settle: 1s"]), 1);
+  const runs = Array.from({ length: 2_005 }, (_, at) => ({ report: { ...passed, ok: at < 2 }, timeline: null }));
+  expect(reportPage(runs, mode).includes("3 more failed, and 2 more passed.")).toBe(true);
 });
