@@ -169,3 +169,9 @@ test.each<[string, (sim: Simulation) => unknown]>([
 ])("a slip is answered with: %s", (text, call) => {
   expect(() => call(start(fleet))).toThrow(text);
 });
+
+test("stacks_in is seen from the file, also if only injected steps publish folders", () => {
+  const folder = tempFolder();
+  writeFileSync(join(folder, "fleet.yaml"), scenarioText({ ...fleet, stacks_in: "policies" }));
+  expect(loadScenario(join(folder, "fleet.yaml")).stacks_in).toBe(join(folder, "policies"));
+});
