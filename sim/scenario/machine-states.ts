@@ -128,7 +128,10 @@ function differenceFromVersion(wanted: number | string, { model, scenario }: Sce
     const live = sent.find(({ digest }) => digest === answer.tree);
     return live === undefined ? [] : { number: answer.version, name: policyText(live.policy, scenario.folders), live };
   });
-  const meant = versions.filter(({ number, name }) => number === wanted || name === wanted);
+  // Folders with the same files all go by the name of the first.
+  const folder = typeof wanted === "string" ? scenario.folders?.get(wanted) : undefined;
+  const wantedName = folder === undefined ? wanted : policyText(folder.policy, scenario.folders);
+  const meant = versions.filter(({ number, name }) => number === wanted || name === wantedName);
   return ({ machine, hostname }) => {
     const parsed = parseHostname(hostname);
     const isOn = ({ live }: { readonly live: LivePolicy }): boolean =>

@@ -28,6 +28,7 @@ const service = "{service: nginx, running: true, depends_on: [file /etc/page]}";
 const crates = {
   v1: crateOf(page("one"), pass, plan, service),
   v2: crateOf(page("two"), pass, plan, "{service: nginx.service, running: true}", "{package: tzdata}"),
+  reverted: crateOf(page("one"), pass, plan, service),
   bare: crateOf(pass),
   large: crateOf(pass, ...Array.from({ length: 250 }, (_, at) => `{directory: /srv/${at}}`)),
   wrong: crateOf(pass, "{file: /etc/x, contnet: x}"),
@@ -208,4 +209,11 @@ test("a YAML file that a policy gives to machines is not taken for a scenario", 
   const folder = folderWithStacks();
   writeFileSync(join(folder, "own.yaml"), textOf([]));
   expect(openScenarios([folder])).toMatchObject({ files: [{ file: join(folder, "own.yaml") }], problems: [] });
+});
+
+test("a version is known by its folder, also if an earlier folder has the same files", () => {
+  const steps = ["{at: 30s, do: publish, on: b1, stacks: v2}", "{at: 60s, do: publish, on: b1, stacks: reverted}"];
+  expect(failuresOf(played(steps, [at(55, "{version: reverted, exactly: 0}"), at(90, "{version: reverted}")]))).toEqual(
+    [],
+  );
 });
