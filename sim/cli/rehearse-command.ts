@@ -1,6 +1,6 @@
 /** `vigosim rehearse`: plays the rollout of one's own policy on one's own spanner, as a good and as a bad version. */
 import { readFileSync, statSync } from "node:fs";
-import { dirname, join, relative, resolve } from "node:path";
+import { join, relative, resolve } from "node:path";
 import { InvalidArgumentError, Option, type Command } from "commander";
 import { parse } from "yaml";
 import { decodeText } from "../../src/adapters/input/text.ts";
@@ -21,7 +21,7 @@ import {
   type Stage,
 } from "../rehearsal/cases.ts";
 import type { PlayedCase } from "../rehearsal/outcome.ts";
-import { rehearsalText } from "../rehearsal/text.ts";
+import { notesOnCases, rehearsalText } from "../rehearsal/text.ts";
 import { agentsStartedBy } from "../scenario/bounds.ts";
 import { readFolder } from "../scenario/folders.ts";
 import { Hostnames } from "../scenario/hostnames.ts";
@@ -121,9 +121,10 @@ async function rehearse(file: string, options: RehearseOptions): Promise<void> {
     cases.push(outcome.value);
   }
   const { name, bolts } = stage.spanner;
-  const json = { spanner: name, seed: stage.seed, checkinMs: toMs(bolts.checkin), notes: notesOn(stage), cases };
+  const notes = [...notesOn(stage), ...notesOnCases(cases)];
+  const json = { spanner: name, seed: stage.seed, checkinMs: toMs(bolts.checkin), notes, cases };
   process.stdout.write(output === "json" ? `${JSON.stringify(json, null, 2)}\n` : rehearsalText(json));
-  process.exitCode = cases[0]?.state === "finished" ? 0 : 1;
+  process.exitCode = cases[0]?.state === "finished" && cases[0].leftOut.length === 0 ? 0 : 1;
   if (out !== undefined) writeCases(stage, cases, out);
 }
 
@@ -186,7 +187,7 @@ function notesOn({ spanner, plan, base }: Stage): string[] {
 
 /** Each file expects what its case has shown, so it fails once a change of the plan lets a bad version get further. */
 function writeCases(stage: Stage, cases: readonly PlayedCase[], out: string): void {
-  const pathOf = (folder: string): string => relative(resolve(out), resolve(dirname(stage.file), folder)) || ".";
+  const pathOf = (folder: string): string => relative(resolve(out), folder) || ".";
   for (const one of cases) {
     const at = durationText(micros(timingOf(stage).publishUs + 1_000 * one.playedMs));
     const rollout = { on: publisherOf(stage, one), rollout: one.state === "held" ? "running" : one.state };

@@ -2,6 +2,7 @@
  * The cases of a rehearsal, each a scenario of its own: the steps of a spanner, then the policy that is live, and then
  * the new version with its plan. That version is good or does harm, and one bolt may be cut off with its machines.
  */
+import { dirname, resolve } from "node:path";
 import { Document, visit } from "yaml";
 import { durationText } from "../../src/adapters/yaml/units.ts";
 import { micros, ofMs, toMs } from "../../src/core/kernel/time.ts";
@@ -92,7 +93,7 @@ export function publisherOf({ spanner }: Stage, { cut }: Case): string {
 export interface Ending {
   readonly settleUs: number;
   readonly expect: readonly object[];
-  /** A folder as the file of the case names it. */
+  /** How the file of the case names the folder with this absolute path. */
   readonly pathOf: (folder: string) => string;
 }
 
@@ -110,7 +111,7 @@ export function caseText(stage: Stage, one: Case, { settleUs, expect, pathOf }: 
   const steps = [
     ...written.steps.map((step) =>
       "stacks" in step && "do" in step && step.do === "publish"
-        ? { ...step, stacks: pathOf(String(step.stacks)) }
+        ? { ...step, stacks: pathOf(resolve(dirname(stage.file), spanner.stacks_in ?? ".", String(step.stacks))) }
         : step,
     ),
     { at: time(baseUs), do: "publish", on, ...live },
@@ -118,7 +119,16 @@ export function caseText(stage: Stage, one: Case, { settleUs, expect, pathOf }: 
     ...(cut === null ? [] : [{ at: time(cutUs), fault: "isolate", bolts: cut.bolt }]),
   ];
   const name = `rehearsal: ${caseName(one)}`.slice(0, 100);
-  const content = { ...written, name, about: undefined, seed, steps, expect, settle: time(settleUs) };
+  const content = {
+    ...written,
+    name,
+    about: undefined,
+    stacks_in: undefined,
+    seed,
+    steps,
+    expect,
+    settle: time(settleUs),
+  };
   const document = new Document(content, { aliasDuplicateObjects: false });
   // Each step has a line of its own, as in files written by hand.
   visit(document, { Map: (_key, node, path) => void (node.flow = path.length > 1) });

@@ -29,6 +29,8 @@ export interface PlayedCase extends Case {
   /** All machines, and those whose policy the version changes. */
   readonly machines: number;
   readonly changed: number;
+  /** The machines that no bolt has enrolled, which get no version. */
+  readonly unenrolled: number;
   /** The machines that have applied the version, and those of them that it harms. */
   readonly reached: number;
   readonly harmed: number;
@@ -63,6 +65,7 @@ export function playCase(stage: Stage, one: Case): Outcome<PlayedCase> {
   const counts = {
     machines: world.envoys.length,
     changed,
+    unenrolled: world.envoys.filter(({ saved }) => saved === null).length,
     reached: reached.size,
     harmed: world.envoys.filter(({ machine }) => machine.harmLog().length > 0).length,
   };

@@ -48,10 +48,23 @@ export function rehearsalText({ spanner, seed, checkinMs, notes, cases }: Rehear
   ];
   const worst = Math.max(0, ...cases.map(({ harmed }) => harmed));
   const footing: HeadingLine[] = [
-    ["at worst", `a bad version harms ${worst} of ${countText(good.changed, "machine")}`],
+    ["at worst", worst === 0 ? "unknown" : `a bad version harms ${worst} of ${countText(good.changed, "machine")}`],
     ...notes.map((note) => ["note", note] as const),
   ];
   return `${table(good.waves, waveColumns, heading, [])}\n${table(cases, caseColumns, [], footing)}`;
+}
+
+/** What the played cases cannot tell about the real spanner. */
+export function notesOnCases(cases: readonly PlayedCase[]): string[] {
+  const unenrolled = cases[0]?.unenrolled ?? 0;
+  return [
+    cases.some(({ harmed }) => harmed > 0)
+      ? []
+      : "No harm was simulated: no machine that --envoys selects got a new or changed resource.",
+    unenrolled === 0
+      ? []
+      : `The tables leave out ${countText(unenrolled, "machine")} that no bolt has enrolled; vigosim run on the scenario says why.`,
+  ].flat();
 }
 
 function table<Row>(

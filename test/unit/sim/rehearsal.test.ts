@@ -1,12 +1,12 @@
 /** A rehearsal plays a plan on a spanner, as a good and as a bad version. */
 import { cpSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { shippedFolder } from "../../../sim/cli/files.ts";
-import type { Case, Stage } from "../../../sim/rehearsal/cases.ts";
+import { caseText, type Case, type Stage } from "../../../sim/rehearsal/cases.ts";
 import { playCase, type PlayedCase } from "../../../sim/rehearsal/outcome.ts";
-import { rehearsalText } from "../../../sim/rehearsal/text.ts";
+import { notesOnCases, rehearsalText } from "../../../sim/rehearsal/text.ts";
 import { readFolder } from "../../../sim/scenario/folders.ts";
 import { loadScenario } from "../../../sim/scenario/load.ts";
 import { tempFolder } from "../../support/temp-folder.ts";
@@ -18,7 +18,7 @@ steps:
   - {at: 0s, do: found, on: b1}
   - {at: 2s, do: admit, bolts: b2, by: b1}
   - {at: 10s, do: enrol, on: [b1, b2], envoys: 3, hostname: "web{n}.{name}.example.com"}
-  - {at: 10s, do: enrol-hosts, on: b2, hostnames: [db.b2.example.com]}
+  - {at: 10s, do: enrol-hosts, on: b2, hostnames: [db.b2.example.com, pinned.example.net]}
 `;
 
 /** Version 2 changes the six web servers, those of b1 first. */
@@ -43,7 +43,7 @@ function played(one: Case, envoys = "*"): PlayedCase {
 
 test("a good version passes its waves one after the other, each after its bake", () => {
   const good = played({ version: "good", cut: null });
-  expect(good).toMatchObject({ state: "finished", machines: 7, changed: 6, reached: 6, harmed: 0 });
+  expect(good).toMatchObject({ state: "finished", machines: 8, changed: 6, reached: 6, harmed: 0 });
   const [first = 0, second = 0] = good.waves.map(({ passedAfterMs }) => passedAfterMs ?? 0);
   expect([first > 60_000, second > first + 60_000, good.afterMs]).toEqual([true, true, second]);
   const text = rehearsalText({ spanner: "ours", seed: 1, checkinMs: 20_000, notes: [], cases: [good] });
@@ -71,4 +71,28 @@ test("a bolt that is cut off before the publish is left out, and one that is cut
 
 test("a version that changes nothing is refused", () => {
   expect(playCase(stageOf("v1"), { version: "good", cut: null })).toMatchObject({ refusal: { code: "USAGE_INVALID" } });
+});
+
+test("a rehearsal says that no harm was simulated, and that machines have no bolt", () => {
+  const cases = [played({ version: "fails", cut: null }, "db*")];
+  const text = rehearsalText({ spanner: "ours", seed: 1, checkinMs: 20_000, notes: notesOnCases(cases), cases });
+  expect(text).toMatch(/^at worst: unknown$/mu);
+  expect(text).toContain("No harm was simulated");
+  expect(text).toContain("leave out 1 machine that no bolt has enrolled");
+});
+
+test("a written case finds its folders, also if the spanner has stacks_in", () => {
+  const stage = stageOf("v2");
+  const out = tempFolder();
+  const steps = [...stage.written.steps, { at: "10s", do: "publish", on: "b1", stacks: "v1" }];
+  const place = { stacks_in: "stacks" };
+  const file = join(shippedFolder(), "ours.yaml");
+  const placed = {
+    ...stage,
+    file,
+    written: { ...stage.written, ...place, steps },
+    spanner: { ...stage.spanner, ...place },
+  };
+  const ending = { settleUs: 0, expect: [], pathOf: (folder: string) => relative(out, folder) };
+  expect(loadScenario(caseText(placed, { version: "good", cut: null }, ending), join(out, "good.yaml")).ok).toBe(true);
 });
