@@ -5,7 +5,7 @@
 import type { FleetKey, FleetRow } from "../../src/core/fleet-model/fleet-row.ts";
 import type { Bolt } from "../../src/core/bolt/bolt.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
-import type { SimProcess } from "../world/process.ts";
+import { shareKey, type SimProcess } from "../world/process.ts";
 import type { SimWorld } from "../world/world.ts";
 import type { Finding } from "./roster-checks.ts";
 
@@ -80,7 +80,7 @@ function knownToPeers(process: SimProcess, bolt: Bolt, former: Bolt, { processes
   });
   const isAtHand = (peer: SimProcess): boolean =>
     members.some((one) => one.id === peer.id) && !fenced.has(peer.id) && peer.host === peer.name;
-  const hasTwins = new Set(processes.map((one) => one.id)).size < processes.length;
+  const hasTwins = shareKey(processes);
   if (hasTwins || process.host !== process.name || !peers.some(isAtHand)) return [];
   const trees = peers.map((peer) => {
     const isMember = peer.bolt()?.roster.view().byId.get(id)?.standing.status === "member";

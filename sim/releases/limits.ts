@@ -194,7 +194,7 @@ export const limits: readonly EarlierExcuse[] = [
       of: "some bolt",
       after: /^take-out there/u,
     },
-    { finds: /^P6 refuses \S+ as taken/u, of: "its owner", after: /^a missed removal there/u },
+    { finds: /^P6 refuses \S+ as taken/u, of: "a bolt that has served it", after: /^a missed removal there/u },
   ),
   limit(
     "the tokens of a removed primary are refused",

@@ -17,7 +17,9 @@ const plannedWave = {
 };
 
 const base = z.number().nullable().describe("The version that machines keep until their wave; null before the first.");
-const leftOut = strings.describe("The bolts that nobody waits for. Their machines go with the last wave.");
+const leftOut = strings.describe(
+  "The bolts that were away at the publish, or have been skipped. Their machines go with the last wave.",
+);
 const paused = z.number().exactOptional().describe("Frozen or held; left out without any.");
 
 export const rolloutPreviewSchema = z

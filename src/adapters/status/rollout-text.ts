@@ -75,25 +75,69 @@ export function haltText({ why, bolt, hostnames, machines }: HaltJson): string {
   return `${hostnames[0] ?? "a machine"}${machines > 1 ? ` and ${machines - 1} more` : ""} ${troubleTexts[why]}`;
 }
 
+interface Hold {
+  /** The bolts, machines or freezes that hold the rollout in this way. */
+  readonly of: (rollout: RolloutBriefJson) => readonly string[] | undefined;
+  readonly says: (names: readonly string[]) => string;
+  readonly next: (first: string) => string;
+}
+
+/** What can hold a rollout, in the order in which an operator should see to it. */
+const holdKinds: readonly Hold[] = [
+  {
+    of: ({ frozenBy }) => frozenBy,
+    says: (freezes) => `it waits for the end of the freeze ${freezes.join(", ")}`,
+    next: () => "run vigocli config unfreeze. To continue without the frozen machines instead, publish again",
+  },
+  {
+    of: ({ frozenOn }) => frozenOn,
+    says: (bolts) => `it waits for a freeze that is in force on ${bolts.join(", ")}`,
+    next: (bolt) =>
+      `run vigocli config freezes on bolt ${bolt}. If the freeze should be over, run vigocli config unfreeze there`,
+  },
+  {
+    of: ({ ignoredOn }) => ignoredOn,
+    says: (bolts) => `a skip or the end of a halt was ignored on ${bolts.join(", ")} because of policy.accept`,
+    next: (bolt) => `run vigocli rollout status on bolt ${bolt}, and resume or skip there`,
+  },
+  {
+    of: ({ blockedOn }) => blockedOn,
+    says: (bolts) => `it waits for ${bolts.join(", ")}, which cannot write or lacks a file`,
+    next: (bolt) => `run vigocli doctor on bolt ${bolt}`,
+  },
+  {
+    of: ({ unfitCanaries }) => unfitCanaries,
+    says: (all) =>
+      `it waits for the canary ${namesText(all.slice(0, 3), all.length)}, which is off, held, gone or unable to tell`,
+    next: () => "start or release that machine, or publish again, which chooses other canaries",
+  },
+  {
+    of: ({ overdue }) => overdue,
+    says: (machines) => `it waits for ${machines.join(", ")}, whose run does not end or is not reported`,
+    next: (machine) =>
+      `run vigo status on ${machine} to see whether this version makes its run hang. ` +
+      "To continue without that machine, use vigocli envoys hold",
+  },
+  {
+    of: ({ heldBy }) => heldBy,
+    says: (bolts) =>
+      `it waits for ${bolts.join(", ")}, which cannot be reached, is too old or does not report this version`,
+    next: (bolt) =>
+      `check what bolt ${bolt} serves (vigocli config status), and whether this version has harmed it. ` +
+      `To continue without that bolt, run vigocli rollout skip ${bolt}`,
+  },
+];
+
+function holdsOf(rollout: RolloutBriefJson): { readonly says: string; readonly next: string }[] {
+  return holdKinds.flatMap(({ of, says, next }) => {
+    const names = of(rollout) ?? [];
+    return names[0] === undefined ? [] : { says: says(names), next: next(names[0]) };
+  });
+}
+
 /** Why a rollout does not go on, without the halts. */
 export function holdTexts(rollout: RolloutBriefJson): string[] {
-  const { heldBy, unfitCanaries, frozenBy, frozenOn, ignoredOn, blockedOn, overdue } = rollout;
-  const unfit = namesText(unfitCanaries.slice(0, 3), unfitCanaries.length);
-  return [
-    ...(heldBy.length > 0
-      ? [`it waits for ${heldBy.join(", ")}, which cannot be reached, is too old or does not report this version`]
-      : []),
-    ...(unfitCanaries.length > 0
-      ? [`it waits for the canary ${unfit}, which is off, held, gone or unable to tell`]
-      : []),
-    ...(frozenBy === undefined ? [] : [`it waits for the end of the freeze ${frozenBy.join(", ")}`]),
-    ...(frozenOn === undefined ? [] : [`it waits for a freeze that is in force on ${frozenOn.join(", ")}`]),
-    ...(ignoredOn === undefined
-      ? []
-      : [`a skip or the end of a halt was ignored on ${ignoredOn.join(", ")} because of policy.accept`]),
-    ...(blockedOn === undefined ? [] : [`it waits for ${blockedOn.join(", ")}, which cannot write or lacks a file`]),
-    ...(overdue === undefined ? [] : [`it waits for ${overdue.join(", ")}, whose run does not end or is not reported`]),
-  ];
+  return holdsOf(rollout).map(({ says }) => says);
 }
 
 /** What has happened and what holds, a line each: the causes first. */
@@ -137,35 +181,13 @@ function takenBackTexts({ takenBack, version }: RolloutJson): string[] {
 
 /** What an operator has to do; null if nothing. */
 export function nextStepOf(rollout: RolloutBriefJson): string | null {
-  const { state, base, heldBy, unfitCanaries } = rollout;
-  const [bolt] = heldBy;
+  const { state, base } = rollout;
   if (state === "halted")
     return (
       `${base === null ? "" : "run `vigocli rollout abort` or "}publish a fix. ` +
       "To continue anyway, run vigocli rollout resume"
     );
-  if (state !== "running") return null;
-  if (rollout.frozenBy !== undefined)
-    return "run vigocli config unfreeze. To continue without the frozen machines instead, publish again";
-  const [frozen] = rollout.frozenOn ?? [];
-  if (frozen !== undefined)
-    return `run vigocli config freezes on bolt ${frozen}. If the freeze should be over, run vigocli config unfreeze there`;
-  const [ignoring] = rollout.ignoredOn ?? [];
-  if (ignoring !== undefined) return `run vigocli rollout status on bolt ${ignoring}, and resume or skip there`;
-  const [blocked] = rollout.blockedOn ?? [];
-  if (blocked !== undefined) return `run vigocli doctor on bolt ${blocked}`;
-  if (unfitCanaries.length > 0) return "start or release that machine, or publish again, which chooses other canaries";
-  const [late] = rollout.overdue ?? [];
-  if (late !== undefined)
-    return (
-      `run vigo status on ${late} to see whether this version makes its run hang. ` +
-      "To continue without that machine, use vigocli envoys hold"
-    );
-  if (bolt === undefined) return null;
-  return (
-    `check what bolt ${bolt} serves (vigocli config status), and whether this version has harmed it. ` +
-    `To continue without that bolt, run vigocli rollout skip ${bolt}`
-  );
+  return state === "running" ? (holdsOf(rollout)[0]?.next ?? null) : null;
 }
 
 /** The waves that a publish foresees, as lines of a label and a text. */

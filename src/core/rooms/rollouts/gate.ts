@@ -58,9 +58,14 @@ export function awaitedBolts(scene: Scene): readonly BoltId[] {
  * at once, and a primary that has returned may have the whole fleet.
  */
 function isBack(scene: Scene, bolt: BoltId): boolean {
-  const { room, orders, world } = scene;
-  if (orders.skipped.has(bolt) || !world.links.has(bolt) || isLost(world.roster.view(), bolt)) return false;
-  return progressOf(scene, bolt) !== undefined && room.state.reports.get(bolt)?.isIdle !== true;
+  return !scene.orders.skipped.has(bolt) && !isLost(scene.world.roster.view(), bolt) && isReporting(scene, bolt);
+}
+
+/** Whether another bolt has reported of the candidate, and can be expected to go on. */
+export function isReporting(scene: Scene, bolt: BoltId): boolean {
+  const { reports, tooOld } = scene.room.state;
+  if (!scene.world.links.has(bolt) || tooOld.has(bolt)) return false;
+  return progressOf(scene, bolt) !== undefined && reports.get(bolt)?.isIdle !== true;
 }
 
 /**
@@ -118,8 +123,8 @@ export function wavesOverTolerance(scene: Scene): readonly number[] {
 /** The wave with which this bolt gives the candidate to a machine of the wave `wave`. */
 export function turnOf({ room, rollout, orders, world }: Scene, hostname: Hostname, wave: number): number {
   if (rollout.isCanary(hostname)) return wave;
-  // WV-109: nobody waits for a latecomer to a wave that has passed here, nor for the machines of a bolt that is left out
-  // or fenced. So they go with the last wave.
+  // WV-109: nobody waits for a latecomer to a wave that has passed here. A bolt that was left out or fenced cannot know
+  // that all others wait for it. So these machines go with the last wave.
   const isLate = (room.state.progress?.passed ?? 0) > wave;
   const isOut =
     world.self !== null && (rollout.isWithout(world.self, orders) || isLost(world.roster.view(), world.self));

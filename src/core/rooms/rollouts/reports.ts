@@ -75,17 +75,28 @@ export function reportsOf({ reports }: RolloutsState, wanted: readonly BoltId[])
 }
 
 /** Keeps those that are newer than the ones held, also for a version that is not here yet. Returns whether any was. */
-export function takeReports({ state, derived }: RolloutsRoom, reports: readonly SignedReport[], world: World): boolean {
+export function takeReports(
+  { state, derived }: RolloutsRoom,
+  reports: readonly SignedReport[],
+  from: BoltId,
+  world: World,
+): boolean {
   let isNew = false;
   for (const signed of reports) {
     const report = decodeReport(signed.payload);
     if (report instanceof Malformed || report.bolt === world.self || !world.roster.view().byId.has(report.bolt))
       continue;
     const held = state.reports.get(report.bolt)?.report;
-    if (held !== undefined && (report.incarnation - held.incarnation || report.number - held.number) <= 0) continue;
+    if (held !== undefined && !replaces(report, held, from, world)) continue;
     state.reports.set(report.bolt, { report, signed });
     derived.open = null;
     isNew = true;
   }
   return isNew;
+}
+
+/** A clone that has stopped may have left a higher incarnation behind. So a linked bolt says itself which one is its own. */
+function replaces(report: Report, held: Report, from: BoltId, { links }: World): boolean {
+  if (report.incarnation === held.incarnation) return report.number > held.number;
+  return from === report.bolt || (!links.has(report.bolt) && report.incarnation > held.incarnation);
 }

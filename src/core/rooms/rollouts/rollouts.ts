@@ -79,7 +79,7 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
       },
       member: {
         "rollout-reports": ({ reports, wanted }, call, from) => {
-          if (takeReports(room, reports, world)) this.#reconsider(world);
+          if (takeReports(room, reports, from, world)) this.#reconsider(world);
           ctx.respond(call, {
             type: "rollout-reports",
             reports: reportsOf(state, wanted),
@@ -95,7 +95,7 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
           if (reply?.type === "refused" && reply.refusal.code === "REQUEST_INVALID") state.tooOld.add(bolt);
           if (reply?.type !== "rollout-reports") return;
           state.tooOld.delete(bolt);
-          if (takeReports(room, reply.reports, world)) this.#reconsider(world);
+          if (takeReports(room, reply.reports, bolt, world)) this.#reconsider(world);
           const held = state.reports.get(bolt);
           if (held !== undefined)
             Object.assign(held, { isIdle: reply.isIdle === true, isBlocked: reply.isBlocked === true });

@@ -23,6 +23,7 @@ import { whyNoWrites } from "../storage.ts";
 import {
   awaitedBolts,
   heededBolts,
+  isReporting,
   passedByBolt,
   passedWaves,
   progressOf,
@@ -84,10 +85,9 @@ function holdingFreezes(scene: Scene): Pick<RolloutBrief, "frozenBy" | "frozenOn
 
 /** Whether further reports of the candidate can be expected from another bolt. */
 function takesPart(scene: Scene, bolt: BoltId): boolean {
-  const { tooOld, reports } = scene.room.state;
-  if (!scene.world.links.has(bolt) || tooOld.has(bolt)) return false;
-  if (progressOf(scene, bolt) !== undefined) return reports.get(bolt)?.isIdle !== true;
-  return isJustBegun(scene.room.state, scene.world);
+  const { room, world } = scene;
+  if (progressOf(scene, bolt) !== undefined) return isReporting(scene, bolt);
+  return world.links.has(bolt) && !room.state.tooOld.has(bolt) && isJustBegun(room.state, world);
 }
 
 function isJustBegun({ followedAt }: RolloutsState, { now, config }: World): boolean {

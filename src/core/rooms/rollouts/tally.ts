@@ -8,7 +8,7 @@ import { reportLimits, type ReportedWave } from "../../protocol/rollout-reports.
 import type { CanaryState } from "../../protocol/rollouts.ts";
 import { shortKey } from "../../roster/rollout-rows.ts";
 import { dropWatch } from "./disk.ts";
-import { allBolts, heededBolts, progressOf, turnOf } from "./gate.ts";
+import { allBolts, heededBolts, isReporting, progressOf, turnOf } from "./gate.ts";
 import { isBaking, isOverdue, judgeByRecord, setTrouble } from "./judging.ts";
 import type { Scene } from "./rollout.ts";
 import type { Watch } from "./state.ts";
@@ -133,13 +133,10 @@ interface Answers {
 }
 
 function answersOfOthers(scene: Scene): Answers {
-  const { room, world } = scene;
-  const others = allBolts(scene).filter((bolt) => bolt !== world.self);
+  const others = allBolts(scene).filter((bolt) => bolt !== scene.world.self);
   const heeded = new Set(heededBolts(scene));
   // A bolt that was given up, and reports no more, would say for ever that a machine bakes.
-  const current = others.filter(
-    (bolt) => heeded.has(bolt) || (world.links.has(bolt) && room.state.reports.get(bolt)?.isIdle !== true),
-  );
+  const current = others.filter((bolt) => heeded.has(bolt) || isReporting(scene, bolt));
   return {
     baking: new Set(current.flatMap((bolt) => progressOf(scene, bolt)?.baking ?? [])),
     judged: new Set(others.flatMap((bolt) => progressOf(scene, bolt)?.judged ?? [])),
