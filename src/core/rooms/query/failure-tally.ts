@@ -68,7 +68,8 @@ export function addResource(tally: FailureTally, row: FailureRow): void {
   }
   const example = compareRunPositions(row, before) < 0 ? row : before;
   const order = row.since.startedMs - before.since.startedMs || row.since.policyVersion - before.since.policyVersion;
-  const { since } = order < 0 ? row : before;
+  // A series whose start is not known may be older than any other.
+  const since = { ...(order < 0 ? row : before).since, isExact: row.since.isExact && before.since.isExact };
   tally.rows.set(row.resource, { ...example, since, count: before.count + row.count });
 }
 

@@ -144,3 +144,13 @@ test("the failures of a lost bolt are read from its copy, and its runs stay unde
     expect(askSim(verdict, on, { type: "run-show", envoy, number: 2 })).toMatchObject({ run: { boltName: "b1" } });
   }
 });
+
+test("the start of a failure is not exact while it is unknown on any of its machines", () => {
+  const verdict = three(1);
+  report(verdict, "web1.b1.example.com", "b1", failingRun(1, ["file:/a", "file:/b"]));
+  report(verdict, "app1.b2.example.com", "b2", failingRun(9, ["file:/a"]));
+  expect(failuresOf(verdict, "b3").failures).toMatchObject([
+    { resource: "file:/a", sinceMs: runOf(1).startedMs, isSinceExact: false },
+    { resource: "file:/b", isSinceExact: true },
+  ]);
+});
