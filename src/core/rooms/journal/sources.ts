@@ -53,9 +53,23 @@ export function liveSource(bolt: BoltId, { replies }: Survey): Source | null {
   return (replies.get(bolt)?.reply ?? null) === null ? null : { bolt, server: bolt, shelf: null };
 }
 
+/**
+ * The shelves that follow a journal, without those of keepers that missed a restore. Such a shelf may be the longest,
+ * but it is older than the shelf of a keeper that has seen more restores.
+ */
+function ofLatestLife(all: readonly Source[]): Source[] {
+  const superseded = all.filter((one) => isSuperseded(one) && one.shelf?.isCompared === true);
+  const restoresAt = ({ server }: Source): number => superseded.filter((one) => one.server === server).length;
+  const timeOf = ({ shelf }: Source): number => shelf?.asOfMs ?? 0;
+  const following = all.filter((one) => !isSuperseded(one));
+  return following.filter(
+    (one) => !following.some((other) => timeOf(other) > timeOf(one) && restoresAt(other) > restoresAt(one)),
+  );
+}
+
 /** The shelf that follows the journal furthest. */
 export function keptSource(bolt: BoltId, { shelves }: Survey): Source | null {
-  const following = shelves.get(bolt)?.filter(({ shelf }) => shelf?.sharedUpTo === null) ?? [];
+  const following = ofLatestLife(shelves.get(bolt) ?? []);
   const by = (of: (shelf: Shelf) => number, a: Source, b: Source): number =>
     a.shelf === null || b.shelf === null ? 0 : of(b.shelf) - of(a.shelf);
   return following.sort((a, b) => by(({ head }) => head.seq, a, b) || by(({ asOfMs }) => asOfMs, a, b))[0] ?? null;

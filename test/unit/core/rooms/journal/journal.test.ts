@@ -398,3 +398,35 @@ test("JO-103 a keeper passes the journal of a former bolt on, and takes none of 
   east.crash();
   expect(hashesAt(north, west)).toHaveLength(5);
 });
+
+/** Restarts the bolt with its journal cut back to this entry. */
+function restore(bolt: BenchBolt, { seq, hash }: JournalHead): void {
+  bolt.crash();
+  bolt.write([{ type: "setting", name: "journal-head", value: `${seq} ${hash}` }]);
+  bolt.boot();
+}
+
+test("JO-101 the longer copy of a keeper that missed a restore does not hide the orders after it", () => {
+  const bench = new Bench("east", "west", "north");
+  const east = bench.bolt("east");
+  const west = bench.bolt("west");
+  const north = bench.bolt("north");
+  bench.link();
+  note(west, 1);
+  const backup = required(recordsOf(west).at(-1), "no entry");
+  note(west, 20);
+  bench.run(1_000);
+  north.crash();
+  restore(west, backup);
+  note(west, 2);
+  bench.link();
+  bench.run(1_000);
+  remove(bench, east, west);
+  const before = hashesAt(east, west);
+  expect(before).toHaveLength(23);
+  north.boot();
+  bench.link();
+  bench.gossip(east, north);
+  bench.run(1_000);
+  for (const at of [east, north]) expect(hashesAt(at, west)).toEqual(before);
+});
