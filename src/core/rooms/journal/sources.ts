@@ -10,7 +10,7 @@ import type { JournalQuery, Testimony, JournalCopy, Shelf } from "../../protocol
 import type { PeerRequest } from "../../protocol/peer.ts";
 import type { CallId, World } from "../context.ts";
 import { whyMissing, type MemberReply } from "../gather.ts";
-import { isMemberKey, keepersOf } from "../keepers.ts";
+import { isMemberKey } from "../keepers.ts";
 import { notKept } from "./keeping.ts";
 import { ownEntries, rangeOf, shelfById } from "./shelves.ts";
 import {
@@ -23,7 +23,7 @@ import {
   type Verification,
 } from "./state.ts";
 
-/** The servers that may have these journals. Any member may have that of a former bolt. */
+/** The servers that may have these journals. Any member may have been a keeper, and superseded entries stay there. */
 export function serversFor(bolts: readonly BoltId[], world: World): BoltId[] {
   const members = world.roster.view().members.map(({ id }) => id);
   const [bolt] = bolts;
@@ -31,7 +31,7 @@ export function serversFor(bolts: readonly BoltId[], world: World): BoltId[] {
     return bolts.filter((one) => isMemberKey(one, world));
   if (bolts.length > 1 || (bolt !== world.self && !isMemberKey(bolt, world))) return members;
   // A keeper that is away is not waited for.
-  return [bolt, ...keepersOf(bolt, world).filter((keeper) => world.links.has(keeper))];
+  return [bolt, ...members.filter((other) => other !== bolt && world.links.has(other))];
 }
 
 export function surveyOf(replies: readonly MemberReply[]): Survey {

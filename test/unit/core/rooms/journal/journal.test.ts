@@ -430,3 +430,24 @@ test("JO-101 the longer copy of a keeper that missed a restore does not hide the
   bench.run(1_000);
   for (const at of [east, north]) expect(hashesAt(at, west)).toEqual(before);
 });
+
+test("JO-102 the list of one bolt has its superseded entries after new members have become its keepers", () => {
+  const { bench, east, west } = pair();
+  note(west, 1);
+  const backup = required(recordsOf(west).at(-1), "no entry");
+  note(west, 5);
+  bench.run(1_000);
+  restore(west, backup);
+  note(west, 1);
+  bench.link();
+  bench.run(1_000);
+  const before = hashesAt(east, west);
+  expect(before).toHaveLength(7);
+  const names = ["north", "south", "middle"];
+  for (const name of names) bench.script.join("east", name);
+  bench.boot(names);
+  bench.gossip();
+  bench.link();
+  bench.run(1_000);
+  for (const at of [east, west]) expect(hashesAt(at, west)).toEqual(before);
+});
