@@ -215,12 +215,15 @@ export function answerVerdicts(
   const { bolts, checks, survey, sinceMs, isNamed } = verification;
   const isPresent = (bolt: BoltId): boolean => bolt === world.self || isMemberKey(bolt, world);
   const isAskedFor = (bolt: BoltId): boolean => isPresent(bolt) || (isNamed && bolts.length === 1);
+  // A silent witness may be the only one that knows of a break, unless the operator passes over that anyway.
+  const mayEndAlarms = verification.hasAllTestimonies || sinceMs > 0;
   const journals = bolts
     .filter((bolt) => checks.has(bolt) || isAskedFor(bolt))
     .map((bolt) => {
       const check = checks.get(bolt) ?? newCheck({ bolt, server: bolt, shelf: null }, survey, sinceMs, world);
       const verdict = verdictOn(checkingOf(check, sinceMs, world), survey, world);
-      if (verdict.state !== "missing") setAlarm(room, bolt, verdict.state === "broken", ctx);
+      if (verdict.state === "broken") setAlarm(room, bolt, true, ctx);
+      else if (verdict.state !== "missing" && mayEndAlarms) setAlarm(room, bolt, false, ctx);
       return verdict;
     });
   journals.sort((a, b) => compareText(a.name, b.name));

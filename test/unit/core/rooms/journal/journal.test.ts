@@ -451,3 +451,18 @@ test("JO-102 the list of one bolt has its superseded entries after new members h
   bench.run(1_000);
   for (const at of [east, west]) expect(hashesAt(at, west)).toEqual(before);
 });
+
+test("JO-7 a verification without the witness of a break ends the warning only if it passes over breaks", () => {
+  const { bench, east, west } = pair();
+  note(west, 5);
+  bench.run(1_000);
+  rewrite(west, 3);
+  bench.link();
+  bench.run(1_000);
+  expect(verdictOnWest(west)?.state).toBe("broken");
+  east.crash();
+  verdictOnWest(west);
+  expect(west.machine.checkFacts().brokenJournals).toEqual(["west"]);
+  verdictOnWest(west, bench.wallMs);
+  expect(west.machine.checkFacts().brokenJournals).toEqual([]);
+});
