@@ -11,11 +11,18 @@ import { secretFolderMode } from "../../../adapters/os/files.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { openSqliteStore } from "../../../adapters/sqlite/store.ts";
 import { jsonLine } from "../../../adapters/terminal/output-formats.ts";
+import { JournalWriter } from "../../../core/bolt/journal-writer.ts";
 import { parseBoltId, type BoltId } from "../../../core/kernel/id.ts";
 import type { LoadPage } from "../../../core/protocol/durable.ts";
 import { entriesAfter, entryOf, faultAfter } from "../../../core/protocol/journal-chain.ts";
 import { isFoundBy } from "../../../core/protocol/journal-search.ts";
-import { emptyHead, journalLimits, type EntryReport, type JournalRecord } from "../../../core/protocol/journal.ts";
+import {
+  emptyHead,
+  journalLimits,
+  type EntryReport,
+  type JournalHead,
+  type JournalRecord,
+} from "../../../core/protocol/journal.ts";
 import { damaged } from "../../../core/rooms/journal/listing.ts";
 import { nameIn } from "../../../core/roster/names.ts";
 import { Roster } from "../../../core/roster/roster.ts";
@@ -31,6 +38,8 @@ type Options = FilterOptions & PassphraseOptions & { readonly from: string };
 interface JournalFile {
   readonly bolt: BoltId;
   readonly nameOf: (bolt: BoltId) => string;
+  /** The newest entry that the database says it has. */
+  readonly head: JournalHead;
   /** The oldest first. */
   readonly records: readonly JournalRecord[];
 }
@@ -58,13 +67,10 @@ export async function exportFile(session: Session, options: Options, format: "js
 
 /** Checks the chain in a file, and compares it with the entries of that bolt that the asked server finds. */
 export async function verifyFile(session: Session, options: Options): Promise<Omit<Answer<"audit-verify">, "answer">> {
-  const { bolt, nameOf, records } = await readFile(session, options);
+  const file = await readFile(session, options);
+  const { bolt, nameOf, records } = file;
   const last = records.at(-1);
-  const start = Math.max(0, (last?.seq ?? 0) - journalLimits.kept);
-  const breaks: VerdictJson["breaks"][number][] = records.flatMap((record, at) => {
-    const fault = faultAfter(records[at - 1] ?? (start === 0 ? emptyHead : { seq: start, hash: null }), record);
-    return fault === null ? [] : [{ ...fault, wallMs: record.wallMs, witness: null }];
-  });
+  const breaks = breaksIn(file, session.host.nowMs());
   const { witness, complete, agreedUpTo, differsAt } = await compare(session, bolt, records);
   const { nowMs } = session.host;
   if (differsAt !== null) breaks.push({ fault: "rewritten", seq: differsAt, wallMs: nowMs(), witness });
@@ -85,6 +91,19 @@ export async function verifyFile(session: Session, options: Options): Promise<Om
     breaks: counted,
   };
   return { intact: counted.length === 0, complete, journals: [verdict], copies: [] };
+}
+
+/** The faults of the chain, which has to end with the head of its database. */
+function breaksIn({ head, records }: JournalFile, nowMs: number): VerdictJson["breaks"][number][] {
+  const start = Math.max(0, head.seq - journalLimits.kept);
+  const breaks = records.flatMap((record, at) => {
+    const fault = faultAfter(records[at - 1] ?? (start === 0 ? emptyHead : { seq: start, hash: null }), record);
+    return fault === null ? [] : [{ ...fault, wallMs: record.wallMs, witness: null }];
+  });
+  const last = records.at(-1) ?? emptyHead;
+  if (last.seq === head.seq && last.hash === head.hash) return breaks;
+  const fault = last.seq < head.seq ? "shortened" : "rewritten";
+  return [...breaks, { fault, seq: head.seq, wallMs: nowMs, witness: null }];
 }
 
 interface Comparison {
@@ -195,7 +214,7 @@ async function readDatabase(path: string, scratch: string): Promise<JournalFile>
       more = page.type === "journal" && page.more && page.records.length > 0;
       if (page.type === "journal") records.push(...page.records);
     }
-    return { bolt, nameOf: (id) => nameIn(view, id), records };
+    return { bolt, nameOf: (id) => nameIn(view, id), head: JournalWriter.initial(saved.settings).head, records };
   } finally {
     await close();
   }

@@ -1,11 +1,24 @@
 /** Following and exporting journals. */
-import { expect, test } from "vitest";
+import { join } from "node:path";
+import { expect, test, vi } from "vitest";
+import type * as Sqlite from "../../../../src/adapters/sqlite/store.ts";
 import { required } from "../../../../src/core/kernel/assert.ts";
 import { chainEntry, entryOf } from "../../../../src/core/protocol/journal-chain.ts";
 import { emptyHead } from "../../../../src/core/protocol/journal.ts";
 import type { AnswerJson } from "../../../../src/programs/admin-api/verbs.ts";
 import { ClientRefused } from "../../../../src/programs/admin-api/client.ts";
 import { east, json, runAt } from "../../../support/cli-world.ts";
+import { openDatabaseAt } from "../../../support/store-disks.ts";
+import { tempFolder } from "../../../support/temp-folder.ts";
+
+// Not every supported Node can start the thread of a database from its sources.
+vi.mock("../../../../src/adapters/sqlite/store.ts", async (original) => {
+  const real = await original<typeof Sqlite>();
+  const { startTypescriptThread: startThread } = await import("../../../support/typescript-thread.ts");
+  const openSqliteStore: typeof real.openSqliteStore = (path, options) =>
+    real.openSqliteStore(path, { ...options, startThread });
+  return { ...real, openSqliteStore };
+});
 
 function page(numbers: readonly number[], follow: string, next: string | null = null): AnswerJson {
   const entries = numbers.map((seq) => {
@@ -61,4 +74,22 @@ test.each([
 ])("%s, which finds nothing", async (line, code, says) => {
   const outcome = await runAt(line, () => page([], "a"));
   expect([outcome.code, outcome.err]).toEqual([code, expect.stringContaining(says)]);
+});
+
+test.each([
+  [2, 0, "intact"],
+  [1, 1, "shortened: it had reached entry 2"],
+  [0, 1, "shortened: it had reached entry 2"],
+])("JO-9 a file that has %i of its 2 entries is verified with exit code %i", async (count, code, says) => {
+  const draft = { kind: "event", verb: "seen", detail: "" } as const;
+  const first = chainEntry(emptyHead, draft, 1);
+  const last = chainEntry(first, draft, 2);
+  const path = join(tempFolder(), `${east}.db`);
+  const { store, close } = await openDatabaseAt(path);
+  const writes = [first, last].slice(0, count).map((record) => ({ type: "journal", record, forgetUpTo: 0 }) as const);
+  const head = { type: "setting", name: "journal-head", value: `2 ${last.hash}` } as const;
+  await new Promise((done) => store.commit([...writes, head], done));
+  await close();
+  const outcome = await runAt(`audit verify --from ${path}`, () => page([], "a"));
+  expect([outcome.code, outcome.out]).toEqual([code, expect.stringContaining(says)]);
 });
