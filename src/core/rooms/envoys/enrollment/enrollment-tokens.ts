@@ -42,8 +42,7 @@ import {
 } from "../state.ts";
 import { announce, expectEntry } from "../removals/log-writer.ts";
 import type { Announcement } from "../removals/removals-state.ts";
-import { forgottenUses } from "../removals/token-uses.ts";
-import { usesAtAbsent } from "./kept-tokens.ts";
+import { listedUses } from "./kept-tokens.ts";
 import { openTokens, tokensSetting } from "./token-store.ts";
 
 /** Endpoints in a token: enough that one is reachable, few enough to copy the token by hand. */
@@ -138,15 +137,13 @@ export function countUses(
   );
 }
 
-/** The number of agents enrolled with each token here, and at the absent primaries whose copies are here. */
+/** The number of agents enrolled with each token here, and at this bolt's absent primaries and standbys. */
 export function tokenUses(
   room: EnvoysRoom,
   { ids, silent }: Extract<PeerRequest, { type: "enrollment-token-uses" }>,
   world: World,
 ): PeerReply {
-  const counts = ids.map(
-    (id) => room.ledger.usesOf(id) + forgottenUses(room, id, world) + usesAtAbsent(room, id, silent, world),
-  );
+  const counts = ids.map((id) => listedUses(room, id, silent, world));
   return { type: "enrollment-token-uses", counts };
 }
 

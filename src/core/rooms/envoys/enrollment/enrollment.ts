@@ -46,7 +46,7 @@ import * as refusals from "../refusals.ts";
 import type { EnvoysRoom, EnvoysContext } from "../state.ts";
 import { unconfirmedHere } from "../check-in/unconfirmed.ts";
 import { usesInCopies } from "../standby/copy-walk.ts";
-import { hasForgottenUse, logUse, usesAtStandby, usesHere } from "../removals/token-uses.ts";
+import { hasForgottenUse, logUse, spentUses } from "../removals/token-uses.ts";
 
 export const relayTimeout: Micros = ofMs(8_000);
 
@@ -248,7 +248,7 @@ function judgeEnrollmentToken(
   const before = usesInCopies(room, id, world);
   if (before === null) return refusals.busy;
   if (before > 0) mark("a standby counted the uses of a token at its primary");
-  const spent = inherited + before + usesAtStandby(room, id, world) + usesHere(room, token, world);
+  const spent = inherited + spentUses(room, { id, count }, world);
   if (spent < count || hasForgottenUse(room, token, envoy, world)) return null;
   return refusals.enrollmentTokenRefused(`all ${count} of its uses are spent`);
 }

@@ -16,7 +16,7 @@ import type { PeerReply, PeerRequest } from "../../../protocol/peer.ts";
 import type { CallId, World } from "../../context.ts";
 import { isMemberKey, keepersOf } from "../../keepers.ts";
 import { whyNoWrites } from "../../storage.ts";
-import { forgottenUses, usesAtPrimary } from "../removals/token-uses.ts";
+import { replaces, spentUses } from "../removals/token-uses.ts";
 import type { EnvoysContext, EnvoysRoom, TokenNotes } from "../state.ts";
 import { openTokens, savedEnrollmentTokens, tokensSetting } from "./token-store.ts";
 import { wholeUpTo } from "../../copy-keeper.ts";
@@ -65,11 +65,15 @@ export function heirOf({ issuer, heir }: TokenNote, world: World): BoltId | null
 }
 
 /** For an inherited token, its uses at its maker and its heir that this bolt does not count itself; else null. */
-export function inheritedUses({ tokenNotes }: EnvoysRoom, token: string, world: World): number | null {
-  const note = tokenNotes.byId.get(token);
+export function inheritedUses(room: EnvoysRoom, token: string, world: World): number | null {
+  const note = room.tokenNotes.byId.get(token);
   const heir = note === undefined ? null : heirOf(note, world);
   if (note === undefined || heir === null) return null;
-  return heir === world.self ? 0 : note.spent;
+  if (heir === world.self) return 0;
+  // The maker or the heir may be a partner of this bolt, as the heir is for the primary that succeeds the maker.
+  const others = spentUses(room, note, world, (bolt) => bolt !== heir && bolt !== note.issuer);
+  const counted = spentUses(room, note, world) - others;
+  return Math.max(0, note.spent - counted);
 }
 
 /** Tells each of these peers the notes that concern it. */
@@ -184,11 +188,10 @@ export function followPrimaries(room: EnvoysRoom, ctx: EnvoysContext): void {
   const { fenced, namings } = world.roster.view();
   if (fenced.size === 0 || whyNoWrites(world) !== null) return;
   const inherited = openNotes(room, world).flatMap((note) => {
-    const { id, issuer, heir } = note;
+    const { issuer, heir } = note;
     if (!fenced.has(issuer) || namings.get(issuer)?.standby !== world.self) return [];
     if (heir !== world.self && (!isMemberKey(issuer, world) || world.links.has(issuer))) return [];
-    const there = usesAtPrimary(room, id, issuer);
-    const spent = there + room.ledger.usesOf(id) + forgottenUses(room, id, world);
+    const spent = spentUses(room, note, world, (bolt) => bolt === issuer);
     return { ...note, heir: world.self, spent: Math.max(spent, note.spent) };
   });
   const news = keep(room, inherited, ctx);
@@ -222,12 +225,17 @@ function isAbsent(bolt: BoltId, silent: readonly BoltId[], world: World): boolea
   return !isMemberKey(bolt, world) || silent.includes(bolt);
 }
 
-/** The uses of a token in the copies of primaries that are absent, and so do not count them for a list themselves. */
-export function usesAtAbsent(room: EnvoysRoom, token: string, silent: readonly BoltId[], world: World): number {
-  return [...room.pair.walks.keys()].reduce(
-    (sum, primary) => sum + (isAbsent(primary, silent, world) ? usesAtPrimary(room, token, primary) : 0),
-    0,
-  );
+/** This bolt's part of a token's uses in a list: its own, and those of absent partners, which cannot name theirs. */
+export function listedUses(room: EnvoysRoom, id: string, silent: readonly BoltId[], world: World): number {
+  // The question has only the id, so only the token's maker and its keepers know the count.
+  const token = room.tokenNotes.byId.get(id) ?? room.tokens.find((one) => one.id === id) ?? { id, count: 0 };
+  return spentUses(room, token, world, (bolt) => isAbsent(bolt, silent, world) && speaksFor(room, bolt, world));
+}
+
+/** Only one partner names the uses of an absent bolt: its standby, or if it has none, its first primary. */
+function speaksFor(room: EnvoysRoom, bolt: BoltId, world: World): boolean {
+  const naming = world.roster.view().namings.get(bolt);
+  return replaces(room, bolt, world) || (naming?.standby ?? naming?.primaries[0]) === world.self;
 }
 
 /** The notes of the tokens of silent and former bolts, the newest first, and the copies of which all is known here. */

@@ -5,7 +5,7 @@
  */
 import type { IssuedEnrollmentToken } from "../../../protocol/enrollment-tokens.ts";
 import type { World } from "../../context.ts";
-import { forgottenUses, usesAtStandby } from "../removals/token-uses.ts";
+import { spentUses } from "../removals/token-uses.ts";
 import type { EnvoysRoom } from "../state.ts";
 import { isRevoked } from "./enrollment-tokens.ts";
 import { openTokens } from "./token-store.ts";
@@ -24,7 +24,7 @@ export function lastingTokens(room: EnvoysRoom, world: World): IssuedEnrollmentT
     if (token.issuer !== undefined) continue;
     if (count === 1 || expiresMs - madeMs <= occasionMaxMs) continue;
     if (expiresMs <= (byPattern.get(pattern)?.expiresMs ?? 0)) continue;
-    const isSpent = room.ledger.usesOf(id) + forgottenUses(room, id, world) + usesAtStandby(room, id, world) >= count;
+    const isSpent = spentUses(room, token, world) >= count;
     if (!isSpent && !token.isRevoked && !isRevoked(room, id, world)) byPattern.set(pattern, token);
   }
   return [...byPattern.values()];

@@ -7,21 +7,56 @@ import { enrollmentTokenId, type SignedEnrollmentToken } from "../../../fleet-mo
 import { placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
 import type { TokenUse } from "../../../fleet-model/removal-page.ts";
 import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
+import { hasDeparted } from "../../../roster/view.ts";
 import type { World } from "../../context.ts";
 import type { EnvoysRoom } from "../state.ts";
 import { append } from "./log-writer.ts";
 import type { KnownRemoval } from "./removal-log.ts";
 
+type Token = { readonly id: string; readonly count: number };
 type Enrollment = Pick<TokenUse, "envoy" | "fence">;
 type Ending = Pick<KnownRemoval, "kind" | "last"> & Partial<Pick<KnownRemoval, "undoneBy">>;
 
 /** Every use of a token is logged if it has at most this many. */
 const loggedUsesMax = 100;
 
-/** The uses of a token that are spent at this bolt. */
-export function usesHere(room: EnvoysRoom, token: SignedEnrollmentToken, world: World): number {
-  const id = enrollmentTokenId(token);
-  const { count } = token.message;
+/** The uses of a token at this bolt and at its partners. Without a choice of partners, all of them count. */
+export function spentUses(
+  room: EnvoysRoom,
+  token: Token,
+  world: World,
+  isCounted: (partner: BoltId) => boolean = () => true,
+): number {
+  const partners = partnersOf(room, world).filter(isCounted);
+  return partners.reduce((sum, bolt) => sum + usesAtPartner(room, token.id, bolt, world), usesHere(room, token, world));
+}
+
+/** The bolts whose uses count here too: the primaries that this bolt replaces, and its standbys. */
+function partnersOf(room: EnvoysRoom, world: World): BoltId[] {
+  const candidates = new Set([...room.pair.walks.keys(), ...world.roster.view().namings.keys()]);
+  return [...candidates].filter((bolt) => replaces(room, bolt, world) || isOwnStandby(bolt, world));
+}
+
+/** Whether this bolt serves in place of that one. Without a copy, it still has the log of a dead primary. */
+export function replaces({ pair }: EnvoysRoom, primary: BoltId, { roster, self }: World): boolean {
+  const { fenced, standbys } = roster.view();
+  return pair.walks.has(primary) || (fenced.has(primary) && standbys.get(primary) === self);
+}
+
+/** Whether that bolt is the standby of this one, or was until it left or was removed. */
+function isOwnStandby(bolt: BoltId, { roster, self }: World): boolean {
+  if (self === null) return false;
+  const view = roster.view();
+  if (hasDeparted(view, bolt)) return view.namings.get(bolt)?.primaries.includes(self) === true;
+  return view.standbys.get(self) === bolt;
+}
+
+function usesAtPartner(room: EnvoysRoom, token: string, bolt: BoltId, world: World): number {
+  return replaces(room, bolt, world) ? usesAtPrimary(room, token, bolt) : usesAtStandby(room, token, bolt, world);
+}
+
+/** The uses of a token that this bolt has allowed itself. */
+function usesHere(room: EnvoysRoom, { id, count }: Token, world: World): number {
   const forgotten = forgottenUses(room, id, world);
   return forgotten > 0 && count > loggedUsesMax ? count : forgotten + room.ledger.usesOf(id) + room.writing.usesOf(id);
 }
@@ -32,14 +67,13 @@ export function usesHere(room: EnvoysRoom, token: SignedEnrollmentToken, world: 
  */
 export function hasForgottenUse(room: EnvoysRoom, token: SignedEnrollmentToken, envoy: EnvoyId, world: World): boolean {
   if (world.self === null || token.message.count > loggedUsesMax) return false;
-  const partners = [...room.pair.walks.keys(), world.roster.view().standbys.get(world.self) ?? []].flat();
-  const bolts = room.ledger.get(envoy) === undefined ? [world.self, ...partners] : [world.self];
+  const bolts = room.ledger.get(envoy) === undefined ? [world.self, ...partnersOf(room, world)] : [world.self];
   const logged = bolts.flatMap((bolt) => room.ledger.log.usesOf(enrollmentTokenId(token), bolt));
   return logged.some((use) => use.envoy === envoy && isForgotten(room, use) && removalsAfter(room, use).length === 0);
 }
 
 /** The number of logged uses that no record counts, and that no `envoys replace` has given back. */
-export function forgottenUses(room: EnvoysRoom, token: string, { self }: World): number {
+function forgottenUses(room: EnvoysRoom, token: string, { self }: World): number {
   const logged = self === null ? [] : room.ledger.log.usesOf(token, self);
   return machinesIn(logged.filter((use) => isForgotten(room, use)));
 }
@@ -74,11 +108,8 @@ export function usesAtPrimary(room: EnvoysRoom, token: string, primary: BoltId):
  * The uses of a token that this bolt's standby has allowed in its place. Of a standby with patterns of its own, only
  * those count whose machines have come here.
  */
-export function usesAtStandby(room: EnvoysRoom, token: string, { roster, self }: World): number {
-  const view = roster.view();
-  const standby = self === null ? undefined : view.standbys.get(self);
-  if (standby === undefined || room.pair.walks.has(standby)) return 0;
-  const isOnlyStandby = view.byId.get(standby)?.patterns.length === 0;
+function usesAtStandby(room: EnvoysRoom, token: string, standby: BoltId, { roster }: World): number {
+  const isOnlyStandby = roster.view().byId.get(standby)?.patterns.length === 0;
   const logged = room.ledger.log.usesOf(token, standby).filter((use) => isForgotten(room, use));
   return machinesIn(logged.filter(({ envoy }) => isOnlyStandby || room.ledger.get(envoy) !== undefined));
 }
@@ -106,6 +137,7 @@ function countsUse(record: EnvoyRecord | undefined, token: string): boolean {
 /** Logs the use of a token by a record that has just been given to `writeRecord`. */
 export function logUse(room: EnvoysRoom, token: SignedEnrollmentToken, record: EnvoyRecord, world: World): void {
   const { count } = token.message;
-  if (count > loggedUsesMax && usesHere(room, token, world) < count) return;
-  append(room, { type: "use", token: enrollmentTokenId(token), envoy: record.envoy, fence: placementOf(record).fence });
+  const id = enrollmentTokenId(token);
+  if (count > loggedUsesMax && usesHere(room, { id, count }, world) < count) return;
+  append(room, { type: "use", token: id, envoy: record.envoy, fence: placementOf(record).fence });
 }
