@@ -121,7 +121,7 @@ function stageOf(count: Count): StageReport {
     const untilMs = (fullSinceMs ?? nowMs) + graceMs;
     // The free tier, which has no license id, gets no grace period.
     if (id !== null && counted < most && nowMs < untilMs) {
-      const why = `${sum}; up to ${most} are allowed until ${wallText(untilMs)}.`;
+      const why = `${sum}; up to ${most} are allowed until ${graceEndText(untilMs, allowance)}.`;
       return { stage: "grace", why, blockedAtMs: untilMs };
     }
     const isOver = id !== null && counted < most;
@@ -131,6 +131,12 @@ function stageOf(count: Count): StageReport {
   if (endsSoon)
     return { stage: "warning", why: `The license expires at ${wallText(expiresMs)}.`, blockedAtMs: expiresMs };
   return { stage: counted >= nodes * warningShare ? "warning" : "within", why: `${sum}.`, blockedAtMs: null };
+}
+
+function graceEndText(untilMs: number, { expiresMs }: Allowance): string {
+  return expiresMs !== null && expiresMs < untilMs
+    ? `the license expires at ${wallText(expiresMs)}`
+    : wallText(untilMs);
 }
 
 /** The refusal for another envoy; null when there is a seat (LI-101). */

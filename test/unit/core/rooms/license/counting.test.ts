@@ -1,6 +1,7 @@
 /** The counting rule alone. */
 import { expect, test } from "vitest";
 import type { BoltId } from "../../../../../src/core/kernel/id.ts";
+import { wallText } from "../../../../../src/core/kernel/time.ts";
 import {
   enrollmentRefusal,
   graceMs,
@@ -112,4 +113,10 @@ test("since when it is full is forgotten below nine tenths only, so that grace i
   expect(after(nowMs + 700 * 86_400_000, 1_000)).toBe(nowMs);
   // A seat is a seat: otherwise envoys that never come would put the end of grace off for ever.
   expect(after(null, 990, 10)).toBe(nowMs);
+});
+
+test("the grace period promises no day after the license has expired", () => {
+  const expiresMs = nowMs + 86_400_000;
+  const { why } = reportOf(countOf([own(1_000)], { allowance: { ...allowance, expiresMs } }));
+  expect(why).toContain(`until the license expires at ${wallText(expiresMs)}.`);
 });
