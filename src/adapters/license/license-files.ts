@@ -22,9 +22,6 @@ import { loadFile, loadText, makeFolder, openFileMode, saveFile, secretFolderMod
 import { Refused, storageRefusal, systemCode } from "../os/refused.ts";
 import { decodeText, notUtf8, undecoded } from "../input/text.ts";
 
-/** More files than this are not read: nobody has so many. */
-const filesMax = 64;
-
 /** The facts that installed licenses are judged by. */
 export interface InstalledLicensesOptions {
   readonly dataDir: string;
@@ -136,8 +133,7 @@ function licenseNames(folder: string): string[] {
   try {
     return readdirSync(folder)
       .filter((name) => name.endsWith(".lic") && !name.startsWith("."))
-      .sort(compareText)
-      .slice(0, filesMax);
+      .sort(compareText);
   } catch (caught) {
     if (systemCode(caught) === "ENOENT") return [];
     throw storageRefusal(folder, caught);

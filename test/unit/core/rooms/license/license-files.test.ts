@@ -99,3 +99,11 @@ test("a bad authority.pub is told, and nothing is believed", () => {
     inForce: { ok: false, refusal: { code: "LICENSE_REFUSED" } },
   });
 });
+
+test("a renewal is found beside any number of old licenses", () => {
+  const dataDir = installation();
+  for (let month = 0; month < 70; month++)
+    writeFileSync(join(dataDir, "license", `old-${month}.lic`), signedFile({ expiresMs: noonMs + dayMs }));
+  installLicense(dataDir, signedLicense({ id: "renewed" }));
+  expect(openLicenses(orderFor(dataDir)).inForce).toMatchObject({ value: { license: { id: "renewed" } } });
+});
