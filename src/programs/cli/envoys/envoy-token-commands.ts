@@ -1,7 +1,7 @@
 /** `envoys token`: create, list, trace and revoke the tokens that agents enroll with. */
 import { basename } from "node:path";
 import type { Command } from "commander";
-import { enrollmentTokenId } from "../../../core/fleet-model/statement.ts";
+import { enrollmentTokenId, type SignedEnrollmentToken } from "../../../core/fleet-model/statement.ts";
 import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
 import { tokenNotes } from "../../../adapters/wording/journal-text.ts";
 import { tokenState, unheardRevocationText, usedNotes, usesText } from "../../../adapters/wording/token-text.ts";
@@ -137,7 +137,7 @@ function addUses(group: Command, host: CliHost): void {
     .argument("<token>", "its id or eight or more digits that begin it; or its text");
   withExample(uses, "vigocli envoys token uses 4f2a61c0de");
   attachList(uses, host, async (session, _options, [argument = ""]) => {
-    const token = isTokenText(argument) ? termsOf(argument).id : argument.toLowerCase();
+    const token = isTokenText(argument) ? enrollmentTokenId(tokenIn(argument)) : argument.toLowerCase();
     const rows = [] as Use[];
     const missing = new Set<string>();
     let after: string | null = null;
@@ -168,7 +168,9 @@ function addRevoke(group: Command, host: CliHost): void {
     .argument("<token>", "its id or the beginning of it; or its text");
   withExample(revoke, "vigocli envoys token revoke 4f2a", 'vigocli envoys token revoke "$(cat token.txt)"');
   attachMutation(revoke, host, async (session, { dryRun }, [argument = ""]) => {
-    const terms = isTokenText(argument) ? termsOf(argument) : null;
+    const signed = isTokenText(argument) ? tokenIn(argument) : null;
+    if (signed !== null) await requireThisSpanner(session, signed);
+    const terms = signed === null ? null : termsOf(signed);
     const token = terms?.id ?? argument;
     await session.confirm(`Withdraw the token ${terms === null ? token : shortId(token)} for good?`, dryRun);
     const { voucher, unheard } = await session.ask("token-revoke", { token, terms, dryRun });
@@ -188,11 +190,28 @@ function addRevoke(group: Command, host: CliHost): void {
   });
 }
 
-/** The terms in the text of a token. The text itself is not sent, because it allows enrolling. */
-function termsOf(text: string): NonNullable<VerbInput<"token-revoke">["terms"]> {
+function tokenIn(text: string): SignedEnrollmentToken {
   const read = decodeToken(text, createEd25519());
   if (!read.ok) throw new Refused(read.refusal);
-  const signed = read.value.token;
+  return read.value.token;
+}
+
+/** A server revokes any terms that it is given, while the token would go on working where it was created. */
+async function requireThisSpanner(session: Session, token: SignedEnrollmentToken): Promise<void> {
+  const status = await askStatus(session).catch(refusalIn);
+  if ("code" in status || status.genesis === null || status.genesis === token.message.genesis) return;
+  throw new Refused({
+    code: "VOUCHER_UNKNOWN",
+    message:
+      "Nothing was revoked, because the token is not valid here. " +
+      "It belongs to another spanner or server, or was created before its server entered a spanner or a pair.",
+    value: shortId(enrollmentTokenId(token)),
+    next: "if it belongs to another spanner or server, revoke it there",
+  });
+}
+
+/** The terms of a token. Its text is not sent, because it allows enrolling. */
+function termsOf(signed: SignedEnrollmentToken): NonNullable<VerbInput<"token-revoke">["terms"]> {
   const { issuer, pattern, count, expiresMs } = signed.message;
   return { id: enrollmentTokenId(signed), issuer, pattern, count, expiresMs };
 }

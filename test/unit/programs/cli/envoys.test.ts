@@ -14,12 +14,15 @@ import type { RunReport } from "../../../../src/core/protocol/runs.ts";
 import type { EnvoyReport, EnvoySource } from "../../../../src/core/protocol/envoys.ts";
 import { signEnrollmentToken } from "../../../../src/core/wire/statements.ts";
 import { encodeToken } from "../../../../src/core/wire/token-text.ts";
+import { BenchApi } from "../../../support/bench-api.ts";
+import { Bench } from "../../../support/bench.ts";
 import {
   east,
   envoyCounts,
   envoyReport,
   json,
   runReport,
+  statusAnswer,
   runAt,
   west,
   type Answers,
@@ -238,10 +241,10 @@ test("a bolt whose copy is good enough is not called silent because another one 
   expect(err).toMatch(/^ANSWERS_MISSING: .* 1 of the bolts did not answer: west-1\./u);
 });
 
-test("T5 a token is revoked by its text, which does not leave this machine", async () => {
+test("T5 a token is revoked by its text, which does not leave this machine, and only in its own spanner", async () => {
   const signatures = createEd25519();
   const signer = signerOf(signatures, signatures.generate(new Uint8Array(32).fill(7)));
-  const said = { issuer: signer.id, pattern: "*.east.example.com", count: 5, expiresMs: 7 };
+  const said = { issuer: signer.id, pattern: "*.east.example.com", count: 5, expiresMs: 4e12 };
   const signed = signEnrollmentToken({ ...said, genesis: "1a".repeat(32) as RowId, nonce: new Uint8Array(16) }, signer);
   const text = encodeToken({ token: signed, endpoints: [] });
   const id = enrollmentTokenId(signed);
@@ -251,11 +254,16 @@ test("T5 a token is revoked by its text, which does not leave this machine", asy
     unheard: ["west-1"],
     dryRun: false,
   });
-  const done = await runAt(`envoys token revoke ${text} --yes`, () => revoked);
+  const done = await runAt(`envoys token revoke ${text} --yes`, (verb) =>
+    verb === "status" ? statusAnswer({ genesis: signed.message.genesis }) : revoked,
+  );
+  const bench = new Bench("east");
+  const elsewhere = await new BenchApi(bench, bench.bolt("east")).cli(`envoys token revoke ${text} --yes`);
+  expect(elsewhere.out + elsewhere.err).toMatch(/^VOUCHER_UNKNOWN: Nothing was revoked/u);
   expect(done.err).toContain("The token may still work on west-1");
   expect([done.code, done.asked.map(({ input }) => input)]).toEqual([
     0,
-    [{ token: id, terms: { id, ...said }, dryRun: false }],
+    [{}, { token: id, terms: { id, ...said }, dryRun: false }],
   ]);
   const spoilt = await runAt(`envoys token revoke ${text.slice(0, -9)} --yes`, () => revoked);
   expect([spoilt.code, spoilt.asked]).toEqual([2, []]);
