@@ -102,3 +102,14 @@ test("the restore of a server without peers names what is back", async () => {
   expect(said).toMatch(/removed machine late\.east[^]*revoked enrollment token/u);
   expect(said).not.toContain("early.east");
 });
+
+test("a second restore does not take the data of the first for all that has happened", async () => {
+  const fleet = await TrialFleet.founded({ names: ["east"] });
+  onTestFinished(() => fleet.end());
+  const east = fleet.server("east");
+  const token = await tokenOf(east, "*");
+  const restore = await backUp(east);
+  await cli(east, ["envoys", "token", "revoke", token, "--yes"]);
+  expect(await restore()).toContain("the revoked enrollment token");
+  expect(await restore()).toContain("Warning: the restore undoes changes made after");
+});

@@ -95,7 +95,7 @@ export async function restoreBackup(session: Session, file: string, options: Res
       const unpacked = await unpackChecked(session, backup, folder);
       if (!options.force && !options.dryRun) await requireOriginalGone(backup.manifest, unpacked.pin);
       const question = `Replace the server in ${dataDir} with this backup of server ${backup.manifest.name}?`;
-      const found = await findWhatIsBack(folder, dataDir);
+      const found = await findWhatIsBack(folder, dataDir, backup.manifest.createdMs);
       noteWhatIsBack(session, found, backup.manifest.createdMs);
       if (isReplacing) warnOfOtherServer(session, dataDir, unpacked.json);
       if (isReplacing) await session.confirm(question, options.dryRun, "This replaces the server of this machine");

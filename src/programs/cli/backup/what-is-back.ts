@@ -2,31 +2,42 @@
  * Tells what a restore brings back of what was taken away. A server with peers learns it from them. One that is alone
  * cannot, so the backup is compared with the data that it replaces, if those can be read.
  */
-import { existsSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { broughtBack, type BroughtBack } from "../../../adapters/backup/brought-back.ts";
 import { loadCopyOf } from "../../../adapters/backup/database-health.ts";
+import { loadLosses } from "../../../adapters/backup/losses.ts";
 import { loadMemberMark } from "../../../adapters/config/member-mark.ts";
+import { identityPath } from "../../../adapters/crypto/identity.ts";
 import { wallText } from "../../../core/kernel/time.ts";
 import type { Session } from "../session.ts";
 
 /** `back` is null if it is not known. */
 export type WhatIsBack = { readonly isAlone: false } | { readonly isAlone: true; readonly back: BroughtBack | null };
 
-/** `unpacked` is the folder with the backup's data. */
-export async function findWhatIsBack(unpacked: string, dataDir: string): Promise<WhatIsBack> {
+/** `unpacked` is the folder with the backup's data, and `createdMs` is when the backup was made. */
+export async function findWhatIsBack(unpacked: string, dataDir: string, createdMs: number): Promise<WhatIsBack> {
   const mark = loadMemberMark(unpacked);
   if (mark?.was === "member") return { isAlone: false };
   try {
     const isSameServer = loadMemberMark(dataDir)?.key === mark?.key && existsSync(join(dataDir, "db", "vigo.db"));
     const scratch = join(unpacked, "check");
-    const present = isSameServer ? await loadCopyOf(join(dataDir, "db"), scratch) : null;
+    const present =
+      isSameServer && !hasForgotten(dataDir, createdMs) ? await loadCopyOf(join(dataDir, "db"), scratch) : null;
     if (present === null || present.rows.length === 0) return { isAlone: true, back: null };
     return { isAlone: true, back: broughtBack(present, await loadCopyOf(join(unpacked, "db"), scratch)) };
   } catch {
     // A damaged database is the usual reason for a restore.
     return { isAlone: true, back: null };
   }
+}
+
+/**
+ * Whether the present data may lack changes since the backup, because they have lost writes or were themselves restored
+ * after it was made. A restore writes the file of the key anew, and a running server does not.
+ */
+function hasForgotten(dataDir: string, createdMs: number): boolean {
+  return statSync(identityPath(dataDir)).mtimeMs > createdMs || loadLosses(dataDir, createdMs).writes !== null;
 }
 
 export function noteWhatIsBack(session: Session, found: WhatIsBack, createdMs: number): void {
