@@ -136,7 +136,7 @@ export function keptText({ copy }: PrimaryJson): string {
   const { upToMs, sync } = copy.whole;
   const missing =
     sync === "one"
-      ? "It has every change that the primary confirmed, provided that the primary is still set to `sync: one`"
+      ? "It has every change that the primary confirmed, provided that the primary has had `sync: one` ever since"
       : "Later changes are missing, because the primary was set to `sync: none`";
   return `complete up to ${wallText(upToMs)}. ${missing}`;
 }
