@@ -2,7 +2,6 @@
  * `authors restore` gives a server that has lost its data the lists of authors that vigocli remembers, and publishes
  * the user's stacks/ under them. Machines need no reset, because they follow those lists already.
  */
-import { setTimeout as sleep } from "node:timers/promises";
 import { stacksReader } from "../../../adapters/config/stacks-pull.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { pinText } from "../../../core/authors/release.ts";
@@ -11,12 +10,11 @@ import { encodePolicy } from "../../../core/policy/codec.ts";
 import { hexOfBytes } from "../../admin-api/words.ts";
 import { reaches, showPublished, type PublishOptions } from "../policy/publish-output.ts";
 import type { Session } from "../session.ts";
+import { awaitBriefly } from "../standby/pair-session.ts";
 import { draftOf, dutiesOf, missingSignatures, noAuthor, signersFor } from "./draft.ts";
 import { fetchVersion, ownStacks, readOwnStacks, type Fetched } from "./live.ts";
 import { newestKnown, rememberedLists } from "./memory.ts";
 import { release } from "./release.ts";
-
-const loading = { tries: 50, pauseMs: 100 } as const;
 
 export async function restore(session: Session, options: PublishOptions): Promise<void> {
   const known = newestKnown(session);
@@ -54,9 +52,6 @@ export async function restore(session: Session, options: PublishOptions): Promis
 
 /** If a cut has undone a release that vigocli never saw, the reset lets the bolt load and serve an earlier one. */
 async function liveAfterReset(session: Session): Promise<Fetched> {
-  for (let tries = 1; ; tries++) {
-    const live = await fetchVersion(session);
-    if (live.unseen === null || tries === loading.tries) return live;
-    await sleep(loading.pauseMs);
-  }
+  await awaitBriefly(session, async () => (await fetchVersion(session)).unseen === null);
+  return fetchVersion(session);
 }

@@ -27,7 +27,7 @@ import {
 } from "../actions.ts";
 import { badUsage, type Answer, type Session } from "../session.ts";
 import { askStatus } from "../members/status.ts";
-import { awaitBriefly } from "../standby/pair-session.ts";
+import { awaitUnmarked } from "./back-in-service.ts";
 import type { CliHost } from "../host.ts";
 import { rateOf } from "../option-values.ts";
 import { runsLeftText } from "../../../adapters/status/runs-left.ts";
@@ -141,7 +141,7 @@ function addOrder(
   withExample(command, `vigocli spanner bolt ${verb} west-1`);
   attachMutation(command, host, async (session, { dryRun }, [bolt = ""]) => {
     const { report } = await session.ask(verb, { bolt, dryRun });
-    if (report.state === "active" && !dryRun) await awaitActive(session, report.bolt);
+    if (report.state === "active" && !dryRun) await awaitUnmarked(session, report.bolt, ["draining"]);
     const name = nameOf(await askStatus(session), report.bolt);
     showOutcome(session, {
       would: would(name),
@@ -150,14 +150,6 @@ function addOrder(
       json: { report },
       name,
     });
-  });
-}
-
-/** The end of a drain is answered before the other bolts know of it. Until then a rebalance would move nothing back. */
-async function awaitActive(session: Session, bolt: string): Promise<void> {
-  await awaitBriefly(session, async () => {
-    const { bolts } = await askStatus(session);
-    return !bolts.some(({ id, marks }) => id === bolt && marks.includes("draining"));
   });
 }
 
@@ -200,6 +192,7 @@ function addReturn(group: Command, host: CliHost): void {
   withExample(command, "vigocli spanner bolt return west-1", "vigocli spanner rebalance");
   attachMutation(command, host, async (session, { dryRun }, [boltArgument = ""]) => {
     const { bolt, row, takeovers } = await session.ask("return", { bolt: boltArgument, dryRun });
+    if (!dryRun) await awaitUnmarked(session, bolt, ["fenced"]);
     const name = nameOf(await askStatus(session), bolt);
     showOutcome(session, {
       would: `lift the fence of ${name}`,

@@ -24,6 +24,7 @@ import {
 import type { CliHost } from "../host.ts";
 import { askPair, awaitBriefly, inPairWords, pauseMs, triesMax, type PairStatus } from "./pair-session.ts";
 import { badUsage, refusalIn, type Answer, type Session } from "../session.ts";
+import { awaitUnmarked, isMarkedIn } from "../placement/back-in-service.ts";
 import { rateOf } from "../option-values.ts";
 import type { PrimaryJson } from "../../../adapters/status/pair-json.ts";
 import { whyStuck } from "../../../core/protocol/disk.ts";
@@ -143,8 +144,7 @@ async function switchOver(session: Session, { rate, dryRun }: MoveOptions, [text
   requireDisks(status, bolt, to);
   const { left } = (await session.ask("drain", { bolt, to, rate, dryRun })).report;
   const moves = `${countText(left, "machine")} from ${name} to ${nameOf(status, to)}`;
-  const ask = async (): Promise<readonly MovesJson[]> => [(await session.ask("drain-status", { bolt })).report];
-  if (!dryRun) await awaitMoves(session, ask);
+  if (!dryRun) await awaitMoves(session, async () => [await askSwitchover(session, bolt, name)]);
   showOutcome(session, {
     would: `hand ${moves}`,
     done:
@@ -154,6 +154,14 @@ async function switchOver(session: Session, { rate, dryRun }: MoveOptions, [text
     json: { bolt },
     name,
   });
+}
+
+/** The progress of a switchover. Throws `Refused` if somebody has paused or ended it. */
+async function askSwitchover(session: Session, bolt: string, name: string): Promise<MovesJson> {
+  const { report } = await session.ask("drain-status", { bolt });
+  if (report.state === "draining" || report.state === "drained") return report;
+  const message = `The switchover of ${name} was ${report.state === "paused" ? "paused" : "ended"} by another order.`;
+  throw new Refused({ code: "DRAIN_STOPPED", message, next: "vigocli peer status" });
 }
 
 /** Each hand-over is written at both servers, so it would wait for a disk that hangs, or fail with one that has. */
@@ -191,9 +199,7 @@ async function bringBack(session: Session, { rate, dryRun }: MoveOptions, [text]
   if (marks.includes("fenced")) await askPatiently(session, () => session.ask("return", { bolt, dryRun }));
   if (marks.includes("draining")) await session.ask("activate", { bolt, dryRun });
   if (!dryRun) {
-    // An activation is answered before the primary's new profile is written. Until then the servers agree that it is
-    // draining, and a rebalance would find nothing to move.
-    await awaitBriefly(session, async () => boltIn(await askPair(session), bolt)?.marks.includes("draining") !== true);
+    await awaitUnmarked(session, bolt, ["fenced", "draining"]);
     await awaitAgreement(session);
     // The progress of all bolts. Throws if the primary or its standby did not answer.
     const reportsOf = ({ bolts }: Answer<"rebalance">): readonly MovesJson[] => {
@@ -209,6 +215,7 @@ async function bringBack(session: Session, { rate, dryRun }: MoveOptions, [text]
     };
     reportsOf(await session.ask("rebalance", { rate }));
     await awaitMoves(session, async () => reportsOf(await session.ask("rebalance-status", {})));
+    await requireServing(session, status, bolt);
   }
   showOutcome(session, {
     would: `let ${name} take machines again, and move all that are not where they belong`,
@@ -216,6 +223,20 @@ async function bringBack(session: Session, { rate, dryRun }: MoveOptions, [text]
     facts: [["primary", name]],
     json: { bolt },
     name,
+  });
+}
+
+/** A rebalance also ends with nothing left to move while the primary counts as fenced or draining. */
+async function requireServing(session: Session, status: PairStatus, primary: string): Promise<void> {
+  const { views } = await session.ask("views", {});
+  const ofPair = views.filter(({ bolt }) => bolt === primary || bolt === status.standbys?.[primary]);
+  const isFenced = isMarkedIn(ofPair, primary, "fenced");
+  if (!isFenced && !isMarkedIn(ofPair, primary, "draining")) return;
+  const role = isFenced ? "failed over" : "switched over";
+  throw new Refused({
+    code: isFenced ? "TARGET_FENCED" : "TARGET_DRAINING",
+    message: `Server ${nameOf(status, primary)} still counts as ${role}, so its machines do not move back.`,
+    next: "check `vigocli peer status` on both servers, then repeat this command",
   });
 }
 

@@ -30,9 +30,17 @@ export async function askPair(session: Session): Promise<PairStatus> {
 export const triesMax = 40;
 export const pauseMs = 250;
 
-/** Waits until the condition is true, but returns after ten seconds in any case. */
+/**
+ * Waits until the condition is true, but returns after ten seconds in any case. Throws `Refused` (TIMEOUT) when the user
+ * interrupts, so that the command does not go on to its next order.
+ */
 export async function awaitBriefly({ host }: Session, isMet: () => Promise<boolean>): Promise<void> {
-  for (let tries = 0; tries < triesMax; tries++) if ((await isMet()) || !(await host.pause(pauseMs))) return;
+  for (let tries = 0; tries < triesMax; tries++) {
+    if (await isMet()) return;
+    if (await host.pause(pauseMs)) continue;
+    const message = "The wait was interrupted. What the command has already ordered stays in effect.";
+    throw new Refused({ code: "TIMEOUT", message, next: "to see the present state, run vigocli doctor" });
+  }
 }
 
 const recoveryAdvice =

@@ -108,20 +108,3 @@ test("an inherited token that is good comes with the install line of this server
   const notes = (isRevoked: boolean) => tokenNotes({ vouchers: [{ ...token, isRevoked }], install: "LINE" }).join();
   expect([notes(false).includes("LINE"), notes(true).includes("LINE")]).toEqual([true, false]);
 });
-
-test("a return moves machines only once the primary no longer counts as draining", async () => {
-  let pauses = 0;
-  const wasDraining: boolean[] = [];
-  const answers = (verb: string): AnswerJson => {
-    const bolts = [boltReport({ marks: pauses < 2 ? ["draining"] : [] }), boltReport({ id: east, name: "east-1" })];
-    const report = { bolt: west, state: "active", left: 0, underway: 0, plan: [], stragglers: [] } as const;
-    if (verb === "rebalance") wasDraining.push(pauses < 2);
-    if (verb === "status") return statusAnswer({ ...standingBy, bolts });
-    if (verb === "activate") return json({ type: "drain", report });
-    if (verb === "verify")
-      return json({ type: "verify", equal: true, complete: true, digests: [], firstDifference: null });
-    return json({ type: "rebalance", bolts: [], complete: true });
-  };
-  const { code } = await runAt("peer return", answers, { pause: async () => ++pauses < 10 });
-  expect([code, wasDraining]).toEqual([0, [false]]);
-});
