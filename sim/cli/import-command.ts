@@ -93,7 +93,7 @@ function askVigocli(command: readonly string[], { server, config, dataDir }: Imp
   return new Promise((resolve) => {
     execFile(process.execPath, order, { timeout: timeoutMs, maxBuffer: outputBytesMax }, (error, stdout, stderr) => {
       if (error === null) return resolve(stdout);
-      process.stderr.write(stderr);
+      process.stderr.write(stderr || `vigocli was stopped after ${timeoutMs / 1_000} s, or for too long an answer.\n`);
       process.exitCode = typeof error.code === "number" ? error.code : 1;
       resolve(null);
     });

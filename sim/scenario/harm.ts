@@ -4,6 +4,7 @@ import { durationText } from "../../src/adapters/yaml/units.ts";
 import { memoized } from "../../src/core/kernel/collections.ts";
 import { matches, parsePattern } from "../../src/core/pattern/glob.ts";
 import { parseHostname, type Hostname } from "../../src/core/pattern/hostname.ts";
+import type { Facts } from "../../src/core/policy/facts.ts";
 import { LineTable } from "../../src/core/policy/line-table.ts";
 import { lineResources } from "../../src/core/policy/live.ts";
 import type { Policy, PolicyLine } from "../../src/core/policy/policy.ts";
@@ -57,14 +58,14 @@ const publishedSoFar = (): Given[] => [];
  */
 export function declareHarms(
   simulator: Simulator,
-  harms: readonly HarmForm[] | undefined,
+  { harm: harms, dry_run: dryRun }: { readonly harm?: readonly HarmForm[] | undefined; readonly dry_run?: unknown },
   policy: Policy,
   usualId?: string,
 ): void {
   const published = simulator.state(publishedSoFar);
   const own = statesIn(policy);
   const earlier = harms === undefined ? [] : [...published];
-  published.push(own);
+  if (dryRun !== true) published.push(own);
   const isNew = (one: Resource, hostname: Hostname): boolean => {
     const isIn = (given: Given): boolean => given(hostname).has(stateOf(one)) || given(hostname).has(openStateOf(one));
     return isIn(own) && !earlier.some(isIn);
@@ -72,12 +73,12 @@ export function declareHarms(
   for (const { does, resource: id, contains, after, envoys, shows_in: showsIn } of harms ?? []) {
     const pattern = parsePattern(envoys);
     const meant = id ?? (contains === undefined ? usualId : undefined);
-    const strikes = (one: Resource, name: string): boolean => {
+    const strikes = (one: Resource, name: string, facts?: Facts): boolean => {
       if (meant !== undefined && resourceId(one) !== meant) return false;
       const hostname = parseHostname(name);
       if (!pattern.ok || !hostname.ok || !matches(pattern.value, hostname.value)) return false;
       if (contains === undefined) return isNew(one, hostname.value);
-      return textsOn(one, name, simulator.folders).some((text) => text.includes(contains));
+      return textsOn(one, name, simulator.folders, facts).some((text) => text.includes(contains));
     };
     simulator.world.harms.all.push({ kind: does, afterUs: after, showsIn, strikes });
   }

@@ -18,7 +18,7 @@ import { agentsOf } from "./hostnames.ts";
 import type { MachineState } from "./machine-state-forms.ts";
 import { textsOn } from "./machine-texts.ts";
 import type { MachinesSeen } from "./observed.ts";
-import { policyText, type Folders } from "./publish.ts";
+import { policyText, sharedName, type Folders } from "./publish.ts";
 import type { ScenarioRun } from "./scenario-run.ts";
 
 type Has = Extract<MachineState, { has: string }>;
@@ -128,9 +128,7 @@ function differenceFromVersion(wanted: number | string, { model, scenario }: Sce
     const live = sent.find(({ digest }) => digest === answer.tree);
     return live === undefined ? [] : { number: answer.version, name: policyText(live.policy, scenario.folders), live };
   });
-  // Folders with the same files all go by the name of the first.
-  const folder = typeof wanted === "string" ? scenario.folders?.get(wanted) : undefined;
-  const wantedName = folder === undefined ? wanted : policyText(folder.policy, scenario.folders);
+  const wantedName = typeof wanted === "string" ? sharedName(wanted, scenario.folders) : null;
   const meant = versions.filter(({ number, name }) => number === wanted || name === wantedName);
   return ({ machine, hostname }) => {
     const parsed = parseHostname(hostname);

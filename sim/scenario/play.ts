@@ -172,6 +172,7 @@ const lastAnswerUs = 1_000_000;
 function judgeEnd(run: ScenarioRun, expectations: Expectations, options: PlayOptions, endUs: number): Verdict {
   const { scenario, world, checker } = run;
   world.run(endUs);
+  expectations.check(endUs);
   expectations.finish();
   const refusals = refusalsOf(run, endUs);
   if (options.isStrict === true)

@@ -90,6 +90,12 @@ export function policyText(policy: Policy | null, folders?: Folders): string {
   return resource?.kind === "file" && resource.path === path ? resource.content : "of a folder";
 }
 
+/** The name that `policyText` gives the policy of this name: folders with the same files go by that of the first. */
+export function sharedName(name: string, folders: Folders): string {
+  const folder = folders?.get(name);
+  return folder === undefined ? name : policyText(folder.policy, folders);
+}
+
 /** The same for all policies that were made of the same files. */
 const contentKey = memoized((policy: Policy): string => {
   const parts = [

@@ -11,6 +11,7 @@ import type { State, spannerStates } from "./expectation-forms.ts";
 import { isLoadState, loadHolds } from "./load-forms.ts";
 import { isMachineState } from "./machine-state-forms.ts";
 import type { ObservedBolt, ObservedRun } from "./observed.ts";
+import { sharedName } from "./publish.ts";
 
 /** Whether the state holds now. */
 export function holds(run: ObservedRun, state: State): boolean {
@@ -48,7 +49,7 @@ function holdsOn(run: ObservedRun, bolt: ObservedBolt, state: On): boolean {
   if ("serves" in state) return bolt.serves() === state.serves;
   if ("counted" in state) return status.licence.counted === state.counted;
   if ("licence" in state) return status.licence.stage === state.licence;
-  if ("gives" in state) return bolt.policyText() === state.gives;
+  if ("gives" in state) return bolt.policyText() === sharedName(state.gives, run.folders);
   if ("rollout" in state) {
     const { state: word = "none", wave } = bolt.rollout() ?? {};
     return word === state.rollout && wave === (state.wave ?? wave);

@@ -4,6 +4,7 @@
  *
  *   absent --harmful state is put--> placed --its delay is over--> suffered --another state is put--> ended
  */
+import type { Facts } from "../../src/core/policy/facts.ts";
 import { resourceId, type Resource } from "../../src/core/policy/resource.ts";
 import type { Loop } from "../loop/loop.ts";
 
@@ -16,7 +17,7 @@ export interface Harm {
   /** The id of the resource whose result shows it, if that is not the usual one. */
   readonly showsIn: string | undefined;
   /** Whether this state of a resource harms the machine of this name. */
-  strikes(resource: Resource, hostname: string): boolean;
+  strikes(resource: Resource, hostname: string, facts?: Facts): boolean;
 }
 
 /** A harmful state that one machine has or had. */
@@ -76,9 +77,9 @@ export class HarmLog {
   }
 
   /** A resource has got another state; null is one that no policy has. `catalog` is what the machine applies. */
-  onPut(id: string, state: Resource | null, hostname: string, catalog: Catalog): void {
+  onPut(id: string, state: Resource | null, hostname: string, facts: Facts, catalog: Catalog): void {
     const { all, loop } = this.#harms;
-    const striking = state === null ? [] : all.filter((harm) => harm.strikes(state, hostname));
+    const striking = state === null ? [] : all.filter((harm) => harm.strikes(state, hostname, facts));
     const before = this.#placed.filter(({ resource }) => resource === id);
     const ended = before.filter(({ harm }) => !striking.includes(harm));
     const begun = striking

@@ -271,7 +271,7 @@ export class SimMachine {
     this.#settled = null;
     if (this.#harms.all.length === 0) return;
     this.#harmLog ??= new HarmLog(this.#harms);
-    this.#harmLog.onPut(id, state?.resource ?? null, this.#host.hostname, catalog);
+    this.#harmLog.onPut(id, state?.resource ?? null, this.#host.hostname, this.facts, catalog);
   }
 }
 

@@ -72,7 +72,7 @@ export const configSteps = [
     play: (step, operator) =>
       fetchPolicy(operator, step, null, (live) => {
         const sound = planned(policyOf(step, needsService(step.harm)), step);
-        declareHarms(operator, step.harm, sound, sayingId);
+        declareHarms(operator, step, sound, sayingId);
         const plain = step.flaw === undefined ? sound : flaws[step.flaw](sound);
         const { stacks } = operator.server(step.on).disk.files;
         stacks.clear();

@@ -67,7 +67,7 @@ export const policySteps = [
       const policy = planned(folder?.policy ?? policySaying(says, needsService(step.harm)), step);
       const simulator = operator.simulator?.();
       if (simulator !== undefined) {
-        declareHarms(simulator, step.harm, policy, folder === null ? sayingId : undefined);
+        declareHarms(simulator, step, policy, folder === null ? sayingId : undefined);
         for (const [path, bytes] of folder?.files ?? []) simulator.server(step.on).disk.files.stacks.set(path, bytes);
       }
       operator.give(step.on, step.id, {

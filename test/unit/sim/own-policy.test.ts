@@ -30,6 +30,7 @@ const crates = {
   v2: crateOf(page("two"), pass, plan, "{service: nginx.service, running: true}", "{package: tzdata}"),
   reverted: crateOf(page("one"), pass, plan, service),
   bare: crateOf(pass),
+  byRelease: crateOf(page("release {{ envoy.release }}")),
   large: crateOf(pass, ...Array.from({ length: 250 }, (_, at) => `{directory: /srv/${at}}`)),
   wrong: crateOf(pass, "{file: /etc/x, contnet: x}"),
 };
@@ -216,4 +217,21 @@ test("a version is known by its folder, also if an earlier folder has the same f
   expect(failuresOf(played(steps, [at(55, "{version: reverted, exactly: 0}"), at(90, "{version: reverted}")]))).toEqual(
     [],
   );
+});
+
+test.each([
+  ["after a dry run of its version", "do: publish, on: b1, stacks: v2, dry_run: true", "v2, harm: {does: fails}"],
+  [
+    "in a text that facts fill in",
+    "do: set-facts, envoys: '*', facts: {release: '13'}",
+    "byRelease, harm: {does: fails, contains: release 13}",
+  ],
+])("a harm strikes %s", (_, first, stacks) => {
+  const steps = [`{at: 20s, ${first}}`, `{at: 40s, do: publish, on: b1, stacks: ${stacks}}`];
+  expect(failuresOf(played(steps, [at(70, "{harmed: true}")]))).toEqual([]);
+});
+
+test("a bolt gives a folder that has the same files as an earlier one", () => {
+  const steps = ["{at: 20s, do: publish, on: b1, stacks: v2}", "{at: 40s, do: publish, on: b1, stacks: reverted}"];
+  expect(failuresOf(played(steps, [at(70, "{on: b1, gives: reverted}")]))).toEqual([]);
 });
