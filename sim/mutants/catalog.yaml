@@ -917,8 +917,8 @@ blind:
   order-commit-omits-journal-head:
     bug: "P9: if a server restarts while confirmed orders are its newest entries, it writes over them, and its witnesses find the journal broken."
     in: src/core/bolt/journal-writer.ts
-    replace: "writes: [...writes, ...writesOf(record)], drafts });"
-    with: "writes: [...writes, ...writesOf(record).slice(0, 1)], drafts });"
+    replace: "writes: [...writes, ...writesOf(record, this.head())], drafts });"
+    with: "writes: [...writes, ...writesOf(record, this.head()).slice(0, 1)], drafts });"
   duplicate-mark-never-ends:
     bug: "P10: the check `envoy NAME` goes on warning of two machines with one key long after the clone is gone."
     in: src/core/rooms/envoys/check-in/duplicates.ts

@@ -124,7 +124,7 @@ export class JournalWriter {
     open.isWritten = true;
     const record = this.#append(extended(open.order, { kind: "order", result: "done", ...effectOf(writes, drafts) }));
     this.#state.storing.set(ticket, { record, response: null, isAlone: false });
-    this.#outbox.effect({ type: "store", ticket, writes: [...writes, ...writesOf(record)], drafts });
+    this.#outbox.effect({ type: "store", ticket, writes: [...writes, ...writesOf(record, this.head())], drafts });
   }
 
   /** Answers a call. The answer to an order is sent only after its entry is on disk. */
@@ -208,7 +208,7 @@ export class JournalWriter {
     if (this.#world.storeFailed !== null) return this.#logInstead(record, response);
     const ticket = this.#pending.ticket({ type: "store", operation: null, resetsRoster: false });
     this.#state.storing.set(ticket, { record, response, isAlone: true });
-    this.#outbox.effect({ type: "store", ticket, writes: writesOf(record), drafts: [] });
+    this.#outbox.effect({ type: "store", ticket, writes: writesOf(record, this.head()), drafts: [] });
     if (response !== null && whyStandbyAwaited(this.#world) !== null) this.releaseResponses();
   }
 
@@ -238,9 +238,10 @@ function asUncertain(response: Response): Response {
   return { ...response, answer: { ...answer, refusal: { code: "NO_ANSWER", message, next } } };
 }
 
-function writesOf(record: JournalRecord): readonly Write[] {
+/** Old entries are dropped by the head that readers see, which stays behind while commits wait for a standby. */
+function writesOf(record: JournalRecord, stored: JournalHead): readonly Write[] {
   return [
-    { type: "journal", record, forgetUpTo: record.seq - journalLimits.kept },
+    { type: "journal", record, forgetUpTo: stored.seq - journalLimits.kept },
     { type: "setting", name: headSetting, value: `${record.seq} ${record.hash}` },
   ];
 }

@@ -135,8 +135,8 @@ export function checkPage(
 /** True if the journal goes on after this page. */
 function checkRecords(checking: Checking, page: Extract<PeerReply, { type: "journal" }>): boolean {
   const { check } = checking;
-  const head = check.head ?? beginCheck(checking, page.head);
   const before = check.last.seq;
+  const head = check.head ?? beginCheck(checking, page.head);
   for (const record of page.records)
     if (record.seq > check.last.seq && record.seq <= head.seq) checkRecord(checking, record);
   // A lying bolt cannot keep the reading going: each page must advance, and the range is at most what a journal keeps.

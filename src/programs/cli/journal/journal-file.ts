@@ -96,10 +96,12 @@ export async function verifyFile(session: Session, options: Options): Promise<Om
 /** The faults of the chain, which has to end with the head of its database. */
 function breaksIn({ head, records }: JournalFile, nowMs: number): VerdictJson["breaks"][number][] {
   const start = Math.max(0, head.seq - journalLimits.kept);
-  const breaks = records.flatMap((record, at) => {
-    const fault = faultAfter(records[at - 1] ?? (start === 0 ? emptyHead : { seq: start, hash: null }), record);
-    return fault === null ? [] : [{ ...fault, wallMs: record.wallMs, witness: null }];
-  });
+  const breaks = records
+    .filter(({ seq }) => seq > start)
+    .flatMap((record, at, kept) => {
+      const fault = faultAfter(kept[at - 1] ?? (start === 0 ? emptyHead : { seq: start, hash: null }), record);
+      return fault === null ? [] : [{ ...fault, wallMs: record.wallMs, witness: null }];
+    });
   const last = records.at(-1) ?? emptyHead;
   if (last.seq === head.seq && last.hash === head.hash) return breaks;
   const fault = last.seq < head.seq ? "shortened" : "rewritten";
