@@ -64,6 +64,6 @@ function bestOf(folder: readonly Installed[], isStandalone: boolean, nowMs: numb
   const [best] = (current.length > 0 ? current : usable).toSorted(
     (a, b) => b.nodes - a.nodes || b.expiresMs - a.expiresMs,
   );
-  // A standalone server is never worse off than with the free tier, until its license ends.
-  return isStandalone && current.length > 0 && (best?.nodes ?? 0) <= freeTier.nodes ? undefined : best;
+  // A standalone server is never worse off than with the free tier.
+  return isStandalone && (best?.nodes ?? 0) <= freeTier.nodes ? undefined : best;
 }

@@ -1,6 +1,6 @@
 /**
  * P10 for enrollment tokens: a bolt warns before the end of one that it made for several machines and for more than a
- * week, until that is revoked or replaced, and of no other.
+ * week, until that is revoked or replaced, and of no other but those that it has inherited as a standby.
  */
 import { enrollmentTokenId } from "../../../src/core/fleet-model/statement.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
@@ -42,16 +42,22 @@ export class TokensShown {
   /** `machines` is the number of machines in the world, so a token for more cannot be spent. */
   judge(look: Look, machines: number): void {
     const { server, status, around } = look;
-    const own = this.#lasting.filter(({ sent }) => sent.to.id === server.id && outcomeOf(sent) !== "refused");
+    const mayHaveInherited = ({ id, config }: SentRequest["to"]): boolean =>
+      config.peers !== undefined &&
+      server.config.peers !== undefined &&
+      status.bolts.every((one) => one.id !== id || one.marks.includes("fenced"));
+    const own = this.#lasting.filter(
+      ({ sent }) => (sent.to.id === server.id || mayHaveInherited(sent.to)) && outcomeOf(sent) !== "refused",
+    );
     if (own.length === 0) return expectNoCheck(look, check);
     const nowMs = server.license()?.nowMs;
     if (nowMs === undefined || around.mayHaveTwoHistories()) return;
     const known = own.flatMap(({ sent: { answer }, pattern, count, noticeMs }) => {
       if (answer?.type !== "token-created" || answer.token === null) return [];
       const id = enrollmentTokenId(answer.token);
-      const { expiresMs, genesis } = answer.token.message;
+      const { expiresMs, genesis, issuer } = answer.token.message;
       const isDoubted = this.#doubted.some((text) => id.startsWith(text));
-      const isUsable = genesis === status.genesis && count > machines && !isDoubted;
+      const isUsable = issuer === server.id && genesis === status.genesis && count > machines && !isDoubted;
       return [{ id, pattern, noticeMs, leftMs: expiresMs - nowMs, isUsable }];
     });
     // An order without an answer may have made a token that warns, or one that replaces another.

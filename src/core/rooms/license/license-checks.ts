@@ -121,9 +121,9 @@ const builtIn: LicenseInForce = {
   isMachineBound: false,
 };
 
-/** A current license must not allow fewer envoys than the free tier. An expired one stays in force. */
-function isWorseThanFree({ license, isCurrent }: LicenseVerdict): boolean {
-  return isCurrent && license.nodes <= freeNodes;
+/** A license that allows no more envoys than the free tier is never used, so its end blocks nothing. */
+function isWorseThanFree({ license }: LicenseVerdict): boolean {
+  return license.nodes <= freeNodes;
 }
 
 function authorityCheck({ authority }: License, context: LicenseContext): LicenseCheck {

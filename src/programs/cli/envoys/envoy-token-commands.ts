@@ -200,13 +200,13 @@ function tokenIn(text: string): SignedEnrollmentToken {
 async function requireThisSpanner(session: Session, token: SignedEnrollmentToken): Promise<void> {
   const status = await askStatus(session).catch(refusalIn);
   if ("code" in status || status.genesis === null || status.genesis === token.message.genesis) return;
+  // A token from before its server entered this spanner works nowhere.
+  if (status.bolts.some(({ id }) => id === token.message.issuer)) return;
   throw new Refused({
     code: "VOUCHER_UNKNOWN",
-    message:
-      "Nothing was revoked, because the token is not valid here. " +
-      "It belongs to another spanner or server, or was created before its server entered a spanner or a pair.",
+    message: "Nothing was revoked, because the token belongs to another spanner or server.",
     value: shortId(enrollmentTokenId(token)),
-    next: "if it belongs to another spanner or server, revoke it there",
+    next: "revoke it there",
   });
 }
 

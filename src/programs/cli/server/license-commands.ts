@@ -346,7 +346,9 @@ async function showCount(session: Session): Promise<void> {
       ...(expected === 0 ? [] : [["expected", expectedText(expected)] as const]),
       ["stage", `${stage}: ${why}`],
       ...(time === null ? [] : [["time", `${time}. Next: ${timeAdvice}`] as const]),
-      ...(blockedAtMs === null ? [] : [["new envoys until", wallText(blockedAtMs)] as const]),
+      ...(blockedAtMs === null
+        ? []
+        : [["new envoys until", wallText(Math.min(blockedAtMs, expiresMs ?? Infinity))] as const]),
     ],
   });
 }

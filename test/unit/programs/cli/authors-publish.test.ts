@@ -95,7 +95,7 @@ test("a merge names what it does not take from the other list", async () => {
 });
 
 test("the count of machines that check signatures names a bolt that did not answer", async () => {
-  const bolts = [{ bolt: west, name: "west-1", source: "missing", ageMs: null, stand: null, why: "late" }] as const;
+  const bolts = [{ bolt: west, name: "west-1", source: "missing", ageMs: null, version: null, why: "late" }] as const;
   const { out } = await runAt("authors", (verb) => {
     if (verb === "authors") return json({ type: "authors", isOn: true, signing: null });
     if (verb === "config-history") return json({ type: "policy-history", versions: [], older: 0 });

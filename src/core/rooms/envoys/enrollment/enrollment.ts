@@ -45,7 +45,7 @@ import { isFull, hasCurrentAssignment, mustWait, writeRecord } from "../records/
 import * as refusals from "../refusals.ts";
 import type { EnvoysRoom, EnvoysContext } from "../state.ts";
 import { unconfirmedHere } from "../check-in/unconfirmed.ts";
-import { usesInCopies } from "../standby/copy-walk.ts";
+import { isCountingUses } from "../standby/copy-walk.ts";
 import { hasForgottenUse, logUse, spentUses } from "../removals/token-uses.ts";
 
 export const relayTimeout: Micros = ofMs(8_000);
@@ -244,10 +244,8 @@ function judgeEnrollmentToken(
   const parsed = parsePattern(pattern);
   if (!parsed.ok || !matches(parsed.value, hostname)) return refusals.enrollmentTokenRefused(`it is for ${pattern}`);
   if (isRevoked(room, id, world)) return refusals.enrollmentTokenRefused("an operator revoked it");
-  // A standby that replaces its primary adds the uses at the primary. They are null while still being counted.
-  const before = usesInCopies(room, id, world);
-  if (before === null) return refusals.busy;
-  if (before > 0) mark("a standby counted the uses of a token at its primary");
+  if (isCountingUses(room, world)) return refusals.busy;
+  if (room.pair.walks.size > 0) mark("a standby counted the uses of a token at its primary");
   const spent = inherited + spentUses(room, { id, count }, world);
   if (spent < count || hasForgottenUse(room, token, envoy, world)) return null;
   return refusals.enrollmentTokenRefused(`all ${count} of its uses are spent`);

@@ -64,6 +64,13 @@ export function heirOf({ issuer, heir }: TokenNote, world: World): BoltId | null
   return isHeir && isMemberKey(heir, world) ? heir : null;
 }
 
+/** The tokens that this bolt has inherited from primaries which are no longer members. */
+export function inheritedTokens(room: EnvoysRoom, world: World): TokenNote[] {
+  return openNotes(room, world).filter(
+    (note) => !isMemberKey(note.issuer, world) && heirOf(note, world) === world.self,
+  );
+}
+
 /** For an inherited token, its uses at its maker and its heir that this bolt does not count itself; else null. */
 export function inheritedUses(room: EnvoysRoom, token: string, world: World): number | null {
   const note = room.tokenNotes.byId.get(token);

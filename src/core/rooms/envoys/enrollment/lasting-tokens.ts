@@ -8,20 +8,23 @@ import type { World } from "../../context.ts";
 import { spentUses } from "../removals/token-uses.ts";
 import type { EnvoysRoom } from "../state.ts";
 import { isRevoked } from "./enrollment-tokens.ts";
+import { inheritedTokens } from "./kept-tokens.ts";
 import { openTokens } from "./token-store.ts";
 
 const occasionMaxMs = 7 * 86_400_000;
 
 /**
- * This bolt's valid tokens for several machines and for more than a week. Of those for one pattern it gives only the
- * last to end, which replaces the others. Uses at other bolts are not known here, so a token that is spent there stays.
+ * The valid tokens for several machines and for more than a week that this bolt has made or inherited. Of those for one
+ * pattern it gives only the last to end, which replaces the others.
+ * Uses at other bolts are not known here, so a token that is spent there stays.
  */
 export function lastingTokens(room: EnvoysRoom, world: World): IssuedEnrollmentToken[] {
   const byPattern = new Map<string, IssuedEnrollmentToken>();
-  for (const token of openTokens(room, world).toReversed()) {
+  // The token of another bolt stays on the own list when its revocation here could not be stored.
+  const own = openTokens(room, world).filter(({ issuer }) => issuer === undefined);
+  const inherited = inheritedTokens(room, world).map((note) => ({ ...note, isRevoked: false }));
+  for (const token of [...inherited, ...own].reverse()) {
     const { id, pattern, count, madeMs, expiresMs } = token;
-    // The token of another bolt stays on this list when its revocation here could not be stored.
-    if (token.issuer !== undefined) continue;
     if (count === 1 || expiresMs - madeMs <= occasionMaxMs) continue;
     if (expiresMs <= (byPattern.get(pattern)?.expiresMs ?? 0)) continue;
     const isSpent = spentUses(room, token, world) >= count;

@@ -94,7 +94,7 @@ function isGivenBack(room: EnvoysRoom, use: Enrollment): boolean {
 }
 
 /** The uses of a token at a primary that this bolt replaces: those in its copy, and those that it has logged. */
-export function usesAtPrimary(room: EnvoysRoom, token: string, primary: BoltId): number {
+function usesAtPrimary(room: EnvoysRoom, token: string, primary: BoltId): number {
   const copied = room.pair.walks.get(primary)?.uses?.get(token) ?? [];
   if (copied.length > loggedUsesMax) return copied.length;
   const lasting = copied.filter((use) => !isGivenBack(room, use));

@@ -20,7 +20,6 @@ import { whyNoWrites } from "../../storage.ts";
 import { recordFrom } from "./copy-lookup.ts";
 import type { CopiedUse, CopyWalk } from "./pair-state.ts";
 import { writeRecords } from "../records/record-writer.ts";
-import { usesAtPrimary } from "../removals/token-uses.ts";
 import type { EnvoysContext, EnvoysRoom } from "../state.ts";
 
 const pageRecords = 500;
@@ -96,14 +95,10 @@ function countUses({ counting }: CopyWalk, record: EnvoyRecord): void {
     append(counting, token, state.type === "removed" ? final : { envoy, fence: placementOf(record).fence });
 }
 
-/** The uses of a token at the primaries that this bolt replaces; null until they are counted. */
-export function usesInCopies(room: EnvoysRoom, token: string, world: World): number | null {
-  const { pair } = room;
-  if (replacedCopies(world).some(({ primary }) => !pair.walks.has(primary))) return null;
-  let sum = 0;
-  for (const [primary, { uses }] of pair.walks) {
-    if (uses === null) return null;
-    sum += usesAtPrimary(room, token, primary);
-  }
-  return sum;
+/** Whether the uses of tokens are still being counted in the copy of a primary that this bolt replaces. */
+export function isCountingUses({ pair: { walks } }: EnvoysRoom, world: World): boolean {
+  return (
+    replacedCopies(world).some(({ primary }) => !walks.has(primary)) ||
+    [...walks.values()].some(({ uses }) => uses === null)
+  );
 }

@@ -172,3 +172,8 @@ test("standalone without a better license has the built-in free tier", () => {
   const more = judged({ nodes: freeNodes + 1 }, { mode: "standalone" });
   expect(licenseInForce([more], "standalone")).toMatchObject({ value: { nodes: 101 } });
 });
+
+test("a license that adds nothing to the free tier does not come into force by expiring", () => {
+  const expired = judged({ nodes: freeNodes }, { mode: "standalone", nowMs: goodTerms.expiresMs });
+  expect(licenseInForce([expired], "standalone")).toMatchObject({ value: { license: null, isCurrent: true } });
+});

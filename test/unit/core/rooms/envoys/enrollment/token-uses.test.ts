@@ -83,3 +83,13 @@ test("a token for many machines that was used up is listed so after a restore", 
   ]);
   expect(usedAt(verdict, "b1")).toBe(101);
 });
+
+test("a standby watches for the end of the tokens that it has inherited", () => {
+  const { run } = played(pair, 1, [
+    "at: 20s, do: make-token, on: b1, as: image, hostnames: 'web*', uses: 50, ttl: 30d",
+    "at: 40s, fault: crash, bolt: b1",
+    "at: 70s, do: promote, on: b2",
+    "at: 110s, do: remove, on: b2, bolt: b1, recovery: true",
+  ]);
+  expect(run.bolt("b2").bolt()?.lastingTokens()).toMatchObject([{ pattern: "web*" }]);
+});
