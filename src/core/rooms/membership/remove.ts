@@ -65,20 +65,14 @@ export function onRemove(call: CallId, request: RemoveRequest, room: MembershipR
   if (refusal !== null) return refuse(requester, refusal, ctx);
   if (dryRun) {
     const by = recovery === null ? world.self : recovery.publicKey;
-    return ctx.respond(call, dryRunAnswer(target, by, cut, cutHeld(world.roster, target), world));
+    return ctx.respond(call, dryRunAnswer(target, by, cut, world));
   }
   beginRemoval(requester, target, cut, recovery, room, ctx);
 }
 
 /** The answer to a dry run: the remover, the `given` cut with what it undoes, or else the cut as of now. */
-function dryRunAnswer(
-  target: Member,
-  by: BoltId | null,
-  given: readonly RowId[] | null,
-  held: readonly RowId[],
-  world: World,
-): AdminAnswer {
-  const cut = given ?? held;
+function dryRunAnswer(target: Member, by: BoltId | null, given: readonly RowId[] | null, world: World): AdminAnswer {
+  const cut = given ?? cutHeld(world.roster, target);
   const canTell = given !== null && cutRefusal(world.roster, target, cut) === null;
   const preview = canTell ? { preview: previewCut(target.id, by, cut, world) } : {};
   const waiting = world.unserved.leftBy(target.id);
@@ -232,7 +226,7 @@ function askElder(
   const [elder, ...others] = elders;
   if (elder === undefined)
     return refuse({ type: "admin", call }, refusals.removeNeedsElder(target.id, target.name, older.length > 0), ctx);
-  if (dryRun) return ctx.respond(call, dryRunAnswer(target, elder, cut, [], world));
+  if (dryRun) return ctx.respond(call, dryRunAnswer(target, elder, cut, world));
   callElder({ type: "elder", call, target: target.id, cut, elder, others }, ctx);
 }
 

@@ -149,6 +149,7 @@ test("CL-3 a dry run of a removal needs no confirmation", async () => {
   expect(code).toBe(0);
   expect(asked[0]?.input).toEqual({ bolt: "west-1", cut: null, dryRun: true });
   expect(out).toContain("north-1");
+  expect(out).toMatch(/^still valid: +what it has signed so far$/mu);
   expect(err).toContain("Dry run");
 });
 

@@ -147,7 +147,7 @@ test("AD-1 a dry run of remove shows who would do it and with what cut", () => {
   const planned = { type: "removed", by: east.id, row: null, dryRun: true };
   const cut = [admissionOf(north, east)];
   expect(east.execute({ ...remove("north"), dryRun: true })).toMatchObject({ ...planned, cut });
-  expect(north.execute({ ...remove("west"), dryRun: true })).toMatchObject(planned);
+  expect(north.execute({ ...remove("west"), dryRun: true })).toEqual(east.execute({ ...remove("west"), dryRun: true }));
   expect(east.rows()).toHaveLength(rows);
   expect(west.phase).toBe("member");
 });
