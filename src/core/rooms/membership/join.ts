@@ -34,6 +34,7 @@ import {
   membershipLimits,
   type MembershipContext,
   type PendingJoin,
+  type ProvenAdmission,
   type JoinFailure,
   type MembershipRoom,
 } from "./state.ts";
@@ -198,8 +199,7 @@ function onRefused(
   const isSeated = reply.refusal.code === "ALREADY_MEMBER" && reply.row !== null;
   if (isSeated && whyLost(ctx.world) !== null && !isReturn(bundle)) {
     mark("a member without its database came back by another invite");
-    const again = { bundle: { ...bundle, mint: bundle.genesis }, page: 0, announced: null, rows: [] };
-    return requestPage({ ...join, ...again }, room, ctx);
+    return requestPage(asReturn(join), room, ctx);
   }
   const isForgotten = reply.refusal.code === "TOKEN_UNVERIFIABLE" && join.bundle.addresses.includes(url);
   // An address in the bundle is the minter's, as the pin proves. The minter stored the MINT before it handed out the
@@ -213,6 +213,10 @@ function onRefused(
   failJoin(refusal, reply.row, join, room, ctx);
 }
 
+function asReturn(join: PendingJoin): PendingJoin {
+  return { ...join, bundle: { ...join.bundle, mint: join.bundle.genesis }, page: 0, announced: null, rows: [] };
+}
+
 function onPage(reply: Admitted, join: PendingJoin, room: MembershipRoom, ctx: MembershipContext): void {
   const { admit, page, pages, rows } = reply;
   const announced = join.announced ?? { admit, pages };
@@ -223,10 +227,16 @@ function onPage(reply: Admitted, join: PendingJoin, room: MembershipRoom, ctx: M
   const self = required(ctx.world.self, "a server in spanner mode has no key");
   const verified = verifyAdmission(all, admit, self, join.bundle, ctx.world);
   if (!verified.ok) return onUnverified(verified.refusal, join, room, ctx);
-  const { call, attempt, bundle } = join;
-  const { genesis } = ctx.world.roster.view();
-  const isMove = genesis !== null && genesis !== bundle.genesis;
-  if (isMove && !maySwitchSpanner(bundle, room, ctx.world)) {
+  onProven({ bundle: join.bundle, rows: all, admit, sponsor: verified.value }, join, room, ctx);
+}
+
+function onProven(proven: ProvenAdmission, join: PendingJoin, room: MembershipRoom, ctx: MembershipContext): void {
+  const { bundle } = proven;
+  // An invite brings only the rows up to the admission. A member that has lost its database needs its own later rows
+  // too, or its next row forks its log. So it asks the same bolt once more, as a returning member (AD-29).
+  if (whyLost(ctx.world) !== null && ctx.world.config.former?.genesis === bundle.genesis && !isReturn(bundle))
+    return requestPage({ ...asReturn(join), urls: join.urls.slice(0, join.urlIndex + 1), proven }, room, ctx);
+  if (isMove(bundle, ctx.world) && !maySwitchSpanner(bundle, room, ctx.world)) {
     return failJoin(
       refusals.alreadyMember("This server's own spanner changed during the join, so it stays there."),
       null,
@@ -235,10 +245,24 @@ function onPage(reply: Admitted, join: PendingJoin, room: MembershipRoom, ctx: M
       ctx,
     );
   }
+  takeRows(proven, join, room, ctx);
+}
+
+function isMove(bundle: Bundle, { roster }: World): boolean {
+  const { genesis } = roster.view();
+  return genesis !== null && genesis !== bundle.genesis;
+}
+
+function takeRows(
+  { bundle, rows, admit, sponsor }: ProvenAdmission,
+  { call, attempt }: PendingJoin,
+  room: MembershipRoom,
+  ctx: MembershipContext,
+): void {
   room.state.change = { phase: "taking", call, attempt, bundle };
-  const continuation = { type: "joined", forCall: call, attempt, admit, sponsor: verified.value } as const;
-  if (isMove) ctx.switchSpanner(all, continuation);
-  else ctx.addRows(all, [], continuation, self);
+  const continuation = { type: "joined", forCall: call, attempt, admit, sponsor } as const;
+  if (isMove(bundle, ctx.world)) ctx.switchSpanner(rows, continuation);
+  else ctx.addRows(rows, [], continuation, ctx.world.self);
 }
 
 function onUnproven(join: PendingJoin, room: MembershipRoom, ctx: MembershipContext): void {
@@ -277,6 +301,7 @@ function failJoin(
   room: MembershipRoom,
   ctx: MembershipContext,
 ): void {
+  if (join.proven !== undefined) return takeRows(join.proven, join, room, ctx);
   room.state.change = { phase: "idle" };
   ctx.note({ what: "join-failed", detail: refusal.code });
   ctx.respond(join.call, { type: "refused", refusal, row });

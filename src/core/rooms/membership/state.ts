@@ -176,6 +176,16 @@ export interface PendingJoin {
   readonly rows: readonly SignedRow[];
   /** The most telling failure so far. */
   readonly worst: JoinFailure | null;
+  /** What the invite has brought. It is taken if the return that follows fails, as it does at an earlier release. */
+  readonly proven?: ProvenAdmission;
+}
+
+/** Verified rows that make this server a member. */
+export interface ProvenAdmission {
+  readonly bundle: Bundle;
+  readonly rows: readonly SignedRow[];
+  readonly admit: RowId;
+  readonly sponsor: BoltId;
 }
 
 /** The failure of one URL. If all fail, the one with the highest `weight` is reported. */

@@ -5,7 +5,7 @@ import { required } from "../../../../../src/core/kernel/assert.ts";
 import { belongingIn } from "../../../../../src/core/rooms/membership/lost-database.ts";
 import { readinessOf } from "../../../../../src/programs/server/readiness.ts";
 import type { BenchBolt } from "../../../../support/bench-bolt.ts";
-import { codeOf, found, invite, joinRequest, spanner } from "../../../../support/bench-membership.ts";
+import { codeOf, found, invite, joinRequest, leaveTo, spanner } from "../../../../support/bench-membership.ts";
 import { Bench } from "../../../../support/bench.ts";
 
 const init = { type: "init", dryRun: false } as const;
@@ -112,4 +112,29 @@ test("a token that it had revoked stays revoked when it is back, and after its n
   west.config = config;
   west.boot();
   expect(revokedByWest()).toEqual([id]);
+});
+
+test("AD-29 a successor gets all rows back by an invite too", () => {
+  const bench = new Bench();
+  const [east, west] = spanner(bench, "east", "west");
+  const heir = bench.bolt("heir");
+  leaveTo(west, heir);
+  bench.gossip(west, east);
+  heir.execute(joinRequest(invite(east), east));
+  const { mint } = invite(heir).bundle;
+  bench.gossip(heir, east);
+  loseDatabase(heir);
+  expect(codeOf(heir.execute(joinRequest(invite(east), east)))).toBe("joined");
+  expect(heir.roster.get(mint)).toBeDefined();
+});
+
+test("AD-3 the invite that admitted a member is enough where its return is refused", () => {
+  const bench = new Bench();
+  const east = found(bench, "east");
+  const west = bench.bolt("west");
+  const request = joinRequest(invite(east), east);
+  west.execute(request);
+  loseDatabase(west);
+  east.linked(west.id, true);
+  expect(codeOf(west.execute(request))).toBe("joined");
 });
