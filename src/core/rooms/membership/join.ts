@@ -29,7 +29,7 @@ import { claimRefusal, isReturn } from "./claim-check.ts";
 import { whyBoundElsewhere, whyLost } from "./lost-database.ts";
 import { settlesInvite, rememberUncertain } from "./redeem.ts";
 import * as refusals from "./refusals.ts";
-import { isAlone, standingOf } from "./standing.ts";
+import { isAlone, isMember, standingOf } from "./standing.ts";
 import {
   membershipLimits,
   type MembershipContext,
@@ -74,7 +74,7 @@ export function onJoin(call: CallId, request: JoinRequest, room: MembershipRoom,
 function ownAdmission(bundle: Bundle, world: World): { bolt: BoltId; sponsor: BoltId; admit: RowId } | null {
   const { self } = world;
   const member = self === null ? undefined : world.roster.view().byId.get(self);
-  if (self === null || member?.standing.status !== "member") return null;
+  if (self === null || member === undefined || !isMember(world)) return null;
   const body = world.roster.get(member.admittedBy)?.message.body;
   if (body?.kind !== "admit" || body.mint !== bundle.mint) return null;
   return { bolt: self, sponsor: member.sponsor, admit: member.admittedBy };
