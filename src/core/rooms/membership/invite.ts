@@ -19,7 +19,7 @@ import { whyNoWrites } from "../storage.ts";
 import { claimRefusal, overlapRefusal } from "./claim-check.ts";
 import { stateOf } from "./invite-state.ts";
 import * as refusals from "./refusals.ts";
-import { isMember, removalOf } from "./standing.ts";
+import { isMember, isMemberKey, removalOf } from "./standing.ts";
 import {
   membershipLimits,
   queueRow,
@@ -167,18 +167,26 @@ export function onRevoke(
 /** Why the invite cannot be revoked here, or null. A REVOKE counts only in the log of the minter. */
 function revokeRefusal(invite: Invite, world: World): Refusal | null {
   if (!isMember(world)) return refusals.notAMember(world.phase);
-  if (invite.minter !== world.self) {
-    return {
-      code: "NOT_THE_MINTER",
-      message: `Only ${nameOf(world, invite.minter)}, which created this invite, can revoke it.`,
-      value: invite.mint,
-      next: "run the same command with --server URL-OF-THAT-BOLT",
-    };
-  }
+  if (invite.minter !== world.self) return notTheMinter(invite, world);
   const spent = invite.admits[0];
   if (spent !== undefined)
     return refusals.inviteSpent(invite.mint, world.roster.get(spent.row)?.message.wallMs ?? null);
   return whyNoWrites(world);
+}
+
+function notTheMinter({ mint, minter, bound }: Invite, world: World): Refusal {
+  const name = nameOf(world, minter);
+  const refusal = { code: "NOT_THE_MINTER", value: mint } as const;
+  if (isMemberKey(world.roster.view(), minter)) {
+    const message = `Only ${name}, which created this invite, can revoke it.`;
+    return { ...refusal, message, next: "run the same command with --server URL-OF-THAT-BOLT" };
+  }
+  const message = `The bolt that created this invite, ${name}, is not a member any more, so nobody can revoke it.`;
+  const next =
+    bound === null
+      ? "nothing is needed, because no other bolt accepts this invite"
+      : `if the invited server joins before the invite expires, run vigocli spanner bolt remove ${bound.key}`;
+  return { ...refusal, message, next };
 }
 
 function revokedAnswer(invite: Invite, room: MembershipRoom, world: World, dryRun: boolean): AdminAnswer {

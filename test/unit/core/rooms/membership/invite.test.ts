@@ -137,3 +137,14 @@ test("AD-4 a revoke that comes after the join that spends the token is refused w
   bench.settle();
   expect([joining, revoking].map(({ answer }) => codeOf(answer))).toEqual(["joined", "TOKEN_SPENT"]);
 });
+
+test("the refusal to revoke does not send the operator to a minter that is gone", () => {
+  const bench = new Bench();
+  const [east, west] = spanner(bench, "east", "west");
+  const tickets = [invite(west), inviteFor(west, bench.bolt("one"))];
+  west.execute({ type: "leave", successor: null, dryRun: false });
+  bench.gossip(west, east);
+  const [bearer, bound] = tickets.map((ticket) => JSON.stringify(east.execute(revoke(ticket))));
+  expect(bearer).toMatch(/NOT_THE_MINTER.*nobody can revoke/u);
+  expect(bound).toMatch(/NOT_THE_MINTER.*nobody can revoke.*spanner bolt remove/u);
+});
