@@ -91,6 +91,20 @@ test("SY-14 PL-26 a removed server gets a new key, is unadmitted and joins; a me
   expectRefused(await vigocli(west, renew), "KEY_STILL_GOOD", 4);
 });
 
+test("SY-14 one that was off before its removal gets a new key once it has been told", async () => {
+  fleet = await TrialFleet.founded({ names: ["east", "west"] });
+  const east = fleet.server("east");
+  const west = fleet.server("west");
+  await west.end();
+  // The removal names this row, which west never gets.
+  expect((await cli(east, ["spanner", "bolt", "invite"])).code).toBe(0);
+  expect((await cli(east, ["spanner", "bolt", "remove", "west", "--yes"])).code).toBe(0);
+  await fleet.start("west");
+  await becomes(west, "removed");
+  await west.end();
+  expect(await cli(west, renew)).toMatchObject({ code: 0 });
+});
+
 test("SY-14 one that left is renewed by the next start when a crash cut the command short", async () => {
   fleet = await TrialFleet.founded({ names: ["east", "west"] });
   const west = fleet.server("west");

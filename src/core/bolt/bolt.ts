@@ -189,6 +189,10 @@ export class Bolt implements Machine<BoltImage> {
     return this.#world.roster;
   }
 
+  get phase(): SharedWorld["phase"] {
+    return this.#world.phase;
+  }
+
   /** All invites on the roster, for checkers and the live feed. */
   invites(): readonly InviteReport[] {
     const invites = [...this.#world.roster.view().invites.values()];

@@ -25,8 +25,8 @@ export class MarkKeeper {
   }
 
   /** Writes the file when it has to change. A write that fails is tried again at the next call. */
-  follow(roster: Bolt["roster"]): void {
-    const mark = this.#markOf(roster);
+  follow(bolt: Bolt): void {
+    const mark = this.#markOf(bolt);
     const text = JSON.stringify(mark);
     if (mark === null || text === this.#written) return;
     try {
@@ -44,11 +44,11 @@ export class MarkKeeper {
     }
   }
 
-  #markOf(roster: Bolt["roster"]): MemberMark | null {
+  #markOf({ roster, phase }: Bolt): MemberMark | null {
     const { identity, mark, database } = this.#ctx;
     const key = boltIdOf(identity.key.publicKey);
     const view = roster.view();
-    const belonging = belongingIn(roster, key);
+    const belonging = belongingIn(roster, key, phase);
     if (belonging === null) return null;
     const living = view.members.filter(({ id }) => id !== key && !view.fenced.has(id));
     // Bolts that were declared dead come last, but are kept: in a pair there is no other bolt to name.

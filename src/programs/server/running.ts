@@ -189,7 +189,7 @@ export class RunningServer {
   /** The bolt's status with the findings of all checks. It also updates the member mark on disk. */
   status(): StatusReport & Checked {
     const status = this.#bolt.view(monotonicUs());
-    this.#mark.follow(this.#bolt.roster);
+    this.#mark.follow(this.#bolt);
     return { ...status, ...this.monitor.check(status) };
   }
 
@@ -245,7 +245,7 @@ export class RunningServer {
       void this.#disk.readNow(this.#options.ctx.database);
     const answer = await new Promise<AdminAnswer>((resolve) => this.#driver.onAdmin(user, request, resolve, order));
     // The mark is saved before the caller learns that this server has founded, joined or left a spanner.
-    this.#mark.follow(this.#bolt.roster);
+    this.#mark.follow(this.#bolt);
     return answer;
   }
 
@@ -267,7 +267,7 @@ export class RunningServer {
     recordEvent(this, "stopping", "");
     this.#driver.stop(ofMs(graceMs));
     await this.#stopped;
-    this.#mark.follow(this.#bolt.roster);
+    this.#mark.follow(this.#bolt);
     this.#timer.set(undefined);
     if (this.#wallTimer !== null) clearInterval(this.#wallTimer);
     await Promise.all([this.#admin?.close(), this.#net.close(), this.#live.settled()]);

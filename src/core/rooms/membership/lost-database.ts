@@ -8,17 +8,20 @@
 import type { BoltId, RowId } from "../../kernel/id.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
 import { noPeers } from "../../protocol/pair.ts";
+import type { Phase } from "../../protocol/status.ts";
 import type { Roster } from "../../roster/roster.ts";
 import type { Belonging, World } from "../context.ts";
 
-/** What the host must record beside the key; null while the key has never been on the roster. */
-export function belongingIn(roster: Pick<Roster, "view" | "profile">, self: BoltId): Belonging | null {
+/**
+ * What the host must record beside the key; null while the key has never been on the roster. `phase` is that of the
+ * running server, which can know that it is out by a row that it cannot store (standing.ts).
+ */
+export function belongingIn(roster: Pick<Roster, "view" | "profile">, self: BoltId, phase?: Phase): Belonging | null {
   const view = roster.view();
   const own = view.byId.get(self);
   if (view.genesis === null || own === undefined) return null;
-  const { status } = own.standing;
   const seat = view.members.some(({ id }) => id !== self) ? "member" : "alone";
-  const was = status === "left" || status === "removed" ? "out" : seat;
+  const was = [own.standing.status, phase].some((one) => one === "left" || one === "removed") ? "out" : seat;
   return { genesis: view.genesis, was, revoked: roster.profile(self)?.message.revoked ?? [] };
 }
 

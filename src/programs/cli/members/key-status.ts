@@ -42,7 +42,11 @@ export async function readKeyStatus(dataDir: string): Promise<KeyStatus> {
     const mark = loadMemberMark(dataDir);
     if (mark?.key === key && view.genesis === null)
       return { key, phase: "unadmitted", why: "It has lost its database.", hasLostDatabase: true };
-    return { key, ...standingIn(view, key), hasLostDatabase: mark?.key === key && mark.hasLostDatabase };
+    const standing = standingIn(view, key);
+    // A server that has missed earlier rows cannot store the row by which it is out, so only the mark tells.
+    if (standing.phase === "member" && mark?.key === key && mark.was === "out")
+      return { key, phase: "removed", why: "Another bolt has told it that it is out of the spanner." };
+    return { key, ...standing, hasLostDatabase: mark?.key === key && mark.hasLostDatabase };
   } catch (caught) {
     if (!(caught instanceof Refused)) throw caught;
     const { refusal } = caught;

@@ -189,7 +189,9 @@ function requireRetiredKey({ phase, why, key, hasLostDatabase }: KeyStatus, isLo
   const code = "KEY_STILL_GOOD";
   const message = `This server's key still counts in its spanner: it is ${phase}. ${why}`;
   const value = key === null ? {} : { value: key };
-  const out = "first run `vigocli spanner leave`, or remove this server at a bolt that was admitted earlier";
+  const out =
+    "first run `vigocli spanner leave`, or remove this server at a bolt that was admitted earlier. " +
+    "If it is removed already, start vigosrv and wait until `vigocli spanner status` says so";
   const join =
     "run `vigocli spanner bolt join`. " +
     "If the join says that this key was removed or left, repeat this command with --lost";

@@ -66,7 +66,9 @@ test("a dry run foretells that a held machine is skipped, and that a frozen one 
     { ...envoyReport(2), agent: null, pauses: [{ ...pause, kind: "freeze" }] },
   ] as const;
   const { out } = await runAt("envoys upgrade --pattern web-* --dry-run", (verb) =>
-    verb === "envoys" ? { ...envoysAnswer([]), envoys } : { answer: "upgrades", version: "2.0.0", upgrades: [] },
+    verb === "envoys"
+      ? Object.assign(envoysAnswer([]), { envoys })
+      : { answer: "upgrades", version: "2.0.0", upgrades: [] },
   );
   expect(out).toMatch(/web-1.*skipped +it is held.*\nweb-2.*pending/u);
 });
