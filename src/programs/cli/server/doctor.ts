@@ -85,8 +85,11 @@ export function addDoctor(root: Command, host: CliHost): void {
  */
 async function allFindings(session: Session): Promise<Finding[]> {
   const { options, host } = session;
-  const { findings: local, config } =
-    options.server === undefined ? localFindings(session) : { findings: [], config: null };
+  const {
+    findings: local,
+    config,
+    nodes,
+  }: LocalFindings = options.server === undefined ? localFindings(session) : { findings: [], config: null };
   const status = await askStatus(session).catch(refusalIn);
   if ("code" in status) {
     if (config === null) return [...local, failedBy("server", status)];
@@ -100,7 +103,9 @@ async function allFindings(session: Session): Promise<Finding[]> {
   // The server's own finding wins over that about its files, unless the files would keep it from starting again.
   const merged = local.map((one) => {
     const other = reportedFor(one.check);
-    return other === undefined || (one.result === "failed" && other.result === "ok") ? one : other;
+    if (one.check === "licence" && one.result === "ok" && other?.result === "ok")
+      return smallerLicenseFinding(status, nodes) ?? other;
+    return other === undefined || (one.result === "failed" && other.result !== "failed") ? one : other;
   });
   const peers = status.mode === "spanner" ? status.bolts.filter(({ marks }) => !marks.includes("this bolt")) : [];
   const clocks = peers.map(clockFinding).filter(({ check }) => reportedFor(check) === undefined);
@@ -114,6 +119,14 @@ async function allFindings(session: Session): Promise<Finding[]> {
   // Checks keep the positions in JSON that they were released with, so newer ones go last, in this order (RL-2).
   const later = ["stacks", "convergence", "policy coverage", "backup", "access tokens", "enrollment tokens"];
   return all.sort((a, b) => later.indexOf(a.check) - later.indexOf(b.check));
+}
+
+/** A server keeps its license after the file is lost or has become invalid, but only until it reads its files again. */
+function smallerLicenseFinding({ licence: { counted } }: StatusJson, nodes = Infinity): Finding | null {
+  if (counted < nodes) return null;
+  const says = `after the next reload or restart the license will allow only ${countText(nodes, "node")}, but ${counted} are counted`;
+  const next = "check the license files with `vigocli license status`, then run vigocli license install FILE";
+  return { check: "licence", result: "warning", says, next };
 }
 
 /** A server of an earlier release makes no findings itself. */
@@ -155,8 +168,16 @@ function configSlips({ options, host }: Session): Finding[] {
   }));
 }
 
-/** Checks the files of the server on this machine. `config` is null when its server.yaml cannot be used. */
-function localFindings(session: Session): { readonly findings: Finding[]; readonly config: ServerConfig | null } {
+interface LocalFindings {
+  readonly findings: Finding[];
+  /** Null when server.yaml cannot be used. */
+  readonly config: ServerConfig | null;
+  /** How many nodes the license files allow. */
+  readonly nodes?: number | undefined;
+}
+
+/** Checks the files of the server on this machine. */
+function localFindings(session: Session): LocalFindings {
   const { options, host } = session;
   const findings: Finding[] = [];
   let config: ServerConfig | null = null;
@@ -192,15 +213,17 @@ function localFindings(session: Session): { readonly findings: Finding[]; readon
   findings.push(...certificates);
   if (certificates.length === 0) look("certificate", () => `pin ${localPin(found)}`);
   if (existsSync(`${found.dataDir}/stacks`)) look("stacks", () => inspectStacks(found.dataDir));
+  let allowed: number | undefined;
   look("licence", () => {
     const { inForce } = readLicenses(found, host.nowMs());
     if (!inForce.ok) throw new Refused(inForce.refusal);
     const { tier, nodes, isCurrent } = inForce.value;
+    allowed = nodes;
     if (isCurrent) return `${tier}, ${countText(nodes, "node")}`;
     const message = "The license in force has expired; new enrollments are blocked.";
     throw new Refused({ code: "LICENSE_EXPIRED", message, next: "vigocli license install FILE" });
   });
-  return { findings, config: found };
+  return { findings, config: found, nodes: allowed };
 }
 
 /** When the server does not answer: whether another program uses its port. */

@@ -7,6 +7,7 @@ import {
   readFileSync,
   readdirSync,
   renameSync,
+  rmSync,
   statSync,
   symlinkSync,
   writeFileSync,
@@ -14,11 +15,12 @@ import {
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { parse } from "yaml";
+import { runChecks } from "../../../../src/adapters/checks/checks.ts";
 import { withBoltSettings } from "../../../../src/adapters/config/spanner-section.ts";
 import { lockDataDir } from "../../../../src/adapters/os/lockfile.ts";
 import { authoritySecretText, authorityText } from "../../../../src/core/rooms/license/authority.ts";
 import type { MachineFingerprint } from "../../../../src/core/rooms/license/machine.ts";
-import { boltReport, east, json, run, statusAnswer, type Answers } from "../../../support/cli-world.ts";
+import { boltReport, east, json, run, statusAnswer, statusReport, type Answers } from "../../../support/cli-world.ts";
 import { authorityKey, signedFile, strangerKey } from "../../../support/licenses.ts";
 import { serverFolder } from "../../../support/server-folder.ts";
 
@@ -163,4 +165,24 @@ test("prepare warns of enrolled machines that its patterns leave out", async () 
     verb === "status" ? statusAnswer({ mode: "standalone" }) : (page as ReturnType<Answers>);
   expect((await cli(`${prepare} --patterns db*`, answers)).err).toMatch(/^Warning: .*: web1\.example\.com$/mu);
   expect((await cli(`${prepare} --patterns db*,web*`, answers)).err).not.toContain("patterns");
+});
+
+/** A running server that reports its own findings. */
+function checked(changes: Parameters<typeof statusReport>[0] = {}): Answers {
+  const status = statusReport(changes);
+  return () => ({ answer: "status", status: { ...status, findings: runChecks(status, {}) } });
+}
+
+test("a warning of the server does not hide that it could not start with its license files", async () => {
+  const { at, cli } = await server();
+  await cli(withKey);
+  rmSync(at("data/license/own-east-1.lic"));
+  const { out } = await cli("doctor", checked({ licence: { ...statusReport().licence, stage: "warning" } }));
+  expect(out).toMatch(/^license +failed +LICENSE_REFUSED/mu);
+});
+
+test("doctor warns when the next start would fall back to a license that is too small", async () => {
+  const { cli } = await server();
+  const { out } = await cli("doctor", checked({ licence: { ...statusReport().licence, counted: 400 } }));
+  expect(out).toMatch(/^license +warning .*only 100 nodes, but 400 are counted/mu);
 });
