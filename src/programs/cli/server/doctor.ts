@@ -217,9 +217,9 @@ function localFindings(session: Session): LocalFindings {
   look("licence", () => {
     const { inForce } = readLicenses(found, host.nowMs());
     if (!inForce.ok) throw new Refused(inForce.refusal);
-    const { tier, nodes, isCurrent } = inForce.value;
+    const { tier, nodes, expiresMs } = inForce.value;
     allowed = nodes;
-    if (isCurrent) return `${tier}, ${countText(nodes, "node")}`;
+    if (host.nowMs() < (expiresMs ?? Infinity)) return `${tier}, ${countText(nodes, "node")}`;
     const message = "The license in force has expired; new enrollments are blocked.";
     throw new Refused({ code: "LICENSE_EXPIRED", message, next: "vigocli license install FILE" });
   });

@@ -158,7 +158,7 @@ async function showStatus(session: Session): Promise<void> {
   const { nowMs, warning } = await timeOf(session, config);
   const installed = readLicenses(config, nowMs);
   const { inForce, entries, authority, authorityRefusal } = installed;
-  const used = inForce.ok ? (inForce.value.license?.id ?? null) : null;
+  const used = inForce.ok ? inForce.value.license : null;
   session.show({
     rows: entries.map((entry) => rowOf(entry, used)),
     columns,
@@ -167,23 +167,23 @@ async function showStatus(session: Session): Promise<void> {
       mode: config.mode,
       authority,
       authorityRefusal: authorityRefusal === null ? null : refusalJson(authorityRefusal),
-      inForce: inForce.ok ? { id: used, tier: inForce.value.tier, nodes: inForce.value.nodes } : null,
+      inForce: inForce.ok ? { id: used?.id ?? null, tier: inForce.value.tier, nodes: inForce.value.nodes } : null,
       licences: licenses,
     }),
     heading: [
       ["mode", config.mode],
       ["authority", authority ?? authorityRefusal?.message ?? "none installed (license/authority.pub)"],
-      ["in force", inForceText(installed)],
+      ["in force", inForceText(installed, nowMs)],
       ...(warning === null ? [] : [["time", `${warning}. Next: ${timeAdvice}`] as const]),
     ],
   });
   if (!inForce.ok) throw new Refused(inForce.refusal);
 }
 
-function inForceText({ inForce }: InstalledLicenses): string {
+function inForceText({ inForce }: InstalledLicenses, nowMs: number): string {
   if (!inForce.ok) return "none";
-  const { license, tier, nodes, expiresMs, isCurrent } = inForce.value;
-  const until = expiresMs === null ? "" : ` until ${wallText(expiresMs)}${isCurrent ? "" : " (expired)"}`;
+  const { license, tier, nodes, expiresMs } = inForce.value;
+  const until = expiresMs === null ? "" : ` until ${wallText(expiresMs)}${nowMs < expiresMs ? "" : " (expired)"}`;
   return `${license?.id ?? "built in"}: ${tier}, ${countText(nodes, "node")}${until}`;
 }
 
@@ -214,7 +214,7 @@ const columns: readonly Column<LicenseRow>[] = [
   { name: "SAYS", of: ({ says }) => says },
 ];
 
-function rowOf({ file, verdict }: LicenseEntry, used: string | null): LicenseRow {
+function rowOf({ file, verdict }: LicenseEntry, used: License | null): LicenseRow {
   if (!verdict.ok) {
     const { message } = verdict.refusal;
     return { file, id: "", customer: "", tier: "", nodes: null, expires: "", state: "unreadable", says: message };
@@ -228,7 +228,7 @@ function rowOf({ file, verdict }: LicenseEntry, used: string | null): LicenseRow
     tier: license.tier,
     nodes: license.nodes,
     expires: wallText(license.expiresMs),
-    state: license.id === used ? "in force" : canStart ? "good" : "not good",
+    state: license === used ? "in force" : canStart ? "good" : "not good",
     says: failed.length === 0 ? "all checks passed" : failed.join(" "),
   };
 }

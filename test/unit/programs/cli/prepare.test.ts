@@ -21,7 +21,7 @@ import { lockDataDir } from "../../../../src/adapters/os/lockfile.ts";
 import { authoritySecretText, authorityText } from "../../../../src/core/rooms/license/authority.ts";
 import type { MachineFingerprint } from "../../../../src/core/rooms/license/machine.ts";
 import { boltReport, east, json, run, statusAnswer, statusReport, type Answers } from "../../../support/cli-world.ts";
-import { authorityKey, signedFile, strangerKey } from "../../../support/licenses.ts";
+import { authorityKey, dayMs, noonMs, signedFile, strangerKey } from "../../../support/licenses.ts";
 import { serverFolder } from "../../../support/server-folder.ts";
 
 const prepare = "spanner prepare --spanner-id prod";
@@ -185,4 +185,15 @@ test("doctor warns when the next start would fall back to a license that is too 
   const { cli } = await server();
   const { out } = await cli("doctor", checked({ licence: { ...statusReport().licence, counted: 400 } }));
   expect(out).toMatch(/^license +warning .*only 100 nodes, but 400 are counted/mu);
+});
+
+test("a license from a clock that is ahead is not called expired, and only its own file is in force", async () => {
+  const { at, cli } = await server();
+  writeFileSync(at("east.lic"), signedFile({ machine: null, issuedMs: noonMs + 9 * dayMs }));
+  await cli("license install east.lic --authority authority.pub");
+  writeFileSync(at("data/license/old.lic"), signedFile({}));
+  const { out } = await cli("license status");
+  expect.soft(out).not.toContain("expired");
+  expect.soft(out).toMatch(/^lic-1\.lic .* in force .*check the clock.*\nold\.lic .* not good/mu);
+  expect((await cli("doctor", checked())).out).toMatch(/^license +ok/mu);
 });
