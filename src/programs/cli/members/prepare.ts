@@ -101,6 +101,7 @@ async function prepare(session: Session, options: PrepareOptions): Promise<void>
   });
   if (own === null) await noteUnmatched(session, running, patterns);
   if (options.dryRun) return;
+  notePreferred(session, config, id);
   if (running?.mode === "spanner" && running.phase === "member") {
     const isRenamed = name !== running.name || options.hostname !== undefined;
     return session.note(`Next: ${isRenamed ? "systemctl restart vigosrv" : reloadCommand}`);
@@ -115,6 +116,15 @@ async function prepare(session: Session, options: PrepareOptions): Promise<void>
   );
   session.note("  vigocli spanner init --recovery-out recovery.key    on the first server");
   session.note("  vigocli spanner bolt join --code-file invite.txt    on every other server");
+}
+
+/** Of several licenses a server uses the best, which need not be the newest. */
+function notePreferred(session: Session, config: ServerConfig, issuedId: string): void {
+  const { id, nodes, expiresMs } = installedLicense(session, config);
+  if (id === issuedId) return;
+  const terms = `${countText(nodes, "node")} until ${wallText(expiresMs)}`;
+  session.note(`Warning: the server prefers license ${id}, which is also installed: ${terms}.`);
+  session.note("To use the new license, delete the file that `vigocli license status` shows as in force.");
 }
 
 /** Warns of enrolled machines that the patterns leave out. Where it cannot see all machines, it states the rule. */

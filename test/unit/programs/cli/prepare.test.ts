@@ -197,3 +197,9 @@ test("a license from a clock that is ahead is not called expired, and only its o
   expect.soft(out).toMatch(/^lic-1\.lic .* in force .*check the clock.*\nold\.lic .* not good/mu);
   expect((await cli("doctor", checked())).out).toMatch(/^license +ok/mu);
 });
+
+test("prepare warns when the server prefers another license to the one that it has issued", async () => {
+  const { cli } = await server();
+  expect((await cli(withKey)).err).not.toContain("prefers");
+  expect((await cli(`${withKey} --name north --nodes 500`)).err).toMatch(/^Warning: .*prefers license own-east-1/mu);
+});
