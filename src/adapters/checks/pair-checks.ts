@@ -23,15 +23,22 @@ export function pairFindings(status: StatusJson, facts: SpannerFacts & DatabaseF
   const own = standby === null ? [] : [linkFinding("standby", standby, status, facts), ...roleFindings(self, status)];
   return [
     ...own,
-    ...(sending !== null && (standby?.state === "paired" || sending.isSynchronous) ? [sentFinding(sending)] : []),
+    ...(sending !== null && (standby?.state === "paired" || sending.isSynchronous)
+      ? about(sending.standby, [sentFinding(sending)])
+      : []),
     ...primaries.flatMap((primary) => [
       linkFinding("primary", primary, status, facts),
       ...(primary.state === "paired" || awaitsFirstCopy(status, primary)
-        ? primaryFindings(primary, status, facts)
+        ? about(primary.bolt, primaryFindings(primary, status, facts))
         : []),
     ]),
     ...pair.conflicts.map(conflictFinding),
   ];
+}
+
+/** Names the other server in each problem, so that its removal is not taken for a recovery. */
+function about(bolt: string | null, findings: readonly Finding[]): Finding[] {
+  return findings.map((one) => (bolt === null || one.result === "ok" ? one : { ...one, bolt }));
 }
 
 function warning(check: string, title: string, says: string, next: string): Finding {

@@ -5,6 +5,7 @@
 import type { Log } from "../../adapters/os/log.ts";
 import { ageText } from "../../adapters/wording/amount-text.ts";
 import { problemsOf, checkName, quotesPolicy, type Finding } from "../../adapters/status/finding.ts";
+import type { StatusJson } from "../../adapters/status/status-json.ts";
 import { FleetEvents, fleetChecks } from "./fleet-events.ts";
 
 interface Problem {
@@ -33,15 +34,15 @@ export class FindingLog {
     this.#log = log;
   }
 
-  /** Logs how these findings differ from the previous ones. `nowMs` must be monotonic. `bolts` are the members. */
-  follow(findings: readonly Finding[], nowMs: number, isAllHeard = true, bolts?: ReadonlySet<string>): void {
+  /** Logs how these findings differ from the previous ones. `nowMs` must be monotonic. */
+  follow(findings: readonly Finding[], nowMs: number, isAllHeard = true, status?: StatusJson): void {
     this.fleet.follow(findings, nowMs, isAllHeard);
     const problems = new Map(problemsOf(findings).map((one) => [`${one.check} ${one.bolt ?? ""}`, one]));
     for (const [key, { finding, sinceMs }] of this.#open) {
-      if (problems.has(key)) continue;
+      if (problems.has(key) || (status !== undefined && isOutOfSight(finding, status))) continue;
       this.#open.delete(key);
       const { check, bolt } = finding;
-      const isGone = bolt !== undefined && bolts?.has(bolt) === false;
+      const isGone = bolt !== undefined && status?.bolts.some(({ id }) => id === bolt) === false;
       const end = isGone ? "is no longer checked, because that bolt is out of the spanner" : "is ok again";
       this.#journal(check, "check-ok", `${check} ${end}`);
       this.#log.info(`${checkName(check)} ${end}`, { check, after: ageText(nowMs - sinceMs) });
@@ -66,6 +67,13 @@ export class FindingLog {
     this.#journal(check, `check-${result}`, quotesPolicy({ check, result }) ? title : `${title}: ${says}`);
     this.#log[check === "patterns" ? "error" : "warn"](`${title}: ${says}`, { check, result, next });
   }
+}
+
+/** Whether a problem may be missing from the findings only because the bolts that would show it are not heard. */
+function isOutOfSight({ check, bolt }: Finding, { bolts, multicastWorks }: StatusJson): boolean {
+  if (check === "multicast") return multicastWorks === false;
+  const marks = bolts.find(({ id }) => id === bolt)?.marks ?? [];
+  return /^(?:peer|disk of|clock of) /u.test(check) && (marks.includes("stale") || marks.includes("link down"));
 }
 
 /**

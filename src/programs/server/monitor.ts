@@ -98,9 +98,11 @@ export class Monitor {
       ...patterns,
       ...this.#reloadFindings(patterns.length > 0),
     ];
-    const isAllHeard = status.bolts.every((bolt) => bolt.ageMs !== null || isDead(bolt));
-    const checked = new Set(status.bolts.map(({ id }) => id));
-    this.#log.follow(findings, performance.now(), isAllHeard, checked);
+    // The age of a bolt may be that of its stored counts, but its incarnation comes only from a heartbeat.
+    const isAllHeard = status.bolts.every(
+      (bolt) => bolt.incarnation !== null || isDead(bolt) || bolt.marks.includes("orphaned"),
+    );
+    this.#log.follow(findings, performance.now(), isAllHeard, status);
     this.remember(status);
     return { findings, reloads: this.#reloads };
   }

@@ -241,7 +241,8 @@ async function portFinding({ apiListen }: ServerConfig, host: CliHost): Promise<
 }
 
 /** The finding for a peer's clock that the server reports no problem with. */
-function clockFinding({ name, skewMs }: BoltJson): Finding {
+function clockFinding({ name, skewMs, marks }: BoltJson): Finding {
+  if (marks.includes("stale")) return ok(`clock of ${name}`, "not known while that bolt is silent");
   return ok(`clock of ${name}`, skewMs === null ? "not known yet" : `differs by ${ageText(Math.abs(skewMs))}`);
 }
 

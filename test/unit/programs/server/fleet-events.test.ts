@@ -123,6 +123,6 @@ test.each([
 ])("the end of a problem with a bolt says whether that bolt has recovered", (bolts, says) => {
   const { log, events } = journal();
   log.follow([{ check: "peer east-1", result: "warning", says: "it is silent", next: "start it", bolt: east }], 0);
-  log.follow([], minuteMs, true, new Set(bolts));
+  log.follow([], minuteMs, true, statusReport({ bolts: bolts.map((id) => boltReport({ id })) }));
   expect(events.at(-1)).toBe(`check-ok ${says}`);
 });

@@ -21,7 +21,7 @@ import { openConfiguredTls } from "../../../../src/programs/server/server-contex
 import { readConfig } from "../../../../src/programs/trial/trial.ts";
 import { noticesOf } from "../../../../src/programs/web/attention.ts";
 import { hangs } from "../../../../transports/grpc/service.ts";
-import { boltReport, east, run, runAt, statusReport, west } from "../../../support/cli-world.ts";
+import { boltReport, east, run, runAt, standingBy, statusReport, west } from "../../../support/cli-world.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 
 const well = (changes: Partial<BoltReport>): BoltReport =>
@@ -156,7 +156,7 @@ test("the journal hears once of envoys that fail across restarts, and of the end
   const failing = beside({ counters: { ...noEnvoys, envoys: 2, failed: 1 } });
   problems(failing);
   const restarted = await start();
-  problems(beside({ ageMs: null, counters: noEnvoys }), restarted);
+  problems(beside({ ageMs: null, incarnation: null, counters: noEnvoys }), restarted);
   problems(failing, restarted);
   expect(events).toEqual(["check-warning"]);
   problems({}, await start());
@@ -341,4 +341,44 @@ test("the problem of a bolt that is removed does not end as a recovery", async (
   problems(beside({ marks: ["stale"] }, { id: "c".repeat(64) as BoltId, name: "north-1" }));
   problems(beside());
   expect(lines.filter((line) => line.includes("west-1")).at(-1)).toContain("is no longer checked");
+});
+
+test.each<[string, Partial<StatusReport>]>([
+  ["disk of west-1", beside({ disk: ["damaged"] })],
+  ["clock of west-1", beside({ skewMs: 90_000 })],
+  ["peer west-1", beside({ marks: ["disk failed"] })],
+  ["multicast", { multicastWorks: false }],
+])("the problem of %s does not end because the other bolt falls silent", async (check, trouble) => {
+  const { problems, lines, clock } = await server();
+  problems();
+  clock.ms += 600_000;
+  problems(trouble);
+  if (check === "peer west-1") problems(beside({ marks: ["link down"], linkUp: false }));
+  problems({ ...beside({ marks: ["stale", "link down"], linkUp: false }), isolated: true, multicastWorks: false });
+  expect(lines.join()).not.toContain("ok again");
+  problems();
+  expect(lines.join()).toContain(`${check} is ok again`);
+});
+
+test("the stored counts of a bolt that was not heard since the start end no warning", async () => {
+  const { problems, events, start } = await server();
+  problems(beside({ counters: { ...noEnvoys, envoys: 2, failed: 1 } }));
+  problems(beside({ marks: ["stale"], incarnation: null }), await start());
+  expect(events).toEqual(["check-warning"]);
+});
+
+test("the missing copy of a primary that is removed does not end as a recovery", async () => {
+  const { problems, lines } = await server();
+  problems(standingBy);
+  problems(beside());
+  expect(lines.at(-1)).toContain("copy of west-1 is no longer checked");
+});
+
+test("doctor does not vouch for the clock of a silent bolt", async () => {
+  const { monitor } = await server();
+  const report = statusReport(beside({ marks: ["stale"], skewMs: 600_000 }));
+  const status = { ...report, ...monitor.check(report) };
+  expect((await runAt("doctor", () => ({ answer: "status", status }))).out).toMatch(
+    /^clock of west-1 +ok +not known/mu,
+  );
 });
