@@ -130,7 +130,10 @@ export class Metrics {
     };
     const findings = (): readonly Finding[] => this.#status?.findings ?? [];
     add("vigo_check_result", "The result of each check of vigocli doctor: 0 ok, 1 warning, 2 failed.", "check", () =>
-      findings().map(({ check, result }) => [check, results.indexOf(result)]),
+      // Two bolts with one name share a series, so the worst result is set last.
+      findings()
+        .map(({ check, result }) => [check, results.indexOf(result)] as const)
+        .sort(([, a], [, b]) => a - b),
     );
     add("vigo_checks", "Checks by result: ok, warning, failed.", "result", () =>
       results.map((wanted) => [wanted, findings().filter(({ result }) => result === wanted).length]),

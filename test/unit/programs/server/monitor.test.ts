@@ -8,6 +8,7 @@ import { endOf } from "../../../../src/adapters/crypto/tls-findings.ts";
 import { createTlsKey, dayMs, keyPem } from "../../../../src/adapters/crypto/tls-key.ts";
 import { createLoggers } from "../../../../src/adapters/os/log.ts";
 import { checkName, problemsOf, type Finding } from "../../../../src/adapters/status/finding.ts";
+import type { StatusJson } from "../../../../src/adapters/status/status-json.ts";
 import { slipFindings } from "../../../../src/adapters/checks/slip-checks.ts";
 import { noEnvoys } from "../../../../src/core/protocol/fleet.ts";
 import type { BoltReport, StatusReport } from "../../../../src/core/protocol/status.ts";
@@ -67,17 +68,7 @@ async function server(pattern = "*.east.example.com") {
   return { folder, config, tls, clock, links, lines, events, logs, start, monitor, problems };
 }
 
-const like = (...forms: RegExp[]): unknown[] => forms.map((form): unknown => expect.stringMatching(form));
-
-test("doctor, status, log, metrics and the overview have the same problems", async () => {
-  const { monitor, lines } = await server("db*.west.example.com");
-  const peer = {
-    name: "frankfurt-am-main-dc2-rack17",
-    skewMs: 90_000,
-    counters: { ...noEnvoys, envoys: 9, converged: 4, degraded: 3, failed: 2, offline: 7 },
-  };
-  const report = statusReport({ ...license("blocked"), ...beside(peer) });
-  const status = { ...report, ...monitor.check(report) };
+function scrape(monitor: Monitor, status: StatusJson): Promise<string> {
   const metrics = new Metrics();
   metrics.observe({
     monitor,
@@ -89,10 +80,24 @@ test("doctor, status, log, metrics and the overview have the same problems", asy
     agents: () => ({ streams: 0, waiting: 0, refused: new Map() }),
     signatures: () => ({ fast: 0, slow: 0, deferred: 0 }),
   });
+  return metrics.text();
+}
+
+const like = (...forms: RegExp[]): unknown[] => forms.map((form): unknown => expect.stringMatching(form));
+
+test("doctor, status, log, metrics and the overview have the same problems", async () => {
+  const { monitor, lines } = await server("db*.west.example.com");
+  const peer = {
+    name: "frankfurt-am-main-dc2-rack17",
+    skewMs: 90_000,
+    counters: { ...noEnvoys, envoys: 9, converged: 4, degraded: 3, failed: 2, offline: 7 },
+  };
+  const report = statusReport({ ...license("blocked"), ...beside(peer) });
+  const status = { ...report, ...monitor.check(report) };
   const shown = async (line: string): Promise<string> => (await runAt(line, () => ({ answer: "status", status }))).out;
   const doctor = await shown("doctor -o json");
   const table = await shown("spanner status");
-  const text = await metrics.text();
+  const text = await scrape(monitor, status);
   const problems = problemsOf(status.findings);
   expect(problems.map(({ check }) => check)).toEqual([
     "licence",
@@ -381,4 +386,11 @@ test("doctor does not vouch for the clock of a silent bolt", async () => {
   expect((await runAt("doctor", () => ({ answer: "status", status }))).out).toMatch(
     /^clock of west-1 +ok +not known/mu,
   );
+});
+
+test("the metric of a check has the worse result of two bolts with one name", async () => {
+  const { monitor } = await server();
+  const report = statusReport(beside({ disk: ["damaged"] }, { id: "c".repeat(64) as BoltId, disk: ["low-space"] }));
+  const text = await scrape(monitor, { ...report, ...monitor.check(report) });
+  expect(text.split("\n")).toContain('vigo_check_result{check="disk of west-1"} 2');
 });
