@@ -94,7 +94,10 @@ function renewedNotice(room: EnvoysRoom, envoy: EnvoyId, world: World): MoveNoti
 export function takeNotices(room: EnvoysRoom, notices: readonly MoveNotice[], ctx: EnvoysContext): PeerReply {
   const { byId } = ctx.world.roster.view();
   const valid = notices.filter((notice) => byId.has(notice.to) && canRise(known.targetOf(notice)));
-  for (const notice of valid) known.keepMove(room, notice, ctx.world);
+  for (const notice of valid) {
+    known.keepMove(room, notice, ctx.world);
+    correctIfRenamed(room, notice, ctx.world);
+  }
   const arrivals = valid.flatMap((notice) => {
     const { envoy } = notice.row;
     const state = room.ledger.get(envoy)?.record.state;
@@ -112,6 +115,14 @@ export function takeNotices(room: EnvoysRoom, notices: readonly MoveNotice[], ct
     return isLower && room.served.get(envoy)?.software === undefined ? [] : [record];
   });
   return { type: "located", found: toLocated(staying) };
+}
+
+/** Fleets are searched by hostname, so the others cannot see that a renamed envoy has got past an old move. */
+function correctIfRenamed(room: EnvoysRoom, { row }: MoveNotice, world: World): void {
+  const record = room.ledger.get(row.envoy)?.record;
+  if (record?.state.type !== "held" || record.hostname === row.hostname || world.self === null) return;
+  const arrival = known.noticeOf(record, world.self, room.served.get(row.envoy)?.health);
+  if (arrival !== null && known.keepMove(room, arrival, world)) room.moving.untold.add(row.envoy);
 }
 
 export function onMovesTold(room: EnvoysRoom, outcome: CallOutcome, ctx: EnvoysContext): void {

@@ -101,6 +101,10 @@ function standingRemovals({ ledger }: EnvoysRoom, envoy: EnvoyId, choice: Choice
     const height = heightKey(one.last);
     if (isAfterCut(one) && (one.by === bolt || (hasAllSigned && !signedByOthers.has(height)))) chosen.set(height, one);
   }
+  // Two orders at the same moment have one height, and an undoing would end both.
+  for (const { by, writer, last } of standing)
+    if (by === writer && by !== bolt && world.roster.view().byId.get(by)?.standing.status !== "removed")
+      chosen.delete(heightKey(last));
   const [highest] = standing;
   if (highest === undefined || !chosen.has(heightKey(highest.last))) return [];
   // The row that announces a removal, and a tombstone made from it, are a little above the removal itself.
