@@ -1,23 +1,30 @@
 /**
  * Finds the machines that a policy changes, and chooses canaries among them: so many for each change. A change is a
  * crate that a machine gains, loses or gets in another form, or a new value of a variable that one of its crates uses.
- * What is new under a condition on variables is a change of its own, since only some of the crate's machines try it.
+ * Where conditions or an expansion give the lines of a crate different resources, each resource that changes is a change
+ * of its own, since only some of the crate's machines try it.
  */
-import { compareText, memoized } from "../kernel/collections.ts";
+import { append, compareText, memoized, sameTexts } from "../kernel/collections.ts";
 import { eachInSlices, type Sliced } from "../kernel/slices.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import { conditionOf, isWantedWith, type Conditional } from "./conditions/selection.ts";
+import { countFor } from "./expansion.ts";
+import { sourcesIn } from "./file-source.ts";
 import { namesUsedBy } from "./fill.ts";
+import { differsByLine, hasConditionOnVariables, namesOfResource, shareOf, type Given } from "./line-share.ts";
 import { contentFor, type LivePolicy } from "./live.ts";
 import { planLimits } from "./plan.ts";
-import type { Crate, PolicyLine } from "./policy.ts";
+import type { Crate, PolicyLine, Variables } from "./policy.ts";
+import { pathOrName, resourceId } from "./resource.ts";
 
 /** `name` is for people. `variant` tells changes of one name apart, and may be a secret. */
 export interface Change {
   readonly name: string;
   readonly variant: string;
-  /** The name of a change beside which this one needs no mention. */
-  readonly partOf?: string;
+  /** The names of the changes beside which this one needs no mention. */
+  readonly partOf?: readonly string[];
+  /** Changes of one family count as one if there are too many variants. It is the name unless given. */
+  readonly family?: string;
 }
 
 /** A machine that could be a canary. The lowest `rank` is chosen first. */
@@ -35,7 +42,9 @@ export interface ChangeGroup {
 
 /** Beyond so many groups or resources, catalogs are not made to see whether the changes of a group cancel out. */
 const comparedMax = { groups: 2_000, resources: 50_000 } as const;
-/** A variable with more new values is a setting of each machine, and counts as one change. */
+/** Beyond so many resources in all, the shares that lines have of their crates are not worked out. */
+const sharedMax = 100_000;
+/** A family that changes in more ways, such as a variable with more new values, is a setting of each machine. */
 const variantsMax = 8;
 /** The conditions of one crate that count as changes; each is decided for every line. */
 const conditionsMax = 32;
@@ -48,9 +57,11 @@ export class ChangeGroups {
   readonly #crates: readonly [ReadonlyMap<string, Crate>, ReadonlyMap<string, Crate>];
   readonly #byLines = new Map<PolicyLine, Map<PolicyLine | undefined, ChangeGroup | null>>();
   readonly #namesOf = memoized(({ resources }: Crate) => namesUsedBy(resources));
+  readonly #testedBy = memoized(({ resources }: Crate) => namesUsedBy(resources.map(conditionOf)));
   readonly #allConditions = memoized((crate: Crate) => newConditions(undefined, crate));
   readonly #newConditions = memoized((crate: Crate) => newConditions(this.#crates[0].get(crate.name), crate));
   readonly #compared = { groups: 0, resources: 0 };
+  readonly #shared = { crates: 0, resources: 0 };
 
   constructor(base: LivePolicy | null, next: LivePolicy) {
     this.#base = base;
@@ -73,9 +84,9 @@ export class ChangeGroups {
     return group;
   }
 
-  /** The number of groups for which catalogs were made, which takes far longer than all else here. */
+  /** Rises whenever catalogs or shares are made, which takes far longer than all else here. */
   get compared(): number {
-    return this.#compared.groups;
+    return this.#compared.groups + this.#shared.crates;
   }
 
   #isSame(hostname: Hostname, { crates }: PolicyLine): boolean {
@@ -97,17 +108,38 @@ export class ChangeGroups {
       ),
       ...lost.flatMap((name) => crateChange(name, "removed")),
     ];
-    const isReordered = before === undefined || had.join() !== line.crates.join();
-    return changes.length === 0 && isReordered ? [{ name: "the list of crates", variant: "" }] : changes;
+    const kept = line.crates.filter((name) => had.includes(name));
+    const oldOrder = had.filter((name) => !lost.includes(name));
+    const isNewList = before === undefined ? changes.length === 0 : !sameTexts(kept, oldOrder);
+    return isNewList ? [...changes, { name: "the list of crates", variant: kept.join() }] : changes;
+  }
+
+  /** Null where all lines get the same resources of the crate in both policies, and beyond `sharedMax`. */
+  #shareOf(old: Crate | undefined, crate: Crate, line: PolicyLine): readonly Given[] | null {
+    if (this.#shared.resources >= sharedMax || ![old ?? crate, crate].some(differsByLine)) return null;
+    this.#shared.crates++;
+    this.#shared.resources += Math.max(countFor(crate, line), countFor(old ?? crate, line));
+    return shareOf(crate, line);
+  }
+
+  /** A value is not tried on a line that lacks all resources that use it, unless it decides what the line gets. */
+  #valueChanges(values: Variables, crate: Crate, share: readonly Given[] | null): readonly Change[] {
+    const used = share && new Set(share.flatMap(({ resource }) => namesOfResource(resource)));
+    const isTried = (variable: string): boolean =>
+      used === null || used.has(variable) || this.#testedBy(crate).has(variable) || !this.#namesOf(crate).has(variable);
+    return values
+      .filter(([variable]) => isTried(variable))
+      .map(([variable, value]) => ({ name: `${crate.name}: ${variable}`, variant: value }));
   }
 
   #gainOf(name: string, before: PolicyLine | undefined, line: PolicyLine): readonly Change[] {
     const [old, crate] = this.#crates.map((crates) => crates.get(name));
     if (crate === undefined) return crateChange(name, "added");
     const values = this.#newValues([...(old?.variables ?? []), ...(before?.variables ?? [])], crate, line, false);
+    const share = values.length === 0 ? null : this.#shareOf(undefined, crate, line);
     return [
       ...crateChange(name, "added"),
-      ...values.map((value) => ({ ...value, partOf: `crate ${name}` })),
+      ...this.#valueChanges(values, crate, share).map((value) => ({ ...value, partOf: [`crate ${name}`] })),
       ...metBy(line, crate, this.#allConditions(crate)),
     ];
   }
@@ -117,28 +149,56 @@ export class ChangeGroups {
     if (old === undefined || crate === undefined) return [];
     const isSame = contentFor(old, before) === contentFor(crate, line);
     const values = this.#newValues([...old.variables, ...before.variables], crate, line, !isSame);
-    return isSame
-      ? values
-      : [...crateChange(name, "changed"), ...values, ...metBy(line, crate, this.#newConditions(crate))];
+    if (isSame && values.length === 0) return [];
+    const share = this.#shareOf(old, crate, line);
+    return [
+      ...(isSame ? [] : crateChange(name, "changed")),
+      ...this.#valueChanges(values, crate, share),
+      ...(isSame ? [] : metBy(line, crate, this.#newConditions(crate))),
+      ...(share === null ? [] : resourceChanges(name, shareOf(old, before), share)),
+    ];
   }
 
   /** `withExpanded`: the variables that the publish has put in count too. */
-  #newValues(had: PolicyLine["variables"], crate: Crate, line: PolicyLine, withExpanded: boolean): readonly Change[] {
+  #newValues(had: Variables, crate: Crate, line: PolicyLine, withExpanded: boolean): Variables {
     const oldValues = new Map(had);
     // The resources no longer name the variables that the publish has put in, such as the list of an `each`.
     const isUsed = (variable: string): boolean =>
       this.#namesOf(crate).has(variable) || (withExpanded && crate.expansion?.variables.includes(variable) === true);
-    return [...new Map([...crate.variables, ...line.variables])]
-      .filter(([variable, value]) => oldValues.get(variable) !== value && isUsed(variable))
-      .map(([variable, value]) => ({ name: `${crate.name}: ${variable}`, variant: value }));
+    return [...new Map([...crate.variables, ...line.variables])].filter(
+      ([variable, value]) => oldValues.get(variable) !== value && isUsed(variable),
+    );
   }
+}
+
+/**
+ * A change for each resource that a line gets anew or in another form. A policy does not say which entry an expanded
+ * resource was made from, so those of one kind and condition are a family.
+ */
+function resourceChanges(crate: string, before: readonly Given[], after: readonly Given[]): readonly Change[] {
+  const had = new Set(before.map(({ identity }) => identity));
+  return after
+    .filter(({ identity }) => !had.has(identity))
+    .map(({ resource, isSelected }) => {
+      const { kind, when = "" } = resource;
+      return {
+        name: hasConditionOnVariables(resource)
+          ? conditionName(crate, when)
+          : `${crate}: ${kind} ${pathOrName(resource)}`,
+        variant: `${resourceId(resource)} ${sourcesIn([resource])[0]?.digest ?? ""}`,
+        partOf: [`crate ${crate}`, ...namesOfResource(resource).map((variable) => `${crate}: ${variable}`)],
+        family: JSON.stringify([crate, kind, when, isSelected]),
+      };
+    });
+}
+
+function conditionName(crate: string, when: string): string {
+  return `${crate}: when ${when.trim().replace(/\s+/gu, " ")}`;
 }
 
 /** The different conditions on variables of the resources that are new or edited in a crate. */
 function newConditions(old: Crate | undefined, crate: Crate): readonly Conditional[] {
-  const [before = [], after = []] = [old, crate].map((one) =>
-    one?.resources.filter(({ whenValues }) => whenValues?.some((entry) => entry.includes("{{"))),
-  );
+  const [before = [], after = []] = [old, crate].map((one) => one?.resources.filter(hasConditionOnVariables));
   const known = new Set(before.map((one) => JSON.stringify(one)));
   const conditions = after.filter((one) => !known.has(JSON.stringify(one))).map(conditionOf);
   return [...new Map(conditions.map((one) => [JSON.stringify(one), one])).values()].slice(0, conditionsMax);
@@ -149,7 +209,7 @@ function metBy(line: PolicyLine, crate: Crate, conditions: readonly Conditional[
   if (conditions.length === 0) return [];
   const values = new Map([...crate.variables, ...line.variables]);
   const met = new Set(conditions.filter((one) => isWantedWith(one, values) !== false).map(({ when = "" }) => when));
-  return [...met].map((when) => ({ name: `${crate.name}: when ${when.trim().replace(/\s+/gu, " ")}`, variant: "" }));
+  return [...met].map((when) => ({ name: conditionName(crate.name, when), variant: "" }));
 }
 
 function cratesOf(live: LivePolicy | null): ReadonlyMap<string, Crate> {
@@ -175,19 +235,15 @@ function compareWitnesses(a: Witness, b: Witness): number {
 export interface Canaries {
   /** Each with the names of the changes for which it was chosen. */
   readonly chosen: readonly { readonly hostname: Hostname; readonly changes: readonly string[] }[];
-  /** The names of the changes that no canary has. */
+  /** The names of the changes that no canary has. If there are too many, the last entry counts the others. */
   readonly unwitnessed: readonly string[];
 }
 
 /** Takes machines by their rank, each if one of its changes has fewer than `count` canaries. The names fit `bytesMax`. */
 export function* chooseCanaries(groups: readonly ChangeGroup[], count: number, bytesMax: number): Sliced<Canaries> {
-  const variants = new Map<string, Set<string>>();
-  const changes = groups.flatMap((group) => group.changes);
-  yield* eachInSlices(changes, ({ name, variant }) =>
-    variants.set(name, (variants.get(name) ?? new Set<string>()).add(variant)),
-  );
-  const keyOf = ({ name, variant }: Change): string =>
-    (variants.get(name)?.size ?? 0) > variantsMax ? name : `${name}\n${variant}`;
+  const ways = yield* waysByFamily(groups);
+  const keyOf = ({ name, family = name, variant }: Change): string =>
+    (ways.get(family)?.size ?? 0) > variantsMax ? family : `${family}\n${variant}`;
   const ranked = groups
     .flatMap((group) => group.witnesses.map((witness) => ({ witness, group })))
     .sort((a, b) => compareWitnesses(a.witness, b.witness));
@@ -200,19 +256,40 @@ export function* chooseCanaries(groups: readonly ChangeGroup[], count: number, b
     if (wanting.length === 0 || chosen.has(witness.hostname)) continue;
     bytes += witness.hostname.length + 2;
     if (chosen.size === planLimits.canaries || bytes > bytesMax) break;
-    for (const key of group.changes.map(keyOf)) covered.set(key, (covered.get(key) ?? 0) + 1);
-    chosen.set(witness.hostname, namesOf(wanting));
+    for (const key of new Set(group.changes.map(keyOf))) covered.set(key, (covered.get(key) ?? 0) + 1);
+    chosen.set(witness.hostname, namesOf(wanting).slice(0, namedMax.ofCanary));
   }
+  const untried: Change[] = [];
+  const changes = groups.flatMap((group) => group.changes);
+  yield* eachInSlices(changes, (change) => covered.has(keyOf(change)) || untried.push(change));
   return {
     chosen: [...chosen].map(([hostname, names]) => ({ hostname, changes: names })),
-    unwitnessed: namesOf(changes.filter((change) => !covered.has(keyOf(change)))),
+    unwitnessed: withRestCounted(namesOf(untried)),
   };
 }
 
-const namedMax = 10;
+/** For each family, the different lists of variants that groups have. */
+function* waysByFamily(groups: readonly ChangeGroup[]): Sliced<ReadonlyMap<string, ReadonlySet<string>>> {
+  const ways = new Map<string, Set<string>>();
+  yield* eachInSlices(groups, ({ changes }) => {
+    const own = new Map<string, string[]>();
+    for (const { name, family = name, variant } of changes) append(own, family, variant);
+    for (const [family, variants] of own)
+      ways.set(family, (ways.get(family) ?? new Set<string>()).add(variants.join("\n")));
+  });
+  return ways;
+}
+
+const namedMax = { ofCanary: 10, unwitnessed: 50 } as const;
+
+function withRestCounted(names: readonly string[]): readonly string[] {
+  if (names.length <= namedMax.unwitnessed) return names;
+  const first = names.slice(0, namedMax.unwitnessed - 1);
+  return [...first, `each of ${names.length - first.length} more changes`];
+}
 
 function namesOf(changes: readonly Change[]): readonly string[] {
   const all = new Set(changes.map(({ name }) => name));
-  const told = changes.filter(({ partOf }) => partOf === undefined || !all.has(partOf));
-  return [...new Set(told.map(({ name }) => name))].slice(0, namedMax);
+  const told = changes.filter(({ partOf = [] }) => !partOf.some((name) => all.has(name)));
+  return [...new Set(told.map(({ name }) => name))];
 }
