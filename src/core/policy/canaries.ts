@@ -11,6 +11,7 @@ import { conditionOf, isWantedWith, type Conditional } from "./conditions/select
 import { countFor } from "./expansion.ts";
 import { sourcesIn } from "./file-source.ts";
 import { namesUsedBy } from "./fill.ts";
+import type { Origins } from "./irreversible.ts";
 import { differsByLine, hasConditionOnVariables, namesOfResource, shareOf, type Given } from "./line-share.ts";
 import { contentFor, type LivePolicy } from "./live.ts";
 import { planLimits } from "./plan.ts";
@@ -82,6 +83,11 @@ export class ChangeGroups {
     this.#byLines.set(line, byBefore.set(before, group));
     if (group !== null) this.groups.push(group);
     return group;
+  }
+
+  /** For each line of the machines so far, the lines that they had. */
+  get origins(): Origins {
+    return this.#byLines;
   }
 
   /** Rises whenever catalogs or shares are made, which takes far longer than all else here. */

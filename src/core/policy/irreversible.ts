@@ -1,9 +1,10 @@
 /** Finds what a version does that no guard or abort can take back: packages, commands, accounts and archives. */
-import { eachInSlices, type Sliced } from "../kernel/slices.ts";
-import { listedResources, type ListedResource } from "./expansion.ts";
+import { memoized } from "../kernel/collections.ts";
+import { sliceEnds, type Sliced } from "../kernel/slices.ts";
+import { listedResources, resourcesFor, type ListedResource } from "./expansion.ts";
 import { namesUsedBy } from "./fill.ts";
-import type { Crate, Policy } from "./policy.ts";
-import type { KindName } from "./resource.ts";
+import type { Crate, Policy, PolicyLine, Variables } from "./policy.ts";
+import type { KindName, Resource } from "./resource.ts";
 
 export const irreversibleKinds: ReadonlySet<KindName> = new Set([
   "package",
@@ -14,38 +15,83 @@ export const irreversibleKinds: ReadonlySet<KindName> = new Set([
   "archive",
 ]);
 
-type Variables = readonly (readonly [name: string, value: string])[];
+/** For a line of the new policy, the keys are the lines that its machines had; undefined stands for none. */
+export type Origins = ReadonlyMap<PolicyLine, ReadonlyMap<PolicyLine | undefined, unknown>>;
+
+/** What is new to the machines of some line. */
+interface Gains {
+  readonly crates: Set<string>;
+  readonly variables: Set<string>;
+  /** The expanded resources that machines get because another line matches them. */
+  readonly resources: Set<Resource>;
+}
 
 /** The resources of these kinds that are new to some machine, edited, or use a variable that changes, as `crate: id`. */
-export function* irreversibleChanges(before: Policy | null, after: Policy): Sliced<string[]> {
+export function* irreversibleChanges(
+  before: Policy | null,
+  after: Policy,
+  origins: Origins = new Map(),
+): Sliced<string[]> {
   const oldCrates = new Map(before?.crates.map((crate) => [crate.name, crate]));
-  const oldLines = new Map(before?.lines.map((line) => [line.match, line]));
-  const given = new Set<string>();
-  const ofLines = new Set<string>();
-  yield* eachInSlices(after.lines, ({ match, crates, variables }) => {
-    const old = oldLines.get(match);
-    for (const name of crates) if (old?.crates.includes(name) !== true) given.add(name);
-    for (const name of differing(old?.variables ?? [], variables)) ofLines.add(name);
-  });
+  const gains = yield* gainsOf(before, after, origins);
   const used = new Set(after.lines.flatMap(({ crates }) => crates));
   return after.crates.flatMap((crate) => {
     const { name, variables } = crate;
-    const old = given.has(name) ? undefined : oldCrates.get(name);
+    const old = gains.crates.has(name) ? undefined : oldCrates.get(name);
     const own = new Set(differing(old?.variables ?? [], variables));
     const same = new Set(irreversibleIn(old).map((one) => JSON.stringify(one)));
     return irreversibleIn(used.has(name) ? crate : undefined).flatMap((one) => {
       const usesChanged = [...namesUsedBy([one.resource])].some(
-        (variable) => own.has(variable) || ofLines.has(variable),
+        (variable) => own.has(variable) || gains.variables.has(variable),
       );
-      return usesChanged || !same.has(JSON.stringify(one)) ? [`${name}: ${one.name}`] : [];
+      const isNew = gains.resources.has(one.resource) || !same.has(JSON.stringify(one));
+      return usesChanged || isNew ? [`${name}: ${one.name}`] : [];
     });
   });
 }
 
+function* gainsOf(before: Policy | null, after: Policy, origins: Origins): Sliced<Gains> {
+  const gains: Gains = { crates: new Set(), variables: new Set(), resources: new Set() };
+  const isEnd = sliceEnds();
+  for (const [old, line] of movesOf(before, after, origins)) {
+    for (const name of line.crates) if (old?.crates.includes(name) !== true) gains.crates.add(name);
+    for (const name of differing(old?.variables ?? [], line.variables)) gains.variables.add(name);
+    const isMoved = before !== null && old !== undefined && old.match !== line.match;
+    if (isMoved) for (const one of selectedAnew(before, old, after, line)) gains.resources.add(one);
+    if (isMoved || isEnd()) yield;
+  }
+  return gains;
+}
+
+/** Each line with those that its machines had. Machines may be unknown, so the line of the same pattern counts too. */
+function* movesOf(
+  before: Policy | null,
+  after: Policy,
+  origins: Origins,
+): Generator<readonly [old: PolicyLine | undefined, line: PolicyLine]> {
+  const oldLines = new Map(before?.lines.map((line) => [line.match, line]));
+  for (const line of after.lines) {
+    const had = new Set(origins.get(line)?.keys());
+    if (had.size === 0 || oldLines.has(line.match)) had.add(oldLines.get(line.match));
+    for (const old of had) yield [old, line];
+  }
+}
+
+const cratesOf = memoized(({ crates }: Policy) => new Map(crates.map((crate) => [crate.name, crate])));
+const textOf = memoized((resource: Resource) => JSON.stringify(resource));
+const isIrreversible = ({ kind }: Resource): boolean => irreversibleKinds.has(kind);
+
+function selectedAnew(before: Policy, old: PolicyLine, after: Policy, line: PolicyLine): Resource[] {
+  return line.crates.flatMap((name) => {
+    const [was, is] = [before, after].map((policy) => cratesOf(policy).get(name));
+    if (was?.expansion === undefined || is === undefined) return [];
+    const had = new Set(resourcesFor(was, old).filter(isIrreversible).map(textOf));
+    return resourcesFor(is, line).filter((one) => isIrreversible(one) && !had.has(textOf(one)));
+  });
+}
+
 function irreversibleIn(crate: Crate | undefined): ListedResource[] {
-  return crate === undefined
-    ? []
-    : listedResources(crate).filter(({ resource }) => irreversibleKinds.has(resource.kind));
+  return crate === undefined ? [] : listedResources(crate).filter(({ resource }) => isIrreversible(resource));
 }
 
 function differing(before: Variables, after: Variables): string[] {

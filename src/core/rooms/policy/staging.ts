@@ -182,7 +182,7 @@ export function* survey(
       ? yield* chooseCanaries(groups.groups, first.count, rolloutRowLimits.namesBytes)
       : { chosen: [], unwitnessed: [] };
   const waves = yield* wavesOf(plan, canaries, changed, checkinMs);
-  const resources = yield* irreversibleChanges(base?.policy ?? null, policy);
+  const resources = yield* irreversibleChanges(base?.policy ?? null, policy, groups.origins);
   const irreversible = { resources: resources.slice(0, namedMax), count: resources.length };
   const paused = changed.filter(({ isPaused }) => isPaused).length;
   return { canaries, waves, irreversible, changed: changed.length, paused, unchanged };

@@ -148,3 +148,26 @@ test("the changes without a canary that are not named are counted", () => {
   const { unwitnessed } = surveyed(version("old"), version("new"), "", "a").canaries;
   expect(unwitnessed.slice(-2)).toEqual(["web: v52", "each of 11 more changes"]);
 });
+
+const usual = "port: 80, team: [ann]";
+
+test.each([
+  [line("a", usual), ["db: package postgresql"]],
+  [line("a", "port: 81, team: [ann]", "web, db"), ["web: command open"]],
+  [line("a", "port: 80, team: []", "web, db"), ["web: user ann"]],
+])("no undo has what a machine gains when another line takes it from %s", (own, named) => {
+  const resources = '{command: open, run: "open {{ port }}", creates: /x}, {user: "{{ item }}", each: "{{ team }}"}';
+  const lines = [own.replace('"a"', '"a*"'), line("*a", usual, "web, db")];
+  const before = policyOf(resources, lines, db);
+  for (const next of [lines.slice(1), lines.toReversed()]) {
+    const { irreversible } = surveyed(before, policyOf(resources, next, db), "a");
+    expect(irreversible.resources.map((name) => name.replace(/ \(for .*/u, ""))).toEqual(named);
+  }
+});
+
+test("no undo lacks what the machines of a new line have already", () => {
+  const resources = `{package: nginx}, ${motd("{{ port }}")}`;
+  const all = line("*", "port: 80");
+  const after = policyOf(resources, [line("a", "port: 81"), all]);
+  expect(surveyed(policyOf(resources, [all]), after, "ab").irreversible.resources).toEqual([]);
+});
