@@ -195,13 +195,25 @@ function* changesBetween(before: Parts, after: Parts): Sliced<Change[]> {
     const ownKeys = ofNewOwners.get(part.owner) ?? [key];
     for (const crate of newCrates) for (const own of ownKeys) append(ofNewOwners, crate, own);
     if (newCrates.length > 0) ofNewOwners.delete(part.owner);
-    else if (owners.has(part.owner) && !needsResource(part, before.has(key), after.has(key))) alone.push([key, part]);
+    if (owners.has(part.owner) && isChangeAlone(part, before.get(key), after.get(key), newCrates))
+      alone.push([key, part]);
   }
   const withVariables = ([key, { kind, items }]: [string, Part]): Change => {
     const used = kind === "resource" ? namesIn(JSON.stringify(items)) : [];
     return { name: key, keys: [key, ...used.flatMap((name) => variables.get(variableName(name)) ?? [])] };
   };
   return [...[...ofNewOwners].map(([name, keys]) => ({ name, keys })), ...alone.map(withVariables)];
+}
+
+/** The crates of a line are a change by themselves unless the line has only gained crates that are new. */
+function isChangeAlone(
+  part: Part,
+  before: Part | undefined,
+  after: Part | undefined,
+  newCrates: readonly string[],
+): boolean {
+  if (newCrates.length > 0) return !sameTexts(crateOwners(before), without(crateOwners(after), newCrates));
+  return !needsResource(part, before !== undefined, after !== undefined);
 }
 
 /**
@@ -263,7 +275,7 @@ function hasChange(before: Part | undefined, after: Part | undefined, part: Part
   const is = factsOf(after);
   const found = factsOf(part);
   // A new part must match exactly, because one more field, such as a guard, may be its correction.
-  if (before === undefined && after.kind !== "crates") return sameTexts(is, found);
+  if (before === undefined && after.kind !== "crates") return hasNewPart(after, part);
   if (after.kind === "resource" && sameTexts(was, is))
     return sameTexts(is, found) && renderingOf(after) === renderingOf(part);
   const added = without(is, was);
@@ -271,9 +283,25 @@ function hasChange(before: Part | undefined, after: Part | undefined, part: Part
   if (after.kind !== "order" && added.length + removed.length > 0)
     return without(added, found).length === 0 && among(removed, found).length === 0;
   // Nothing new was added and nothing vanished, so the change is in how often a line occurs, or in the order.
-  if (after.kind !== "order" && was.length !== is.length) return sameTexts(among(found, is), is);
+  const recounted = after.kind === "order" ? [] : recountedFacts(was, is);
+  if (recounted.length > 0) return among(recountedFacts(is, found), recounted).length === 0;
   const common = among(among(is, was), found);
   return sameTexts(among(found, common), common) && !sameTexts(among(was, common), common);
+}
+
+/** A resource may have further declarations, since an expansion makes one for each line with other values. */
+function hasNewPart(after: Part, part: Part): boolean {
+  if (after.kind !== "resource") return sameTexts(factsOf(after), factsOf(part));
+  const declarations = (one: Part): string[] => one.items.map((item) => factsOf({ ...one, items: [item] }).join("\n"));
+  return without(declarations(after), declarations(part)).length === 0;
+}
+
+/** The facts that occur more often in one list than in the other. */
+function recountedFacts(facts: readonly string[], others: readonly string[]): string[] {
+  const surplus = new Map<string, number>();
+  for (const fact of facts) surplus.set(fact, (surplus.get(fact) ?? 0) + 1);
+  for (const fact of others) surplus.set(fact, (surplus.get(fact) ?? 0) - 1);
+  return [...surplus].flatMap(([fact, count]) => (count === 0 ? [] : fact));
 }
 
 /**

@@ -39,6 +39,12 @@ const withPort = (port: string, ...more: Variables): Policy =>
   policy([crate("web", [usingPort], [["port", port], ...more])]);
 const two = [crate("web", [a]), crate("db", [b])];
 const withLines = (...lines: PolicyLine[]): Policy => policy(two, lines);
+/** The values of one line give it another form of the file `b`. */
+const selections = [{ matches: ["x"], edits: [{ at: 1, removes: 1, adds: [2] }] }];
+const withOwnForm = policy(
+  [{ ...crate("web", [a, b, file("/b", "x")]), expansion: { variables: [], secrets: [], usual: 2, selections } }],
+  [line("x", "web"), line("*", "web")],
+);
 
 interface Story {
   readonly good: Policy;
@@ -62,6 +68,27 @@ const stories: Readonly<Record<string, Story>> = {
     ],
     corrected: [web(file("/a", "one\nbetter")), web(motd)],
   },
+  "a lost line that the text has twice": {
+    good: web(file("/a", "one {\n}\ntwo {\n}")),
+    bad: web(file("/a", "one {\ntwo {\n}")),
+    named: "crate web: file /a",
+    stale: [web(file("/a", "one {\nthree {\n}"))],
+    corrected: [web(file("/a", "one {\n}\nthree {\n}"))],
+  },
+  "a changed line whose two forms occur elsewhere": {
+    good: web(file("/a", "a\non\n\nb\non\n\nc\noff")),
+    bad: web(file("/a", "a\non\n\nb\noff\n\nc\noff")),
+    named: "crate web: file /a",
+    stale: [web(file("/a", "a\non\n\nb\noff\n\nc\noff\n\nd"))],
+    corrected: [web(file("/a", "a\non\n\nb\nauto\n\nc\noff"))],
+  },
+  "a crate that a line gets beside a new one": {
+    good: withLines(line("*", "web")),
+    bad: policy([...two, crate("motd", [motd])]),
+    named: "line *: its crates",
+    stale: [policy([...two, crate("motd", [file("/motd", "other")])])],
+    corrected: [policy([...two, crate("motd", [file("/motd", "other")])], [line("*", "web motd")])],
+  },
   "a field that was dropped": {
     good: web(file("/a", "a", { mode: "0600" })),
     bad: web(a),
@@ -80,7 +107,7 @@ const stories: Readonly<Record<string, Story>> = {
     good: web(a),
     bad: web(a, b),
     named: "crate web: file /b",
-    stale: [web(motd, a, b)],
+    stale: [web(motd, a, b), withOwnForm],
     corrected: [web(a, file("/b", "b", { mode: "0600" })), web(a, motd)],
   },
   "a removed resource": {
