@@ -190,7 +190,7 @@ class ApplyRun {
     const isOrdered = guard?.type === "undo" && guard.key === key;
     const isCanceled = (): boolean => cancel?.aborted === true || withdrawn?.aborted === true;
     if (isOrdered || (key !== null && kept.isUndoing())) {
-      const apply = (one: Resource): Promise<Verdict> => this.apply(resourceId(one), one);
+      const apply: UndoingRun["apply"] = (one, mayRefresh) => this.apply(resourceId(one), one, mayRefresh);
       await takeBack(kept, { ctx: this.#ctx, refreshes: this.#refreshes, apply, report, isCanceled });
       // What has failed there does not keep the resources of this catalog from being applied.
       this.#results.clear();
@@ -207,9 +207,12 @@ class ApplyRun {
   }
 
   /** Applies one resource, and records the result for the resources that depend on it or that it notifies. */
-  async apply(id: string, resource: Resource): Promise<Verdict> {
+  async apply(id: string, resource: Resource, mayRefresh = true): Promise<Verdict> {
     const unready = isRefreshable(resource) ? this.#unready.get(id) : undefined;
-    const verdict = this.#skipped(resource) ?? (await this.#held(id)) ?? (await this.#applyOne(id, resource, unready));
+    const verdict =
+      this.#skipped(resource) ??
+      (await this.#held(id)) ??
+      (await (mayRefresh ? this.#applyOne(id, resource, unready) : this.#try(id, resource, false)));
     // A held resource is reported as failed, but does not make the resources that depend on it be skipped.
     const result = verdict.isHeld === true ? "ok" : verdict.result;
     this.#results.set(id, result);

@@ -35,7 +35,7 @@ import { refusalLine, refusalOf } from "./resources/resource-refusal.ts";
 export interface UndoingRun {
   readonly ctx: ResourceContext;
   readonly refreshes: PendingRefreshes;
-  apply(resource: Resource): Promise<Verdict>;
+  apply(resource: Resource, mayRefresh: boolean): Promise<Verdict>;
   report(id: string, verdict: Verdict): void;
   isCanceled(): boolean;
 }
@@ -53,9 +53,9 @@ export async function takeBack(kept: KeptState, run: UndoingRun): Promise<void> 
   const entries = notes.filter((note) => "path" in note);
   const services = notes.filter((note) => "name" in note);
   const own = new Map(run.ctx.catalog.map(withId));
-  const applyAll = async (resources: readonly Resource[]): Promise<void> => {
+  const applyAll = async (resources: readonly Resource[], mayRefresh = false): Promise<void> => {
     for (const one of resources) {
-      const verdict = isGivenUp ? leftOut : await run.apply(one);
+      const verdict = isGivenUp ? leftOut : await run.apply(one, mayRefresh);
       if (verdict.result !== "ok") run.report(resourceId(one), verdict);
     }
   };
@@ -81,7 +81,8 @@ export async function takeBack(kept: KeptState, run: UndoingRun): Promise<void> 
     const ours = own.get(id);
     return ours !== undefined && isRefreshable(ours) ? [] : [refreshOf(one)];
   });
-  await applyAll([...others, ...services.flatMap((note) => serviceAs(note, true, own))]);
+  await applyAll(others, true);
+  await applyAll(services.flatMap((note) => serviceAs(note, true, own)));
   if (!run.isCanceled()) kept.discard();
 }
 

@@ -1,0 +1,82 @@
+/** What a revert does to a service, against a stand-in for systemctl. No program is run. */
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test, vi } from "vitest";
+import type { Resource } from "../../../../src/core/policy/resource.ts";
+import type { ApplyOptions } from "../../../../src/programs/agent/apply.ts";
+import type { RunProgram } from "../../../../src/programs/agent/resources/commands/program.ts";
+import { a, applyIn, refreshesInMemory } from "../../../support/apply-catalog.ts";
+import { tempFolder } from "../../../support/temp-folder.ts";
+
+vi.mock("node:fs", async (original) => {
+  const fs = await original<{ existsSync: (path: string) => boolean }>();
+  return { ...fs, existsSync: (path: string) => path === "/run/systemd/system" || fs.existsSync(path) };
+});
+vi.mock("node:timers/promises", async (original) => ({
+  ...(await original<object>()),
+  setTimeout: () => Promise.resolve(),
+}));
+
+const enablements: Record<string, string> = {
+  enable: "enabled",
+  disable: "disabled",
+  mask: "masked",
+  unmask: "enabled",
+};
+
+/** A machine with one service, which dies if it loads a file that says "bad". */
+class Machine {
+  state = "active";
+  base: readonly Resource[] = [];
+  /** The starts, reloads and commands of the last run. */
+  log: string[] = [];
+  #enablement = "enabled";
+  readonly #path = join(tempFolder(), "conf");
+  readonly #options = { stateFolder: tempFolder(), refreshes: refreshesInMemory() };
+
+  constructor() {
+    writeFileSync(this.#path, "good");
+  }
+
+  file(content: string): Resource {
+    return a("file", { path: this.#path, content, notify: ["command command", "service service"] });
+  }
+
+  keep(resources: readonly Resource[]) {
+    return this.#apply(resources, { guard: { type: "keep", key: "k", before: () => this.base } });
+  }
+
+  undo(cancel: AbortSignal | null = null) {
+    return this.#apply(this.base, { guard: { type: "undo", key: "k" }, cancel });
+  }
+
+  #apply(resources: readonly Resource[], over: Partial<ApplyOptions>) {
+    const run: RunProgram = (words) => Promise.resolve({ type: "exit", code: 0, output: this.#answer(words) });
+    this.log = [];
+    return applyIn(null, resources, { ...this.#options, ...over, run });
+  }
+
+  #answer([program, query, verb = ""]: readonly string[]): string {
+    if (query === "is-enabled") return this.#enablement;
+    const load = this.#enablement === "masked" ? "masked" : "loaded";
+    if (query === "show") return `LoadState=${load}\nActiveState=${this.state}\nCanReload=yes\n`;
+    if (program === "/bin/sh") this.log.push("command");
+    this.#enablement = enablements[verb] ?? this.#enablement;
+    if (verb === "stop") this.state = "inactive";
+    if (!["start", "restart", "reload"].includes(verb)) return "";
+    this.log.push(verb);
+    this.state = readFileSync(this.#path, "utf8") === "bad" ? "failed" : "active";
+    return "";
+  }
+}
+
+const service = a("service", { running: null, enabled: null, reload: true });
+
+test("a service that is switched back gets its refresh in the order and manner of the catalog", async () => {
+  const machine = new Machine();
+  const build = a("command", { refreshOnly: true });
+  machine.base = [machine.file("good"), build, service];
+  await machine.keep([machine.file("other"), build, { ...service, enabled: false }]);
+  await machine.undo();
+  expect(machine.log).toEqual(["command", "reload"]);
+});
