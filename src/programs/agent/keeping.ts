@@ -3,7 +3,13 @@ import { Refused, systemCode } from "../../adapters/os/refused.ts";
 import { sha256Hex } from "../../core/kernel/digest.ts";
 import { fileLimits } from "../../core/policy/file-source.ts";
 import { irreversibleKinds } from "../../core/policy/irreversible.ts";
-import { isRightsOnly, resourceId, type KindName, type Resource } from "../../core/policy/resource.ts";
+import {
+  isRightsOnly,
+  resourceId,
+  type KindName,
+  type Resource,
+  type ServiceResource,
+} from "../../core/policy/resource.ts";
 import { pathOf } from "../../core/policy/subject.ts";
 import type { EntryNote, KeptState, MountNote, OldEntry } from "./kept-state.ts";
 import { isRefreshable } from "./resources/behaviors.ts";
@@ -33,6 +39,16 @@ const editingKinds: ReadonlySet<KindName> = new Set(["line", "mount", "locale"])
 /** Whether its changes leave the content of files alone. */
 function changesOnlyRights(resource: Resource): boolean {
   return isRightsOnly(resource) || (resource.kind === "paths" && resource.ensure === "present");
+}
+
+/** Even a service that the version leaves as it was may die of a refresh, and without `running` no catalog starts it. */
+function stateToKeep(
+  { running }: ServiceResource,
+  { serviceBefore }: Change,
+  isDrift: boolean,
+): Partial<ServiceState> | undefined {
+  if (!isDrift) return serviceBefore;
+  return running === null ? { running: serviceBefore?.running ?? null } : undefined;
 }
 
 export class Keeping {
@@ -65,7 +81,7 @@ export class Keeping {
       this.#before ??= new Set(this.#options.before().map((one) => JSON.stringify(one)));
       // The repair of drift by a resource that the version leaves as it was is none of its doing.
       const isDrift = this.#before.has(JSON.stringify(resource));
-      if (resource.kind === "service" && !isDrift) this.#keepService(id, resource.name, change);
+      if (resource.kind === "service") this.#keepService(id, resource.name, stateToKeep(resource, change, isDrift));
       const entries = (change.leaves ?? []).filter(({ path }) => !isDrift || this.#kept.notes().has(path));
       if (entries.length > entriesMax) return `it cannot be taken back: it changes more than ${entriesMax} paths`;
       for (const entry of entries) this.#keepEntry(id, resource, entry, change);
@@ -107,7 +123,7 @@ export class Keeping {
     return hasRights && (old.kind === "rights" || digestAt(at) === sha256Hex(loadCopy(path, this.#kept.copyOf(path))));
   }
 
-  #keepService(id: string, name: string, { serviceBefore }: Change): void {
+  #keepService(id: string, name: string, serviceBefore: Partial<ServiceState> | undefined): void {
     const notes = this.#kept.notes();
     const known = notes.get(id);
     const earlier = known !== undefined && "name" in known ? known : undefined;

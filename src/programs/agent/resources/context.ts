@@ -64,7 +64,7 @@ export type CheckResult =
       /** What the change does to files and packages, for the rest of a dry run. */
       readonly leaves?: readonly EntryChange[];
       readonly packages?: PackageEffects | undefined;
-      /** What the change ends of the state of a service; null for what it leaves as it is. */
+      /** What the change may end of the state of a service; null for what it leaves as it is. */
       readonly serviceBefore?: ServiceState;
       /** The setting of the kernel that the change replaces. */
       readonly settingBefore?: KernelSetting | undefined;

@@ -80,3 +80,22 @@ test("a service that is switched back gets its refresh in the order and manner o
   await machine.undo();
   expect(machine.log).toEqual(["command", "reload"]);
 });
+
+test.each([
+  ["is new to the policy", [], { ...service, running: true }],
+  ["the policy only refreshes", [service], service],
+])("a service that %s runs again after the version's file has killed it", async (_what, base, next) => {
+  const machine = new Machine();
+  machine.base = base;
+  await machine.keep([machine.file("bad"), a("command", { refreshOnly: true }), next]);
+  expect(machine.state).toBe("failed");
+  expect([(await machine.undo()).counts.failed, machine.state]).toEqual([0, "active"]);
+});
+
+test("a failed service that the version has started is stopped", async () => {
+  const machine = new Machine();
+  machine.state = "failed";
+  await machine.keep([{ ...service, running: true }]);
+  await machine.undo();
+  expect(machine.state).toBe("inactive");
+});

@@ -57,7 +57,7 @@ export async function checkService(
   const stateBefore = (on: string, off: string): boolean | null =>
     verbs.includes(on) ? false : verbs.includes(off) ? true : null;
   const serviceBefore = {
-    running: stateBefore("start", "stop"),
+    running: stateBefore("start", "stop") ?? (runningChanges.length === 0 ? null : ranBeforeRestart(unit)),
     enabled: stateBefore("enable", "disable"),
     masked: stateBefore("mask", "unmask"),
   };
@@ -72,6 +72,11 @@ export async function checkService(
     apply: () => runVerbs(resource, unit, [...enablementChanges, ...masking], ctx),
     deferred: () => systemctl([...runningChanges, "--no-block", "--", unit.id], resource.name, ctx),
   };
+}
+
+/** A restart or reload may kill a service, or start a failed one. Null for a finished job, or one that keeps crashing. */
+function ranBeforeRestart({ isActive, isDone, hasFailed }: Unit): boolean | null {
+  return isDone || (isActive && hasFailed) ? null : isActive;
 }
 
 function runningVerbs(
