@@ -191,7 +191,8 @@ class ApplyRun {
     const isCanceled = (): boolean => cancel?.aborted === true || withdrawn?.aborted === true;
     if (isOrdered || (key !== null && kept.isUndoing())) {
       const apply: UndoingRun["apply"] = (one, mayRefresh) => this.apply(resourceId(one), one, mayRefresh);
-      await takeBack(kept, { ctx: this.#ctx, refreshes: this.#refreshes, apply, report, isCanceled });
+      const isGuarded = guard?.type === "keep";
+      await takeBack(kept, { ctx: this.#ctx, refreshes: this.#refreshes, isGuarded, apply, report, isCanceled });
       // What has failed there does not keep the resources of this catalog from being applied.
       this.#results.clear();
       this.#unready.clear();

@@ -35,6 +35,8 @@ import { refusalLine, refusalOf } from "./resources/resource-refusal.ts";
 export interface UndoingRun {
   readonly ctx: ResourceContext;
   readonly refreshes: PendingRefreshes;
+  /** Whether its own catalog is guarded. That has to find services as they were, to note them anew. */
+  readonly isGuarded: boolean;
   apply(resource: Resource, mayRefresh: boolean): Promise<Verdict>;
   report(id: string, verdict: Verdict): void;
   isCanceled(): boolean;
@@ -53,13 +55,14 @@ export async function takeBack(kept: KeptState, run: UndoingRun): Promise<void> 
   const entries = notes.filter((note) => "path" in note);
   const services = notes.filter((note) => "name" in note);
   const own = new Map(run.ctx.catalog.map(withId));
+  const settled = run.isGuarded ? new Map<string, Resource>() : own;
   const applyAll = async (resources: readonly Resource[], mayRefresh = false): Promise<void> => {
     for (const one of resources) {
       const verdict = isGivenUp ? leftOut : await run.apply(one, mayRefresh);
       if (verdict.result !== "ok") run.report(resourceId(one), verdict);
     }
   };
-  await applyAll(services.toReversed().flatMap((note) => serviceAs(note, false, own)));
+  await applyAll(services.toReversed().flatMap((note) => serviceAs(note, false, settled)));
   const notified = new Map(entries.flatMap((note) => note.notified).map(withId));
   // The unit of a service that did not run may be gone in a moment.
   for (const { id, running } of services) if (running === false && !own.has(id)) notified.delete(id);
@@ -82,7 +85,7 @@ export async function takeBack(kept: KeptState, run: UndoingRun): Promise<void> 
     return ours !== undefined && isRefreshable(ours) ? [] : [refreshOf(one)];
   });
   await applyAll(others, true);
-  await applyAll(services.flatMap((note) => serviceAs(note, true, own)));
+  await applyAll(services.flatMap((note) => serviceAs(note, true, settled)));
   if (!run.isCanceled()) kept.discard();
 }
 
@@ -93,7 +96,8 @@ function serviceAs(note: ServiceNote, isOn: boolean, own: ReadonlyMap<string, Re
     note[field] === isOn && (ours?.kind !== "service" || ours[field] === null) ? isOn : null;
   const running = wanted("running");
   const enabled = wanted("enabled");
-  const isMaskOurs = ours?.kind === "service" && ours.masked !== undefined;
+  // A start cannot wait for the catalog to lift the mask.
+  const isMaskOurs = ours?.kind === "service" && (isOn ? ours.masked === true : ours.masked !== undefined);
   const mask = note.masked === !isOn && !isMaskOurs ? { masked: !isOn } : null;
   if ((running ?? enabled ?? mask) === null) return [];
   return [{ kind: "service", name: note.name, running, enabled, ...mask, dependsOn: [], notify: [] }];

@@ -99,3 +99,20 @@ test("a failed service that the version has started is stopped", async () => {
   await machine.undo();
   expect(machine.state).toBe("inactive");
 });
+
+test("a service is unmasked before its start, also if the earlier catalog would unmask it later", async () => {
+  const machine = new Machine();
+  machine.base = [{ ...service, masked: false }];
+  await machine.keep([{ ...service, masked: true, running: false }]);
+  expect([(await machine.undo()).counts.failed, machine.state]).toEqual([0, "active"]);
+});
+
+test("a stopped service is not forgotten when a run of the version finishes an undo that was cut off", async () => {
+  const machine = new Machine();
+  const version = [{ ...service, running: false }];
+  await machine.keep(version);
+  await machine.undo(AbortSignal.abort());
+  await machine.keep(version);
+  await machine.undo();
+  expect(machine.state).toBe("active");
+});
