@@ -6,6 +6,7 @@
  *   undoing        an undo has begun, and every run goes on with it until the folder is gone
  *   undoing-N      so has its Nth try
  *   DIGEST.json    one note; DIGEST.copy is the old file
+ *   DIGEST.done    the undo has put that entry or mount back, or switched that service off
  *
  * Packages, commands, accounts and archives have no inverse, and are not noted.
  */
@@ -101,15 +102,20 @@ export class KeptState {
     return !unremoved.has(this.#folder) && existsSync(join(this.#folder, "undoing"));
   }
 
-  /** Returns the number of earlier tries. Empty files fit on a full disk, and one that takes no writes stops no undo. */
+  /** Returns the number of earlier tries. */
   markUndoing(): number {
     const tries = readdirSync(this.#folder).filter((name) => name.startsWith("undoing")).length;
-    try {
-      saveFile(join(this.#folder, tries === 0 ? "undoing" : `undoing-${tries + 1}`), new Uint8Array(), secretFileMode);
-    } catch (caught) {
-      if (!(caught instanceof Refused)) throw caught;
-    }
+    saveMark(join(this.#folder, tries === 0 ? "undoing" : `undoing-${tries + 1}`));
     return tries;
+  }
+
+  /** Notes of an undo that is not on record may be used again, so they get no mark. */
+  markDone(note: KeptNote): void {
+    if (this.isUndoing()) saveMark(this.#pathOf(subjectOf(note), "done"));
+  }
+
+  isDone(note: KeptNote): boolean {
+    return existsSync(this.#pathOf(subjectOf(note), "done"));
   }
 
   /** By subject, which is a path or the id of a service or mount. A note that cannot be read is left out. */
@@ -174,7 +180,7 @@ export class KeptState {
     this.#notes = new Map();
     this.#copiesBytes = undefined;
     if (existsSync(this.#folder)) {
-      for (const name of ["undoing", "key"]) removeFile(join(this.#folder, name));
+      for (const name of ["key", "undoing"]) removeFile(join(this.#folder, name));
       rmSync(this.#folder, { recursive: true, force: true });
     }
     unremoved.delete(this.#folder);
@@ -200,6 +206,15 @@ export class KeptState {
 
   #pathOf(subject: string, ending: string): string {
     return join(this.#folder, `${sha256Hex(subject, 32)}.${ending}`);
+  }
+}
+
+/** Empty files fit on a full disk, and one that takes no writes stops no undo. */
+function saveMark(path: string): void {
+  try {
+    saveFile(path, new Uint8Array(), secretFileMode);
+  } catch (caught) {
+    if (!(caught instanceof Refused)) throw caught;
   }
 }
 

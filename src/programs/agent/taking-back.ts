@@ -4,15 +4,16 @@
  *   stop, disable and mask the services that it started -> put entries and mounts back, the last first
  *   -> refresh what they notified -> unmask, start and enable the services that it stopped
  *
- * Every step can be repeated, so a run that is cut off leaves the rest to the next. Whatever the run's own catalog says
- * of a service, or has to refresh, is left to that catalog.
+ * A run that is cut off leaves the rest to the next. That skips what is put back already: once a link or mount is as it
+ * was, the paths behind it lead to other files. Whatever the run's own catalog says of a service, or has to refresh, is
+ * left to that catalog.
  */
 import { systemCode } from "../../adapters/os/refused.ts";
 import { fstabPath } from "../../core/policy/kinds/mount.ts";
 import { resourceId, type Resource, type ServiceResource } from "../../core/policy/resource.ts";
 import type { Verdict } from "./apply-report.ts";
 import { digestAt, withId } from "./keeping.ts";
-import type { EntryNote, KeptState, MountNote, ServiceNote } from "./kept-state.ts";
+import type { EntryNote, KeptNote, KeptState, MountNote, ServiceNote } from "./kept-state.ts";
 import { isRefreshable } from "./resources/behaviors.ts";
 import type { ResourceContext } from "./resources/context.ts";
 import {
@@ -62,21 +63,16 @@ export async function takeBack(kept: KeptState, run: UndoingRun): Promise<void> 
       if (verdict.result !== "ok") run.report(resourceId(one), verdict);
     }
   };
-  await applyAll(services.toReversed().flatMap((note) => serviceAs(note, false, settled)));
+  const left = notes.filter((note) => !kept.isDone(note)).toReversed();
+  for (const note of left.filter((one) => "name" in one)) {
+    await applyAll(serviceAs(note, false, settled));
+    if (!run.isCanceled()) kept.markDone(note);
+  }
   const notified = new Map(entries.flatMap((note) => note.notified).map(withId));
   // The unit of a service that did not run may be gone in a moment.
   for (const { id, running } of services) if (running === false && !own.has(id)) notified.delete(id);
   run.refreshes.add([...notified.keys()]);
-  // A mount decides which files its paths lead to, so entries are put back between the mounts, as they were changed.
-  let later: EntryNote[] = [];
-  for (const note of notes.toReversed()) {
-    if ("path" in note) later.push(note);
-    if (!("mount" in note)) continue;
-    restoreAll(later, kept, run);
-    later = [];
-    run.report(note.id, isGivenUp ? leftOut : await restoreMount(note, run.ctx));
-  }
-  restoreAll(later, kept, run);
+  await restoreTree(left, kept, run, isGivenUp);
   if (run.ctx.tree.root === null && entries.some(({ path }) => path === fstabPath)) await announceFstab(run.ctx.run);
   const locale = entries.find(({ id }) => id.startsWith("locale "));
   if (locale !== undefined && run.ctx.tree.root === null && !isGivenUp) await restoreLocales(locale, run);
@@ -87,6 +83,26 @@ export async function takeBack(kept: KeptState, run: UndoingRun): Promise<void> 
   await applyAll(others, true);
   await applyAll(services.flatMap((note) => serviceAs(note, true, settled)));
   if (!run.isCanceled()) kept.discard();
+}
+
+/** A mount decides which files its paths lead to, so entries are put back between the mounts, as they were changed. */
+async function restoreTree(
+  notes: readonly KeptNote[],
+  kept: KeptState,
+  run: UndoingRun,
+  isGivenUp: boolean,
+): Promise<void> {
+  let later: EntryNote[] = [];
+  for (const note of notes) {
+    if ("path" in note) later.push(note);
+    if (!("mount" in note)) continue;
+    restoreAll(later, kept, run);
+    later = [];
+    const verdict = isGivenUp ? leftOut : await restoreMount(note, run.ctx);
+    if (verdict.result !== "failed") kept.markDone(note);
+    run.report(note.id, verdict);
+  }
+  restoreAll(later, kept, run);
 }
 
 /** The resource that switches a service back on, or back off, as far as the catalog says nothing of that. */
@@ -134,13 +150,18 @@ async function restoreMount({ at, mount }: MountNote, ctx: ResourceContext): Pro
 /** One that fails is tried again after the others, which may have freed the disk. If it fails then, its copy stays. */
 function restoreAll(notes: readonly EntryNote[], kept: KeptState, run: UndoingRun): void {
   const failed: EntryNote[] = [];
-  for (const note of notes) {
+  const attempt = (note: EntryNote): Verdict | null => {
     const verdict = restore(note, kept, run.ctx);
+    if (verdict === null || verdict.result === "changed") kept.markDone(note);
+    return verdict;
+  };
+  for (const note of notes) {
+    const verdict = attempt(note);
     if (verdict?.result === "failed") failed.push(note);
     else if (verdict !== null) run.report(note.id, verdict);
   }
   for (const note of failed) {
-    const verdict = restore(note, kept, run.ctx);
+    const verdict = attempt(note);
     if (verdict === null) continue;
     const copy = verdict.result === "failed" ? kept.rescue(note.path) : null;
     const detail = copy === null ? verdict.detail : `${verdict.detail}; the old content is kept in ${copy}`;

@@ -164,3 +164,18 @@ test("the copies of a rollout have a limit, beyond which a file is changed witho
   await machine.undo();
   expect([machine.read("rules"), machine.read("hosts")]).toEqual(["open", "two"]);
 });
+
+test("an undo that goes on does not repeat its steps, whose paths may lead elsewhere by now", async () => {
+  const machine = await machineWith([a("directory", { path: "/one" }), a("symlink", { target: "one" })]);
+  writeFileSync(machine.path("one/conf"), "mine");
+  await machine.keep([
+    a("directory", { path: "/two" }),
+    a("symlink", { target: "two" }),
+    a("file", { path: "/link/conf", content: "x" }),
+    a("line", { path: "/hosts", line: "two" }),
+    a("line", { path: "/hosts", line: "three" }),
+  ]);
+  await machine.undo({ cancel: AbortSignal.abort() });
+  expect((await machine.undo()).outcomes).toEqual([]);
+  expect(["one/conf", "hosts"].map(machine.read)).toEqual(["mine", "one\n"]);
+});
