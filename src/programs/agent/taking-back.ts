@@ -11,10 +11,11 @@
 import { systemCode } from "../../adapters/os/refused.ts";
 import { fstabPath } from "../../core/policy/kinds/mount.ts";
 import { resourceId, type Resource, type ServiceResource } from "../../core/policy/resource.ts";
+import { pathOf } from "../../core/policy/subject.ts";
 import type { Verdict } from "./apply-report.ts";
 import { digestAt, withId } from "./keeping.ts";
 import type { EntryNote, KeptNote, KeptState, MountNote, ServiceNote } from "./kept-state.ts";
-import { isRefreshable } from "./resources/behaviors.ts";
+import { checkResource, isRefreshable } from "./resources/behaviors.ts";
 import type { ResourceContext } from "./resources/context.ts";
 import {
   makeEntryFolder,
@@ -72,6 +73,7 @@ export async function takeBack(kept: KeptState, run: UndoingRun): Promise<void> 
   // The unit of a service that did not run may be gone in a moment.
   for (const { id, running } of services) if (running === false && !own.has(id)) notified.delete(id);
   run.refreshes.add([...notified.keys()]);
+  if (!isGivenUp) await oweOwnRefreshes(kept, run);
   await restoreTree(left, kept, run, isGivenUp);
   if (run.ctx.tree.root === null && entries.some(({ path }) => path === fstabPath)) await announceFstab(run.ctx.run);
   const locale = entries.find(({ id }) => id.startsWith("locale "));
@@ -83,6 +85,16 @@ export async function takeBack(kept: KeptState, run: UndoingRun): Promise<void> 
   await applyAll(others, true);
   await applyAll(services.flatMap((note) => serviceAs(note, true, settled)));
   if (!run.isCanceled()) kept.discard();
+}
+
+/** A resource of the catalog whose entry is put back finds nothing to change, and so would not notify by itself. */
+async function oweOwnRefreshes(kept: KeptState, { ctx, refreshes }: UndoingRun): Promise<void> {
+  for (const one of ctx.catalog) {
+    if (!kept.notes().has(pathOf(one) ?? "") || one.notify.every((id) => refreshes.has(id))) continue;
+    // A check fails if the version has removed the folder, for example.
+    const check = await checkResource(one, ctx, false).catch(() => null);
+    if (check?.type !== "ok") refreshes.add(one.notify);
+  }
 }
 
 /** A mount decides which files its paths lead to, so entries are put back between the mounts, as they were changed. */

@@ -179,3 +179,13 @@ test("an undo that goes on does not repeat its steps, whose paths may lead elsew
   expect((await machine.undo()).outcomes).toEqual([]);
   expect(["one/conf", "hosts"].map(machine.read)).toEqual(["mine", "one\n"]);
 });
+
+test("a restored file notifies what the earlier version names, unless that resource was never disturbed", async () => {
+  const line = a("line", { path: "/hosts", line: "one", notify: ["command line"] });
+  const machine = await machineWith([rules("open"), line, reload("old"), reload("line")]);
+  const added = a("line", { path: "/hosts", line: "two" });
+  await machine.keep([{ ...rules("closed"), notify: ["command new"] }, line, added, reload("new"), reload("line")]);
+  writeFileSync(machine.path("log"), "");
+  await machine.undo();
+  expect(machine.read("log")).toBe("new\nold\n");
+});
