@@ -1,6 +1,7 @@
 /**
  * Collects the outcomes of a run and cuts them to the size limit of its report (RS-102). All outcomes are counted. If
- * not all fit, failures are kept first, then changes, and long details are cut before short ones.
+ * not all fit, failures are kept first, then changes, and long details are cut before short ones. Tests of
+ * health rank right after the first failure, because the machine's guard judges a version by the listed ones.
  */
 import type { DryRunResult } from "../../core/fleet-model/dry-run.ts";
 import { runLimits, type ResourceOutcome, type ResourceResult, type RunCounts } from "../../core/fleet-model/run.ts";
@@ -83,13 +84,14 @@ export class ApplyReport {
     const kept = new Set<ResourceOutcome>();
     // Ids get at most half of the room, so that each outcome keeps some detail.
     let left = (runLimits.bytes - headBytes) / 2;
-    for (const result of ["failed", "changed", "skipped"] as const) {
-      for (const outcome of this.#outcomes) {
-        if (outcome.result !== result) continue;
-        left -= Buffer.byteLength(outcome.id) + eachBytes;
-        if (left < 0 || kept.size === runLimits.outcomes) return kept;
-        kept.add(outcome);
-      }
+    const ranked = ["failed", "changed", "skipped"].flatMap((one) =>
+      this.#outcomes.filter(({ result }) => result === one),
+    );
+    const health = ranked.filter(({ id }) => id.startsWith("health "));
+    for (const outcome of new Set([...ranked.slice(0, 1), ...health, ...ranked])) {
+      left -= Buffer.byteLength(outcome.id) + eachBytes;
+      if (left < 0 || kept.size === runLimits.outcomes) break;
+      kept.add(outcome);
     }
     return kept;
   }

@@ -189,3 +189,13 @@ test("a restored file notifies what the earlier version names, unless that resou
   await machine.undo();
   expect(machine.read("log")).toBe("new\nold\n");
 });
+
+test.each([
+  ["skipped", "true", ["command cause"]],
+  ["failed", "false", []],
+])("a test of health that is %s is listed for the guard, however long the report", async (result, run, dependsOn) => {
+  const many = Array.from({ length: 200 }, (_, at) => a("file", { path: `/missing/${at}` }));
+  const all = [a("command", { name: "cause", run: "false" }), ...many, a("health", { run, dependsOn })];
+  const { outcomes } = await applyIn(tempFolder(), all);
+  expect([outcomes[0], outcomes.at(-1)]).toMatchObject([{ id: "command cause" }, { id: "health health", result }]);
+});
