@@ -127,8 +127,8 @@ test("an order to trust the clock that cannot be removed is told, and ends no se
 test("a smaller license that was installed to follow is in force when the larger one has ended", async () => {
   fleet = await TrialFleet.prepare({ names: ["east"], multicast: "off" });
   const east = fleet.server("east");
-  onlyLicense(east, licenseFor(east, { nodes: "50", expires: "1d" }));
-  writeFileSync(join(east.dataDir, "license", "next.lic"), licenseFor(east, { nodes: "40" }));
+  onlyLicense(east, licenseFor(east, { id: "own-east", nodes: "50", expires: "1d" }));
+  writeFileSync(join(east.dataDir, "license", "next.lic"), licenseFor(east, { id: "own-east", nodes: "40" }));
   east.start([], atAnotherTime(0));
   await east.ready();
   const nodes = async (): Promise<number> => expectAnswer(await east.ask("licence", {}), "licence").licence.nodes;

@@ -78,13 +78,20 @@ export async function takeBack(kept: KeptState, run: UndoingRun): Promise<void> 
   if (run.ctx.tree.root === null && entries.some(({ path }) => path === fstabPath)) await announceFstab(run.ctx.run);
   const locale = entries.find(({ id }) => id.startsWith("locale "));
   if (locale !== undefined && run.ctx.tree.root === null && !isGivenUp) await restoreLocales(locale, run);
-  const others = [...notified].flatMap(([id, one]) => {
-    const ours = own.get(id);
-    return ours !== undefined && isRefreshable(ours) ? [] : [refreshOf(one)];
-  });
-  await applyAll(others, true);
+  await applyAll(refreshesNow(notified, own), true);
   await applyAll(services.flatMap((note) => serviceAs(note, true, settled)));
   if (!run.isCanceled()) kept.discard();
+}
+
+/** The refreshes that the run's own catalog would not make, and those of its own that lead to one of them. */
+function refreshesNow(notified: ReadonlyMap<string, Resource>, own: ReadonlyMap<string, Resource>): Resource[] {
+  const due = new Map<string, Resource>();
+  for (const [id, one] of [...notified].reverse()) {
+    const ours = own.get(id);
+    if (ours === undefined || !isRefreshable(ours)) due.set(id, refreshOf(one));
+    else if (one.notify.some((next) => due.has(next))) due.set(id, ours);
+  }
+  return [...due.values()].reverse();
 }
 
 /** A resource of the catalog whose entry is put back finds nothing to change, and so would not notify by itself. */

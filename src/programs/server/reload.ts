@@ -144,7 +144,8 @@ export async function followLicense(options: ReloadOptions, active: ActiveSettin
     const unchanged = { ...active, license: { ...license, isAwaited } };
     if (!inForce.ok || !inForce.value.isCurrent) return unchanged;
     const id = inForce.value.license?.id ?? null;
-    if (id === license.id) return unchanged;
+    // A renewal by `spanner prepare` has the id of the license before it.
+    if (id === license.id && inForce.value.expiresMs === license.expiresMs) return unchanged;
     const patterns = options.monitor.standingPatterns() ?? config.patterns;
     await reconfigure(options, { ...config, patterns }, tls, inForce.value);
     log.info(hasExpired ? "the license has ended, and another one is in force" : "another license is in force", { id });

@@ -199,3 +199,15 @@ test.each([
   const { outcomes } = await applyIn(tempFolder(), all);
   expect([outcomes[0], outcomes.at(-1)]).toMatchObject([{ id: "command cause" }, { id: "health health", result }]);
 });
+
+test("a command that the version added runs after the earlier command that notifies it", async () => {
+  const build = { ...reload("old"), run: "cp rules built" };
+  const machine = await machineWith([rules("open"), build]);
+  await machine.keep([
+    rules("closed"),
+    { ...build, notify: ["command new"] },
+    { ...reload("new"), run: "cp built live" },
+  ]);
+  await machine.undo();
+  expect(machine.read("live")).toBe("open");
+});
