@@ -138,6 +138,7 @@ const csvFields: Readonly<Record<string, (entry: EntryJson) => string | null | u
   about: ({ aboutName }) => aboutName,
   detail: ({ detail }) => detail,
   hash: ({ hash }) => hash,
+  superseded: ({ superseded }) => String(superseded === true),
 };
 
 export const csvHeader = `${Object.keys(csvFields).join(",")}\r\n`;

@@ -93,3 +93,12 @@ test.each([
   const outcome = await runAt(`audit verify --from ${path}`, () => page([], "a"));
   expect([outcome.code, outcome.out]).toEqual([code, expect.stringContaining(says)]);
 });
+
+test("CSV marks the entries that a restore has erased", async () => {
+  const given = page([1, 1], "a");
+  if (given.answer !== "journal") throw new Error(given.answer);
+  const entries = given.entries.map((entry, at) => (at === 0 ? { ...entry, superseded: true as const } : entry));
+  const { out } = await runAt("audit export --format csv", () => ({ ...given, entries }));
+  const lines = out.replaceAll('"', "").trimEnd().split("\r\n");
+  expect(lines.map((line) => line.split(",").at(-1))).toEqual(["superseded", "true", "false"]);
+});
