@@ -21,7 +21,7 @@ import type { CallId, World } from "../context.ts";
 import { whyMissing, type MemberReply } from "../gather.ts";
 import { isMemberKey, keepersOf } from "../keepers.ts";
 import { isNotKept } from "./keeping.ts";
-import { piecesFor, sought, withKeyOfSubject } from "./search.ts";
+import { piecesFor, searchOf, sought } from "./search.ts";
 import {
   askNextSource,
   byServer,
@@ -44,6 +44,7 @@ import {
   type JournalState,
   type Listing,
   type ListQuestion,
+  type Search,
   type Source,
   type Survey,
 } from "./state.ts";
@@ -53,7 +54,7 @@ type Part = Extract<JournalPeerReply, { type: "journal" }> & { readonly source: 
 
 /** `own` says what this bolt witnesses and keeps. */
 export function listEntries(call: CallId, given: JournalListRequest, own: PeerReply, ctx: JournalContext): void {
-  const resolved = withKeyOfSubject(given, ctx.world);
+  const resolved = searchOf(given, ctx.world);
   if (!resolved.ok) return ctx.refuse(call, resolved.refusal);
   const request = resolved.value;
   const { cursor, isForward } = request;
@@ -235,7 +236,7 @@ function hasMore({ records, taken, more }: Part): boolean {
 /**
  * Merges the pages by time. Stops when the page of a bolt with more entries runs out: its next entry may come first.
  */
-function merge(parts: readonly Part[], request: JournalListRequest, world: World): EntryReport[] {
+function merge(parts: readonly Part[], request: Search, world: World): EntryReport[] {
   const { isForward, limit } = request;
   const entries: EntryReport[] = [];
   const rank = ({ wallMs }: JournalRecord): number => (isForward ? wallMs : -wallMs);

@@ -7,11 +7,18 @@ import { parseBoltId, type BoltId } from "../../kernel/id.ts";
 import { done, type Outcome } from "../../kernel/refusal.ts";
 import { matches, parsePattern } from "../../pattern/glob.ts";
 import { fieldText } from "../../protocol/journal-chain.ts";
-import { isFoundBy, isGuarded, verbsOf, type EnvoyMatch, type SoughtEnvoy } from "../../protocol/journal-search.ts";
+import {
+  isFoundBy,
+  isGuarded,
+  searchLimits,
+  verbsOf,
+  type EnvoyMatch,
+  type SoughtEnvoy,
+} from "../../protocol/journal-search.ts";
 import { journalLimits, type EntryReport, type JournalListRequest, type JournalQuery } from "../../protocol/journal.ts";
 import { findBolt } from "../../roster/names.ts";
 import type { World } from "../context.ts";
-import { boltName, chosenBolts } from "./state.ts";
+import { boltName, chosenBolts, type Search } from "./state.ts";
 
 /** The inputs of orders that name machines, and those that name bolts. */
 const envoyInputs = ["envoy", "key", "hostname", "names", "on"];
@@ -22,18 +29,14 @@ const aboutWriter = /^(?:drain|activate$|return$|bolt-push$|rebalance|init$|join
 const cutEnd = " characters)";
 const keyDigits = 10;
 
-/** The request with the key of the bolt that it is `about`. */
-export function withKeyOfSubject(request: JournalListRequest, world: World): Outcome<JournalListRequest> {
-  if (request.about === undefined) return done(request);
-  const found = chosenBolts(request.about, world);
-  return found.ok ? done({ ...request, about: found.value[0] }) : found;
+export function searchOf({ about, ...request }: JournalListRequest, world: World): Outcome<Search> {
+  if (about === undefined) return done(request);
+  const found = chosenBolts(about, world);
+  return found.ok ? done({ ...request, about: found.value }) : found;
 }
 
 /** What to ask one bolt for. */
-export function piecesFor(
-  bolt: BoltId,
-  request: JournalListRequest,
-): Pick<JournalQuery, "containing" | "anyOf" | "limit"> {
+export function piecesFor(bolt: BoltId, request: Search): Pick<JournalQuery, "containing" | "anyOf" | "limit"> {
   const { kind, verb, result, actor, envoy, about } = request;
   const verbs = verb === null ? [] : verbsOf(verb).map((one) => fieldText("verb", one));
   const containing = [
@@ -46,8 +49,9 @@ export function piecesFor(
   const search = { containing, limit: journalLimits.page };
   if (verbs.length > 1) return { ...search, anyOf: verbs };
   if (envoy !== undefined) return { ...search, anyOf: envoyPieces(envoy) };
-  if (about === undefined || about === bolt) return search;
-  return { ...search, anyOf: [about, ...boltInputs.map((name) => `["${name}",`)] };
+  if (about === undefined || about.includes(bolt) || about.length + boltInputs.length > searchLimits.pieces)
+    return search;
+  return { ...search, anyOf: [...about, ...boltInputs.map((name) => `["${name}",`)] };
 }
 
 function envoyPieces({ hostname, key, earlier }: SoughtEnvoy): string[] {
@@ -56,12 +60,12 @@ function envoyPieces({ hostname, key, earlier }: SoughtEnvoy): string[] {
 }
 
 /** The entry as the listing shows it, with the names of the bolts whose keys it has; null if it is not sought. */
-export function sought(entry: EntryReport, request: JournalListRequest, world: World): EntryReport | null {
+export function sought(entry: EntryReport, request: Search, world: World): EntryReport | null {
   const { verb, envoy, about } = request;
   // Nobody can tell what a damaged entry was, so every search that comes upon it shows it.
   if (entry.verb === "entry-damaged") return entry;
   if (verb !== null && !isFoundBy(verb, entry)) return null;
-  if (about !== undefined && !boltsOf(entry, world).includes(about)) return null;
+  if (about !== undefined && !about.some((bolt) => boltsOf(entry, world).includes(bolt))) return null;
   const matchedBy = envoy === undefined ? undefined : matchOf(entry, envoy, world);
   if (matchedBy === null) return null;
   const { byId } = world.roster.view();

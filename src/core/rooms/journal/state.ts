@@ -79,8 +79,11 @@ interface Reading {
   readonly unread: Map<BoltId, readonly Source[]>;
 }
 
+/** A request with the keys of the bolts that it is `about`. A name may have passed from one bolt to another. */
+export type Search = Omit<JournalListRequest, "about"> & { readonly about?: readonly BoltId[] };
+
 export interface ListQuestion {
-  readonly request: JournalListRequest;
+  readonly request: Search;
   readonly bolts: readonly BoltId[];
   /** The last entry number listed of each source, by the prefix of its bolt's key; of its head if it is superseded. */
   readonly positions: ReadonlyMap<string, number>;

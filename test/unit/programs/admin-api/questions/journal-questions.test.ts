@@ -7,13 +7,12 @@ import { JournalPages } from "../../../../../src/programs/admin-api/questions/jo
 import { checkIn, hostOf } from "../../../../support/bench-agents.ts";
 import { BenchApi } from "../../../../support/bench-api.ts";
 import { Bench } from "../../../../support/bench.ts";
-import { envoyOf } from "../../../../support/toy-signatures.ts";
+import { envoyOf, keyOf } from "../../../../support/toy-signatures.ts";
 
 const actor: Actor = { name: "old", role: "owner", address: "local", credential: "socket" };
 
 /** West serves db1 and db10; all is asked at east. */
-function spanner() {
-  const bench = new Bench("east", "west");
+function spanner(bench = new Bench("east", "west")) {
   const east = bench.bolt("east");
   const west = bench.bolt("west");
   bench.link();
@@ -121,4 +120,20 @@ test("AC-2 hidden orders are said to be hidden, and a search confirms no guess a
   east.execute({ type: "journal-record", draft: { kind: "event", verb: "dry-run", detail: `on ${hostOf("db1")}` } });
   expect((await guessed("db1")).entries).toEqual([]);
   expect((await api.ask("events", { envoy: "db1", verb: "dry-run" })).entries).toHaveLength(1);
+});
+
+test("a name stands for every bolt that had it, and a key for one", async () => {
+  const bench = new Bench("east", "west");
+  bench.script.remove("east", "west");
+  bench.script.mint("east", "again");
+  const proofs = { keyProof: new Uint8Array(64), tokenProof: new Uint8Array(64) };
+  const invite = { mint: bench.script.mintOf("again"), tokenKey: keyOf("again") };
+  const member = { key: keyOf("second"), name: "west", patterns: ["west-*"] };
+  const addresses = { grpc: ["west.example:7443"], api: ["https://west.example"] };
+  bench.script.write("east", { kind: "admit", ...invite, ...member, addresses, ...proofs });
+  const { west, write, found } = spanner(bench);
+  write("remove", [["bolt", west.id]]);
+  write("drain", [["bolt", keyOf("second")]]);
+  expect(await found({ about: "west" })).toEqual(["old remove", "old drain"]);
+  expect(await found({ about: west.id })).toEqual(["old remove"]);
 });
