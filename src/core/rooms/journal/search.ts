@@ -16,15 +16,15 @@ import {
   type SoughtEnvoy,
 } from "../../protocol/journal-search.ts";
 import { journalLimits, type EntryReport, type JournalListRequest, type JournalQuery } from "../../protocol/journal.ts";
-import { findBolt } from "../../roster/names.ts";
 import type { World } from "../context.ts";
 import { boltName, chosenBolts, type Search } from "./state.ts";
 
 /** The inputs of orders that name machines, and those that name bolts. */
 const envoyInputs = ["envoy", "key", "hostname", "names", "on"];
 const boltInputs = ["bolt", "from", "to", "leaver"];
-/** Orders that are about the bolt which writes them down, unless they name another. */
-const aboutWriter = /^(?:drain|activate$|return$|bolt-push$|rebalance|init$|join$|leave$|promote$|re(?:load|seed)$)/u;
+/** Orders that are about the bolt which writes them down, and those that are so unless they name another. */
+const aboutWriter = /^(?:init|join|leave|consent|promote|re(?:load|seed)|authors-reset|(?:backup|database)-.+)$/u;
+const aboutWriterByDefault = /^(?:drain|activate$|return$|bolt-push$|rebalance)/u;
 /** How the journal ends a value that it has cut. */
 const cutEnd = " characters)";
 const keyDigits = 10;
@@ -87,16 +87,21 @@ function valuesOf({ input }: EntryReport, names: readonly string[]): string[] {
 function boltsOf(entry: EntryReport, world: World): readonly string[] {
   const view = world.roster.view();
   const named = valuesOf(entry, boltInputs).flatMap((text) => {
-    const found = findBolt(view, text);
     const own = text === boltName(world, entry.bolt) ? [entry.bolt] : [];
     // A name may have passed from a former member to its replacement.
-    const namesakes = view.admitted.filter(({ name }) => name === text).map(({ id }) => id);
-    return [...(found.ok ? [found.value.id] : []), ...own, ...namesakes];
+    const namesakes = view.admitted.filter(({ name }) => name === text);
+    // A prefix that meant one bolt at the time may fit several by now. It meant none if it was refused as unknown.
+    const isPrefix = namesakes.length === 0 && text !== "" && entry.result !== "BOLT_UNKNOWN";
+    const meant = isPrefix
+      ? view.admitted.filter(({ id, name }) => id.startsWith(text) || name.startsWith(text))
+      : namesakes;
+    return [...own, ...meant.map(({ id }) => id)];
   });
+  const verb = entry.verb.replace(/^peer-/u, "");
   const isOwn =
     entry.kind === "event"
       ? entry.about === null
-      : aboutWriter.test(entry.verb.replace(/^peer-/u, "")) && valuesOf(entry, ["bolt"]).length === 0;
+      : aboutWriter.test(verb) || (aboutWriterByDefault.test(verb) && valuesOf(entry, ["bolt"]).length === 0);
   return [...named, ...keysIn(entry), ...(entry.about === null ? [] : [entry.about]), ...(isOwn ? [entry.bolt] : [])];
 }
 

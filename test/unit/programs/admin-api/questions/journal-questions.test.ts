@@ -137,3 +137,20 @@ test("a name stands for every bolt that had it, and a key for one", async () => 
   expect(await found({ about: "west" })).toEqual(["old remove", "old drain"]);
   expect(await found({ about: west.id })).toEqual(["old remove"]);
 });
+
+test("an order by a prefix is still found when another bolt has come to share the prefix", async () => {
+  const { write, found } = spanner(new Bench("east", "west", "west-2"));
+  write("takeover", [["bolt", "we"]]);
+  write("drain", [["bolt", "west"]]);
+  expect(await found({ about: "west" })).toEqual(["old takeover", "old drain"]);
+  expect(await found({ about: "west-2" })).not.toContain("old drain");
+});
+
+test("an order that acts on the bolt which takes it is about that bolt", async () => {
+  const { write, found } = spanner();
+  const verbs = ["database-accept-loss", "authors-reset", "backup-create", "consent"];
+  for (const verb of verbs) write(verb, []);
+  write("promote", [["bolt", "west"]]);
+  expect(await found({ about: "east" })).toEqual([...verbs, "promote"].map((verb) => `old ${verb}`));
+  expect(await found({ about: "west" })).toEqual(["old promote"]);
+});
