@@ -21,6 +21,7 @@ export type EnvoyMatch = (typeof envoyMatches)[number];
 
 const publishes = ["config-publish", "config-release"];
 const rollbacks = ["config-rollback", "config-release", "rollout-abort"];
+const aborts = ["rollout-abort", "config-release"];
 const pushes = ["envoys-push", "bolt-push"];
 
 /** The verbs that a word finds, where one command is written under several, or under another name than its own. */
@@ -32,7 +33,8 @@ export const verbGroups: ReadonlyMap<string, readonly string[]> = new Map([
   ["rollback", rollbacks],
   ["config-rollback", rollbacks],
   ["policy", [...publishes, "config-rollback", "rollout-abort", "authors-init"]],
-  ["rollout", ["rollout-halt", "rollout-resume", "rollout-skip", "rollout-abort"]],
+  ["rollout", ["rollout-halt", "rollout-resume", "rollout-skip", ...aborts]],
+  ["rollout-abort", aborts],
   ["freeze", ["config-freeze", "config-unfreeze"]],
   ["hold", ["envoy-hold", "envoy-release"]],
   ["push", pushes],
@@ -43,14 +45,16 @@ export function verbsOf(word: string): readonly string[] {
   return verbGroups.get(word) ?? [word];
 }
 
-/** Whether a search for this word finds the entry. With authors, publishes and rollbacks are both `config-release`. */
+/** Whether a search for this word finds the entry. With authors, a publish, rollback or abort is `config-release`. */
 export function isFoundBy(
   word: string,
   { verb, input }: { readonly verb: string; readonly input: readonly (readonly [name: string, value: string])[] },
 ): boolean {
   const verbs = verbsOf(word);
-  const otherKind = input.some(([name]) => name === "rollback") ? publishes : rollbacks;
-  return verbs.includes(verb) && !(verb === "config-release" && verbs === otherKind);
+  if (verb !== "config-release" || word === verb) return verbs.includes(verb);
+  const names = input.map(([name]) => name);
+  if (names.includes("aborts")) return verbs.includes("rollout-abort");
+  return verbs.includes(names.includes("rollback") ? "config-rollback" : "config-publish");
 }
 
 /** Whether this event quotes a policy or names callers, so that its detail is only for those who read the audit log. */

@@ -154,3 +154,11 @@ test("an order that acts on the bolt which takes it is about that bolt", async (
   expect(await found({ about: "east" })).toEqual([...verbs, "promote"].map((verb) => `old ${verb}`));
   expect(await found({ about: "west" })).toEqual(["old promote"]);
 });
+
+test("an abort that authors have signed is found like any other", async () => {
+  const { write, found } = spanner();
+  const rollback = ["rollback", '{"to":1}'] as const;
+  for (const input of [[], [rollback], [["aborts", "2"], rollback]] as const) write("config-release", input);
+  const counts = { rollout: 1, "rollout-abort": 1, rollback: 2, publish: 1, policy: 3, "config-release": 3 };
+  for (const [verb, count] of Object.entries(counts)) expect(await found({ verb })).toHaveLength(count);
+});
