@@ -12,26 +12,31 @@ export async function soughtEnvoy(text: string, ask: AskBolt): Promise<Outcome<S
   const found = await findMachine(text, ask);
   if (!found.ok) {
     const key = parseEnvoyId(text.toLowerCase());
-    return key === undefined ? found : done({ hostname: null, key, bolt: null, earlier: [] });
+    return key === undefined ? found : done(await withNames({ hostname: null, key, bolt: null, earlier: [] }, ask));
   }
   const { machine, bolt } = found.value;
   const sought = { hostname: machine.hostname, key: machine.envoy, bolt, earlier: [] };
-  const renames = await renamesOf(sought, ask);
-  if (sought.key === null) {
-    const key = renames.find(({ from }) => `${from}.`.startsWith(`${machine.hostname}.`))?.key;
-    return key === undefined ? done(sought) : soughtEnvoy(key, ask);
-  }
-  const earlier = renames.flatMap(({ from, key, wallMs }) =>
-    key === sought.key && isHostname(from) ? [{ hostname: from, untilMs: wallMs }] : [],
+  if (sought.key !== null) return done(await withNames(sought, ask));
+  const isMeant = (name: string): boolean => `${name}.`.startsWith(`${machine.hostname}.`);
+  const key = (await renamesOf(sought, ask)).find(({ from, to }) => isMeant(from) || isMeant(to))?.key;
+  return key === undefined ? done(sought) : soughtEnvoy(key, ask);
+}
+
+/** Adds the earlier names of a machine with a key, and its last name if no bolt knows that. */
+async function withNames(sought: SoughtEnvoy, ask: AskBolt): Promise<SoughtEnvoy> {
+  const renames = (await renamesOf(sought, ask)).filter(({ key }) => key === sought.key);
+  const hostname = sought.hostname ?? renames.map(({ to }) => to).find(isHostname) ?? null;
+  const earlier = renames.flatMap(({ from, wallMs }) =>
+    isHostname(from) ? [{ hostname: from, untilMs: wallMs }] : [],
   );
-  return done({ ...sought, earlier: earlier.slice(0, searchLimits.earlierNames).reverse() });
+  return { ...sought, hostname, earlier: earlier.slice(0, searchLimits.earlierNames).reverse() };
 }
 
 /** The newest renames that mention the machine, the newest first. */
 async function renamesOf(
   envoy: SoughtEnvoy,
   ask: AskBolt,
-): Promise<readonly { readonly from: string; readonly key: string; readonly wallMs: number }[]> {
+): Promise<readonly { readonly from: string; readonly to: string; readonly key: string; readonly wallMs: number }[]> {
   const page = await ask("journal", {
     type: "journal-list",
     bolt: null,

@@ -162,3 +162,14 @@ test("an abort that authors have signed is found like any other", async () => {
   const counts = { rollout: 1, "rollout-abort": 1, rollback: 2, publish: 1, policy: 3, "config-release": 3 };
   for (const [verb, count] of Object.entries(counts)) expect(await found({ verb })).toHaveLength(count);
 });
+
+test("a renamed machine that no bolt knows is found under each of its names", async () => {
+  const { bench, east, write, found } = spanner();
+  write("pin", [["hostname", hostOf("pg1")]]);
+  const detail = renameText(envoyOf("lost"), hostOf("pg1"), hostOf("pg2"));
+  east.execute({ type: "journal-record", draft: { kind: "event", verb: "envoy-renamed", detail } });
+  bench.run(10);
+  write("pin", [["hostname", hostOf("pg2")]]);
+  for (const envoy of [hostOf("pg1"), hostOf("pg2"), envoyOf("lost")])
+    expect(await found({ envoy })).toEqual(["old pin earlier name", "old pin name"]);
+});
