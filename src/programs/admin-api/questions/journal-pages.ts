@@ -35,7 +35,8 @@ export class JournalPages {
       const more = await this.#ask(user, { ...request, cursor: page.next, limit: request.limit - entries.length });
       if (more.type !== "journal-entries") break;
       entries.push(...more.entries);
-      page = more;
+      // Going backwards, a bolt that answers again does not give the entries that are newer than the copy read before.
+      page = page.complete || request.isForward ? more : { ...page, next: more.next };
     }
     const { follow } = request.isForward ? page : first;
     return { ...page, follow, entries: await this.#withHostnames(entries) };

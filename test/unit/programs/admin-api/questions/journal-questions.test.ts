@@ -173,3 +173,30 @@ test("a renamed machine that no bolt knows is found under each of its names", as
   for (const envoy of [hostOf("pg1"), hostOf("pg2"), envoyOf("lost")])
     expect(await found({ envoy })).toEqual(["old pin earlier name", "old pin name"]);
 });
+
+test("a search that began in the copy of a silent bolt stays incomplete when that bolt comes back", async () => {
+  const { bench, east, west } = spanner();
+  const order = (input: OrderInput): unknown =>
+    west.execute({
+      type: "journal-record",
+      draft: { kind: "order", verb: "envoys-push", actor, input, result: "done" },
+    });
+  for (let count = 0; count < 210; count++) order([["pattern", "web*"]]);
+  bench.run(5_000);
+  bench.cut(east, west);
+  bench.cut(west, east);
+  order([["pattern", "db*"]]);
+  const pages = new JournalPages((_user, request) => {
+    const answer = east.execute(request);
+    bench.cuts.clear();
+    return Promise.resolve(answer);
+  });
+  const any = { bolt: null, kind: null, actor: null, verb: null, result: null, sinceMs: null, beforeMs: null };
+  const envoy = { hostname: hostOf("db1"), key: null, bolt: null, earlier: [] };
+  const request = { type: "journal-list", ...any, envoy, cursor: null, isForward: false, limit: 1 } as const;
+  expect(await pages.read(request, "ann")).toMatchObject({
+    entries: [],
+    complete: false,
+    bolts: [{ source: "live" }, { source: "cache" }],
+  });
+});
