@@ -257,7 +257,9 @@ async function exportEntries(
   }
   if (from !== undefined) {
     const file = passphraseFile === undefined ? { from } : { from, passphraseFile };
-    return (await import("./journal-file.ts")).exportFile(session, { ...filter, ...file }, format);
+    const count = await (await import("./journal-file.ts")).exportFile(session, { ...filter, ...file }, format);
+    if (count === 0) requireKnownWords(filter);
+    return;
   }
   const read = readerOf(session, "audit-log", filter);
   let page = await read({ order: "oldest", limit: pageMax });

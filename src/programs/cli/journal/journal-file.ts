@@ -46,7 +46,8 @@ interface JournalFile {
 
 const breaksMax = 10;
 
-export async function exportFile(session: Session, options: Options, format: "jsonl" | "csv"): Promise<void> {
+/** Returns the number of entries written. */
+export async function exportFile(session: Session, options: Options, format: "jsonl" | "csv"): Promise<number> {
   const { kind, verb, actor, result, since, before } = options;
   const [sinceMs, beforeMs] = [since, before].map((text) => momentOf(text, session.host.nowMs()));
   const file = await readFile(session, options);
@@ -58,11 +59,12 @@ export async function exportFile(session: Session, options: Options, format: "js
     entry.wallMs >= (sinceMs ?? 0) &&
     entry.wallMs < (beforeMs ?? Infinity);
   if (format === "csv" && session.options.headers) session.host.out(csvHeader);
-  for (const entry of file.records.map((record) => reportOf(record, file)).filter(isSought))
-    session.host.out((format === "csv" ? csvLine : jsonLine)(entryJson(entry)));
+  const entries = file.records.map((record) => reportOf(record, file)).filter(isSought);
+  for (const entry of entries) session.host.out((format === "csv" ? csvLine : jsonLine)(entryJson(entry)));
   session.note(
     `These entries come from ${file.nameOf(file.bolt)} alone. To compare them with other bolts' records, run vigocli audit verify --from with the same path`,
   );
+  return entries.length;
 }
 
 /** Checks the chain in a file, and compares it with the entries of that bolt that the asked server finds. */

@@ -102,3 +102,10 @@ test("CSV marks the entries that a restore has erased", async () => {
   const lines = out.replaceAll('"', "").trimEnd().split("\r\n");
   expect(lines.map((line) => line.split(",").at(-1))).toEqual(["superseded", "true", "false"]);
 });
+
+test("an export from a file refuses a misspelled verb", async () => {
+  const path = join(tempFolder(), `${east}.db`);
+  await (await openDatabaseAt(path)).close();
+  const { code, err } = await runAt(`audit export --from ${path} --verb drainn`, () => page([], "a"));
+  expect([code, err]).toEqual([2, expect.stringContaining("Did you mean drain?")]);
+});
