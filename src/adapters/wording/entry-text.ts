@@ -36,6 +36,7 @@ const matchTexts: Partial<Readonly<Record<EnvoyMatch, string>>> = {
   pattern: "the pattern matches it",
   bolt: "for all machines of its present bolt",
   "cut list": "perhaps: not all names were written down",
+  "any freeze": "perhaps: the order does not say which machines were frozen",
 };
 
 /** Why an entry that does not name a machine is listed for it; empty where that is plain. */

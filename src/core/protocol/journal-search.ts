@@ -15,8 +15,11 @@ export interface SoughtEnvoy {
   readonly earlier: readonly { readonly hostname: Hostname; readonly untilMs: number }[];
 }
 
-/** How an entry concerns that machine. `cut list`: the names of a push were too many to be written down. */
-export const envoyMatches = ["name", "key", "earlier name", "pattern", "bolt", "cut list"] as const;
+/**
+ * How an entry concerns that machine. `cut list`: the names of a push were too many to be written down. `any freeze`:
+ * an unfreeze gave no pattern, so its entry does not say whose freeze it ended.
+ */
+export const envoyMatches = ["name", "key", "earlier name", "pattern", "bolt", "cut list", "any freeze"] as const;
 export type EnvoyMatch = (typeof envoyMatches)[number];
 
 const publishes = ["config-publish", "config-release"];

@@ -25,6 +25,9 @@ const boltInputs = ["bolt", "from", "to", "leaver"];
 /** Orders that are about the bolt which writes them down, and those that are so unless they name another. */
 const aboutWriter = /^(?:init|join|leave|consent|promote|re(?:load|seed)|authors-reset|(?:backup|database)-.+)$/u;
 const aboutWriterByDefault = /^(?:drain|activate$|return$|bolt-push$|rebalance)/u;
+/** Orders that act on the machines which match a pattern. The pattern of a token only says who may enroll. */
+const byPattern = new Set(["envoys-push", "config-freeze", "config-unfreeze"]);
+const freezeId = /^[\da-f]{12}$/u;
 /** How the journal ends a value that it has cut. */
 const cutEnd = " characters)";
 const keyDigits = 10;
@@ -56,7 +59,8 @@ export function piecesFor(bolt: BoltId, request: Search): Pick<JournalQuery, "co
 
 function envoyPieces({ hostname, key, earlier }: SoughtEnvoy): string[] {
   const names = [hostname, key?.slice(0, keyDigits), ...earlier.map((one) => one.hostname)];
-  return [...names.flatMap((name) => name ?? []), '["pattern",', fieldText("verb", "bolt-push"), cutEnd];
+  const verbs = ["bolt-push", "config-unfreeze"].map((verb) => fieldText("verb", verb));
+  return [...names.flatMap((name) => name ?? []), '["pattern",', ...verbs, cutEnd];
 }
 
 /** The entry as the listing shows it, with the names of the bolts whose keys it has; null if it is not sought. */
@@ -105,13 +109,21 @@ function boltsOf(entry: EntryReport, world: World): readonly string[] {
   return [...named, ...keysIn(entry), ...(entry.about === null ? [] : [entry.about]), ...(isOwn ? [entry.bolt] : [])];
 }
 
+/** An unfreeze names its freeze by the pattern or by the id. */
+function patternsOf({ input }: EntryReport): string[] {
+  return input.flatMap(([name, value]) =>
+    name === "pattern" || (name === "freeze" && !freezeId.test(value)) ? [value.toLowerCase()] : [],
+  );
+}
+
 function matchOf(entry: EntryReport, envoy: SoughtEnvoy, world: World): EnvoyMatch | null {
   const { hostname, key, bolt } = envoy;
   // Every role may search events, and a match would confirm a guess at a hidden detail. A dry run names only its machine.
   if (entry.kind === "event" && isGuarded(entry) && entry.verb !== "dry-run") return null;
   // A push is relayed to every bolt, and each writes it down.
   if (entry.verb === "envoys-push" && entry.via !== null && bolt !== null && entry.bolt !== bolt) return null;
-  const patterns = entry.input.flatMap(([name, value]) => (name === "pattern" ? [value.toLowerCase()] : []));
+  const patterns = patternsOf(entry);
+  if (entry.verb === "config-unfreeze" && patterns.length === 0) return "any freeze";
   const values = valuesOf(entry, envoyInputs);
   const words = [...values, ...patterns, ...(entry.detail.match(/[\da-z-]+(?:\.[\da-z-]+)*/gu) ?? [])];
   if (hostname !== null && words.some((word) => word === hostname || (key === null && word.startsWith(`${hostname}.`))))
@@ -120,9 +132,7 @@ function matchOf(entry: EntryReport, envoy: SoughtEnvoy, world: World): EnvoyMat
     return "key";
   const earlier = envoy.earlier.filter(({ untilMs }) => entry.wallMs <= untilMs);
   if (earlier.some((one) => words.includes(one.hostname))) return "earlier name";
-  // The pattern of a token says who may enroll, and does nothing to the machines that match it.
-  const pattern =
-    entry.verb === "envoys-push" || entry.verb === "config-freeze" ? parsePattern(patterns[0] ?? "") : null;
+  const pattern = byPattern.has(entry.verb) ? parsePattern(patterns[0] ?? "") : null;
   const nameThen = earlier[0]?.hostname ?? hostname;
   if (pattern?.ok === true && nameThen !== null && matches(pattern.value, nameThen)) return "pattern";
   if (entry.verb === "bolt-push" && bolt !== null && boltsOf(entry, world).includes(bolt)) return "bolt";

@@ -200,3 +200,21 @@ test("a search that began in the copy of a silent bolt stays incomplete when tha
     bolts: [{ source: "live" }, { source: "cache" }],
   });
 });
+
+test("a search for a machine finds the end of its freeze", async () => {
+  const { api, found } = spanner();
+  const freeze = (pattern: string) => api.ask("config-freeze", { pattern, reason: "closing" });
+  for (const pattern of ["db*", "web*"]) {
+    await freeze(pattern);
+    await api.ask("config-unfreeze", { freeze: pattern });
+  }
+  await api.ask("config-unfreeze", { freeze: (await freeze("db*")).pauses[0]?.id });
+  await freeze("db*");
+  await api.ask("config-unfreeze");
+  expect(await found({ envoy: "db1" })).toEqual(
+    ["pattern", "any freeze", "any freeze"].flatMap((how) => [
+      "ann config-freeze pattern",
+      `ann config-unfreeze ${how}`,
+    ]),
+  );
+});
