@@ -236,7 +236,7 @@ policy:
     bug: A search for a bolt misses what other bolts have noticed about it.
     about: policy
     in: src/core/rooms/journal/search.ts
-    replace: "anyOf: [about, ...boltInputs"
+    replace: "anyOf: [...about, ...boltInputs"
     with: "anyOf: [...boltInputs"
   rollback-pushed-at-home:
     bug: Only the bolt at which a rollback was made pushes its machines.

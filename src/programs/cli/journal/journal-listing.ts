@@ -136,9 +136,9 @@ const csvFields: Readonly<Record<string, (entry: EntryJson) => string | null | u
   result: ({ result }) => result,
   row: ({ row }) => row,
   about: ({ aboutName }) => aboutName,
-  detail: ({ detail }) => detail,
+  // A further column would break programs that load a fixed number of them.
+  detail: ({ detail, superseded }) => (superseded === true ? `(superseded) ${detail}`.trimEnd() : detail),
   hash: ({ hash }) => hash,
-  superseded: ({ superseded }) => String(superseded === true),
 };
 
 export const csvHeader = `${Object.keys(csvFields).join(",")}\r\n`;
