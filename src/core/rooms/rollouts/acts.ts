@@ -11,9 +11,10 @@ import type { CallId } from "../context.ts";
 import { madeUpId, unrepeatedLapse } from "../rollout-acts.ts";
 import { whyNoWrites } from "../storage.ts";
 import { actsWrite } from "./disk.ts";
-import { awaitedBolts, openWaves, progressOf, wavesOverTolerance } from "./gate.ts";
+import { awaitedBolts, heededBolts, openWaves, progressOf, wavesOverTolerance } from "./gate.ts";
 import type { Scene } from "./rollout.ts";
 import type { RolloutsContext, Watch } from "./state.ts";
+import { isJustBegun } from "./status.ts";
 
 /** The finishes of earlier versions that a standalone server keeps: as many as its history has versions. */
 const finishesKept = 20;
@@ -112,6 +113,9 @@ function finishOf(scene: Scene): Act | null {
   const hasPassed = openWaves(scene) > rollout.lastWave + 1;
   state.passedAllAt = hasPassed ? (state.passedAllAt ?? world.now) : null;
   if (state.passedAllAt === null) return null;
+  // A bolt that has restarted has forgotten which of the bolts that were left out have come back.
+  if (isJustBegun(state, world) && heededBolts(scene).some((bolt) => progressOf(scene, bolt) === undefined))
+    return null;
   const place = awaitedBolts(scene).filter((bolt) => world.links.has(bolt) && bolt < (world.self ?? "")).length;
   return world.now - state.passedAllAt >= place * secondUs ? { type: "finish" } : null;
 }

@@ -54,11 +54,12 @@ export function awaitedBolts(scene: Scene): readonly BoltId[] {
 }
 
 /**
- * Whether a bolt that was left out at the publish takes part by now. A finish would give its machines the candidate all
- * at once, and a primary that has returned may have the whole fleet.
+ * Whether a bolt that was left out at the publish has taken part since. Its silence then holds the rollout, too: a
+ * finish would give its machines the candidate all at once, and a primary that has returned may have the whole fleet.
  */
 function isBack(scene: Scene, bolt: BoltId): boolean {
-  return !scene.orders.skipped.has(bolt) && !isLost(scene.world.roster.view(), bolt) && isReporting(scene, bolt);
+  const { orders, world } = scene;
+  return !orders.skipped.has(bolt) && !isLost(world.roster.view(), bolt) && progressOf(scene, bolt) !== undefined;
 }
 
 /** Whether another bolt has reported of the candidate, and can be expected to go on. */

@@ -90,7 +90,8 @@ function takesPart(scene: Scene, bolt: BoltId): boolean {
   return world.links.has(bolt) && !room.state.tooOld.has(bolt) && isJustBegun(room.state, world);
 }
 
-function isJustBegun({ followedAt }: RolloutsState, { now, config }: World): boolean {
+/** Whether the first reports of other bolts may still be on their way to this process. */
+export function isJustBegun({ followedAt }: RolloutsState, { now, config }: World): boolean {
   return now - (followedAt ?? now) <= firstReport.heartbeats * config.tier1Us + firstReport.moreUs;
 }
 
