@@ -37,7 +37,7 @@ function whyNoAct({ rollout, world }: Scene): Refusal | null {
 }
 
 function actsFor(scene: Scene, order: Order): Outcome<readonly Act[]> {
-  const { rollout, orders, world } = scene;
+  const { orders, world } = scene;
   switch (order.type) {
     case "rollout-halt": {
       // A halt for silence may lapse, so an order is written beside it.
@@ -59,10 +59,8 @@ function actsFor(scene: Scene, order: Order): Outcome<readonly Act[]> {
       if (!found.ok) return found;
       const bolt = found.value.id;
       if (bolt === world.self) return refused(skipsItself);
-      const isWithout =
-        orders.skipped.has(bolt) ||
-        (rollout.isWithout(bolt, orders) && !statusOf(scene).waitingFor.includes(found.value.name));
-      return done(isWithout ? [] : [{ type: "skip", bolt }]);
+      // A bolt that was only left out at the publish is awaited again once it reports.
+      return done(orders.skipped.has(bolt) ? [] : [{ type: "skip", bolt }]);
     }
   }
 }
