@@ -13,6 +13,7 @@ import type { Paused } from "../../fleet-model/pauses.ts";
 import type { CheckInDetails, OwnMachines } from "../../fleet-model/rollout.ts";
 import { clonePlain } from "../../kernel/collections.ts";
 import { after, earliest, ofMs, type Deadline } from "../../kernel/time.ts";
+import type { Hostname } from "../../pattern/hostname.ts";
 import type { PauseOrder, PausePeerRequest } from "../../protocol/pauses.ts";
 import { byClock, longest, type PauseRow } from "../../roster/pause-rows.ts";
 import type { CallId, World } from "../context.ts";
@@ -126,9 +127,10 @@ export class Pauses implements Room<PausesContinuations, PausesState> {
     const isHeld = ordered.length > 0 || (holds?.length ?? 0) > released.length;
     // With authors, a machine cannot use its catalog without a release for its hostname, as after a rename.
     const lacksRelease = parsePin(software?.authors ?? "")?.number === 0;
-    const hasPolicy = fingerprint !== "" && !(lacksRelease && world.policy?.fingerprintFor(hostname) === fingerprint);
     // The oldest freeze names the version that the others under it have.
-    const but = isHeld || hasPolicy ? null : (freezes[0]?.tree ?? null);
+    const tree = freezes[0]?.tree ?? null;
+    const hasPolicy = fingerprint !== "" && !(lacksRelease && fingerprintIn(tree, hostname, world) === fingerprint);
+    const but = isHeld || hasPolicy ? null : tree;
     return { told: { pauses, released }, keeps: isHeld || freezes.length > 0, but };
   }
 
@@ -182,4 +184,9 @@ export class Pauses implements Room<PausesContinuations, PausesState> {
       return false;
     });
   }
+}
+
+/** What the version with this tree gives a hostname, if it is the live one or the base of its rollout. */
+function fingerprintIn(tree: string | null, hostname: Hostname, { policy, rollout }: World): string | undefined {
+  return [policy, rollout?.base].find((one) => one?.digest === tree)?.fingerprintFor(hostname);
 }
