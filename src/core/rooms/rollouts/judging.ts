@@ -91,6 +91,11 @@ export function isHeld({ world }: Scene, envoy: EnvoyId, { holds }: CheckInDetai
   return holds !== undefined || world.pauses().isHeld(envoy);
 }
 
+/** Whether a machine that has failed has since run the same catalog well. A run says nothing about silence. */
+export function hasRecovered({ trouble, given }: Watch, machine: Machine | undefined): boolean {
+  return trouble !== "silent" && machine?.health.fingerprint === given && !isFailing(machine.health.status);
+}
+
 export function beginAnew(watch: Watch, given: string): void {
   Object.assign(watch, { given, isSaved: false, isHealthy: false, appliedAt: null, bakedAt: null });
   Object.assign(watch, { awaitedSince: null, restarts: 0, trouble: null, detail: "", pushedAt: null });

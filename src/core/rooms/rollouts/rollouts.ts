@@ -31,7 +31,7 @@ import type { Handlers, Room } from "../room.ts";
 import { failedWrite } from "../storage.ts";
 import { silencedIn } from "./acts.ts";
 import { onSaved, save, savedState, touch } from "./disk.ts";
-import { isHeld, letsWavePass, onCheckIn, onRun, waveOfWatch } from "./judging.ts";
+import { hasRecovered, isHeld, letsWavePass, onCheckIn, onRun, waveOfWatch } from "./judging.ts";
 import { inheritLeftovers, keepLeftovers, onLeftoverHeard } from "./leftovers.ts";
 import { offerFor } from "./offer.ts";
 import { takeOrder } from "./orders.ts";
@@ -208,8 +208,10 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
     const pauses = ctx.world.pauses();
     for (const watch of state.watches.values()) {
       watch.wave = waveOfWatch(rollout, watch);
-      // What still holds of a failure is found again, but a machine may have recovered from it, unless it is held.
-      if (!isNew || watch.trouble === null || watch.trouble === "restarting" || pauses.isHeld(watch.envoy)) continue;
+      // What still holds of a failure is found again, but a machine may have recovered from it.
+      if (!isNew || watch.trouble === null || watch.trouble === "restarting") continue;
+      // A held machine makes no run that would show its trouble again.
+      if (pauses.isHeld(watch.envoy) && !hasRecovered(watch, machines.get(watch.envoy))) continue;
       watch.trouble = null;
       touch(state, watch);
     }
