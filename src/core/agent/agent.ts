@@ -191,8 +191,9 @@ export class Agent implements AgentMachine {
   }
 
   /** No run begins before that moment. */
-  protected pauseRuns(until: Micros): void {
+  protected pauseRuns(until: Micros, hasHold: boolean): void {
     this.#work.pausedUntil = until;
+    this.#work.hasHold = hasHold;
   }
 
   protected isApplying(): boolean {

@@ -87,7 +87,8 @@ export class PausingAgent extends Agent {
 
   #take(pauses: readonly Pause[]): void {
     this.#pauses = pauses;
-    this.pauseRuns(ofMs(longest(pauses.filter(isHold))?.untilMs ?? this.#awaited?.untilMs ?? 0));
+    const hold = longest(pauses.filter(isHold));
+    this.pauseRuns(ofMs(hold?.untilMs ?? this.#awaited?.untilMs ?? 0), hold !== undefined);
   }
 }
 

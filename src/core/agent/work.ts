@@ -34,8 +34,9 @@ const noRuns: readonly Run[] = [];
 const noEffects: readonly AgentEffect[] = [];
 
 export class Work {
-  /** The end of the machine's holds (pauses.ts). */
+  /** The end of the machine's holds, or of the wait for an answer that follows them (pauses.ts). */
   pausedUntil: Micros = micros(0);
+  hasHold = false;
   #policy: HeldPolicy | null;
   #mark: PolicyMark;
   /** The policy of its bolt, when this agent cannot read it. */
@@ -187,7 +188,7 @@ export class Work {
    * refusal. Returns whether it did either. A frozen or held machine would not have heard of an abort, and tries nothing.
    */
   #guardSameCatalog(guard: Guard, reply: Served): boolean {
-    const isPushed = reply.push > 0 && this.pausedUntil === 0 && (reply.pauses?.pauses.length ?? 0) === 0;
+    const isPushed = reply.push > 0 && !this.hasHold && (reply.pauses?.pauses.length ?? 0) === 0;
     if (guard.saved.phase === "proven" && reply.guard === undefined) this.#guard = null;
     else if (guard.refusal() !== null && isPushed && this.#last?.refusedPolicy !== undefined) guard.retry();
     else return false;
