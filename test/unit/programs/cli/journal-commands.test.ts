@@ -100,7 +100,7 @@ test("CSV marks the entries that a restore has erased", async () => {
   const entries = given.entries.map((entry, at) => (at === 0 ? { ...entry, superseded: true as const } : entry));
   const { out } = await runAt("audit export --format csv", () => ({ ...given, entries }));
   const lines = out.replaceAll('"', "").trimEnd().split("\r\n");
-  expect(lines.map((line) => line.split(",").at(-1))).toEqual(["superseded", "true", "false"]);
+  expect(lines.map((line) => line.includes("(superseded)"))).toEqual([false, true, false]);
 });
 
 test("an export from a file refuses a misspelled verb", async () => {
