@@ -121,6 +121,8 @@ test("JO-3 JO-4 JO-9 every order leaves a trace beside an older bolt, and a dele
   expect(ofWest(await exported(east, "--kind", "order"))).toEqual(ofWest(entries));
   const onDisk = await exported(east, "--from", west.dataDir, "--kind", "order");
   expect(onDisk.map(({ verb }) => verb)).toEqual(["join", "activate"]);
+  const misspelled = await vigocli(east, ["audit", "export", "--from", west.dataDir, "--verb", "drainn"]);
+  expect(misspelled.code).toBe(2);
   const compared = await vigocli(east, ["audit", "verify", "--from", west.dataDir]);
   expect([compared.code, compared.out]).toEqual([1, expect.stringMatching(/east to \d+ +entries are missing/u)]);
 

@@ -12,6 +12,7 @@
  *           -> differs                    -> save its notifications as pending -> change it -> changed
  *           -> an error                   -> failed, and the run goes on
  */
+import { existsSync } from "node:fs";
 import { setImmediate } from "node:timers/promises";
 import type { DryRunResult } from "../../core/fleet-model/dry-run.ts";
 import { dependsOnText, runLimits, type AppliedRun, type ResourceOutcome } from "../../core/fleet-model/run.ts";
@@ -75,6 +76,8 @@ export interface ApplyOptions extends Pick<JobOptions, "uptime"> {
     | null;
   /** Runs programs; by default those of this machine. */
   readonly run?: RunProgram;
+  /** Whether those include a running systemd; by default that is found as in sd_booted(3). */
+  readonly hasSystemd?: boolean;
   /** Called after each resource, with details that are not cut to the size of a run. */
   readonly onResult?: (id: string, result: DryRunResult, detail: string) => void;
 }
@@ -164,7 +167,8 @@ class ApplyRun {
     const unchecked = new UncheckedFiles(tree, options.stateFolder);
     const accounts = new Accounts(run, options);
     const downloads = { folder: options.stateFolder, cancel: options.cancel };
-    this.#ctx = { tree, run, accounts, apt: new Apt(run), catalog, sources, downloads, secrets, unchecked };
+    const { hasSystemd = existsSync("/run/systemd/system") } = options;
+    this.#ctx = { tree, run, hasSystemd, accounts, apt: new Apt(run), catalog, sources, downloads, secrets, unchecked };
     this.#batches = new PackageBatches(this.#ctx, {
       mayGoEarly: async (one) =>
         one.dependsOn.every((id) => this.#results.has(id)) &&

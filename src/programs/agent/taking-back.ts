@@ -75,7 +75,7 @@ export async function takeBack(kept: KeptState, run: UndoingRun): Promise<void> 
   run.refreshes.add([...notified.keys()]);
   if (!isGivenUp) await oweOwnRefreshes(kept, run);
   await restoreTree(left, kept, run, isGivenUp);
-  if (run.ctx.tree.root === null && entries.some(({ path }) => path === fstabPath)) await announceFstab(run.ctx.run);
+  if (run.ctx.tree.root === null && entries.some(({ path }) => path === fstabPath)) await announceFstab(run.ctx);
   const locale = entries.find(({ id }) => id.startsWith("locale "));
   if (locale !== undefined && run.ctx.tree.root === null && !isGivenUp) await restoreLocales(locale, run);
   await applyAll(refreshesNow(notified, own), true);

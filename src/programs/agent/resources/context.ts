@@ -26,6 +26,8 @@ export interface ResourceContext {
   readonly tree: Tree;
   readonly accounts: Accounts;
   readonly run: RunProgram;
+  /** Whether systemd is the init process. */
+  readonly hasSystemd: boolean;
   /** All resources of this machine. */
   readonly catalog: readonly Resource[];
   readonly apt: Apt;

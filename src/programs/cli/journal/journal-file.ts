@@ -96,7 +96,10 @@ export async function verifyFile(session: Session, options: Options): Promise<Om
 }
 
 /** The faults of the chain, which has to end with the head of its database. */
-function breaksIn({ head, records }: JournalFile, nowMs: number): VerdictJson["breaks"][number][] {
+export function breaksIn(
+  { head, records }: Pick<JournalFile, "head" | "records">,
+  nowMs: number,
+): VerdictJson["breaks"][number][] {
   const start = Math.max(0, head.seq - journalLimits.kept);
   const breaks = records
     .filter(({ seq }) => seq > start)

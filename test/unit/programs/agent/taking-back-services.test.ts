@@ -1,21 +1,12 @@
 /** What a revert does to a service, against a stand-in for systemctl. No program is run. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import type { Resource } from "../../../../src/core/policy/resource.ts";
 import type { ApplyOptions } from "../../../../src/programs/agent/apply.ts";
 import type { RunProgram } from "../../../../src/programs/agent/resources/commands/program.ts";
 import { a, applyIn, refreshesInMemory } from "../../../support/apply-catalog.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
-
-vi.mock("node:fs", async (original) => {
-  const fs = await original<{ existsSync: (path: string) => boolean }>();
-  return { ...fs, existsSync: (path: string) => path === "/run/systemd/system" || fs.existsSync(path) };
-});
-vi.mock("node:timers/promises", async (original) => ({
-  ...(await original<object>()),
-  setTimeout: () => Promise.resolve(),
-}));
 
 const enablements: Record<string, string> = {
   enable: "enabled",
@@ -53,13 +44,13 @@ class Machine {
   #apply(resources: readonly Resource[], over: Partial<ApplyOptions>) {
     const run: RunProgram = (words) => Promise.resolve({ type: "exit", code: 0, output: this.#answer(words) });
     this.log = [];
-    return applyIn(null, resources, { ...this.#options, ...over, run });
+    return applyIn(null, resources, { ...this.#options, ...over, run, hasSystemd: true });
   }
 
   #answer([program, query, verb = ""]: readonly string[]): string {
     if (query === "is-enabled") return this.#enablement;
     const load = this.#enablement === "masked" ? "masked" : "loaded";
-    if (query === "show") return `LoadState=${load}\nActiveState=${this.state}\nCanReload=yes\n`;
+    if (query === "show") return `LoadState=${load}\nActiveState=${this.state}\nType=notify\nCanReload=yes\n`;
     if (program === "/bin/sh") this.log.push("command");
     this.#enablement = enablements[verb] ?? this.#enablement;
     if (verb === "stop") this.state = "inactive";

@@ -1,24 +1,12 @@
 /** Following and exporting journals. */
-import { join } from "node:path";
-import { expect, test, vi } from "vitest";
-import type * as Sqlite from "../../../../src/adapters/sqlite/store.ts";
+import { expect, test } from "vitest";
 import { required } from "../../../../src/core/kernel/assert.ts";
 import { chainEntry, entryOf } from "../../../../src/core/protocol/journal-chain.ts";
 import { emptyHead } from "../../../../src/core/protocol/journal.ts";
 import type { AnswerJson } from "../../../../src/programs/admin-api/verbs.ts";
 import { ClientRefused } from "../../../../src/programs/admin-api/client.ts";
 import { east, json, runAt } from "../../../support/cli-world.ts";
-import { openDatabaseAt } from "../../../support/store-disks.ts";
-import { tempFolder } from "../../../support/temp-folder.ts";
-
-// Not every supported Node can start the thread of a database from its sources.
-vi.mock("../../../../src/adapters/sqlite/store.ts", async (original) => {
-  const real = await original<typeof Sqlite>();
-  const { startTypescriptThread: startThread } = await import("../../../support/typescript-thread.ts");
-  const openSqliteStore: typeof real.openSqliteStore = (path, options) =>
-    real.openSqliteStore(path, { ...options, startThread });
-  return { ...real, openSqliteStore };
-});
+import { breaksIn } from "../../../../src/programs/cli/journal/journal-file.ts";
 
 function page(numbers: readonly number[], follow: string, next: string | null = null): AnswerJson {
   const entries = numbers.map((seq) => {
@@ -77,21 +65,15 @@ test.each([
 });
 
 test.each([
-  [2, 0, "intact"],
-  [1, 1, "shortened: it had reached entry 2"],
-  [0, 1, "shortened: it had reached entry 2"],
-])("JO-9 a file that has %i of its 2 entries is verified with exit code %i", async (count, code, says) => {
+  [2, []],
+  [1, ["shortened"]],
+  [0, ["shortened"]],
+])("JO-9 a file that has %i of its 2 entries has the breaks %j", (count, faults) => {
   const draft = { kind: "event", verb: "seen", detail: "" } as const;
   const first = chainEntry(emptyHead, draft, 1);
   const last = chainEntry(first, draft, 2);
-  const path = join(tempFolder(), `${east}.db`);
-  const { store, close } = await openDatabaseAt(path);
-  const writes = [first, last].slice(0, count).map((record) => ({ type: "journal", record, forgetUpTo: 0 }) as const);
-  const head = { type: "setting", name: "journal-head", value: `2 ${last.hash}` } as const;
-  await new Promise((done) => store.commit([...writes, head], done));
-  await close();
-  const outcome = await runAt(`audit verify --from ${path}`, () => page([], "a"));
-  expect([outcome.code, outcome.out]).toEqual([code, expect.stringContaining(says)]);
+  const breaks = breaksIn({ head: last, records: [first, last].slice(0, count) }, 3);
+  expect(breaks.map(({ fault }) => fault)).toEqual(faults);
 });
 
 test("CSV marks the entries that a restore has erased", async () => {
@@ -101,11 +83,4 @@ test("CSV marks the entries that a restore has erased", async () => {
   const { out } = await runAt("audit export --format csv", () => ({ ...given, entries }));
   const lines = out.replaceAll('"', "").trimEnd().split("\r\n");
   expect(lines.map((line) => line.includes("(superseded)"))).toEqual([false, true, false]);
-});
-
-test("an export from a file refuses a misspelled verb", async () => {
-  const path = join(tempFolder(), `${east}.db`);
-  await (await openDatabaseAt(path)).close();
-  const { code, err } = await runAt(`audit export --from ${path} --verb drainn`, () => page([], "a"));
-  expect([code, err]).toEqual([2, expect.stringContaining("Did you mean drain?")]);
 });

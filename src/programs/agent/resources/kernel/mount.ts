@@ -65,7 +65,7 @@ export async function checkMount(resource: MountResource, ctx: ResourceContext):
       // A mount may take minutes, in which others may have edited the file.
       const fresh = fstabEntry(path, ctx).store(wanted);
       if (fresh.type === "differs") await fresh.apply();
-      if (ctx.tree.root === null) await announceFstab(ctx.run);
+      if (ctx.tree.root === null) await announceFstab(ctx);
     },
   };
 }

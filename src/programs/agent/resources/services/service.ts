@@ -3,7 +3,6 @@
  * watches the unit for a few seconds, to catch a crash. A restart or stop of the agent's own unit is deferred until the
  * run is reported. systemd-unit.ts reads the state of units.
  */
-import { existsSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
 import type { ErrorCode } from "../../../../core/kernel/errors/catalog.ts";
 import type { ServiceResource } from "../../../../core/policy/resource.ts";
@@ -15,8 +14,6 @@ import { isMaskedByName, loadUnit, rememberDone, type Unit } from "./systemd-uni
 import { ok, type CheckResult, type ResourceContext } from "../context.ts";
 import { serviceName } from "../../../../core/policy/kinds/system.ts";
 
-/** Exists while systemd is the init process, see sd_booted(3). */
-const booted = "/run/systemd/system";
 const queryTimeoutS = 30;
 /**
  * Bounds the wait for one-shot units and for a systemd that does not answer. Other units have timeouts of their own.
@@ -225,7 +222,7 @@ function requireManager({ name }: ServiceResource, ctx: ResourceContext): void {
   if (ctx.tree.root !== null) {
     throw refusal("SERVICE_IN_ROOT", "Services belong to the whole machine; they cannot be managed with --root.");
   }
-  if (!existsSync(booted)) {
+  if (!ctx.hasSystemd) {
     throw refusal("NO_SYSTEMD", "This machine is not run by systemd; services can be managed under systemd only.");
   }
 }
