@@ -26,7 +26,7 @@ export function missedPublishes(
   const fixes = Array.from({ length: random.between(0, 2) }, (): TimedEvent => {
     const atMs = random.between(takenMs + 500, backMs);
     const unchanged = { do: "publish", on: heir, says: `at ${momentText(nowMs)} on ${publisher}` } as const;
-    return random.percent(25) ? { atMs, event: unchanged } : publish(heir, atMs);
+    return random.percent(40) ? { atMs, event: unchanged } : publish(heir, atMs);
   });
   const returned: TimedEvent = {
     atMs: random.pick([backMs + random.between(500, 5_000), faultsEndMs + 25_000]),

@@ -79,7 +79,7 @@ export const policyTheme: Theme = (context) => {
   // What a rollback has withdrawn is known best before the faults begin.
   const early = random.percent(30) ? broughtBack({ ...context, nowMs: context.nowMs - 20_000 }) : null;
   const groups = early === null ? [] : [early];
-  if (world.shape !== "spanner" || !random.percent(15)) return { groups, events };
+  if (world.shape !== "spanner" || !random.percent(15)) return { groups, events, epilogues: [missed] };
   const choosy = random.pick(actors.others(actors.anchor));
   const accept = actors.others(choosy).flatMap((one) => (one === actors.anchor || random.percent(30) ? one.name : []));
   groups.push(...choosyMoves(context, choosy.name, accept));

@@ -817,7 +817,7 @@ subtle:
     replace: isUnsettledTakeover(world)) return true;
     with: false) return true;
 
-# The last draw by someone who had read neither oracles nor this file, two for each promise.
+# Drawn without a look at the oracles or this file, two for each promise.
 blind:
   dry-revoke-marks-token:
     bug: "P1: after a dry run of `envoys token revoke` the token is listed as revoked, and after the next token write and a restart it admits nobody."
@@ -1050,3 +1050,96 @@ rollouts:
     in: src/core/rooms/rollouts/judging.ts
     replace: known === undefined && offer.step !== "record" &&
     with: known === undefined &&
+
+# Drawn in the same way as `blind`, with rollouts, the guard and freezes as well.
+drawn:
+  dry-upgrade-is-recorded:
+    bug: "P1: A dry run of an agent upgrade is recorded as started, so the real order that follows never reaches the agent."
+    in: src/core/rooms/upgrades/upgrades.ts
+    replace: "if (order.dryRun) return upgrade;"
+    with: "this.#upgrades.set(envoy, upgrade); if (order.dryRun) return upgrade;"
+  dry-halt-skips-write-check:
+    bug: "P1: A dry run of a rollout halt, resume or skip succeeds on a bolt that cannot write and refuses the real order."
+    in: src/core/rooms/rollouts/orders.ts
+    replace: "const noWrites = isNew ?"
+    with: "const noWrites = isNew && !order.dryRun ?"
+  second-pin-is-not-written:
+    bug: "P2: Pinning a pinned hostname to another bolt is confirmed, but the old pin stays."
+    in: src/core/rooms/membership/claim.ts
+    replace: "current !== undefined && current.bolt === bolt"
+    with: "current !== undefined && bolt !== null"
+  machine-diff-prefers-defaults:
+    bug: "P2: The report of what a version changed for a machine lets crate defaults override its line's values, and misses changes to them."
+    in: src/core/policy/machine-changes.ts
+    replace: "[...crate.variables, ...line.variables]"
+    with: "[...line.variables, ...crate.variables]"
+  strict-comparison-takes-equal:
+    bug: "P3: A condition with < or > holds for equal values, so a run applies a resource whose condition is false."
+    in: src/core/policy/conditions/truth.ts
+    replace: 'order === 0 ? test.type.endsWith("=") : test.type'
+    with: "order === 0 || test.type"
+  quiet-run-of-new-catalog-unreported:
+    bug: "P4: A run of a new catalog that changes nothing is not reported, so the machine stays pending."
+    in: src/core/agent/work.ts
+    replace: "a.fingerprint !== b.fingerprint || a.error !== b.error"
+    with: "a.error !== b.error"
+  failure-dated-by-example:
+    bug: "P4: A resource that fails on several machines is dated by the machine with the newest run instead of the earliest failure."
+    in: src/core/rooms/query/failure-tally.ts
+    replace: "...(order < 0 ? row : before).since"
+    with: "...example.since"
+  descending-cursor-ties-ascend:
+    bug: "P5: Later pages of a descending list that is not sorted by hostname repeat or skip machines with the cursor's value."
+    in: src/core/rooms/query/envoy-scan.ts
+    replace: "comparePositions(positionOf(row, sort), after, descending) > 0"
+    with: "compareKeys(row, after) > 0"
+  bound-invite-never-expires:
+    bug: "P6: A key-bound invite admits its server after it has expired."
+    in: src/core/rooms/membership/claim-check.ts
+    replace: "if (world.wallMs >= invite.expiresMs)"
+    with: "if (invite.bound === null && world.wallMs >= invite.expiresMs)"
+  only-first-pattern-checked:
+    bug: "P8: Only the first new pattern of a join or reload is checked for overlap."
+    in: src/core/roster/routing.ts
+    replace: "if (found !== undefined) return { ...found, pattern: text };"
+    with: "return found && { ...found, pattern: text };"
+  machine-search-misses-patterns:
+    bug: "P9: A search of the audit log by machine misses pushes and freezes whose pattern matches it."
+    in: src/core/rooms/journal/search.ts
+    replace: '''["pattern",'', ...verbs, cutEnd]'
+    with: "...verbs, cutEnd]"
+  disk-recovery-is-not-told:
+    bug: "P10: A bolt does not tell its peers that its disk is well again, so their check of it keeps warning."
+    in: src/core/rooms/gossip/disk-reports.ts
+    replace: "if (disk.join() ==="
+    with: "if (disk.length === 0 || disk.join() ==="
+  tolerance-counts-per-bolt:
+    bug: "R1: The tolerance of a wave applies to each bolt separately, so failures spread over several bolts do not halt the rollout."
+    in: src/core/rooms/rollouts/gate.ts
+    replace: "sum + (waves[wave]?.troubled ?? 0)"
+    with: "Math.max(sum, waves[wave]?.troubled ?? 0)"
+  resume-excuses-last-halt-only:
+    bug: "R2: Only the machines of the last resumed halt are excused, so those of earlier halts halt the rollout again."
+    in: src/core/rooms/rollout-acts.ts
+    replace: "resumed.flatMap((halt) => halt.machines)"
+    with: "resumed.at(-1)?.machines ?? []"
+  failing-machine-halts-by-silence:
+    bug: "R3: A machine that was already failing halts the rollout if it goes offline after getting the version."
+    in: src/core/rooms/rollouts/judging.ts
+    replace: 'if (watch.before === "failing" || (watch.trouble'
+    with: 'if ((watch.before === "failing" && trouble !== "silent") || (watch.trouble'
+  replaced-candidate-returns-to-base:
+    bug: "R4: When a staged publish replaces an unfinished one, machines with the earlier candidate return to the base until their wave."
+    in: src/core/rooms/rollouts/offer.ts
+    replace: "return isAbove(held, base, scene);"
+    with: "return isAbove(held, scene.rollout.candidate, scene);"
+  guard-trusts-old-connection:
+    bug: "P3 (guard): The agent keeps its connection after a guarded run, so a version that blocks only new connections counts as proven."
+    in: src/core/agent/guard.ts
+    replace: "this.saved = { ...this.saved, phase: \"applied\" };\n      this.#isConnectionNew = false;"
+    with: 'this.saved = { ...this.saved, phase: "applied" };'
+  pause-outlasts-its-end:
+    bug: "P2 (freezes and holds): A timed freeze or hold stays in force past its end if the newest one lasts longer."
+    in: src/core/rooms/pauses/standing.ts
+    replace: "this.#untilMs = Math.min(this.#untilMs, endMs);"
+    with: "this.#untilMs = endMs;"

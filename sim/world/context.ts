@@ -66,6 +66,7 @@ export type AgentAct =
   | "starts"
   | "starts to enroll"
   | "asks"
+  | "disconnects"
   | "is answered"
   | "applies"
   | "has applied"

@@ -406,6 +406,10 @@ export class SimEnvoy implements AgentPorts {
     loop.schedule(atMs * 1_000, events.agentDue, this.site, nobody, this);
   }
 
+  disconnect(): void {
+    this.#context.onAgent(this, "disconnects");
+  }
+
   note(): void {}
 
   onPolicyRefused(): void {}

@@ -190,6 +190,24 @@ const failing: EventGenerator = (context) => {
   ];
 };
 
+/** A resource fails on one new machine, and later on another as well. */
+const failureSpreads: EventGenerator = (context) => {
+  const { actors, random, world, nowMs } = context;
+  const stepMs = 2 * world.checkinMs;
+  const until = momentText(nowMs + 4 * stepMs + 25_000);
+  const begun = [0, 1].flatMap((number) => {
+    const on = random.pick(actors.members()).name;
+    const hostname = `ailing${number}.${on}.example.com`;
+    const fault = { fault: "resource-fails", envoys: hostname, resource: "file /etc/scenario", until } as const;
+    return [
+      { atMs: nowMs, event: { do: "enrol", on, hostname } as const },
+      { atMs: nowMs + (number + 1) * stepMs, event: fault },
+    ];
+  });
+  const askedMs = nowMs + 3 * stepMs;
+  return [...begun, ...asking({ ...context, nowMs: askedMs, faultsEndMs: askedMs + 25_000 }, [failures], 25_000)];
+};
+
 /** Somebody edits machines again and again, so that they diverge. */
 const drifting: EventGenerator = (context) => {
   if (context.actors.envoys.size === 0) return null;
@@ -314,5 +332,6 @@ export const readsTheme: Theme = (context) => {
       ...(random.percent(40) ? [tampered] : []),
       ...(random.percent(10) ? [clockAhead] : []),
     ],
+    epilogues: [failureSpreads],
   };
 };

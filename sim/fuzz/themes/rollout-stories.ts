@@ -99,17 +99,46 @@ const inherited: Story = (stage) => {
   ];
 };
 
-/** A machine was failing before, and may go on to a bolt that has not seen that. */
-const failingBefore: Story = ({ random, first, home, other, publish, when }) => [
-  [when(-4), { fault: "resource-fails", envoys: first, resource: "package nginx", until: momentText(when(15)) }],
-  [when(0), publish],
-  [
-    when(0, 2),
-    random.percent(30)
-      ? { fault: "restart", bolt: home }
-      : { do: "reassign", on: home, envoy: first, from: home, to: other() },
-  ],
-];
+/** A machine was failing before. It falls silent, or goes on to a process that has not seen it fail. */
+const failingBefore: Story = (stage) => {
+  const { random, versions, first, home, other, publish, when } = stage;
+  const failing = {
+    fault: "resource-fails",
+    envoys: first,
+    resource: "package nginx",
+    until: momentText(when(15)),
+  } as const;
+  // Nobody waits for this machine, so the others have to keep the rollout going.
+  const plan = { ...publish.plan, bake: momentText(4 * versions.checkinMs) };
+  if (random.percent(35))
+    return [
+      [when(-5.5), failing],
+      [when(0), { ...harming(stage, "cuts-off", 0), plan }],
+    ];
+  return [
+    [when(-5.5), failing],
+    [when(0), { ...publish, plan }],
+    [
+      when(0, 2),
+      random.percent(30)
+        ? { fault: "restart", bolt: home }
+        : { do: "reassign", on: home, envoy: first, from: home, to: other() },
+    ],
+  ];
+};
+
+/** The first wave has a harmed machine at each of two bolts, and the plan tolerates one of them or both. */
+const toleranceShared: Story = (stage) => {
+  const { random, versions, first, home, other, publish, when } = stage;
+  const on = other();
+  const both = first.replace(`.${home}.`, ".*.");
+  const plan = { waves: [{ match: [both] }, ...publish.plan.waves.slice(1)], tolerate: random.pick([1, "50%", 2]) };
+  const harm = versions.harm(stage, { after: "0s", envoys: both });
+  return [
+    [when(-5.5), { do: "enrol", on, envoys: 1, hostname: both.replace("*", on) }],
+    [when(0), { ...publish, plan, harm }],
+  ];
+};
 
 /** A machine is switched off for a while during its bake. */
 const silentForAWhile: Story = ({ first, publish, when }) => [
@@ -248,6 +277,8 @@ const stories: readonly Story[] = [
   giverLost,
   inherited,
   failingBefore,
+  failingBefore,
+  toleranceShared,
   silentForAWhile,
   canaryGone,
   haltBesideFinish,

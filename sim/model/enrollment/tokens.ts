@@ -223,7 +223,12 @@ export class Tokens {
     const [first, second] = machines.takeOutsOf(machine);
     if (first?.answer?.type !== "taken-out" || first.answer.kind !== "remove" || first.answer.missing.length > 0)
       return false;
-    if (mayBeCut(scene) || scene.history.rewinds.length > 0 || token.signed.message.count > exactUsesMax) return false;
+    const { rewinds, requests } = scene.history;
+    const mayBeUndone = requests.some(
+      ({ request, sentUs }) => request.type === "removals-undo" && sentUs > first.sentUs,
+    );
+    const mayBeForgotten = rewinds.some(({ atUs }) => atUs > token.order.sentUs);
+    if (mayBeUndone || mayBeForgotten || token.signed.message.count > exactUsesMax) return false;
     const timesOf = ({ uses }: Token): number[] => uses.flatMap((use) => (use.machine === machine ? use.atUs : []));
     const isBetween = (atUs: number): boolean => atUs > (first.answeredUs ?? 0) && atUs < (second?.sentUs ?? 0);
     return (

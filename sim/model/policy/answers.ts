@@ -115,19 +115,19 @@ export class Answers implements Judge {
     if (answer.isNew && before !== null && answer.version <= before.version && !this.#mayBeOutside(to, before))
       return "gives a new version an old number";
     if (request.after !== undefined && request.after !== (before?.tree ?? "")) return "follows an outdated preview";
-    const old = publications.contentOf(before?.tree ?? null);
-    // What a publish is compared with is certain only if no other version can have come while it was under way.
-    if (content === null || (before !== null && old === null) || !this.#isAlone(sent)) return null;
-    // The live bytes make a new version where that settles a conflict, or brings them to machines or bolts.
     const isLive = answer.tree === before?.tree;
-    const isUnshared = before?.row === null && (to.config.mode === "spanner" || to.config.peers !== undefined);
-    // They have to after a takeover that the live version knows nothing of, since the dead bolt may have a later one.
     const fences = this.#scene.history.requests.filter(
       (one) =>
         /^(?:takeover|promote)$/u.test(one.request.type) && !isDryRun(one.request) && outcomeOf(one) !== "refused",
     );
-    if (isLive && !answer.isNew && content.plan === undefined && this.#isFirstAfter(sent, fences))
+    // After a takeover that the live version knows nothing of, the dead bolt may have a later one.
+    if (isLive && !answer.isNew && content !== null && content.plan === undefined && this.#isFirstAfter(sent, fences))
       return "leaves the last word to a bolt that was declared dead";
+    const old = publications.contentOf(before?.tree ?? null);
+    // What a publish is compared with is certain only if no other version can have come while it was under way.
+    if (content === null || (before !== null && old === null) || !this.#isAlone(sent)) return null;
+    // The live bytes make a new version where that settles a conflict, or brings them to machines or bolts.
+    const isUnshared = before?.row === null && (to.config.mode === "spanner" || to.config.peers !== undefined);
     // They also do to skip their plan, or to get other canaries.
     const mayRepeat =
       isUnshared ||
@@ -287,16 +287,25 @@ export class Answers implements Judge {
     return own !== undefined && isDue ? `is ${code} for a version that this bolt has confirmed` : null;
   }
 
-  /** Whether the one takeover so far was confirmed by this bolt and stands, and nothing was published since. */
-  #isFirstAfter(sent: SentRequest, [fence, ...others]: readonly SentRequest[]): boolean {
-    const { to, sentUs } = sent;
-    if (fence?.to !== to || others.length > 0 || (fence.answeredUs ?? Infinity) >= sentUs || to.build.isEarlier)
+  /** Whether this bolt has declared another dead, and every order that may have done so came after the live version. */
+  #isFirstAfter(sent: SentRequest, fences: readonly SentRequest[]): boolean {
+    const { all, servedBefore } = this.#publications;
+    const row = servedBefore.get(sent)?.row ?? null;
+    const liveUs = all.find(({ answer }) => answer?.row === row)?.sent.answeredUs ?? null;
+    if (row === null || liveUs === null || sent.to.build.isEarlier || sent.to.status()?.policy?.row !== row)
       return false;
-    const stands = to.status()?.bolts.some(({ id, marks }) => id !== to.id && marks.includes("fenced")) === true;
-    return (
-      stands &&
-      this.#publications.all.every((one) => one.sent === sent || (one.sent.answeredUs ?? Infinity) < fence.sentUs)
+    const isLater = (bolt: string): boolean =>
+      fences.every(
+        ({ answer, sentUs }) => sentUs > liveUs || (answer !== null && "target" in answer && answer.target !== bolt),
+      );
+    const shown =
+      sent.to.status()?.bolts.filter(({ marks }) => marks.includes("fenced") && !marks.includes("orphaned")) ?? [];
+    const dead = fences.flatMap(({ to, answer, answeredUs }) =>
+      to === sent.to && answer !== null && "target" in answer && (answeredUs ?? Infinity) < sent.sentUs
+        ? answer.target
+        : [],
     );
+    return shown.some(({ id }) => id !== sent.to.id && dead.includes(id) && isLater(id));
   }
 
   /** Whether the live version was published by a bolt that showed the one takeover so far. */

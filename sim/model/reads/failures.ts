@@ -81,8 +81,12 @@ function judgeFailures(evidence: Evidence, reading: ReadingOf<"run-failures", "r
     if (series === null) continue;
     judgeReason(evidence, series, failure, reading, fail);
     if (envoys === 1) judgeSince(evidence, series, failure, reading, fail);
-    else if (mustKnowStart(evidence, series, reading) && (series.runs[0]?.startedMs ?? 0) < sinceMs)
-      fail("dates a failure later than it began");
+    const isEarlier = (one: Series | null): boolean =>
+      one !== null && (one.runs[0]?.startedMs ?? Infinity) < sinceMs && mustKnowStart(evidence, one, reading);
+    const earlier = bounds(({ machine, run }) =>
+      run ? isEarlier(seriesOf(evidence, { envoy: machine.agent.id, number: run.number }, resource)) : false,
+    );
+    if (isEarlier(series) || (!more && earlier.least > 0)) fail("dates a failure later than it began");
   }
 }
 
@@ -131,7 +135,8 @@ function judgeReason(
 function mustKnowStart({ scene, weather }: Evidence, { machine, isWhole }: Series, { fromUs, toUs }: Span): boolean {
   const { stays, enrolledUs } = machine;
   const [first] = stays;
-  if (!isWhole || first === undefined || scene.history.rewinds.length > 0 || weather.had(/^clone|thief/u)) return false;
+  const mayBeForgotten = scene.history.rewinds.some(({ atUs }) => atUs >= machine.knownUs);
+  if (!isWhole || first === undefined || mayBeForgotten || weather.had(/^clone|thief/u)) return false;
   if (stays.length === 1) return true;
   const isSettled = (stays.at(-1)?.fromUs ?? 0) < fromUs - 20_000_000 && enrolledUs <= first.fromUs;
   const wasParted = scene.history.requests.some(({ request }) => /^(?:remove|leave)$/u.test(request.type));

@@ -67,6 +67,10 @@ class Watched {
   isRefusing = false;
   /** Whether its last run of the catalog that it holds had a `health` resource that did not hold. */
   isUnhealthy = false;
+  /** The check-ins on a connection from before its last guarded change; null if it has no such connection. */
+  oldCheckIns: number | null = null;
+  /** Whether its present run makes such a change. */
+  isChanging = false;
 }
 
 export class Guards implements Judge {
@@ -92,12 +96,29 @@ export class Guards implements Judge {
     this.#watched.set(course, watched);
     const { nowUs } = this.#around;
     if (act === "starts") watched.startedUs = nowUs;
+    this.#judgeConnection(course, watched, act, message);
     if (act === "is answered") Object.assign(watched, { heardUs: nowUs, trials: 0 });
     if (act === "is restored" && watched.spell !== null) watched.spell.mayBeOver = true;
     if (act !== "asks" || message?.type !== "check-in") return;
     const wasRefusing = watched.isRefusing;
     watched.isRefusing = message.isTakenBack === true;
     if (watched.isRefusing && !wasRefusing && this.#isPlain(course)) this.#judgeBlame(course, watched);
+  }
+
+  /** A closed firewall may spare an open connection, so only a new one proves that a change has not cut the machine off. */
+  #judgeConnection(course: Course, watched: Watched, act: AgentAct, message?: AgentRequest | AgentReply): void {
+    if (act === "starts" || act === "disconnects" || message?.type === "policy") watched.oldCheckIns = null;
+    if (act === "has applied" && watched.isChanging) watched.oldCheckIns ??= 0;
+    if (act === "applies" || act === "cuts its run short" || message?.type === "policy") watched.isChanging = false;
+    // One check-in may have been under way when the run ended.
+    if (
+      watched.oldCheckIns !== null &&
+      message?.type === "same" &&
+      message.guard !== undefined &&
+      ++watched.oldCheckIns === 2 &&
+      this.#isPlain(course)
+    )
+      this.#scene.fail("R1", null, `${course.hostname} keeps its connection after a guarded change`);
   }
 
   /** The guard ends when a bolt says that the version is finished. One that has not heard of the version cannot. */
@@ -134,6 +155,10 @@ export class Guards implements Judge {
     }
     watched.back = null;
     watched.isUnhealthy = outcomes.some(({ id }) => id.startsWith("health "));
+    const isWatched =
+      ["new", "applied", "proven"].includes(envoy.work?.guard?.phase ?? "") &&
+      envoy.work?.policy?.catalog?.fingerprint === fingerprint;
+    watched.isChanging = counts.changed > 0 && isWatched && !watched.isUnhealthy;
     const key = course.stints.at(-1)?.giving?.staged?.key;
     const rollout = key === undefined ? undefined : this.#rollouts.all().find(({ served }) => keyOf(served) === key);
     if (rollout === undefined || rollout.changes(course) === false) {

@@ -93,7 +93,8 @@ export class Halts implements RolloutJudge {
       if (shown.sinceUs > nowUs - withinUs || giving?.by !== server || giving.staged === null) continue;
       if (envoy.placement()?.owner !== server.id || rollout.plan.tolerate.amount > 0 || rollout.mayBeHeld(course))
         continue;
-      if (this.#counts(rollout, course) && !rollout.mayBeExcused(course) && this.#scene.history.rewinds.length === 0)
+      const isRemembered = this.#scene.history.rewinds.every(({ atUs }) => atUs < giving.atUs);
+      if (this.#counts(rollout, course) && !rollout.mayBeExcused(course) && isRemembered)
         this.#scene.fail(
           "R1",
           server,
