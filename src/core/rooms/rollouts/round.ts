@@ -118,7 +118,8 @@ function setOwn(scene: Scene, { of, passed }: SavedProgress, tally: Tally): void
     settled: gone.length === 0 ? 0 : Math.min(passed, lowestBaking(tally), ...missing),
     waves: tally.waves,
     keeping: tally.keeping,
-    ...(tally.frozen.has(Math.min(passed, rollout.lastWave)) && { isFrozen: true }),
+    // A canary keeps its turn even if it was off when this bolt closed the wave.
+    ...(Math.min(...tally.frozen) <= passed && { isFrozen: true }),
     ...(ignoresOrder(scene, passed) && { ignoresOrder: true }),
     canaries: rollout.version.stage.canaries.flatMap((hostname, at) => {
       const state = tally.canaries.get(hostname);

@@ -41,8 +41,10 @@ const firstReport = { heartbeats: 2, moreUs: 10 * secondUs } as const;
 export function briefOf(scene: Scene): RolloutBrief {
   const { rollout, orders, world } = scene;
   const unfit = canariesOf(scene).filter(({ state }) => state === "unfit");
-  const overdue = heededBolts(scene).flatMap((bolt) => progressOf(scene, bolt)?.overdue ?? []);
   const holding = holdingBolts(scene);
+  // A bolt that was declared dead may live on, and hold the rollout like any other.
+  const current = [...new Set([...heededBolts(scene), ...holding.filter((bolt) => isReporting(scene, bolt))])];
+  const overdue = current.flatMap((bolt) => progressOf(scene, bolt)?.overdue ?? []);
   const others = holding.filter((bolt) => bolt !== world.self);
   const { state } = scene.room;
   const blocked = holding.filter((bolt) =>
@@ -64,7 +66,7 @@ export function briefOf(scene: Scene): RolloutBrief {
       world,
     ).slice(0, namedMax),
     unfitCanaries: unfit.map(({ hostname }) => hostname),
-    ...holdingFreezes(scene),
+    ...holdingFreezes(scene, current),
     ...(ignoring.length > 0 && { ignoredOn: namesOf(ignoring, world).slice(0, namedMax) }),
     ...(blocked.length > 0 && { blockedOn: namesOf(blocked, world).slice(0, namedMax) }),
     ...(overdue.length > 0 && { overdue: overdue.toSorted().slice(0, namedMax) }),
@@ -72,9 +74,9 @@ export function briefOf(scene: Scene): RolloutBrief {
 }
 
 /** A freeze that has ended here lasts at a bolt whose clock is behind, or that does not accept the order to end it. */
-function holdingFreezes(scene: Scene): Pick<RolloutBrief, "frozenBy" | "frozenOn"> {
+function holdingFreezes(scene: Scene, bolts: readonly BoltId[]): Pick<RolloutBrief, "frozenBy" | "frozenOn"> {
   const { rollout, world } = scene;
-  const frozen = heededBolts(scene).filter((bolt) => progressOf(scene, bolt)?.isFrozen === true);
+  const frozen = bolts.filter((bolt) => progressOf(scene, bolt)?.isFrozen === true);
   if (frozen.length === 0) return {};
   const freezes = world.pauses().freezes();
   const frozenBy = freezes.map(({ id }) => id).filter((id) => !rollout.leavesOut(id));
