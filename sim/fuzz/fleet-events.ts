@@ -166,22 +166,25 @@ const slowMoves: EventGenerator = (context) => {
   ];
 };
 
-/** The bolt that a drain names goes away halfway, and a third bolt could take the rest. */
+/** The bolt that a drain names goes away halfway, and a third bolt could take the rest. A machine may be off. */
 const targetAway: EventGenerator = ({ actors, random, nowMs }) => {
   const source = random.pick(actors.members());
   const { name: bolt } = source;
   const { name: to } = random.pick(actors.others(source));
   if (actors.members().length < 3) return null;
   const until = momentText(nowMs + 20_000);
+  const isLeftWaiting = random.percent(40);
+  const off = { fault: "agent-crash", envoys: `at${nowMs}-1.*`, until } as const;
   const away = random.pick<EventInput>([
     { fault: random.pick(["crash", "stop"] as const), bolt: to, until },
     { fault: "partition", groups: [[bolt], [to]], until },
   ]);
   return [
     { atMs: nowMs, event: { do: "enrol", on: bolt, envoys: 3, hostname: `at${nowMs}-{n}.${bolt}.example.com` } },
-    { atMs: nowMs + 3_000, event: { do: "drain", on: bolt, bolt, to, rate: 1 } },
+    ...(isLeftWaiting ? [{ atMs: nowMs + 2_900, event: off }] : []),
+    { atMs: nowMs + 3_000, event: { do: "drain", on: bolt, bolt, to, rate: isLeftWaiting ? 50 : 1 } },
     { atMs: nowMs + random.between(3_100, 5_000), event: away },
-    { atMs: nowMs + 20_000, event: { do: "drain-status", on: bolt, bolt } },
+    ...[15_000, 20_000].map((ms) => ({ atMs: nowMs + ms, event: { do: "drain-status", on: bolt, bolt } as const })),
   ];
 };
 

@@ -144,8 +144,9 @@ export function generateScenario(about: Topic, seed: number): GeneratedScenario 
   const planned = [...plans.flatMap((plan) => plan.groups ?? []), ...drawEvents(lists, context)];
   const careless = carelessOrders(planned, random.pick([0, 0, 15, 50]), context);
   const activates = random.percent(60);
-  const groups = withDryRuns([...first, ...planned, ...careless], random);
+  const before = withDryRuns([...first, ...planned, ...careless], random);
   const teller = plans.slice(0, own.length).find(({ epilogues }) => epilogues !== undefined);
+  const groups = [...before, ...(teller === undefined ? [] : drawEpilogues(teller, before, context))];
   return {
     about,
     seed,
@@ -156,7 +157,7 @@ export function generateScenario(about: Topic, seed: number): GeneratedScenario 
     runSettings: [...runSettings, ...plans.flatMap((plan) => plan.run ?? [])],
     faultsMs: [beginMs, faultsEndMs],
     activates,
-    eventGroups: [...groups, ...(teller === undefined ? [] : drawEpilogues(teller, groups, context))],
+    eventGroups: groups,
   };
 }
 

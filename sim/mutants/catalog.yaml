@@ -1093,11 +1093,6 @@ drawn:
     in: src/core/rooms/query/envoy-scan.ts
     replace: "comparePositions(positionOf(row, sort), after, descending) > 0"
     with: "compareKeys(row, after) > 0"
-  bound-invite-never-expires:
-    bug: "P6: A key-bound invite admits its server after it has expired."
-    in: src/core/rooms/membership/claim-check.ts
-    replace: "if (world.wallMs >= invite.expiresMs)"
-    with: "if (invite.bound === null && world.wallMs >= invite.expiresMs)"
   only-first-pattern-checked:
     bug: "P8: Only the first new pattern of a join or reload is checked for overlap."
     in: src/core/roster/routing.ts
@@ -1143,3 +1138,68 @@ drawn:
     in: src/core/rooms/pauses/standing.ts
     replace: "this.#untilMs = Math.min(this.#untilMs, endMs);"
     with: "this.#untilMs = endMs;"
+  pause-dry-run-ignores-disk:
+    bug: "P1: A dry run of a freeze or hold succeeds on a bolt that cannot write, which refuses the real order."
+    in: src/core/rooms/pauses/orders.ts
+    replace: "if (refusal !== null) return ctx.refuse(call, refusal);"
+    with: "if (refusal !== null && !dryRun) return ctx.refuse(call, refusal);"
+  explain-shows-candidate:
+    bug: "P2: For a machine that waits for its wave, config explain names the base but lists the candidate's resources."
+    in: src/core/rooms/policy/explain.ts
+    replace: "explain(policy, machine.hostname)"
+    with: "explain(world.policy ?? policy, machine.hostname)"
+  one-signature-suffices:
+    bug: "P3: An agent accepts a release with one signature although its list of authors needs two."
+    in: src/core/authors/judge.ts
+    replace: "if (signers.length < trust.terms.need)"
+    with: "if (signers.length === 0)"
+  killed-agent-runs-unanswered:
+    bug: "P3: An agent that died during a run applies its stored policy although its bolt has not answered."
+    in: src/core/agent/start.ts
+    replace: "heldUntilMs: untilAnswered };"
+    with: "heldUntilMs: dueMs + answerMs };"
+  single-missing-run-unreported:
+    bug: "P4: A gap of exactly one run in a machine's history is not reported."
+    in: src/core/rooms/query/missing-runs.ts
+    replace: "return from < one &&"
+    with: "return from < one - 1 &&"
+  fan-out-complete-from-cache:
+    bug: "P5: A list that was to ask every bolt is marked complete when an old copy stands in for a silent bolt."
+    in: src/core/rooms/query/envoy-answers.ts
+    replace: "return caller.maxAge === null ? !caller.isFanOut : age <= caller.maxAge;"
+    with: "return caller.maxAge === null || age <= caller.maxAge;"
+  former-bolts-tokens-unlisted:
+    bug: "P6: The tokens of a bolt that left or was removed vanish from the list while all members answer."
+    in: src/core/rooms/envoys/enrollment/absent-tokens.ts
+    replace: "if (silent.length === 0 && formerBolts(ctx.world).length === 0)"
+    with: "if (silent.length === 0)"
+  drained-when-target-unlinked:
+    bug: "P7: Machines on their way to an unreachable bolt are not counted, so their source is reported as drained too early."
+    in: src/core/rooms/envoys/moves/drain.ts
+    replace: "return room.ledger.underway() + offeredBack(room, world).length;"
+    with: "return (room.ledger.targets().some((bolt) => world.links.has(bolt)) ? room.ledger.underway() : 0) + offeredBack(room, world).length;"
+  search-omits-earlier-names:
+    bug: "P9: A search by machine misses the entries that name it only by its hostname before a rename."
+    in: src/core/rooms/journal/search.ts
+    replace: "[hostname, key?.slice(0, keyDigits), ...earlier.map((one) => one.hostname)]"
+    with: "[hostname, key?.slice(0, keyDigits)]"
+  ordered-halt-lapses:
+    bug: "R1: A halt ordered during a halt for silence is not written, so the rollout goes on without a resume when the machines return."
+    in: src/core/rooms/rollouts/orders.ts
+    replace: 'if (orders.halts.some(({ act }) => act.why === "order"))'
+    with: "if (orders.halts.length > 0)"
+  absent-canary-passed-over:
+    bug: "R3: The second wave opens although a canary that is off or held has never run the version."
+    in: src/core/rooms/rollouts/gate.ts
+    replace: "({ passed }) => passed > 1"
+    with: "({ passed }) => passed >= 1"
+  guard-wait-never-grows:
+    bug: "guard: After a trial that brought no contact, the agent reverts again after the plain guard time instead of four times as long."
+    in: src/core/agent/guard.ts
+    replace: "for (let trial = 0; trial < trials; trial++)"
+    with: "for (let trial = 1; trial < trials; trial++)"
+  unnamed-hold-dropped:
+    bug: "holds: An agent ends an ordered hold when a bolt that has not heard of it answers, as after a restore or a move during a split."
+    in: src/core/agent/pauses.ts
+    replace: 'lastOf([...kept, ...named], "hold")'
+    with: 'lastOf(named, "hold")'

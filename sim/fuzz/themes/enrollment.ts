@@ -338,7 +338,9 @@ class EnrollmentEvents {
     const seats = actors
       .members()
       .map(({ name }) => at(nowMs - 1_000, { do: "install-license", bolt: name, alone: true }));
-    return story === null ? null : [...seats, at(nowMs, { do: "enrol", on, hostname }), ...story];
+    // A relayed push leaves an entry that has only the old hostname.
+    const named = at(nowMs + 1_000, { do: "pin", on, hostname, to: on });
+    return story === null ? null : [...seats, at(nowMs, { do: "enrol", on, hostname }), named, ...story];
   };
 
   #renameAndRestore(context: GeneratorContext, server: Server, envoys: string): EventGroup | null {

@@ -57,7 +57,7 @@ const outage: Story = (stage) => {
   const { random, actors, guardMs } = stage;
   const spared = random.percent(50) ? someBolt(stage) : null;
   const atMs = random.between(1, 4) * checkinMs;
-  const lastsMs = random.between(guardMs, 3 * guardMs + roundMs);
+  const lastsMs = random.between(guardMs, random.pick([3, 7]) * guardMs + roundMs);
   const fault = random.pick(["crash", "power-cut"] as const);
   const down = actors.members().filter(({ name }) => name !== spared);
   return [

@@ -140,10 +140,11 @@ const toleranceShared: Story = (stage) => {
   ];
 };
 
-/** A machine is switched off for a while during its bake. */
-const silentForAWhile: Story = ({ first, publish, when }) => [
+/** A machine is switched off for a while during its bake, and an operator may halt the rollout meanwhile. */
+const silentForAWhile: Story = ({ random, home, first, publish, when }) => [
   [when(0), publish],
   [when(0, 2), { fault: "agent-crash", envoys: first, until: momentText(when(6, 9)) }],
+  [when(5.5), { do: random.percent(35) ? "rollout-halt" : "rollout-status", on: home }],
 ];
 
 /** Whichever machine becomes the canary is off before it has had the version. */

@@ -126,11 +126,12 @@ export class DrainsJudge implements Judge {
     const servedUs = (envoy: SimEnvoy): number => held.get(envoy)?.servedUs ?? 0;
     const remembered = machines.filter((envoy) => servedUs(envoy) > rewoundUs);
     const known = remembered.filter((envoy) => servedUs(envoy) > 0 || !this.#isUntold(envoy, server));
+    const names = known.slice(0, 5).map(({ hostname }) => hostname);
     if (known.length > counted)
       this.#scene.fail(
         "P7",
         server,
-        `is ${state} with ${counted} machines to go, and ${known.length} depend on it, such as ${known[0]?.hostname}`,
+        `is ${state} with ${counted} machines to go, and ${known.length} depend on it, such as ${names.join(" and ")}`,
       );
     else if (remembered.length > counted) this.#scene.excuse(unseenMachines);
     else if (state === "drained" && machines.length > 0) this.#scene.excuse(forgottenMachines);

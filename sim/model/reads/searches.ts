@@ -22,11 +22,17 @@ export function searchJudge(scene: Scene): Judge {
       if (server === undefined || processes.length > serversMax) return;
       const whole = readAll(audit, server, {});
       if (whole === null) return;
-      const judge = (subject: Subject, search: Partial<JournalListRequest>): void => {
+      const judge = (subject: Subject, search: Partial<JournalListRequest>, laterName?: string): void => {
         const found = readAll(audit, server, search);
         if (found === null) return;
         const read = whole.entries.filter(({ bolt }) => whole.live.includes(bolt) && found.live.includes(bolt));
-        const wrong = whySearchWrong(subject, read, found.entries);
+        const wrong = whySearchWrong(
+          subject,
+          read,
+          found.entries.filter(
+            (one) => concerns(one, subject) || laterName === undefined || !one.text.includes(laterName),
+          ),
+        );
         if (wrong !== null) scene.fail("P9", server, wrong);
       };
       const envoy = envoys.find((one) => whole.entries.some(({ text }) => text.includes(one.hostname))) ?? envoys[0];
@@ -34,6 +40,16 @@ export function searchJudge(scene: Scene): Judge {
         // The names of simulated machines are valid hostnames.
         const subject = { hostname: envoy.hostname.toLowerCase() as Hostname, key: envoy.id };
         judge(subject, { envoy: { ...subject, bolt: null, earlier: [] } });
+      }
+      const renamed = envoys.findLast(({ hostname, enrollment }) => hostname !== enrollment.hostname);
+      if (renamed !== undefined) {
+        const [old, hostname] = [renamed.enrollment.hostname.toLowerCase() as Hostname, renamed.hostname as Hostname];
+        const earlier = [{ hostname: old, untilMs: Number.MAX_SAFE_INTEGER }];
+        judge(
+          { hostname: old, key: renamed.id },
+          { envoy: { hostname, key: renamed.id, bolt: null, earlier } },
+          hostname,
+        );
       }
       const other = processes[turn % processes.length];
       if (other !== undefined) judge({ bolt: other.id, name: other.name }, { about: other.id });

@@ -62,6 +62,8 @@ class Watched {
   heardUs = 0;
   /** The trials since that answer. */
   trials = 0;
+  /** When those began that have followed its start and the last word of any bolt. */
+  trialsUs: number[] = [];
   /** The run that took the version back, while runs are of the catalog before it. */
   back: { readonly atUs: number } | null = null;
   isRefusing = false;
@@ -95,7 +97,7 @@ export class Guards implements Judge {
     const watched = this.#watched.get(course) ?? new Watched();
     this.#watched.set(course, watched);
     const { nowUs } = this.#around;
-    if (act === "starts") watched.startedUs = nowUs;
+    if (act === "starts") Object.assign(watched, { startedUs: nowUs, trialsUs: [] });
     this.#judgeConnection(course, watched, act, message);
     if (act === "is answered") Object.assign(watched, { heardUs: nowUs, trials: 0 });
     if (act === "is restored" && watched.spell !== null) watched.spell.mayBeOver = true;
@@ -123,10 +125,11 @@ export class Guards implements Judge {
 
   /** The guard ends when a bolt says that the version is finished. One that has not heard of the version cannot. */
   onBoltReply(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void {
-    if ((reply.type !== "same" && reply.type !== "policy") || request.type !== "check-in") return;
     const course = this.#courses.of(envoy);
     const watched = course && this.#watched.get(course);
     if (course === undefined || watched === undefined) return;
+    watched.trialsUs.length = 0;
+    if ((reply.type !== "same" && reply.type !== "policy") || request.type !== "check-in") return;
     // A machine without a line makes no run that would show the change.
     if (reply.type === "policy" && reply.catalog === null) watched.settled = null;
     const { spell } = watched;
@@ -212,6 +215,11 @@ export class Guards implements Judge {
     const silentUs = this.#around.nowUs - heardUs;
     const leastUs = Math.min(...this.#rollouts.all().map(guardUsOf));
     if (silentUs < leastUs) return fail(`after only ${Math.round(silentUs / 1e6)}s without an answer`);
+    const { trialsUs } = watched;
+    const restedUs = this.#around.nowUs - (trialsUs.at(-1) ?? -Infinity);
+    if (restedUs < leastUs * 4 ** trialsUs.length)
+      fail(`again only ${Math.round(restedUs / 1e6)}s after its last trial`);
+    trialsUs.push(this.#around.nowUs);
     const near = this.#wasCutOff(course, heardUs) ? undefined : this.#boltInReach(course, heardUs);
     if (near !== undefined) fail(`for want of a bolt, though ${near.name} is in reach`);
   }

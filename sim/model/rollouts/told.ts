@@ -14,7 +14,7 @@ import { hasMoves, isCalmSince, spareUs } from "../policy/patience.ts";
 import { keyOf, type Publications } from "../policy/publications.ts";
 import type { Course, Courses } from "./courses.ts";
 import { changedIds } from "./plan-twin.ts";
-import type { Rollout } from "./rollout.ts";
+import { listedMax, type Rollout } from "./rollout.ts";
 import type { Rollouts } from "./rollouts.ts";
 
 export class Told implements Judge {
@@ -38,6 +38,9 @@ export class Told implements Judge {
     const mayBeOver = rollout?.served.row !== answer.rollout.row || rollout.orders("rollout-resume").length > 0;
     if (!mayBeOver && answer.rollout.state !== "halted" && answer.rollout.state !== "superseded")
       this.#scene.fail("R1", sent.to, `confirms a halt, and is ${answer.rollout.state}`);
+    const { halts } = answer.rollout;
+    if (!mayBeOver && halts.length > 0 && halts.length < listedMax && halts.every(({ why }) => why !== "order"))
+      this.#scene.fail("R1", sent.to, "confirms a halt, and has only those of machines");
   }
 
   audit(audit: Audit): void {
@@ -102,7 +105,7 @@ export class Told implements Judge {
       .find(
         (one) => halted.changes(one) === true && halted.fingerprintFor(one) === fingerprintFor(content, one.hostname),
       );
-    if (stands && reached !== undefined && this.#scene.history.rewinds.length === 0)
+    if (stands && reached !== undefined && this.#scene.history.rewinds.every(({ atUs }) => atUs < halted.startedUs))
       this.#scene.fail(
         "R1",
         to,
