@@ -339,7 +339,7 @@ class EnrollmentEvents {
       .members()
       .map(({ name }) => at(nowMs - 1_000, { do: "install-license", bolt: name, alone: true }));
     // A relayed push leaves an entry that has only the old hostname.
-    const named = at(nowMs + 1_000, { do: "pin", on, hostname, to: on });
+    const named = at(nowMs + 1_000, { do: "push-names", on: anyBolt(context), names: [hostname] });
     return story === null ? null : [...seats, at(nowMs, { do: "enrol", on, hostname }), named, ...story];
   };
 

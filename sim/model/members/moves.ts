@@ -199,16 +199,16 @@ export class MovesJudge implements Judge {
   }
 
   /** A drain spreads only the machines whose next owner it cannot reach, or does not trust. */
-  #mayDrainTo(sight: Sight, { hostname }: SimEnvoy, to: BoltId, fromUs: number): boolean {
-    const owner = ownerOf(sight, hostname.toLowerCase(), sight.server.id)?.bolt ?? to;
+  #mayDrainTo(sight: Sight, envoy: SimEnvoy, to: BoltId, fromUs: number): boolean {
+    const owner = ownerOf(sight, enrolledName(envoy), sight.server.id)?.bolt ?? to;
     const isCalm = this.#disturbedUntilUs + relinkUs < fromUs && reportOf(sight, owner)?.linkUp === true;
     return owner === to || !isCalm || sight.server.config.policyAccept !== null;
   }
 
   /** A rebalance brings a machine to its owner, but one that an operator has reassigned only for a pin. */
-  #mayRebalanceTo(sight: Sight, { id, hostname }: SimEnvoy, held: Placement, to: BoltId): boolean {
-    const owner = ownerOf(sight, hostname.toLowerCase());
-    const isPlaced = this.#placements.wasReassignedTo(id, held) && this.#scene.history.rewinds.length === 0;
+  #mayRebalanceTo(sight: Sight, envoy: SimEnvoy, held: Placement, to: BoltId): boolean {
+    const owner = ownerOf(sight, enrolledName(envoy));
+    const isPlaced = this.#placements.wasReassignedTo(envoy.id, held) && this.#scene.history.rewinds.length === 0;
     return owner?.bolt === to && (owner.pattern === null || !isPlaced);
   }
 
@@ -244,4 +244,9 @@ function fencesOf(sight: Sight | null): RowId[] {
 function disturbs(event: ScenarioEvent): boolean {
   if ("do" in event) return event.do === "switch-off-drained" || event.do === "set-name" || event.do === "grow";
   return !("envoys" in event) && event.fault !== "keep-image";
+}
+
+/** Bolts place a machine by the hostname in its receipt, whatever it calls itself by now. */
+function enrolledName({ saved, hostname }: SimEnvoy): string {
+  return saved?.receipt.message.hostname ?? hostname.toLowerCase();
 }

@@ -5,7 +5,7 @@
 import { clonePlain, compareText } from "../../kernel/collections.ts";
 import type { Deadline } from "../../kernel/time.ts";
 import type { LoadPage } from "../../protocol/durable.ts";
-import type { JournalHead } from "../../protocol/journal.ts";
+import { journalLimits, type JournalHead, type JournalQuery } from "../../protocol/journal.ts";
 import type { PeerReply } from "../../protocol/peer.ts";
 import type { Handlers, OutcomeHandlers, Room } from "../room.ts";
 import { failedWrite } from "../storage.ts";
@@ -72,7 +72,7 @@ export class Journal implements Room<JournalContinuations, JournalState> {
         "journal-verify": (request, call) => verifyJournals(call, request, testimoniesReply(state), ctx),
       },
       member: {
-        journal: (query, call) => ctx.load(query, { type: "peer", call, shelf: null }),
+        journal: (query, call) => ctx.load(withinKept(query, this.#head()), { type: "peer", call, shelf: null }),
         "journal-head": ({ head }, call, from) => {
           onHead(state, from, head, ctx);
           keeping.keepWitnessed(state, from, null, ctx);
@@ -187,4 +187,10 @@ export class Journal implements Room<JournalContinuations, JournalState> {
     const { records, more } = page.type === "journal" ? page : { records: [], more: false };
     return { type: "journal", records: records.filter(({ seq }) => seq <= head.seq), more, head };
   }
+}
+
+/** Skips entries that only wait to be dropped. An earlier release takes a page of them for the end of the journal. */
+function withinKept(query: JournalQuery, head: JournalHead): JournalQuery {
+  const after = head.seq - journalLimits.kept;
+  return query.isForward && after > (query.after ?? 0) ? { ...query, after } : query;
 }

@@ -3,7 +3,7 @@
  * nothing back.
  */
 import type { Mark } from "../../../core/protocol/status.ts";
-import type { Answer, Session } from "../session.ts";
+import { refusalIn, type Answer, type Session } from "../session.ts";
 import { awaitBriefly } from "../standby/pair-session.ts";
 
 type Views = Answer<"views">["views"];
@@ -16,7 +16,8 @@ export function isMarkedIn(views: Views, bolt: string, mark: Mark): boolean {
 /** Waits briefly until no bolt that answers shows one of the marks on this bolt. */
 export async function awaitUnmarked(session: Session, bolt: string, marks: readonly Mark[]): Promise<void> {
   await awaitBriefly(session, async () => {
-    const { views } = await session.ask("views", {});
-    return !marks.some((mark) => isMarkedIn(views, bolt, mark));
+    // The order has succeeded, whatever becomes of this question.
+    const answer = await session.ask("views", {}).catch(refusalIn);
+    return "code" in answer || !marks.some((mark) => isMarkedIn(answer.views, bolt, mark));
   });
 }

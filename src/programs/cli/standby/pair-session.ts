@@ -35,7 +35,8 @@ export const pauseMs = 250;
  * interrupts, so that the command does not go on to its next order.
  */
 export async function awaitBriefly({ host }: Session, isMet: () => Promise<boolean>): Promise<void> {
-  for (let tries = 0; tries < triesMax; tries++) {
+  const untilMs = performance.now() + triesMax * pauseMs;
+  for (let tries = 0; tries < triesMax && performance.now() < untilMs; tries++) {
     if (await isMet()) return;
     if (await host.pause(pauseMs)) continue;
     const message = "The wait was interrupted. What the command has already ordered stays in effect.";

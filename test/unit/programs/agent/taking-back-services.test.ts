@@ -83,12 +83,12 @@ test.each([
   expect([(await machine.undo()).counts.failed, machine.state]).toEqual([0, "active"]);
 });
 
-test("a failed service that the version has started is stopped", async () => {
+test("a failed service that the version has started stays up, since the version may have made it fail", async () => {
   const machine = new Machine();
   machine.state = "failed";
   await machine.keep([{ ...service, running: true }]);
   await machine.undo();
-  expect(machine.state).toBe("inactive");
+  expect(machine.state).toBe("active");
 });
 
 test("a service is unmasked before its start, also if the earlier catalog would unmask it later", async () => {

@@ -203,6 +203,7 @@ function isOpen(room: Room, move: KnownMove, world: World): boolean {
   const isThere = (bolt: BoltId): boolean => bolt === world.self || world.links.has(bolt);
   if (move.stage === "moving") return isThere(move.from) || !isOvertaken(room, move, world);
   const servesOn = (bolt: BoltId): boolean => isThere(bolt) && servedAt(room, bolt, move.row, world) !== undefined;
+  if (move.sources.some(servesOn)) return false;
   const isServed = world.roster.view().members.some(({ id }) => id !== move.to && servesOn(id));
   return !isServed && !isOvertaken(room, move, world);
 }

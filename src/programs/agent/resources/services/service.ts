@@ -71,9 +71,9 @@ export async function checkService(
   };
 }
 
-/** A restart or reload may kill a service, or start a failed one. Null for a finished job, or one that keeps crashing. */
+/** A restart or reload may kill a service. Null for a finished job, and for a failure, which may be the version's doing. */
 function ranBeforeRestart({ isActive, isDone, hasFailed }: Unit): boolean | null {
-  return isDone || (isActive && hasFailed) ? null : isActive;
+  return isDone || hasFailed ? null : isActive;
 }
 
 function runningVerbs(
