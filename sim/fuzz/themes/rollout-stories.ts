@@ -211,10 +211,11 @@ const versionForgotten: Story = (stage) => {
 const publishedBesideHalt: Story = (stage) => {
   const { random, versions, first, home, publish, when } = stage;
   const isOrdered = random.percent(60);
+  const halted = isOrdered ? publish : harming(stage, "fails", 0);
   const next = { ...versions.next(stage, (match) => match !== first), on: home, stacks: "checked" } as const;
   const staging = random.pick([{}, { plan: publish.plan }, { plan: publish.plan, now: true }]);
   return [
-    [when(0), { ...(isOrdered ? publish : harming(stage, "fails", 0)), on: home }],
+    [when(0), { ...halted, on: home }],
     [when(0.2, 1), { do: isOrdered ? "rollout-halt" : "rollout-status", on: home }],
     [when(2, 3), { ...next, ...staging }],
   ];

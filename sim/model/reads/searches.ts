@@ -43,7 +43,8 @@ export function searchJudge(scene: Scene): Judge {
       }
       const renamed = envoys.findLast(({ hostname, enrollment }) => hostname !== enrollment.hostname);
       if (renamed !== undefined) {
-        const [old, hostname] = [renamed.enrollment.hostname.toLowerCase() as Hostname, renamed.hostname as Hostname];
+        const old = renamed.enrollment.hostname.toLowerCase() as Hostname;
+        const hostname = renamed.hostname as Hostname;
         const earlier = [{ hostname: old, untilMs: Number.MAX_SAFE_INTEGER }];
         judge(
           { hostname: old, key: renamed.id },
