@@ -195,11 +195,12 @@ export class Machines implements Judge {
     if (touched !== undefined) this.#scene.fail("P3", null, `${hostname} applies ${touched.id} against its condition`);
   }
 
-  /** A server that has founded a spanner makes the version of its machines one of that spanner. */
+  /** A server that has founded a spanner makes the version of its machines one of that spanner, unless it has lost it. */
   #noteMark(envoy: SimEnvoy, by: SimProcess): void {
     const offer = this.#followed.states.get(envoy)?.applied?.offer;
     const status = offer?.served.row === null ? by.status() : null;
-    if (offer !== undefined && status !== null) offer.spanner = spannerOf(status);
+    if (offer !== undefined && status !== null && (status.policy?.version ?? 0) >= offer.served.version)
+      offer.spanner = spannerOf(status);
   }
 
   #judgeChange(envoy: SimEnvoy, from: Offer, to: Offer): void {

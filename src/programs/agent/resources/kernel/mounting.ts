@@ -3,7 +3,6 @@ import { readFileSync } from "node:fs";
 import { quoted } from "../../../../core/kernel/text.ts";
 import { requireSuccess } from "../commands/program-result.ts";
 import type { RunProgram } from "../commands/program.ts";
-import type { ResourceContext } from "../context.ts";
 
 export interface Mount {
   readonly device: string;
@@ -66,6 +65,6 @@ export async function changeMount({ at, to }: Pick<MountChange, "at" | "to">, ru
 }
 
 /** Systemd makes a unit of each entry of fstab, and would go on acting by the old ones. */
-export async function announceFstab({ run, hasSystemd }: Pick<ResourceContext, "run" | "hasSystemd">): Promise<void> {
-  if (hasSystemd) await run(["systemctl", "daemon-reload"], { timeoutS, isChange: true });
+export async function announceFstab(ctx: { readonly run: RunProgram; readonly hasSystemd: boolean }): Promise<void> {
+  if (ctx.hasSystemd) await ctx.run(["systemctl", "daemon-reload"], { timeoutS, isChange: true });
 }
