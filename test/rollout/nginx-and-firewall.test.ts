@@ -123,7 +123,7 @@ test("bad versions stop at their canaries and are taken back, and a good one out
   writeFileSync(join(stacks, "rollout.vgo"), "waves: [{canaries: 1}, {share: 50%}, rest]\nguard: 15s\n");
   const broken = writesOf(sitePath);
   const typo = { page: "two", directive: "ssl_sesion_cache off;", adds: true };
-  expect(await publish(typo)).toMatch(/^7 .*-u nginx Job for .*halted in wave 1 of 3/su);
+  expect(await publish(typo)).toMatch(/^7 .*-u nginx; output: Job for .*halted in wave 1 of 3/su);
   await expect.poll(pages, seldom).toEqual(all("one"));
   expect(onEach("ls /etc/nginx/conf.d")).toEqual(all("site.conf"));
   process.stdout.write(await cli(west, "rollout status"));
