@@ -102,7 +102,7 @@ test("SY-14 one that was off before its removal gets a new key once it has been 
   await fleet.start("west");
   await becomes(west, "removed");
   await west.end();
-  expect(await cli(west, renew)).toMatchObject({ code: 0 });
+  expect(await vigocli(west, renew)).toMatchObject({ code: 0 });
 });
 
 test("SY-14 one that left is renewed by the next start when a crash cut the command short", async () => {

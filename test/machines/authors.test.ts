@@ -24,6 +24,7 @@ const environment = { PATH: process.env["PATH"], USER: "anna" };
 async function cli(line: string, at: string | TrialServer = "east", changes: Partial<CliHost> = {}): Promise<string> {
   const host = {
     connect: processHost.connect,
+    pause: processHost.pause,
     nowMs: Date.now,
     homeFolder: home(),
     workingFolder: home(),

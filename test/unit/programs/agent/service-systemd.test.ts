@@ -321,7 +321,8 @@ test.skipIf(!canRunSystemd)(
     const sockets =
       "ListenStream=/run/systemd/journal/stdout\nListenDatagram=/run/systemd/journal/socket\nPassCredentials=yes";
     const journald = unit("/lib/systemd/systemd-journald", "Type=notify\nStandardOutput=null\n");
-    const script = "seq 30; echo bad password hunter2hunter2; sleep 0.5; exit 3";
+    // journald cannot tell the unit of a line whose writer has exited, so the shell writes all of them.
+    const script = "for n in $(seq 30); do echo $n; done; echo bad password hunter2hunter2; sleep 0.5; exit 3";
     const told = machine.apply([
       a("file", { path: "/etc/systemd/journald.conf", content: "[Journal]\nStorage=volatile\nReadKMsg=no\nAudit=\n" }),
       a("file", {
