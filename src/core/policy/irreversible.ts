@@ -3,6 +3,7 @@ import { memoized } from "../kernel/collections.ts";
 import { sliceEnds, type Sliced } from "../kernel/slices.ts";
 import { listedResources, resourcesFor, type ListedResource } from "./expansion.ts";
 import { namesUsedBy } from "./fill.ts";
+import { cratesByName } from "./live.ts";
 import type { Crate, Policy, PolicyLine, Variables } from "./policy.ts";
 import type { KindName, Resource } from "./resource.ts";
 
@@ -32,7 +33,7 @@ export function* irreversibleChanges(
   after: Policy,
   origins: Origins = new Map(),
 ): Sliced<string[]> {
-  const oldCrates = new Map(before?.crates.map((crate) => [crate.name, crate]));
+  const oldCrates = cratesByName(before?.crates ?? []);
   const gains = yield* gainsOf(before, after, origins);
   const used = new Set(after.lines.flatMap(({ crates }) => crates));
   return after.crates.flatMap((crate) => {
@@ -77,13 +78,12 @@ function* movesOf(
   }
 }
 
-const cratesOf = memoized(({ crates }: Policy) => new Map(crates.map((crate) => [crate.name, crate])));
 const textOf = memoized((resource: Resource) => JSON.stringify(resource));
 const isIrreversible = ({ kind }: Resource): boolean => irreversibleKinds.has(kind);
 
 function selectedAnew(before: Policy, old: PolicyLine, after: Policy, line: PolicyLine): Resource[] {
   return line.crates.flatMap((name) => {
-    const [was, is] = [before, after].map((policy) => cratesOf(policy).get(name));
+    const [was, is] = [before, after].map(({ crates }) => cratesByName(crates).get(name));
     if (was?.expansion === undefined || is === undefined) return [];
     const had = new Set(resourcesFor(was, old).filter(isIrreversible).map(textOf));
     return resourcesFor(is, line).filter((one) => isIrreversible(one) && !had.has(textOf(one)));

@@ -212,7 +212,9 @@ export function lineLevel(policy: Policy, line: PolicyLine): number {
   return cratesOf(policy, line).reduce((highest, crate) => Math.max(highest, levelOf(resourcesFor(crate, line))), 1);
 }
 
-const cratesByName = memoized((crates: Policy["crates"]) => new Map(crates.map((crate) => [crate.name, crate])));
+export const cratesByName: (crates: Policy["crates"]) => ReadonlyMap<string, Policy["crates"][number]> = memoized(
+  (crates: Policy["crates"]) => new Map(crates.map((crate) => [crate.name, crate])),
+);
 
 function cratesOf({ crates }: Policy, line: PolicyLine): Crate[] {
   return line.crates.map((name) => required(cratesByName(crates).get(name), "a policy line names an unknown crate"));

@@ -69,7 +69,7 @@ export function sought(entry: EntryReport, request: Search, world: World): Entry
   // Nobody can tell what a damaged entry was, so every search that comes upon it shows it.
   if (entry.verb === "entry-damaged") return entry;
   if (verb !== null && !isFoundBy(verb, entry)) return null;
-  if (about !== undefined && !about.some((bolt) => boltsOf(entry, world).includes(bolt))) return null;
+  if (about !== undefined && !boltsOf(entry, world).some((bolt) => about.some((one) => one === bolt))) return null;
   const matchedBy = envoy === undefined ? undefined : matchOf(entry, envoy, world);
   if (matchedBy === null) return null;
   const { byId } = world.roster.view();

@@ -46,7 +46,7 @@ import * as refusals from "../refusals.ts";
 import type { EnvoysRoom, EnvoysContext } from "../state.ts";
 import { unconfirmedHere } from "../check-in/unconfirmed.ts";
 import { isCountingUses } from "../standby/copy-walk.ts";
-import { hasForgottenUse, logUse, spentUses } from "../removals/token-uses.ts";
+import { hasForgottenUse, logUse, spentUses, usesAtPartners } from "../removals/token-uses.ts";
 
 export const relayTimeout: Micros = ofMs(8_000);
 
@@ -245,7 +245,9 @@ function judgeEnrollmentToken(
   if (!parsed.ok || !matches(parsed.value, hostname)) return refusals.enrollmentTokenRefused(`it is for ${pattern}`);
   if (isRevoked(room, id, world)) return refusals.enrollmentTokenRefused("an operator revoked it");
   if (isCountingUses(room, world)) return refusals.busy;
-  if (room.pair.walks.size > 0) mark("a standby counted the uses of a token at its primary");
+  const { walks } = room.pair;
+  if (walks.size > 0 && usesAtPartners(room, id, world, (bolt) => walks.has(bolt)) > 0)
+    mark("a standby counted the uses of a token at its primary");
   const spent = inherited + spentUses(room, { id, count }, world);
   if (spent < count || hasForgottenUse(room, token, envoy, world)) return null;
   return refusals.enrollmentTokenRefused(`all ${count} of its uses are spent`);

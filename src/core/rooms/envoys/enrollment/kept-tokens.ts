@@ -16,7 +16,7 @@ import type { PeerReply, PeerRequest } from "../../../protocol/peer.ts";
 import type { CallId, World } from "../../context.ts";
 import { isMemberKey, keepersOf } from "../../keepers.ts";
 import { whyNoWrites } from "../../storage.ts";
-import { replaces, spentUses } from "../removals/token-uses.ts";
+import { replaces, spentUses, usesAtPartners } from "../removals/token-uses.ts";
 import type { EnvoysContext, EnvoysRoom, TokenNotes } from "../state.ts";
 import { openTokens, savedEnrollmentTokens, tokensSetting } from "./token-store.ts";
 import { wholeUpTo } from "../../copy-keeper.ts";
@@ -78,8 +78,7 @@ export function inheritedUses(room: EnvoysRoom, token: string, world: World): nu
   if (note === undefined || heir === null) return null;
   if (heir === world.self) return 0;
   // The maker or the heir may be a partner of this bolt, as the heir is for the primary that succeeds the maker.
-  const others = spentUses(room, note, world, (bolt) => bolt !== heir && bolt !== note.issuer);
-  const counted = spentUses(room, note, world) - others;
+  const counted = usesAtPartners(room, token, world, (bolt) => bolt === heir || bolt === note.issuer);
   return Math.max(0, note.spent - counted);
 }
 

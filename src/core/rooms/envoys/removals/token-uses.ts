@@ -27,8 +27,18 @@ export function spentUses(
   world: World,
   isCounted: (partner: BoltId) => boolean = () => true,
 ): number {
+  return usesHere(room, token, world) + usesAtPartners(room, token.id, world, isCounted);
+}
+
+/** The part of those uses that the chosen partners have allowed. */
+export function usesAtPartners(
+  room: EnvoysRoom,
+  token: string,
+  world: World,
+  isCounted: (partner: BoltId) => boolean,
+): number {
   const partners = partnersOf(room, world).filter(isCounted);
-  return partners.reduce((sum, bolt) => sum + usesAtPartner(room, token.id, bolt, world), usesHere(room, token, world));
+  return partners.reduce((sum, bolt) => sum + usesAtPartner(room, token, bolt, world), 0);
 }
 
 /** The bolts whose uses count here too: the primaries that this bolt replaces, and its standbys. */
