@@ -471,6 +471,18 @@ outside:
 
 # Also chosen without reading an oracle.
 promises:
+  entry-lacks-first-argument:
+    bug: "P9: the journal leaves out the first argument of each order, such as the machine that was removed."
+    about: fleet
+    in: src/core/protocol/journal-chain.ts
+    replace: order?.input.slice(0, inputsMax)
+    with: order?.input.slice(1, inputsMax)
+  search-misses-own-orders:
+    bug: "P9: a search of the audit log for a machine finds only the orders that another bolt has relayed."
+    about: fleet
+    in: src/core/rooms/journal/search.ts
+    replace: const values = valuesOf(entry, envoyInputs);
+    with: "const values = entry.via === null ? [] : valuesOf(entry, envoyInputs);"
   relayed-removal-loses-cut:
     bug: "Breaks: bolt remove --cut ROW undoes all that the bolt signed after that row, also when a younger bolt forwards the request to an older one."
     in: src/core/rooms/membership/remove.ts

@@ -6,6 +6,7 @@
 import type { Actor, Role } from "../../src/core/protocol/access.ts";
 import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts";
 import type { Order } from "../../src/core/protocol/journal.ts";
+import { orderInput } from "../../src/core/protocol/relayed-orders.ts";
 import { orderIn } from "./orders.ts";
 
 const formerNames: { readonly [Type in AdminRequest["type"] | AdminAnswer["type"]]?: string } = {
@@ -33,5 +34,13 @@ export function givenAs(role: Role, request: AdminRequest): AdminRequest {
 /** The journal's entry for the request of a simulated operator; undefined for a question or a dry run. */
 export function simulatedOrder(request: AdminRequest): Order | undefined {
   if (orderIn(request)?.dryRun !== false) return undefined;
-  return { verb: wordOf(request.type), actor: actors.get(request) ?? owner, input: [] };
+  return { verb: wordOf(request.type), actor: actors.get(request) ?? owner, input: orderInput(subjectsOf(request)) };
+}
+
+/** The arguments that name a machine, a bolt or a pattern. They have these names in the REST API too. */
+const subjects: ReadonlySet<string> = new Set(["envoy", "hostname", "bolt", "from", "to", "pattern"]);
+
+function subjectsOf(request: AdminRequest): object {
+  const fields = Object.entries({ ...request, ...orderIn(request) });
+  return Object.fromEntries(fields.filter(([name, value]) => subjects.has(name) && typeof value === "string"));
 }

@@ -34,7 +34,7 @@ export function mayBeCut({ history }: Scene): boolean {
 /** Whether the server has lost anything that it stored since this moment, or shares its key with another. */
 export function mayHaveForgotten({ history, world }: Scene, server: SimProcess, sinceUs: number): boolean {
   if (world.processes.some((other) => other !== server && other.id === server.id)) return true;
-  return history.rewinds.some((rewind) => rewind.server === server && rewind.atUs >= sinceUs);
+  return history.hasRewoundSince(sinceUs, [server]);
 }
 
 /** The bolts that have answered a question to all bolts, if its answer names these as missing. */

@@ -101,11 +101,11 @@ export class Removals {
   audit({ running, members }: Audit): void {
     const { scene, machines } = this.#facts;
     if (running.length === 0) return;
-    for (const [machine, { to }] of this.#undone) {
+    for (const [machine, { to, sentUs }] of this.#undone) {
       const { envoy } = machine;
       const isThere = members.some(({ id }) => id === envoy.placement()?.owner) && members.includes(to);
       const isNameShared = machines.all().some((other) => other !== machine && other.asked.has(envoy.hostname));
-      const isUndisturbed = scene.history.rewinds.length === 0 && machines.takeOutsOf(machine).length === 1;
+      const isUndisturbed = !scene.history.hasRewoundSince(sentUs) && machines.takeOutsOf(machine).length === 1;
       if (envoy.refusal === envoyTakenOut && envoy.isHealthy() && isThere && isUndisturbed && !isNameShared)
         scene.fail("P2", to, `has undone the removal of ${envoy.hostname}, which is still out`);
     }
@@ -207,7 +207,7 @@ function servesBlindly({ history }: Facts["scene"], server: SimProcess, restored
 function mayBeSignedAlone(scene: Facts["scene"], { request }: SentRequest, { answer, sentUs }: SentRequest): boolean {
   if (request.type !== "removals-undo" || request.sinceMs === null) return false;
   const hasReachedAll = answer?.type === "taken-out" && answer.missing.length === 0;
-  return !hasReachedAll || scene.history.rewinds.some(({ atUs }) => atUs >= sentUs);
+  return !hasReachedAll || scene.history.hasRewoundSince(sentUs);
 }
 
 /** Whether a removal was ordered before or after the row at which an undoing cuts; null where that is not known. */

@@ -62,7 +62,7 @@ export class Strangers {
       const { envoy } = machine;
       if (!envoy.isUnconfirmed || !envoy.isHealthy() || machines.takeOutsOf(machine).length > 0) continue;
       const isUndisturbed =
-        scene.history.rewinds.every(({ atUs }) => atUs < sentUs) &&
+        !scene.history.hasRewoundSince(sentUs) &&
         this.#orders().every(
           ({ request, sentUs: laterUs }) => laterUs < sentUs || !["remove", "leave", "takeover"].includes(request.type),
         );

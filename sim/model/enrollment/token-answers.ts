@@ -138,7 +138,8 @@ export class TokenAnswers {
       return "with too few uses";
     // After a restore or a doubtful answer, one machine may have used it at two bolts.
     const mayCountTwice =
-      scene.history.rewinds.length > 0 || [...token.askers.keys()].some(({ last }) => last?.request.again === true);
+      scene.history.hasRewoundSince(token.order.sentUs) ||
+      [...token.askers.keys()].some(({ last }) => last?.request.again === true);
     return shown.used > this.#tokens.mostUses(token) && !mayCountTwice ? "with too many uses" : null;
   }
 

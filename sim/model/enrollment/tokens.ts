@@ -223,11 +223,10 @@ export class Tokens {
     const [first, second] = machines.takeOutsOf(machine);
     if (first?.answer?.type !== "taken-out" || first.answer.kind !== "remove" || first.answer.missing.length > 0)
       return false;
-    const { rewinds, requests } = scene.history;
-    const mayBeUndone = requests.some(
+    const mayBeUndone = scene.history.requests.some(
       ({ request, sentUs }) => request.type === "removals-undo" && sentUs > first.sentUs,
     );
-    const mayBeForgotten = rewinds.some(({ atUs }) => atUs > token.order.sentUs);
+    const mayBeForgotten = scene.history.hasRewoundSince(token.order.sentUs);
     if (mayBeUndone || mayBeForgotten || token.signed.message.count > exactUsesMax) return false;
     const timesOf = ({ uses }: Token): number[] => uses.flatMap((use) => (use.machine === machine ? use.atUs : []));
     const isBetween = (atUs: number): boolean => atUs > (first.answeredUs ?? 0) && atUs < (second?.sentUs ?? 0);
@@ -261,10 +260,11 @@ export class Tokens {
   }
 
   /** Whether a standby that has taken over must count this use at its primary (SB-35). */
-  #isInherited({ owner: primary, news }: Use, standby: SimProcess, sinceUs: number): boolean {
+  #isInherited({ owner: primary, news, sinceUs: usedUs }: Use, standby: SimProcess, sinceUs: number): boolean {
     const { history } = this.#facts.scene;
     const status = standby.status();
-    if (primary === null || status?.standbys?.[primary.id] !== standby.id || history.rewinds.length > 0) return false;
+    if (primary === null || status?.standbys?.[primary.id] !== standby.id) return false;
+    if (history.hasRewoundSince(usedUs, [primary, standby])) return false;
     if (history.events.some((event) => "fault" in event && /^(?:copy-|clone|thief)/u.test(event.fault))) return false;
     const orders = history.requests.filter(
       ({ request }) => !isDryRun(request) && /^(?:promote|takeover|return|drain)$/u.test(request.type),
@@ -287,7 +287,7 @@ export class Tokens {
     // A reply that is on its way may have been decided before the removal.
     const isSettled = (order.answeredUs ?? Infinity) + 10_000_000 < scene.world.loop.nowUs;
     const hasPair = scene.world.processes.some(({ config }) => config.peers !== undefined);
-    return isPlain && isSettled && !hasPair && scene.history.rewinds.length === 0;
+    return isPlain && isSettled && !hasPair && !scene.history.hasRewoundSince(order.sentUs);
   }
 
   #isMember(bolt: string, at: SimProcess | null): boolean {

@@ -35,7 +35,7 @@ export function closedBy(
     const made = history.requests.find(({ answer }) => answer?.type === "invited" && answer.bundle?.mint === mint.id);
     if (made === undefined || world.processes.filter(({ id }) => id === mint.origin).length > 1) return undefined;
     // A bolt that finds that it was restored begins anew, as at a restart.
-    const isRestored = history.rewinds.some((one) => one.server === made.to);
+    const isRestored = history.hasRewoundSince(0, [made.to]);
     const own = isRestored ? made.to.status()?.bolts.find(({ id }) => id === mint.origin) : undefined;
     // Another bolt learns of a restart by a heartbeat.
     const hasHeardLater = (reportOf(sight, mint.origin)?.incarnation ?? 0) > mint.incarnation;

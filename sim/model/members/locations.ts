@@ -131,9 +131,7 @@ export class LocationsJudge implements Judge {
       if (placement === null || !this.#placements.isSettled(envoy) || !this.#placements.dependsOnOwner(envoy))
         return [];
       const owners = world.processes.filter(({ id }) => id === placement.owner);
-      const isForgotten = history.rewinds.some(
-        ({ server, atUs }) => owners.includes(server) && atUs >= this.#placements.servedUs(envoy),
-      );
+      const isForgotten = history.hasRewoundSince(this.#placements.servedUs(envoy), owners);
       return isForgotten || owners.length > 1 || envoy.onRenamed !== null ? [] : { envoy, placement };
     });
   }
@@ -196,24 +194,24 @@ export class LocationsJudge implements Judge {
       bolt: found.placement.owner,
       home: isHome ? null : owner.bolt,
     }).forEach(fail);
-    const isReassigned = this.#placements.wasReassignedTo(found.envoy, found.placement);
+    const order = this.#placements.reassignmentTo(found.envoy, found.placement);
     if (
-      isReassigned &&
+      order !== undefined &&
       found.state === "served" &&
       found.placedBy !== "operator" &&
-      !this.#mayBeHandedTwice(found.envoy)
+      !this.#mayBeHandedTwice(found.envoy, order)
     )
       fail(`has forgotten that an operator has placed ${found.hostname}`);
   }
 
   /** A restored bolt knows nothing of a reassignment. Nor does a clone, which may give the same placement again. */
-  #mayBeHandedTwice(envoy: EnvoyId): boolean {
+  #mayBeHandedTwice(envoy: EnvoyId, { sentUs }: SentRequest): boolean {
     const { history, world } = this.#scene;
     const sources = history.requests.flatMap(({ request, answer }) =>
       request.type === "reassign" && answer?.type === "reassigned" && answer.envoy === envoy ? request.from : [],
     );
     const senders = world.processes.filter(({ id, config }) => sources.includes(id) || sources.includes(config.name));
     const wereMoved = history.requests.some(({ request }) => request.type === "rebalance" || request.type === "drain");
-    return history.rewinds.length > 0 || (shareKey(senders) && wereMoved);
+    return history.hasRewoundSince(sentUs) || (shareKey(senders) && wereMoved);
   }
 }

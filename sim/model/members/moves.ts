@@ -208,7 +208,8 @@ export class MovesJudge implements Judge {
   /** A rebalance brings a machine to its owner, but one that an operator has reassigned only for a pin. */
   #mayRebalanceTo(sight: Sight, envoy: SimEnvoy, held: Placement, to: BoltId): boolean {
     const owner = ownerOf(sight, enrolledName(envoy));
-    const isPlaced = this.#placements.wasReassignedTo(envoy.id, held) && this.#scene.history.rewinds.length === 0;
+    const order = this.#placements.reassignmentTo(envoy.id, held);
+    const isPlaced = order !== undefined && !this.#scene.history.hasRewoundSince(order.sentUs);
     return owner?.bolt === to && (owner.pattern === null || !isPlaced);
   }
 

@@ -196,7 +196,7 @@ export class OrdersJudge implements Judge {
     const mayDiffer =
       list.rows.get(own.admittedBy)?.body.kind === "leave" ||
       !this.#runsAsConfigured(server) ||
-      history.rewinds.some((one) => one.server === server) ||
+      history.hasRewoundSince(0, [server]) ||
       world.processes.some((other) => other !== server && other.id === server.id);
     const rivals = this.#sights
       .lists()

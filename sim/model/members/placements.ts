@@ -66,9 +66,9 @@ export class Placements {
     });
   }
 
-  /** Whether a bolt has confirmed that a reassignment gave this placement to this key. */
-  wasReassignedTo(envoy: string, placement: Placement): boolean {
-    return this.#scene.history.requests.some(
+  /** The confirmed reassignment that gave this placement to this key. */
+  reassignmentTo(envoy: string, placement: Placement): SentRequest | undefined {
+    return this.#scene.history.requests.find(
       ({ answer }) =>
         answer?.type === "reassigned" &&
         !answer.dryRun &&

@@ -25,6 +25,7 @@ const holdNotStored = declareExcuse({
 
 interface Shown {
   readonly by: SimProcess;
+  readonly sinceUs: number;
   readonly fromMs: number;
   readonly untilMs: number;
   /** The life of the bolt's process in which it heard of the hold, if it could write at none of those check-ins. */
@@ -95,6 +96,7 @@ export class PausedBolts implements Judge {
     else
       this.#shown.set(envoy, {
         by,
+        sinceUs: before?.by === by ? before.sinceUs : this.#scene.world.loop.nowUs,
         fromMs: before?.by === by ? before.fromMs : by.wallMs(),
         untilMs: by.wallMs() + leftMs,
         onlyInEpoch: isStored ? null : by.epoch(),
@@ -122,8 +124,8 @@ export class PausedBolts implements Judge {
 
   /** A machine that has told its bolt of its own hold may be switched off. */
   check(): void {
-    if (this.#scene.history.rewinds.length > 0) return;
-    for (const [envoy, { by, fromMs, untilMs, onlyInEpoch }] of this.#shown) {
+    for (const [envoy, { by, sinceUs, fromMs, untilMs, onlyInEpoch }] of this.#shown) {
+      if (this.#scene.history.hasRewoundSince(sinceUs, [by])) continue;
       if (envoy.placement()?.owner !== by.id || envoy.servedBy !== null || this.#orders.hasWrongClock(by)) continue;
       const isBlamed = by.status()?.rollout?.halts.some(({ why, bolt, hostnames, wallMs }) => {
         const isDuring = wallMs > fromMs + 3_000 && wallMs < untilMs - 20_000;

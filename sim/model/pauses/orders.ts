@@ -124,7 +124,7 @@ export class Orders {
   #stillKnows(server: SimProcess, { sent, heard }: Confirmed): boolean {
     const { history, world } = this.#scene;
     if (!heard.has(server) || world.processes.some((one) => one !== server && one.id === server.id)) return false;
-    if (history.rewinds.some((one) => one.server === server && one.atUs >= sent.sentUs)) return false;
+    if (history.hasRewoundSince(sent.sentUs, [server])) return false;
     const wasAlone = server === sent.to && heard.get(server) === null;
     return wasAlone || (heard.get(server) === server.genesis() && !this.#removals.some(mayHaveActed));
   }

@@ -84,6 +84,6 @@ export class Ahead implements Judge {
     const { sent } = publication;
     if (this.#warnings.get(sent)?.marks.includes(mark) !== true || this.#publications.mayBeCut(publication))
       return false;
-    return !this.#scene.history.rewinds.some(({ atUs }) => atUs >= sent.sentUs);
+    return !this.#scene.history.hasRewoundSince(sent.sentUs);
   }
 }

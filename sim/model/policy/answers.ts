@@ -59,7 +59,7 @@ export class Answers implements Judge {
     const { history, world } = this.#scene;
     const hasAllFiles = !hasSteps(history, "lose-files");
     for (const server of audit.members.slice(0, 3)) {
-      const isWhole = history.rewinds.length === 0 && peersOf(server, audit).length === world.processes.length;
+      const isWhole = peersOf(server, audit).length === world.processes.length;
       const answer = audit.ask(server, { type: "config-history" });
       const versions = answer?.type === "policy-history" ? answer.versions : [];
       const served = server.status()?.policy ?? null;
@@ -323,15 +323,17 @@ export class Answers implements Judge {
 
   /** What a member has confirmed in its present spanner, and cannot have lost. */
   #ownOf(server: SimProcess): readonly Publication[] {
-    const { rewinds, requests } = this.#scene.history;
-    if (rewinds.some((one) => one.server === server) || server.status()?.phase !== "member") return [];
-    const joinedUs = requests.findLast(({ to, request }) => to === server && request.type === "join")?.sentUs ?? 0;
+    const { history } = this.#scene;
+    if (server.status()?.phase !== "member") return [];
+    const joinedUs =
+      history.requests.findLast(({ to, request }) => to === server && request.type === "join")?.sentUs ?? 0;
     return this.#publications.all.filter(
       (one) =>
         one.sent.to === server &&
         one.answer !== null &&
         one.genesis === server.genesis() &&
         one.sent.sentUs > joinedUs &&
+        !history.hasRewoundSince(one.sent.sentUs, [server]) &&
         !this.#publications.mayBeVoid(one),
     );
   }

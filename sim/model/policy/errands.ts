@@ -62,7 +62,7 @@ export class Errands implements Judge {
   }
 
   onAnswer(sent: SentRequest, answer: AdminAnswer): void {
-    if (answer.type === "published" && !answer.dryRun) return this.#judgeStandby(sent.to, answer);
+    if (answer.type === "published" && !answer.dryRun) return this.#judgeStandby(sent, answer);
     const trial = this.#trials.find((one) => one.sent === sent);
     if (trial === undefined) return;
     const fail = (text: string): void => this.#scene.fail("P3", sent.to, `a dry run on ${trial.on.hostname} ${text}`);
@@ -167,11 +167,12 @@ export class Errands implements Judge {
   }
 
   /** With `sync: one`, a publish is confirmed only when the standby has its files. */
-  #judgeStandby(server: SimProcess, { tree }: Published): void {
+  #judgeStandby({ to: server, sentUs }: SentRequest, { tree }: Published): void {
     const { world, history } = this.#scene;
     const standby = world.byId(server.status()?.standbys?.[server.id] ?? server.id);
     const mayDiffer = hasSteps(history, "set-sync", "lose-files", "repair");
-    if (server.config.peers?.sync !== "one" || standby === undefined || mayDiffer || history.rewinds.length > 0) return;
+    if (server.config.peers?.sync !== "one" || standby === undefined || mayDiffer) return;
+    if (history.hasRewoundSince(sentUs, [server, standby])) return;
     const content = this.#publications.contentOf(tree);
     const lacked = content && filesOf(content).find(({ digest }) => !standby.disk.files.held.has(digest));
     if (lacked) this.#scene.fail("P2", server, `confirms a publish while its standby lacks ${lacked.path}`);

@@ -192,7 +192,7 @@ export class LastWord implements Judge {
       one.tree !== served.tree &&
       peers.includes(one.sent.to) &&
       this.#isOwed(one, server) &&
-      this.#scene.history.rewinds.length === 0;
+      !this.#scene.history.hasRewoundSince(one.sent.sentUs, [one.sent.to]);
     const rivals = served.row === null ? [] : publications.all.filter(isRival);
     if (!warns && rivals.length > 0)
       this.#scene.fail("P2", server, `does not warn that ${described(rivals)} was displaced`);

@@ -65,7 +65,7 @@ interface Watched {
   readonly offers: Map<string, Offer>;
   applied: { readonly fingerprint: string; readonly offer: Offer } | null;
   /** Its placement when a move was first ordered, and what its bolt served then. */
-  leaving: { readonly placement: Placement; readonly served: ServedPolicy } | null;
+  leaving: { readonly placement: Placement; readonly served: ServedPolicy; readonly atUs: number } | null;
   /** The last run, and the life of the agent in which it was made. */
   ranUs: number;
   life: number;
@@ -101,13 +101,13 @@ export class Machines implements Judge {
     }
   }
 
-  onRequest({ request }: SentRequest): void {
+  onRequest({ request, sentUs }: SentRequest): void {
     if (!["reassign", "drain", "rebalance"].includes(request.type)) return;
     for (const [envoy, watched] of this.#followed.states) {
       const placement = envoy.placement();
       if (placement === null || watched.leaving?.placement === placement) continue;
       const served = this.#scene.world.byId(placement.owner)?.status()?.policy ?? null;
-      watched.leaving = served && { placement, served };
+      watched.leaving = served && { placement, served, atUs: sentUs };
     }
   }
 
@@ -223,11 +223,11 @@ export class Machines implements Judge {
     const move = `${envoy.id} ${owner} ${fence} ${generation}`;
     if (this.#toldMoves.has(move)) return;
     this.#toldMoves.add(move);
-    const { placement, served } = this.#followed.states.get(envoy)?.leaving ?? {};
+    const { placement, served, atUs = 0 } = this.#followed.states.get(envoy)?.leaving ?? {};
     if (served === undefined || placement?.owner !== by.id || placement !== envoy.placement()) return;
-    if (fence !== placement.fence || generation !== placement.generation + 1 || history.rewinds.length > 0) return;
+    if (fence !== placement.fence || generation !== placement.generation + 1) return;
     const target = world.byId(owner);
-    if (target === undefined || served.row === null) return;
+    if (target === undefined || served.row === null || history.hasRewoundSince(atUs, [by, target])) return;
     const had = publications.behind(served);
     const isOlder = (one: SimProcess): boolean => {
       const there = one.status()?.policy ?? null;

@@ -162,8 +162,10 @@ export class Publications implements Judge {
 
   /** Whether each version number stands for one version that an answer has told of. */
   areAllKnown(): boolean {
-    const { requests, rewinds } = this.#scene.history;
-    return rewinds.length === 0 && this.all.every(({ answer }) => answer !== null) && !requests.some(isTakeover);
+    const { history } = this.#scene;
+    const isKnown = ({ answer, sent }: Publication): boolean =>
+      answer !== null && !history.hasRewoundSince(sent.sentUs, [sent.to]);
+    return this.all.every(isKnown) && !history.requests.some(isTakeover);
   }
 
   /** Whether each publication follows the one before it, and has the next number. */
@@ -277,8 +279,7 @@ export class Publications implements Judge {
   }
 
   #isKept({ sent }: Publication): boolean {
-    const { rewinds } = this.#scene.history;
-    return !rewinds.some(({ server, atUs }) => server === sent.to && atUs >= sent.sentUs);
+    return !this.#scene.history.hasRewoundSince(sent.sentUs, [sent.to]);
   }
 
   #learn(bytes: Uint8Array): string {

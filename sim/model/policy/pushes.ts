@@ -230,7 +230,7 @@ export class Pushes implements Judge {
       server !== undefined &&
       known.has(server.id) &&
       envoy.servedPlacement?.generation === envoy.placement()?.generation &&
-      !this.#scene.history.rewinds.some((one) => one.server === server && one.atUs >= servedUs - 1_000_000);
+      !this.#scene.history.hasRewoundSince(servedUs - 1_000_000, [server]);
     return { life: envoy.life(), placement: envoy.placement(), hostname, isServed: server !== undefined, isAtHome };
   }
 }

@@ -168,7 +168,7 @@ export class Signatures implements Judge {
     else this.#served.set(server, { state, atUs: world.loop.nowUs });
     if (state?.isWhole === false) return this.#scene.fail("P3", server, "serves a version that lacks signatures");
     if (!before?.state.release || this.#isReset(server)) return;
-    if (history.rewinds.some((one) => one.server === server && one.atUs >= before.atUs - 1_000_000)) return;
+    if (history.hasRewoundSince(before.atUs - 1_000_000, [server])) return;
     const isOff = [...this.#authors.lists.values()].some(
       (list) => list.need === 0 && this.#authors.descends(list, before.state.list.hash),
     );

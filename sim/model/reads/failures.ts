@@ -135,7 +135,10 @@ function judgeReason(
 function mustKnowStart({ scene, weather }: Evidence, { machine, isWhole }: Series, { fromUs, toUs }: Span): boolean {
   const { stays, enrolledUs } = machine;
   const [first] = stays;
-  const mayBeForgotten = scene.history.rewinds.some(({ atUs }) => atUs >= machine.knownUs);
+  const mayBeForgotten = scene.history.hasRewoundSince(
+    machine.knownUs,
+    stays.map(({ server }) => server),
+  );
   if (!isWhole || first === undefined || mayBeForgotten || weather.had(/^clone|thief/u)) return false;
   if (stays.length === 1) return true;
   const isSettled = (stays.at(-1)?.fromUs ?? 0) < fromUs - 20_000_000 && enrolledUs <= first.fromUs;
@@ -212,7 +215,7 @@ function judgeTrend(evidence: Evidence, reading: ReadingOf<"run-trend", "run-tre
   const failing = answer.steps.at(-1)?.failing ?? 0;
   if (failing < least || failing > most) fail(`says that ${failing} envoys fail, and ${least} to ${most} do`);
   const isInSpan = toUs < (answer.steps.length - 1) * answer.stepMs * 1_000;
-  const isKept = scene.history.rewinds.length === 0 && !weather.had(/clock|clone|thief|agent-old-image/u);
+  const isKept = !weather.had(/clock|clone|thief|agent-old-image/u);
   if (!isInSpan || !isKept || !log.hasAllMachines()) return;
   const isRead = (id: string): boolean => answer.bolts.some(({ bolt }) => bolt === id);
   for (const field of ["runs", "failedRuns"] as const) {
@@ -223,7 +226,9 @@ function judgeTrend(evidence: Evidence, reading: ReadingOf<"run-trend", "run-tre
       const firsts = acknowledged.filter(
         ({ run }, at) => counts(run) && acknowledged.findIndex((one) => one.run.number === run.number) === at,
       );
-      bounds.least += firsts.filter(({ server: by, atUs }) => atUs < fromUs && isRead(by.id)).length;
+      bounds.least += firsts.filter(
+        ({ server: by, atUs }) => atUs < fromUs && isRead(by.id) && !scene.history.hasRewoundSince(atUs, [by]),
+      ).length;
       // A run whose acknowledgement was lost is counted, and again if it is then reported to another bolt.
       const unheard = made.filter((run) => counts(run) && firsts.every((one) => one.run.startedMs !== run.startedMs));
       const begun = firsts.filter(({ run }) => startUsOf(machine, run) <= toUs);

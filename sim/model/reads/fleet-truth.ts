@@ -7,6 +7,7 @@ import type { Reachability } from "../../../src/core/fleet-model/fleet-row.ts";
 import { isSamePlacement } from "../../../src/core/fleet-model/placement.ts";
 import type { AppliedRun, Drift, EnvoyStatus, Run } from "../../../src/core/fleet-model/run.ts";
 import type { EnvoyFilter, EnvoyReport } from "../../../src/core/protocol/envoys.ts";
+import { mixesReleases } from "../../scenario/releases.ts";
 import { epochMs } from "../../world/clock.ts";
 import { outcomeOf, type SentRequest } from "../history.ts";
 import type { Scene } from "../judge.ts";
@@ -113,7 +114,7 @@ function distinctRuns(taken: readonly Acknowledged[]): Run[] {
 /** What the runs up to the one that a row names say, however old the row is; null if nobody acknowledged that run. */
 export function healthAt(
   { scene, weather }: Evidence,
-  { acknowledged, stays }: Machine,
+  { acknowledged, stays, knownUs }: Machine,
   row: EnvoyReport,
 ): Pick<Standing, "status" | "drift"> | null {
   const taken = acknowledged.filter(({ server }) => server.id === row.bolt);
@@ -121,7 +122,11 @@ export function healthAt(
   const runs = distinctRuns(taken.slice(0, at + 1));
   const last = runs.at(-1);
   if (last === undefined) return null;
-  const hasAll = runs.every(({ number }, place) => number === place + 1) && scene.history.rewinds.length === 0;
+  const isKept = !scene.history.hasRewoundSince(
+    knownUs,
+    taken.map(({ server }) => server),
+  );
+  const hasAll = isKept && runs.every(({ number }, place) => number === place + 1);
   const isFirst = stays[0]?.server.id === row.bolt && isSamePlacement(stays[0].placement, { ...row, owner: row.bolt });
   // Of two servers with one key, each has counted only the runs that it took itself.
   const isCounted = hasAll && isFirst && !weather.hasTwin(row.bolt);
@@ -189,13 +194,26 @@ export function fitsFilter(filter: EnvoyFilter, facts: Facts): boolean | undefin
 }
 
 /** Whether an operator had surely taken the machine out before this moment, at every bolt, and it never came back. */
-export function wasTakenOut({ scene: { history } }: Evidence, machine: Machine, atUs: number): boolean {
-  return history.requests.some(({ answer, sentUs, answeredUs }) => {
+export function wasTakenOut(evidence: Evidence, machine: Machine, atUs: number): boolean {
+  const { history } = evidence.scene;
+  return history.requests.some((sent) => {
+    const { answer, sentUs, answeredUs } = sent;
     if (answer?.type !== "taken-out" || answer.dryRun || answer.envoy !== machine.agent.id) return false;
     const doneUs = answeredUs ?? Infinity;
     const isBack = machine.enrolledUs > sentUs || (machine.stays.at(-1)?.toUs ?? 0) > doneUs;
-    return doneUs < atUs && answer.missing.length === 0 && !isBack && history.rewinds.length === 0;
+    if (doneUs >= atUs || isBack) return false;
+    return (answer.missing.length === 0 && !history.hasRewoundSince(sentUs)) || hasSpread(evidence, sent, atUs);
   });
+}
+
+/** Whether the bolts that missed a removal, or lost it with their disk, have learned it from the one that took the order. */
+function hasSpread({ scene, weather }: Evidence, { to, sentUs, answeredUs }: SentRequest, atUs: number): boolean {
+  const status = to.status();
+  const isKept = status?.phase === "member" && !scene.history.hasRewoundSince(sentUs, [to]);
+  const isAmongAll = scene.world.processes.every((one) => (one.genesis() ?? status?.genesis) === status?.genesis);
+  const hadTime = (answeredUs ?? Infinity) + 8 * weather.heartbeatUs < atUs;
+  const isCalm = weather.isCalm({ fromUs: atUs, toUs: Infinity });
+  return isKept && isAmongAll && hadTime && isCalm && !mixesReleases(scene.scenario);
 }
 
 /** The orders that have taken the machine out by the end of the span, or may have. */
@@ -238,7 +256,7 @@ export function mayBePromised({ scene, weather }: Evidence, { hostnames }: Machi
  */
 export function mayLinger(
   { scene, weather }: Evidence,
-  { stays, isCloned, agent, offeredTo }: Machine,
+  { stays, isCloned, agent, offeredTo, knownUs }: Machine,
   span: Span,
 ): boolean {
   if (isCloned || weather.had(/^(?:clone|thief)$/u)) return true;
@@ -249,6 +267,6 @@ export function mayLinger(
     return true;
   }
   if (weather.isCalm(span)) return false;
-  const wasRestored = scene.history.rewinds.length > 0 || weather.had(/agent-old-image/u);
+  const wasRestored = scene.history.hasRewoundSince(knownUs) || weather.had(/agent-old-image/u);
   return wasRestored || stays.some(({ placement }) => placement.fence > 0);
 }

@@ -89,6 +89,13 @@ function entriesOn(server: SimProcess): JournalEntry[] {
   return recordsOn(server).flatMap((record) => entryOf(record) ?? []);
 }
 
+/** A long value is cut, so its beginning stands for it. */
+function hasArguments(entry: JournalEntry, input: JournalEntry["input"]): boolean {
+  return input.every(([name, value]) =>
+    entry.input.some(([field, text]) => field === name && text.slice(0, 64) === value.slice(0, 64)),
+  );
+}
+
 /** The first such order from this time on: later ones may not be answered yet. */
 function orderOn({ disk }: SimProcess, verb: string, sinceMs: number): Due["entry"] {
   const containing = [fieldText("verb", verb), fieldText("result", "done")];
@@ -152,7 +159,7 @@ export class JournalJudge {
         : null;
     this.#expect(
       to,
-      { verb: order.verb, actor, via: null, result: resultOf(answer), row, sentUs },
+      { ...order, via: null, result: resultOf(answer), row, sentUs },
       answer.type === "left" ? answer.journalKeptBy : [],
     );
     if (answer.type === "refused" && answer.refusal.code === "FORBIDDEN" && actor !== null) {
@@ -202,7 +209,7 @@ export class JournalJudge {
   }
 
   #isUntouched({ weather }: Evidence, server: SimProcess): boolean {
-    const wasRewound = this.#scene.history.rewinds.some((rewind) => rewind.server === server);
+    const wasRewound = this.#scene.history.hasRewoundSince(0, [server]);
     return !wasRewound && this.#tamperings(server).length === 0 && !weather.hasTwin(server.id);
   }
 
@@ -255,6 +262,8 @@ export class JournalJudge {
       if (found.length < due.length && !isFlood) fail(`lacks ${name}`);
       else if (due.some(({ row }) => row !== null && !found.some((entry) => entry.row === row)))
         fail(`lacks the row of ${name}`);
+      else if (!isPaced && due.some(({ input }) => input && !found.some((entry) => hasArguments(entry, input))))
+        fail(`lacks the arguments of ${name}`);
     }
     // An order may have two entries, but only one of them says `done`. Questions and dry runs have none.
     const given = history.requests
@@ -272,7 +281,7 @@ export class JournalJudge {
     const last = due.at(-1);
     if (first === undefined || last === undefined || due.length <= refusalsAtOnce || weather.had(/^disk-/u)) return;
     if (history.requests.some(({ to, answer }) => to === server && answer === null) || first.via !== null) return;
-    if (history.rewinds.some((rewind) => rewind.server === server)) return;
+    if (history.hasRewoundSince(first.atUs, [server])) return;
     const fail = (text: string): void => this.#scene.fail("P9", server, `its journal ${text}`);
     const lives = new Set(due.map(({ epoch }) => epoch)).size;
     if (written > lives * (refusalsAtOnce + 1) + (last.atUs - first.atUs) / 270_000_000)

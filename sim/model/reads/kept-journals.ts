@@ -30,6 +30,8 @@ export interface Due {
   readonly server: SimProcess;
   readonly verb: string;
   readonly actor: Order["actor"];
+  /** Unknown for an order that another bolt has relayed. */
+  readonly input?: Order["input"];
   readonly via: BoltId | null;
   readonly result: string | null;
   readonly row: string | null;
@@ -108,7 +110,7 @@ export function judgeSurvivors(
 }
 
 function wasRewound({ scene }: Evidence, server: SimProcess): boolean {
-  return scene.history.rewinds.some((rewind) => rewind.server === server);
+  return scene.history.hasRewoundSince(0, [server]);
 }
 
 /** Of several lives of a journal, a list has those that one keeper has. */

@@ -27,7 +27,7 @@ export function sureFacts(
   const isKept = ({ settledUs }: FactsPeriod): boolean => {
     const since = { fromUs: settledUs, toUs: span.toUs };
     const isUnharmed =
-      scene.history.rewinds.length === 0 && !weather.had(lossy, since) && weather.hasSameMembers(since);
+      !scene.history.hasRewoundSince(settledUs) && !weather.had(lossy, since) && weather.hasSameMembers(since);
     return isUnharmed && weather.isCalm({ fromUs: settledUs, toUs: settledUs + spreadUs });
   };
   const isTold =

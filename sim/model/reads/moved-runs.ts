@@ -41,10 +41,10 @@ function wasAdopted(
 /** Whether the run must have come along to a bolt that this answer has read. */
 export function cameAlong(evidence: Evidence, machine: Machine, taken: Acknowledged, reading: Sourced): boolean {
   const { scene, weather } = evidence;
-  const { answer, fromUs, toUs } = reading;
+  const { answer, fromUs } = reading;
   const { stays } = machine;
-  if (weather.had(/agent-old-image|^clone|thief/u) || scene.history.rewinds.some(({ atUs }) => atUs <= toUs))
-    return false;
+  const keepers = stays.map(({ server }) => server);
+  if (weather.had(/agent-old-image|^clone|thief/u) || scene.history.hasRewoundSince(taken.atUs, keepers)) return false;
   const first = stays.findLastIndex((stay) => stay.fromUs <= taken.atUs);
   if (first < 0) return false;
   for (const [at, stay] of stays.entries()) {

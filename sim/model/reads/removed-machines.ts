@@ -12,7 +12,7 @@ import type { Span } from "./weather.ts";
 
 /** The bolts that have declared this machine's bolt dead and then removed the machine, if nothing has undone either. */
 function removersOf({ scene, log, weather }: Evidence, envoy: EnvoyId, { fromUs, toUs }: Span): SimProcess[] {
-  const { requests, rewinds } = scene.history;
+  const { requests } = scene.history;
   const machine = log.machines.get(envoy);
   const isUndoing = ({ request, sentUs }: SentRequest): boolean =>
     sentUs <= toUs && /^(?:return|remove|leave)$/u.test(request.type);
@@ -25,7 +25,7 @@ function removersOf({ scene, log, weather }: Evidence, envoy: EnvoyId, { fromUs,
     });
     const isUndone =
       requests.some(isUndoing) ||
-      rewinds.some(({ atUs }) => atUs <= toUs) ||
+      scene.history.hasRewoundSince(0, [to]) ||
       weather.had(/^(?:clone|thief)$/u, { fromUs: 0, toUs });
     return isDead && !isBack && !isUndone && (answeredUs ?? Infinity) < fromUs ? [to] : [];
   });

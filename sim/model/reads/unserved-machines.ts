@@ -113,7 +113,7 @@ function leftBehind(
 
 /** Whether a server has surely stored the machine: by its bolt's heartbeats, or in a copy that had to be whole. */
 function isWitness({ scene: { history }, weather }: Evidence, server: SimProcess, stay: Stay): boolean {
-  const hasLost = (one: SimProcess): boolean => history.rewinds.some((rewind) => rewind.server === one);
+  const hasLost = (one: SimProcess): boolean => history.hasRewoundSince(0, [one]);
   if (hasLost(server) || hasLost(stay.server) || weather.latencyUs > 500_000) return false;
   const joinedUs = (one: SimProcess): number =>
     history.requests.findLast(({ to, request, answer }) => {

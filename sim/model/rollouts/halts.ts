@@ -54,7 +54,7 @@ export class Halts implements RolloutJudge {
     const { server, rollout, brief, halts } = sight;
     const { history, world } = this.#scene;
     const last = this.#shown.get(server);
-    const isRewound = history.rewinds.some((one) => one.server === server && one.atUs >= (last?.atUs ?? 0));
+    const isRewound = history.hasRewoundSince(last?.atUs ?? 0, [server]);
     const before = last?.sight.rollout === rollout && !isRewound ? last : undefined;
     const excused = before?.excused ?? new Set();
     const ended = before?.sight.halts.filter((halt) => !halts.includes(halt)) ?? [];
@@ -93,7 +93,7 @@ export class Halts implements RolloutJudge {
       if (shown.sinceUs > nowUs - withinUs || giving?.by !== server || giving.staged === null) continue;
       if (envoy.placement()?.owner !== server.id || rollout.plan.tolerate.amount > 0 || rollout.mayBeHeld(course))
         continue;
-      const isRemembered = this.#scene.history.rewinds.every(({ atUs }) => atUs < giving.atUs);
+      const isRemembered = !this.#scene.history.hasRewoundSince(giving.atUs, [server]);
       if (this.#counts(rollout, course) && !rollout.mayBeExcused(course) && isRemembered)
         this.#scene.fail(
           "R1",

@@ -105,7 +105,7 @@ export class Told implements Judge {
       .find(
         (one) => halted.changes(one) === true && halted.fingerprintFor(one) === fingerprintFor(content, one.hostname),
       );
-    if (stands && reached !== undefined && this.#scene.history.rewinds.every(({ atUs }) => atUs < halted.startedUs))
+    if (stands && reached !== undefined && !this.#scene.history.hasRewoundSince(halted.startedUs))
       this.#scene.fail(
         "R1",
         to,

@@ -188,8 +188,7 @@ export class Waves implements RolloutJudge {
 
   /** Whether a server has lost its disk since that moment, or another one has its key. */
   #hasForgotten(server: SimProcess, { startedUs }: Rollout, sinceUs = startedUs): boolean {
-    const { rewinds } = this.#scene.history;
-    return this.#hasClone(server) || rewinds.some((one) => one.server === server && one.atUs >= sinceUs);
+    return this.#hasClone(server) || this.#scene.history.hasRewoundSince(sinceUs, [server]);
   }
 
   #hasClone(server: SimProcess | undefined): boolean {

@@ -67,7 +67,7 @@ export class DisksShown {
     if (status.lostDatabase !== undefined) {
       expectCheck(look, "database", "its database is lost", "failed");
       look.expect(
-        history.rewinds.length > 0 || around.mayHaveTwoHistories(),
+        history.hasRewoundSince(0, [server]) || around.mayHaveTwoHistories(),
         () => "calls a database lost that is not",
       );
     } else if (status.phase !== "member" && status.phase !== "standalone") expectCheck(look, "phase", status.phase);
