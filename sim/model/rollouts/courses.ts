@@ -35,6 +35,8 @@ export interface Stint {
   failingSinceUs: number | null;
   /** The last run that failed. */
   failedUs: number | null;
+  /** Whether a service has kept dying in it, or the machine came back from a silence under a hold. */
+  wasHarmed: boolean;
 }
 
 export class Course {
@@ -137,6 +139,9 @@ export class Courses implements Judge {
       const placement = `${request.held.fence} ${request.held.generation} ${by.index}`;
       const wasOffline = nowUs - (service?.lastUs ?? 0) > offlineAfter * this.#scene.scenario.bolts.checkin;
       if (request.holds === undefined) course.heardUnheldUs = nowUs;
+      const isHeld = request.holds !== undefined || reply.pauses?.pauses.some(({ kind }) => kind !== "freeze") === true;
+      const stint = course.stints.at(-1);
+      if (stint !== undefined && isHeld && this.steadyUs(course) === 0) stint.wasHarmed = true;
       course.hasArrived = wasOffline || standing?.placement !== placement || standing.isPaused;
       course.standing = { placement, isPaused: (reply.pauses?.pauses.length ?? 0) > 0 };
     }
@@ -151,12 +156,13 @@ export class Courses implements Judge {
     let stint = course.stints.at(-1);
     if (stint?.fingerprint !== fingerprint) {
       const giving = course.givings.get(fingerprint);
-      stint = { fingerprint, giving, sinceUs: nowUs, failingSinceUs: null, failedUs: null };
+      stint = { fingerprint, giving, sinceUs: nowUs, failingSinceUs: null, failedUs: null, wasHarmed: false };
       course.stints.push(stint);
     }
     const hasFailed = error !== null || counts.failed > 0;
     stint.failingSinceUs = hasFailed ? (stint.failingSinceUs ?? nowUs) : null;
     if (hasFailed) stint.failedUs = nowUs;
+    stint.wasHarmed ||= envoy.machine.suffers("restarts");
   }
 
   #confuse(isMeant: (course: Course) => boolean): void {

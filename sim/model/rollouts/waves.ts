@@ -203,5 +203,8 @@ function isHarmed({ stints, envoy }: Course): boolean {
   const isBack = envoy.machine.hasUndone && (stints.at(-1)?.failedUs ?? null) !== null;
   return stints
     .slice(-2)
-    .some(({ giving, failedUs }) => Boolean(giving?.staged) && (restarts || isBack || failedUs !== null));
+    .some(
+      ({ giving, failedUs, wasHarmed }) =>
+        Boolean(giving?.staged) && (restarts || wasHarmed || isBack || failedUs !== null),
+    );
 }

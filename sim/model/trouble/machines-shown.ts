@@ -7,6 +7,7 @@ import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/age
 import { append } from "../../../src/core/kernel/collections.ts";
 import type { BoltId, EnvoyId } from "../../../src/core/kernel/id.ts";
 import type { Counters } from "../../../src/core/protocol/fleet.ts";
+import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { expectCheck, expectNoCheck, type Look } from "./look.ts";
 
@@ -39,6 +40,12 @@ export class MachinesShown {
 
   /** The machines whose first check-in waits for the standby of a server. */
   readonly #unstored = new Map<SimProcess, EnvoyId[]>();
+  readonly #envoys: readonly SimEnvoy[];
+
+  /** `envoys` is the world's own list, which grows. */
+  constructor(envoys: readonly SimEnvoy[]) {
+    this.#envoys = envoys;
+  }
 
   onInput(server: SimProcess, input: Input, nowUs: number): void {
     if (input.type === "stored")
@@ -125,7 +132,7 @@ export class MachinesShown {
     else expectNoCheck(look, "policy coverage");
   }
 
-  /** A machine that stays between two bolts is counted as offline in the end. */
+  /** A machine that stays between two bolts is counted as offline in the end, and one that has arrived is not. */
   #judgeMoving(look: Look): void {
     const { server, status, around } = look;
     const { moving = 0, overdue } = status;
@@ -137,6 +144,13 @@ export class MachinesShown {
       counted <= moving && (!isDue || moving === 0 || counted > 0),
       () => `counts ${counted} of ${moving} moving machines as offline`,
     );
+    if (!isDue || counted === 0) return;
+    const isServed = (envoy: SimEnvoy): boolean => {
+      const owner = envoy.isHealthy() && envoy.servedBy !== null ? envoy.placement()?.owner : undefined;
+      return owner !== undefined && (owner === server.id || around.fellowOf(server, owner) !== null);
+    };
+    const unserved = this.#envoys.filter((envoy) => !isServed(envoy)).length;
+    look.expect(counted <= unserved, () => `counts ${counted} machines as moving, and ${unserved} are not served`);
   }
 
   /** Other bolts know a bolt's numbers a heartbeat later. */

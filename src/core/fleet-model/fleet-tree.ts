@@ -12,10 +12,11 @@
 import { required } from "../kernel/assert.ts";
 import { Writer } from "../kernel/bytes.ts";
 import { shortDigest } from "../kernel/digest.ts";
-import { countLeading, sorted } from "../kernel/collections.ts";
+import { countLeading, memoized, sorted } from "../kernel/collections.ts";
+import type { EnvoyId } from "../kernel/id.ts";
 import { encodeUtf8 } from "../kernel/utf8.ts";
 import type { Hostname } from "../pattern/hostname.ts";
-import { compareKeys, isMoved, type FleetKey, type FleetRow } from "./fleet-row.ts";
+import { compareKeys, isMoved, isServedRow, type FleetKey, type FleetRow } from "./fleet-row.ts";
 
 export const chunkRowsMax = 64;
 
@@ -87,6 +88,11 @@ export function rootOf(size: number, digests: readonly string[]): string {
   for (const digest of digests) writer.hex(digest);
   return shortDigest(writer);
 }
+
+/** A fleet finds its rows by hostname, and an envoy may have been renamed since. The first call reads all rows. */
+export const servedKeysOf = memoized(
+  (fleet: FleetTree): ReadonlySet<EnvoyId> => new Set([...fleet.rows()].filter(isServedRow).map(({ envoy }) => envoy)),
+);
 
 export class FleetTree {
   static readonly empty: FleetTree = new FleetTree([]);

@@ -316,7 +316,7 @@ export type Fact =
   | { readonly type: "dead-bolts" }
   /** Another bolt reports a higher placement for an envoy that this bolt serves. */
   | { readonly type: "served-elsewhere"; readonly at?: { readonly bolt: BoltId; readonly envoys: readonly EnvoyId[] } }
-  /** Another bolt reports envoys that are on record here under other hostnames. */
+  /** Another bolt reports envoys that are known here under other hostnames. */
   | { readonly type: "renamed"; readonly envoys: readonly (FleetKey & { readonly placement: Placement })[] }
   /** These rows are missing here, and rows in memory are waiting for them. */
   | { readonly type: "missing-rows"; readonly rows: readonly RowId[] };

@@ -229,7 +229,7 @@ export function reportServedElsewhere(
   const taken = rows.filter(isOurs).map(({ envoy }) => envoy);
   if (taken.length > 0) ctx.offer({ type: "served-elsewhere", at: { bolt: owner, envoys: taken } });
   const envoys = rows
-    .filter((row) => isMoved(row) && (room.ownFleet.hostnameOf(row.envoy) ?? row.hostname) !== row.hostname)
+    .filter((row) => isMoved(row) && room.ownFleet.knowsOtherName(row))
     .map(({ envoy, hostname, fence, generation }) => ({ envoy, hostname, placement: { fence, generation, owner } }));
   if (envoys.length > 0) ctx.offer({ type: "renamed", envoys });
 }

@@ -55,6 +55,8 @@ export interface OwnFleet {
   find(text: string): EnvoyId | null;
   /** Null if the envoy is not on record. */
   hostnameOf(envoy: EnvoyId): Hostname | null;
+  /** Whether the envoy is on record, or known to be on its way, under another hostname than this. */
+  knowsOtherName(key: FleetKey): boolean;
   /** The present rows of those wanted envoys that may have changed since `last`. */
   unreadRows(isWanted: (envoy: EnvoyId) => boolean, world: World): readonly FleetRow[];
   /** The records of the envoys that have gone to this bolt. */

@@ -28,6 +28,7 @@ import {
   whyNotNamed,
   type EnrollmentReply,
 } from "../enrollment/enrollment.ts";
+import { endRenamedMove } from "../moves/known-moves.ts";
 import { arrivedState, renamedRecord } from "../records/placement-transitions.ts";
 import { mustWait, writeRecord, writeRecords } from "../records/record-writer.ts";
 import * as refusals from "../refusals.ts";
@@ -131,15 +132,16 @@ export function onRelayedRename(
   ctx.note({ what: "envoy-renamed", detail: renameText(envoy, record.hostname, hostname) });
 }
 
-/** Frees the old hostnames of envoys that left this bolt, and were renamed at another one. */
+/** Takes in renames at other bolts: frees the old hostnames of envoys that left this one, and ends moves under them. */
 export function followRenames(
   room: EnvoysRoom,
   { envoys }: Extract<Fact, { type: "renamed" }>,
   ctx: EnvoysContext,
 ): void {
+  for (const renamed of envoys) endRenamedMove(room, renamed, ctx.world);
   const records = envoys.flatMap(({ envoy, hostname, placement }): EnvoyRecord[] => {
     const record = room.ledger.get(envoy)?.record;
-    if (record?.state.type !== "moved" || room.writing.has(envoy)) return [];
+    if (record?.state.type !== "moved" || record.hostname === hostname || room.writing.has(envoy)) return [];
     if (!canRise(placement) || comparePlacements(placement, record.state.to) <= 0) return [];
     return [{ ...record, hostname, state: arrivedState(placement) }];
   });

@@ -9,8 +9,8 @@
  * The "height" of a placement is its fence and generation, without the owner.
  */
 import { fleetRow, type FleetKey, type FleetRow, type ServedRow } from "../../../fleet-model/fleet-row.ts";
-import type { FleetTree, RowChange } from "../../../fleet-model/fleet-tree.ts";
-import { compareHeights, isSamePlacement, type Placement } from "../../../fleet-model/placement.ts";
+import { servedKeysOf, type FleetTree, type RowChange } from "../../../fleet-model/fleet-tree.ts";
+import { canRise, compareHeights, isSamePlacement, type Placement } from "../../../fleet-model/placement.ts";
 import { isEnrolling, placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
 import { noHealth, type Health } from "../../../fleet-model/run.ts";
 import { compareText, extended } from "../../../kernel/collections.ts";
@@ -134,6 +134,19 @@ export function confirmPromise(room: Room, { envoy, to }: HandedOverEnvoy, world
   if (keepMove(room, { ...move, stage: "moving" }, world)) room.moving.untold.add(envoy);
 }
 
+/** Ends the move of an envoy that a fleet lists under a new hostname. No search for the old one would find it there. */
+export function endRenamedMove(
+  room: Room,
+  { envoy, hostname, placement }: FleetKey & { readonly placement: Placement },
+  world: World,
+): void {
+  const move = room.moving.known.get(envoy);
+  if (move === undefined || !isPending(move) || move.row.hostname === hostname || !canRise(placement)) return;
+  const { fence, generation, owner: to } = placement;
+  const row = { ...move.row, hostname, fence, generation };
+  keepMove(room, { stage: "arrived", row, from: move.from, to, sinceMs: 0 }, world);
+}
+
 /**
  * A source that has just been linked may have restarted from an older disk and serve its envoys again, and a target may
  * have told of arrivals in vain. So their moves go back to `promised` until the source reports them again.
@@ -205,7 +218,14 @@ function isOpen(room: Room, move: KnownMove, world: World): boolean {
   const servesOn = (bolt: BoltId): boolean => isThere(bolt) && servedAt(room, bolt, move.row, world) !== undefined;
   if (move.sources.some(servesOn)) return false;
   const isServed = world.roster.view().members.some(({ id }) => id !== move.to && servesOn(id));
-  return !isServed && !isOvertaken(room, move, world);
+  return !isServed && !isOvertaken(room, move, world) && !isRenameForgotten(room, move, world);
+}
+
+/** Whether the source has not reported the move again, and serves the envoy under the name that it had before. */
+function isRenameForgotten({ moving }: Room, { from, row }: KnownMove, world: World): boolean {
+  const isUnreported = world.links.has(from) && (moving.doubtedUntil.get(from) ?? Infinity) <= world.now;
+  const fleet = isUnreported ? world.fleetOf(from) : null;
+  return fleet !== null && servedKeysOf(fleet).has(row.envoy);
 }
 
 /** Whether any bolt has the envoy by a placement as high as that of this move. */

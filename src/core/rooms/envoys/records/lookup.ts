@@ -4,8 +4,8 @@
  */
 import { entryOf, type AgentTable } from "../../../fleet-model/agent-table.ts";
 import type { FleetHistory } from "../../../fleet-model/fleet-history.ts";
-import { fleetRow, isServedRow, type FleetKey, type FleetRow } from "../../../fleet-model/fleet-row.ts";
-import type { FleetTree } from "../../../fleet-model/fleet-tree.ts";
+import { fleetRow, type FleetKey, type FleetRow } from "../../../fleet-model/fleet-row.ts";
+import { servedKeysOf } from "../../../fleet-model/fleet-tree.ts";
 import { isEnrolling, misplaced, placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
 import { comparePlacements, type Placement } from "../../../fleet-model/placement.ts";
 import { noHealth } from "../../../fleet-model/run.ts";
@@ -234,6 +234,11 @@ export class OwnRows {
   hostnameOf(envoy: EnvoyId): Hostname | null {
     return this.#room.ledger.get(envoy)?.record.hostname ?? null;
   }
+
+  knowsOtherName({ envoy, hostname }: FleetKey): boolean {
+    const names = [this.hostnameOf(envoy), this.#room.moving.known.get(envoy)?.row.hostname];
+    return names.some((name) => (name ?? hostname) !== hostname);
+  }
 }
 
 /** The row of an envoy; null when it is neither served nor removed in a way that others have to know. */
@@ -267,16 +272,6 @@ function isFromDead({ envoy }: EnvoyRecord, { owner }: Placement, world: World):
   return (
     (owner !== world.self && fenced.has(owner)) || [...fenced.keys(), ...departed.map(({ id }) => id)].some(hasRow)
   );
-}
-
-/** A cache, because all tombstones are checked against the same fleets. */
-const servedKeys = new WeakMap<FleetTree, ReadonlySet<EnvoyId>>();
-
-/** A fleet finds its rows by hostname, and an envoy may have been renamed since. */
-function servedKeysOf(fleet: FleetTree): ReadonlySet<EnvoyId> {
-  const keys = servedKeys.get(fleet) ?? new Set([...fleet.rows()].filter(isServedRow).map(({ envoy }) => envoy));
-  servedKeys.set(fleet, keys);
-  return keys;
 }
 
 /** The row that announces a removal. Its generation is one higher, so that it outranks the envoy's last row. */
