@@ -58,7 +58,7 @@ export function savedState(settings: ReadonlyMap<string, string>): RolloutsState
 
 /** Times are not stored, because no clock can be trusted across a restart: a bake that had not ended begins anew. */
 function watchOf(
-  { envoy, hostname, given, shown, before, isHealthy, trouble = null }: SavedWatch,
+  { envoy, hostname, given, shown, before, isHealthy, trouble = null, harmedBy }: SavedWatch,
   page: number,
   isSaved: boolean,
 ): Watch {
@@ -77,6 +77,7 @@ function watchOf(
     awaitedSince: null,
     restarts: 0,
     trouble,
+    ...(harmedBy !== undefined && { harmedBy }),
     detail: "",
     pushedAt: null,
     missedSince: null,
@@ -147,7 +148,7 @@ function release(checkIns: readonly WaitingCheckIn[], ctx: RolloutsContext): voi
 function pageText({ watches }: RolloutsState, envoys: readonly EnvoyId[] | undefined): string {
   const saved = envoys
     ?.flatMap((envoy) => watches.get(envoy) ?? [])
-    .map(({ envoy, hostname, given, shown, before, isHealthy, trouble }) => ({
+    .map(({ envoy, hostname, given, shown, before, isHealthy, trouble, harmedBy }) => ({
       envoy,
       hostname,
       given,
@@ -155,6 +156,7 @@ function pageText({ watches }: RolloutsState, envoys: readonly EnvoyId[] | undef
       before,
       isHealthy,
       ...(trouble !== null && trouble !== "silent" && { trouble }),
+      harmedBy,
     }));
   return saved === undefined ? "" : JSON.stringify(saved);
 }

@@ -74,8 +74,11 @@ export function onCheckIn(scene: Scene, machine: Machine, details: CheckInDetail
   watch.before = before;
   watch.wave = waveOfWatch(rollout, watch);
   watch.missedSince = null;
-  // It may be heard only because somebody has undone the version under the hold.
-  if (watch.trouble === "silent" && !isHeld(scene, envoy, details)) watch.trouble = null;
+  if (watch.trouble === "silent") {
+    // It may be heard only because somebody has undone the version under the hold.
+    if (isHeld(scene, envoy, details)) blame(scene, watch, shown);
+    else watch.trouble = null;
+  }
   if (watch.wave === null) return null;
   judgeByRecord(scene, watch, machine);
   // Its report may have gone to another bolt, or have named an earlier candidate with the same catalog.
@@ -96,6 +99,11 @@ export function hasRecovered({ trouble, given }: Watch, machine: Machine | undef
   return trouble !== "silent" && machine?.health.fingerprint === given && !isFailing(machine.health.status);
 }
 
+function blame({ room }: Scene, watch: Watch, fingerprint: string): void {
+  if (watch.harmedBy !== fingerprint) touch(room.state, watch);
+  watch.harmedBy = fingerprint;
+}
+
 export function beginAnew(watch: Watch, given: string): void {
   Object.assign(watch, { given, isSaved: false, isHealthy: false, appliedAt: null, bakedAt: null });
   Object.assign(watch, { awaitedSince: null, restarts: 0, trouble: null, detail: "", pushedAt: null });
@@ -107,6 +115,7 @@ function onHeardWell(scene: Scene, watch: Watch, wave: number): void {
   watch.bakedAt ??= world.now;
   if (world.now < healthyFrom(scene, watch, wave)) return;
   watch.isHealthy = true;
+  delete watch.harmedBy;
   touch(room.state, watch);
 }
 
@@ -174,8 +183,10 @@ export function onRun(scene: Scene, envoy: EnvoyId, run: Run, before: Health): v
   if (isFailing(statusOfRun(run))) return setTrouble(scene, watch, "failed", failureIn(run));
   const started = run.outcomes.find(({ id, result }) => result === "changed" && id.startsWith("service "));
   if (started === undefined || before.fingerprint !== run.fingerprint || watch.before !== "well") return;
-  if (++watch.restarts >= restartsMax)
+  if (++watch.restarts >= restartsMax) {
+    blame(scene, watch, run.fingerprint);
     return setTrouble(scene, watch, "restarting", `${started.id}: ${started.detail}`);
+  }
   Object.assign(watch, { isHealthy: false, appliedAt: world.now, bakedAt: null });
   touch(room.state, watch);
 }

@@ -69,9 +69,9 @@ function stepOf(scene: Scene, machine: Machine, details: CheckInDetails, before:
   const isChanged = rollout.changes(hostname);
   const holds = details.fingerprint === wanted;
   if (holds && (details.mark?.startsWith(markOf(rollout.candidate, world)) ?? isChanged)) return "give";
-  // A machine that an earlier candidate has made fail gets the next one first: that may be the fix.
+  // A machine that an earlier candidate has harmed gets the next one first: that may be the fix.
   const watch = room.state.watches.get(envoy);
-  const isUnwell = isFailing(health.status) || watch?.trouble === "restarting";
+  const isUnwell = isFailing(health.status) || watch?.harmedBy === details.fingerprint;
   const isHarmed = isUnwell && before !== "failing" && (details.isTakenBack ?? !hasRunBase(scene, machine, details));
   if (openWaves(scene) <= (isHarmed ? 0 : turnOf(scene, hostname, rollout.waveOf(hostname)))) return "wait";
   if (holds || !isChanged) return "give";

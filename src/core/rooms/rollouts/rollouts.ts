@@ -210,6 +210,8 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
       watch.wave = waveOfWatch(rollout, watch);
       // What still holds of a failure is found again, but a machine may have recovered from it.
       if (!isNew || watch.trouble === null || watch.trouble === "restarting") continue;
+      // The silence of a machine that has another catalog halts nothing, and counts if it is next heard under a hold.
+      if (watch.trouble === "silent" && watch.wave === null) continue;
       // A held machine makes no run that would show its trouble again.
       if (pauses.isHeld(watch.envoy) && !hasRecovered(watch, machines.get(watch.envoy))) continue;
       watch.trouble = null;

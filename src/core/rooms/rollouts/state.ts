@@ -24,6 +24,8 @@ export interface SavedWatch {
   isHealthy: boolean;
   /** Any trouble but silence, which shows anew. A held machine makes no run that would show a failure again. */
   trouble?: Trouble | null;
+  /** The fingerprint of a catalog that has harmed it without a failed run. It outlasts the giving of another one. */
+  harmedBy?: string;
 }
 
 export interface Watch extends SavedWatch {
