@@ -75,7 +75,7 @@ const brief = {
   frozenBy: strings.exactOptional().describe("The freezes that came after the publish, while it waits for them."),
   frozenOn: strings
     .exactOptional()
-    .describe("Up to ten other bolts on which a freeze holds the rollout. It is left out if frozenBy is set."),
+    .describe("Up to ten other bolts on which a freeze holds the rollout. That freeze need not be in frozenBy."),
   ignoredOn: strings
     .exactOptional()
     .describe(

@@ -106,7 +106,7 @@ export interface RolloutBrief {
   readonly unfitCanaries: readonly Hostname[];
   /** The ids of the freezes that came after the publish, while it waits for their machines; else left out. */
   readonly frozenBy?: readonly string[];
-  /** The names of the first bolts that wait for a freeze, if this bolt knows of none in force; else left out. */
+  /** The names of the first other bolts that wait for a freeze, which need not be one of those; else left out. */
   readonly frozenOn?: readonly string[];
   /** The names of the first other bolts that hold it since they do not accept a skip or the end of a halt. */
   readonly ignoredOn?: readonly string[];

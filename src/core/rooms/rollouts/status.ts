@@ -73,16 +73,21 @@ export function briefOf(scene: Scene): RolloutBrief {
   };
 }
 
-/** A freeze that has ended here lasts at a bolt whose clock is behind, or that does not accept the order to end it. */
+/**
+ * A freeze that has ended here lasts at a bolt whose clock is behind, or that does not accept the order to end it. Reports
+ * do not say which freeze holds a bolt, so that bolt is named whichever freezes are in force here.
+ */
 function holdingFreezes(scene: Scene, bolts: readonly BoltId[]): Pick<RolloutBrief, "frozenBy" | "frozenOn"> {
   const { rollout, world } = scene;
   const frozen = bolts.filter((bolt) => progressOf(scene, bolt)?.isFrozen === true);
   if (frozen.length === 0) return {};
   const freezes = world.pauses().freezes();
   const frozenBy = freezes.map(({ id }) => id).filter((id) => !rollout.leavesOut(id));
-  if (frozenBy.length > 0) return { frozenBy };
   const others = frozen.filter((bolt) => bolt !== world.self && takesPart(scene, bolt));
-  return others.length === 0 ? {} : { frozenOn: namesOf(others, world).slice(0, namedMax) };
+  return {
+    ...(frozenBy.length > 0 && { frozenBy }),
+    ...(others.length > 0 && { frozenOn: namesOf(others, world).slice(0, namedMax) }),
+  };
 }
 
 /** Whether further reports of the candidate can be expected from another bolt. */

@@ -242,6 +242,20 @@ test("WV-109 a latecomer and the machines of a bolt that was left out go with th
   expect(fleet.holding("new")).toHaveLength(4);
 });
 
+test("a bolt that still has a freeze is named, although another freeze is in force everywhere", () => {
+  const fleet = new RolloutBench({ west: ["a"], east: ["b"], north: [] }, { east: { policyAccept: ["west"] } });
+  const freeze = { type: "freeze", by: "anna", reason: "sale", forMs: null, dryRun } as const;
+  fleet.publish("west", "new", inOrder);
+  fleet.bolt("west").ask({ ...freeze, pattern: hostOf("b") });
+  fleet.pass(1);
+  fleet.bolt("north").ask({ type: "unfreeze", which: null, all: false, dryRun });
+  fleet.pass(10);
+  expect(fleet.status("west")).toMatchObject({ wave: 2, frozenOn: ["east"] });
+  fleet.bolt("west").ask({ ...freeze, pattern: "other*" });
+  fleet.pass(1);
+  expect(fleet.status("west")).toMatchObject({ frozenBy: [expect.any(String)], frozenOn: ["east"] });
+});
+
 test("WV-110 a resume excuses the machines of its halts, and no others", () => {
   const fleet = halted();
   fleet.machine("b").does = failsOn("bad");
