@@ -18,7 +18,7 @@ const plannedWave = {
 
 const base = z.number().nullable().describe("The version that machines keep until their wave; null before the first.");
 const leftOut = strings.describe(
-  "The bolts that were away at the publish, or have been skipped. Their machines go with the last wave.",
+  "The bolts that have been away since the publish, or have been skipped. Their machines go with the last wave.",
 );
 const paused = z.number().exactOptional().describe("Frozen or held; left out without any.");
 
@@ -118,6 +118,9 @@ export const rolloutSchema = z
     canaries: z.array(z.object({ hostname: z.string(), state: z.enum(canaryStates) })),
     waitingFor: strings.describe("The bolts that have yet to pass the wave."),
     leftOut,
+    returned: strings
+      .exactOptional()
+      .describe("The bolts that were away at the publish and are awaited again. Their machines go with the last wave."),
     keeping: z.number().describe("The machines that it changes, and that have not been given it."),
     takenBack: strings
       .exactOptional()

@@ -142,7 +142,7 @@ export function holdTexts(rollout: RolloutBriefJson): string[] {
 
 /** What has happened and what holds, a line each: the causes first. */
 export function remarksOf(rollout: RolloutJson): string[] {
-  const { halts, keeping, leftOut, waitingFor, state } = rollout;
+  const { halts, keeping, leftOut, returned, waitingFor, state } = rollout;
   if (state === "finished" && rollout.waves.some(({ paused = 0 }) => paused > 0))
     return ["Machines that are frozen or held get no new version until their freeze or hold ends."];
   if (!isUnderWay(rollout)) return [];
@@ -161,6 +161,9 @@ export function remarksOf(rollout: RolloutJson): string[] {
     ...(leftOut.length > 0
       ? [`These bolts are left out, so their machines get the version in the last wave: ${leftOut.join(", ")}.`]
       : []),
+    ...(returned === undefined
+      ? []
+      : [`These bolts have come back, and their machines get the version in the last wave: ${returned.join(", ")}.`]),
     ...(keeping > 0 ? [keepingText(rollout)] : []),
   ];
 }

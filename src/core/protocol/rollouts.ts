@@ -127,8 +127,10 @@ export interface RolloutStatus extends RolloutBrief {
   readonly canaries: readonly { readonly hostname: Hostname; readonly state: CanaryState }[];
   /** The names of all bolts that have yet to pass the wave. */
   readonly waitingFor: readonly string[];
-  /** The names of the bolts that were left out at the publish, or by an order. */
+  /** The names of the bolts that nobody waits for, since they were left out at the publish or by an order. */
   readonly leftOut: readonly string[];
+  /** The names of those that were left out at the publish, and are awaited since they have come back; else left out. */
+  readonly returned?: readonly string[];
   /** The machines that the version changes, and that have not been given it. */
   readonly keeping: number;
   /** Those of the machines named in `halts` that have taken the version back by themselves; left out without any. */

@@ -113,7 +113,7 @@ function finishOf(scene: Scene): Act | null {
   const hasPassed = openWaves(scene) > rollout.lastWave + 1;
   state.passedAllAt = hasPassed ? (state.passedAllAt ?? world.now) : null;
   if (state.passedAllAt === null) return null;
-  // A bolt that has restarted has forgotten which of the bolts that were left out have come back.
+  // A bolt that was left out may have come back while this one was down.
   if (isJustBegun(state, world) && heededBolts(scene).some((bolt) => progressOf(scene, bolt) === undefined))
     return null;
   const place = awaitedBolts(scene).filter((bolt) => world.links.has(bolt) && bolt < (world.self ?? "")).length;

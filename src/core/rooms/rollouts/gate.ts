@@ -57,9 +57,10 @@ export function awaitedBolts(scene: Scene): readonly BoltId[] {
  * Whether a bolt that was left out at the publish has taken part since. Its silence then holds the rollout, too: a
  * finish would give its machines the candidate all at once, and a primary that has returned may have the whole fleet.
  */
-function isBack(scene: Scene, bolt: BoltId): boolean {
-  const { orders, world } = scene;
-  return !orders.skipped.has(bolt) && !isLost(world.roster.view(), bolt) && progressOf(scene, bolt) !== undefined;
+export function isBack(scene: Scene, bolt: BoltId): boolean {
+  const { room, orders, world } = scene;
+  const hasReported = progressOf(scene, bolt) !== undefined || room.state.progress?.returned?.includes(bolt) === true;
+  return hasReported && !orders.skipped.has(bolt) && !isLost(world.roster.view(), bolt);
 }
 
 /** Whether another bolt has reported of the candidate, and can be expected to go on. */
@@ -124,8 +125,8 @@ export function wavesOverTolerance(scene: Scene): readonly number[] {
 /** The wave with which this bolt gives the candidate to a machine of the wave `wave`. */
 export function turnOf({ room, rollout, orders, world }: Scene, hostname: Hostname, wave: number): number {
   if (rollout.isCanary(hostname)) return wave;
-  // WV-109: nobody waits for a latecomer to a wave that has passed here. A bolt that was left out or fenced cannot know
-  // that all others wait for it. So these machines go with the last wave.
+  // WV-109: nobody waits for a latecomer to a wave that has passed here. A bolt that is fenced or was left out cannot
+  // know that all others wait for it, even once it has come back. So these machines go with the last wave.
   const isLate = (room.state.progress?.passed ?? 0) > wave;
   const isOut =
     world.self !== null && (rollout.isWithout(world.self, orders) || isLost(world.roster.view(), world.self));

@@ -68,7 +68,7 @@ export class Rollout {
     return this.version.stage.frozen?.includes(freeze) === true;
   }
 
-  /** Whether nobody waits for a bolt: it was left out at the publish, or by an order. */
+  /** Whether a bolt was left out, at the publish or by an order. It may have come back since (`isBack`). */
   isWithout(bolt: BoltId, { skipped }: Orders): boolean {
     return this.#leftOut.has(shortKey(bolt)) || skipped.has(bolt);
   }

@@ -55,6 +55,7 @@ export function makeRound(scene: Scene, ctx: RolloutsContext): void {
   const progress = required(state.progress, "a rollout is followed without its progress");
   const tally = tallyOf(scene);
   noteWitnesses(state, progress, tally);
+  noteReturns(scene, progress);
   setOwn(scene, progress, tally);
   while (mayClose(scene, progress.passed, tally)) {
     progress.passed++;
@@ -95,6 +96,18 @@ function noteWitnesses(state: RolloutsState, { witnessed }: SavedProgress, { can
     state.isProgressDirty = true;
   }
   for (const hostname of witnessed) if (canaries.get(hostname) !== "troubled") canaries.set(hostname, "healthy");
+}
+
+/** Reports are not stored, and a bolt that has come back may be out of reach when this one starts again. */
+function noteReturns(scene: Scene, progress: SavedProgress): void {
+  const { room, rollout, orders, world } = scene;
+  const { returned = [] } = progress;
+  const added = awaitedBolts(scene).filter(
+    (bolt) => bolt !== world.self && rollout.isWithout(bolt, orders) && !returned.includes(bolt),
+  );
+  if (added.length === 0) return;
+  progress.returned = [...returned, ...added];
+  room.state.isProgressDirty = true;
 }
 
 function lowestBaking({ baking }: Tally): number {

@@ -64,6 +64,8 @@ export interface SavedProgress {
   passed: number;
   /** The canaries that were heard healthy here. */
   readonly witnessed: Hostname[];
+  /** The other bolts that were left out at the publish, and have reported since. */
+  returned?: readonly BoltId[];
   /** When each wave was seen to pass at all bolts. */
   readonly passedMs: number[];
   isHalted: boolean;

@@ -23,6 +23,7 @@ import { whyNoWrites } from "../storage.ts";
 import {
   awaitedBolts,
   heededBolts,
+  isBack,
   isReporting,
   passedByBolt,
   passedWaves,
@@ -128,7 +129,8 @@ export function statusOf(scene: Scene): RolloutStatus {
     if (wave === present) return "running";
     return wave < present ? "passed" : "not begun";
   };
-  const members = world.roster.view().members.map(({ id }) => id);
+  const away = world.roster.view().members.flatMap(({ id }) => (rollout.isWithout(id, orders) ? id : []));
+  const returned = away.filter((bolt) => isBack(scene, bolt));
   const takenBack = takenBackBy(scene);
   return {
     ...briefOf(scene),
@@ -137,9 +139,10 @@ export function statusOf(scene: Scene): RolloutStatus {
     canaries: canariesOf(scene),
     waitingFor: namesOf(holdingBolts(scene), world),
     leftOut: namesOf(
-      members.filter((bolt) => rollout.isWithout(bolt, orders)),
+      away.filter((bolt) => !returned.includes(bolt)),
       world,
     ),
+    ...(returned.length > 0 && { returned: namesOf(returned, world) }),
     keeping: reports.reduce((sum, { keeping }) => sum + keeping, 0),
     ...(takenBack.length > 0 && { takenBack }),
   };

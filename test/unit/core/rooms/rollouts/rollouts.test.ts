@@ -242,6 +242,16 @@ test("WV-109 a latecomer and the machines of a bolt that was left out go with th
   expect(fleet.holding("new")).toHaveLength(4);
 });
 
+test("a bolt that has come back is no longer called left out", () => {
+  const fleet = new RolloutBench({ west: ["a"], east: ["b"] });
+  fleet.connect("east", false);
+  fleet.publish("west", "new", inOrder);
+  expect(fleet.status("west").leftOut).toEqual(["east"]);
+  fleet.connect("east", true);
+  fleet.pass(2);
+  for (const at of ["west", "east"]) expect(fleet.status(at)).toMatchObject({ leftOut: [], returned: ["east"] });
+});
+
 test("a bolt that still has a freeze is named, although another freeze is in force everywhere", () => {
   const fleet = new RolloutBench({ west: ["a"], east: ["b"], north: [] }, { east: { policyAccept: ["west"] } });
   const freeze = { type: "freeze", by: "anna", reason: "sale", forMs: null, dryRun } as const;
