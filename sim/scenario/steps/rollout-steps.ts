@@ -92,14 +92,16 @@ function readStatus({ on: bolt, id }: Place, simulator: Simulator, then: (status
 function abortAt(place: Place, simulator: Simulator): void {
   simulator.ask(place.on, place.id, abort, (answer) => {
     if (answer.type !== "refused" || answer.refusal.code !== "AUTHOR_NEEDED") return;
-    readStatus(place, simulator, ({ base }) => (base === null ? undefined : publishAgain(place, base, simulator)));
+    readStatus(place, simulator, ({ base, baseRow }) =>
+      base === null ? undefined : publishAgain(place, base, simulator, baseRow),
+    );
   });
 }
 
 /** Publishes the live version once more, or goes back to the one with this number. */
-function publishAgain(place: Place, version: number | null, simulator: Simulator): void {
+function publishAgain(place: Place, version: number | null, simulator: Simulator, row?: string): void {
   fetchPolicy(simulator, place, null, (live) =>
-    fetchPolicy(simulator, place, version === null ? null : `${version}`, (policy) => {
+    fetchPolicy(simulator, place, version === null ? null : (row ?? `${version}`), (policy) => {
       if (policy === null) return;
       const options = { comment: "again", ...(version !== null && { rollback: { to: version, push: true } }) };
       if (listInForce(simulator, live) === undefined) return sendSigned(simulator, place, unsigned(policy), options);

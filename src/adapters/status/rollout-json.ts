@@ -111,6 +111,7 @@ export const rolloutSchema = z
   .object({
     ...brief,
     row: z.string().nullable().describe("Null on a standalone server."),
+    baseRow: z.string().exactOptional().describe("The row of the base while the rollout is under way, if it has one."),
     comment: z.string(),
     bolt: z.string().describe("The bolt that published it."),
     by: z.string().nullable().exactOptional().describe("The person who did; null if no journal that can be read says."),

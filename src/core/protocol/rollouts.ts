@@ -119,6 +119,8 @@ export interface RolloutBrief {
 export interface RolloutStatus extends RolloutBrief {
   /** Null on a standalone server. */
   readonly row: RowId | null;
+  /** The row of the base while the rollout is under way, if it has one. Concurrent versions share a number. */
+  readonly baseRow?: RowId;
   readonly comment: string;
   /** The name of the bolt that published it. */
   readonly bolt: string;

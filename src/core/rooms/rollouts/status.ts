@@ -132,9 +132,11 @@ export function statusOf(scene: Scene): RolloutStatus {
   const away = world.roster.view().members.flatMap(({ id }) => (rollout.isWithout(id, orders) ? id : []));
   const returned = away.filter((bolt) => isBack(scene, bolt));
   const takenBack = takenBackBy(scene);
+  const baseRow = world.rollout?.staged.base?.row ?? null;
   return {
     ...briefOf(scene),
     ...identityOf(version, world),
+    ...(baseRow !== null && { baseRow }),
     waves: wavesOf(plan, version, counts, stateOf, room.state.progress?.passedMs ?? [], world),
     canaries: canariesOf(scene),
     waitingFor: namesOf(holdingBolts(scene), world),

@@ -151,17 +151,17 @@ async function abortRollout(session: Session, options: PublishOptions, version?:
   const { base, version: aborts } = abortable((await session.ask("rollout-status", {})).rollout, version);
   const { rollBack } = await import("../authors/publish.ts");
   // As the bolt's own abort: at once, and also beside bolts that have gone without the base before.
-  return rollBack(session, { ...options, aborts, now: true, leaveBehind: true }, String(base));
+  return rollBack(session, { ...options, aborts, now: true, leaveBehind: true }, base);
 }
 
-function abortable(rollout: RolloutJson | null, version: number | undefined): { version: number; base: number } {
+function abortable(rollout: RolloutJson | null, version: number | undefined): { version: number; base: string } {
   if (rollout === null || !isUnderWay(rollout) || rollout.version !== (version ?? rollout.version))
     throw new Refused({
       code: "ROLLOUT_NONE",
       message: "No such rollout is under way.",
       next: "vigocli rollout status",
     });
-  if (rollout.base !== null) return { version: rollout.version, base: rollout.base };
+  if (rollout.base !== null) return { version: rollout.version, base: rollout.baseRow ?? String(rollout.base) };
   const message = "This is the first version, so there is no earlier version to roll back to.";
   throw new Refused({ code: "ROLLOUT_NO_BASE", message, next: "run `vigocli rollout halt`, then publish a fix" });
 }

@@ -2,6 +2,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import type { RowId } from "../../../../src/core/kernel/id.ts";
 import { encodePolicy, withPlan } from "../../../../src/core/policy/codec.ts";
 import { policyDigest } from "../../../../src/core/policy/live.ts";
 import type { Policy } from "../../../../src/core/policy/policy.ts";
@@ -102,4 +103,16 @@ test("the count of machines that check signatures names a bolt that did not answ
     return json({ type: "envoys", envoys: [], next: null, complete: false, vector: "", bolts });
   });
   expect(out).toMatch(/warning: +west-1 did not answer/u);
+});
+
+test("a signed abort asks for the base by its row, since concurrent versions share a number", async () => {
+  const baseRow = "ab".repeat(32) as RowId;
+  const asked: unknown[] = [];
+  await runAt("rollout abort --dry-run", (verb, input) => {
+    if (verb === "rollout-status") return json({ type: "rollout", rollout: { ...haltedRollout, baseRow } });
+    if (verb !== "config-export") return json({ type: "refused", refusal: authorNeeded, row: null });
+    asked.push((input as { version?: string }).version);
+    return json({ type: "policy-export", version: 12, bytes: encodePolicy(released(2)), unseen: null });
+  });
+  expect(asked).toEqual([undefined, baseRow]);
 });
