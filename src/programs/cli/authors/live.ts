@@ -8,6 +8,7 @@ import { readStacksFolder } from "../../../adapters/config/stacks-folder.ts";
 import type { FolderWarnings } from "../../../adapters/config/stacks-rollout.ts";
 import { unsafeStacks } from "../../../adapters/config/stacks-writers.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
+import { isUnderWay } from "../../../adapters/status/rollout-text.ts";
 import { problemText, summaryOfProblems, warningText } from "../../../adapters/yaml/problem.ts";
 import { parseLists, type AuthorList } from "../../../core/authors/list.ts";
 import { pinText } from "../../../core/authors/release.ts";
@@ -119,7 +120,23 @@ export async function askAuthors(session: Session): Promise<LiveAuthors> {
 export async function authorsOption(session: Session): Promise<string> {
   const asked = await askAuthors(session).catch(refusalIn);
   const standing = "standing" in asked ? asked.standing : remembered(session);
-  return standing?.isOn === true ? ` --authors ${pinText(standing)}` : "";
+  if (standing?.isOn !== true) return "";
+  await warnOfPinInRollout(session);
+  return ` --authors ${pinText(standing)}`;
+}
+
+/**
+ * Warns that the pin of the live release is too new for the base of a rollout. Nothing that authors sign says which
+ * release is the base, so a pin with its number would let a stolen bolt choose any old release for new machines.
+ */
+export async function warnOfPinInRollout(session: Session): Promise<void> {
+  const asked = await session.ask("rollout-status", {}).catch(refusalIn);
+  const rollout = "rollout" in asked ? asked.rollout : null;
+  if (rollout === null || rollout.base === null || !isUnderWay(rollout)) return;
+  session.note(
+    `Warning: version ${rollout.version} is being rolled out. A machine with this pin refuses version ${rollout.base}, ` +
+      "and has no policy until its wave begins. To avoid that, use a pin from before the rollout.",
+  );
 }
 
 /**

@@ -2,11 +2,13 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { required } from "../../../../src/core/kernel/assert.ts";
 import type { RowId } from "../../../../src/core/kernel/id.ts";
-import { encodePolicy, withPlan } from "../../../../src/core/policy/codec.ts";
+import { encodePolicy, encodeSigning, withPlan } from "../../../../src/core/policy/codec.ts";
 import { policyDigest } from "../../../../src/core/policy/live.ts";
 import type { Policy } from "../../../../src/core/policy/policy.ts";
 import { authorNeeded } from "../../../../src/core/protocol/policy.ts";
+import type { AnswerJson } from "../../../../src/programs/admin-api/verbs.ts";
 import { readOwnStacks } from "../../../../src/programs/cli/authors/live.ts";
 import { anna, bob, eve, firstList, listOf, policySaying, released, spare } from "../../../support/authors.ts";
 import { json, runAt, west } from "../../../support/cli-world.ts";
@@ -115,4 +117,20 @@ test("a signed abort asks for the base by its row, since concurrent versions sha
     return json({ type: "policy-export", version: 12, bytes: encodePolicy(released(2)), unseen: null });
   });
   expect(asked).toEqual([undefined, baseRow]);
+});
+
+test.each([
+  ["halted", true],
+  ["finished", false],
+] as const)("the pin comes with a warning only during a rollout: %s", async (state, isWarned) => {
+  const signing = encodeSigning(required(released(2).signing, "a release has no signing"));
+  const voucher = { id: "ab".repeat(16), pattern: "*", count: 1, expiresMs: 1 };
+  const { err } = await runAt("envoys token create *", (verb) => {
+    if (verb === "authors") return json({ type: "authors", isOn: true, signing });
+    if (verb === "rollout-status") return json({ type: "rollout", rollout: { ...haltedRollout, state } });
+    if (verb === "token-create") return { type: "voucher", voucher, doors: [], token: "text" } as AnswerJson;
+    return json({ type: "refused", refusal: authorNeeded, row: null });
+  });
+  expect(err).toContain("--authors ");
+  expect(err.includes("refuses version 11")).toBe(isWarned);
 });
