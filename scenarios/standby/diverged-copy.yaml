@@ -22,4 +22,6 @@ steps:
   - {at: 130s, do: reseed, on: b1}
 expect:
   - {at: 129s, expect: {on: b2, copy_of: b1, is: diverged}}
+  - {at: 129s, expect: {on: b2, check: copy of b1, is: failed}}
+  - {at: 200s, expect: {on: b2, check: copy of b1, is: ok}}
   - {finally: {on: b2, copy_of: b1, is: current}}

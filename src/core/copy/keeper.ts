@@ -18,7 +18,7 @@ import type { CopyHead, CopyMessage } from "../wire/copy-messages.ts";
 import type { Verifier } from "../wire/signatures.ts";
 import { decodeWrites, encodeWrites } from "../wire/writes.ts";
 import { historySetting, parseHistory, positionAfter, positionWrite } from "./history.ts";
-import { copyNewer, copyPaused, outOfStep } from "./refusals.ts";
+import { copyNewer, copyPaused, notContinued, outOfStep } from "./refusals.ts";
 
 export interface Keeper {
   isOpen: boolean;
@@ -29,6 +29,8 @@ export interface Keeper {
   isSeeding: boolean;
   bytes: number;
   problem: Refusal | null;
+  /** The greetings since the primary last sent anything else. */
+  greetings: number;
   /** The envoy records of the complete copy. They serve look-ups, and never enter the standby's own ledger (SB-1). */
   readonly records: Map<EnvoyId, EnvoyRecord>;
   /** The envoys that have or had each hostname. */
@@ -39,11 +41,14 @@ export interface Keeper {
 
 export type KeeperAction = { readonly reply: CopyMessage } | { readonly operation: CopyOperation };
 
+/** A primary greets again after each failure, and does not say what it was. So many greetings take it about 4 s. */
+const greetingsMax = 5;
+
 const synced = { type: "synced" } as const;
 
 export function newKeeper(): Keeper {
   const nothing = { head: null, upToMs: 0, bytes: 0, records: new Map(), holders: new Map() };
-  return { ...nothing, isOpen: false, isSeeding: false, problem: null, tokens: "[]" };
+  return { ...nothing, isOpen: false, isSeeding: false, problem: null, greetings: 0, tokens: "[]" };
 }
 
 /** Handles a message of the primary. The keeper must be open. */
@@ -54,9 +59,11 @@ export function onCopyMessage(
   wallMs: number,
 ): KeeperAction {
   if (message instanceof Malformed) return refuse(keeper, copyNewer(message.message));
+  keeper.greetings = message.type === "hello" ? keeper.greetings + 1 : 0;
   switch (message.type) {
     case "hello":
       keeper.isSeeding = false;
+      if (keeper.greetings >= greetingsMax && keeper.head !== null) keeper.problem ??= notContinued;
       return { reply: { type: "head", copy: keeper.head } };
     case "append":
       return append(keeper, message, verifier, wallMs);

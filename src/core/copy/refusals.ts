@@ -36,6 +36,12 @@ export function copyDiverged({ number, wallMs }: Position): Refusal {
   };
 }
 
+export const notContinued: Refusal = {
+  code: "COPY_NOT_CONTINUED",
+  message: "The primary asks for the state of this copy again and again, and sends nothing. The two may have diverged.",
+  next: "run vigocli peer status on the primary, which names the cause",
+};
+
 export const outOfStep: Refusal = {
   code: "COPY_OUT_OF_STEP",
   message: "The standby's copy is out of step with the primary, so the primary will send a complete new copy.",

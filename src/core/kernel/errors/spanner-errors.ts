@@ -258,6 +258,7 @@ export const standbyErrors = {
   COPY_DIVERGED: ["conflict", "The standby's copy has writes that the primary lacks.", "vigocli peer status"],
   COPY_NEWER: ["failed", "The copy was written by a newer release than its reader.", "upgrade the older server"],
   COPY_NONE: ["denied", "The standby has no whole copy of the primary.", "start the primary, or add --without-copy"],
+  COPY_NOT_CONTINUED: ["failed", "The primary sends its standby no more writes.", "vigocli peer status on the primary"],
   COPY_NOT_READY: ["passing", "The copy cannot be used at the moment.", "vigocli peer status"],
   COPY_OUT_OF_STEP: ["passing", "New writes do not continue the copy, so it is made anew.", "vigocli peer status"],
   COPY_PAUSED: ["failed", "The copy is paused by a bad or full disk.", "vigocli doctor on both servers"],
