@@ -111,6 +111,7 @@ export const sourceSchema = z
     stand: z.object({ incarnation: z.number(), version: z.number() }).nullable().describe("The version of the rows."),
     why: z.string().nullable().describe("Why the rows are not live, if the bolt was asked."),
     isFinal: z.boolean().exactOptional().describe("The last known rows of a former member, which is never asked."),
+    hasOlderFacts: z.boolean().exactOptional().describe("In an answer about facts: these may be older than the rows."),
   })
   .meta({ id: "Source", description: "Where the rows of one bolt in an answer come from." });
 export type SourceJson = Json<typeof sourceSchema>;

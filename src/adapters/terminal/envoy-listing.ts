@@ -125,11 +125,11 @@ function freshnessText(ageMs: number | null): string {
   return ageMs < 1_000 ? "less than a second old" : `${ageText(ageMs)} old`;
 }
 
-function sourceText({ name, source, ageMs, why }: SourceJson, what: string): string {
+function sourceText({ name, source, ageMs, why, hasOlderFacts }: SourceJson, what: string): string {
   const reason = why === null ? "" : ` (${why})`;
   return source === "missing"
     ? `the ${what} of ${name}${reason} are not included`
-    : `the data from ${name}${reason} is ${freshnessText(ageMs)}`;
+    : `the data from ${name}${reason} is ${freshnessText(ageMs)}${hasOlderFacts === true ? ", and its facts may be older" : ""}`;
 }
 
 /** The number of rows. */

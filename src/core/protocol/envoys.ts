@@ -89,6 +89,8 @@ export interface EnvoySource {
   readonly why: string | null;
   /** Set for the last fleet of a former member. Nobody has a newer one, so its age makes no answer incomplete. */
   readonly isFinal?: boolean;
+  /** Set in an answer about facts while those of a copy have not caught up with its rows, so `ageMs` is not their age. */
+  readonly hasOlderFacts?: boolean;
 }
 
 /** An envoy in an answer. */

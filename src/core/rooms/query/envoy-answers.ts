@@ -20,6 +20,7 @@ import {
 } from "../../protocol/envoys.ts";
 import { nameOf } from "../../roster/names.ts";
 import type { World } from "../context.ts";
+import { tableRequestFor } from "./agent-tables.ts";
 import { boltPrefix, encodeEnvoyCursor, vectorText, versionText } from "./cursors.ts";
 import { isMisplaced } from "./envoy-scan.ts";
 import { factCountsOf, heldFacts } from "./facts.ts";
@@ -42,11 +43,18 @@ export function answer(pending: PendingQuery, room: QueryRoom, ctx: QueryContext
   if (room.preparing !== null && filter !== null && filter.policyState !== null)
     return ctx.refuse(caller.call, refusals.policyNotWorkedOut);
   if (caller.type !== "admin") return answerPeer(pending, ctx);
-  const sources = sourcesOf(pending.parts, ctx.world);
+  const isOfFacts = filter === null || filter.facts !== undefined || (request.type === "counts" && request.by !== undefined);
+  const sources = sourcesOf(pending.parts, ctx.world).map((one) => (isOfFacts ? withFactsAge(one, room) : one));
   const complete = sources.every((source) => isAcceptable(source, caller, room, ctx.world));
   const answerSources = { complete, vector: vectorOf(sources), bolts: sources };
   const given = answerOf(room, pending, answerSources, ctx.world);
   ctx.respond(caller.call, caller.isAtVersions ? given : withRemarks(given, room, ctx.world));
+}
+
+/** Facts are fetched after the rows of a copy, and their bolt may be lost in between. */
+function withFactsAge(source: EnvoySource, room: QueryRoom): EnvoySource {
+  const isBehind = source.source === "cache" && tableRequestFor(room, source.bolt) !== null;
+  return isBehind ? { ...source, hasOlderFacts: true } : source;
 }
 
 /** Marks the envoys whose key two machines use, that move (QU-13), that nobody serves (FT-10), or that are paused. */

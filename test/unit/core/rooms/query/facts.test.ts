@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import type { Verdict } from "../../../../../sim/scenario/play.ts";
 import type { AgentRequest } from "../../../../../src/core/fleet-model/agent.ts";
 import { sampleFacts } from "../../../../../src/core/policy/facts.ts";
-import { allEnvoys } from "../../../../../src/core/protocol/envoys.ts";
+import { allEnvoys, type EnvoySource } from "../../../../../src/core/protocol/envoys.ts";
 import { playLines } from "../../../../support/play-lines.ts";
 import { advance, anySource, askSim, fanOut, listOf, listOrder, threeBolts } from "../../../../support/sim-fleet.ts";
 
@@ -139,4 +139,26 @@ test("FA-106 a machine that tells other facts is sent the same catalog", () => {
   expect(agent.work?.policy?.catalog).toEqual(before.catalog ?? expect.fail());
   // The run follows the fact all the same, since the agent fills it in.
   expect(agent.work?.last?.number).toBeGreaterThan(before.run);
+});
+
+test("an answer by facts says so if a bolt was lost after its rows had come, and before their facts", () => {
+  const verdict = play("network: {latency: 300ms}", "settle: 40s");
+  const sourceAt = (on: string): EnvoySource => {
+    const filter = { ...allEnvoys, facts: "release=13" };
+    return listOf(verdict, on, { bolt: "b3", filter, readPreference: anySource }).bolts[0] ?? expect.fail();
+  };
+  const versionAt = (on: string): number => sourceAt(on).version?.version ?? 0;
+  const waitFor = (isThere: () => boolean): void => {
+    for (let left = 300; left > 0 && !isThere(); left--) advance(verdict, 0.1);
+  };
+  expect(sourceAt("b1").hasOlderFacts).toBeUndefined();
+  const agent = verdict.run.world.envoys.find(({ hostname }) => hostname === db1) ?? expect.fail();
+  agent.allFacts = [{ ...sampleFacts, release: "13" }];
+  waitFor(() => having(verdict, "b3", "release=13").length > 0);
+  const version = versionAt("b3");
+  waitFor(() => versionAt("b1") >= version);
+  for (const name of ["b2", "b3"]) verdict.run.bolt(name).crash(false);
+  advance(verdict, 10);
+  expect(having(verdict, "b1", "release=13")).toEqual([]);
+  expect(sourceAt("b1").hasOlderFacts).toBe(true);
 });
