@@ -1715,7 +1715,7 @@ export type Status = {
     /** The first bolts that have to pass the wave, and cannot be reached, are too old or do not report this version. */ readonly heldBy: ReadonlyArray<string>;
     /** Canaries that cannot give good news. A new publish chooses others. */ readonly unfitCanaries: ReadonlyArray<string>;
     /** The freezes that came after the publish, while it waits for them. */ readonly frozenBy?: ReadonlyArray<string>;
-    /** Up to ten other bolts on which a freeze holds the rollout. It is left out if frozenBy is set. */ readonly frozenOn?: ReadonlyArray<string>;
+    /** Up to ten other bolts on which a freeze holds the rollout. That freeze need not be in frozenBy. */ readonly frozenOn?: ReadonlyArray<string>;
     /** Up to ten other bolts that hold the rollout because their policy.accept makes them ignore a skip or the end of a halt. */ readonly ignoredOn?: ReadonlyArray<string>;
     /** Up to ten bolts that hold the rollout because they cannot write, or lack a file. */ readonly blockedOn?: ReadonlyArray<string>;
     /** The first machines whose run of it does not end, or is not reported. */ readonly overdue?: ReadonlyArray<string>;

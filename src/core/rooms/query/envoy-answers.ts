@@ -43,7 +43,8 @@ export function answer(pending: PendingQuery, room: QueryRoom, ctx: QueryContext
   if (room.preparing !== null && filter !== null && filter.policyState !== null)
     return ctx.refuse(caller.call, refusals.policyNotWorkedOut);
   if (caller.type !== "admin") return answerPeer(pending, ctx);
-  const isOfFacts = filter === null || filter.facts !== undefined || (request.type === "counts" && request.by !== undefined);
+  const isOfFacts =
+    filter === null || filter.facts !== undefined || (request.type === "counts" && request.by !== undefined);
   const sources = sourcesOf(pending.parts, ctx.world).map((one) => (isOfFacts ? withFactsAge(one, room) : one));
   const complete = sources.every((source) => isAcceptable(source, caller, room, ctx.world));
   const answerSources = { complete, vector: vectorOf(sources), bolts: sources };

@@ -8,7 +8,6 @@ import { encodePolicy, encodeSigning, withPlan } from "../../../../src/core/poli
 import { policyDigest } from "../../../../src/core/policy/live.ts";
 import type { Policy } from "../../../../src/core/policy/policy.ts";
 import { authorNeeded } from "../../../../src/core/protocol/policy.ts";
-import type { AnswerJson } from "../../../../src/programs/admin-api/verbs.ts";
 import { readOwnStacks } from "../../../../src/programs/cli/authors/live.ts";
 import { anna, bob, eve, firstList, listOf, policySaying, released, spare } from "../../../support/authors.ts";
 import { json, runAt, west } from "../../../support/cli-world.ts";
@@ -128,7 +127,7 @@ test.each([
   const { err } = await runAt("envoys token create *", (verb) => {
     if (verb === "authors") return json({ type: "authors", isOn: true, signing });
     if (verb === "rollout-status") return json({ type: "rollout", rollout: { ...haltedRollout, state } });
-    if (verb === "token-create") return { type: "voucher", voucher, doors: [], token: "text" } as AnswerJson;
+    if (verb === "token-create") return { answer: "voucher", voucher, doors: [], token: "text", dryRun: false };
     return json({ type: "refused", refusal: authorNeeded, row: null });
   });
   expect(err).toContain("--authors ");
