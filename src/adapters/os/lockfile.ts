@@ -1,7 +1,8 @@
 /**
  * Lets only one server use a data directory. The lock files in it are numbered (lock.1, lock.2, ...), and only the
  * highest counts. That file holds either the word "free", or the process id and start time of its holder. The start
- * time shows that a killed server's lock is stale, even if its process id has been reused.
+ * time shows that a killed server's lock is stale, even if its process id has been reused. A command that works on the
+ * files of a stopped server marks its lock, so that it is not taken for the server.
  *
  * To take a free or stale lock N, a process creates N+1 with link(), which only one process can do, and then removes
  * the lower files. It never removes a stale file first, because that may have become another process's lock in between.
@@ -26,6 +27,7 @@ export interface DataDirLock {
 }
 
 const free = "free\n";
+const commandMark = "command";
 const beatMs = 2_000;
 const deadAfterMs = 10_000;
 const askMs = 500;
@@ -36,7 +38,10 @@ const askMs = 500;
  * is out of date. Without it the directory is locked again as soon as it is free.
  */
 export function lockDataDir(dataDir: string, onLost: (() => void) | null = null): DataDirLock {
-  const ownText = holderText(process.pid, randomUUID());
+  return lockAs(dataDir, holderText([]), onLost);
+}
+
+function lockAs(dataDir: string, ownText: string, onLost: (() => void) | null): DataDirLock {
   let path = take(dataDir, ownText);
   const beat = setInterval(() => {
     if (tryTouch(path)) return;
@@ -74,10 +79,11 @@ export async function lockDataDirSoon(dataDir: string): Promise<DataDirLock> {
 /** Locks for a command that works on the files of a stopped server. `again` is the command line, for the advice. */
 export function lockStopped(dataDir: string, again: string): DataDirLock {
   try {
-    return lockDataDir(dataDir);
+    return lockAs(dataDir, holderText([commandMark]), null);
   } catch (caught) {
     if (!(caught instanceof Refused) || caught.refusal.code !== "DATA_DIR_BUSY") throw caught;
-    throw new Refused({ ...caught.refusal, next: `stop vigosrv, then ${again}` }, caught);
+    const first = caught.refusal.next === awaitCommand ? awaitCommand : "stop vigosrv";
+    throw new Refused({ ...caught.refusal, next: `${first}, then ${again}` }, caught);
   }
 }
 
@@ -113,10 +119,20 @@ function take(dataDir: string, ownText: string): string {
 
 /** The process that holds the data directory now; null when none does that this one could see or signal. */
 export function lockHolder(dataDir: string): number | null {
+  return pidOf(livingLock(dataDir) ?? "") ?? null;
+}
+
+/** As `lockHolder`, but null if the holder is a command, such as a backup or a restore. */
+export function runningServer(dataDir: string): number | null {
+  const text = livingLock(dataDir);
+  return text === null || isOfCommand(text) ? null : (pidOf(text) ?? null);
+}
+
+/** The text of the lock, if its holder lives in this container. */
+function livingLock(dataDir: string): string | null {
   const path = pathOf(dataDir, highest(dataDir));
   const seen = loadText(path, 1_024);
-  if (seen === undefined || seen === free || isElsewhere(seen)) return null;
-  return isAlive(seen, path) ? (pidOf(seen) ?? null) : null;
+  return seen === undefined || seen === free || isElsewhere(seen) || !isAlive(seen, path) ? null : seen;
 }
 
 /** Returns false when the file is gone. A disk that takes no writes is reported elsewhere. */
@@ -162,10 +178,14 @@ function refuseIfHeld(dataDir: string, number: number): void {
   const path = pathOf(dataDir, number);
   const seen = loadText(path, 1_024);
   if (seen === undefined || seen === free || !isAlive(seen, path)) return;
-  const holder = `process ${pidOf(seen) ?? "unknown"}`;
+  const holder = `process ${pidOf(seen) ?? "unknown"}${isElsewhere(seen) ? " of another container" : ""}`;
+  if (isOfCommand(seen)) {
+    const message = `A command of vigocli, such as a backup or a restore, uses this data directory: ${holder}.`;
+    throw new Refused({ code: "DATA_DIR_BUSY", message, value: path, next: awaitCommand });
+  }
   if (!isElsewhere(seen)) throw busy(path, holder);
   const next = "if that container is gone, try again in ten seconds; else give this server a data_dir of its own";
-  throw busy(path, `${holder} of another container`, next);
+  throw busy(path, holder, next);
 }
 
 /** link() is the one file operation that creates a whole file or fails because there is one. */
@@ -191,9 +211,14 @@ function releaseIfOurs(path: string, ownText: string): void {
   }
 }
 
-/** The lock's text: "pid started-at unique namespace". */
-function holderText(pid: number, unique: string): string {
-  return `${pid} ${startedAt(pid) ?? "-"} ${unique} ${namespace() ?? "-"}\n`;
+/** The lock's text: "pid started-at unique namespace", and then the marks, which earlier releases pass over. */
+function holderText(marks: readonly string[]): string {
+  const { pid } = process;
+  return `${[pid, startedAt(pid) ?? "-", randomUUID(), namespace() ?? "-", ...marks].join(" ")}\n`;
+}
+
+function isOfCommand(text: string): boolean {
+  return text.trim().split(" ")[4] === commandMark;
 }
 
 /** This process's PID namespace, outside of which its id means nothing; undefined where /proc does not say. */
@@ -273,6 +298,7 @@ function statusOf(pid: number): readonly string[] | undefined {
   }
 }
 
+const awaitCommand = "wait until it has ended";
 const stopOther = "stop the other server, or give this one a data_dir of its own";
 
 function busy(path: string, holder: string, next: string = stopOther): Refused {

@@ -15,7 +15,7 @@ import { undecoded } from "../../../adapters/input/text.ts";
 import { installLicense, requireSameAuthority } from "../../../adapters/license/license-files.ts";
 import { issueLicense } from "../../../adapters/license/license-work.ts";
 import { saveFile } from "../../../adapters/os/files.ts";
-import { lockHolder } from "../../../adapters/os/lockfile.ts";
+import { runningServer } from "../../../adapters/os/lockfile.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { reloadCommand } from "../../../adapters/status/finding.ts";
 import type { StatusJson } from "../../../adapters/status/status-json.ts";
@@ -179,7 +179,7 @@ function changedFile(
 
 /** Null when the server is stopped or does not answer. */
 async function runningStatus(session: Session, { dataDir }: ServerConfig): Promise<StatusJson | null> {
-  const status = lockHolder(dataDir) === null ? null : await askStatus(session).catch(refusalIn);
+  const status = runningServer(dataDir) === null ? null : await askStatus(session).catch(refusalIn);
   return status === null || "code" in status ? null : status;
 }
 

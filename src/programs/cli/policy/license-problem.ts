@@ -3,7 +3,7 @@ import { resolve } from "node:path";
 import { z } from "zod";
 import { findServerConfig, type ConfigSources } from "../../../adapters/config/find-config.ts";
 import type { ServerConfig } from "../../../adapters/config/server-config.ts";
-import { lockHolder } from "../../../adapters/os/lockfile.ts";
+import { runningServer } from "../../../adapters/os/lockfile.ts";
 import { Refused, systemCode } from "../../../adapters/os/refused.ts";
 import { createProblem, type Problem } from "../../../adapters/yaml/problem.ts";
 import { readYaml } from "../../../adapters/yaml/read-yaml.ts";
@@ -31,7 +31,7 @@ export function licenseFindings(
     const place = read.ok ? read.positionOf(path) : { line: 1, column: 1 };
     const message = `In spanner mode the server will not start on this host. ${inForce.refusal.message} Next: vigocli license status.`;
     const found = [createProblem("LICENSE_REFUSED", shown, place, path, { message })];
-    return lockHolder(dataDir) === null ? { ...none, warnings: found } : { ...none, problems: found };
+    return runningServer(dataDir) === null ? { ...none, warnings: found } : { ...none, problems: found };
   } catch (caught) {
     if (caught instanceof Refused || systemCode(caught) !== undefined) return none;
     throw caught;

@@ -4,7 +4,7 @@ import { z } from "zod";
 import { findServerConfig, type ConfigSources } from "../../../adapters/config/find-config.ts";
 import { claimsOf, loadLastSeen, overlapsOf, type Claims } from "../../../adapters/config/last-seen.ts";
 import type { ServerConfig } from "../../../adapters/config/server-config.ts";
-import { lockHolder } from "../../../adapters/os/lockfile.ts";
+import { runningServer } from "../../../adapters/os/lockfile.ts";
 import { Refused, systemCode } from "../../../adapters/os/refused.ts";
 import { createProblem, type Problem } from "../../../adapters/yaml/problem.ts";
 import { readYaml } from "../../../adapters/yaml/read-yaml.ts";
@@ -33,7 +33,7 @@ export async function patternProblems(
 /** The current claims of the bolts; null unless the local server runs on this data directory and answers. */
 async function claimsNow(session: Session, dataDir: string): Promise<Claims | null> {
   try {
-    if (localConfig(session.options, session.host).dataDir !== dataDir || lockHolder(dataDir) === null) return null;
+    if (localConfig(session.options, session.host).dataDir !== dataDir || runningServer(dataDir) === null) return null;
   } catch (caught) {
     if (caught instanceof Refused || systemCode(caught) !== undefined) return null;
     throw caught;

@@ -20,7 +20,7 @@ import {
 import { readAuthority } from "../../../adapters/license/license-work.ts";
 import { requestClockTrust } from "../../../adapters/os/clock-trust.ts";
 import { loadFile, loadText, makeFolder, secretFolderMode } from "../../../adapters/os/files.ts";
-import { lockHolder } from "../../../adapters/os/lockfile.ts";
+import { runningServer } from "../../../adapters/os/lockfile.ts";
 import { requireDisk } from "../../../adapters/os/data-disk.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { ageText, countText } from "../../../adapters/wording/amount-text.ts";
@@ -145,7 +145,7 @@ export function readLicenses(config: ServerConfig, nowMs: number): InstalledLice
 
 /** The time to judge licenses by: this host's clock, unless the running server warns that it uses another time. */
 async function timeOf(session: Session, { dataDir }: ServerConfig): Promise<{ nowMs: number; warning: string | null }> {
-  const answer = lockHolder(dataDir) === null ? null : await session.ask("licence", {}).catch(refusalIn);
+  const answer = runningServer(dataDir) === null ? null : await session.ask("licence", {}).catch(refusalIn);
   if (answer === null || "code" in answer) return { nowMs: session.host.nowMs(), warning: null };
   const { licence: license } = answer;
   const warning = timeWarning(license);
@@ -362,22 +362,15 @@ function expectedText(count: number): string {
 
 async function updateLocal(session: Session, { dryRun, trustClock }: UpdateOptions): Promise<void> {
   const { dataDir } = localConfig(session.options, session.host);
-  const pid = lockHolder(dataDir);
-  if (pid === null) {
-    const message = "No server runs on this data directory.";
-    throw new Refused({
-      code: "NO_LOCAL_SERVER",
-      message,
-      value: dataDir,
-      next: "start vigosrv, which loads its licenses and settings at startup",
-    });
-  }
+  let pid = requireServer(dataDir);
   const clock = wallText(session.host.nowMs());
   if (trustClock) {
     // A server judges licenses by the latest time it has seen, so a clock that was once ahead ends them early.
     // --trust-clock makes the server forget that later time.
     const question = `Is it ${clock} now, as the clock shows? Licenses and tokens that expired early become valid again.`;
     await session.confirm(question, dryRun, "This turns the time of the server back");
+    // The server may have stopped while the question was open, and its process id may be another's by now.
+    pid = requireServer(dataDir);
     if (!dryRun) requestClockTrust(dataDir);
   }
   const outcome = dryRun ? "" : await reloadServer(session, pid);
@@ -389,5 +382,18 @@ async function updateLocal(session: Session, { dryRun, trustClock }: UpdateOptio
     facts: [["process", String(pid)]],
     json: { pid },
     name: String(pid),
+  });
+}
+
+/** The process of the server. Throws `Refused` (NO_LOCAL_SERVER). */
+function requireServer(dataDir: string): number {
+  const pid = runningServer(dataDir);
+  if (pid !== null) return pid;
+  const next = "start vigosrv, which loads its licenses and settings at startup";
+  throw new Refused({
+    code: "NO_LOCAL_SERVER",
+    message: "No server runs on this data directory.",
+    value: dataDir,
+    next,
   });
 }

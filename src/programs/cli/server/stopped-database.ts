@@ -11,7 +11,7 @@ import { hasStandby, loadCopyOf, withWaysBack } from "../../../adapters/backup/d
 import { loadMemberMark } from "../../../adapters/config/member-mark.ts";
 import type { ServerConfig } from "../../../adapters/config/server-config.ts";
 import { requireDisk } from "../../../adapters/os/data-disk.ts";
-import { lockHolder } from "../../../adapters/os/lockfile.ts";
+import { lockHolder, runningServer } from "../../../adapters/os/lockfile.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { failedBy, type Finding } from "../../../adapters/status/finding.ts";
 import { withScratch } from "../backup/backup-file.ts";
@@ -34,7 +34,7 @@ async function databaseFinding(config: ServerConfig): Promise<Finding | null> {
   const folder = join(dataDir, "db");
   try {
     requireDisk(dataDir);
-    // A running server writes the database, so a copy of it would prove nothing.
+    // A running server or a restore writes the database, so a copy of it would prove nothing.
     if (lockHolder(dataDir) !== null) return null;
     // The mark is a file beside the database which records that this server has had a roster. If there is one while the
     // database has no roster rows, and no restored database is waiting, then the database was lost.
@@ -60,7 +60,7 @@ async function databaseFinding(config: ServerConfig): Promise<Finding | null> {
 /** The id of the spanner that a stopped server belongs to; null if it is in none, or its database cannot be read. */
 export async function storedSpannerId({ dataDir }: ServerConfig): Promise<string | null> {
   try {
-    if (lockHolder(dataDir) !== null || loadMemberMark(dataDir) === null) return null;
+    if (runningServer(dataDir) !== null || loadMemberMark(dataDir) === null) return null;
     const rows = await storedRows(join(dataDir, "db"));
     const founding = rows.find(({ message }) => message.body.kind === "genesis")?.message;
     if (founding?.body.kind !== "genesis") return null;

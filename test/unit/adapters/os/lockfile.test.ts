@@ -5,7 +5,7 @@ import { existsSync, readFileSync, readdirSync, rmSync, statSync, utimesSync, wr
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { eventually } from "../../../../src/programs/trial/trial.ts";
-import { lockDataDir, lockDataDirSoon, lockHolder } from "../../../../src/adapters/os/lockfile.ts";
+import { lockDataDir, lockDataDirSoon, lockHolder, lockStopped } from "../../../../src/adapters/os/lockfile.ts";
 import { patienceMs } from "../../../support/patience.ts";
 import { refusalOf } from "../../../support/refusal-of.ts";
 import { canMount, smallDisk, tempFolder } from "../../../support/temp-folder.ts";
@@ -41,6 +41,17 @@ test("SY-12 a locked directory is refused until it is released, and names the ho
   expect(readdirSync(folder)).toEqual(["lock.1"]);
   lockDataDir(folder).release();
   expect(readdirSync(folder)).toEqual(["lock.2"]);
+});
+
+test("SY-12 whoever meets the lock of a command is told to wait for it, and not to stop a server", () => {
+  const folder = tempFolder();
+  const lock = lockStopped(folder, "again");
+  for (const take of [() => lockDataDir(folder), () => lockStopped(folder, "again")]) {
+    const { code, message, next } = refusalOf(take);
+    expect(`${code} ${message} ${next}`).toMatch(/^DATA_DIR_BUSY A command of vigocli.* wait until it has ended/u);
+  }
+  expect(lockHolder(folder)).toBe(process.pid);
+  lock.release();
 });
 
 test("SY-12 two directories are locked apart, and releasing twice frees nobody else's lock", () => {

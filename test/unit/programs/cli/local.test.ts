@@ -1,9 +1,10 @@
 /** What vigocli does with files of this machine: finding the server, logins, licenses, config, doctor, completion. */
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
 import { existsSync, mkdirSync, readFileSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import completion from "@bomb.sh/tab";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { ClientRefused } from "../../../../src/programs/admin-api/client.ts";
 import type { AdminAnswer } from "../../../../src/core/protocol/admin.ts";
 import type { CliHost } from "../../../../src/programs/cli/host.ts";
@@ -11,12 +12,14 @@ import { machineFingerprint } from "../../../../src/core/rooms/license/machine.t
 import { authorityText } from "../../../../src/core/rooms/license/authority.ts";
 import { gatherFingerprint } from "../../../../src/adapters/license/fingerprint.ts";
 import { pinOf } from "../../../../src/adapters/crypto/pin.ts";
-import { lockDataDir } from "../../../../src/adapters/os/lockfile.ts";
+import { lockDataDir, lockStopped } from "../../../../src/adapters/os/lockfile.ts";
 import { boltReport, east, json, run, statusAnswer, type Answers } from "../../../support/cli-world.ts";
 import { authorityKey, signedFile } from "../../../support/licenses.ts";
 import { commandsOf } from "../../../support/command-tree.ts";
 import { localToken, serverFolder } from "../../../support/server-folder.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
+
+const lockfileUrl = new URL("../../../../src/adapters/os/lockfile.ts", import.meta.url).href;
 
 test("the local server is found by server.yaml: its port, its pin, its token", async () => {
   const { folder, pin } = await serverFolder();
@@ -202,6 +205,39 @@ test("config validate says that spanner mode needs a license, and fails where a 
   const lock = lockDataDir(workingFolder);
   expect(await validate()).toMatchObject({ code: 2, err: says });
   lock.release();
+  const backup = lockStopped(workingFolder, "again");
+  expect(await validate()).toMatchObject({ code: 0, err: says });
+  backup.release();
+});
+
+// A dry run names the process that would get the signal, which here is that of the test.
+test("license update does not take a backup or a restore for the server", async () => {
+  const { folder } = await serverFolder();
+  const backup = lockStopped(join(folder, "data"), "again");
+  const { err } = await run("license update --dry-run", undefined, { workingFolder: folder });
+  backup.release();
+  expect(err).toMatch(/^NO_LOCAL_SERVER/u);
+});
+
+test("license update signals nobody if the server has stopped while its question was open", async () => {
+  const { folder } = await serverFolder();
+  const dataDir = join(folder, "data");
+  const script = `const { lockDataDir } = await import(${JSON.stringify(lockfileUrl)});
+    lockDataDir(${JSON.stringify(dataDir)});
+    process.stdout.write("locked");
+    process.stdin.resume();`;
+  const server = spawn(process.execPath, ["--import", "tsx", "--input-type=module", "-e", script]);
+  onTestFinished(() => void server.kill("SIGKILL"));
+  await once(server.stdout, "data");
+  const before = readdirSync(dataDir);
+  const confirm = async (): Promise<boolean> => {
+    server.stdin.end();
+    await once(server, "exit");
+    return true;
+  };
+  const host = { workingFolder: folder, canConfirm: true, confirm };
+  expect((await run("license update --trust-clock", undefined, host)).err).toMatch(/^NO_LOCAL_SERVER/mu);
+  expect(readdirSync(dataDir)).toEqual(before);
 });
 
 type Versions = Extract<AdminAnswer, { type: "policy-history" }>["versions"];
