@@ -8,6 +8,7 @@ import type { AskBolt } from "../../src/programs/admin-api/server-parts.ts";
 import { verbs, type AnswerJson, type VerbName } from "../../src/programs/admin-api/verbs.ts";
 import { fieldsOf, type Answer } from "../../src/programs/cli/session.ts";
 import { done } from "../../src/core/kernel/refusal.ts";
+import type { CliHost } from "../../src/programs/cli/host.ts";
 import type { BenchBolt } from "./bench-bolt.ts";
 import type { Bench } from "./bench.ts";
 import { runAt, type Run } from "./cli-world.ts";
@@ -55,8 +56,8 @@ export class BenchApi {
     return fieldsOf(verb, await this.#answer(verb, input, name, role));
   }
 
-  cli(line: string, role: Role = "owner"): Promise<Run> {
-    return runAt(line, (verb, input) => this.#answer(verb, input, "ann", role));
+  cli(line: string, role: Role = "owner", host: Partial<CliHost> = {}): Promise<Run> {
+    return runAt(line, (verb, input) => this.#answer(verb, input, "ann", role), host);
   }
 
   #answer(verb: VerbName, input: unknown, name: string, role: Role): Promise<AnswerJson> {

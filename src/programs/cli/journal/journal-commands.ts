@@ -10,6 +10,7 @@ import type { EntryJson } from "../../admin-api/verbs/journal.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
 import { attach, attachList, attachLongRunning, isTemporary, missingIn, unanswered, withExample } from "../actions.ts";
 import type { CliHost } from "../host.ts";
+import { CatchingUp, liveIn, type ReadSince } from "./catching-up.ts";
 import { csvHeader, csvLine, entryColumns, verdictColumns, widened, type FilterOptions } from "./journal-listing.ts";
 import { badUsage, refusalIn, type Answer, type Session } from "../session.ts";
 import type { Column } from "../../../adapters/terminal/listing.ts";
@@ -35,7 +36,9 @@ interface ListOptions extends FilterOptions {
   readonly cursor?: string;
 }
 
-type ReadPage = (page: Pick<VerbInput<"events">, "order" | "cursor" | "limit">) => Promise<Answer<"events">>;
+type ReadPage = (
+  page: Pick<VerbInput<"events">, "order" | "cursor" | "limit" | "bolt"> & { readonly sinceMs?: number },
+) => Promise<Answer<"events">>;
 
 const pageMax = 200;
 const watchEveryMs = 1_000;
@@ -118,7 +121,10 @@ function filterOptions(command: Command, verb: ListVerb): Command {
 function readerOf(session: Session, verb: ListVerb, { since, before, ...filter }: FilterOptions): ReadPage {
   const nowMs = session.host.nowMs();
   const input = { ...filter, sinceMs: momentOf(since, nowMs), beforeMs: momentOf(before, nowMs) };
-  return (page) => session.ask(verb, { ...input, ...page });
+  return ({ sinceMs, ...page }) => {
+    const later = sinceMs === undefined ? {} : { sinceMs: Math.max(sinceMs, input.sinceMs ?? 0) };
+    return session.ask(verb, { ...input, ...page, ...later });
+  };
 }
 
 function addList(command: Command, verb: ListVerb, host: CliHost): void {
@@ -175,8 +181,11 @@ async function follow(session: Session, verb: ListVerb, read: ReadPage, first: A
   const untilMs = session.hasTimeout ? host.nowMs() + session.timeoutMs : Infinity;
   // A bolt that did not answer for the first page is later read from the beginning of its journal. Its entries from
   // before the oldest one on the first page are not news, and are left out.
-  const known = new Set(first.bolts.flatMap(({ bolt, source }) => (source === "live" ? [bolt] : [])));
+  const known = new Set(liveIn(first));
   const oldestMs = first.entries.at(-1)?.wallMs ?? 0;
+  const readSince: ReadSince = (bolt, sinceMs, cursor) =>
+    read({ order: "oldest", bolt, sinceMs, cursor, limit: pageMax });
+  const catchingUp = new CatchingUp(first, readSince, host.nowMs);
   let page = { ...first, entries: first.entries.toReversed() as readonly EntryJson[] };
   let failure = "";
   let printedTrouble = "";
@@ -197,13 +206,14 @@ async function follow(session: Session, verb: ListVerb, read: ReadPage, first: A
     printedTrouble = trouble;
     if (host.nowMs() >= untilMs || !(await host.pause(page.next === null ? watchEveryMs : 0))) return;
     try {
-      page = await read({ order: "oldest", cursor: page.follow, limit: pageMax });
+      page = await catchingUp.complete(await read({ order: "oldest", cursor: page.follow, limit: pageMax }));
       failure = "";
     } catch (caught) {
       const refusal = refusalIn(caught);
       if (!isTemporary(refusal.code)) throw caught;
       page = { ...page, entries: [], next: null };
       failure = refusalText(refusal);
+      catchingUp.onFailure();
     }
   }
 }

@@ -1,10 +1,12 @@
 /** Following and exporting journals. */
 import { expect, test } from "vitest";
 import { required } from "../../../../src/core/kernel/assert.ts";
-import { chainEntry, entryOf } from "../../../../src/core/protocol/journal-chain.ts";
+import { chainEntry, entriesAfter, entryOf } from "../../../../src/core/protocol/journal-chain.ts";
 import { emptyHead } from "../../../../src/core/protocol/journal.ts";
 import type { AnswerJson } from "../../../../src/programs/admin-api/verbs.ts";
 import { ClientRefused } from "../../../../src/programs/admin-api/client.ts";
+import { BenchApi } from "../../../support/bench-api.ts";
+import { Bench } from "../../../support/bench.ts";
 import { east, json, runAt } from "../../../support/cli-world.ts";
 import { breaksIn } from "../../../../src/programs/cli/journal/journal-file.ts";
 
@@ -33,6 +35,41 @@ test("--watch prints each entry once, and goes on where it was after the server 
   const { out, err, asked } = await runAt("events --watch -o name", () => pages.shift() ?? Promise.reject(away), host);
   expect([out.match(/\d$/gmu), err]).toEqual([["1", "2", "3"], "UNREACHABLE: It is down.\n"]);
   expect(asked).toMatchObject([null, "a", "a", "a", "b"].map((cursor) => ({ input: { cursor } })));
+});
+
+test.each([
+  { written: 1, how: "stopped" },
+  { written: 5, how: "stopped" },
+  { written: 5, how: "restored while the watch slept" },
+])("--watch prints each of the $written entries after a restore once, if the bolt was $how", async (story) => {
+  const bench = new Bench("east", "west");
+  const asked = bench.bolt("east");
+  const restored = bench.bolt("west");
+  bench.link();
+  const write = (...details: readonly string[]): void => {
+    for (const detail of details) {
+      bench.run(10);
+      restored.execute({ type: "journal-record", draft: { kind: "event", verb: "seen", detail } });
+    }
+  };
+  write("unlisted", "old");
+  const backup = restored.disk.image().load(entriesAfter(0));
+  const head = required(backup.type === "journal" ? backup.records.at(-1) : undefined, "no entry");
+  const fresh = Array.from({ length: story.written }, (_, at) => `new${at}`);
+  let nowMs = 0;
+  const restore = (): void => {
+    restored.write([{ type: "setting", name: "journal-head", value: `${head.seq} ${head.hash}` }]);
+    restored.boot();
+    bench.link();
+    write(...fresh);
+  };
+  const sleep = (): void => void (restored.crash(), restore(), (nowMs += 60_000));
+  const outage = story.how === "stopped" ? [() => restored.crash(), restore] : [sleep];
+  const steps = [() => write("lost0", "lost1", "lost2"), ...outage, () => write("later"), () => undefined];
+  const pause = async (): Promise<boolean> => (steps.shift()?.(), steps.length > 0);
+  const line = "events --watch --verb seen --limit 1";
+  const { out } = await new BenchApi(bench, asked).cli(line, "owner", { pause, nowMs: () => nowMs });
+  expect(out.match(/unlisted|old|lost\d|new\d|later/gu)).toEqual(["old", "lost0", "lost1", "lost2", ...fresh, "later"]);
 });
 
 test("JO-11 an export reads all pages, and text stays text in CSV", async () => {
