@@ -1,11 +1,15 @@
 /** The verbs that let machines in and take them out. In JSON an enrollment token is named `voucher`. */
 import { z } from "zod";
 import { strings } from "../../../adapters/status/json.ts";
+import { foreignTokenRefusal } from "../../../adapters/wording/foreign-token.ts";
 import { duration } from "../../../adapters/yaml/amounts.ts";
 import { enrollmentTokenId } from "../../../core/fleet-model/statement.ts";
+import { done, refused, type Outcome } from "../../../core/kernel/refusal.ts";
 import { toMs } from "../../../core/kernel/time.ts";
+import type { AdminRequest } from "../../../core/protocol/admin.ts";
 import { enrollmentTokenLimits } from "../../../core/protocol/enrollment-tokens.ts";
 import { encodeToken } from "../../../core/wire/token-text.ts";
+import { isStranger } from "../questions/foreign-token.ts";
 import { answer, verb } from "../verb.ts";
 import { bolt, createdBy, dryRun, envoy, hex, key, maybe, noInput, rowId } from "./fields.ts";
 import { goneReasons } from "../../../core/protocol/unserved.ts";
@@ -126,7 +130,10 @@ export const enrollmentVerbs = {
         .describe("The bolts that have not confirmed the revocation, and may still accept the token."),
       dryRun: z.boolean(),
     }),
-    request: (input) => ({ type: "token-revoke", ...input }),
+    request: async (input, { ask }): Promise<Outcome<AdminRequest>> =>
+      input.terms !== null && (await isStranger(input.terms.issuer, ask))
+        ? refused(foreignTokenRefusal(input.terms.id))
+        : done({ type: "token-revoke", ...input }),
     from: "token-revoked",
     json: ({ token, unheard, dryRun }) => ({ voucher: token, ...(unheard && { unheard }), dryRun }),
   }),

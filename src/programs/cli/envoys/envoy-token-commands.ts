@@ -3,6 +3,7 @@ import { basename } from "node:path";
 import type { Command } from "commander";
 import { enrollmentTokenId, type SignedEnrollmentToken } from "../../../core/fleet-model/statement.ts";
 import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
+import { foreignTokenRefusal } from "../../../adapters/wording/foreign-token.ts";
 import { tokenNotes } from "../../../adapters/wording/journal-text.ts";
 import { tokenState, unheardRevocationText, usedNotes, usesText } from "../../../adapters/wording/token-text.ts";
 import { quoted } from "../../../core/kernel/text.ts";
@@ -196,18 +197,16 @@ function tokenIn(text: string): SignedEnrollmentToken {
   return read.value.token;
 }
 
-/** A server revokes any terms that it is given, while the token would go on working where it was created. */
+/**
+ * The server judges by the issuer alone, and one of release 0.1.0 not at all. Only the text of a token names its
+ * spanner, and that is not sent.
+ */
 async function requireThisSpanner(session: Session, token: SignedEnrollmentToken): Promise<void> {
   const status = await askStatus(session).catch(refusalIn);
   if ("code" in status || status.genesis === null || status.genesis === token.message.genesis) return;
   // A token from before its server entered this spanner works nowhere.
   if (status.bolts.some(({ id }) => id === token.message.issuer)) return;
-  throw new Refused({
-    code: "VOUCHER_UNKNOWN",
-    message: "Nothing was revoked, because the token belongs to another spanner or server.",
-    value: shortId(enrollmentTokenId(token)),
-    next: "revoke it there",
-  });
+  throw new Refused(foreignTokenRefusal(enrollmentTokenId(token)));
 }
 
 /** The terms of a token. Its text is not sent, because it allows enrolling. */

@@ -241,6 +241,23 @@ test("a bolt whose copy is good enough is not called silent because another one 
   expect(err).toMatch(/^ANSWERS_MISSING: .* 1 of the bolts did not answer: west-1\./u);
 });
 
+test("the REST verb refuses the terms of a stranger's token, unless a silent bolt may have admitted its issuer", async () => {
+  const bench = new Bench("east", "west");
+  const one = bench.bolt("east");
+  const other = bench.bolt("west");
+  bench.link();
+  bench.run(1_000);
+  const revoke = (issuer: string, id: string) => {
+    const terms = { id, issuer, pattern: "*.example.com", count: 5, expiresMs: 4e12 };
+    return new BenchApi(bench, one).ask("token-revoke", { token: id, terms });
+  };
+  const stranger = "5a".repeat(32);
+  await expect(revoke(stranger, "01".repeat(32))).rejects.toMatchObject({ refusal: { code: "VOUCHER_UNKNOWN" } });
+  await expect(revoke(other.id, "02".repeat(32))).resolves.toMatchObject({ voucher: { issuer: other.id } });
+  other.crash();
+  await expect(revoke(stranger, "03".repeat(32))).resolves.toMatchObject({ voucher: { issuer: stranger } });
+});
+
 test("T5 a token is revoked by its text, which does not leave this machine, and only in its own spanner", async () => {
   const signatures = createEd25519();
   const signer = signerOf(signatures, signatures.generate(new Uint8Array(32).fill(7)));
