@@ -32,7 +32,7 @@ import { Undoing, type UndoingOptions } from "./undoing.ts";
 import { Accounts } from "./resources/accounts/accounts.ts";
 import { Apt } from "./resources/packages/apt.ts";
 import { PackageBatches } from "./resources/packages/package-batches.ts";
-import { LongJob, StillRunning } from "./resources/commands/program-result.ts";
+import { LongJob, rolledBackText, StillRunning } from "./resources/commands/program-result.ts";
 import { checkResource, isRefreshable } from "./resources/behaviors.ts";
 import { PendingRefreshes, type RefreshStore } from "./resources/pending-refreshes.ts";
 import { FileTree } from "./resources/files/file-tree.ts";
@@ -167,8 +167,9 @@ class ApplyRun {
     const unchecked = new UncheckedFiles(tree, options.stateFolder);
     const accounts = new Accounts(run, options);
     const downloads = { folder: options.stateFolder, cancel: options.cancel };
-    const { hasSystemd = existsSync("/run/systemd/system") } = options;
-    this.#ctx = { tree, run, hasSystemd, accounts, apt: new Apt(run), catalog, sources, downloads, secrets, unchecked };
+    const { hasSystemd = existsSync("/run/systemd/system"), withdrawn } = options;
+    const apt = new Apt(run, { withdrawn });
+    this.#ctx = { tree, run, hasSystemd, accounts, apt, catalog, sources, downloads, secrets, unchecked, withdrawn };
     this.#batches = new PackageBatches(this.#ctx, {
       mayGoEarly: async (one) =>
         one.dependsOn.every((id) => this.#results.has(id)) &&
@@ -247,7 +248,7 @@ class ApplyRun {
 
   #skipped({ dependsOn }: Resource): Verdict | null {
     if (this.#options.cancel?.aborted === true) return { result: "skipped", detail: "the agent stops" };
-    if (this.#options.withdrawn?.aborted === true) return { result: "skipped", detail: "this version was rolled back" };
+    if (this.#options.withdrawn?.aborted === true) return { result: "skipped", detail: rolledBackText };
     for (const id of dependsOn) {
       const result = this.#results.get(id);
       if (result === "failed") return { result: "skipped", detail: `${dependsOnText} ${id}, which failed` };

@@ -33,6 +33,8 @@ export interface ResourceContext {
   readonly apt: Apt;
   readonly secrets: RunSecrets;
   readonly unchecked: UncheckedFiles;
+  /** Aborts when a rollback has withdrawn the version. A resource that only waits then stops waiting. */
+  readonly withdrawn?: AbortSignal | undefined;
   /** Where files with a `source` come from. Without `download`, as in a dry run, the cache is only read. */
   readonly sources: { readonly cache: SourceCache | null; readonly download: Download | null };
   /** For what is fetched by URL: the folder where it waits, and what ends a download early. */

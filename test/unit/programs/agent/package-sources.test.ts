@@ -109,7 +109,7 @@ test.skipIf(!hasApt).each(locks)("another program that holds %s is waited for", 
 test.skipIf(!hasApt)("a run waits so long and no longer, and says who is in the way", async () => {
   const machine = new AptMachine({ "tool 1.0": "" });
   await machine.lock("var/lib/dpkg/lock-frontend");
-  const apt = new Apt(machine.run, 1);
+  const apt = new Apt(machine.run, { waitS: 1 });
   for (const words of [["dpkg", "--configure", "-a"] as const, ["apt-get", "-y", "install", "tool"] as const]) {
     const caught = await apt.change(words).catch((error: unknown) => error);
     const { code, next } = caught instanceof Refused ? caught.refusal : { code: String(caught) };

@@ -1,11 +1,14 @@
 /** A run whose version is withdrawn in the midst of it. */
-import { readdirSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import type { AppliedRun } from "../../../../src/core/fleet-model/run.ts";
 import { catalogOf } from "../../../../src/core/policy/live.ts";
 import type { Resource } from "../../../../src/core/policy/resource.ts";
 import { runCatalog } from "../../../../src/programs/agent/catalog-run.ts";
+import type { ProgramResult } from "../../../../src/programs/agent/resources/commands/program.ts";
+import { Apt } from "../../../../src/programs/agent/resources/packages/apt.ts";
+import { a, applyIn } from "../../../support/apply-catalog.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 
 const usual = { dependsOn: [], notify: [] };
@@ -58,4 +61,28 @@ test("it ends before its next resource, says why, and the next run makes the ref
   const whole = await run([conf], (id) => id === "command restart" && late.abort(), late.signal);
   expect(whole.counts).toEqual({ ok: 1, changed: 1, failed: 0, skipped: 0 });
   expect(readdirSync(root).sort()).toEqual(["conf", "restarted"]);
+});
+
+test("a test of health is not tried again, and says nothing of the machine", async () => {
+  const root = tempFolder();
+  const log = join(root, "log");
+  const withdrawal = new AbortController();
+  // The first try ends only once the version is withdrawn.
+  const run = `echo try >> ${log}; until [ -e ${root}/go ]; do sleep 0.05; done; false`;
+  const applied = applyIn(root, [a("health", { run, tries: 3 })], { withdrawn: withdrawal.signal });
+  await expect.poll(() => existsSync(log)).toBe(true);
+  withdrawal.abort();
+  writeFileSync(join(root, "go"), "");
+  expect((await applied).outcomes).toMatchObject([{ result: "skipped", detail: "this version was rolled back" }]);
+  expect(readFileSync(log, "utf8")).toBe("try\n");
+});
+
+test("a package that waits for the lock is not installed after all, but a hold is put back", async () => {
+  const locked = { type: "exit", code: 100, output: "E: Could not get lock /var/lib/dpkg/lock" };
+  const change = (words: Parameters<Apt["change"]>[0]): Promise<ProgramResult> => {
+    const results = [locked, { ...locked, code: 0 }];
+    return new Apt(async () => results.shift() as ProgramResult, { withdrawn: AbortSignal.abort() }).change(words);
+  };
+  await expect(change(["apt-get", "install", "harm"])).rejects.toMatchObject({ refusal: { code: "PACKAGE_LOCKED" } });
+  expect(await change(["apt-mark", "hold", "harm"])).toMatchObject({ code: 0 });
 });

@@ -3,7 +3,7 @@ import { setTimeout } from "node:timers/promises";
 import { resourceId, type Resource, type ResourceOf } from "../../../../core/policy/resource.ts";
 import { ok, type CheckResult, type ResourceContext } from "../context.ts";
 import { runInFolder } from "./command.ts";
-import { requireEnded, resultText, StillRunning, withOutput } from "./program-result.ts";
+import { requireEnded, resultText, rolledBackText, StillRunning, withOutput } from "./program-result.ts";
 
 const pauseMs = 1_000;
 
@@ -17,6 +17,8 @@ export async function checkHealth(resource: ResourceOf<"health">, ctx: ResourceC
     const message = `The health check ${resultText(result)}.`;
     if (left === 0) throw withOutput({ code: "HEALTH_FAILED", message }, result);
     await setTimeout(pauseMs);
+    // The rollback waits for this run, and a test that has tries left has not failed.
+    if (ctx.withdrawn?.aborted === true) throw new StillRunning(rolledBackText);
   }
 }
 

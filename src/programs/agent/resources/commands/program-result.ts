@@ -35,6 +35,9 @@ export class StillRunning extends Error {
   override readonly name: string = "GoesOn";
 }
 
+/** The detail of a resource that is skipped because its version was withdrawn. */
+export const rolledBackText = "this version was rolled back";
+
 /** A job that was started, with the refresh that was owed to it, and takes longer than a run waits. */
 export class LongJob extends StillRunning {}
 

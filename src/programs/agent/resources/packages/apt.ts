@@ -48,7 +48,14 @@ interface PackageState {
   readonly needsUnpacking: boolean;
 }
 
+/** What ends the waiting for the lock of the package manager. */
+interface LockWait {
+  readonly waitS?: number;
+  readonly withdrawn?: AbortSignal | undefined;
+}
+
 export class Apt {
+  readonly #withdrawn: AbortSignal | undefined;
   readonly #run: RunProgram;
   #waitsLeft: number;
   /** The settings of apt that this run has fetched the lists with. */
@@ -56,8 +63,9 @@ export class Apt {
   #fetchFailure: ProgramResult | null = null;
   #architecture: string | null = null;
 
-  constructor(run: RunProgram, waitS: number = lockWaitS) {
+  constructor(run: RunProgram, { waitS = lockWaitS, withdrawn }: LockWait = {}) {
     this.#run = run;
+    this.#withdrawn = withdrawn;
     this.#waitsLeft = waitS;
   }
 
@@ -68,15 +76,18 @@ export class Apt {
 
   /**
    * Runs a program that changes packages, again and again while another one holds a lock that it needs. Throws
-   * `Refused` (PACKAGE_LOCKED) when the run has waited long enough.
+   * `Refused` (PACKAGE_LOCKED) when the run has waited long enough, or its version is withdrawn.
    */
   async change(words: Words): Promise<ProgramResult> {
     for (;;) {
       const result = await this.#run(words, unattended);
       const lock = lockIn(result);
       if (lock === null) return result;
-      if (this.#waitsLeft-- <= 0) throw lockedRefusal(lock);
+      if (this.#waitsLeft-- <= 0) throw lockedRefusal(lock, "Timed out");
       await setTimeout(1_000);
+      // A hold that was lifted for a change has to be put back, also for a withdrawn version.
+      if (this.#withdrawn?.aborted === true && words[0] !== "apt-mark")
+        throw lockedRefusal(lock, "A rollback ended the run while it was");
     }
   }
 
@@ -235,9 +246,9 @@ function lockIn(result: ProgramResult): string | null {
   return line?.[0] ?? null;
 }
 
-function lockedRefusal(line: string): Refused {
+function lockedRefusal(line: string, how: string): Refused {
   const holder = /process (?:with pid )?(\d+)/u.exec(line)?.[1];
-  const message = "Timed out waiting for another program to release the package manager's lock.";
+  const message = `${how} waiting for another program to release the package manager's lock.`;
   const next = holder === undefined ? "ps -ef" : `ps -fp ${holder}`;
   return new Refused({ code: "PACKAGE_LOCKED", message, value: line, next });
 }
