@@ -140,11 +140,13 @@ export class Keeping {
     const earlier = known !== undefined && "path" in known ? known : undefined;
     const old = this.#firstOf(path, resource, earlier?.old);
     const notified = new Map([...(earlier?.notified ?? []), ...this.#notifiedBy(resource)].map(withId));
+    const isOther = entry.kind !== "absent" && ![entry.kind, "absent", "rights"].includes(old.kind);
     const note = {
       id: earlier?.id ?? id,
       place: earlier?.place ?? notes.size,
       path,
       old,
+      replacedBy: isOther ? [...new Set([...(earlier?.replacedBy ?? []), entry.kind])] : earlier?.replacedBy,
       setting: earlier?.setting ?? settingBefore,
       notified: [...notified.values()],
     };

@@ -23,7 +23,7 @@ import {
 import { Refused, systemCode } from "../../adapters/os/refused.ts";
 import { sha256Hex } from "../../core/kernel/digest.ts";
 import type { Resource } from "../../core/policy/resource.ts";
-import type { ServiceState } from "./resources/context.ts";
+import type { EntryChange, ServiceState } from "./resources/context.ts";
 import type { KernelSetting } from "./resources/kernel/kernel-setting.ts";
 import type { Mount } from "./resources/kernel/mounting.ts";
 import type { Rights } from "./resources/files/entry.ts";
@@ -37,6 +37,8 @@ export type OldEntry =
   | { readonly kind: "rights"; readonly rights: Rights }
   | { readonly kind: "symlink"; readonly target: string; readonly uid: number; readonly gid: number };
 
+export type MadeKind = Exclude<EntryChange["kind"], "absent">;
+
 interface Noted {
   /** The resource that made the first change. */
   readonly id: string;
@@ -47,6 +49,8 @@ interface Noted {
 export interface EntryNote extends Noted {
   readonly path: string;
   readonly old: OldEntry;
+  /** The kinds of entry other than the old one that the guarded versions have put at this path. */
+  readonly replacedBy?: readonly MadeKind[] | undefined;
   /** For a file that others edit too: the digests of the contents that only the agent has changed. */
   readonly digests?: readonly string[];
   /** For the file of a `sysctl`: what the kernel had. */

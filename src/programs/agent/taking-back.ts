@@ -14,10 +14,12 @@ import { resourceId, type Resource, type ServiceResource } from "../../core/poli
 import { pathOf } from "../../core/policy/subject.ts";
 import type { Verdict } from "./apply-report.ts";
 import { digestAt, withId } from "./keeping.ts";
-import type { EntryNote, KeptNote, KeptState, MountNote, ServiceNote } from "./kept-state.ts";
+import type { EntryNote, KeptNote, KeptState, MadeKind, MountNote, ServiceNote } from "./kept-state.ts";
 import { checkResource, isRefreshable } from "./resources/behaviors.ts";
 import type { ResourceContext } from "./resources/context.ts";
 import {
+  hasEntries,
+  kindOf,
   makeEntryFolder,
   removeEntry,
   setFileRights,
@@ -206,7 +208,7 @@ function restore(note: EntryNote, kept: KeptState, { tree }: ResourceContext): V
   }
 }
 
-function putBack(at: EntryLocation, { path, old }: EntryNote, copy: string): string | null {
+function putBack(at: EntryLocation, { path, old, replacedBy = [] }: EntryNote, copy: string): string | null {
   if (old.kind === "absent") {
     const status = statusOf(at);
     if (status === null) return null;
@@ -218,9 +220,19 @@ function putBack(at: EntryLocation, { path, old }: EntryNote, copy: string): str
     setFileRights(at, old.rights);
     return `${path} has its mode and owner again, since the version that changed them is taken back`;
   }
+  // The copy is read first, so that nothing is removed for a file that cannot come back.
+  const bytes = old.kind === "file" ? loadCopy(path, copy) : new Uint8Array(0);
+  removeReplacement(at, replacedBy);
   const exists = statusOfKind(at, old.kind) !== null;
-  if (old.kind === "file") putCopyBack(at, { old, bytes: loadCopy(path, copy), copy, inPlace: old.inPlace });
+  if (old.kind === "file") putCopyBack(at, { old, bytes, copy, inPlace: old.inPlace });
   else if (old.kind === "symlink") writeLink(at, old.target, old);
   else (exists ? setFolderRights : makeEntryFolder)(at, old.rights);
   return `${path} is put back as it was, since the version that changed it is taken back`;
+}
+
+/** Removes an entry of another kind that a version has put here. One of others stays, and so does a filled folder. */
+function removeReplacement(at: EntryLocation, made: readonly MadeKind[]): void {
+  const status = statusOf(at);
+  const kind = made.find((one) => status !== null && one === kindOf(status));
+  if (kind !== undefined && (kind !== "directory" || !hasEntries(at))) removeEntry(at, kind);
 }

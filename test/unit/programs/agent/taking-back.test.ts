@@ -108,6 +108,38 @@ test("the old content of a file that cannot be put back is not lost", async () =
   expect(readFileSync(copy, "utf8")).toBe("one\n");
 });
 
+const kinds = {
+  file: (ensure: "present" | "absent") => a("file", { path: "/it", ensure, content: "" }),
+  link: (ensure: "present" | "absent") => a("symlink", { path: "/it", ensure, target: "hosts" }),
+  folder: (ensure: "present" | "absent") => a("directory", { path: "/it", ensure }),
+};
+const names = ["file", "link", "folder"] as const;
+
+test.each(names.flatMap((old) => names.filter((next) => next !== old).map((next) => [old, next] as const)))(
+  "a %s comes back after one version has removed it and the next has put a %s in its place",
+  async (old, next) => {
+    const machine = await machineWith([]);
+    await machine.plain([kinds[old]("present")]);
+    const { mode } = lstatSync(machine.path("it"));
+    for (const one of [kinds[old]("absent"), kinds[next]("present")])
+      expect((await machine.keep([one])).counts.changed).toBe(1);
+    expect((await machine.undo()).outcomes).toMatchObject([{ result: "changed" }]);
+    expect([lstatSync(machine.path("it")).mode, machine.read("hosts")]).toEqual([mode, "one\n"]);
+    expect((await machine.plain([kinds[old]("present")])).counts.ok).toBe(1);
+  },
+);
+
+test("a link of others, or a folder that they have filled, does not give way to the old file", async () => {
+  const machine = await machineWith([]);
+  writeFileSync(machine.path("it"), "mine");
+  await machine.keep([kinds.file("absent"), a("file", { path: "/hosts", ensure: "absent" })]);
+  await machine.keep([kinds.folder("present")]);
+  writeFileSync(machine.path("it/theirs"), "");
+  symlinkSync("elsewhere", machine.path("hosts"));
+  const taken = { detail: expect.stringMatching(/^PATH_TAKEN.*the old content is kept in/u) as string };
+  expect((await machine.undo()).outcomes).toMatchObject([taken, taken]);
+});
+
 test("notes that cannot be read or removed stop no run, and are not undone twice", async () => {
   const machine = await machineWith([a("file", { path: "/base", content: "x" })]);
   await machine.keep([a("file", { content: "x", notify: ["command new"] }), reload("new")]);

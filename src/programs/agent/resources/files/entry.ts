@@ -392,7 +392,7 @@ function setRights(descriptor: number, { mode, uid, gid }: Rights): void {
   fchmodSync(descriptor, mode);
 }
 
-function kindOf(status: Stats): EntryKind {
+export function kindOf(status: Stats): EntryKind {
   if (status.isSymbolicLink()) return "symlink";
   if (status.isDirectory()) return "directory";
   return status.isFile() ? "file" : "other";
