@@ -1,12 +1,13 @@
-/** Answers the questions for which one request to the bolt is not enough: those about the journals and the history. */
+/** Answers the questions for which one request to the bolt is not enough: those about journals, history and runs. */
 import type { RolloutJson } from "../../../adapters/status/rollout-json.ts";
 import type { AdminAnswer, AdminRequest } from "../../../core/protocol/admin.ts";
 import type { AskBolt } from "../server-parts.ts";
 import { unfilteredJson, type AnswerJson } from "../verbs.ts";
 import { JournalPages, searchNotes } from "./journal-pages.ts";
+import { showRun } from "./newest-run.ts";
 import { Publishers } from "./publishers.ts";
 
-const types = ["journal-list", "config-history", "config-diff", "rollout-status"] as const;
+const types = ["journal-list", "config-history", "config-diff", "rollout-status", "run-show"] as const;
 type Question = Extract<AdminRequest, { type: (typeof types)[number] }>;
 
 export function isQuestion(request: AdminRequest): request is Question {
@@ -25,6 +26,7 @@ export class Questions {
   }
 
   async answer(user: string, request: Question): Promise<AnswerJson> {
+    if (request.type === "run-show") return unfilteredJson(await showRun(request, user, this.#ask));
     if (request.type !== "journal-list") return this.#withPublishers(await this.#ask(user, request));
     const page = await this.#pages.read(request, user);
     const json = unfilteredJson(page);

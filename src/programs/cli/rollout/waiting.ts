@@ -9,6 +9,7 @@ import { holdTexts, nextStepOf, progressText, remarksOf } from "../../../adapter
 import { countText } from "../../../adapters/wording/amount-text.ts";
 import { sanitizeForTerminal } from "../../../core/kernel/text.ts";
 import { spanText } from "../../../core/policy/plan-review.ts";
+import { runPageMax } from "../../../core/protocol/durable.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
 import { missingIn, unanswered, watch } from "../actions.ts";
 import { refusalIn, type Answer, type Session } from "../session.ts";
@@ -17,7 +18,7 @@ import { pauseWords } from "../../../adapters/wording/pause-text.ts";
 export const waitHelp = "wait until the machines have it; exit 7 if its rollout halts";
 
 const namedMax = 3;
-/** The failing machines whose last runs are read, one request each. */
+/** The failing machines whose last runs are read. */
 const examinedMax = 100;
 
 type Named = Pick<RolloutJson, "version" | "row">;
@@ -84,6 +85,7 @@ function runningText(rollout: RolloutJson): string {
 async function waitForMachines(session: Session, { version, tree }: Answer<"config-publish">): Promise<void> {
   const some = (filter: VerbInput<"envoys">): Promise<Answer<"envoys">> =>
     session.ask("envoys", { source: "fanout", limit: namedMax, ...filter });
+  const verdicts = new Map<string, boolean>();
   const last = await waitUntil<Answer<"envoys"> | "replaced">(session, "vigocli config status", async () => {
     const { bolts, live } = await session.ask("config-status", {});
     if (live !== null && live.version >= version && live.tree !== tree) return { result: "replaced" };
@@ -100,7 +102,7 @@ async function waitForMachines(session: Session, { version, tree }: Answer<"conf
       policyState: "applied",
       limit: examinedMax,
     });
-    const envoys = await refusingEarlier(session, failing, version);
+    const envoys = await refusingEarlier(session, failing, version, verdicts);
     if (envoys.length === 0) return { result: pending };
     return { progress: `Waiting for ${hostnamesIn({ ...failing, envoys, next: null })}.` };
   });
@@ -118,21 +120,38 @@ async function waitForMachines(session: Session, { version, tree }: Answer<"conf
 
 /**
  * The first machines whose last run refuses a version before this one. A machine that has taken a version back runs the base
- * already, so an abort does not make it pending. Only its next run tells how it is.
+ * already, so an abort does not make it pending. Only its next run tells how it is. `verdicts` remembers the runs
+ * that were read, since a run never changes.
  */
 async function refusingEarlier(
   session: Session,
   { envoys }: Answer<"envoys">,
   version: number,
+  verdicts: Map<string, boolean>,
 ): Promise<Answer<"envoys">["envoys"]> {
   const refusing = [];
   for (const one of envoys.filter(({ policyState }) => policyState === "applied")) {
-    const answer = await session.ask("runs", { envoy: one.envoy, limit: 1 }).catch(refusalIn);
-    const run = "runs" in answer ? answer.runs[0] : undefined;
-    if (run?.number === one.lastRun && (run.refusedPolicy ?? version) < version) refusing.push(one);
+    const key = `${one.envoy} ${one.lastRun}`;
+    const run = verdicts.has(key) ? undefined : await lastRunOf(session, one);
+    if (run !== undefined) verdicts.set(key, (run.refusedPolicy ?? version) < version);
+    if (verdicts.get(key) === true) refusing.push(one);
     if (refusing.length === namedMax) break;
   }
   return refusing;
+}
+
+/** Runs are listed by the machine's clock, so the last one is not the first of the list after that was set back. */
+async function lastRunOf(
+  session: Session,
+  { envoy, lastRun }: Answer<"envoys">["envoys"][number],
+): Promise<Answer<"runs">["runs"][number] | undefined> {
+  for (const limit of [1, runPageMax]) {
+    const answer = await session.ask("runs", { envoy, limit }).catch(refusalIn);
+    if (!("runs" in answer) || answer.runs.length === 0) break;
+    const run = answer.runs.find(({ number }) => number === lastRun);
+    if (run !== undefined) return run;
+  }
+  return undefined;
 }
 
 function hostnamesIn({ envoys, next }: Answer<"envoys">): string {

@@ -168,6 +168,30 @@ test("--wait waits for the next run of a machine that had taken the aborted vers
   expect(err).not.toContain("Failing");
 });
 
+test("--wait reads the last run of a failing machine once, and finds it after its clock was set back", async () => {
+  const told = { version: 13, row: null, tree: "ab", isNew: true, unseen: null, dryRun: false, changes: [], more: 0 };
+  const page = { next: null, complete: true, bolts: [] };
+  const runs = [runReport(1), { ...runReport(2), refusedPolicy: 12 }, runReport(3)];
+  let polls = 0;
+  const lastRun = (): number => (polls < 3 ? 2 : 3);
+  const { code, err, asked } = await runAt(
+    "rollout abort --wait",
+    (verb, input) => {
+      if (verb === "rollout-abort") return json({ type: "published", ...told });
+      const { limit } = input as { limit: number };
+      if (verb === "runs") return json({ type: "runs", runs: runs.slice(0, Math.min(limit, lastRun())), ...page });
+      if (verb !== "envoys") return json({ type: "policy-status", live: null, bolts: [], complete: true });
+      const sick = envoyReport(1, { status: "degraded", lastRun: lastRun() });
+      const envoys = JSON.stringify(input).includes("degraded") ? [sick] : [];
+      return json({ type: "envoys", envoys, vector: "", ...page });
+    },
+    { pause: async () => ++polls > 0 },
+  );
+  expect(`${code} ${err}`).toMatch(/^0 .*Waiting for .*have version 13/su);
+  // Each of the two runs is looked for as the newest, and then among all.
+  expect([polls, asked.filter(({ verb }) => verb === "runs").length]).toEqual([3, 4]);
+});
+
 test("--wait without waves ends with 7 once another version is live", async () => {
   const told = { version: 12, row: null, tree: "ab", isNew: true, unseen: null, dryRun: false, changes: [], more: 0 };
   const live = { version: 13, row: null, tree: "cd" };
