@@ -51,6 +51,12 @@ test("a part of the run without a check does not pass", () => {
   expect(loaded(`{${up}, from: 9s, until: 8s}`)).toMatchObject({ problems: [{ path: "expect[0].until" }] });
 });
 
+test("the last moment of a run is checked, also if it lies between two regular checks", () => {
+  const lines = linesWith(["{never: {bolt: b2, up: true}, from: 50100ms}"]);
+  const { violations } = playLines(lines.map((line) => line.replace("settle: 20s", "settle: 20200ms")));
+  expect(violations).toMatchObject([{ atUs: 50_200_000, text: "came about: bolt b2, up true (from 50.1s)" }]);
+});
+
 test("a failure that lasts hides no other, and each says what was there", () => {
   expect(failures("{always: {on: b1, serves: 0}}", "{sometimes: {on: b1, check: database, is: failed}}")).toEqual([
     "6: no longer holds: on b1, serves 0; it was 1",

@@ -34,9 +34,13 @@ export const pauseMs = 250;
  * Waits until the condition is true, but returns after ten seconds in any case. Throws `Refused` (TIMEOUT) when the user
  * interrupts, so that the command does not go on to its next order.
  */
-export async function awaitBriefly({ host }: Session, isMet: () => Promise<boolean>): Promise<void> {
-  const untilMs = performance.now() + triesMax * pauseMs;
-  for (let tries = 0; tries < triesMax && performance.now() < untilMs; tries++) {
+export async function awaitBriefly(
+  { host }: Session,
+  isMet: () => Promise<boolean>,
+  clockMs = (): number => performance.now(),
+): Promise<void> {
+  const untilMs = clockMs() + triesMax * pauseMs;
+  for (let tries = 0; tries < triesMax && clockMs() < untilMs; tries++) {
     if (await isMet()) return;
     if (await host.pause(pauseMs)) continue;
     const message = "The wait was interrupted. What the command has already ordered stays in effect.";
