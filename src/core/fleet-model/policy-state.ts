@@ -8,7 +8,7 @@
 import { memoized } from "../kernel/collections.ts";
 import { atOnce, eachInSlices, memoizedInSlices, type Sliced } from "../kernel/slices.ts";
 import { countFor } from "../policy/expansion.ts";
-import type { LivePolicy } from "../policy/live.ts";
+import { cratesByName, type LivePolicy } from "../policy/live.ts";
 import type { PolicyLine } from "../policy/policy.ts";
 import { isServedRow, type FleetRow } from "./fleet-row.ts";
 import type { ServedRollout } from "./rollout.ts";
@@ -148,7 +148,7 @@ export function* groupInSlices(lines: readonly PolicyLine[]): Sliced<void> {
 }
 
 const wantedByPolicy: (live: LivePolicy) => Wanted = memoized((live: LivePolicy) => {
-  const crates = new Map(live.policy.crates.map((crate) => [crate.name, crate]));
+  const crates = cratesByName(live.policy.crates);
   const { firsts, places } = atOnce(distinctLines(null, live.policy.lines));
   const catalogs = firsts.map((line): WantedCatalog => ({
     resources: () =>

@@ -10,7 +10,7 @@ import { atOnce, eachInSlices, type Sliced } from "../kernel/slices.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import { unescapeBraces } from "./fill.ts";
 import { tableOf } from "./line-table.ts";
-import { contentFor, lineResources } from "./live.ts";
+import { contentFor, cratesByName, lineResources } from "./live.ts";
 import type { Crate, Policy, PolicyLine } from "./policy.ts";
 import { secrecyOf, type Secrecy } from "./secrecy.ts";
 import { hiddenText } from "./secrets.ts";
@@ -123,7 +123,7 @@ export function* changingMachinesInSlices(
 }
 
 function sideOf(policy: Policy): Side {
-  return { policy, crates: new Map(policy.crates.map((crate) => [crate.name, crate])) };
+  return { policy, crates: cratesByName(policy.crates) };
 }
 
 function isEqual(a: unknown, b: unknown): boolean {

@@ -2,7 +2,7 @@
 import type { Hostname } from "../pattern/hostname.ts";
 import { countFor, resourcesFor } from "./expansion.ts";
 import { namesUsedBy, unescapeBraces } from "./fill.ts";
-import { fillResource, type LivePolicy } from "./live.ts";
+import { cratesByName, fillResource, type LivePolicy } from "./live.ts";
 import type { Crate, PolicyLine } from "./policy.ts";
 import { secrecyOf, type Secrecy } from "./secrecy.ts";
 import { hiddenText } from "./secrets.ts";
@@ -63,7 +63,7 @@ export function explain(live: LivePolicy, hostname: Hostname): Explanation {
   const otherLines = live.otherLinesFor(hostname, explanationLimits.lines).map(numbered);
   if (line === undefined) return { ...nothingExplained, otherLines };
   const secrecy = secrecyOf([policy]);
-  const byName = new Map(policy.crates.map((crate) => [crate.name, crate]));
+  const byName = cratesByName(policy.crates);
   let count = 0;
   let conditionsLeft: number = explanationLimits.conditions;
   const own = line.crates.flatMap((name) => byName.get(name) ?? []);

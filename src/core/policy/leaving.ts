@@ -11,7 +11,7 @@ import { escapeUnsafe } from "../kernel/text.ts";
 import { atOnce, memoizedInSlices, sliceEnds, type Sliced } from "../kernel/slices.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import { grantId, grantsKeptBy, grantsOf, isOfSystem, keepersOfGrant, leaveCommand, type Grant } from "./grants.ts";
-import { contentFor, fillResource, LivePolicy } from "./live.ts";
+import { contentFor, cratesByName, fillResource, LivePolicy } from "./live.ts";
 import { isAbsent } from "./merge.ts";
 import type { Crate, Policy, PolicyLine, Variables } from "./policy.ts";
 import { isRightsOnly, resourceId, kindOf, type Resource } from "./resource.ts";
@@ -78,7 +78,7 @@ function keepsAll(from: PolicyLine, to: PolicyLine | undefined, kept: ReadonlyMa
 type Keeps = (from: PolicyLine, to: PolicyLine) => boolean;
 
 function* keptCrates(before: Policy, after: Policy): Sliced<ReadonlyMap<string, Keeps>> {
-  const crates = cratesByName(after);
+  const crates = cratesByName(after.crates);
   const keepsOf = (crate: Crate): Keeps => {
     const next = crates.get(crate.name);
     if (next === undefined) return () => false;
@@ -120,8 +120,8 @@ export function* leavingInSlices(
   after: Policy,
   machines: ReadonlyMap<Hostname, boolean>,
 ): Sliced<Leaving> {
-  const old = cratesByName(before.policy);
-  const next = cratesByName(after);
+  const old = cratesByName(before.policy.crates);
+  const next = cratesByName(after.crates);
   const stays = new Tally();
   const jobs = new Tally();
   for (const moves of yield* movesByCrates(before, new LivePolicy(after, 0, ""), machines)) {
@@ -314,10 +314,6 @@ function removalOf(one: Thing): string {
 /** The text as a YAML scalar, in quotes where it needs them. */
 function scalar(text: string): string {
   return /^(?!(true|false|null)$)[a-z/][\w./@+-]*$/iu.test(text) ? text : escapeUnsafe(JSON.stringify(text));
-}
-
-function cratesByName({ crates }: Policy): ReadonlyMap<string, Crate> {
-  return new Map(crates.map((crate) => [crate.name, crate]));
 }
 
 /** Counts the machines for each dropped resource. `machines` is the number that lose any. */

@@ -11,7 +11,7 @@ import { resourcesFor } from "./expansion.ts";
 import { sourcesIn } from "./file-source.ts";
 import { unescapeBraces } from "./fill.ts";
 import { tableOf } from "./line-table.ts";
-import { catalogFingerprint, fillResource } from "./live.ts";
+import { catalogFingerprint, cratesByName, fillResource } from "./live.ts";
 import { mergeResources } from "./merge.ts";
 import { sortResources } from "./order.ts";
 import type { Policy, PolicyLine } from "./policy.ts";
@@ -65,7 +65,7 @@ function changeOf(was: Part | undefined, is: Part | undefined): ChangedText[] {
 
 /** The line, the resources in the order of a run, and the files. */
 function partsOf({ crates }: Policy, line: PolicyLine, { isSecret, mask }: Secrecy): Map<string, Part> {
-  const byName = new Map(crates.map((crate) => [crate.name, crate]));
+  const byName = cratesByName(crates);
   const declared = line.crates
     .flatMap((name) => byName.get(name) ?? [])
     .flatMap((crate) => {

@@ -6,6 +6,7 @@ import { stacksReader } from "../../../adapters/config/stacks-pull.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { pinText } from "../../../core/authors/release.ts";
 import { relationOf } from "../../../core/authors/standing.ts";
+import { required } from "../../../core/kernel/assert.ts";
 import { encodePolicy } from "../../../core/policy/codec.ts";
 import { hexOfBytes } from "../../admin-api/words.ts";
 import { reaches, showPublished, type PublishOptions } from "../policy/publish-output.ts";
@@ -52,6 +53,10 @@ export async function restore(session: Session, options: PublishOptions): Promis
 
 /** If a cut has undone a release that vigocli never saw, the reset lets the bolt load and serve an earlier one. */
 async function liveAfterReset(session: Session): Promise<Fetched> {
-  await awaitBriefly(session, async () => (await fetchVersion(session)).unseen === null);
-  return fetchVersion(session);
+  let live: Fetched | undefined;
+  await awaitBriefly(session, async () => {
+    live = await fetchVersion(session);
+    return live.unseen === null;
+  });
+  return required(live, "a brief wait has not asked at all");
 }
