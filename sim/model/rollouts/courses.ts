@@ -13,6 +13,8 @@ import { isMatch } from "../policy/catalog-twin.ts";
 const followedMax = 2_000;
 /** A machine is offline after 2.5 check-in intervals, by a clock that may be a tenth fast. */
 const offlineAfter = 2.25;
+/** It is so sooner if its process has ended, and is not back within this time. */
+const comeBackUs = 9_000_000;
 /** After these faults, bolts know a machine as another than it is. */
 const confusing: ReadonlySet<string> = new Set(["agent-clone", "agent-rename", "agent-old-image"]);
 
@@ -137,11 +139,13 @@ export class Courses implements Judge {
     if (request.type === "check-in") {
       const { service, standing } = course;
       const placement = `${request.held.fence} ${request.held.generation} ${by.index}`;
-      const wasOffline = nowUs - (service?.lastUs ?? 0) > offlineAfter * this.#scene.scenario.bolts.checkin;
+      const unheardUs = nowUs - (service?.lastUs ?? 0);
+      const wasOffline = unheardUs > offlineAfter * this.#scene.scenario.bolts.checkin;
       if (request.holds === undefined) course.heardUnheldUs = nowUs;
       const isHeld = request.holds !== undefined || reply.pauses?.pauses.some(({ kind }) => kind !== "freeze") === true;
       const stint = course.stints.at(-1);
-      if (stint !== undefined && isHeld && this.steadyUs(course) === 0) stint.wasHarmed = true;
+      const wasGone = service?.lives.startsWith(`${envoy.life()} `) === false && unheardUs > comeBackUs;
+      if (stint !== undefined && isHeld && (wasOffline || wasGone)) stint.wasHarmed = true;
       course.hasArrived = wasOffline || standing?.placement !== placement || standing.isPaused;
       course.standing = { placement, isPaused: (reply.pauses?.pauses.length ?? 0) > 0 };
     }

@@ -36,6 +36,8 @@ interface KnownMove extends MoveNotice {
   /** When this bolt first heard of it. */
   readonly heardAt: Micros;
   readonly until: Micros;
+  /** Set if it was under way, and has gone back to `promised` when a stream opened. */
+  readonly isDoubted?: true;
 }
 
 export interface MovingState {
@@ -155,7 +157,7 @@ export function doubtMovesOf({ moving: { known, doubtedUntil } }: Room, bolt: Bo
   doubtedUntil.set(bolt, after(now, noticeTimeout));
   for (const [envoy, move] of known) {
     if (move.stage === "moving" && (move.from === bolt || move.to === bolt))
-      known.set(envoy, { ...move, stage: "promised" });
+      known.set(envoy, { ...move, stage: "promised", isDoubted: true });
   }
 }
 
@@ -222,9 +224,9 @@ function isOpen(room: Room, move: KnownMove, world: World): boolean {
 }
 
 /** Whether the source has not reported the move again, and serves the envoy under the name that it had before. */
-function isRenameForgotten({ moving }: Room, { from, row }: KnownMove, world: World): boolean {
+function isRenameForgotten({ moving }: Room, { from, row, isDoubted }: KnownMove, world: World): boolean {
   const isUnreported = world.links.has(from) && (moving.doubtedUntil.get(from) ?? Infinity) <= world.now;
-  const fleet = isUnreported ? world.fleetOf(from) : null;
+  const fleet = isDoubted === true && isUnreported ? world.fleetOf(from) : null;
   return fleet !== null && servedKeysOf(fleet).has(row.envoy);
 }
 
