@@ -90,8 +90,9 @@ export function rootOf(size: number, digests: readonly string[]): string {
 }
 
 /** A fleet finds its rows by hostname, and an envoy may have been renamed since. The first call reads all rows. */
-export const servedKeysOf = memoized(
-  (fleet: FleetTree): ReadonlySet<EnvoyId> => new Set([...fleet.rows()].filter(isServedRow).map(({ envoy }) => envoy)),
+export const servedRowsOf = memoized(
+  (fleet: FleetTree): ReadonlyMap<EnvoyId, FleetRow> =>
+    new Map([...fleet.rows()].filter(isServedRow).map((row) => [row.envoy, row])),
 );
 
 export class FleetTree {

@@ -9,7 +9,7 @@
  * The "height" of a placement is its fence and generation, without the owner.
  */
 import { fleetRow, type FleetKey, type FleetRow, type ServedRow } from "../../../fleet-model/fleet-row.ts";
-import { servedKeysOf, type FleetTree, type RowChange } from "../../../fleet-model/fleet-tree.ts";
+import { servedRowsOf, type FleetTree, type RowChange } from "../../../fleet-model/fleet-tree.ts";
 import { canRise, compareHeights, isSamePlacement, type Placement } from "../../../fleet-model/placement.ts";
 import { isEnrolling, placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
 import { noHealth, type Health } from "../../../fleet-model/run.ts";
@@ -172,9 +172,10 @@ export function isInDoubt({ moving }: Room, record: EnvoyRecord | undefined, { n
 export function forgetOldMoves(room: Room, world: World): void {
   for (const [envoy, move] of room.moving.known) {
     if (move.until > world.now) continue;
-    const isNeeded = move.sources.some(
-      (bolt) => hidesRowOf(move, bolt, world) && servedAt(room, bolt, move.row, world),
-    );
+    const isNeeded = move.sources.some((bolt) => {
+      const fleet = hidesRowOf(move, bolt, world) ? world.fleetOf(bolt) : null;
+      return fleet !== null && rowIn(fleet, bolt, move.row, world) !== undefined;
+    });
     if (!isNeeded) room.moving.known.delete(envoy);
   }
 }
@@ -185,6 +186,11 @@ export function forgetOldMoves(room: Room, world: World): void {
  */
 function hidesRowOf(move: KnownMove, source: BoltId, { now, links, self }: World): boolean {
   return move.until > now || (!isPending(move) && source !== self && !links.has(source));
+}
+
+/** The envoy's row in the fleet of a bolt. That of an unreachable one stands still, and may have an earlier hostname. */
+function rowIn(fleet: FleetTree, bolt: BoltId, key: FleetKey, { links, self }: World): FleetRow | undefined {
+  return fleet.get(key) ?? (bolt === self || links.has(bolt) ? undefined : servedRowsOf(fleet).get(key.envoy));
 }
 
 /** The height of the placement by which a bolt serves the envoy, as far as is known here. */
@@ -227,7 +233,7 @@ function isOpen(room: Room, move: KnownMove, world: World): boolean {
 function isRenameForgotten({ moving }: Room, { from, row, isDoubted }: KnownMove, world: World): boolean {
   const isUnreported = world.links.has(from) && (moving.doubtedUntil.get(from) ?? Infinity) <= world.now;
   const fleet = isDoubted === true && isUnreported ? world.fleetOf(from) : null;
-  return fleet !== null && servedKeysOf(fleet).has(row.envoy);
+  return fleet !== null && servedRowsOf(fleet).has(row.envoy);
 }
 
 /** Whether any bolt has the envoy by a placement as high as that of this move. */
@@ -313,7 +319,7 @@ export function awaitedRow(room: Room, envoy: EnvoyId, world: World): ServedRow 
 /** Puts the envoy into the fleet of its target, and takes it out of those that it left. */
 function changeOf(room: Room, move: KnownMove, bolt: BoltId, fleet: FleetTree, world: World): RowChange | null {
   if (move.to !== bolt && !move.sources.includes(bolt)) return null;
-  const before = fleet.get(move.row) ?? null;
+  const before = (move.to === bolt ? fleet.get(move.row) : rowIn(fleet, bolt, move.row, world)) ?? null;
   if (before !== null && compareHeights(before, move.row) >= 0) return null;
   if (move.stage === "promised" && !isOpen(room, move, world)) return null;
   if (move.to !== bolt) return before !== null && hidesRowOf(move, bolt, world) ? { before, after: null } : null;

@@ -5,7 +5,7 @@
 import { entryOf, type AgentTable } from "../../../fleet-model/agent-table.ts";
 import type { FleetHistory } from "../../../fleet-model/fleet-history.ts";
 import { fleetRow, type FleetKey, type FleetRow } from "../../../fleet-model/fleet-row.ts";
-import { servedKeysOf } from "../../../fleet-model/fleet-tree.ts";
+import { servedRowsOf } from "../../../fleet-model/fleet-tree.ts";
 import { isEnrolling, misplaced, placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
 import { comparePlacements, type Placement } from "../../../fleet-model/placement.ts";
 import { noHealth } from "../../../fleet-model/run.ts";
@@ -267,7 +267,7 @@ function isFromDead({ envoy }: EnvoyRecord, { owner }: Placement, world: World):
   const departed = admitted.length === members.length ? [] : admitted.filter(({ id }) => hasDeparted(view, id));
   const hasRow = (bolt: BoltId): boolean => {
     const fleet = bolt === world.self ? null : world.fleetOf(bolt);
-    return fleet !== null && servedKeysOf(fleet).has(envoy);
+    return fleet !== null && servedRowsOf(fleet).has(envoy);
   };
   return (
     (owner !== world.self && fenced.has(owner)) || [...fenced.keys(), ...departed.map(({ id }) => id)].some(hasRow)
