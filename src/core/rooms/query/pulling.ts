@@ -224,8 +224,8 @@ export function reportServedElsewhere(
   rows: readonly FleetRow[],
   ctx: QueryContext,
 ): void {
-  const isOurs = ({ envoy, fence, generation }: FleetRow): boolean =>
-    isMoved({ fence, generation }) && room.ownFleet.servesBelow(envoy, { fence, generation, owner });
+  const isOurs = (row: FleetRow): boolean =>
+    isMoved(row) && room.ownFleet.servesBelow(row, { fence: row.fence, generation: row.generation, owner });
   const taken = rows.filter(isOurs).map(({ envoy }) => envoy);
   if (taken.length > 0) ctx.offer({ type: "served-elsewhere", at: { bolt: owner, envoys: taken } });
   const envoys = rows

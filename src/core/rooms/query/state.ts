@@ -49,8 +49,8 @@ export interface OwnFleet {
   readonly last: FleetHistory | null;
   readonly agents: AgentTable;
   detailOf(envoy: EnvoyId, world: World): Omit<EnvoyDetail, "row">;
-  /** Whether this bolt serves the envoy, or has enrolled it, by a lower placement than that. */
-  servesBelow(envoy: EnvoyId, placement: Placement): boolean;
+  /** Whether this bolt serves the envoy, has enrolled it, or keeps another hostname for it, by a lower placement. */
+  servesBelow(key: FleetKey, placement: Placement): boolean;
   /** The only envoy on record, served or not, with this hostname, key or key prefix; null for none or several. */
   find(text: string): EnvoyId | null;
   /** Null if the envoy is not on record. */

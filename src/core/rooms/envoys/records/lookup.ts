@@ -217,11 +217,17 @@ export class OwnRows {
     };
   }
 
-  /** Whether this bolt serves the envoy, or has enrolled it, by a lower placement than this one. */
-  servesBelow(envoy: EnvoyId, placement: Placement): boolean {
+  /**
+   * Whether this bolt serves the envoy, has enrolled it, or keeps another hostname for it, by a lower placement than
+   * this one.
+   */
+  servesBelow({ envoy, hostname }: FleetKey, placement: Placement): boolean {
     const record = this.#room.ledger.get(envoy)?.record;
-    if (record === undefined || !(record.state.type === "held" || isEnrolling(record.state))) return false;
-    return comparePlacements(placementOf(record), placement) < 0;
+    if (record === undefined) return false;
+    const { state } = record;
+    const keepsOtherName = state.type === "granted" && record.hostname !== hostname;
+    const isHere = state.type === "held" || isEnrolling(state) || keepsOtherName;
+    return isHere && comparePlacements(placementOf(record), placement) < 0;
   }
 
   /** The envoy on record with this hostname, key or beginning of a key; null: none, or several. */
