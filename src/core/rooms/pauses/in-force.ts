@@ -56,7 +56,9 @@ export class InForce implements PausesView {
       state === "held" && (untilMs ?? 0) > Math.max(...ends) ? "unconfirmed" : state;
     const isOnlyShown = ({ id, kind }: ShownHold): boolean =>
       kind === "own-hold" || !(this.#standing.ended.has(id) || ordered.some((hold) => hold.id === id));
-    return [...ordered, ...shown.filter(isOnlyShown)].map((hold) => reportOf(hold, stateOf(hold)));
+    // An order names the machine as it was called then.
+    const named = ordered.map((hold) => ({ ...hold, hostname: shown[0]?.hostname ?? hold.hostname }));
+    return [...named, ...shown.filter(isOnlyShown)].map((hold) => reportOf(hold, stateOf(hold)));
   }
 
   brief(): PausesBrief | undefined {
