@@ -13,6 +13,7 @@ import { FleetTree } from "../../fleet-model/fleet-tree.ts";
 import type { EnvoyLocation } from "../../protocol/peer.ts";
 import type { Room, Handlers, RequestHandlers } from "../room.ts";
 import type { Fact, World, UnservedView } from "../context.ts";
+import { isFormerRow } from "../former-names.ts";
 import { findRows, reportFencedBolts, startRecovery, heldFleets, rowsAge } from "./replicas.ts";
 import { continueAll, hasScans, onParts } from "./pending-queries.ts";
 import { answerPart, showFailures } from "./requests.ts";
@@ -161,6 +162,7 @@ export class Query implements Room<QueryContinuations, QueryState> {
     const best = new Map<EnvoyId, SourcedRow>();
     for (const { id: bolt } of world.roster.view().members) {
       for (const row of findRows(world.fleetOf(bolt) ?? FleetTree.empty, text.toLowerCase())) {
+        if (isFormerRow(text, row, bolt, world)) continue;
         const known = best.get(row.envoy);
         if (known === undefined || compareByPlacement({ row, bolt }, known) > 0) best.set(row.envoy, { row, bolt });
       }

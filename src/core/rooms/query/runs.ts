@@ -18,6 +18,7 @@ import { fleetLimits } from "../../protocol/fleet.ts";
 import type { RunReport, RunQuery, PeerRun } from "../../protocol/runs.ts";
 import type { CallId, World } from "../context.ts";
 import { whyMissing, type MemberReply } from "../gather.ts";
+import { isFormerRow } from "../former-names.ts";
 import { findRows, heldFleet } from "./replicas.ts";
 import { boltPrefix, decodeRunCursor, encodeRunCursor, skippedReason } from "./cursors.ts";
 import { sourcesOf } from "./envoy-answers.ts";
@@ -97,7 +98,9 @@ function keyOf(room: QueryRoom, text: string | null, world: World): string | nul
   if (text === null || parseEnvoyId(text) !== undefined) return text;
   const found = world.roster.view().members.flatMap(({ id: bolt }) => {
     const tree = heldFleet(room, bolt, world)?.tree ?? FleetTree.empty;
-    return findRows(tree, text).map((row): SourcedRow => ({ row, bolt }));
+    return findRows(tree, text).flatMap((row): SourcedRow[] =>
+      isFormerRow(text, row, bolt, world) ? [] : [{ row, bolt }],
+    );
   });
   // The beginning of several keys names no envoy.
   if (found.some(({ row }) => row.hostname !== text && row.envoy !== found[0]?.row.envoy)) return text;

@@ -36,6 +36,7 @@ import type { CallId, World } from "../../context.ts";
 import type { MemberReply } from "../../gather.ts";
 import { failedLaterWrite, failedWrite, whyNoWrites } from "../../storage.ts";
 import { findEnvoy } from "../records/ledger.ts";
+import { isFormerName } from "../../former-names.ts";
 import { lastKnown } from "../records/lookup.ts";
 import * as refusals from "../refusals.ts";
 import {
@@ -318,7 +319,9 @@ function withUnreached(
   const silent = new Set(missing.map(({ bolt }) => bolt));
   const unreached: PushedEnvoy[] = [];
   const unknown = report.unknown.filter((name) => {
-    const [location] = missing.flatMap(({ bolt }) => world.locationsFrom(bolt, name));
+    const [location] = missing
+      .flatMap(({ bolt }) => world.locationsFrom(bolt, name))
+      .filter(({ envoy, hostname, placement }) => !isFormerName(name, { envoy, hostname, ...placement }, world));
     if (location === undefined) return true;
     // Another bolt may have a later record.
     const [last = { ...location, holder: location.placement.owner }] = lastKnown(room.ledger, location, world);

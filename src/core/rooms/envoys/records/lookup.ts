@@ -25,6 +25,7 @@ import type { Refusal } from "../../../kernel/refusal.ts";
 import { hasDeparted } from "../../../roster/view.ts";
 import type { MovingView } from "../../../protocol/moving.ts";
 import { movingView } from "../moves/known-moves.ts";
+import { isFormerName, isFormerRow } from "../../former-names.ts";
 import { whyGone } from "../../gone-bolts.ts";
 
 /** The question to all members for their records of an envoy. `text`: a hostname, a key or the beginning of one. */
@@ -47,7 +48,7 @@ export function where(
 
 export function answerWhere(call: CallId, text: string, replies: readonly MemberReply[], ctx: EnvoysContext): void {
   const missing = missingBolts(replies, "located", ctx.world);
-  const [first, ...others] = latestRecords(withLastKnown(replies, text, ctx.world));
+  const [first, ...others] = latestRecords(meantBy(replies, text, ctx.world));
   if (others.length > 0) return refuse({ type: "admin", call }, refusals.envoyAmbiguous(text, others.length + 1), ctx);
   const found = first === undefined ? null : whereFound(first, ctx.world);
   ctx.respond(call, { type: "where", where: { found, missing } });
@@ -112,6 +113,19 @@ export function withLastKnown(replies: readonly MemberReply[], text: string, wor
     reply: { type: "located", found: [one] },
   }));
   return [...members, ...former];
+}
+
+/** The same for an operator's `text`, without the records of envoys that have given that hostname up since. */
+export function meantBy(replies: readonly MemberReply[], text: string, world: World): readonly MemberReply[] {
+  const isMeant = ({ envoy, hostname, state, placement }: EnvoyLocation): boolean => {
+    const found = { envoy, hostname, ...placement };
+    if (state === "held") return !isFormerRow(text, found, placement.owner, world);
+    return state === "removed" || !isFormerName(text, found, world);
+  };
+  return withLastKnown(replies, text, world).map(({ bolt, reply }) => ({
+    bolt,
+    reply: reply?.type === "located" ? { ...reply, found: reply.found.filter(isMeant) } : reply,
+  }));
 }
 
 /** The latest record of an envoy without asking anyone: this bolt's own, or the last known one of another bolt. */

@@ -16,7 +16,7 @@ import { nameOf } from "../../../roster/names.ts";
 import type { CallId, CallOutcome, World } from "../../context.ts";
 import { missingBolts, type MemberReply } from "../../gather.ts";
 import { whyNoWrites } from "../../storage.ts";
-import { latestRecords, heldRecords, withLastKnown, locateQuestion, type HeldRecord } from "./lookup.ts";
+import { latestRecords, heldRecords, meantBy, locateQuestion, type HeldRecord } from "./lookup.ts";
 import { removedRecord } from "./placement-transitions.ts";
 import { writeRecord } from "./record-writer.ts";
 import * as refusals from "../refusals.ts";
@@ -40,7 +40,7 @@ export function onTakeOutLookedUp(
 ): void {
   const { envoy: text, kind, dryRun } = request;
   const missing = missingBolts(received, "located", ctx.world);
-  const replies = withLastKnown(received, text, ctx.world);
+  const replies = meantBy(received, text, ctx.world);
   const [first, ...others] = latestRecords(replies);
   const caller = { type: "admin", call } as const;
   if (first === undefined) return refuse(caller, refusals.noEnvoyFound(text, missing), ctx);
