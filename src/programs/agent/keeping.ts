@@ -141,18 +141,21 @@ export class Keeping {
     const old = this.#firstOf(path, resource, earlier?.old);
     const notified = new Map([...(earlier?.notified ?? []), ...this.#notifiedBy(resource)].map(withId));
     const isOther = entry.kind !== "absent" && ![entry.kind, "absent", "rights"].includes(old.kind);
+    // An entry that is there already may be one of others, whose rights or lines the version only changes.
+    const isReplacing = isOther && this.#at(path, statusOf) === null;
     const note = {
       id: earlier?.id ?? id,
       place: earlier?.place ?? notes.size,
       path,
       old,
-      replacedBy: isOther ? [...new Set([...(earlier?.replacedBy ?? []), entry.kind])] : earlier?.replacedBy,
+      replacedBy: isReplacing ? [...new Set([...(earlier?.replacedBy ?? []), entry.kind])] : earlier?.replacedBy,
       setting: earlier?.setting ?? settingBefore,
       notified: [...notified.values()],
     };
     if (earlier === undefined) this.#fresh.push(note);
     // Others write the content of such a file, so one that was made empty is removed only while it is.
-    const digests = earlier === undefined && old.kind === "absent" ? ["", sha256Hex("")] : earlier?.digests;
+    const isMade = isReplacing || (earlier === undefined && old.kind === "absent");
+    const digests = isMade ? ["", sha256Hex("")] : earlier?.digests;
     if (changesOnlyRights(resource)) return this.#kept.save(digests === undefined ? note : { ...note, digests });
     if (!editingKinds.has(resource.kind) || entry.kind !== "file" || entry.bytes === null) return this.#kept.save(note);
     const current = this.#at(path, digestAt) ?? "";

@@ -140,6 +140,34 @@ test("a link of others, or a folder that they have filled, does not give way to 
   expect((await machine.undo()).outcomes).toMatchObject([taken, taken]);
 });
 
+const withoutContent = a("file", { path: "/it", content: "", mode: "0600", rightsOnly: true, ifMissing: "create" });
+
+test.each([
+  ["", "changed"],
+  ["theirs", "skipped"],
+])("a file without content that holds '%s' where a link was removed is %s by a revert", async (content, result) => {
+  const machine = await machineWith([]);
+  symlinkSync("hosts", machine.path("it"));
+  await machine.keep([kinds.link("absent")]);
+  await machine.keep([withoutContent]);
+  writeFileSync(machine.path("it"), content);
+  expect((await machine.undo()).outcomes).toMatchObject([{ result }]);
+  expect(machine.read("it")).toBe(content || "one\n");
+});
+
+test.each([
+  ["its mode", withoutContent],
+  ["a line", a("line", { path: "/it", line: "ours" })],
+])("a file that others have put in place of a link stays, although a version has set %s", async (_what, resource) => {
+  const machine = await machineWith([]);
+  symlinkSync("hosts", machine.path("it"));
+  await machine.keep([kinds.link("absent")]);
+  writeFileSync(machine.path("it"), "theirs\n", { mode: 0o644 });
+  expect((await machine.keep([resource])).counts.changed).toBe(1);
+  expect((await machine.undo()).outcomes).toMatchObject([{ detail: expect.stringMatching(/^PATH_TAKEN/u) as string }]);
+  expect(machine.read("it")).toMatch(/^theirs/u);
+});
+
 test("notes that cannot be read or removed stop no run, and are not undone twice", async () => {
   const machine = await machineWith([a("file", { path: "/base", content: "x" })]);
   await machine.keep([a("file", { content: "x", notify: ["command new"] }), reload("new")]);
