@@ -84,5 +84,6 @@ test("a package that waits for the lock is not installed after all, but a hold i
     return new Apt(async () => results.shift() as ProgramResult, { withdrawn: AbortSignal.abort() }).change(words);
   };
   await expect(change(["apt-get", "install", "harm"])).rejects.toMatchObject({ refusal: { code: "PACKAGE_LOCKED" } });
+  await expect(change(["apt-mark", "unhold", "harm"])).rejects.toMatchObject({ refusal: { code: "PACKAGE_LOCKED" } });
   expect(await change(["apt-mark", "hold", "harm"])).toMatchObject({ code: 0 });
 });

@@ -86,7 +86,7 @@ export class Apt {
       if (this.#waitsLeft-- <= 0) throw lockedRefusal(lock, "Timed out");
       await setTimeout(1_000);
       // A hold that was lifted for a change has to be put back, also for a withdrawn version.
-      if (this.#withdrawn?.aborted === true && words[0] !== "apt-mark")
+      if (this.#withdrawn?.aborted === true && !(words[0] === "apt-mark" && words[1] === "hold"))
         throw lockedRefusal(lock, "A rollback ended the run while it was");
     }
   }
