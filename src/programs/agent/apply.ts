@@ -301,10 +301,11 @@ class ApplyRun {
       await (this.#undoing === null ? change() : this.#undoing.watch(id, change));
     } catch (caught) {
       if (caught instanceof LongJob && mayRefresh) this.#refreshes.remove(id);
+      // A mount that is still running may yet succeed.
+      if (!(caught instanceof StillRunning) || check.mountChange === undefined) this.#keeping?.forgetUnchanged();
       // Its notifications stay pending: the next run finds it changed.
       if (caught instanceof StillRunning) return { result: "skipped", detail: caught.message };
       const verdict = this.#failed(resource, caught);
-      this.#keeping?.forgetUnchanged();
       // It may have changed before it failed. Its notifications are dropped only if it still differs.
       if (this.#options.cancel?.aborted !== true && !(await this.#isAsWanted(id, resource)))
         for (const other of added) this.#refreshes.remove(other);

@@ -59,6 +59,8 @@ export class Keeping {
   #byId: ReadonlyMap<string, Resource> | undefined;
   /** The notes that the last call of `keep` has begun. */
   #fresh: EntryNote[] = [];
+  /** The notes that it has altered, as they were before, each with the stamp that its entry had. */
+  #altered: { readonly note: EntryNote; readonly stamp: string | null }[] = [];
   #freshMount: MountNote | undefined;
 
   constructor(kept: KeptState, options: KeepingOptions, ctx: ResourceContext) {
@@ -73,6 +75,7 @@ export class Keeping {
    */
   keep(id: string, resource: Resource, change: Change): string | null {
     this.#fresh = [];
+    this.#altered = [];
     this.#freshMount = undefined;
     if (irreversibleKinds.has(resource.kind) || (change.serviceBefore ?? change.leaves ?? pathOf(resource)) === null)
       return null;
@@ -102,6 +105,7 @@ export class Keeping {
    */
   forgetUnchanged(): void {
     try {
+      for (const { note, stamp } of this.#altered) if (this.#at(note.path, stampAt) === stamp) this.#kept.save(note);
       const fresh = this.#freshMount;
       if (fresh?.mount === null && mountAt(fresh.at) === null) this.#kept.forget(fresh.id);
       for (const note of this.#fresh.toReversed()) {
@@ -138,23 +142,27 @@ export class Keeping {
     const notes = this.#kept.notes();
     const known = notes.get(path);
     const earlier = known !== undefined && "path" in known ? known : undefined;
-    const old = this.#firstOf(path, resource, earlier?.old);
+    const isMissing = this.#at(path, statusOf) === null;
+    // What stands where a version has removed its own entry is one of others, and is kept like any old entry.
+    const isVacated = earlier?.old.kind === "absent" && earlier.replacedBy?.length === 0 && entry.kind !== "absent";
+    const old = this.#firstOf(path, resource, isVacated ? undefined : earlier?.old);
     const notified = new Map([...(earlier?.notified ?? []), ...this.#notifiedBy(resource)].map(withId));
-    const isOther = entry.kind !== "absent" && ![entry.kind, "absent", "rights"].includes(old.kind);
     // An entry that is there already may be one of others, whose rights or lines the version only changes.
-    const isReplacing = isOther && this.#at(path, statusOf) === null;
+    const isMade = isMissing && entry.kind !== "absent" && ![entry.kind, "rights"].includes(old.kind);
+    const standing = isMissing || entry.kind === "absent" ? [] : earlier?.replacedBy;
     const note = {
       id: earlier?.id ?? id,
       place: earlier?.place ?? notes.size,
       path,
       old,
-      replacedBy: isReplacing ? [...new Set([...(earlier?.replacedBy ?? []), entry.kind])] : earlier?.replacedBy,
+      replacedBy: isMade ? [entry.kind] : standing,
       setting: earlier?.setting ?? settingBefore,
       notified: [...notified.values()],
     };
     if (earlier === undefined) this.#fresh.push(note);
+    // The kernel's value may have changed even if the file has not.
+    else this.#altered.push({ note: { ...earlier, setting: note.setting }, stamp: this.#at(path, stampAt) });
     // Others write the content of such a file, so one that was made empty is removed only while it is.
-    const isMade = isReplacing || (earlier === undefined && old.kind === "absent");
     const digests = isMade ? ["", sha256Hex("")] : earlier?.digests;
     if (changesOnlyRights(resource)) return this.#kept.save(digests === undefined ? note : { ...note, digests });
     if (!editingKinds.has(resource.kind) || entry.kind !== "file" || entry.bytes === null) return this.#kept.save(note);
@@ -209,6 +217,14 @@ export class Keeping {
     }
     return found.sort((a, b) => catalog.indexOf(a) - catalog.indexOf(b));
   }
+}
+
+/** Tells whether an entry has changed; null if there is none. A failed check writes a file anew, so its content counts. */
+function stampAt(at: EntryLocation): string | null {
+  const status = statusOf(at);
+  if (status === null) return null;
+  const content = status.isFile() && status.size <= fileLimits.bytes ? digestAt(at) : status.ctimeMs;
+  return [status.mode, status.uid, status.gid, content].join();
 }
 
 /** The digest of a file; empty for any other entry. */

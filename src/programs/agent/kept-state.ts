@@ -49,7 +49,10 @@ interface Noted {
 export interface EntryNote extends Noted {
   readonly path: string;
   readonly old: OldEntry;
-  /** The kinds of entry other than the old one that the guarded versions have put at this path. */
+  /**
+   * The kind of entry other than the old one that a guarded version has put at this path; empty once a version has
+   * removed it. If this is missing, an undo removes any entry at a path that had none.
+   */
   readonly replacedBy?: readonly MadeKind[] | undefined;
   /** For a file that others edit too: the digests of the contents that only the agent has changed. */
   readonly digests?: readonly string[];

@@ -208,10 +208,10 @@ function restore(note: EntryNote, kept: KeptState, { tree }: ResourceContext): V
   }
 }
 
-function putBack(at: EntryLocation, { path, old, replacedBy = [] }: EntryNote, copy: string): string | null {
+function putBack(at: EntryLocation, { path, old, replacedBy }: EntryNote, copy: string): string | null {
   if (old.kind === "absent") {
     const status = statusOf(at);
-    if (status === null) return null;
+    if (status === null || replacedBy?.some((made) => made === kindOf(status)) === false) return null;
     removeEntry(at, status.isDirectory() ? "directory" : "file");
     return `${path} is removed, since the version that added it is taken back`;
   }
@@ -222,7 +222,7 @@ function putBack(at: EntryLocation, { path, old, replacedBy = [] }: EntryNote, c
   }
   // The copy is read first, so that nothing is removed for a file that cannot come back.
   const bytes = old.kind === "file" ? loadCopy(path, copy) : new Uint8Array(0);
-  removeReplacement(at, replacedBy);
+  removeReplacement(at, replacedBy ?? []);
   const exists = statusOfKind(at, old.kind) !== null;
   if (old.kind === "file") putCopyBack(at, { old, bytes, copy, inPlace: old.inPlace });
   else if (old.kind === "symlink") writeLink(at, old.target, old);

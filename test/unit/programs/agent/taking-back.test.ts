@@ -7,6 +7,7 @@ import {
   mkdirSync,
   readFileSync,
   readlinkSync,
+  rmSync,
   statSync,
   symlinkSync,
   truncateSync,
@@ -166,6 +167,54 @@ test.each([
   expect((await machine.keep([resource])).counts.changed).toBe(1);
   expect((await machine.undo()).outcomes).toMatchObject([{ detail: expect.stringMatching(/^PATH_TAKEN/u) as string }]);
   expect(machine.read("it")).toMatch(/^theirs/u);
+});
+
+const refusedFile = a("file", { path: "/it", content: "x", check: "false %s" });
+
+test.each([
+  ["has failed to make one", true, [refusedFile]],
+  ["has made one and the next has removed it", true, [kinds.file("present"), kinds.file("absent")]],
+  ["has made one and the next has removed it", false, [kinds.file("present"), kinds.file("absent")]],
+  ["has removed its own and failed to make another", false, [kinds.file("present"), kinds.file("absent"), refusedFile]],
+  ["has made one, removed it, and made it empty", false, [kinds.file("present"), kinds.file("absent"), withoutContent]],
+  ["has made one empty, and the next has failed to fill it", false, [withoutContent, refusedFile]],
+])("a file of others stays after a version %s (in place of a link: %s)", async (_what, wasLink, versions) => {
+  const machine = await machineWith([]);
+  if (wasLink) symlinkSync("hosts", machine.path("it"));
+  for (const one of [kinds.link("absent"), ...versions]) await machine.keep([one]);
+  writeFileSync(machine.path("it"), "theirs");
+  await machine.undo();
+  expect(machine.read("it")).toBe("theirs");
+});
+
+test.each([
+  ["a link that a version has made and removed", [kinds.link("present"), kinds.link("absent")]],
+  ["a file that a version has added", [kinds.file("present")]],
+])("a link of others stays in the place of %s", async (_what, versions) => {
+  const machine = await machineWith([]);
+  for (const one of versions) await machine.keep([one]);
+  rmSync(machine.path("it"), { force: true });
+  symlinkSync("theirs", machine.path("it"));
+  await machine.undo();
+  expect(readlinkSync(machine.path("it"))).toBe("theirs");
+});
+
+test("a file of a version is still removed after the next has failed to remove it", async () => {
+  const machine = await machineWith([]);
+  await machine.keep([kinds.file("present")]);
+  const refused = a("file", { path: "/it", ensure: "absent", wholeCheck: "test -e it" });
+  expect((await machine.keep([refused])).counts.failed).toBe(1);
+  await machine.undo();
+  expect(existsSync(machine.path("it"))).toBe(false);
+});
+
+test("a file of others comes back if a version has written over it where an earlier one had removed its own", async () => {
+  const machine = await machineWith([]);
+  for (const ensure of ["present", "absent"] as const) await machine.keep([kinds.file(ensure)]);
+  writeFileSync(machine.path("it"), "theirs");
+  await machine.keep([kinds.file("present")]);
+  await machine.undo();
+  expect(machine.read("it")).toBe("theirs");
 });
 
 test("notes that cannot be read or removed stop no run, and are not undone twice", async () => {
