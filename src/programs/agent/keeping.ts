@@ -1,4 +1,5 @@
 /** Notes what each change of a guarded run is about to replace (kept-state.ts), so that taking-back.ts can undo it. */
+import { basename, dirname, join } from "node:path";
 import { Refused, systemCode } from "../../adapters/os/refused.ts";
 import { sha256Hex } from "../../core/kernel/digest.ts";
 import { fileLimits } from "../../core/policy/file-source.ts";
@@ -85,7 +86,8 @@ export class Keeping {
       // The repair of drift by a resource that the version leaves as it was is none of its doing.
       const isDrift = this.#before.has(JSON.stringify(resource));
       if (resource.kind === "service") this.#keepService(id, resource.name, stateToKeep(resource, change, isDrift));
-      const entries = (change.leaves ?? []).filter(({ path }) => !isDrift || this.#kept.notes().has(path));
+      const isNoted = (path: string): boolean => this.#kept.notes().has(this.#realPath(path));
+      const entries = (change.leaves ?? []).filter(({ path }) => !isDrift || isNoted(path));
       if (entries.length > entriesMax) return `it cannot be taken back: it changes more than ${entriesMax} paths`;
       for (const entry of entries) this.#keepEntry(id, resource, entry, change);
       if (change.mountChange !== undefined && !isDrift && !this.#kept.notes().has(id)) {
@@ -138,7 +140,7 @@ export class Keeping {
   }
 
   #keepEntry(id: string, resource: Resource, entry: EntryChange, { settingBefore }: Change): void {
-    const { path } = entry;
+    const path = this.#realPath(entry.path);
     const notes = this.#kept.notes();
     const known = notes.get(path);
     const earlier = known !== undefined && "path" in known ? known : undefined;
@@ -154,6 +156,7 @@ export class Keeping {
       id: earlier?.id ?? id,
       place: earlier?.place ?? notes.size,
       path,
+      names: [...new Set([...(earlier?.names ?? []), entry.path])],
       old,
       replacedBy: isMade ? [entry.kind] : standing,
       setting: earlier?.setting ?? settingBefore,
@@ -190,6 +193,16 @@ export class Keeping {
     // A larger file gets no copy at all, and a refusal of its own.
     if (status.size <= fileLimits.bytes) this.#kept.reserve(at.path, status.size);
     return { kind: "file", inPlace, ...saveCopy(at, this.#kept.copyOf(at.path)).old };
+  }
+
+  /** The path without links in its folders, since those may lead elsewhere by the time of an undo. */
+  #realPath(path: string): string {
+    try {
+      return join(this.#ctx.tree.requireFolder(dirname(path)), basename(path));
+    } catch (caught) {
+      if (caught instanceof MissingFolder) return join(this.#realPath(dirname(path)), basename(path));
+      throw caught;
+    }
   }
 
   /** Null if the folder of the path is missing. */

@@ -48,6 +48,8 @@ interface Noted {
 
 export interface EntryNote extends Noted {
   readonly path: string;
+  /** The paths by which resources have named the entry. If this is set, the folders of `path` were no links. */
+  readonly names?: readonly string[];
   readonly old: OldEntry;
   /**
    * The kind of entry other than the old one that a guarded version has put at this path; empty once a version has

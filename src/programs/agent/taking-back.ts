@@ -8,7 +8,9 @@
  * was, the paths behind it lead to other files. Whatever the run's own catalog says of a service, or has to refresh, is
  * left to that catalog.
  */
-import { systemCode } from "../../adapters/os/refused.ts";
+import { dirname } from "node:path";
+import { Refused, systemCode } from "../../adapters/os/refused.ts";
+import { quoted } from "../../core/kernel/text.ts";
 import { fstabPath } from "../../core/policy/kinds/mount.ts";
 import { resourceId, type Resource, type ServiceResource } from "../../core/policy/resource.ts";
 import { pathOf } from "../../core/policy/subject.ts";
@@ -77,7 +79,7 @@ export async function takeBack(kept: KeptState, run: UndoingRun): Promise<void> 
   run.refreshes.add([...notified.keys()]);
   if (!isGivenUp) await oweOwnRefreshes(kept, run);
   await restoreTree(left, kept, run, isGivenUp);
-  if (run.ctx.tree.root === null && entries.some(({ path }) => path === fstabPath)) await announceFstab(run.ctx);
+  if (run.ctx.tree.root === null && entries.flatMap(namesOf).includes(fstabPath)) await announceFstab(run.ctx);
   const locale = entries.find(({ id }) => id.startsWith("locale "));
   if (locale !== undefined && run.ctx.tree.root === null && !isGivenUp) await restoreLocales(locale, run);
   await applyAll(refreshesNow(notified, own), true);
@@ -98,12 +100,17 @@ function refreshesNow(notified: ReadonlyMap<string, Resource>, own: ReadonlyMap<
 
 /** A resource of the catalog whose entry is put back finds nothing to change, and so would not notify by itself. */
 async function oweOwnRefreshes(kept: KeptState, { ctx, refreshes }: UndoingRun): Promise<void> {
+  const noted = new Set([...kept.notes().values()].filter((note) => "path" in note).flatMap(namesOf));
   for (const one of ctx.catalog) {
-    if (!kept.notes().has(pathOf(one) ?? "") || one.notify.every((id) => refreshes.has(id))) continue;
+    if (!noted.has(pathOf(one) ?? "") || one.notify.every((id) => refreshes.has(id))) continue;
     // A check fails if the version has removed the folder, for example.
     const check = await checkResource(one, ctx, false).catch(() => null);
     if (check?.type !== "ok") refreshes.add(one.notify);
   }
+}
+
+function namesOf({ path, names = [] }: EntryNote): string[] {
+  return [path, ...names];
 }
 
 /** A mount decides which files its paths lead to, so entries are put back between the mounts, as they were changed. */
@@ -168,23 +175,21 @@ async function restoreMount({ at, mount }: MountNote, ctx: ResourceContext): Pro
   }
 }
 
-/** One that fails is tried again after the others, which may have freed the disk. If it fails then, its copy stays. */
+/**
+ * One that fails is tried again after the others, which may have freed the disk or brought its folder back. If it still
+ * fails when no other succeeds any more, its copy stays.
+ */
 function restoreAll(notes: readonly EntryNote[], kept: KeptState, run: UndoingRun): void {
-  const failed: EntryNote[] = [];
-  const attempt = (note: EntryNote): Verdict | null => {
+  const failed = new Map<EntryNote, Verdict>();
+  for (const note of notes) {
     const verdict = restore(note, kept, run.ctx);
     if (verdict === null || verdict.result === "changed") kept.markDone(note);
-    return verdict;
-  };
-  for (const note of notes) {
-    const verdict = attempt(note);
-    if (verdict?.result === "failed") failed.push(note);
+    if (verdict?.result === "failed") failed.set(note, verdict);
     else if (verdict !== null) run.report(note.id, verdict);
   }
-  for (const note of failed) {
-    const verdict = attempt(note);
-    if (verdict === null) continue;
-    const copy = verdict.result === "failed" ? kept.rescue(note.path) : null;
+  if (failed.size < notes.length) return restoreAll([...failed.keys()], kept, run);
+  for (const [note, verdict] of failed) {
+    const copy = kept.rescue(note.path);
     const detail = copy === null ? verdict.detail : `${verdict.detail}; the old content is kept in ${copy}`;
     run.report(note.id, { ...verdict, detail });
   }
@@ -194,6 +199,10 @@ function restoreAll(notes: readonly EntryNote[], kept: KeptState, run: UndoingRu
 function restore(note: EntryNote, kept: KeptState, { tree }: ResourceContext): Verdict | null {
   try {
     return tree.within(note.path, (at) => {
+      if (note.names !== undefined && tree.requireFolder(dirname(note.path)) !== dirname(note.path)) {
+        if (note.old.kind === "absent" && note.replacedBy?.length === 0) return null;
+        throw behindLink(note.path);
+      }
       if (note.digests?.includes(digestAt(at)) === false)
         return { result: "skipped", detail: `${note.path} is not put back, since others have edited it` };
       const detail = putBack(at, note, kept.copyOf(note.path));
@@ -206,6 +215,11 @@ function restore(note: EntryNote, kept: KeptState, { tree }: ResourceContext): V
       return { result: "skipped", detail: `${note.path} stays, since others have put something into it` };
     return { result: "failed", detail: refusalLine(refusalOf(note.path, caught)) };
   }
+}
+
+function behindLink(path: string): Refused {
+  const message = "A symbolic link has taken the place of a folder in this path, so nothing is reverted behind it.";
+  return new Refused({ code: "PATH_TAKEN", message, value: path, next: `namei -l ${quoted(path)}` });
 }
 
 function putBack(at: EntryLocation, { path, old, replacedBy }: EntryNote, copy: string): string | null {

@@ -217,6 +217,65 @@ test("a file of others comes back if a version has written over it where an earl
   expect(machine.read("it")).toBe("theirs");
 });
 
+const inner = (ensure: "present" | "absent") => a("file", { path: "/it/deep/conf", ensure, content: "new" });
+const linkTo = (target: string) => a("symlink", { path: "/it", target });
+
+/** Each of the folders holds its own name in `deep/conf`. */
+async function machineWithFolders(...folders: readonly string[]) {
+  const machine = await machineWith([]);
+  for (const name of folders) {
+    mkdirSync(machine.path(`${name}/deep`), { recursive: true, mode: 0o755 });
+    writeFileSync(machine.path(`${name}/deep/conf`), name);
+  }
+  return { ...machine, confs: () => folders.map((name) => machine.read(`${name}/deep/conf`)) };
+}
+
+test.each([
+  ["", []],
+  [", and has written through that", [inner("present")]],
+])("the files of a folder come back in it after a version has made it a link%s", async (_what, more) => {
+  const machine = await machineWithFolders("it", "other");
+  const folders = ["/it", "/it/deep"];
+  const versions = [
+    ...folders.map((path) => a("directory", { path, mode: "0700" })),
+    inner("absent"),
+    ...folders.toReversed().map((path) => a("directory", { path, ensure: "absent" })),
+    linkTo("other"),
+    ...more,
+  ];
+  for (const one of versions) expect((await machine.keep([one])).counts.changed).toBe(1);
+  const { counts } = await machine.undo();
+  expect([machine.confs(), counts.failed]).toEqual([["it", "other"], 0]);
+});
+
+test("a file comes back where it was changed, although a later version has turned the link to it elsewhere", async () => {
+  const machine = await machineWithFolders("one", "two", "three");
+  symlinkSync("one", machine.path("it"));
+  for (const one of [linkTo("two"), inner("present"), linkTo("three")]) await machine.keep([one]);
+  await machine.undo();
+  expect([machine.confs(), readlinkSync(machine.path("it"))]).toEqual([["one", "two", "three"], "one"]);
+});
+
+test.each(["changed", "added"])("no %s file is reverted through a link that others have made", async (what) => {
+  const machine = await machineWithFolders("other", "it");
+  if (what === "added") rmSync(machine.path("it/deep/conf"));
+  await machine.keep([inner("present")]);
+  rmSync(machine.path("it"), { recursive: true });
+  symlinkSync("other", machine.path("it"));
+  const { outcomes } = await machine.undo();
+  expect(machine.read("other/deep/conf")).toBe("other");
+  expect(outcomes).toMatchObject([{ detail: expect.stringMatching(/^PATH_TAKEN/u) as string }]);
+});
+
+test("a restored file behind a link notifies what the earlier version names", async () => {
+  const conf = a("file", { path: "/it/conf", content: "old", notify: ["command old"] });
+  const machine = await machineWith([a("directory", { path: "/one" }), linkTo("one"), conf, reload("old")]);
+  await machine.keep([{ ...conf, content: "new", notify: [] }]);
+  writeFileSync(machine.path("log"), "");
+  await machine.undo();
+  expect(["one/conf", "log"].map(machine.read)).toEqual(["old", "old\n"]);
+});
+
 test("notes that cannot be read or removed stop no run, and are not undone twice", async () => {
   const machine = await machineWith([a("file", { path: "/base", content: "x" })]);
   await machine.keep([a("file", { content: "x", notify: ["command new"] }), reload("new")]);
