@@ -16,7 +16,7 @@ const suspendedMs = 15_000;
 export class CatchingUp {
   readonly #read: ReadSince;
   readonly #nowMs: () => number;
-  /** The time of the oldest entry on the first page. What is older and was not on that page is no news. */
+  /** An entry up to this time is no news. */
   readonly #beginMs: number;
   /** By bolt, the time of the newest entry that was handed out. */
   readonly #newestMs = new Map<string, number>();
@@ -26,10 +26,10 @@ export class CatchingUp {
   #steady: ReadonlySet<string>;
   #answeredMs: number;
 
-  constructor(first: Page, read: ReadSince, nowMs: () => number) {
+  constructor(first: Page, beginMs: number, read: ReadSince, nowMs: () => number) {
     this.#read = read;
     this.#nowMs = nowMs;
-    this.#beginMs = first.entries.at(-1)?.wallMs ?? 0;
+    this.#beginMs = beginMs;
     this.#steady = new Set(liveIn(first));
     this.#answeredMs = nowMs();
     this.#note(first.entries);

@@ -138,7 +138,11 @@ function addList(command: Command, verb: ListVerb, host: CliHost): void {
     if (first.entries.length === 0) requireKnownWords(filter);
     noteBasis(session, first);
     for (const note of first.notes ?? []) session.note(note);
-    if (session.options.watch) return follow(session, verb, read, first);
+    if (session.options.watch) {
+      const showsNewest = cursor === null && (first.entries.length > 0 || first.next === null);
+      const beginMs = showsNewest ? (first.entries.at(-1)?.wallMs ?? 0) : await newestMs(session, verb, filter);
+      return follow(session, verb, read, first, beginMs);
+    }
     showEntries(session, entryColumns(verb === "events", verb === "events"), first, true);
     if (first.entries.length === 0)
       session.note(first.ordersHidden === true ? "No event matches." : "No entry matches.");
@@ -175,24 +179,39 @@ function noteBasis(session: Session, page: Answer<"events">): void {
     session.note(`These bolts run 0.1.0 (91571c5), and so are without a journal: ${withoutJournal.join(", ")}.`);
 }
 
-/** Prints the newest entries, the oldest first, and then each new one once, whichever servers restart meanwhile. */
-async function follow(session: Session, verb: ListVerb, read: ReadPage, first: Answer<"events">): Promise<void> {
+/** The time of the newest entry of any kind. The bolts' clocks decide, since this machine's may differ from them. */
+async function newestMs(session: Session, verb: ListVerb, { bolt }: FilterOptions): Promise<number> {
+  const { entries, next } = await session.ask(verb, { bolt: bolt ?? null, limit: 1 });
+  return entries[0]?.wallMs ?? (next === null ? 0 : session.host.nowMs());
+}
+
+/**
+ * Prints the first page, the oldest first, and then each new entry once, whichever servers restart meanwhile. An entry
+ * up to `beginMs` is not new.
+ */
+async function follow(
+  session: Session,
+  verb: ListVerb,
+  read: ReadPage,
+  first: Answer<"events">,
+  beginMs: number,
+): Promise<void> {
   const { host } = session;
   const untilMs = session.hasTimeout ? host.nowMs() + session.timeoutMs : Infinity;
-  // A bolt that did not answer for the first page is later read from the beginning of its journal. Its entries from
-  // before the oldest one on the first page are not news, and are left out.
+  // A bolt that did not answer for the first page is later read from the beginning of its journal. Its entries up to
+  // `beginMs` are not news, and are left out.
   const known = new Set(liveIn(first));
-  const oldestMs = first.entries.at(-1)?.wallMs ?? 0;
+  const listed = new Set(first.entries);
   const readSince: ReadSince = (bolt, sinceMs, cursor) =>
     read({ order: "oldest", bolt, sinceMs, cursor, limit: pageMax });
-  const catchingUp = new CatchingUp(first, readSince, host.nowMs);
+  const catchingUp = new CatchingUp(first, beginMs, readSince, host.nowMs);
   let page = { ...first, entries: first.entries.toReversed() as readonly EntryJson[] };
   let failure = "";
   let printedTrouble = "";
   let columns = entryColumns(verb === "events", false);
   for (;;) {
     const entries = page.entries.filter(
-      ({ bolt, wallMs, superseded }) => superseded !== true && (known.has(bolt) || wallMs >= oldestMs),
+      (one) => one.superseded !== true && (known.has(one.bolt) || listed.has(one) || one.wallMs > beginMs),
     );
     if (entries.length > 0) {
       // The header is printed again whenever new entries need wider columns.

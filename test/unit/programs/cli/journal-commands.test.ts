@@ -72,6 +72,37 @@ test.each([
   expect(out.match(/unlisted|old|lost\d|new\d|later/gu)).toEqual(["old", "lost0", "lost1", "lost2", ...fresh, "later"]);
 });
 
+test.each([
+  ["came from --cursor", ["old0", "new"]],
+  ["was empty, since the search had not ended", ["new"]],
+])("--watch prints no old entry after an outage, if its first page %s", async (how, printed) => {
+  const bench = new Bench("east", "west");
+  const api = new BenchApi(bench, bench.bolt("east"));
+  const west = bench.bolt("west");
+  bench.link();
+  const write = (detail: string): void => {
+    bench.run(10);
+    west.execute({ type: "journal-record", draft: { kind: "event", verb: "seen", detail } });
+  };
+  for (const detail of ["old0", "old1", "old2"]) write(detail);
+  const { next } = await api.ask("events", { verb: "seen", limit: 2 });
+  const restart = (): void => void (west.boot(), bench.link(), write("new"));
+  const steps = [() => west.crash(), restart, () => undefined, () => undefined];
+  const pause = async (): Promise<boolean> => (steps.shift()?.(), steps.length > 0);
+  let isCutShort = how !== "came from --cursor";
+  const { out } = await runAt(
+    `events --watch ${isCutShort ? "--kind event" : `--verb seen --cursor ${next}`}`,
+    async (_verb, input) => {
+      const found = await api.ask("events", input as object);
+      const cut = isCutShort ? { entries: [], next } : {};
+      isCutShort = false;
+      return { answer: "journal", ...found, ...cut } as AnswerJson;
+    },
+    { pause },
+  );
+  expect(out.match(/old\d|new/gu)).toEqual(printed);
+});
+
 test("JO-11 an export reads all pages, and text stays text in CSV", async () => {
   const pages = [page([1, 2], "a", "a")];
   const { out } = await runAt("audit export --format csv", () => pages.shift() ?? page([3], "b"));
