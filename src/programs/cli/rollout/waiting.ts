@@ -9,7 +9,6 @@ import { holdTexts, nextStepOf, progressText, remarksOf } from "../../../adapter
 import { countText } from "../../../adapters/wording/amount-text.ts";
 import { sanitizeForTerminal } from "../../../core/kernel/text.ts";
 import { spanText } from "../../../core/policy/plan-review.ts";
-import { runPageMax } from "../../../core/protocol/durable.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
 import { missingIn, unanswered, watch } from "../actions.ts";
 import { refusalIn, type Answer, type Session } from "../session.ts";
@@ -121,7 +120,7 @@ async function waitForMachines(session: Session, { version, tree }: Answer<"conf
 /**
  * The first machines whose last run refuses a version before this one. A machine that has taken a version back runs the base
  * already, so an abort does not make it pending. Only its next run tells how it is. `verdicts` remembers the runs
- * that were read, since a run never changes.
+ * that were read, since a run never changes, and those that no bolt keeps.
  */
 async function refusingEarlier(
   session: Session,
@@ -132,26 +131,15 @@ async function refusingEarlier(
   const refusing = [];
   for (const one of envoys.filter(({ policyState }) => policyState === "applied")) {
     const key = `${one.envoy} ${one.lastRun}`;
-    const run = verdicts.has(key) ? undefined : await lastRunOf(session, one);
-    if (run !== undefined) verdicts.set(key, (run.refusedPolicy ?? version) < version);
+    if (!verdicts.has(key) && one.lastRun > 0) {
+      const shown = await session.ask("run-show", { envoy: one.envoy, number: one.lastRun }).catch(refusalIn);
+      if ("run" in shown) verdicts.set(key, (shown.run.refusedPolicy ?? version) < version);
+      else if (shown.code === "RUN_UNKNOWN") verdicts.set(key, false);
+    }
     if (verdicts.get(key) === true) refusing.push(one);
     if (refusing.length === namedMax) break;
   }
   return refusing;
-}
-
-/** Runs are listed by the machine's clock, so the last one is not the first of the list after that was set back. */
-async function lastRunOf(
-  session: Session,
-  { envoy, lastRun }: Answer<"envoys">["envoys"][number],
-): Promise<Answer<"runs">["runs"][number] | undefined> {
-  for (const limit of [1, runPageMax]) {
-    const answer = await session.ask("runs", { envoy, limit }).catch(refusalIn);
-    if (!("runs" in answer) || answer.runs.length === 0) break;
-    const run = answer.runs.find(({ number }) => number === lastRun);
-    if (run !== undefined) return run;
-  }
-  return undefined;
 }
 
 function hostnamesIn({ envoys, next }: Answer<"envoys">): string {

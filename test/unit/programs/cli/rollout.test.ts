@@ -157,7 +157,8 @@ test("--wait waits for the next run of a machine that had taken the aborted vers
     "rollout abort --wait",
     (verb, input) => {
       if (verb === "rollout-abort") return json({ type: "published", ...told });
-      if (verb === "runs") return json({ type: "runs", runs: [{ ...runReport(1), refusedPolicy: 12 }], ...page });
+      if (verb === "run-show")
+        return json({ type: "run", run: { ...runReport(1), refusedPolicy: 12 }, complete: true, bolts: [] });
       if (verb !== "envoys") return json({ type: "policy-status", live: null, bolts: [], complete: true });
       const envoys = !hasRun && JSON.stringify(input).includes("degraded") ? [sick] : [];
       return json({ type: "envoys", envoys, vector: "", ...page });
@@ -168,7 +169,7 @@ test("--wait waits for the next run of a machine that had taken the aborted vers
   expect(err).not.toContain("Failing");
 });
 
-test("--wait reads the last run of a failing machine once, and finds it after its clock was set back", async () => {
+test("--wait reads the last run of a failing machine once, by its number, and asks once for a run that is gone", async () => {
   const told = { version: 13, row: null, tree: "ab", isNew: true, unseen: null, dryRun: false, changes: [], more: 0 };
   const page = { next: null, complete: true, bolts: [] };
   const runs = [runReport(1), { ...runReport(2), refusedPolicy: 12 }, runReport(3)];
@@ -178,18 +179,26 @@ test("--wait reads the last run of a failing machine once, and finds it after it
     "rollout abort --wait",
     (verb, input) => {
       if (verb === "rollout-abort") return json({ type: "published", ...told });
-      const { limit } = input as { limit: number };
-      if (verb === "runs") return json({ type: "runs", runs: runs.slice(0, Math.min(limit, lastRun())), ...page });
+      if (verb === "runs") return json({ type: "runs", runs, ...page });
+      if (verb === "run-show") {
+        const run = runs.find(({ number }) => number === (input as { number: number }).number);
+        const refusal = { code: "RUN_UNKNOWN", message: "It is gone." } as const;
+        return json(
+          run === undefined ? { type: "refused", refusal, row: null } : { type: "run", run, complete: true, bolts: [] },
+        );
+      }
       if (verb !== "envoys") return json({ type: "policy-status", live: null, bolts: [], complete: true });
       const sick = envoyReport(1, { status: "degraded", lastRun: lastRun() });
-      const envoys = JSON.stringify(input).includes("degraded") ? [sick] : [];
+      const without = envoyReport(2, { status: "degraded", lastRun: 9 });
+      const envoys = JSON.stringify(input).includes("degraded") ? [sick, without] : [];
       return json({ type: "envoys", envoys, vector: "", ...page });
     },
     { pause: async () => ++polls > 0 },
   );
   expect(`${code} ${err}`).toMatch(/^0 .*Waiting for .*have version 13/su);
-  // Each of the two runs is looked for as the newest, and then among all.
-  expect([polls, asked.filter(({ verb }) => verb === "runs").length]).toEqual([3, 4]);
+  expect(polls).toBe(3);
+  const read = [2, 9, 3].map((number) => ({ verb: "run-show", input: { number } }));
+  expect(asked.filter(({ verb }) => verb.startsWith("run"))).toMatchObject(read);
 });
 
 test("--wait without waves ends with 7 once another version is live", async () => {
