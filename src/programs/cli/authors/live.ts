@@ -135,7 +135,8 @@ export async function warnOfPinInRollout(session: Session): Promise<void> {
   if (rollout === null || rollout.base === null || !isUnderWay(rollout)) return;
   session.note(
     `Warning: version ${rollout.version} is being rolled out. A machine with this pin refuses version ${rollout.base}, ` +
-      "and has no policy until its wave begins. To avoid that, use a pin from before the rollout.",
+      "and has no policy until its wave begins. To avoid that, enroll the machine after the rollout has finished. " +
+      "If authors were on before the rollout, you can use a pin from that time instead.",
   );
 }
 

@@ -132,4 +132,6 @@ test.each([
   });
   expect(err).toContain("--authors ");
   expect(err.includes("refuses version 11")).toBe(isWarned);
+  // There is no earlier pin if the rollout itself turns authors on.
+  expect(err.includes("enroll the machine after the rollout has finished")).toBe(isWarned);
 });
